@@ -68,12 +68,12 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'at least one check failed' })}`
       if (explainedCheck) this.printResult(explainHealthCheck(explainedCheck))
       return explainedCheck
     }
-    const failOn = listExplicitFlags(flags, metadata).includes('fail-on') ? flags['fail-on'] : undefined
+    const explicitFailOnSeverity = listExplicitFlags(flags, metadata).includes('fail-on') ? flags['fail-on'] : undefined
     const { text, json, error } = await (flags.before ? checkUpgradeReadiness : runCheckCommand)({
       scriptUrl: flags['script-url'],
       ...flags,
       name: args.check,
-      failOn,
+      failOn: explicitFailOnSeverity,
       colours: this.hasColours(),
     })
     this.printResult(text)

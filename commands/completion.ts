@@ -17,12 +17,12 @@ export default class Completion extends BaseCommand {
     const { args } = await this.parse(Completion)
     const { buildCompletionScript } = await import('../src/cli/completion.ts')
     const { dcosHealthChecks } = await import('../src/health/checks/index.ts')
-    const script = buildCompletionScript(
+    const completionScript = buildCompletionScript(
       args.shell,
       this.config.commands.map(({ id, flags }) => ({ words: id.split(':'), flags: Object.keys(flags) })),
       dcosHealthChecks.map(({ id }) => id),
     )
-    this.printResult(script)
-    return { script }
+    this.printResult(completionScript)
+    return { script: completionScript }
   }
 }

@@ -48,12 +48,12 @@ ${runExitCodesHelp}`
     const { withCluster } = await import('../src/cluster/open.ts')
     const { measureDisks } = await import('../src/operations/disk/measure-disks.ts')
     return withCluster(flags, async ctx => {
-      const measurements = await measureDisks(ctx, { ...flags, names: argv.map(String) })
-      if (!flags.prune) return this.#show(ctx.file.cluster, measurements)
+      const diskMeasurements = await measureDisks(ctx, { ...flags, names: argv.map(String) })
+      if (!flags.prune) return this.#show(ctx.file.cluster, diskMeasurements)
       const { planFreeDisk } = await import('../src/operations/disk/plan-free-disk.ts')
       const { showOrRunPlan } = await import('../src/runs/plan-and-run.ts')
-      const plan = planFreeDisk(ctx, measurements, flags.mount)
-      if (plan) return showOrRunPlan(this, ctx, plan, flags)
+      const prunePlan = planFreeDisk(ctx, diskMeasurements, flags.mount)
+      if (prunePlan) return showOrRunPlan(this, ctx, prunePlan, flags)
       this.printResult(
         suggest`Nothing can be deleted. The limits are under \`disk\` in the cluster file.\nSee what fills the disks:  dcosctl disk`,
       )
@@ -62,19 +62,19 @@ ${runExitCodesHelp}`
   }
 
   async #show(
-    cluster: { readonly name: string; readonly id: string },
-    measurements: import('../src/operations/disk/measure-disks.ts').DiskMeasurements,
+    clusterNameAndId: { readonly name: string; readonly id: string },
+    diskMeasurements: import('../src/operations/disk/measure-disks.ts').DiskMeasurements,
   ) {
     const { buildDiskReport, incompleteDiskReportError } = await import('../src/operations/disk/report-disks.ts')
     const { formatDiskReport } = await import('../src/operations/disk/disk-text.ts')
     const { freeSpaceHistoryFile } = await import('../src/operations/disk/growth.ts')
     const { toErrorJson } = await import('../src/cli/failure.ts')
     const now = new Date()
-    const freeSpaceHistory = await freeSpaceHistoryFile.read(process.env, cluster.name)
-    const report = buildDiskReport(measurements, freeSpaceHistory, now)
-    this.printResult(formatDiskReport(report, this.hasColours()))
-    const error = incompleteDiskReportError(report)
+    const freeSpaceHistory = await freeSpaceHistoryFile.read(process.env, clusterNameAndId.name)
+    const diskReport = buildDiskReport(diskMeasurements, freeSpaceHistory, now)
+    this.printResult(formatDiskReport(diskReport, this.hasColours()))
+    const error = incompleteDiskReportError(diskReport)
     if (error) this.showFailure(error)
-    return { cluster, ...report, ...(error ? toErrorJson(error) : {}) }
+    return { cluster: clusterNameAndId, ...diskReport, ...(error ? toErrorJson(error) : {}) }
   }
 }

@@ -23,26 +23,26 @@ export interface StopAndCopyBackupOptions extends BackupPlanOptions {
 }
 
 export function buildStopAndCopyBackupPlan(
-  facts: ClusterFactsWithoutAgents,
+  clusterFacts: ClusterFactsWithoutAgents,
   options: StopAndCopyBackupOptions,
 ): DcosPlan {
   const { timing, acceptedRisks } = options
-  const masterNames = facts.masters.map(({ name }) => name)
-  const objects = planBackupObjects(facts, 'files').map(asStopped)
+  const masterNames = clusterFacts.masters.map(({ name }) => name)
+  const objects = planBackupObjects(clusterFacts, 'files').map(asStopped)
   const getSourceNode = (kind: PlannedBackupObject['what']) => objects.find(object => object.what === kind)?.from ?? ''
-  const zookeeperFollower = getSourceNode('zookeeper-files-stopped')
-  const mesosStandby = getSourceNode('replicated-logs-stopped')
+  const zookeeperFollowerName = getSourceNode('zookeeper-files-stopped')
+  const mesosStandbyName = getSourceNode('replicated-logs-stopped')
   return {
     format: 1,
     runbook: 'backup',
     lock: 'changing',
     onFailure: 'end',
-    cluster: facts.cluster,
-    title: `Back up ${facts.cluster.name} to ${options.store}, stopping one service at a time`,
+    cluster: clusterFacts.cluster,
+    title: `Back up ${clusterFacts.cluster.name} to ${options.store}, stopping one service at a time`,
     ...toNoteFields(
       omitFalse<Note>(
         stopNote(
-          `ZooKeeper on ${zookeeperFollower} and then the Mesos master on ${mesosStandby} are stopped for a few seconds, while their files are copied on the node itself and all other masters are healthy. Each node starts its service again after 5 min, even if dcosctl can't.`,
+          `ZooKeeper on ${zookeeperFollowerName} and then the Mesos master on ${mesosStandbyName} are stopped for a few seconds, while their files are copied on the node itself and all other masters are healthy. Each node starts its service again after 5 min, even if dcosctl can't.`,
         ),
         masterNames.length === 1 &&
           stopNote('There is only one master: DC/OS is unavailable meanwhile. Running tasks keep running.'),
@@ -51,20 +51,20 @@ export function buildStopAndCopyBackupPlan(
     accepted: acceptedRisks,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the store is writable', [storeWritableGate(options.store, timing.cluster)]),
-      stage('zookeeper', `Stop ZooKeeper on ${zookeeperFollower} and copy its files`, [
-        ...stopAndCopyParts('zookeeper', zookeeperFollower, masterNames, timing.cluster),
+      stage('zookeeper', `Stop ZooKeeper on ${zookeeperFollowerName} and copy its files`, [
+        ...stopAndCopyParts('zookeeper', zookeeperFollowerName, masterNames, timing.cluster),
         exhibitorAllServingGate(masterNames, timing.master),
         zookeeperQuorumGate(masterNames, timing.master),
       ]),
-      stage('mesos', `Stop the Mesos master on ${mesosStandby} and copy its replicated logs`, [
-        ...stopAndCopyParts('mesos-master', mesosStandby, masterNames, timing.cluster),
+      stage('mesos', `Stop the Mesos master on ${mesosStandbyName} and copy its replicated logs`, [
+        ...stopAndCopyParts('mesos-master', mesosStandbyName, masterNames, timing.cluster),
         registrarRecoveredGate('All masters have recovered their registrar log', masterNames, timing.master),
         oneMesosLeaderGate(masterNames, timing.master),
       ]),
       stage(
         'backup',
         'Take the backup',
-        buildBackupSteps({ ...options, objects, absent: facts.holds.absent, method: 'stopped' }, timing.cluster),
+        buildBackupSteps({ ...options, objects, absent: clusterFacts.holds.absent, method: 'stopped' }, timing.cluster),
       ),
     ),
   }
@@ -88,26 +88,26 @@ const serviceNames: { readonly [S in ServiceStoppedForBackup]: string } = {
 
 function stopAndCopyParts(
   service: ServiceStoppedForBackup,
-  node: NodeName,
-  masters: readonly NodeName[],
-  timing: GateTiming,
+  nodeName: NodeName,
+  allMasterNames: readonly NodeName[],
+  gateTiming: GateTiming,
 ): readonly PlanPart<Action, Check>[] {
   const stepIdPrefix = service === 'zookeeper' ? 'zookeeper' : 'mesos'
-  const stoppedBlock: DuringBlock<Action, Check> = {
+  const stopCopyStartBlock: DuringBlock<Action, Check> = {
     kind: 'during',
     id: `${stepIdPrefix}/down`,
-    title: `${serviceNames[service]} on ${node} is stopped`,
-    open: step(`${stepIdPrefix}/copy`, `Stop ${serviceNames[service]} on ${node}, copy its files, start it again`, {
+    title: `${serviceNames[service]} on ${nodeName} is stopped`,
+    open: step(`${stepIdPrefix}/copy`, `Stop ${serviceNames[service]} on ${nodeName}, copy its files, start it again`, {
       do: 'copy-stopped',
-      node,
+      node: nodeName,
       service,
     }),
     parts: [],
-    close: step(`${stepIdPrefix}/start`, `Make sure that ${serviceNames[service]} runs on ${node}`, {
+    close: step(`${stepIdPrefix}/start`, `Make sure that ${serviceNames[service]} runs on ${nodeName}`, {
       do: 'start-again',
-      node,
+      node: nodeName,
       service,
     }),
   }
-  return [otherMastersHealthyGate(node, masters, timing), stoppedBlock]
+  return [otherMastersHealthyGate(nodeName, allMasterNames, gateTiming), stopCopyStartBlock]
 }

@@ -51,46 +51,46 @@ export function buildNoQuorumBackupPlan(
 ): DcosPlan {
   const { cluster, members, tlsProblem } = facts
   const { lockFallback } = options
-  const zookeeperProblem = tlsProblem === undefined ? 'ZooKeeper has no quorum' : "ZooKeeper can't be asked"
+  const zookeeperProblemText = tlsProblem === undefined ? 'ZooKeeper has no quorum' : "ZooKeeper can't be asked"
   const nodeNoun = getClusterKindLabelsAndFeatures(facts).nodeNoun
-  const skippedItems = keepItemsSupportedByCluster(facts, skippedComponents)
+  const absentComponents = keepItemsSupportedByCluster(facts, skippedComponents)
   const readableMembers = members.filter(hasReadableMemberDisk)
-  const [bestMember, ...otherMembers] = readableMembers
+  const [newestDataMember, ...otherReadableMembers] = readableMembers
   const unreadableMembers = members.flatMap(member => (hasReadableMemberDisk(member) ? [] : [member]))
   const masterNames = members.map(({ name }) => name).toSorted(compareNamesNaturally)
-  const absent = [...skippedItems, ...unreadableMembers.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
+  const absent = [...absentComponents, ...unreadableMembers.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
   const objects = keepItemsSupportedByCluster(facts, listOfflineObjects(readableMembers))
   const isLockRiskAccepted = isAccepted(options.accepted, 'no-majority-lock')
   const lockNote = isLockRiskAccepted
     ? `No lock protects this backup, because too few ${nodeNoun}s can be reached. You accepted that.`
     : `A lock on the ${nodeNoun}s' disks keeps other runs out.`
-  const reportNotes =
-    skippedItems.length === 0
+  const notIncludedNotes =
+    absentComponents.length === 0
       ? []
-      : [`Not included: ${formatFullList(skippedItems.map(({ what }) => what))}, because ZooKeeper has no quorum.`]
+      : [`Not included: ${formatFullList(absentComponents.map(({ what }) => what))}, because ZooKeeper has no quorum.`]
   return {
     format: 1,
     runbook: 'backup',
     lock: lockFallback ? 'none' : 'reading-without-zookeeper',
     onFailure: 'end',
     cluster,
-    title: `Back up ${cluster.name} to ${options.store} from the ${nodeNoun}s' disks: ${zookeeperProblem}`,
+    title: `Back up ${cluster.name} to ${options.store} from the ${nodeNoun}s' disks: ${zookeeperProblemText}`,
     ...toNoteFields([
       ...(tlsProblem === undefined ? [] : [`${tlsProblem}.`]),
-      ...(bestMember ? [formatSourceChoice(bestMember, otherMembers)] : []),
+      ...(newestDataMember ? [formatSourceChoice(newestDataMember, otherReadableMembers)] : []),
       ...unreadableMembers.map(({ name, why }) => `${name} can't be read: ${why}`),
-      ...reportNotes,
+      ...notIncludedNotes,
       `The last transactions may not have been committed. The manifest says whether a majority of the ${nodeNoun}s has them.`,
       lockFallback ? formatLockFallbackNote(lockFallback) : lockNote,
       stopNote('Nothing is started or stopped.'),
     ]),
-    ...(reportNotes.length > 0 && { reportNotes }),
+    ...(notIncludedNotes.length > 0 && { reportNotes: notIncludedNotes }),
     accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check what can be copied', [
         gate(
           'zookeeper-at-rest',
-          `${zookeeperProblem}, and its files can be read on a ${nodeNoun}`,
+          `${zookeeperProblemText}, and its files can be read on a ${nodeNoun}`,
           { ask: 'zookeeper-at-rest', masters: masterNames },
           timing,
         ),
@@ -105,21 +105,21 @@ function formatSourceChoice(
   otherMembers: readonly MemberWithReadableDisk[],
 ): string {
   const behind = otherMembers.map(other => `${other.name}: epoch ${other.epoch}, zxid 0x${other.lastZxid.toString(16)}`)
-  const othersText = behind.length > 0 ? ` (${behind.join('; ')})` : ''
-  return `${name} has the newest data: epoch ${epoch}, zxid 0x${lastZxid.toString(16)}${othersText}.`
+  const otherMembersZxidsText = behind.length > 0 ? ` (${behind.join('; ')})` : ''
+  return `${name} has the newest data: epoch ${epoch}, zxid 0x${lastZxid.toString(16)}${otherMembersZxidsText}.`
 }
 
 function listOfflineObjects(
   readableMembers: readonly MemberWithReadableDisk[],
 ): readonly WithRequiredClusterFeature<PlannedBackupObject>[] {
-  const [bestNode, ...otherNodes] = readableMembers.map(({ name }) => name)
+  const [bestNode, ...fallbackNodeNames] = readableMembers.map(({ name }) => name)
   if (bestNode === undefined) return []
-  const fallbacks = otherNodes.length > 0 ? { orElse: otherNodes } : {}
+  const orElseField = fallbackNodeNames.length > 0 ? { orElse: fallbackNodeNames } : {}
   return [
-    { name: 'zookeeper/files.tar', what: 'zookeeper-files-at-rest', from: bestNode, ...fallbacks },
-    { name: `replicated-log/${bestNode}.tar`, what: 'replicated-logs', from: bestNode, ...fallbacks, needs: 'mesos' },
-    ...[bestNode, ...otherNodes]
+    { name: 'zookeeper/files.tar', what: 'zookeeper-files-at-rest', from: bestNode, ...orElseField },
+    { name: `replicated-log/${bestNode}.tar`, what: 'replicated-logs', from: bestNode, ...orElseField, needs: 'mesos' },
+    ...[bestNode, ...fallbackNodeNames]
       .toSorted(compareNamesNaturally)
-      .map((name): PlannedBackupObject => ({ name: `nodes/${name}.tar`, what: 'node-files', from: name })),
+      .map((nodeName): PlannedBackupObject => ({ name: `nodes/${nodeName}.tar`, what: 'node-files', from: nodeName })),
   ]
 }

@@ -70,48 +70,48 @@ type OnlineBackupMethod = Exclude<BackupMethod, 'stopped'>
 export function buildOnlineBackupPlan(
   facts: ClusterFactsForBackup,
   options: OnlineBackupOptions & { readonly unavailable?: readonly UnavailableMaster[] },
-  timing: GateTiming,
+  gateTiming: GateTiming,
 ): DcosPlan {
   const { method, unavailable = [] } = options
-  const liveNodes = [...facts.masters, ...unavailable.filter(({ isInQuorum }) => isInQuorum)].map(({ name }) => name)
+  const quorumNodes = [...facts.masters, ...unavailable.filter(({ isInQuorum }) => isInQuorum)].map(({ name }) => name)
   const missingPartNotes = listMissingLeaderData(facts, unavailable).map(
     ({ what, why }) => `Not included: ${what}, because ${why}.`,
   )
   return buildOnlinePlan(
-    { cluster: facts.cluster, liveNodes, unavailable, missingPartNotes },
+    { cluster: facts.cluster, liveNodes: quorumNodes, unavailable, missingPartNotes },
     { ...options, ...planContents(facts, method, unavailable) },
-    timing,
+    gateTiming,
   )
 }
 
 export function buildEnsembleBackupPlan(
   { cluster, from, orElse, uncopyableMembers = [], unavailable }: EnsembleBackupSources,
   options: OnlineBackupOptions,
-  timing: GateTiming,
+  gateTiming: GateTiming,
 ): DcosPlan {
-  const liveNodes = [from, ...orElse, ...uncopyableMembers]
-  const reachedNodes = [...liveNodes, ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => name)]
+  const liveMemberNames = [from, ...orElse, ...uncopyableMembers]
+  const reachedNodes = [...liveMemberNames, ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => name)]
   const backupObjects = [
     planZookeeperBackupObject(options.method, { from, orElse }),
     ...reachedNodes.toSorted(compareNamesNaturally).map(nodeFilesObject),
   ]
   return buildOnlinePlan(
-    { cluster, liveNodes, unavailable, missingPartNotes: [] },
+    { cluster, liveNodes: liveMemberNames, unavailable, missingPartNotes: [] },
     { ...options, objects: backupObjects, absent: listUnreachableFiles(unavailable) },
-    timing,
+    gateTiming,
   )
 }
 
 export function buildConnectionStringBackupPlan(
   { cluster, from, orElse, unavailable }: EnsembleBackupSources,
   options: Omit<OnlineBackupOptions, 'method'>,
-  timing: GateTiming,
+  gateTiming: GateTiming,
 ): DcosPlan {
   const backupObjects = [planZookeeperBackupObject('api', { from, orElse })]
   return buildOnlinePlan(
     { cluster, liveNodes: [from, ...orElse], unavailable, missingPartNotes: [] },
     { ...options, method: 'api', isWithoutSsh: true, objects: backupObjects, absent: [] },
-    timing,
+    gateTiming,
   )
 }
 
@@ -164,8 +164,8 @@ function preferMajoritySources(object: PlannedBackupObject, comparison: MemberCo
   return { ...object, from: sourceNode, orElse: fallbacks }
 }
 
-const formatSourceNote = (comparison: MemberComparison): string =>
-  `ZooKeeper's members disagree: ${formatDisagreement(comparison)}. ${comparison.hasMajority ? 'The data of the majority is copied' : 'The backup is taken all the same, and marked'}.`
+const formatSourceNote = (memberComparison: MemberComparison): string =>
+  `ZooKeeper's members disagree: ${formatDisagreement(memberComparison)}. ${memberComparison.hasMajority ? 'The data of the majority is copied' : 'The backup is taken all the same, and marked'}.`
 
 interface PlannedBackupContents {
   readonly objects: readonly PlannedBackupObject[]
@@ -178,12 +178,12 @@ interface PlannedBackupContents {
  */
 function planContents(
   facts: ClusterFactsForBackup,
-  method: OnlineBackupMethod,
+  backupMethod: OnlineBackupMethod,
   downMasters: readonly UnavailableMaster[],
 ): PlannedBackupContents {
   return {
     objects: [
-      ...planBackupObjects(facts, method),
+      ...planBackupObjects(facts, backupMethod),
       ...downMasters.filter(({ isReached }) => isReached).map(({ name }) => nodeFilesObject(name)),
     ],
     absent: [...facts.holds.absent, ...listMissingLeaderData(facts, downMasters), ...listUnreachableFiles(downMasters)],
@@ -206,12 +206,12 @@ function listMissingLeaderData(
   { leaderlessServices = [], servicesBehindLogin = [] }: ClusterFactsForBackup,
   downMasters: readonly UnavailableMaster[],
 ): readonly ComponentAbsentFromBackup[] {
-  const unreachedNodes = filterUnreachable(downMasters).map(({ name }) => name)
-  const unreachedLeaderReason = `the leader may be ${unreachedNodes.join(' or ')}, which can't be reached`
-  return leaderlessServices.map(service => ({
-    ...leaderOnlyData[service],
-    ...(unreachedNodes.length > 0 && { why: unreachedLeaderReason }),
-    ...(servicesBehindLogin.includes(service) && { why: 'the service requires a login' }),
+  const unreachedMasterNames = filterUnreachable(downMasters).map(({ name }) => name)
+  const unreachedLeaderReason = `the leader may be ${unreachedMasterNames.join(' or ')}, which can't be reached`
+  return leaderlessServices.map(leaderlessService => ({
+    ...leaderOnlyData[leaderlessService],
+    ...(unreachedMasterNames.length > 0 && { why: unreachedLeaderReason }),
+    ...(servicesBehindLogin.includes(leaderlessService) && { why: 'the service requires a login' }),
   }))
 }
 
@@ -244,11 +244,11 @@ const maxBackupAgeSeconds = 3600
 /** Returns the steps and gates that take and verify a backup. Shared by all runbooks that need one. */
 export function buildBackupSteps(
   options: BackupPlanOptions & PlannedBackupContents & { readonly method: BackupMethod },
-  timing: GateTiming,
+  gateTiming: GateTiming,
 ): readonly PlanPart<Action, Check>[] {
   const { store, encryption, method, objects, absent, mayLack } = options
   return [
-    storeWritableGate(store, timing),
+    storeWritableGate(store, gateTiming),
     step('take', `Back up to ${store}`, {
       do: 'take-backup',
       way: method,
@@ -262,7 +262,7 @@ export function buildBackupSteps(
       'fresh',
       'The backup was read back and verified',
       { ask: 'backup-fresh', atMost: maxBackupAgeSeconds },
-      timing,
+      gateTiming,
     ),
   ]
 }
@@ -297,11 +297,11 @@ function pickSourcesLeaderLast(rankedMasters: readonly MasterFacts[], service: S
  */
 export function planBackupObjects(
   { masters, holds, leaderlessServices = [] }: Omit<ClusterFactsForBackup, 'cluster'>,
-  method: OnlineBackupMethod,
+  backupMethod: OnlineBackupMethod,
 ): readonly PlannedBackupObject[] {
-  const rankedMasters = sortLeadersLast(masters)
-  const zookeeperSources = pickSourcesLeaderLast(rankedMasters, 'zookeeper')
-  const mesosLogSources = pickSourcesLeaderLast(rankedMasters, 'mesos')
+  const mastersLeadersLast = sortLeadersLast(masters)
+  const zookeeperSources = pickSourcesLeaderLast(mastersLeadersLast, 'zookeeper')
+  const mesosLogSources = pickSourcesLeaderLast(mastersLeadersLast, 'mesos')
   const mesos = masters.find(({ leads }) => leads.includes('mesos'))?.name
   const marathon = leaderlessServices.includes('marathon')
     ? undefined
@@ -309,38 +309,38 @@ export function planBackupObjects(
   if (!zookeeperSources || !mesosLogSources) return []
   const holders: { readonly [H in BackupSourceService]?: NodeName | undefined } = { mesos, marathon, ...holds.from }
   return [
-    planZookeeperBackupObject(method, zookeeperSources),
+    planZookeeperBackupObject(backupMethod, zookeeperSources),
     { name: `replicated-log/${mesosLogSources.from}.tar`, what: 'replicated-logs', ...mesosLogSources },
     ...backupObjectKinds.flatMap(({ kind: objectKind, place }): readonly PlannedBackupObject[] => {
       const sourceNode = place && holders[place.of]
       if (!place || sourceNode === undefined) return []
       const backupObject = { name: place.name, what: objectKind, from: sourceNode }
-      return [place.onAnyMaster ? withFallbackSources(backupObject, rankedMasters) : backupObject]
+      return [place.onAnyMaster ? withFallbackSources(backupObject, mastersLeadersLast) : backupObject]
     }),
     ...masters.map(({ name }) => nodeFilesObject(name)),
   ]
 }
 
 function withFallbackSources(object: PlannedBackupObject, rankedMasters: readonly MasterFacts[]): PlannedBackupObject {
-  const fallbackNodes = rankedMasters.map(({ name }) => name).filter(masterName => masterName !== object.from)
-  return fallbackNodes.length > 0 ? { ...object, orElse: fallbackNodes } : object
+  const fallbackMasterNames = rankedMasters.map(({ name }) => name).filter(masterName => masterName !== object.from)
+  return fallbackMasterNames.length > 0 ? { ...object, orElse: fallbackMasterNames } : object
 }
 
-const nodeFilesObject = (node: NodeName): PlannedBackupObject => ({
-  name: `nodes/${node}.tar`,
+const nodeFilesObject = (nodeName: NodeName): PlannedBackupObject => ({
+  name: `nodes/${nodeName}.tar`,
   what: 'node-files',
-  from: node,
+  from: nodeName,
 })
 
 export type BackupBeforeChange = BackupPlanOptions & PlannedBackupContents & { readonly method: 'files' }
 
 /** Returns the options of the backup that a run takes before it changes DC/OS. */
 export const planBackupBeforeChange = (
-  facts: ClusterFactsForBackup,
-  options: BackupPlanOptions,
+  clusterFacts: ClusterFactsForBackup,
+  backupPlanOptions: BackupPlanOptions,
 ): BackupBeforeChange => ({
-  ...options,
+  ...backupPlanOptions,
   method: 'files',
-  objects: planBackupObjects(facts, 'files'),
-  absent: facts.holds.absent,
+  objects: planBackupObjects(clusterFacts, 'files'),
+  absent: clusterFacts.holds.absent,
 })

@@ -7,7 +7,7 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { changeNote, lossNote, toNoteFields } from '../src/plan/notes.ts'
 
 export function buildCancelDeploymentPlan(
-  cluster: DcosPlan['cluster'],
+  clusterNameAndId: DcosPlan['cluster'],
   action: ActionOf<'cancel-deployment'>,
 ): DcosPlan {
   const appIdsText = formatShortList(action.changes.map(({ id }) => id))
@@ -19,7 +19,7 @@ export function buildCancelDeploymentPlan(
     // to end.
     lock: 'reading',
     onFailure: 'end',
-    cluster,
+    cluster: clusterNameAndId,
     title,
     ...toNoteFields([
       action.how === 'stop'

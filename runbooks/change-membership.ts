@@ -53,12 +53,12 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
   const [firstMove, lastMove] = [moves.at(0), moves.at(-1)]
   if (!firstMove || !lastMove) throw new Error('a change of members has at least one move')
   const { timeouts, newMachines, editsByNode, standaloneNode } = options
-  const oldNodes = listRunning(firstMove.before)
-  const newNodes = listRunning(applyMove(lastMove.before, lastMove))
+  const runningNodesBefore = listRunning(firstMove.before)
+  const runningNodesAfter = listRunning(applyMove(lastMove.before, lastMove))
   const isInMove = (moveKind: MembershipMove['kind'], node: NodeName) =>
     moves.some(move => move.kind === moveKind && move.nodes.includes(node))
-  const stoppingNodes = oldNodes.filter(node => isInMove('restart', node) || isInMove('retire', node))
-  const readyCheck = { ask: 'members-ready', members: stoppingNodes, room: 0, listsMayDiffer: true } as const
+  const stoppingNodes = runningNodesBefore.filter(node => isInMove('restart', node) || isInMove('retire', node))
+  const stopCheck = { ask: 'members-ready', members: stoppingNodes, room: 0, listsMayDiffer: true } as const
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'change-membership',
@@ -66,19 +66,19 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
     ...toNoteFields(options.notes),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
-        ...(stoppingNodes.length > 0 ? [gate('ready', 'ZooKeeper can be stopped', readyCheck, timeouts.cluster)] : []),
+        ...(stoppingNodes.length > 0 ? [gate('ready', 'ZooKeeper can be stopped', stopCheck, timeouts.cluster)] : []),
         ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
-      trialStage(oldNodes.filter(node => isInMove('restart', node)).map(node => ({ node }))),
+      trialStage(runningNodesBefore.filter(node => isInMove('restart', node)).map(node => ({ node }))),
       stage('backup', 'Take a backup', options.backupSteps),
       ...newMachines.map(newMachine => buildInstallStage(newMachine, options)),
-      ...moves.flatMap((move, index) => stageBuilders[move.kind](`${move.kind}-${index + 1}`, move, options)),
+      ...moves.flatMap((move, moveIndex) => stageBuilders[move.kind](`${move.kind}-${moveIndex + 1}`, move, options)),
       stage('after', 'Check the ensemble', [
         ...[...editsByNode.keys()]
           .filter(node => !isInMove('start', node) && node !== standaloneNode)
           .flatMap(node => editSteps(node, options)),
-        listsGate(newNodes, [lastMove.list], options),
-        inSyncGate(newNodes, lastMove.list, options),
+        listsGate(runningNodesAfter, [lastMove.list], options),
+        inSyncGate(runningNodesAfter, lastMove.list, options),
       ]),
     ),
   }
@@ -86,7 +86,7 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
 
 function buildInstallStage({ node, copy, install }: NewMachine, options: MembershipOptions): Stage<Action, Check> {
   const { donorNode, timeouts } = options
-  const filesCheck = { ask: 'machine-has-files', node, paths: copy.requiredFiles } as const
+  const requiredFilesCheck = { ask: 'machine-has-files', node, paths: copy.requiredFiles } as const
   return stage(`install-${node}`, `Set up ${node}`, [
     ...(install
       ? [
@@ -98,7 +98,7 @@ function buildInstallStage({ node, copy, install }: NewMachine, options: Members
     step('copy', `Copy the installation of ${donorNode}`, { do: 'copy-installation', node, donor: donorNode, copy }),
     ...omitFalse(
       copy.requiredFiles.length > 0 &&
-        gate('files', `${node} has the files that are not copied`, filesCheck, timeouts.cluster),
+        gate('files', `${node} has the files that are not copied`, requiredFilesCheck, timeouts.cluster),
     ),
   ])
 }
@@ -128,11 +128,11 @@ const stageBuilders: Record<
   reconfig: (stageId, move, options) => {
     const { nodes, list, before } = move
     // After an abandoned run, `before.list` may have the new server already.
-    const oldList = listLeaderLists(move).at(-1) ?? before.list
+    const oldServerList = listLeaderLists(move).at(-1) ?? before.list
     return [
       stage(stageId, `Change the list to ${describeList(list)}`, [
         canElectGate(nodes, list, options),
-        step('reconfig', 'Send reconfig', { do: 'reconfig', nodes, from: oldList, to: list }),
+        step('reconfig', 'Send reconfig', { do: 'reconfig', nodes, from: oldServerList, to: list }),
         listsGate(nodes, [list], options),
         inSyncGate(nodes, list, options),
       ]),
@@ -142,9 +142,9 @@ const stageBuilders: Record<
     nodes.map(node => {
       const remainingNodes = listRunning(before).filter(nodeName => listNames(list).includes(nodeName))
       const freedId = before.list.find(({ name }) => name === node)?.id ?? 0
-      const serverLists = before.listsByNode.get(remainingNodes[0] ?? '') ?? []
+      const remainingServerLists = before.listsByNode.get(remainingNodes[0] ?? '') ?? []
       return stage(`${stageId}-${node}`, `Retire ${node}`, [
-        listsGate(remainingNodes, serverLists, options),
+        listsGate(remainingNodes, remainingServerLists, options),
         ...omitFalse(
           !options.unreachableNodes.includes(node) &&
             step('retire', `Stop and disable ${node}`, { do: 'retire-server', node }),
@@ -185,15 +185,15 @@ function buildRestartStages(stageId: string, move: MembershipMove, options: Memb
     const restart = step('restart', `Restart ${node} if it leads`, restartAction)
     return stage(`${stageId}-${node}`, `Let another server than ${node} lead`, buildParts(node, restart, before.list))
   })
-  const lanes = move.nodes.map(node =>
+  const restartLanes = move.nodes.map(node =>
     lane(node, buildParts(node, step('restart', `Restart ${node}`, { do: 'set-server-list', node, list }), list)),
   )
-  const syncedNodes = nodes.filter(node => move.nodes.includes(node) || hasSameRole(move, node))
+  const nodesToCheckInSync = nodes.filter(node => move.nodes.includes(node) || hasSameRole(move, node))
   return [
     ...handOverStages,
     stage(stageId, isPromotion ? `Give ${move.nodes[0]} its role` : `Change the list to ${describeList(list)}`, [
-      rolling(`members-${stageId}`, 'Members', oneNodeAtATime('by-rank', timeouts.cluster), lanes),
-      ...(isPromotion ? [] : [inSyncGate(syncedNodes, list, options)]),
+      rolling(`members-${stageId}`, 'Members', oneNodeAtATime('by-rank', timeouts.cluster), restartLanes),
+      ...(isPromotion ? [] : [inSyncGate(nodesToCheckInSync, list, options)]),
     ]),
   ]
 }
@@ -218,8 +218,8 @@ const emptyGate = (gateId: string, node: NodeName, { timeouts }: MembershipOptio
   )
 
 const listsGate = (
-  nodes: readonly NodeName[],
-  lists: readonly ServerList[],
+  nodeNames: readonly NodeName[],
+  allowedServerLists: readonly ServerList[],
   { timeouts }: MembershipOptions,
 ): Gate<Check> =>
   forbidOverride(
@@ -227,7 +227,7 @@ const listsGate = (
     gate(
       'lists',
       'The servers have the lists of the plan',
-      { ask: 'servers-have-lists', nodes, lists },
+      { ask: 'servers-have-lists', nodes: nodeNames, lists: allowedServerLists },
       { ...timeouts.cluster, steady: 0 },
     ),
   )
@@ -240,10 +240,10 @@ const canElectGate = (nodes: readonly NodeName[], list: ServerList, { timeouts }
     { ...timeouts.cluster, steady: 0 },
   )
 
-const inSyncGate = (nodes: readonly NodeName[], list: ServerList, { timeouts }: MembershipOptions): Gate<Check> =>
+const inSyncGate = (nodes: readonly NodeName[], serverList: ServerList, { timeouts }: MembershipOptions): Gate<Check> =>
   gate(
     'in-sync',
     `${formatFullList(nodes)} are in sync, and have the same data`,
-    { ask: 'servers-in-sync', nodes, list },
+    { ask: 'servers-in-sync', nodes, list: serverList },
     { ...timeouts.master, every: 1 },
   )

@@ -31,7 +31,7 @@ export interface FrameworkCleanupOptions extends BasePlanOptions {
 }
 
 export function buildFrameworkCleanupPlan(
-  { name, frameworkKey: framework, agents, znodes }: FrameworkToCleanUp,
+  { name, frameworkKey, agents, znodes }: FrameworkToCleanUp,
   { cluster, masters, notes, accepted, timing }: FrameworkCleanupOptions,
 ): DcosPlan {
   return {
@@ -54,7 +54,7 @@ export function buildFrameworkCleanupPlan(
           .map(({ node, id, roles, volumes }) =>
             step(node, `Destroy its volumes on ${node}`, {
               do: 'destroy-volumes',
-              framework,
+              framework: frameworkKey,
               agent: id,
               roles,
               volumes,
@@ -65,14 +65,14 @@ export function buildFrameworkCleanupPlan(
         'reservations',
         'Free its reserved resources',
         agents.map(({ node, id, roles }) =>
-          step(node, `Free its resources on ${node}`, { do: 'unreserve', framework, agent: id, roles }),
+          step(node, `Free its resources on ${node}`, { do: 'unreserve', framework: frameworkKey, agent: id, roles }),
         ),
       ),
       // Delete the znodes last: while they exist, an operator can still identify the framework.
-      stage('znodes', 'Delete its znodes', znodes ? [deleteZnodesStep(framework, znodes)] : []),
+      stage('znodes', 'Delete its znodes', znodes ? [deleteZnodesStep(frameworkKey, znodes)] : []),
     ),
   }
 }
 
-const deleteZnodesStep = (framework: string, { path, upToZxid }: NonNullable<FrameworkToCleanUp['znodes']>) =>
-  step('delete', `Delete ${path}`, { do: 'delete-service-znodes', framework, path, upTo: upToZxid })
+const deleteZnodesStep = (frameworkKey: string, { path, upToZxid }: NonNullable<FrameworkToCleanUp['znodes']>) =>
+  step('delete', `Delete ${path}`, { do: 'delete-service-znodes', framework: frameworkKey, path, upTo: upToZxid })

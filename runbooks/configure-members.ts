@@ -38,10 +38,10 @@ interface ConfigureOptions extends MemberRolloutOptions {
 export function buildConfigurePlan(memberChanges: readonly MemberChanges[], options: ConfigureOptions): DcosPlan {
   const { cluster, timeouts, downState } = options
   const memberNames = memberChanges.map(({ node }) => node)
-  const commonFields = { ...buildCommonMemberPlanFields(options), runbook: 'configure-members' } as const
+  const commonPlanFields = { ...buildCommonMemberPlanFields(options), runbook: 'configure-members' } as const
   if (memberChanges.length === 0)
     return {
-      ...commonFields,
+      ...commonPlanFields,
       title: `Check ${cluster.name}, where no setting changes`,
       ...toNoteFields(options.notes),
       stages: nonEmptyStages(stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, timeouts)])),
@@ -54,11 +54,11 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
       changes: changes.map(settingChange => ({ ...settingChange, from: settingChange.to })),
     })
   // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
-  const downNodes = memberNames.filter(node => downState?.downNodes.includes(node))
-  const memberWork = memberChanges.map(member => ({
+  const downMembers = memberNames.filter(node => downState?.downNodes.includes(node))
+  const workPerMember = memberChanges.map(member => ({
     node: member.node,
     gates: [
-      ...(downNodes.length > 0 && !downNodes.includes(member.node) ? [trialStartGate([toTrial(member)])] : []),
+      ...(downMembers.length > 0 && !downMembers.includes(member.node) ? [trialStartGate([toTrial(member)])] : []),
       buildSettingsGate('as-planned', `Nobody else has changed these keys on ${member.node}`, member),
     ],
     restart: step('configure', `Configure ${member.node}`, { do: 'configure-member', ...member }),
@@ -69,19 +69,19 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
       ...(member.move && options.noUnitNodes.includes(member.node) ? [installZookeeperUnitStep(member.node)] : []),
     ],
   }))
-  const reportNotes = omitFalse(
+  const dataMoveNotes = omitFalse(
     memberChanges.some(({ move }) => move) &&
       'The data is copied. The old folders keep theirs as version-2.moved-*, for you to delete.',
     memberChanges.some(({ move }) => move && move.from.dataLogDir === move.to.dataDir) &&
       'Warning: with the old zoo.cfg, a server would start without its logs, and lose writes.',
   )
   return {
-    ...commonFields,
-    reportNotes,
+    ...commonPlanFields,
+    reportNotes: dataMoveNotes,
     title: `Configure ZooKeeper on ${formatFullList(memberNames)} of ${cluster.name}`,
     ...toNoteFields([
       ...describeChanges(memberChanges).map(changeNote),
-      ...reportNotes.map(changeNote),
+      ...dataMoveNotes.map(changeNote),
       ...options.notes,
       configManagementNote,
       ...buildMemberRolloutNotes(options),
@@ -92,12 +92,12 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
         membersReadyGate(memberNames, 0, timeouts),
         ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
-      trialStage(downNodes.length > 0 ? [] : memberChanges.map(toTrial)),
+      trialStage(downMembers.length > 0 ? [] : memberChanges.map(toTrial)),
       stage('backup', 'Take a backup', options.backup),
-      stage('members', `Configure ${rolloutOrderTitle}`, [buildMemberRollout(memberWork, options)]),
+      stage('members', `Configure ${rolloutOrderTitle}`, [buildMemberRollout(workPerMember, options)]),
       stage('after', 'Check the ensemble', [
         membersServeGate(memberNames, timeouts),
-        ...memberChanges.map(member => buildNewSettingsGate(`settings-of-${member.node}`, member)),
+        ...memberChanges.map(memberChange => buildNewSettingsGate(`settings-of-${memberChange.node}`, memberChange)),
       ]),
     ),
   }
@@ -111,13 +111,13 @@ const toTrial = ({ node, changes }: MemberChanges): MemberTrial => ({
 
 /** Members with the same change share a line. */
 function describeChanges(memberChanges: readonly MemberChanges[]): readonly string[] {
-  const nodeChanges = memberChanges.flatMap(({ node, changes }) =>
+  const nodeChangeTexts = memberChanges.flatMap(({ node, changes }) =>
     changes.map(({ key, from, to }) => ({
       node,
       changeText: `${to === null ? `No ${key}` : `${key}=${to}`} (${from === null ? 'new' : `was ${from}`})`,
     })),
   )
-  return [...Map.groupBy(nodeChanges, ({ changeText }) => changeText)].map(([text, group]) =>
+  return [...Map.groupBy(nodeChangeTexts, ({ changeText }) => changeText)].map(([text, group]) =>
     group.length === memberChanges.length ? text : `${text} on ${formatFullList(group.map(({ node }) => node))}`,
   )
 }

@@ -63,7 +63,7 @@ export interface DeployAppsOptions {
 
 export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], options: DeployAppsOptions): DcosPlan {
   const { cluster, runbook, title, sourceLabel, getSource, blueGreenById, mode, timeouts } = options
-  const rollBackField = options.rollsBackOnTimeout ? ({ rollBack: true } as const) : {}
+  const rollBackOnTimeoutField = options.rollsBackOnTimeout ? ({ rollBack: true } as const) : {}
   const { before = [], after = [], removed: removedGroups = [] } = options.groups ?? {}
   // Sort against all apps, because a dependency can lead through an app that doesn't change.
   const appsToDeploy = sortByDependencies(
@@ -71,28 +71,28 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
     comparedApps,
   )
   const appsToRemove = sortByDependencies(comparedApps.filter(app => shouldRemove(app, mode))).toReversed()
-  const deployedIds = { apps: getIds(appsToDeploy, 'app'), pods: getIds(appsToDeploy, 'pod') }
-  const settledGate = gate(
+  const appAndPodIdsToDeploy = { apps: getIds(appsToDeploy, 'app'), pods: getIds(appsToDeploy, 'pod') }
+  const appsRunningGate = gate(
     'settled',
     'All deployed apps and pods are running',
-    { ask: 'apps-settled', ...deployedIds },
+    { ask: 'apps-settled', ...appAndPodIdsToDeploy },
     timeouts.agent,
   )
   const { within } = timeouts.agent
-  const change = appsToDeploy.length + appsToRemove.length > 0
+  const hasWork = appsToDeploy.length + appsToRemove.length > 0
   return {
     ...resumablePlanFields(runbook, cluster),
     title,
     ...toNoteFields([
       ...omitFalse<Note>(
-        !change && before.length + after.length + removedGroups.length === 0 && changeNote('There is nothing to do.'),
+        !hasWork && before.length + after.length + removedGroups.length === 0 && changeNote('There is nothing to do.'),
       ),
       ...describeChanges(comparedApps, mode, sourceLabel),
       ...options.remarks,
     ]),
     accepted: options.risks,
     stages: nonEmptyStages(
-      stage('preflight', 'Check that Marathon is idle', change ? [noDeploymentsGate(timeouts.cluster)] : []),
+      stage('preflight', 'Check that Marathon is idle', hasWork ? [noDeploymentsGate(timeouts.cluster)] : []),
       stage(
         'groups',
         'Prepare groups',
@@ -114,7 +114,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
               source: getSource(id),
               was: status === 'missing' ? null : version,
               within,
-              ...rollBackField,
+              ...rollBackOnTimeoutField,
             }),
           ]
         }),
@@ -139,7 +139,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       stage(
         'afterwards',
         'Check that everything runs',
-        change ? [noDeploymentsGate(timeouts.cluster), settledGate] : [],
+        hasWork ? [noDeploymentsGate(timeouts.cluster), appsRunningGate] : [],
       ),
     ),
   }
@@ -147,11 +147,11 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
 
 function groupStep({ isNew, ...group }: MarathonGroupChange, timeoutSeconds: number) {
   const { id, enforceRole, dependencies } = group
-  const settingTexts = omitFalse(
+  const groupSettingTexts = omitFalse(
     enforceRole !== undefined && `enforceRole ${enforceRole}`,
     dependencies !== undefined && `depends on ${formatShortList(dependencies) || 'nothing'}`,
   )
-  return step(toPartId(id), [`${isNew ? 'Create' : 'Update'} the group ${id}`, ...settingTexts].join(', '), {
+  return step(toPartId(id), [`${isNew ? 'Create' : 'Update'} the group ${id}`, ...groupSettingTexts].join(', '), {
     do: 'put-group',
     ...group,
     within: timeoutSeconds,
@@ -171,48 +171,48 @@ const shouldDeploy = ({ status }: ComparedApp, restoreMode: RestoreMode): boolea
   status === 'missing' || (status === 'differs' && restoreMode !== 'merge')
 const shouldRemove = ({ status }: ComparedApp, mode: RestoreMode): boolean => status === 'surplus' && mode === 'mirror'
 
-const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readonly string[] =>
-  apps.filter(app => app.kind === kind).map(({ id }) => id)
+const getIds = (apps: readonly ComparedApp[], appOrPod: ComparedApp['kind']): readonly string[] =>
+  apps.filter(app => app.kind === appOrPod).map(({ id }) => id)
 
 /** Turns the app id `/shop/web` into the step id `shop/web`. The slash comes back when the stage's id is prefixed. */
 const toPartId = (appId: string): string => appId.slice(1)
 
-function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode, origin: string): readonly Note[] {
-  const withStatus = (wantedStatus: ComparedApp['status']) => comparedApps.filter(app => app.status === wantedStatus)
-  const missingApps = withStatus('missing')
-  const changedApps = withStatus('differs')
-  const surplusApps = withStatus('surplus')
-  const unchangedApps = withStatus('same')
-  const formatApps = (apps: readonly ComparedApp[]) =>
+function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode, sourceName: string): readonly Note[] {
+  const getByStatus = (wantedStatus: ComparedApp['status']) => comparedApps.filter(app => app.status === wantedStatus)
+  const missingApps = getByStatus('missing')
+  const changedApps = getByStatus('differs')
+  const surplusApps = getByStatus('surplus')
+  const unchangedApps = getByStatus('same')
+  const formatIdsWithInstances = (apps: readonly ComparedApp[]) =>
     formatShortList(apps.map(app => `${app.id} (${formatCount(app.instancesThen, 'instance')})`))
   const appsToDeploy = comparedApps.filter(app => shouldDeploy(app, mode))
   const appsToRemove = comparedApps.filter(app => shouldRemove(app, mode))
   const sumInstances = (apps: readonly ComparedApp[], countField: 'instancesNow' | 'instancesThen') =>
     apps.reduce((instanceTotal, app) => instanceTotal + app[countField], 0)
-  const instancesAfter =
+  const instanceCountAfter =
     sumInstances(comparedApps, 'instancesNow') -
     sumInstances([...appsToDeploy, ...appsToRemove], 'instancesNow') +
     sumInstances(appsToDeploy, 'instancesThen')
   return omitFalse<Note>(
-    missingApps.length > 0 && changeNote(`Will create: ${formatApps(missingApps)}.`),
+    missingApps.length > 0 && changeNote(`Will create: ${formatIdsWithInstances(missingApps)}.`),
     ...(mode === 'merge' ? [] : changedApps.map(describeUpdate).map(changeNote)),
     mode === 'merge' &&
       changedApps.length > 0 &&
-      `Different from ${origin}, and kept (--how overwrite would undo that): ${formatShortList(changedApps.map(app => `${app.id} (${formatChangedFields(app)})`))}.`,
+      `Different from ${sourceName}, and kept (--how overwrite would undo that): ${formatShortList(changedApps.map(app => `${app.id} (${formatChangedFields(app)})`))}.`,
     appsToRemove.length > 0 &&
       lossNote(
         `Will delete, with all tasks: ${formatShortList(appsToRemove.map(app => `${app.id} (${formatCount(app.instancesNow, 'instance')})`))}.`,
       ),
     surplusApps.length > appsToRemove.length &&
-      `Not in ${origin}, and kept (--how mirror would delete them): ${formatShortList(surplusApps.map(({ id }) => id))}.`,
-    unchangedApps.length > 0 && `Same as in ${origin}: ${formatShortList(unchangedApps.map(({ id }) => id))}.`,
-    changeNote(`Instances: ${sumInstances(comparedApps, 'instancesNow')} now, ${instancesAfter} afterwards.`),
+      `Not in ${sourceName}, and kept (--how mirror would delete them): ${formatShortList(surplusApps.map(({ id }) => id))}.`,
+    unchangedApps.length > 0 && `Same as in ${sourceName}: ${formatShortList(unchangedApps.map(({ id }) => id))}.`,
+    changeNote(`Instances: ${sumInstances(comparedApps, 'instancesNow')} now, ${instanceCountAfter} afterwards.`),
     ...appsToDeploy.flatMap(app => (app.needs.length > 0 ? [`${app.id} needs ${app.needs.join('; ')}.`] : [])),
   )
 }
 
 function describeUpdate(app: ComparedApp): string {
-  const isOnlyScaled = app.fields.every(field => field === 'instances' || field === 'scaling')
+  const isOnlyScaled = app.fields.every(changedField => changedField === 'instances' || changedField === 'scaling')
   const taskFateText = isOnlyScaled
     ? 'running tasks are kept'
     : `${app.instancesNow === 1 ? 'its task is' : `its ${app.instancesNow} tasks are`} replaced`

@@ -30,13 +30,13 @@ interface ReplacedApp {
  * traffic under a temporary id, then replaces the old version under the app's own id, and takes the traffic back.
  */
 export function buildBlueGreenSteps(
-  { id, version, instancesNow, instancesThen: wantedInstances }: ReplacedApp,
-  source: AppDefinitionSource,
+  { id, version, instancesNow, instancesThen: wantedInstanceCount }: ReplacedApp,
+  newDefinitionSource: AppDefinitionSource,
   { canary, lbAppIds }: BlueGreenOptions,
   timing: GateTiming,
 ) {
   const nextAppId = getNextVersionAppId(id)
-  const part = (partName: string) => `${id.slice(1)}/${partName}`
+  const part = (partIdSuffix: string) => `${id.slice(1)}/${partIdSuffix}`
   const app = { kind: 'app', within: timing.within } as const
   const buildSettledGate = (name: string, appId: string) =>
     gate(part(name), `All instances of ${appId} are healthy`, { ask: 'apps-settled', apps: [appId], pods: [] }, timing)
@@ -53,8 +53,8 @@ export function buildBlueGreenSteps(
       ...app,
       id: nextAppId,
       beside: id,
-      instances: canary ?? wantedInstances,
-      source,
+      instances: canary ?? wantedInstanceCount,
+      source: newDefinitionSource,
       was: version,
     }),
     buildSettledGate('started', nextAppId),
@@ -63,28 +63,28 @@ export function buildBlueGreenSteps(
       : [
           buildTrafficGate('canary', nextAppId, canary, null),
           canaryDecisionGate(part('decision'), id, canary, instancesNow),
-          step(part('all'), `Start all ${wantedInstances} instances of ${nextAppId}`, {
+          step(part('all'), `Start all ${wantedInstanceCount} instances of ${nextAppId}`, {
             do: 'scale-app',
             ...app,
             id: nextAppId,
-            instances: wantedInstances,
+            instances: wantedInstanceCount,
             was: null,
           }),
           buildSettledGate('all-started', nextAppId),
         ]),
-    buildTrafficGate('moved', nextAppId, wantedInstances, id),
+    buildTrafficGate('moved', nextAppId, wantedInstanceCount, id),
     step(part('stop'), `Stop the old version of ${id}`, { do: 'scale-app', ...app, id, instances: 0, was: version }),
     step(part('replace'), `Start the new version as ${id}`, {
       do: 'put-app',
       ...app,
       id,
-      source,
+      source: newDefinitionSource,
       was: version,
       rollBack: true,
       after: nextAppId,
     }),
     buildSettledGate('replaced', id),
-    buildTrafficGate('moved-back', id, wantedInstances, nextAppId),
+    buildTrafficGate('moved-back', id, wantedInstanceCount, nextAppId),
     step(part('remove'), `Delete ${nextAppId}`, { do: 'remove-app', ...app, id: nextAppId, was: null }),
   ]
 }
@@ -102,11 +102,11 @@ const buildMarathonLbTrafficCheck = (
 /**
  * Returns the gate that waits for the operator to accept the canary. The gate is checked only once, without polling.
  */
-const canaryDecisionGate = (gateId: string, appId: string, instances: number, totalInstances: number): Gate<Check> =>
+const canaryDecisionGate = (gateId: string, appId: string, instances: number, oldInstanceCount: number): Gate<Check> =>
   gate(
     gateId,
     `Pause until you decide whether the new version of ${appId} replaces the old one`,
-    { ask: 'operator-agrees', app: appId, canary: getNextVersionAppId(appId), instances, of: totalInstances },
+    { ask: 'operator-agrees', app: appId, canary: getNextVersionAppId(appId), instances, of: oldInstanceCount },
     { within: 0, every: 1, steady: 0 },
   )
 
@@ -129,7 +129,7 @@ export interface AppRollbackOptions {
 export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
   const { cluster, app: id, version, instances, nextHasTraffic, balancerAppIds, timing } = options
   const nextAppId = getNextVersionAppId(id)
-  const appFields = { kind: 'app', within: timing.within } as const
+  const actionFields = { kind: 'app', within: timing.within } as const
   const buildHealthyGate = () =>
     gate('healthy', `All instances of ${id} are healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, timing)
   return {
@@ -142,7 +142,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
     accepted: [],
     stages: nonEmptyStages(
       stage('old-version', 'Start the old version where it was stopped', [
-        step('return', `Return ${id} to version ${version}`, { do: 'return-to-version', ...appFields, id, version }),
+        step('return', `Return ${id} to version ${version}`, { do: 'return-to-version', ...actionFields, id, version }),
         buildHealthyGate(),
       ]),
       stage('new-version', 'Remove the new version', [
@@ -150,7 +150,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
           ? [
               step('one', `Keep one instance of ${nextAppId}, so that the others of ${id} get traffic`, {
                 do: 'scale-app',
-                ...appFields,
+                ...actionFields,
                 id: nextAppId,
                 instances: 1,
                 was: null,
@@ -163,7 +163,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
               ),
             ]
           : []),
-        step('remove', `Delete ${nextAppId}`, { do: 'remove-app', ...appFields, id: nextAppId, was: null }),
+        step('remove', `Delete ${nextAppId}`, { do: 'remove-app', ...actionFields, id: nextAppId, was: null }),
         buildHealthyGate(),
       ]),
     ),

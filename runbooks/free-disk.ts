@@ -34,12 +34,12 @@ const titles: Readonly<Record<DeletableDiskItemKind, string>> = {
 }
 
 export function buildFreeDiskPlan({ cluster, limits, nodes, notes, mayLackZookeeper }: FreeDiskOptions): DcosPlan {
-  const steps = deletableDiskItemKinds.flatMap(kind => {
-    const targets = nodes.flatMap(({ node, address, itemsByKind }) => {
-      const items = itemsByKind.get(kind) ?? []
-      return items.length > 0 ? [{ node, address, items }] : []
+  const deleteSteps = deletableDiskItemKinds.flatMap(kind => {
+    const nodeItems = nodes.flatMap(({ node, address, itemsByKind }) => {
+      const deletableItems = itemsByKind.get(kind) ?? []
+      return deletableItems.length > 0 ? [{ node, address, items: deletableItems }] : []
     })
-    return targets.length > 0 ? [step(kind, titles[kind], { do: 'free-disk', kind, limits, nodes: targets })] : []
+    return nodeItems.length > 0 ? [step(kind, titles[kind], { do: 'free-disk', kind, limits, nodes: nodeItems })] : []
   })
   return {
     format: 1,
@@ -50,6 +50,6 @@ export function buildFreeDiskPlan({ cluster, limits, nodes, notes, mayLackZookee
     title: `Free disk space on the nodes of ${cluster.name}`,
     ...toNoteFields(notes),
     accepted: [],
-    stages: nonEmptyStages(stage('delete', 'Delete unused files', steps)),
+    stages: nonEmptyStages(stage('delete', 'Delete unused files', deleteSteps)),
   }
 }

@@ -9,51 +9,51 @@ import type { Gate, GateTiming, NodeName } from '../src/plan/types.ts'
 type CheckGate = Gate<Check>
 type Masters = readonly NodeName[]
 
-export const exhibitorAllServingGate = (masters: Masters, timing: GateTiming): CheckGate =>
-  gate('all-serving', 'Exhibitor: every master is serving', { ask: 'all-serving', masters }, timing)
+export const exhibitorAllServingGate = (masterNames: Masters, timing: GateTiming): CheckGate =>
+  gate('all-serving', 'Exhibitor: every master is serving', { ask: 'all-serving', masters: masterNames }, timing)
 
-export const zookeeperQuorumGate = (masters: Masters, timing: GateTiming, downMasters: Masters = []): CheckGate =>
+export const zookeeperQuorumGate = (masterNames: Masters, timing: GateTiming, downMasters: Masters = []): CheckGate =>
   gate(
     'zookeeper-quorum',
     'ZooKeeper: one leader, all others follow',
-    { ask: 'zookeeper-quorum', masters, ...(downMasters.length > 0 && { unreached: downMasters }) },
+    { ask: 'zookeeper-quorum', masters: masterNames, ...(downMasters.length > 0 && { unreached: downMasters }) },
     timing,
   )
 
-export const oneMesosLeaderGate = (masters: Masters, timing: GateTiming): CheckGate =>
-  gate('one-mesos-leader', 'Mesos: one master leads', { ask: 'one-mesos-leader', masters }, timing)
+export const oneMesosLeaderGate = (masterNames: Masters, timing: GateTiming): CheckGate =>
+  gate('one-mesos-leader', 'Mesos: one master leads', { ask: 'one-mesos-leader', masters: masterNames }, timing)
 
 /** Checks that the masters have recovered their registrar logs. `title` should name those masters. */
-export const registrarRecoveredGate = (title: string, masters: Masters, timing: GateTiming): CheckGate =>
-  gate('registrar-recovered', title, { ask: 'registrar-recovered', masters }, timing)
+export const registrarRecoveredGate = (gateTitle: string, masterNames: Masters, timing: GateTiming): CheckGate =>
+  gate('registrar-recovered', gateTitle, { ask: 'registrar-recovered', masters: masterNames }, timing)
 
 /** Checks that Mesos can write to its registry, because a leader exits if a write fails. */
-export const mesosRegistryWritableGates = (masters: Masters, timing: GateTiming): readonly CheckGate[] => [
-  oneMesosLeaderGate(masters, timing),
-  registrarRecoveredGate('Mesos: registrar logs recovered', masters, timing),
+export const mesosRegistryWritableGates = (masterNames: Masters, timing: GateTiming): readonly CheckGate[] => [
+  oneMesosLeaderGate(masterNames, timing),
+  registrarRecoveredGate('Mesos: registrar logs recovered', masterNames, timing),
 ]
 
 /** Checks Mesos' masters and agents. `agents` names the agents that must be active, or is `all-known`. */
 export const mesosHealthyGates = (
-  masters: Masters,
+  masterNames: Masters,
   agents: readonly NodeName[] | 'all-known',
   timing: GateTiming,
-): readonly CheckGate[] => [...mesosRegistryWritableGates(masters, timing), agentsRegisteredGate(agents, timing)]
+): readonly CheckGate[] => [...mesosRegistryWritableGates(masterNames, timing), agentsRegisteredGate(agents, timing)]
 
-export const agentsRegisteredGate = (agents: readonly NodeName[] | 'all-known', timing: GateTiming): CheckGate =>
+export const agentsRegisteredGate = (wantedAgents: readonly NodeName[] | 'all-known', timing: GateTiming): CheckGate =>
   gate(
     'agents-registered',
-    agents === 'all-known' ? 'Mesos: every agent is active' : 'Mesos: every other agent is active',
-    { ask: 'agents-registered', wanted: agents },
+    wantedAgents === 'all-known' ? 'Mesos: every agent is active' : 'Mesos: every other agent is active',
+    { ask: 'agents-registered', wanted: wantedAgents },
     timing,
   )
 
 /** Returns the gate that checks all masters except `node`. No master may go down while another one is unhealthy. */
-export const otherMastersHealthyGate = (node: NodeName, masters: Masters, timing: GateTiming): CheckGate =>
+export const otherMastersHealthyGate = (excludedMaster: NodeName, masters: Masters, timing: GateTiming): CheckGate =>
   gate(
     'others-are-well',
     'All other masters are healthy',
-    { ask: 'others-are-well', node, others: masters.filter(master => master !== node) },
+    { ask: 'others-are-well', node: excludedMaster, others: masters.filter(master => master !== excludedMaster) },
     timing,
   )
 
@@ -66,8 +66,8 @@ export const mastersCanLeadGate = (masters: Masters, timing: GateTiming, stoppin
     { ...timing, steady: 0 },
   )
 
-export const marathonConnectedGate = (title: string, masters: Masters, timing: GateTiming): CheckGate =>
-  gate('marathon-connected', title, { ask: 'marathon-connected', masters }, timing)
+export const marathonConnectedGate = (gateTitle: string, masterNames: Masters, timing: GateTiming): CheckGate =>
+  gate('marathon-connected', gateTitle, { ask: 'marathon-connected', masters: masterNames }, timing)
 
 export const noDeploymentsGate = (timing: GateTiming): CheckGate =>
   gate('no-deployments', 'Marathon: no deployment is running', { ask: 'no-deployments' }, timing)
@@ -100,8 +100,8 @@ export const healthyAsBeforeGate = (
 export const clocksDisksAndDatabasesHealthyGate = (masters: Masters, timing: GateTiming): CheckGate =>
   gate('hosts-ready', 'Hosts: clocks, disks and databases are healthy', { ask: 'hosts-ready', masters }, timing)
 
-export const storeWritableGate = (store: string, timing: GateTiming): CheckGate =>
-  gate('store-writable', `${store} is writable`, { ask: 'store-writable', store }, timing)
+export const storeWritableGate = (storeLocation: string, timing: GateTiming): CheckGate =>
+  gate('store-writable', `${storeLocation} is writable`, { ask: 'store-writable', store: storeLocation }, timing)
 
 /**
  * Checks that an agent can start again as the same one. `version` is its DC/OS version afterwards; `reinstalls`
@@ -125,13 +125,13 @@ export const mastersCanStartGate = (
 /** Stands right before the step that writes, so that a resume asks it again. Returns no gate for no applications. */
 export function applicationsStoppedGates(applications: readonly StoppedApplication[], timing: GateTiming): CheckGate[] {
   if (applications.length === 0) return []
-  const applicationsText = formatFullList(applications.map(({ name }) => name))
-  const title = `${applicationsText} ${applications.length === 1 ? 'is' : 'are'} still stopped`
-  const check = { ask: 'applications-stopped', applications } as const
+  const applicationNamesText = formatFullList(applications.map(({ name }) => name))
+  const gateTitle = `${applicationNamesText} ${applications.length === 1 ? 'is' : 'are'} still stopped`
+  const stillStoppedCheck = { ask: 'applications-stopped', applications } as const
   return [
     forbidOverride(
       'the plan was made for the data of stopped servers',
-      gate('applications-stopped', title, check, { ...timing, steady: 0 }),
+      gate('applications-stopped', gateTitle, stillStoppedCheck, { ...timing, steady: 0 }),
     ),
   ]
 }
@@ -142,8 +142,8 @@ export const overlaySubnetsGate = (timing: GateTiming): CheckGate =>
 export const databasesReplicatedGate = (masters: Masters, timing: GateTiming): CheckGate =>
   gate('databases', 'Overlay log, CockroachDB and etcd have all copies', { ask: 'databases-healthy', masters }, timing)
 
-export const memberSyncedGate = (title: string, node: NodeName, peers: Masters, timing: GateTiming): CheckGate =>
-  gate('member-is-filled', title, { ask: 'member-is-filled', node, others: peers }, timing)
+export const memberSyncedGate = (gateTitle: string, node: NodeName, peers: Masters, timing: GateTiming): CheckGate =>
+  gate('member-is-filled', gateTitle, { ask: 'member-is-filled', node, others: peers }, timing)
 
-export const agentActiveGate = (gateId: string, node: NodeName, agentId: string, timing: GateTiming): CheckGate =>
-  gate(gateId, `${node} is active`, { ask: 'agent-standing', node, id: agentId, is: 'active' }, timing)
+export const agentActiveGate = (gateId: string, agentName: NodeName, agentId: string, timing: GateTiming): CheckGate =>
+  gate(gateId, `${agentName} is active`, { ask: 'agent-standing', node: agentName, id: agentId, is: 'active' }, timing)

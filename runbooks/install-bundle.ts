@@ -73,7 +73,7 @@ export const buildServeBundleSteps = ({ genconf, name }: BundleLocation): readon
 ]
 
 export const buildFinishUpgradePlan = (
-  cluster: DcosPlan['cluster'],
+  clusterNameAndId: DcosPlan['cluster'],
   bundle: BundleLocation,
   dcosVersion: string,
 ): DcosPlan => ({
@@ -82,8 +82,8 @@ export const buildFinishUpgradePlan = (
   // Take only the reading lock: a paused upgrade may be waiting for an agent to be replaced.
   lock: 'reading',
   onFailure: 'end',
-  cluster,
-  title: `Serve DC/OS ${dcosVersion} to new nodes of ${cluster.name}`,
+  cluster: clusterNameAndId,
+  title: `Serve DC/OS ${dcosVersion} to new nodes of ${clusterNameAndId.name}`,
   notes: [],
   accepted: [],
   stages: nonEmptyStages(stage('bundle', 'Exchange the files on the bootstrap host', buildServeBundleSteps(bundle))),

@@ -56,14 +56,14 @@ interface DcosMaintenanceOptions extends Omit<RollingDcosRestartOptions, 'agents
   readonly notes: readonly Note[]
 }
 
-export function buildDcosMaintenancePlan(maintenance: MaintenanceWork, options: DcosMaintenanceOptions): DcosPlan {
+export function buildDcosMaintenancePlan(maintenanceWork: MaintenanceWork, options: DcosMaintenanceOptions): DcosPlan {
   const { cluster, allMasters, otherAgents, marathon, timeouts } = options
   const { atMost, canaries, soak, failures } = options.agentLimits
-  const masters = sortLeadersLast(options.masters)
-  const masterNames = masters.map(({ name }) => name)
-  const agents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const masterLanes = masters.map(master => lane(master.name, buildMasterLane(master, maintenance, options)))
-  const agentLanes = agents.map(agent => lane(agent.name, buildAgentLane(agent, maintenance, options)))
+  const orderedMasters = sortLeadersLast(options.masters)
+  const masterNames = orderedMasters.map(({ name }) => name)
+  const agentsSortedByName = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
+  const masterLanes = orderedMasters.map(master => lane(master.name, buildMasterLane(master, maintenanceWork, options)))
+  const agentLanes = agentsSortedByName.map(agent => lane(agent.name, buildAgentLane(agent, maintenanceWork, options)))
   const agentRolloutRules = {
     order: 'as-listed',
     atMost,
@@ -75,25 +75,25 @@ export function buildDcosMaintenancePlan(maintenance: MaintenanceWork, options: 
   return {
     format: 1,
     runbook: 'maintain-nodes',
-    lock: masters.length > 0 ? chooseLockModeByMasterCount(allMasters) : 'changing',
+    lock: orderedMasters.length > 0 ? chooseLockModeByMasterCount(allMasters) : 'changing',
     onFailure: 'pause',
     cluster,
-    title: formatMaintenanceTitle(maintenance, cluster.name),
+    title: formatMaintenanceTitle(maintenanceWork, cluster.name),
     ...toNoteFields([
       ...options.notes,
-      ...buildMaintenanceWorkNotes(maintenance),
-      ...(masters.length > 0 ? buildMasterOrderNotes(masters, allMasters.length === 1, 'restarted') : []),
-      ...(agents.length > 0 ? describeAgents(options) : []),
-      ...(maintenance.command ? [wayBackNote("dcosctl can't undo what your command does.")] : []),
+      ...buildMaintenanceWorkNotes(maintenanceWork),
+      ...(orderedMasters.length > 0 ? buildMasterOrderNotes(orderedMasters, allMasters.length === 1, 'restarted') : []),
+      ...(agentsSortedByName.length > 0 ? describeAgents(options) : []),
+      ...(maintenanceWork.command ? [wayBackNote("dcosctl can't undo what your command does.")] : []),
     ]),
     accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the cluster is healthy', [
         ...clusterHealthyGates(allMasters, 'all-known', timeouts.cluster),
-        ...(masters.length > 0
+        ...(orderedMasters.length > 0
           ? [mastersCanStartGate('Every master can start again', masterNames, false, timeouts.cluster)]
           : []),
-        ...survivesRebootGates([...maintenance.versionsByNode.keys()], maintenance, timeouts.cluster),
+        ...survivesRebootGates([...maintenanceWork.versionsByNode.keys()], maintenanceWork, timeouts.cluster),
       ]),
       stage('backup', 'Take a backup', options.backup),
       stage('masters', 'Maintain the masters one at a time, leaders last', [
@@ -101,42 +101,42 @@ export function buildDcosMaintenancePlan(maintenance: MaintenanceWork, options: 
       ]),
       stage('agents', 'Maintain the agents', [rolling('agents', 'Agents', agentRolloutRules, agentLanes)]),
       stage('after', 'Compare with the cluster before', [
-        healthyAsBeforeGate(agents, marathon, timeouts.agent, { otherAgents }),
+        healthyAsBeforeGate(agentsSortedByName, marathon, timeouts.agent, { otherAgents }),
       ]),
     ),
   }
 }
 
-const commandStep = (node: NodeName, command: InstallCommand): Step<Action> =>
-  step('command', `Patch ${node}`, { do: 'run-command', node, ...command })
+const commandStep = (nodeName: NodeName, patchCommand: InstallCommand): Step<Action> =>
+  step('command', `Patch ${nodeName}`, { do: 'run-command', node: nodeName, ...patchCommand })
 
 function dockerGate({ name: node, version }: NodeWithVersion, work: MaintenanceWork, timing: GateTiming): Gate<Check> {
-  const check = { ask: 'docker-supported', node, version, before: work.versionsByNode.get(node) ?? {} } as const
-  return gate('docker', `DC/OS supports the Docker on ${node}`, check, { ...timing, steady: 0 })
+  const dockerCheck = { ask: 'docker-supported', node, version, before: work.versionsByNode.get(node) ?? {} } as const
+  return gate('docker', `DC/OS supports the Docker on ${node}`, dockerCheck, { ...timing, steady: 0 })
 }
 
 function buildMasterLane(master: NodeWithVersion, work: MaintenanceWork, options: DcosMaintenanceOptions): LaneParts {
-  const { name: node, version } = master
+  const { name: masterName, version } = master
   const { allMasters, timeouts } = options
-  const wrapInGates = (outageStep: Step<Action>): LaneParts =>
+  const wrapInMasterGates = (outageStep: Step<Action>): LaneParts =>
     buildMasterParts(
-      node,
+      masterName,
       allMasters,
       'all-known',
       { step: () => outageStep, version: () => version, isReinstall: false },
       timeouts,
     )
   const rebootParts = [
-    ...survivesRebootGates([node], work, timeouts.cluster),
-    ...wrapInGates(rebootStep(node, work)),
+    ...survivesRebootGates([masterName], work, timeouts.cluster),
+    ...wrapInMasterGates(rebootStep(masterName, work)),
     databasesReplicatedGate(allMasters, timeouts.master),
   ]
   return [
     ...(work.command
-      ? [...wrapInGates(commandStep(node, work.command)), dockerGate(master, work, timeouts.cluster)]
+      ? [...wrapInMasterGates(commandStep(masterName, work.command)), dockerGate(master, work, timeouts.cluster)]
       : []),
     ...(work.reboot === 'never' ? [] : aroundReboot(rebootParts)),
-    hostChangesGate(node, work, timeouts.cluster),
+    hostChangesGate(masterName, work, timeouts.cluster),
   ]
 }
 
@@ -204,16 +204,16 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
 }
 
 function describeAgents({ agents, tasksFate }: DcosMaintenanceOptions): readonly Note[] {
-  const workloadsText = formatShortList([...new Set(agents.flatMap(agent => agent.workloads))])
-  const deactivatedNames = agents.filter(isAgentDeactivated).map(({ name }) => name)
+  const workloadNamesText = formatShortList([...new Set(agents.flatMap(agent => agent.workloads))])
+  const deactivatedAgentNames = agents.filter(isAgentDeactivated).map(({ name }) => name)
   const noteByTasksFate = {
     drained: 'Each agent is drained, so its tasks end and start again elsewhere.',
     kept: 'The agents are not drained. Their tasks keep running, unless your command ends them.',
-    ended: `Before DC/OS 2.0, Mesos can't drain. Each reboot ends the tasks on that agent${workloadsText && `: ${workloadsText}`}.`,
+    ended: `Before DC/OS 2.0, Mesos can't drain. Each reboot ends the tasks on that agent${workloadNamesText && `: ${workloadNamesText}`}.`,
   }
   return omitFalse<Note>(
     stopNote(noteByTasksFate[tasksFate]),
-    deactivatedNames.length > 0 &&
-      `Not activated afterwards, because not active now: ${formatShortList(deactivatedNames)}.`,
+    deactivatedAgentNames.length > 0 &&
+      `Not activated afterwards, because not active now: ${formatShortList(deactivatedAgentNames)}.`,
   )
 }

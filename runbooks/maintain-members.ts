@@ -43,7 +43,7 @@ interface MemberMaintenanceOptions extends MemberRolloutOptions {
 
 export function buildMemberMaintenancePlan(maintenance: MaintenanceWork, options: MemberMaintenanceOptions): DcosPlan {
   const { members, allMembers, timeouts } = options
-  const lanes = members.map(node => lane(node, buildLane(node, maintenance, options)))
+  const memberLanes = members.map(node => lane(node, buildLane(node, maintenance, options)))
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'maintain-nodes',
@@ -61,10 +61,10 @@ export function buildMemberMaintenancePlan(maintenance: MaintenanceWork, options
         ...survivesRebootGates(members, maintenance, timeouts.cluster),
         ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
-      trialStage(members.map(node => ({ node }))),
+      trialStage(members.map(memberName => ({ node: memberName }))),
       stage('backup', 'Take a backup', options.backup),
       stage('members', `Maintain ${rolloutOrderTitle}`, [
-        rolling('members', 'Members', oneNodeAtATime('by-rank', timeouts.cluster), lanes),
+        rolling('members', 'Members', oneNodeAtATime('by-rank', timeouts.cluster), memberLanes),
       ]),
       stage('after', 'Check the ensemble', members.length > 0 ? [membersServeGate(allMembers, timeouts)] : []),
     ),

@@ -25,30 +25,30 @@ export type LaneParts = readonly (Step<Action> | Gate<Check>)[]
 
 /** A node may go down twice, with the same gates. Those around its reboot get ids of their own. */
 export const aroundReboot = (laneParts: LaneParts): LaneParts =>
-  laneParts.map(part => (part.kind === 'gate' ? { ...part, id: `reboot-${part.id}` } : part))
+  laneParts.map(lanePart => (lanePart.kind === 'gate' ? { ...lanePart, id: `reboot-${lanePart.id}` } : lanePart))
 
-export function rebootStep(node: NodeName, { reboot, bootTimeoutSeconds }: MaintenanceWork): Step<Action> {
+export function rebootStep(nodeName: NodeName, { reboot, bootTimeoutSeconds }: MaintenanceWork): Step<Action> {
   const onlyIfNeeded = reboot === 'if-needed'
-  const title = `Reboot ${node}${onlyIfNeeded ? ' if it needs that' : ''}`
-  return step('reboot', title, { do: 'reboot-node', node, onlyIfNeeded, timeLimit: bootTimeoutSeconds })
+  const stepTitle = `Reboot ${nodeName}${onlyIfNeeded ? ' if it needs that' : ''}`
+  return step('reboot', stepTitle, { do: 'reboot-node', node: nodeName, onlyIfNeeded, timeLimit: bootTimeoutSeconds })
 }
 
 export function survivesRebootGates(
-  nodes: readonly NodeName[],
-  work: MaintenanceWork,
+  nodeNames: readonly NodeName[],
+  maintenanceWork: MaintenanceWork,
   timing: GateTiming,
 ): Gate<Check>[] {
-  if (work.reboot === 'never' || nodes.length === 0) return []
-  const title = `${nodes.length === 1 ? nodes[0] : 'Each node'} will come back from a boot`
-  return [gate('comes-back', title, { ask: 'survives-reboot', nodes }, { ...timing, steady: 0 })]
+  if (maintenanceWork.reboot === 'never' || nodeNames.length === 0) return []
+  const gateTitle = `${nodeNames.length === 1 ? nodeNames[0] : 'Each node'} will come back from a boot`
+  return [gate('comes-back', gateTitle, { ask: 'survives-reboot', nodes: nodeNames }, { ...timing, steady: 0 })]
 }
 
-export function hostChangesGate(node: NodeName, work: MaintenanceWork, timing: GateTiming): Gate<Check> {
-  const versionsBefore = work.versionsByNode.get(node) ?? {}
+export function hostChangesGate(nodeName: NodeName, maintenanceWork: MaintenanceWork, timing: GateTiming): Gate<Check> {
+  const hostVersionsBefore = maintenanceWork.versionsByNode.get(nodeName) ?? {}
   return gate(
     'changes',
-    `${node} says what has changed`,
-    { ask: 'host-changes', node, before: versionsBefore },
+    `${nodeName} says what has changed`,
+    { ask: 'host-changes', node: nodeName, before: hostVersionsBefore },
     { ...timing, steady: 0 },
   )
 }

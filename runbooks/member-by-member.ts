@@ -58,34 +58,34 @@ export interface MemberWork {
 const maxPollSeconds = 1
 
 const memberServesGate = (
-  node: NodeName,
-  version: string | undefined,
+  memberName: NodeName,
+  expectedVersion: string | undefined,
   { master }: GateTimeouts,
-  unlessNoneServes: boolean,
+  passesIfNoneServes: boolean,
 ): Gate<Check> =>
   gate(
     'serves',
-    `${node} serves${version === undefined ? '' : ` with ${version},`} and has caught up${unlessNoneServes ? ', or there is no quorum yet' : ''}`,
+    `${memberName} serves${expectedVersion === undefined ? '' : ` with ${expectedVersion},`} and has caught up${passesIfNoneServes ? ', or there is no quorum yet' : ''}`,
     {
       ask: 'members-serve',
-      members: [node],
-      ...(version !== undefined && { version }),
-      ...(unlessNoneServes && { unlessNoneServes }),
+      members: [memberName],
+      ...(expectedVersion !== undefined && { version: expectedVersion }),
+      ...(passesIfNoneServes && { unlessNoneServes: passesIfNoneServes }),
     },
     { ...master, every: Math.min(master.every, maxPollSeconds) },
   )
 
 /** A trial is made once. It has half an hour to answer, and a shorter limit of its own. */
-export const trialStartGate = (trials: readonly MemberTrial[], version?: string): Gate<Check> =>
+export const trialStartGate = (memberTrials: readonly MemberTrial[], zookeeperVersion?: string): Gate<Check> =>
   gate(
     'trial',
-    `A copy of ${trials.length === 1 ? trials[0]?.node : 'each member'} starts${version === undefined ? '' : ` with ${version}`}, and serves its data`,
-    { ask: 'members-can-start', members: trials },
+    `A copy of ${memberTrials.length === 1 ? memberTrials[0]?.node : 'each member'} starts${zookeeperVersion === undefined ? '' : ` with ${zookeeperVersion}`}, and serves its data`,
+    { ask: 'members-can-start', members: memberTrials },
     { within: 0, every: 1800, steady: 0 },
   )
 
-export const trialStage = (trials: readonly MemberTrial[], version?: string): Stage<Action, Check> =>
-  stage('start', 'Start a trial copy of each member', trials.length > 0 ? [trialStartGate(trials, version)] : [])
+export const trialStage = (trials: readonly MemberTrial[], trialVersion?: string): Stage<Action, Check> =>
+  stage('start', 'Start a trial copy of each member', trials.length > 0 ? [trialStartGate(trials, trialVersion)] : [])
 
 /** What the operator's command needs in a step. */
 export interface InstallCommand {
@@ -94,14 +94,14 @@ export interface InstallCommand {
 }
 
 export const buildMemberRollout = (
-  memberWork: readonly MemberWork[],
+  workPerMember: readonly MemberWork[],
   options: MemberRolloutOptions,
 ): RollingPart<Action, Check> =>
   rolling(
     'members',
     'Members',
     oneNodeAtATime('by-rank', options.timeouts.cluster),
-    memberWork.map(member => lane(member.node, buildMemberParts(member, options, memberWork.length))),
+    workPerMember.map(member => lane(member.node, buildMemberParts(member, options, workPerMember.length))),
   )
 
 export function buildMemberParts(
@@ -115,11 +115,11 @@ export function buildMemberParts(
     mustStaySame = false,
     postParts = [],
   }: MemberWork,
-  { timeouts, accepted, standaloneZxid: zxid, downState }: MemberRolloutOptions,
-  memberCount: number,
+  { timeouts, accepted, standaloneZxid: zxidBefore, downState }: MemberRolloutOptions,
+  rolloutMemberCount: number,
 ): Parts {
   const noWait = { ...timeouts.cluster, within: 0 }
-  const sameTitle = mustStaySame ? `${node} is the same server as before` : `${node} is compared with what it was`
+  const compareTitle = mustStaySame ? `${node} is the same server as before` : `${node} is compared with what it was`
   return [
     ...preParts,
     ...gates,
@@ -142,39 +142,39 @@ export function buildMemberParts(
     ),
     ...(restart ? [restart] : []),
     ...afterRestartParts,
-    memberServesGate(node, expectedVersion, timeouts, downState?.noMemberServes === true && memberCount > 1),
-    ...(zxid === undefined
+    memberServesGate(node, expectedVersion, timeouts, downState?.noMemberServes === true && rolloutMemberCount > 1),
+    ...(zxidBefore === undefined
       ? []
-      : [gate('kept-data', `${node} still has its data`, { ask: 'server-kept-data', node, zxid }, noWait)]),
+      : [gate('kept-data', `${node} still has its data`, { ask: 'server-kept-data', node, zxid: zxidBefore }, noWait)]),
     ...postParts,
     ...(restart && !downState?.downNodes.includes(node)
-      ? [gate('same', sameTitle, { ask: 'same-server', node, onlyReports: !mustStaySame }, { ...noWait, steady: 0 })]
+      ? [gate('same', compareTitle, { ask: 'same-server', node, onlyReports: !mustStaySame }, { ...noWait, steady: 0 })]
       : []),
   ]
 }
 
 /** @param requiredKib the KiB that each needs beside its data */
 export const membersReadyGate = (
-  members: readonly NodeName[],
-  requiredKib: number,
+  memberNames: readonly NodeName[],
+  requiredFreeDiskKib: number,
   { cluster }: Pick<GateTimeouts, 'cluster'>,
 ): Gate<Check> =>
   gate(
     'ready',
     'ZooKeeper can be stopped and started, and has disk space',
-    { ask: 'members-ready', members, room: requiredKib },
+    { ask: 'members-ready', members: memberNames, room: requiredFreeDiskKib },
     cluster,
   )
 
 export const membersServeGate = (
-  members: readonly NodeName[],
+  memberNames: readonly NodeName[],
   { cluster }: Pick<GateTimeouts, 'cluster'>,
-  version?: string,
+  expectedVersion?: string,
 ): Gate<Check> =>
   gate(
     'all-serve',
-    `Every member serves${version === undefined ? '' : ` with ${version}`}, is in sync and has the same data`,
-    { ask: 'members-serve', members, ...(version !== undefined && { version }) },
+    `Every member serves${expectedVersion === undefined ? '' : ` with ${expectedVersion}`}, is in sync and has the same data`,
+    { ask: 'members-serve', members: memberNames, ...(expectedVersion !== undefined && { version: expectedVersion }) },
     cluster,
   )
 
@@ -199,24 +199,24 @@ export const configManagementNote = changeNote('If Ansible or Puppet writes zoo.
 
 export const rolloutOrderTitle = 'one at a time: observers, followers, the leader last'
 
-export const restartMemberStep = (node: NodeName): Step<Action> =>
-  step('restart', `Restart ${node}`, { do: 'restart-member', node })
+export const restartMemberStep = (memberName: NodeName): Step<Action> =>
+  step('restart', `Restart ${memberName}`, { do: 'restart-member', node: memberName })
 
-export const editClusterFileStep = (node: NodeName, edit: MemberEdit): Step<Action> =>
-  step(`file-${node}`, `Write ${node} into the cluster file`, { do: 'edit-cluster-file', node, edit })
+export const editClusterFileStep = (node: NodeName, memberEdit: MemberEdit): Step<Action> =>
+  step(`file-${node}`, `Write ${node} into the cluster file`, { do: 'edit-cluster-file', node, edit: memberEdit })
 
 export function buildMemberRestartPlan(
   memberNames: readonly NodeName[],
-  notes: readonly Note[],
+  planNotes: readonly Note[],
   options: MemberRolloutOptions,
   installCommand?: InstallCommand,
 ): DcosPlan {
   // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
-  const downNodes = memberNames.filter(node => options.downState?.downNodes.includes(node))
+  const downMemberNames = memberNames.filter(node => options.downState?.downNodes.includes(node))
   // Any version will do: the restart may be what puts other programs to use.
-  const memberWork = memberNames.map(node => ({
+  const workPerMember = memberNames.map(node => ({
     node,
-    gates: downNodes.length > 0 && !downNodes.includes(node) ? [trialStartGate([{ node }])] : [],
+    gates: downMemberNames.length > 0 && !downMemberNames.includes(node) ? [trialStartGate([{ node }])] : [],
     restart: installCommand
       ? step('install', `Update ${node}`, { do: 'run-install-command', node, ...installCommand })
       : restartMemberStep(node),
@@ -226,14 +226,14 @@ export function buildMemberRestartPlan(
     ...buildCommonMemberPlanFields(options),
     runbook: 'restart-members',
     title: `Restart ZooKeeper on ${formatFullList(memberNames)} of ${options.cluster.name}`,
-    ...toNoteFields([...notes, ...buildMemberRolloutNotes(options)]),
+    ...toNoteFields([...planNotes, ...buildMemberRolloutNotes(options)]),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
         membersReadyGate(memberNames, 0, options.timeouts),
         ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
-      trialStage(downNodes.length > 0 ? [] : memberNames.map(node => ({ node }))),
-      stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(memberWork, options)]),
+      trialStage(downMemberNames.length > 0 ? [] : memberNames.map(node => ({ node }))),
+      stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(workPerMember, options)]),
       stage('after', 'Check the ensemble', [membersServeGate(memberNames, options.timeouts)]),
     ),
   }

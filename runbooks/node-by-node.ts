@@ -40,8 +40,8 @@ export interface AgentRolloutLimits {
 
 /** The step that takes a node down and starts it again, and the version expected afterwards. */
 export interface PerNodeRolloutOperation {
-  step(node: NodeName): Step<Action>
-  version(node: NodeName): string
+  step(nodeName: NodeName): Step<Action>
+  version(nodeName: NodeName): string
   /** True if the step replaces /opt/mesosphere. */
   readonly isReinstall: boolean
   /** The digest of the DC/OS package ids that the node must have after a configuration change. */
@@ -53,13 +53,13 @@ export const chooseLockModeByMasterCount = (masters: readonly unknown[]): DcosPl
   masters.length === 1 ? 'changing-without-zookeeper' : 'changing'
 
 export const clusterHealthyGates = (
-  masters: readonly NodeName[],
-  wantedAgents: readonly NodeName[] | 'all-known',
+  masterNames: readonly NodeName[],
+  requiredActiveAgents: readonly NodeName[] | 'all-known',
   timing: GateTiming,
 ): readonly Gate<Check>[] => [
-  exhibitorAllServingGate(masters, timing),
-  zookeeperQuorumGate(masters, timing),
-  ...mesosHealthyGates(masters, wantedAgents, timing),
+  exhibitorAllServingGate(masterNames, timing),
+  zookeeperQuorumGate(masterNames, timing),
+  ...mesosHealthyGates(masterNames, requiredActiveAgents, timing),
   noDeploymentsGate(timing),
 ]
 
@@ -80,35 +80,35 @@ export const buildMasterRollout = (
 
 /** The step that takes a master down, with the gates before and after it. */
 export const buildMasterParts = (
-  node: NodeName,
+  masterName: NodeName,
   allMasters: readonly NodeName[],
-  activeAgents: readonly NodeName[] | 'all-known',
+  agentsActiveBefore: readonly NodeName[] | 'all-known',
   nodeOperation: PerNodeRolloutOperation,
   timeouts: GateTimeouts,
 ): readonly (Step<Action> | Gate<Check>)[] => [
-  otherMastersHealthyGate(node, allMasters, timeouts.cluster),
-  mastersCanLeadGate(allMasters, timeouts.cluster, node),
-  mastersCanStartGate(`${node} can start again`, [node], nodeOperation.isReinstall, timeouts.cluster),
-  nodeOperation.step(node),
+  otherMastersHealthyGate(masterName, allMasters, timeouts.cluster),
+  mastersCanLeadGate(allMasters, timeouts.cluster, masterName),
+  mastersCanStartGate(`${masterName} can start again`, [masterName], nodeOperation.isReinstall, timeouts.cluster),
+  nodeOperation.step(masterName),
   exhibitorAllServingGate(allMasters, timeouts.master),
-  registrarRecoveredGate(`${node} has recovered its registrar log`, [node], timeouts.master),
-  nodeHealthyGate(node, 'master', nodeOperation, timeouts.master),
+  registrarRecoveredGate(`${masterName} has recovered its registrar log`, [masterName], timeouts.master),
+  nodeHealthyGate(masterName, 'master', nodeOperation, timeouts.master),
   oneMesosLeaderGate(allMasters, timeouts.master),
-  marathonConnectedGate(`Marathon answers on ${node}, and can launch tasks`, [node], timeouts.master),
+  marathonConnectedGate(`Marathon answers on ${masterName}, and can launch tasks`, [masterName], timeouts.master),
   // Wait for the agents, which have to re-register with each new Mesos leader.
-  agentsRegisteredGate(activeAgents, timeouts.master),
+  agentsRegisteredGate(agentsActiveBefore, timeouts.master),
 ]
 
 export const buildAgentRollout = (
   agents: readonly { readonly name: NodeName; readonly id: string }[],
   /** The state of the apps before the run changes anything. */
-  appBaselines: readonly AppTaskCountBaseline[],
+  appTaskCountsBefore: readonly AppTaskCountBaseline[],
   taskFacts: TaskFacts,
   nodeOperation: PerNodeRolloutOperation,
   { atMost, canaries, soak, failures }: AgentRolloutLimits,
   timeouts: GateTimeouts,
 ): RollingPart<Action, Check> => {
-  const appsMissingTasks = listAppsMissingTasks(appBaselines)
+  const appsMissingTasks = listAppsMissingTasks(appTaskCountsBefore)
   return rolling(
     'agents',
     'Agents',
@@ -153,7 +153,7 @@ export function nodeHealthyGate(
   { version, packages }: Pick<PerNodeRolloutOperation, 'version' | 'packages'>,
   timing: GateTiming,
 ): Gate<Check> {
-  const checkFields = { node, role, version: version(node), ...(packages !== undefined && { packages }) }
-  const title = `${node} runs ${checkFields.version} and its checks pass`
-  return gate('node-is-well', title, { ask: 'node-is-well', ...checkFields }, timing)
+  const healthCheckFields = { node, role, version: version(node), ...(packages !== undefined && { packages }) }
+  const gateTitle = `${node} runs ${healthCheckFields.version} and its checks pass`
+  return gate('node-is-well', gateTitle, { ask: 'node-is-well', ...healthCheckFields }, timing)
 }

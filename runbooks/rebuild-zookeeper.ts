@@ -65,24 +65,24 @@ interface KindSpecifics {
 
 function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, prepareSteps }: KindSpecifics): DcosPlan {
   const { cluster, node, sourceNodes, minKib, notes, accepted, timeouts } = options
-  const masters = [node]
-  const sourcesText = formatFullList(sourceNodes)
+  const rebuiltNodeAsList = [node]
+  const sourceNodeNamesText = formatFullList(sourceNodes)
   const buildOthersInSyncGate = (gateId: string) =>
     forbidOverride(
       `${node} starts with nothing, so writes that only ${node} has would be lost`,
       gate(
         gateId,
-        `ZooKeeper is healthy and in sync on ${sourcesText}`,
+        `ZooKeeper is healthy and in sync on ${sourceNodeNamesText}`,
         { ask: 'others-can-fill', node, others: sourceNodes },
         timeouts.cluster,
       ),
     )
-  const swapBlock = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', { masters, timeouts })
+  const swapBlock = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', { masters: rebuiltNodeAsList, timeouts })
   return {
     ...resumablePlanFields(runbook, cluster),
     ...toNoteFields(notes),
     accepted,
-    title: `Rebuild ZooKeeper on ${node} in ${cluster.name} from ${sourcesText}`,
+    title: `Rebuild ZooKeeper on ${node} in ${cluster.name} from ${sourceNodeNamesText}`,
     stages: nonEmptyStages(
       stage('preflight', `Check that the other ${nodeNoun}s can do without ${node}`, [
         buildOthersInSyncGate('others-can-fill'),

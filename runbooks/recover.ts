@@ -72,29 +72,29 @@ const maxRegistrationBackoffSeconds = 60
 function onEachNode(
   stageId: string,
   stageTitle: string,
-  actions: readonly (Action & { readonly node: NodeName })[],
-  timing: GateTiming,
+  nodeActions: readonly (Action & { readonly node: NodeName })[],
+  patience: GateTiming,
   maxConcurrency = maxNodesAtOnce,
 ): Stage<Action, Check> {
-  const concurrency = Math.min(actions.length, maxConcurrency) || 1
-  const lanes = actions.map(action => lane(action.node, [step(stageId, stageTitle, action)]))
-  return stage(stageId, stageTitle, [rolling(stageId, stageTitle, nodesInParallel(concurrency, 0, timing), lanes)])
+  const concurrency = Math.min(nodeActions.length, maxConcurrency) || 1
+  const lanes = nodeActions.map(action => lane(action.node, [step(stageId, stageTitle, action)]))
+  return stage(stageId, stageTitle, [rolling(stageId, stageTitle, nodesInParallel(concurrency, 0, patience), lanes)])
 }
 
 export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
   const { cluster, title, summaryNotes, notes, accepted, version, packages, data, iam, calico, timeouts } = options
   const masters = options.holds.map(({ node }) => node)
-  const [firstMaster = ''] = masters
+  const [firstMasterName = ''] = masters
   const { frameworkId } = options.marathonCheck
   const addresses = options.formerAddresses
   const steady = Math.min(maxRegistrationBackoffSeconds, timeouts.master.within / 4)
   const lateAgentsTiming = { ...timeouts.cluster, within: timeouts.cluster.within + steady, steady }
   const buildNodeStage = (stageId: string, stageTitle: string, nodeActions: Parameters<typeof onEachNode>[2]) =>
     onEachNode(stageId, stageTitle, nodeActions, timeouts.cluster)
-  const buildReleaseActions = (services: readonly HeldService[]) =>
-    masters.map(node => ({ do: 'release-services', node, services }) as const)
+  const buildReleaseActions = (heldServices: readonly HeldService[]) =>
+    masters.map(node => ({ do: 'release-services', node, services: heldServices }) as const)
   // ZooKeeper comes last: a later recovery takes all data beside this cluster's ZooKeeper for this cluster's.
-  const dataKinds = [
+  const dataToPutInPlace = [
     { dataKind: 'replicated-log', dataLabel: "Mesos' logs", lay: data.mesosLogs },
     ...(data.etcdAction ? [{ dataKind: 'etcd', dataLabel: "etcd's data", lay: data.etcdAction } as const] : []),
     { dataKind: 'zookeeper', dataLabel: "ZooKeeper's data", lay: data.zookeeperAction },
@@ -125,8 +125,8 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
         masters.map(node => ({ do: 'prepare-data-folders', node, startsEmpty: options.startsEmpty }) as const),
       ),
       stage('data', 'Put the same data on every master', [
-        ...dataKinds.map(({ dataKind, dataLabel, lay }) => step(`${dataKind}/copy`, `Copy ${dataLabel}`, lay)),
-        ...dataKinds.map(({ dataKind, dataLabel }) =>
+        ...dataToPutInPlace.map(({ dataKind, dataLabel, lay }) => step(`${dataKind}/copy`, `Copy ${dataLabel}`, lay)),
+        ...dataToPutInPlace.map(({ dataKind, dataLabel }) =>
           step(`${dataKind}/switch`, `Switch to ${dataLabel}`, { do: 'put-data-in-place', what: dataKind, masters }),
         ),
       ]),
@@ -156,7 +156,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
       stage(
         'iam',
         'Restore the IAM database',
-        iam ? buildRestoreIamParts({ masters, node: firstMaster, source: iam, timeouts }) : [],
+        iam ? buildRestoreIamParts({ masters, node: firstMasterName, source: iam, timeouts }) : [],
       ),
       buildNodeStage('cluster-id', 'Put the old cluster id back where an agent has lost it', options.idResets),
       stage('agents', 'Wait for the agents', [

@@ -56,24 +56,24 @@ export function buildReinstallMasterPlan(
 ): DcosPlan {
   const { masters, installAction, timeouts } = options
   const { node } = installAction
-  const otherMasters = masters.filter(master => master !== node)
+  const otherMasterNames = masters.filter(masterName => masterName !== node)
   const otherMasterGates = [
     ...[
       gate(
         'others-can-fill',
         'ZooKeeper: the other masters are in sync',
-        { ask: 'others-can-fill', node, others: otherMasters },
+        { ask: 'others-can-fill', node, others: otherMasterNames },
         timeouts.cluster,
       ),
-      registrarRecoveredGate('Mesos: the other masters have their registrar logs', otherMasters, timeouts.cluster),
+      registrarRecoveredGate('Mesos: the other masters have their registrar logs', otherMasterNames, timeouts.cluster),
     ].map(gate => forbidOverride(`${node} may start with nothing, and could outvote the last copy of the data`, gate)),
     gate(
       'databases',
       'Their other databases are healthy',
-      { ask: 'databases-healthy', masters: otherMasters },
+      { ask: 'databases-healthy', masters: otherMasterNames },
       timeouts.cluster,
     ),
-    mastersCanLeadGate(otherMasters, timeouts.cluster, node),
+    mastersCanLeadGate(otherMasterNames, timeouts.cluster, node),
   ]
   return buildPlan(
     options,
@@ -86,7 +86,7 @@ export function buildReinstallMasterPlan(
     stage('install', 'Install DC/OS', [installStep(options)]),
     stage('after', `Check that ${node} is a full member again`, [
       exhibitorAllServingGate(masters, timeouts.master),
-      memberSyncedGate(`ZooKeeper on ${node} is in sync`, node, otherMasters, timeouts.master),
+      memberSyncedGate(`ZooKeeper on ${node} is in sync`, node, otherMasterNames, timeouts.master),
       registrarRecoveredGate(`${node} has recovered its registrar log`, [node], timeouts.master),
       healthyGate(options, 'master'),
       oneMesosLeaderGate(masters, timeouts.master),
@@ -155,10 +155,10 @@ export function buildReinstallAgentPlan(
             agentActiveGate('active', node, activeId, timeouts.agent),
           ]
         : []),
-      ...oldAgentIds.map(oldId =>
-        step(`forget-${oldId}`, `Forget its old id ${oldId}`, {
+      ...oldAgentIds.map(oldAgentId =>
+        step(`forget-${oldAgentId}`, `Forget its old id ${oldAgentId}`, {
           do: 'mark-agent-gone',
-          id: oldId,
+          id: oldAgentId,
           host: { node, address },
           mayReturn: false,
         }),

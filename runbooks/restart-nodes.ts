@@ -45,42 +45,42 @@ export interface RollingDcosRestartOptions {
 
 export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions): DcosPlan {
   const { cluster, allMasters, otherAgents, marathon, tasks, timeouts } = options
-  const masters = sortLeadersLast(options.masters)
-  const masterNames = masters.map(({ name }) => name)
-  const agents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const versionByNode = new Map([...masters, ...agents].map(({ name, version }) => [name, version]))
-  const nodeNames = [...versionByNode.keys()].toSorted(compareNamesNaturally)
-  const buildOperation = (role: NodeRole): PerNodeRolloutOperation => ({
-    step: node => step('restart', `Restart ${node}`, { do: 'restart-node', node, role }),
+  const sortedMasters = sortLeadersLast(options.masters)
+  const masterNames = sortedMasters.map(({ name }) => name)
+  const sortedAgents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
+  const versionByNode = new Map([...sortedMasters, ...sortedAgents].map(({ name, version }) => [name, version]))
+  const restartedNodeNames = [...versionByNode.keys()].toSorted(compareNamesNaturally)
+  const buildOperation = (nodeRole: NodeRole): PerNodeRolloutOperation => ({
+    step: node => step('restart', `Restart ${node}`, { do: 'restart-node', node, role: nodeRole }),
     version: node => versionByNode.get(node) ?? '',
     isReinstall: false,
   })
   // Don't require the chosen agents to be active: being inactive may be the reason for the restart.
-  const activeAgents = agents.every(({ standing }) => standing !== 'not active')
+  const requiredActiveAgents = sortedAgents.every(({ standing }) => standing !== 'not active')
     ? 'all-known'
     : otherAgents.map(({ name }) => name)
   // When masters restart, every agent has to find a new leader, so compare all agents.
-  const watchedAgents = masters.length > 0 ? [...agents, ...otherAgents] : agents
+  const watchedAgents = sortedMasters.length > 0 ? [...sortedAgents, ...otherAgents] : sortedAgents
   return {
     format: 1,
     runbook: 'restart-nodes',
-    lock: masters.length > 0 ? chooseLockModeByMasterCount(allMasters) : 'changing',
+    lock: sortedMasters.length > 0 ? chooseLockModeByMasterCount(allMasters) : 'changing',
     onFailure: 'pause',
     cluster,
     title:
-      nodeNames.length === 0
+      restartedNodeNames.length === 0
         ? `Restart nothing on ${cluster.name}: Mesos lists no agents`
-        : `Restart DC/OS on ${collapseNameRanges(nodeNames).join(', ')} of ${cluster.name}`,
+        : `Restart DC/OS on ${collapseNameRanges(restartedNodeNames).join(', ')} of ${cluster.name}`,
     ...summarizeEndingTasks(tasks),
     ...toNoteFields(
       omitFalse<Note>(
         `Reason: ${options.reason}`,
-        ...(masters.length > 0 ? buildMasterOrderNotes(masters, allMasters.length === 1, 'restarted') : []),
-        agents.length > 0 &&
+        ...(sortedMasters.length > 0 ? buildMasterOrderNotes(sortedMasters, allMasters.length === 1, 'restarted') : []),
+        sortedAgents.length > 0 &&
           stopNote(
             `${tasks.ending.length === 0 ? 'The' : 'All other'} tasks keep running while the agent below them restarts.`,
           ),
-        ...buildDeactivatedAgentNotes(agents, 'restarted'),
+        ...buildDeactivatedAgentNotes(sortedAgents, 'restarted'),
         ...buildMaintenanceNotes(options.agentsInMaintenance),
       ),
     ),
@@ -89,16 +89,16 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
       stage(
         'preflight',
         'Check that the cluster is healthy',
-        clusterHealthyGates(allMasters, activeAgents, timeouts.cluster),
+        clusterHealthyGates(allMasters, requiredActiveAgents, timeouts.cluster),
       ),
       stage('masters', 'Restart the masters one at a time, leaders last', [
-        buildMasterRollout(allMasters, masterNames, activeAgents, buildOperation('master'), timeouts),
+        buildMasterRollout(allMasters, masterNames, requiredActiveAgents, buildOperation('master'), timeouts),
       ]),
       stage('agents', 'Restart the agents', [
-        buildAgentRollout(agents, marathon.apps, tasks, buildOperation('agent'), options.agentLimits, timeouts),
+        buildAgentRollout(sortedAgents, marathon.apps, tasks, buildOperation('agent'), options.agentLimits, timeouts),
       ]),
       stage('after', 'Compare with the cluster before the restart', [
-        healthyAsBeforeGate(watchedAgents, marathon, timeouts.cluster, masters.length > 0 ? {} : { otherAgents }),
+        healthyAsBeforeGate(watchedAgents, marathon, timeouts.cluster, sortedMasters.length > 0 ? {} : { otherAgents }),
         tasksKeptGate('No framework has lost a task', watchedAgents, tasks, timeouts.cluster),
       ]),
     ),
@@ -125,8 +125,8 @@ const serviceNames = {
 /** Restarts one hung service. The cluster need not be healthy, because the service is already unusable. */
 export function buildRestartServiceOnNodePlan(options: RestartServiceOptions): DcosPlan {
   const { cluster, node, service, reason, timing, loss } = options
-  const title = `Restart ${serviceNames[service]} on ${node}`
-  const serviceCheck = { ask: 'service-answers', node, service } as const
+  const planTitle = `Restart ${serviceNames[service]} on ${node}`
+  const answersCheck = { ask: 'service-answers', node, service } as const
   return {
     format: 1,
     runbook: 'restart-service',
@@ -135,7 +135,7 @@ export function buildRestartServiceOnNodePlan(options: RestartServiceOptions): D
     lock: 'reading-without-zookeeper',
     onFailure: 'end',
     cluster,
-    title,
+    title: planTitle,
     ...(typeof loss === 'object' && summarizeEndingTasks(loss.tasks)),
     ...toNoteFields(
       omitFalse<Note>(
@@ -147,15 +147,15 @@ export function buildRestartServiceOnNodePlan(options: RestartServiceOptions): D
     ),
     accepted: typeof loss === 'object' ? loss.accepted : [],
     stages: nonEmptyStages(
-      stage('restart', title, [
-        gate('hangs', 'It does not answer', { ...serviceCheck, answers: false }, { ...timing, within: 0, steady: 0 }),
+      stage('restart', planTitle, [
+        gate('hangs', 'It does not answer', { ...answersCheck, answers: false }, { ...timing, within: 0, steady: 0 }),
         step('restart', 'Restart it', {
           do: 'restart-node',
           node,
           role: service === 'agent' ? 'agent' : 'master',
           service,
         }),
-        gate('answers', 'It answers again', { ...serviceCheck, answers: true }, timing),
+        gate('answers', 'It answers again', { ...answersCheck, answers: true }, timing),
       ]),
     ),
   }

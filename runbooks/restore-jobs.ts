@@ -33,20 +33,20 @@ export interface RestoreJobsOptions {
 
 export function buildRestoreJobsPlan(comparedJobs: readonly ComparedJob[], options: RestoreJobsOptions): DcosPlan {
   const { cluster, source, how, accepted } = options
-  const jobsToPut = sortByDependencies(
+  const jobsToCreateOrUpdate = sortByDependencies(
     comparedJobs.filter(({ is }) => is === 'missing' || (is === 'differs' && how !== 'merge')),
   )
   const removed = sortByDependencies(comparedJobs.filter(({ is }) => is === 'surplus' && how === 'mirror')).toReversed()
   return {
     ...resumablePlanFields('restore-metronome', cluster),
     title: `Restore all Metronome jobs on ${cluster.name} from ${source.backup} (${how})`,
-    ...toNoteFields(describeChanges(comparedJobs, jobsToPut, removed, how)),
+    ...toNoteFields(describeChanges(comparedJobs, jobsToCreateOrUpdate, removed, how)),
     accepted,
     stages: nonEmptyStages(
       stage(
         'jobs',
         'Restore jobs with their schedules',
-        jobsToPut.map(({ id, is, was }) =>
+        jobsToCreateOrUpdate.map(({ id, is, was }) =>
           step(id, `${is === 'missing' ? 'Create' : 'Update'} ${id}`, { do: 'put-job', id, source, was }),
         ),
       ),
@@ -61,22 +61,22 @@ export function buildRestoreJobsPlan(comparedJobs: readonly ComparedJob[], optio
 
 function describeChanges(
   comparedJobs: readonly ComparedJob[],
-  jobsToPut: readonly ComparedJob[],
+  jobsToRestore: readonly ComparedJob[],
   jobsToRemove: readonly ComparedJob[],
   restoreMode: RestoreJobsOptions['how'],
 ): readonly Note[] {
   const filterByStatus = (wantedStatus: ComparedJob['is']) => comparedJobs.filter(job => job.is === wantedStatus)
   const formatJobIds = (jobs: readonly ComparedJob[]) => formatShortList(jobs.map(({ id }) => id))
-  const changeTexts = filterByStatus('differs').map(({ id, fields }) => `${id} (${fields.join(', ')})`)
-  const buildNote = (notePrefix: string, jobsText: string, toNote = (noteText: string): Note => noteText) =>
-    jobsText !== '' && toNote(`${notePrefix}: ${jobsText}.`)
-  const scheduledJobs = jobsToPut.filter(({ enabledScheduleIds }) => enabledScheduleIds.length > 0)
+  const changedJobTexts = filterByStatus('differs').map(({ id, fields }) => `${id} (${fields.join(', ')})`)
+  const buildNote = (notePrefix: string, jobsText: string, tagNote = (noteText: string): Note => noteText) =>
+    jobsText !== '' && tagNote(`${notePrefix}: ${jobsText}.`)
+  const restoredScheduledJobs = jobsToRestore.filter(({ enabledScheduleIds }) => enabledScheduleIds.length > 0)
   return omitFalse<Note>(
-    jobsToPut.length + jobsToRemove.length === 0 && changeNote('There is nothing to do.'),
+    jobsToRestore.length + jobsToRemove.length === 0 && changeNote('There is nothing to do.'),
     buildNote('Will create', formatJobIds(filterByStatus('missing')), changeNote),
     buildNote(
       restoreMode === 'merge' ? 'Different from the backup, and kept (--how overwrite would undo that)' : 'Will update',
-      formatShortList(changeTexts),
+      formatShortList(changedJobTexts),
       restoreMode === 'merge' ? undefined : changeNote,
     ),
     buildNote(
@@ -85,7 +85,7 @@ function describeChanges(
       restoreMode === 'mirror' ? lossNote : undefined,
     ),
     buildNote('Same as in the backup', formatJobIds(filterByStatus('same'))),
-    buildNote('Will run on schedule again', formatJobIds(scheduledJobs)),
-    jobsToPut.length > 0 && 'Jobs that are running now are not interrupted. The history of runs is not restored.',
+    buildNote('Will run on schedule again', formatJobIds(restoredScheduledJobs)),
+    jobsToRestore.length > 0 && 'Jobs that are running now are not interrupted. The history of runs is not restored.',
   )
 }

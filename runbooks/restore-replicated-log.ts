@@ -48,11 +48,11 @@ export function buildRebuildReplicatedLogsPlan(
   options: RestoreReplicatedLogsOptions & { readonly sourceNodes: readonly string[] },
 ): DcosPlan {
   const { cluster, masters, timeouts, stageAction, sourceNodes } = options
-  const [rebuiltMaster = ''] = masters
+  const [rebuiltMasterName = ''] = masters
   return {
     ...commonPlanFields(options),
     runbook: 'empty-replicated-log',
-    title: `Rebuild the replicated logs of ${rebuiltMaster} in ${cluster.name} from ${sourceNodes.join(', ')}`,
+    title: `Rebuild the replicated logs of ${rebuiltMasterName} in ${cluster.name} from ${sourceNodes.join(', ')}`,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the other masters have complete logs', [
         readyForSwapGate('replicated-log', options),
@@ -61,13 +61,13 @@ export function buildRebuildReplicatedLogsPlan(
           registrarRecoveredGate('The other masters have their logs', sourceNodes, timeouts.cluster),
         ),
       ]),
-      stage('lay', 'Prepare empty logs', [step('image', `Prepare empty logs on ${rebuiltMaster}`, stageAction)]),
-      stage('swap', `Stop the Mesos master on ${rebuiltMaster} and switch to the empty logs`, [
+      stage('lay', 'Prepare empty logs', [step('image', `Prepare empty logs on ${rebuiltMasterName}`, stageAction)]),
+      stage('swap', `Stop the Mesos master on ${rebuiltMasterName} and switch to the empty logs`, [
         buildStopReplaceDataStartBlock('replicated-log', 'the Mesos master', options),
       ]),
-      stage('after', `Check that ${rebuiltMaster} has caught up`, [
-        registrarRecoveredGate(`${rebuiltMaster} has recovered its registrar log`, masters, timeouts.master),
-        oneMesosLeaderGate([...sourceNodes, rebuiltMaster].toSorted(), timeouts.master),
+      stage('after', `Check that ${rebuiltMasterName} has caught up`, [
+        registrarRecoveredGate(`${rebuiltMasterName} has recovered its registrar log`, masters, timeouts.master),
+        oneMesosLeaderGate([...sourceNodes, rebuiltMasterName].toSorted(), timeouts.master),
       ]),
     ),
   }

@@ -16,25 +16,25 @@ export interface ClusterAndMasterNames {
 
 export function buildRestoreSubtreePlan(
   { cluster, masters }: ClusterAndMasterNames,
-  subtreeRestore: SubtreeRestore,
+  subtreeRestoreParams: SubtreeRestore,
   previewNotes: readonly Note[],
   acceptedRisks: readonly AcceptedRisk[],
   timing: GateTiming,
-  stoppedApps: readonly StoppedApplication[] = [],
+  stoppedClientApps: readonly StoppedApplication[] = [],
 ): DcosPlan {
-  const { path, into, source } = subtreeRestore
-  const targetText = into === path ? path : `${path} into ${into}`
+  const { path, into, source } = subtreeRestoreParams
+  const restoredPathText = into === path ? path : `${path} into ${into}`
   return {
     ...resumablePlanFields('restore', cluster),
-    title: `Restore ${targetText} of ${cluster.name} from ${source.backup}`,
+    title: `Restore ${restoredPathText} of ${cluster.name} from ${source.backup}`,
     ...toNoteFields(previewNotes),
     accepted: acceptedRisks,
     stages: nonEmptyStages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, timing)]),
       stage('subtree', 'Restore the subtree', [
-        ...applicationsStoppedGates(stoppedApps, timing),
-        step('restore', `Restore ${targetText}`, { do: 'restore-subtree', ...subtreeRestore }),
-        gate('as-backup', `${into} matches the backup`, { ask: 'subtree-as-backup', ...subtreeRestore }, timing),
+        ...applicationsStoppedGates(stoppedClientApps, timing),
+        step('restore', `Restore ${restoredPathText}`, { do: 'restore-subtree', ...subtreeRestoreParams }),
+        gate('as-backup', `${into} matches the backup`, { ask: 'subtree-as-backup', ...subtreeRestoreParams }, timing),
       ]),
     ),
   }

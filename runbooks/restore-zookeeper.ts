@@ -85,33 +85,33 @@ const restoredDataServedGate = ({ masters, action, sample, timeouts }: CommonOpt
 /** Stops the service, swaps its data and starts it again. Either all masters get the new data or none does. */
 export const buildStopReplaceDataStartBlock = (
   what: RestoredDataKind,
-  serviceName: string,
+  serviceDisplayName: string,
   { masters, timeouts }: Pick<ReplaceMasterDataOptions, 'masters' | 'timeouts'>,
 ) => {
-  const autoStartSeconds = timeouts.master.within
+  const autoStartAfterSeconds = timeouts.master.within
   return {
     kind: 'during' as const,
     id: 'swap/while-stopped',
-    title: `While ${serviceName} is stopped on ${masters.join(', ')}`,
-    open: step('swap/stop', `Stop ${serviceName} on ${masters.join(', ')}`, {
+    title: `While ${serviceDisplayName} is stopped on ${masters.join(', ')}`,
+    open: step('swap/stop', `Stop ${serviceDisplayName} on ${masters.join(', ')}`, {
       do: 'stop-for-swap',
       what,
       masters,
-      backAfter: autoStartSeconds,
+      backAfter: autoStartAfterSeconds,
     }),
     parts: [
-      step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter: autoStartSeconds }),
+      step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter: autoStartAfterSeconds }),
     ],
-    close: step('swap/start', `Start ${serviceName}`, { do: 'start-after-swap', what, masters }),
+    close: step('swap/start', `Start ${serviceDisplayName}`, { do: 'start-after-swap', what, masters }),
   }
 }
 
 export const readyForSwapGate = (
   dataKind: RestoredDataKind,
   { masters, version, minKib, timeouts }: ReplaceMasterDataOptions,
-  title = `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
+  gateTitle = `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
 ): Gate<Check> =>
-  gate('ready', title, { ask: 'ready-for-swap', what: dataKind, masters, version, room: minKib }, timeouts.cluster)
+  gate('ready', gateTitle, { ask: 'ready-for-swap', what: dataKind, masters, version, room: minKib }, timeouts.cluster)
 
 export interface RestoreEnsembleOptions extends Omit<RestoreZookeeperOptions, 'version'> {
   readonly withoutUnit: readonly NodeName[]
@@ -122,7 +122,7 @@ export const installZookeeperUnitStep = (node: NodeName): Step<Action> =>
 
 /** The members may differ from those in the backup. */
 export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosPlan {
-  const { masters: members, minKib, timeouts, action, withoutUnit } = options
+  const { masters: memberNames, minKib, timeouts, action, withoutUnit } = options
   return {
     ...buildCommonZookeeperRestoreFields(options),
     runbook: 'restore-ensemble',
@@ -131,7 +131,7 @@ export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosP
         gate(
           'ready',
           'Every member is reachable, can be stopped and started, and has enough disk space',
-          { ask: 'members-ready', members, room: minKib },
+          { ask: 'members-ready', members: memberNames, room: minKib },
           timeouts.cluster,
         ),
       ]),
@@ -144,7 +144,7 @@ export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosP
         buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', options),
       ]),
       stage('after', 'Check the restored ensemble', [
-        zookeeperQuorumGate(members, timeouts.master),
+        zookeeperQuorumGate(memberNames, timeouts.master),
         restoredDataServedGate(options),
       ]),
     ),

@@ -28,7 +28,7 @@ function buildPlan(
   act: 'sign-backup' | 'remove-named-backup',
   verb: string,
 ): DcosPlan {
-  const acceptedRisk: AcceptedRisk = { what: act, by: user, reason }
+  const operatorReasonRecord: AcceptedRisk = { what: act, by: user, reason }
   const stageTitle = `${verb} ${backups.length === 1 ? backups[0]?.backup : `${backups.length} backups`}`
   return {
     format: 1,
@@ -38,7 +38,7 @@ function buildPlan(
     cluster,
     title: `${stageTitle} of ${cluster.name} in ${store}`,
     notes: [],
-    accepted: [acceptedRisk],
+    accepted: [operatorReasonRecord],
     stages: nonEmptyStages(
       stage(
         'backup',

@@ -8,9 +8,9 @@ import type { Gate, GateTiming, NodeName } from '../src/plan/types.ts'
 
 type UpgradeTarget = NonNullable<Extract<Check, { ask: 'tasks-survive' }>['target']>
 
-export const toUpgradeTarget = (version: string, packagesDigest: string | undefined): UpgradeTarget => ({
-  version,
-  ...(packagesDigest !== undefined && { packages: packagesDigest }),
+export const toUpgradeTarget = (targetDcosVersion: string, dcosPackagesDigest: string | undefined): UpgradeTarget => ({
+  version: targetDcosVersion,
+  ...(dcosPackagesDigest !== undefined && { packages: dcosPackagesDigest }),
 })
 
 /** Stands right before the step, since jobs start at any time. Their end is waited for. */
@@ -22,9 +22,9 @@ export function tasksSurviveGate(
 ): Gate<Check> {
   const { acceptedFrameworks } = taskFacts
   const accepted = taskFacts.accepted.get(node) ?? []
-  const title = `No task on ${node} ends unasked`
-  const check = { ask: 'tasks-survive', node, accepted, acceptedFrameworks, ...(target && { target }) } as const
-  return gate('tasks-survive', title, check, { ...timing, steady: 0 })
+  const gateTitle = `No task on ${node} ends unasked`
+  const survivalCheck = { ask: 'tasks-survive', node, accepted, acceptedFrameworks, ...(target && { target }) } as const
+  return gate('tasks-survive', gateTitle, survivalCheck, { ...timing, steady: 0 })
 }
 
 export const rehearseTasksGate = (node: NodeName, upgradeTarget: UpgradeTarget, timing: GateTiming): Gate<Check> =>
@@ -36,25 +36,25 @@ export const rehearseTasksGate = (node: NodeName, upgradeTarget: UpgradeTarget, 
   )
 
 export function tasksKeptGate(
-  title: string,
+  gateTitle: string,
   agents: readonly { readonly name: NodeName; readonly id: string }[],
   { idsByAgent, accepted, acceptedFrameworks }: TaskFacts,
   timing: GateTiming,
 ): Gate<Check> {
-  const agentTasks = agents.map(({ name: node, id }) => ({
-    node,
+  const taskIdsPerAgent = agents.map(({ name: agentName, id }) => ({
+    node: agentName,
     id,
     running: idsByAgent.get(id) ?? [],
-    accepted: accepted.get(node) ?? [],
+    accepted: accepted.get(agentName) ?? [],
   }))
-  return gate('tasks-kept', title, { ask: 'tasks-kept', agents: agentTasks, acceptedFrameworks }, timing)
+  return gate('tasks-kept', gateTitle, { ask: 'tasks-kept', agents: taskIdsPerAgent, acceptedFrameworks }, timing)
 }
 
 export function summarizeEndingTasks({ ending, accepted, acceptedFrameworks }: TaskFacts): Pick<DcosPlan, 'summary'> {
   if (ending.length === 0) return {}
-  const isLossAccepted = ending.every(
+  const isEveryLossAccepted = ending.every(
     ({ task, node }) => includesTask(accepted.get(node) ?? [], task) || acceptedFrameworks.includes(task.framework.id),
   )
-  const title = `${formatCount(ending.length, 'task')} will end${isLossAccepted ? '' : `, which needs --accept ${taskLossRisk}`}`
-  return { summary: { title, lines: describeTasks(ending) } }
+  const summaryTitle = `${formatCount(ending.length, 'task')} will end${isEveryLossAccepted ? '' : `, which needs --accept ${taskLossRisk}`}`
+  return { summary: { title: summaryTitle, lines: describeTasks(ending) } }
 }

@@ -59,7 +59,7 @@ export function buildEnsembleUpgradePlan(
   backupSteps: readonly PlanPart<Action, Check>[],
 ): DcosPlan {
   const { to, members, allMembers, timeouts } = options
-  const stagingSteps = members.flatMap(({ node, installMethod }) =>
+  const unpackArchiveSteps = members.flatMap(({ node, installMethod }) =>
     'archive' in installMethod
       ? [{ node, nodeStep: step('stage', `Prepare ${node}`, { do: 'stage-archive', node, ...installMethod }) }]
       : [],
@@ -79,13 +79,13 @@ export function buildEnsembleUpgradePlan(
       stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
       stage('backup', 'Take a backup', [...backupSteps, ...copyBackupSteps(options.copies)]),
       stage('stage', 'Prepare the members while they keep running', [
-        atOnce('archives', 'Unpacking', stagingSteps, 0, timeouts.cluster),
+        atOnce('archives', 'Unpacking', unpackArchiveSteps, 0, timeouts.cluster),
         ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
       upgradeTrialStage(options, false),
       stage('members', `Upgrade ${rolloutOrderTitle}`, [
         buildMemberRollout(
-          members.map(member => upgradeWork(member, options)),
+          members.map(memberUpgrade => upgradeWork(memberUpgrade, options)),
           options,
         ),
       ]),
@@ -123,20 +123,20 @@ const describeVersionStep = ({ cluster, members, to }: EnsembleUpgradeOptions): 
 
 function preflightGates(
   { to, members, allMembers, requiredKib, timeouts }: EnsembleUpgradeOptions,
-  clusterTiming = timeouts.cluster,
+  gateTiming = timeouts.cluster,
 ): readonly Gate<Check>[] {
-  const targetMembers = members.map(({ node, installMethod }) => ({
+  const membersToUpgrade = members.map(({ node, installMethod }) => ({
     node,
     ...('programs' in installMethod && { programs: installMethod.programs }),
   }))
   return [
-    membersServeGate(allMembers, { cluster: clusterTiming }),
-    membersReadyGate(allMembers, requiredKib, { cluster: clusterTiming }),
+    membersServeGate(allMembers, { cluster: gateTiming }),
+    membersReadyGate(allMembers, requiredKib, { cluster: gateTiming }),
     gate(
       'can-upgrade',
       `Settings and folders fit ${to}`,
-      { ask: 'members-can-upgrade', to, members: targetMembers },
-      clusterTiming,
+      { ask: 'members-can-upgrade', to, members: membersToUpgrade },
+      gateTiming,
     ),
   ]
 }
@@ -146,12 +146,12 @@ const atOnce = (
   rolloutTitle: string,
   nodeSteps: readonly { readonly node: NodeName; readonly nodeStep: Step<Action> }[],
   maxFailures: number,
-  timing: GateTiming,
+  patienceTiming: GateTiming,
 ): RollingPart<Action, Check> =>
   rolling(
     rolloutId,
     rolloutTitle,
-    nodesInParallel(Math.max(1, Math.min(maxNodesAtOnce, nodeSteps.length)), maxFailures, timing),
+    nodesInParallel(Math.max(1, Math.min(maxNodesAtOnce, nodeSteps.length)), maxFailures, patienceTiming),
     nodeSteps.map(({ node, nodeStep }) => lane(node, [nodeStep])),
   )
 
@@ -164,7 +164,7 @@ function upgradeWork(
     'programs' in installMethod
       ? { do: 'switch-programs', node, programs: installMethod.programs }
       : { do: 'run-install-command', node, from: fromVersion, to, ...installMethod }
-  const removeTrustSteps = [
+  const dropTrustSettingSteps = [
     gate('has-snapshot', `${node} has written a snapshot`, { ask: 'member-has-snapshot', node }, timeouts.cluster),
     removeSettingsStep(node, [trustEmptySnapshotLine]),
   ]
@@ -174,12 +174,12 @@ function upgradeWork(
     preParts: zooCfgLines.length > 0 || logback ? [settingsStep] : [],
     restart: step('upgrade', `Upgrade ${node}`, upgradeAction),
     mustStaySame: true,
-    postParts: zooCfgLines.includes(trustEmptySnapshotLine) ? removeTrustSteps : [],
+    postParts: zooCfgLines.includes(trustEmptySnapshotLine) ? dropTrustSettingSteps : [],
   }
 }
 
-const removeSettingsStep = (node: NodeName, zooCfgLines: readonly string[]): Step<Action> =>
-  step('remove-settings', `Reconfigure ${node}`, { do: 'remove-settings', node, lines: zooCfgLines })
+const removeSettingsStep = (memberName: NodeName, zooCfgLines: readonly string[]): Step<Action> =>
+  step('remove-settings', `Reconfigure ${memberName}`, { do: 'remove-settings', node: memberName, lines: zooCfgLines })
 
 export function buildEnsembleRehearsalPlan(options: EnsembleUpgradeOptions, storeLocation: string): DcosPlan {
   const rehearsalSteps = options.members.map(({ node, installMethod }) => ({
@@ -227,11 +227,11 @@ export function buildEnsembleRollbackPlan(
   options: MemberRolloutOptions,
 ): DcosPlan {
   const { cluster, timeouts } = options
-  const memberWork = memberRollbacks.map(({ node, lines, programs, isDown }): MemberWork => {
-    const settingsSteps = lines.length > 0 ? [removeSettingsStep(node, lines)] : []
-    if (!programs) return { node, preParts: settingsSteps, restart: isDown ? restartMemberStep(node) : undefined }
+  const workPerMember = memberRollbacks.map(({ node, lines, programs, isDown }): MemberWork => {
+    const removeSettingsSteps = lines.length > 0 ? [removeSettingsStep(node, lines)] : []
+    if (!programs) return { node, preParts: removeSettingsSteps, restart: isDown ? restartMemberStep(node) : undefined }
     const { version } = programs.to
-    const readsDataGate = forbidOverride(
+    const canReadDataGate = forbidOverride(
       `${version} would not start, or lose what it can't read`,
       gate(
         'reads-data',
@@ -249,13 +249,13 @@ export function buildEnsembleRollbackPlan(
     return {
       node,
       expectedVersion: version,
-      gates: [readsDataGate, trialStartGate([{ node, programs }], version)],
+      gates: [canReadDataGate, trialStartGate([{ node, programs }], version)],
       restart: rollbackStep,
-      postParts: settingsSteps,
+      postParts: removeSettingsSteps,
     }
   })
   const memberNames = memberRollbacks.map(({ node }) => node)
-  const [rollbackVersion, ...otherVersions] = new Set(memberWork.map(member => member.expectedVersion))
+  const [rollbackVersion, ...otherRollbackVersions] = new Set(workPerMember.map(member => member.expectedVersion))
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'roll-back-ensemble',
@@ -272,9 +272,9 @@ export function buildEnsembleRollbackPlan(
         membersReadyGate(memberNames, 0, timeouts),
         ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
-      stage('members', `Roll back ${rolloutOrderTitle}`, [buildMemberRollout(memberWork, options)]),
+      stage('members', `Roll back ${rolloutOrderTitle}`, [buildMemberRollout(workPerMember, options)]),
       stage('after', 'Check the ensemble', [
-        membersServeGate(memberNames, timeouts, otherVersions.length === 0 ? rollbackVersion : undefined),
+        membersServeGate(memberNames, timeouts, otherRollbackVersions.length === 0 ? rollbackVersion : undefined),
       ]),
     ),
   }

@@ -28,19 +28,19 @@ export function buildUpgradeNotes(
   { masters, agents, marathon }: ClusterFacts,
   script: PinnedUpgradeScript,
 ): readonly Note[] {
-  const upgradedNodes = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
-  const areMastersDone = masters.every(({ version }) => version === script.to)
+  const alreadyUpgraded = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
+  const areMastersUpgraded = masters.every(({ version }) => version === script.to)
   return omitFalse<Note>(
     ...buildRebootNotes(masters),
-    upgradedNodes.length > 0 &&
-      `Already on ${script.to}, so only checked: ${collapseNameRanges(upgradedNodes).join(', ')}. If you changed config.yaml since they were upgraded, install it there afterwards, with a script from ${script.to} to ${script.to}.`,
-    ...(areMastersDone ? [] : buildMasterOrderNotes(masters, masters.length === 1, 'upgraded')),
+    alreadyUpgraded.length > 0 &&
+      `Already on ${script.to}, so only checked: ${collapseNameRanges(alreadyUpgraded).join(', ')}. If you changed config.yaml since they were upgraded, install it there afterwards, with a script from ${script.to} to ${script.to}.`,
+    ...(areMastersUpgraded ? [] : buildMasterOrderNotes(masters, masters.length === 1, 'upgraded')),
     ...buildDeactivatedAgentNotes(agents, 'upgraded'),
-    !areMastersDone &&
+    !areMastersUpgraded &&
       wayBackNote(
         `Point of no return: the first Marathon leader on ${script.to} migrates Marathon's state. After that, only a restore takes you back to ${script.from}.`,
       ),
-    !areMastersDone &&
+    !areMastersUpgraded &&
       masters.length > 1 &&
       "If the upgrade pauses between two masters, don't deploy or change anything in Marathon until all masters run the same version.",
     lossNote('Files that you added under /opt/mesosphere are lost: the upgrade replaces the whole folder.'),
@@ -69,34 +69,34 @@ const buildRebootNotes = (masters: readonly MasterFacts[]): readonly string[] =>
 /** Returns a note that deactivated agents stay that way: Mesos remembers a drain across an agent's restart. */
 export function buildDeactivatedAgentNotes(
   agents: readonly AgentFacts[],
-  verb: 'upgraded' | 'restarted',
+  upgradedOrRestarted: 'upgraded' | 'restarted',
 ): readonly string[] {
   const agentsText = describeDeactivatedAgents(agents)
-  return agentsText === '' ? [] : [`Also ${verb}, and left as it is: ${agentsText}.`]
+  return agentsText === '' ? [] : [`Also ${upgradedOrRestarted}, and left as it is: ${agentsText}.`]
 }
 
-export const buildMaintenanceNotes = (skippedAgents: readonly string[] = []): readonly string[] =>
-  skippedAgents.length === 0
+export const buildMaintenanceNotes = (agentsInMaintenance: readonly string[] = []): readonly string[] =>
+  agentsInMaintenance.length === 0
     ? []
     : [
-        `Left out, since in maintenance: ${formatShortList(skippedAgents)}. Repeat the command for ${skippedAgents.length === 1 ? 'it' : 'them'} afterwards.`,
+        `Left out, since in maintenance: ${formatShortList(agentsInMaintenance)}. Repeat the command for ${agentsInMaintenance.length === 1 ? 'it' : 'them'} afterwards.`,
       ]
 
 /** Returns notes on the order in which masters go down, and the effect on the cluster. */
 export function buildMasterOrderNotes(
   masters: readonly MasterWithLeaderRoles[],
   isOnlyMaster: boolean,
-  verb: 'upgraded' | 'restarted',
+  upgradedOrRestarted: 'upgraded' | 'restarted',
 ): readonly Note[] {
   const order = sortLeadersLast(masters)
-  const leaders = order.filter(({ leads }) => leads.length > 0)
-  const failoverText = leaders.map(({ name, leads }) => `${formatServiceNames(leads)} (${name})`).join(', ')
-  const outageText = `There is only one master: while it is ${verb}, the cluster has no ZooKeeper, no Mesos leader and no Marathon.`
-  const orderText = order.map(({ name, leads }) => `${name} (${describeLeaderRoles(leads)})`).join(', ')
+  const leadingMasters = order.filter(({ leads }) => leads.length > 0)
+  const failoverText = leadingMasters.map(({ name, leads }) => `${formatServiceNames(leads)} (${name})`).join(', ')
+  const singleMasterOutageText = `There is only one master: while it is ${upgradedOrRestarted}, the cluster has no ZooKeeper, no Mesos leader and no Marathon.`
+  const masterOrderText = order.map(({ name, leads }) => `${name} (${describeLeaderRoles(leads)})`).join(', ')
   return omitFalse<Note>(
-    order.length > 1 && `Order of the masters: ${orderText}. The order changes if other masters become leaders.`,
-    isOnlyMaster && stopNote(outageText),
-    !isOnlyMaster && leaders.length > 0 && stopNote(`Expect fail-overs of a few seconds each: ${failoverText}.`),
+    order.length > 1 && `Order of the masters: ${masterOrderText}. The order changes if other masters become leaders.`,
+    isOnlyMaster && stopNote(singleMasterOutageText),
+    !isOnlyMaster && leadingMasters.length > 0 && stopNote(`Expect fail-overs of a few seconds each: ${failoverText}.`),
   )
 }
 
@@ -166,7 +166,7 @@ export const getReleaseNotesForUpgrade = (fromVersion: string, to: string): read
   releaseNotes
     .filter(({ releaseRanges }) =>
       releaseRanges.some(
-        ([start, end]) => isOlder(fromVersion, start) && !isOlder(to, start) && (!end || isOlder(to, end)),
+        ([rangeFrom, end]) => isOlder(fromVersion, rangeFrom) && !isOlder(to, rangeFrom) && (!end || isOlder(to, end)),
       ),
     )
     .map(({ text }) => text)

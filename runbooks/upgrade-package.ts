@@ -39,7 +39,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
   const baseline = { frameworkId, agents: [], apps: apps.filter(app => app.id !== id) }
   const buildHealthyGate = (timing: GateTiming) =>
     gate('healthy', `${id} is healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, timing)
-  const buildPlansGate = (timing: GateTiming) =>
+  const buildPlansCompleteGate = (timing: GateTiming) =>
     gate('plans', `${id} has deployed all its tasks`, { ask: 'plans-complete', app: id }, timing)
   return {
     ...resumablePlanFields('upgrade-package', { name: facts.cluster.name, id: facts.cluster.id }),
@@ -62,7 +62,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
           { ask: 'one-version', nodes: masterNames },
           timeouts.cluster,
         ),
-        ...(hasPlans.before ? [buildPlansGate(timeouts.cluster)] : []),
+        ...(hasPlans.before ? [buildPlansCompleteGate(timeouts.cluster)] : []),
         buildHealthyGate(timeouts.cluster),
       ]),
       stage('backup', 'Take a backup', buildBackupSteps(options.backupOptions, timeouts.cluster)),
@@ -76,7 +76,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
           was: oldAppVersion,
           within: timeouts.agent.within,
         }),
-        ...(hasPlans.after ? [buildPlansGate({ ...timeouts.agent, within: options.timeoutSeconds })] : []),
+        ...(hasPlans.after ? [buildPlansCompleteGate({ ...timeouts.agent, within: options.timeoutSeconds })] : []),
         buildHealthyGate(timeouts.agent),
         gate('as-before', 'Other apps are as healthy as before', { ask: 'as-before', baseline }, timeouts.agent),
       ]),

@@ -54,13 +54,13 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
   const { script, timeouts, taskFacts } = options
   const masterNames = sortLeadersLast(facts.masters).map(({ name }) => name)
   const agents = facts.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const everyNode = [...masterNames, ...agents.map(({ name }) => name)]
-  const isUpgrade = script.from !== script.to
-  const titleVerb = isUpgrade ? 'Upgrade' : 'Reconfigure'
-  const buildVersionGate = (gateTitle: string, nodes: readonly NodeName[]) =>
-    gate('one-version', gateTitle, { ask: 'one-version', nodes, version: script.to }, timeouts.cluster)
-  const buildOperation = (role: NodeRole): PerNodeRolloutOperation => ({
-    step: node => step('upgrade', `${titleVerb} ${node}`, { do: 'upgrade-node', node, role, script }),
+  const allNodeNames = [...masterNames, ...agents.map(({ name }) => name)]
+  const changesVersion = script.from !== script.to
+  const titleVerb = changesVersion ? 'Upgrade' : 'Reconfigure'
+  const buildVersionGate = (gateTitle: string, nodeNames: readonly NodeName[]) =>
+    gate('one-version', gateTitle, { ask: 'one-version', nodes: nodeNames, version: script.to }, timeouts.cluster)
+  const buildOperation = (nodeRole: NodeRole): PerNodeRolloutOperation => ({
+    step: node => step('upgrade', `${titleVerb} ${node}`, { do: 'upgrade-node', node, role: nodeRole, script }),
     version: () => script.to,
     isReinstall: true,
     packages: script.packages,
@@ -68,16 +68,16 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
 
   return {
     format: 1,
-    runbook: isUpgrade ? 'upgrade' : 'reconfigure',
+    runbook: changesVersion ? 'upgrade' : 'reconfigure',
     lock: chooseLockModeByMasterCount(masterNames),
     onFailure: 'pause',
     cluster: facts.cluster,
-    title: isUpgrade
+    title: changesVersion
       ? formatUpgradeTitle(facts, script)
       : `Install a new configuration of DC/OS ${script.to} on ${facts.cluster.name}`,
     ...summarizeEndingTasks(taskFacts),
     ...toNoteFields([
-      ...(isUpgrade ? buildUpgradeNotes(facts, script) : buildReconfigureNotes(facts)),
+      ...(changesVersion ? buildUpgradeNotes(facts, script) : buildReconfigureNotes(facts)),
       ...buildMaintenanceNotes(options.skippedAgents),
     ]),
     accepted: options.accepted,
@@ -87,7 +87,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
         gate(
           'script-reachable',
           'Every node can download the upgrade script',
-          { ask: 'script-reachable', nodes: everyNode, script },
+          { ask: 'script-reachable', nodes: allNodeNames, script },
           timeouts.cluster,
         ),
       ]),
@@ -103,14 +103,14 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
       ]),
 
       // Back up again: ZooKeeper and Mesos files only fit the version that wrote them, and the agents can take days.
-      stage('backup-2', 'Back up the upgraded masters', isUpgrade ? secondBackupSteps(options) : []),
+      stage('backup-2', 'Back up the upgraded masters', changesVersion ? secondBackupSteps(options) : []),
 
       stage('agents', `${titleVerb} the agents, starting with a canary`, [
         buildAgentRollout(agents, facts.marathon.apps, taskFacts, buildOperation('agent'), options.agents, timeouts),
       ]),
 
       stage('after', 'Compare with the cluster before the upgrade', [
-        buildVersionGate(`Every node of the plan runs ${script.to}`, everyNode),
+        buildVersionGate(`Every node of the plan runs ${script.to}`, allNodeNames),
         healthyAsBeforeGate(agents, facts.marathon, timeouts.cluster, { unreachable: options.unreachable }),
         tasksKeptGate('No framework has lost a task', agents, taskFacts, timeouts.cluster),
         ...(options.bundle ? buildServeBundleSteps(options.bundle) : []),
@@ -120,12 +120,12 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
 }
 
 /** The first checks of an upgrade, and of its rehearsal. */
-const readyForUpgradeGates = (masters: readonly NodeName[], timing: GateTiming): readonly Gate<Check>[] => [
-  ...clusterHealthyGates(masters, 'all-known', timing),
-  marathonConnectedGate('Marathon: it runs on every master, and can launch tasks', masters, timing),
-  clocksDisksAndDatabasesHealthyGate(masters, timing),
-  mastersCanStartGate('Every master can start again', masters, true, timing),
-  mastersCanLeadGate(masters, timing),
+const readyForUpgradeGates = (masterNames: readonly NodeName[], timing: GateTiming): readonly Gate<Check>[] => [
+  ...clusterHealthyGates(masterNames, 'all-known', timing),
+  marathonConnectedGate('Marathon: it runs on every master, and can launch tasks', masterNames, timing),
+  clocksDisksAndDatabasesHealthyGate(masterNames, timing),
+  mastersCanStartGate('Every master can start again', masterNames, true, timing),
+  mastersCanLeadGate(masterNames, timing),
 ]
 
 const secondBackupSteps = ({ backup: { store, encryption }, copies }: UpgradeOptions): readonly Step<Action>[] => [
@@ -164,7 +164,7 @@ export function buildUpgradeRehearsalPlan(options: UpgradeRehearsalOptions): Dco
   const { cluster, masters, agents, script, store, notes, acceptsTaskLoss = false } = options
   const rehearsalStep = (node: NodeName) => step('rehearse', `Rehearse ${node}`, { do: 'rehearse-node', node, script })
   const upgradeTarget = toUpgradeTarget(script.to, script.packages)
-  const lanes = [
+  const nodeLanes = [
     ...masters.map(node => lane(node, [rehearsalStep(node)])),
     ...agents.map(node =>
       lane(node, [
@@ -190,7 +190,7 @@ export function buildUpgradeRehearsalPlan(options: UpgradeRehearsalOptions): Dco
         storeWritableGate(store, singleAttempt),
       ]),
       stage('nodes', 'Run a step on every node that stops and installs nothing', [
-        rolling('nodes', 'Nodes', nodesInParallel(maxNodesAtOnce, lanes.length, singleAttempt), lanes),
+        rolling('nodes', 'Nodes', nodesInParallel(maxNodesAtOnce, nodeLanes.length, singleAttempt), nodeLanes),
       ]),
     ),
   }

@@ -29,8 +29,8 @@ ${formatExitCodeHelp({ FAILED: 'not everything was copied; run it again to conti
     const { flags } = await this.parse(BackupCopy)
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { copyMissingBackups } = await import('../../src/backup/copy/copy.ts')
-    const report = await withCluster(flags, ctx => copyMissingBackups(ctx, flags))
-    this.printResult(report.text)
-    return this.report({ ...report, text: '' })
+    const copyReport = await withCluster(flags, ctx => copyMissingBackups(ctx, flags))
+    this.printResult(copyReport.text)
+    return this.report({ ...copyReport, text: '' })
   }
 }

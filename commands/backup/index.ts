@@ -72,10 +72,10 @@ ${formatExitCodeHelp({
     const { flags } = await this.parse(Backup)
     this.#isQuiet = flags.quiet
     const { runBackupCommand } = await import('../../src/runs/backup-command/back-up.ts')
-    const report = await runBackupCommand(flags, this.printNote, async ctx => {
+    const backupReport = await runBackupCommand(flags, this.printNote, async ctx => {
       const { getHealthStrategyForClusterKind } = await import('../../src/health/strategy.ts')
       await getHealthStrategyForClusterKind(ctx).recordMetrics(ctx, process.env)
     })
-    return this.report(report)
+    return this.report(backupReport)
   }
 }

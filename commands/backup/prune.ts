@@ -33,8 +33,8 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'a backup failed its read-back; older ones 
     const { flags } = await this.parse(BackupPrune)
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { pruneStores } = await import('../../src/runs/backup-command/prune.ts')
-    const report = await withCluster(flags, ctx => pruneStores(ctx, flags))
-    this.printResult(report.text)
-    return this.report({ ...report, text: '' })
+    const pruneReport = await withCluster(flags, ctx => pruneStores(ctx, flags))
+    this.printResult(pruneReport.text)
+    return this.report({ ...pruneReport, text: '' })
   }
 }

@@ -43,15 +43,15 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
       if (args.backup === undefined) {
         const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
         const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
-        const plan = await planSignAllBackups(ctx, signOptions, this.printNote)
-        if (plan) return showOrRunPlan(this, ctx, plan, flags, () => ensureSigningKey(ctx, this.printNote))
+        const bulkPlan = await planSignAllBackups(ctx, signOptions, this.printNote)
+        if (bulkPlan) return showOrRunPlan(this, ctx, bulkPlan, flags, () => ensureSigningKey(ctx, this.printNote))
         this.printResult('There is no intact backup without a signature.')
         return { signed: 'before' }
       }
       const { startRun } = await import('../../src/runs/start.ts')
       const { buildRunReport } = await import('../../src/runs/report.ts')
-      const plan = await planSignBackup(ctx, args.backup, signOptions, this.printNote)
-      if (plan) return this.report(buildRunReport(await startRun(ctx, plan, flags)))
+      const singleBackupPlan = await planSignBackup(ctx, args.backup, signOptions, this.printNote)
+      if (singleBackupPlan) return this.report(buildRunReport(await startRun(ctx, singleBackupPlan, flags)))
       this.printResult(`${args.backup} is already signed by a key that you trust.`)
       return { backup: args.backup, signed: 'before' }
     })

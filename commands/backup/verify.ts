@@ -74,11 +74,11 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' }
     const { text, json, error } = await withCluster(flags, async ctx => {
       const found = args.backup === undefined ? undefined : await findStoreThatHasBackup(ctx, args.backup, flags.store)
       if (!found) return verifyBackupsInEveryStore(ctx, args.backup, flags)
-      const report = await verifyBackupsInEveryStore(ctx, found.backup, { ...flags, store: found.store })
-      if (!found.isMainDown) return report
+      const foundStoreReport = await verifyBackupsInEveryStore(ctx, found.backup, { ...flags, store: found.store })
+      if (!found.isMainDown) return foundStoreReport
       // An unavailable main store is a failure, even if another store has the backup.
-      this.printResult(report.text)
-      if (report.error) this.showFailure(report.error)
+      this.printResult(foundStoreReport.text)
+      if (foundStoreReport.error) this.showFailure(foundStoreReport.error)
       return verifyBackupsInEveryStore(ctx, args.backup, { ...flags, store: 'main' })
     })
     this.printResult(text)

@@ -20,9 +20,9 @@ Mesos forgets removed frameworks when its leader changes. What they left behind 
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { discoverFrameworks } = await import('../../src/operations/frameworks/discover-frameworks.ts')
     const { formatFrameworkList } = await import('../../src/operations/frameworks/list-text.ts')
-    const discovery = await withCluster(flags, discoverFrameworks)
-    this.printResult(formatFrameworkList(discovery, this.hasColours()))
-    const { frameworks, agentsAway, znodes } = discovery
+    const discoveredFrameworks = await withCluster(flags, discoverFrameworks)
+    this.printResult(formatFrameworkList(discoveredFrameworks, this.hasColours()))
+    const { frameworks, agentsAway, znodes } = discoveredFrameworks
     return { frameworks, agentsAway, unreadable: znodes.unreadable }
   }
 }

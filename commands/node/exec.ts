@@ -37,7 +37,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
 
   async run() {
     const dashIndex = this.argv.indexOf('--')
-    const command = dashIndex === -1 ? [] : this.argv.slice(dashIndex + 1)
+    const commandWords = dashIndex === -1 ? [] : this.argv.slice(dashIndex + 1)
     const { argv, flags } = await this.parse(NodeExec, dashIndex === -1 ? this.argv : this.argv.slice(0, dashIndex))
     const { usageError } = await import('../../src/base/errors.ts')
     const { parseDurationFlag } = await import('../../src/cluster/config/duration-flag.ts')
@@ -46,14 +46,14 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     const { execOnNodes, exitCodeForFailedNodes, hasExecFailed } = await import('../../src/operations/nodes/exec.ts')
     const { prefixLinesWithNode, formatExecFailures } = await import('../../src/operations/nodes/exec-text.ts')
     const { writeStderr } = await import('../../src/base/text/terminal.ts')
-    if (command.length === 0)
+    if (commandWords.length === 0)
       throw usageError('There is no command to run.', suggest`put it after two dashes:  dcosctl node exec m1 -- uptime`)
     // Use at least 1 second, because the node treats a timeout of 0 as no limit.
     const timeoutSeconds = Math.max(1, parseDurationFlag('timeout', flags.timeout))
-    const execRequest = { command, runAs: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
+    const execRequest = { command: commandWords, runAs: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
     return withCluster(flags, async ctx => {
-      const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
-      const nodeResults = await execOnNodes(ctx, nodes, execRequest, nodeResult => {
+      const selectedNodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
+      const nodeResults = await execOnNodes(ctx, selectedNodes, execRequest, nodeResult => {
         if ('error' in nodeResult || this.jsonEnabled()) return
         this.printResult(prefixLinesWithNode(nodeResult.node, nodeResult.stdout))
         writeStderr(prefixLinesWithNode(nodeResult.node, nodeResult.stderr))

@@ -46,21 +46,21 @@ export default class NodeLogs extends BaseCommand {
     const { watchForWriteFailure } = await import('../../src/cli/progress/stream-failure.ts')
     if (flags.follow && flags.json)
       throw usageError('--json needs an end, and --follow has none: pass only one of them.')
-    const sinceSeconds = parseDurationFlag('since', flags.since)
+    const lookBackSeconds = parseDurationFlag('since', flags.since)
     return withCluster(flags, async ctx => {
-      const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
-      const entries: import('../../src/operations/nodes/systemd-journal.ts').SystemdJournalEntry[] = []
+      const selectedNodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
+      const entriesForJson: import('../../src/operations/nodes/systemd-journal.ts').SystemdJournalEntry[] = []
       let entryCount = 0
       const journalReader = createMergedJournalReader(
         ctx,
-        { nodes, unit: flags.unit, since: sinceSeconds },
+        { nodes: selectedNodes, unit: flags.unit, since: lookBackSeconds },
         {
           entries: newEntries => {
             entryCount += newEntries.length
             // Print entries one by one: joined, they could exceed the maximum string length.
-            for (const entry of newEntries) {
-              if (flags.json) entries.push(entry)
-              else this.printResult(formatJournalEntry(entry))
+            for (const journalEntry of newEntries) {
+              if (flags.json) entriesForJson.push(journalEntry)
+              else this.printResult(formatJournalEntry(journalEntry))
             }
           },
           note: this.printNote,
@@ -74,7 +74,7 @@ export default class NodeLogs extends BaseCommand {
           `No entries of ${flags.unit} within ${flags.since}. Is it the name of a unit, and is --since long enough?`,
         )
       process.exitCode = exitCodeForFailedNodes(journalReader.silent.length)
-      return { entries, failed: journalReader.silent }
+      return { entries: entriesForJson, failed: journalReader.silent }
     })
   }
 }

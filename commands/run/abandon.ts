@@ -36,11 +36,11 @@ export default class RunAbandon extends BaseCommand {
     return withCluster(flags, async ctx => {
       if (!flags.lost)
         return reportRun(this, ctx, await abandonRun(ctx, await pickRunToContinue(ctx, args.run), flags.reason))
-      const runName = requireLostRunName(args.run)
-      await releaseLockOfLostRun(ctx, runName)
+      const lostRunName = requireLostRunName(args.run)
+      await releaseLockOfLostRun(ctx, lostRunName)
       const runningSteps = await findStepsOfLostRun(ctx)
-      this.printResult(formatLostRunLockReleased(runName, runningSteps))
-      return { run: runName, status: 'released' as const, reason: flags.reason, running: runningSteps }
+      this.printResult(formatLostRunLockReleased(lostRunName, runningSteps))
+      return { run: lostRunName, status: 'released' as const, reason: flags.reason, running: runningSteps }
     })
   }
 }

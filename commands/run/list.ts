@@ -15,14 +15,14 @@ export default class RunList extends BaseCommand {
     return withCluster(flags, async ctx => {
       const { cluster } = ctx.file
       const listedRuns = await listRuns(getRunsFolder(process.env, cluster.name))
-      const runs = toRunTableRows(listedRuns)
+      const runTableRows = toRunTableRows(listedRuns)
       const lockReport = await describeLockForRunList(ctx, listedRuns)
-      const runsText =
-        runs.length > 0
-          ? formatRunTable(runs, this.hasColours())
+      const runTableText =
+        runTableRows.length > 0
+          ? formatRunTable(runTableRows, this.hasColours())
           : `No run of ${cluster.name} was started on this host.`
-      this.printResult([runsText, ...lockReport.text].join('\n'))
-      return { cluster, runs, lock: lockReport.json }
+      this.printResult([runTableText, ...lockReport.text].join('\n'))
+      return { cluster, runs: runTableRows, lock: lockReport.json }
     })
   }
 }

@@ -17,7 +17,7 @@ export default class RunLog extends BaseCommand {
     const { toPlanJson } = await import('../../src/plan/dcos-plan.ts')
     const { run, folder } = await loadRunFromFlags(flags, args.run)
     const journalRecords = await readJournal(folder)
-    const logRenderer = createLogRenderer(logText => this.printResult(logText))
+    const logRenderer = createLogRenderer(renderedChunk => this.printResult(renderedChunk))
     for (const { at, event } of journalRecords) logRenderer.emit({ ...event, at })
     const jsonRecords = journalRecords.map(record => ({
       ...record,

@@ -111,24 +111,24 @@ ${runExitCodesHelp}`
         if (flags[flagName] !== undefined) assertClusterHasFeature(ctx.file, 'member-hosts', `--${flagName}`)
       assertValidRecipients(ctx.file)
       if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
-      const options = { ...flags, scriptUrl: flags['script-url'], installCommand: flags['install-command'] }
+      const planOptions = { ...flags, scriptUrl: flags['script-url'], installCommand: flags['install-command'] }
       const rolloutStrategy = getRolloutStrategy(ctx)
       if (flags.rehearse) {
-        const rehearsalPlan = await rolloutStrategy.planRehearsal(ctx, options)
+        const rehearsalPlan = await rolloutStrategy.planRehearsal(ctx, planOptions)
         if (flags.plan) return showOrRunPlan(this, ctx, rehearsalPlan, flags)
         const rehearsalReport = await runUpgradeRehearsal(ctx, rehearsalPlan, flags)
         if (rehearsalReport.error) this.printResult(rehearsalReport.text)
         return this.report(rehearsalReport)
       }
-      const plan = savedPlan
-        ? await replanAndCompare(ctx, savedPlan, options.installCommand)
-        : await planOrRefuseOnce(ctx.file.cluster.name, options, options =>
-            rolloutStrategy.planUpgrade(ctx, options, whoami().user),
+      const upgradePlan = savedPlan
+        ? await replanAndCompare(ctx, savedPlan, planOptions.installCommand)
+        : await planOrRefuseOnce(ctx.file.cluster.name, planOptions, attemptOptions =>
+            rolloutStrategy.planUpgrade(ctx, attemptOptions, whoami().user),
           )
-      const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0)
-      if (flags.plan && hasWork && !this.jsonEnabled())
-        this.printResult(`${describeUpgradeReadiness(await findUpgradeBlockers(plan, ctx))}\n\n`)
-      return showOrRunPlan(this, ctx, plan, flags, () => ensureSigningKey(ctx, this.printNote))
+      const hasNodesToUpgrade = upgradePlan.estimates?.some(({ nodes }) => nodes > 0)
+      if (flags.plan && hasNodesToUpgrade && !this.jsonEnabled())
+        this.printResult(`${describeUpgradeReadiness(await findUpgradeBlockers(upgradePlan, ctx))}\n\n`)
+      return showOrRunPlan(this, ctx, upgradePlan, flags, () => ensureSigningKey(ctx, this.printNote))
     })
   }
 }

@@ -44,9 +44,9 @@ Exits with 10 or 11 if it is refused, and with 4 if the installer fails.`
       const planOrRunResult = await showOrRunPlan(this, ctx, plan, flags)
       if (!('run' in planOrRunResult)) return planOrRunResult
       const preparedBundles = planOrRunResult.status === 'finished' ? await listPreparedBundles(ctx) : []
-      const scriptUrl = preparedBundles.find(({ name }) => name === planOrRunResult.run)?.url ?? null
-      if (scriptUrl) this.printResult(suggest`Next:  dcosctl upgrade --plan --script-url ${scriptUrl}`)
-      return { ...planOrRunResult, scriptUrl }
+      const upgradeScriptUrl = preparedBundles.find(({ name }) => name === planOrRunResult.run)?.url ?? null
+      if (upgradeScriptUrl) this.printResult(suggest`Next:  dcosctl upgrade --plan --script-url ${upgradeScriptUrl}`)
+      return { ...planOrRunResult, scriptUrl: upgradeScriptUrl }
     })
   }
 }

@@ -8,7 +8,7 @@ export interface DebugLogOperation {
   readonly purpose: string
 }
 
-type Sink = (line: string) => void
+type Sink = (debugLogLine: string) => void
 
 /** Lines are cut to this many characters, because names and keys come from outside. */
 const maxLineLength = 400
@@ -77,16 +77,16 @@ export function recordDebugLog(writeLine: Sink): () => void {
   }
 }
 
-const show: Sink = line => (screens.at(-1) ?? writeStderr)(line)
+const show: Sink = debugLogLine => (screens.at(-1) ?? writeStderr)(debugLogLine)
 
 /**
  * Sends debug lines to `sink` instead of stderr, so that they don't corrupt a progress display. Returns a function
  * that undoes this.
  */
-export function divertDebugLines(sink: Sink): () => void {
-  if (canRedrawTerminal(process.stderr)) screens.push(sink)
+export function divertDebugLines(writeDebugLine: Sink): () => void {
+  if (canRedrawTerminal(process.stderr)) screens.push(writeDebugLine)
   return () => {
-    if (screens.includes(sink)) screens.splice(screens.indexOf(sink), 1)
+    if (screens.includes(writeDebugLine)) screens.splice(screens.indexOf(writeDebugLine), 1)
   }
 }
 
@@ -103,6 +103,6 @@ export function bufferDebugLines(): { take(): string; release(): void } {
   }
 }
 
-function keepNewest(lines: string[], newLine: string): void {
-  if (lines.push(newLine) > maxWaitingLines) lines.splice(0, maxWaitingLines / 2)
+function keepNewest(bufferedLines: string[], newLine: string): void {
+  if (bufferedLines.push(newLine) > maxWaitingLines) bufferedLines.splice(0, maxWaitingLines / 2)
 }

@@ -31,9 +31,9 @@ export const exitCodes = {
 export type ErrorCode = keyof typeof exitCodes
 
 /** Returns the name that the code had in 0.1.0. `DONE` means that a backup succeeded. */
-export function getLegacyErrorCode(code: ErrorCode | 'DONE'): string {
-  const exitCodeEntry = code === 'DONE' ? undefined : exitCodes[code]
-  return exitCodeEntry && 'was' in exitCodeEntry ? exitCodeEntry.was : code
+export function getLegacyErrorCode(errorCode: ErrorCode | 'DONE'): string {
+  const exitCodeEntry = errorCode === 'DONE' ? undefined : exitCodes[errorCode]
+  return exitCodeEntry && 'was' in exitCodeEntry ? exitCodeEntry.was : errorCode
 }
 
 /** One line of text, or an array with one item per line. */
@@ -51,7 +51,7 @@ export interface MissingFlag {
 }
 
 /** The flag that accepts a consequence of a run, such as an outage. */
-export const toAcceptFlag = (risk: string): MissingFlag => ({ name: 'accept', value: risk, canBeAssumed: true })
+export const toAcceptFlag = (riskName: string): MissingFlag => ({ name: 'accept', value: riskName, canBeAssumed: true })
 
 /** What the screen shows in place of the error's own parts, unless `--verbose` is given. */
 interface BriefError {
@@ -85,16 +85,16 @@ export class DcosctlError extends Error {
   /** The exit status, in the form that the oclif CLI framework reads. */
   readonly oclif: { readonly exit: number }
 
-  constructor(code: ErrorCode, details: ErrorDetails) {
-    super(linesToText(details.what), details.cause === undefined ? undefined : { cause: details.cause })
+  constructor(errorCode: ErrorCode, errorDetails: ErrorDetails) {
+    super(linesToText(errorDetails.what), errorDetails.cause === undefined ? undefined : { cause: errorDetails.cause })
     this.name = 'DcosctlError'
-    this.code = code
-    this.exitCode = exitCodes[code].exit
-    this.state = details.state && linesToText(details.state)
-    this.next = (details.next ?? []).map(toSingleLineSuggestion)
-    this.missingFlags = [...new Map(details.missingFlags?.map(flag => [JSON.stringify(flag), flag])).values()]
-    const { what = details.what, next = this.next } = details.briefError ?? {}
-    this.brief = { ...details.briefError, what: linesToText(what), next: next.map(toSingleLineSuggestion) }
+    this.code = errorCode
+    this.exitCode = exitCodes[errorCode].exit
+    this.state = errorDetails.state && linesToText(errorDetails.state)
+    this.next = (errorDetails.next ?? []).map(toSingleLineSuggestion)
+    this.missingFlags = [...new Map(errorDetails.missingFlags?.map(flag => [JSON.stringify(flag), flag])).values()]
+    const { what = errorDetails.what, next = this.next } = errorDetails.briefError ?? {}
+    this.brief = { ...errorDetails.briefError, what: linesToText(what), next: next.map(toSingleLineSuggestion) }
     this.oclif = { exit: this.exitCode }
   }
 
@@ -111,12 +111,12 @@ export class DcosctlError extends Error {
     })
   }
 
-  withState(stateText: string): DcosctlError {
+  withState(clusterStateText: string): DcosctlError {
     const { code, message, next, missingFlags, brief, cause } = this
     const messageLines = message.split('\n')
     return new DcosctlError(code, {
       what: messageLines,
-      state: stateText,
+      state: clusterStateText,
       next,
       missingFlags,
       briefError: { ...brief, what: brief.what.split('\n') },
@@ -140,9 +140,9 @@ export class OperationError extends Error {
 export const nothingChanged = 'Nothing was changed.'
 
 const createErrorFactory =
-  (code: 'REFUSED' | 'USAGE') =>
+  (errorCode: 'REFUSED' | 'USAGE') =>
   (message: Lines, ...suggestions: readonly Suggestion[]): DcosctlError =>
-    new DcosctlError(code, { what: message, state: nothingChanged, next: suggestions })
+    new DcosctlError(errorCode, { what: message, state: nothingChanged, next: suggestions })
 
 /** Creates a REFUSED error from the reason and any suggestions, for a command that has changed nothing. */
 export const refusedError = createErrorFactory('REFUSED')
@@ -152,21 +152,21 @@ export const usageError = createErrorFactory('USAGE')
 /** Joins refusals, with the exit code of the first. Flags are missing only if they would end all of them. */
 export function mergeRefusals(firstRefusal: DcosctlError, ...otherRefusals: readonly DcosctlError[]): DcosctlError {
   if (otherRefusals.length === 0) return firstRefusal
-  const refusals = [firstRefusal, ...otherRefusals]
-  const needsOnlyFlags = refusals.every(({ missingFlags }) => missingFlags.length > 0)
+  const allRefusals = [firstRefusal, ...otherRefusals]
+  const needsOnlyFlags = allRefusals.every(({ missingFlags }) => missingFlags.length > 0)
   return new DcosctlError(firstRefusal.code, {
-    what: [...new Set(refusals.flatMap(({ message }) => message.split('\n')))],
+    what: [...new Set(allRefusals.flatMap(({ message }) => message.split('\n')))],
     state: firstRefusal.state?.split('\n') ?? nothingChanged,
-    next: uniqueSuggestions(refusals.flatMap(({ next }) => next)),
-    missingFlags: needsOnlyFlags ? refusals.flatMap(({ missingFlags }) => missingFlags) : [],
+    next: uniqueSuggestions(allRefusals.flatMap(({ next }) => next)),
+    missingFlags: needsOnlyFlags ? allRefusals.flatMap(({ missingFlags }) => missingFlags) : [],
   })
 }
 
 /** Messages are cut to this many characters, because journals store node output and are read whole. */
 const maxMessageLength = 4000
 
-export const truncateMessage = (text: string): string =>
-  text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}…` : text
+export const truncateMessage = (messageText: string): string =>
+  messageText.length > maxMessageLength ? `${messageText.slice(0, maxMessageLength)}…` : messageText
 
 /** Returns the message of a thrown value, followed by the messages of its causes. The text fits after "because". */
 export function errorMessage(error: unknown): string {
@@ -184,8 +184,8 @@ export function errorMessage(error: unknown): string {
 }
 
 /** Returns true if `error` is a system error with one of these codes. */
-export const hasErrorCode = (error: unknown, ...codes: readonly string[]): boolean =>
-  typeof error === 'object' && error !== null && 'code' in error && codes.includes(String(error.code))
+export const hasErrorCode = (error: unknown, ...systemErrorCodes: readonly string[]): boolean =>
+  typeof error === 'object' && error !== null && 'code' in error && systemErrorCodes.includes(String(error.code))
 
 const isNoSuchFile = (error: unknown): boolean => hasErrorCode(error, 'ENOENT', 'ENOTDIR')
 

@@ -21,8 +21,8 @@ interface DetailedProblem {
 export type NodeCheckProblem = string | DetailedProblem | undefined
 
 /** Returns a warning for a value that a node could not report, since the node may then be unhealthy. */
-export const notMeasuredWarning = (subject: string): DetailedProblem => ({
-  message: `can't tell ${subject}`,
+export const notMeasuredWarning = (unmeasuredThing: string): DetailedProblem => ({
+  message: `can't tell ${unmeasuredThing}`,
   severity: 'warning',
   isStateUnknown: true,
 })

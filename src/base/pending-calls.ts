@@ -2,10 +2,10 @@
 
 const pending = { file: 0, network: 0 }
 
-export async function trackPendingStoreCall<T>(callKind: keyof typeof pending, call: () => Promise<T>): Promise<T> {
+export async function trackPendingStoreCall<T>(callKind: keyof typeof pending, runCall: () => Promise<T>): Promise<T> {
   pending[callKind] += 1
   try {
-    return await call()
+    return await runCall()
   } finally {
     pending[callKind] -= 1
   }

@@ -10,15 +10,15 @@ export async function pollUntil<T>(
   fetchResult: () => Promise<T>,
   isDone: (result: T) => boolean,
   onRetry: (result: T, secondsLeft: number) => void = () => {},
-  getPauseMs: (attempt: number) => number = () => 1000,
+  getPauseMs: (attemptIndex: number) => number = () => 1000,
 ): Promise<T> {
-  const deadlineMs = performance.now() + timeoutSeconds * 1000
-  for (let attempt = 0; ; attempt++) {
+  const pollDeadlineMs = performance.now() + timeoutSeconds * 1000
+  for (let attemptIndex = 0; ; attemptIndex++) {
     const result = await fetchResult()
-    const remainingMs = deadlineMs - performance.now()
+    const remainingMs = pollDeadlineMs - performance.now()
     if (isDone(result) || remainingMs < 0) return result
     onRetry(result, Math.ceil(remainingMs / 1000))
-    await pause(getPauseMs(attempt))
+    await pause(getPauseMs(attemptIndex))
   }
 }
 

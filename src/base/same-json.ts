@@ -40,32 +40,32 @@ export function isSameJsonIgnoringDefaults(
   fieldName = '',
 ): boolean {
   if (isEmpty(a) && isEmpty(b)) return true
-  const fieldDefaults = (Object.hasOwn(defaults, fieldName) && defaults[fieldName]) || []
-  if (fieldDefaults === 'user-defined') return hashJson(a ?? null) === hashJson(b ?? null)
+  const defaultsOfThisField = (Object.hasOwn(defaults, fieldName) && defaults[fieldName]) || []
+  if (defaultsOfThisField === 'user-defined') return hashJson(a ?? null) === hashJson(b ?? null)
   if (isEmpty(a) || isEmpty(b))
-    return fieldDefaults.some(defaultValue => isSameJsonIgnoringDefaults(defaultValue, isEmpty(a) ? b : a, {}))
+    return defaultsOfThisField.some(defaultValue => isSameJsonIgnoringDefaults(defaultValue, isEmpty(a) ? b : a, {}))
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((element, index) => isSameJsonIgnoringDefaults(element, b[index], defaults))
   if (isObject(a) && isObject(b)) {
     const fieldsOfA = new Map(Object.entries(a))
     const fieldsOfB = new Map(Object.entries(b))
-    return [...new Set([...fieldsOfA.keys(), ...fieldsOfB.keys()])].every(key =>
-      isSameJsonIgnoringDefaults(fieldsOfA.get(key), fieldsOfB.get(key), defaults, key),
+    return [...new Set([...fieldsOfA.keys(), ...fieldsOfB.keys()])].every(childField =>
+      isSameJsonIgnoringDefaults(fieldsOfA.get(childField), fieldsOfB.get(childField), defaults, childField),
     )
   }
   return a === b
 }
 
 /** Returns the SHA-256 of the value in hex, independent of key order. */
-export const hashJson = (value: Json): string =>
+export const hashJson = (jsonValue: Json): string =>
   createHash('sha256')
-    .update(JSON.stringify(sortJsonKeys(value)))
+    .update(JSON.stringify(sortJsonKeys(jsonValue)))
     .digest('hex')
 
 /** Sorts the fields of objects, at any depth. */
-export function sortJsonKeys(value: Json): Json {
-  if (Array.isArray(value)) return value.map(sortJsonKeys)
-  if (!isObject(value)) return value
-  const sortedFields = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))
-  return Object.fromEntries(sortedFields.map(([key, fieldValue]) => [key, sortJsonKeys(fieldValue)]))
+export function sortJsonKeys(jsonValue: Json): Json {
+  if (Array.isArray(jsonValue)) return jsonValue.map(sortJsonKeys)
+  if (!isObject(jsonValue)) return jsonValue
+  const sortedFields = Object.entries(jsonValue).toSorted(([a], [b]) => (a < b ? -1 : 1))
+  return Object.fromEntries(sortedFields.map(([fieldName, fieldValue]) => [fieldName, sortJsonKeys(fieldValue)]))
 }

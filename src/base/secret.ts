@@ -5,8 +5,8 @@ import { inspect } from 'node:util'
 export class Secret {
   readonly #value: string
 
-  constructor(value: string) {
-    this.#value = value
+  constructor(secretText: string) {
+    this.#value = secretText
   }
 
   /** Returns the real value. Call this as late as possible, and never to build a message. */

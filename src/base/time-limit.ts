@@ -9,7 +9,7 @@ export function withTimeLimit<T>(
 ): Promise<T> {
   const { promise: limitedPromise, resolve, reject } = Promise.withResolvers<T>()
   let hasTimedOut = false
-  const timer = setTimeout(
+  const timeoutTimer = setTimeout(
     () => {
       hasTimedOut = true
       reject(createTimeoutError())
@@ -17,13 +17,13 @@ export function withTimeLimit<T>(
     Math.max(0, timeoutMs),
   )
   promise.then(
-    value => {
-      clearTimeout(timer)
-      if (hasTimedOut) onLateResult(value)
-      else resolve(value)
+    resolvedValue => {
+      clearTimeout(timeoutTimer)
+      if (hasTimedOut) onLateResult(resolvedValue)
+      else resolve(resolvedValue)
     },
     (error: unknown) => {
-      clearTimeout(timer)
+      clearTimeout(timeoutTimer)
       reject(error)
     },
   )

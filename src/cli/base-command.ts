@@ -44,7 +44,7 @@ type ParsedValues = Record<string, unknown>
 /** A suggested command has `…` where only the operator knows the value. */
 function refusePlaceholders(flags: ParsedValues): void {
   const unchanged = Object.entries(flags)
-    .filter(([, flagValue]) => [flagValue].flat().some(value => value === '…' || value === 'SHA256:…'))
+    .filter(([, flagValue]) => [flagValue].flat().some(oneValue => oneValue === '…' || oneValue === 'SHA256:…'))
     .map(([flagName]) => `--${flagName}`)
   if (unchanged.length > 0) throw usageError(`Put your own value in place of … after ${unchanged.join(' and ')}.`)
 }
@@ -100,12 +100,12 @@ export abstract class BaseCommand extends Command {
     exitEvenIfStoreCallsHang()
   }
 
-  override logJson(json: unknown): void {
-    writeStdout(`${JSON.stringify(json, null, 2)}\n`)
+  override logJson(jsonOutput: unknown): void {
+    writeStdout(`${JSON.stringify(jsonOutput, null, 2)}\n`)
   }
 
-  printResult(result: Suggestion): void {
-    const text = String(result)
+  printResult(resultOutput: Suggestion): void {
+    const text = String(resultOutput)
     if (text !== '' && !this.jsonEnabled()) writeStdout(text.endsWith('\n') ? text : `${text}\n`)
   }
 
@@ -165,10 +165,10 @@ export abstract class BaseCommand extends Command {
       return this.printNote(formatWholeCommand(wholeCommand, this.getDisplayOptions().width))
     }
     writeStderr(formatRefusalAsQuestion(refusal, process.stderr.columns || 80))
-    const addedArgs = await askForMissingFlags(this.argv, refusal.missingFlags, promptUser)
-    if (!addedArgs)
+    const answeredFlagArgs = await askForMissingFlags(this.argv, refusal.missingFlags, promptUser)
+    if (!answeredFlagArgs)
       return this.#fail(new DcosctlError(refusal.code, { what: 'You did not go on.', state: 'Nothing was changed.' }))
-    this.argv = addFlags(this.argv, addedArgs)
+    this.argv = addFlags(this.argv, answeredFlagArgs)
     await this.run().catch(error => this.catch(error))
   }
 

@@ -19,9 +19,9 @@ export interface FlagsWithRequiredClusterFeature {
   readonly [requiredClusterFeatureKey]?: { readonly command: string; readonly needs: ClusterFeature | undefined }
 }
 
-export const formatClusterKindsWithFeature = (feature: ClusterFeature | undefined): string =>
-  [...new Set(listClusterKindsWithFeature(feature).map(({ plural }) => plural))].join(' and ') +
-  (feature === 'shell' || feature === 'member-hosts' ? ', over SSH' : '')
+export const formatClusterKindsWithFeature = (clusterFeature: ClusterFeature | undefined): string =>
+  [...new Set(listClusterKindsWithFeature(clusterFeature).map(({ plural }) => plural))].join(' and ') +
+  (clusterFeature === 'shell' || clusterFeature === 'member-hosts' ? ', over SSH' : '')
 
 /** @param subject the command or flag that needs the shell */
 export const shellRequiredError = (cluster: string, subject: string, ...next: readonly Suggestion[]): DcosctlError =>
@@ -42,11 +42,11 @@ export function assertClusterHasFeature(
   commandOrFlag: string,
   ...noShellSuggestions: readonly Suggestion[]
 ): void {
-  const clusterKind = getClusterKindLabelsAndFeatures(clusterFile)
-  if (listClusterKindsWithFeature(feature).includes(clusterKind)) return
-  if (feature === 'shell' || (feature === 'member-hosts' && clusterKind.features.includes('plain-zookeeper')))
+  const clusterKindInfo = getClusterKindLabelsAndFeatures(clusterFile)
+  if (listClusterKindsWithFeature(feature).includes(clusterKindInfo)) return
+  if (feature === 'shell' || (feature === 'member-hosts' && clusterKindInfo.features.includes('plain-zookeeper')))
     throw shellRequiredError(clusterFile.cluster.name, commandOrFlag, ...noShellSuggestions)
   throw usageError(
-    `${commandOrFlag} is for ${formatClusterKindsWithFeature(feature)}, and ${clusterFile.cluster.name} is ${clusterKind.singular}.`,
+    `${commandOrFlag} is for ${formatClusterKindsWithFeature(feature)}, and ${clusterFile.cluster.name} is ${clusterKindInfo.singular}.`,
   )
 }

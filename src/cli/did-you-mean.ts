@@ -5,12 +5,12 @@ import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 
 /** Returns the known word with the smallest edit distance, or undefined if none is close. A swap counts as one edit. */
 export function findClosestWord(typedWord: string, knownWords: readonly string[]): string | undefined {
-  const maxDistance = Math.max(1, Math.floor(typedWord.length / 3))
-  const closeWords = knownWords
-    .filter(word => Math.abs(word.length - typedWord.length) <= maxDistance)
-    .map(word => ({ word, distance: editDistance(typedWord, word) }))
-    .filter(({ distance }) => distance <= maxDistance)
-  return closeWords.toSorted((a, b) => a.distance - b.distance)[0]?.word
+  const maxEditDistance = Math.max(1, Math.floor(typedWord.length / 3))
+  const closeWordDistances = knownWords
+    .filter(knownWord => Math.abs(knownWord.length - typedWord.length) <= maxEditDistance)
+    .map(knownWord => ({ word: knownWord, distance: editDistance(typedWord, knownWord) }))
+    .filter(({ distance }) => distance <= maxEditDistance)
+  return closeWordDistances.toSorted((a, b) => a.distance - b.distance)[0]?.word
 }
 
 /**
@@ -18,20 +18,20 @@ export function findClosestWord(typedWord: string, knownWords: readonly string[]
  * distance).
  */
 function editDistance(a: string, b: string): number {
-  let previousRow: readonly number[] = []
-  let row: readonly number[] = Array.from({ length: b.length + 1 }, (_, index) => index)
+  let rowBeforeLast: readonly number[] = []
+  let lastRow: readonly number[] = Array.from({ length: b.length + 1 }, (_, index) => index)
   for (let i = 1; i <= a.length; i++) {
     const nextRow = [i]
     for (let j = 1; j <= b.length; j++) {
-      const [leftDistance = 0, aboveDistance = 0, diagonalDistance = 0] = [nextRow[j - 1], row[j], row[j - 1]]
+      const [leftDistance = 0, aboveDistance = 0, diagonalDistance = 0] = [nextRow[j - 1], lastRow[j], lastRow[j - 1]]
       const isSwapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]
       const distance = Math.min(leftDistance + 1, aboveDistance + 1, diagonalDistance + (a[i - 1] === b[j - 1] ? 0 : 1))
-      nextRow.push(isSwapped ? Math.min(distance, (previousRow[j - 2] ?? 0) + 1) : distance)
+      nextRow.push(isSwapped ? Math.min(distance, (rowBeforeLast[j - 2] ?? 0) + 1) : distance)
     }
-    previousRow = row
-    row = nextRow
+    rowBeforeLast = lastRow
+    lastRow = nextRow
   }
-  return row[b.length] ?? 0
+  return lastRow[b.length] ?? 0
 }
 
 /** Creates the error for an unknown command. `commandIds` are oclif command ids, such as `backup:list`. */
@@ -62,17 +62,17 @@ interface CommandInfo {
 
 /** Rewords oclif's errors about unknown or missing flags and arguments. Returns undefined for other errors. */
 export function toMistypedInputError(error: Error, { id, flags, ids }: CommandInfo): DcosctlError | undefined {
-  const help = suggest`see:  dcosctl ${id.split(':')} --help`
-  const usage = (message: string, ...suggestions: readonly Suggestion[]) => usageError(message, ...suggestions, help)
+  const seeHelp = suggest`see:  dcosctl ${id.split(':')} --help`
+  const usage = (message: string, ...suggestions: readonly Suggestion[]) => usageError(message, ...suggestions, seeHelp)
   // Recognize the errors by their messages, because bundling renames classes.
   if ('flags' in error && Array.isArray(error.flags) && error.message.startsWith('Nonexistent flag')) {
     const unknownFlags = error.flags.map(String)
-    const knownFlags = flags.map(flag => `--${flag}`)
+    const knownFlags = flags.map(flagName => `--${flagName}`)
     const closestFlags = unknownFlags.flatMap(
-      flag => findClosestWord(flagSynonyms.get(flag.replace(/=.*/, '')) ?? flag, knownFlags) ?? [],
+      unknownFlag => findClosestWord(flagSynonyms.get(unknownFlag.replace(/=.*/, '')) ?? unknownFlag, knownFlags) ?? [],
     )
-    const suggestions = closestFlags.length === 0 ? [] : [`did you mean ${closestFlags.join(' and ')}?`]
-    return usage(`Unknown flag: ${unknownFlags.join(', ')}.`, ...suggestions)
+    const didYouMeanSuggestions = closestFlags.length === 0 ? [] : [`did you mean ${closestFlags.join(' and ')}?`]
+    return usage(`Unknown flag: ${unknownFlags.join(', ')}.`, ...didYouMeanSuggestions)
   }
   if ('args' in error && Array.isArray(error.args) && error.message.startsWith('Unexpected argument')) {
     const extraArgs = error.args.map(String)
@@ -83,6 +83,6 @@ export function toMistypedInputError(error: Error, { id, flags, ids }: CommandIn
   }
   if ('args' in error && Array.isArray(error.args) && /^Missing \d+ required arg/.test(error.message))
     return usage(`This command needs ${error.args.map(({ name }) => String(name).toUpperCase()).join(' and ')}.`)
-  const missing = [...error.message.matchAll(/Missing required flag ([a-z-]+)/g)].map(([, flag]) => `--${flag}`)
+  const missing = [...error.message.matchAll(/Missing required flag ([a-z-]+)/g)].map(([, flagName]) => `--${flagName}`)
   return 'oclif' in error && missing.length > 0 ? usage(`This command needs ${missing.join(' and ')}.`) : undefined
 }

@@ -70,23 +70,23 @@ export function formatErrorText(error: Error, { colours, width }: ErrorDisplayOp
           .flatMap(line => wrapText(line, width))
           .join('\n')
   const errorPrefix = exit >= 20 ? 'Stopped:' : 'Error:'
-  const lines = [wrapProse(`${errorPrefix} ${what}`).replace(errorPrefix, colourize.red(errorPrefix, colours))]
-  if (state) lines.push(wrapProse(state))
-  const codeLineIndex = lines.length
-  if (next.length > 0) lines.push('Try this:', ...formatBulletPoints(next, width ?? Number.POSITIVE_INFINITY))
-  if (brief?.seeMore) lines.push(...wrapWithoutBreakingCommand(brief.seeMore, width ?? Number.POSITIVE_INFINITY))
+  const outputLines = [wrapProse(`${errorPrefix} ${what}`).replace(errorPrefix, colourize.red(errorPrefix, colours))]
+  if (state) outputLines.push(wrapProse(state))
+  const exitCodeLineIndex = outputLines.length
+  if (next.length > 0) outputLines.push('Try this:', ...formatBulletPoints(next, width ?? Number.POSITIVE_INFINITY))
+  if (brief?.seeMore) outputLines.push(...wrapWithoutBreakingCommand(brief.seeMore, width ?? Number.POSITIVE_INFINITY))
   // On a terminal, what to type matters more than the code.
-  lines.splice(width === undefined ? codeLineIndex : lines.length, 0, `Code: ${code} (exit ${exit})`)
-  if (code === 'BUG' && process.env.DCOSCTL_DEBUG && error.stack) lines.push(error.stack)
-  return `${lines.join('\n')}\n`
+  outputLines.splice(width === undefined ? exitCodeLineIndex : outputLines.length, 0, `Code: ${code} (exit ${exit})`)
+  if (code === 'BUG' && process.env.DCOSCTL_DEBUG && error.stack) outputLines.push(error.stack)
+  return `${outputLines.join('\n')}\n`
 }
 
 /** Formats what a refusal says before dcosctl asks. Its suggestions say when it is right to agree. */
-export function formatRefusalAsQuestion({ message, state, brief }: DcosctlError, width: number): string {
+export function formatRefusalAsQuestion({ message, state, brief }: DcosctlError, columns: number): string {
   const reasonLines = [message, ...(state && state !== nothingChanged ? [state] : [])]
     .flatMap(text => text.split('\n'))
-    .flatMap(line => wrapText(line, width))
-  return `${[...reasonLines, ...formatBulletPoints([...brief.next, brief.seeMore ?? []].flat(), width)].join('\n')}\n`
+    .flatMap(line => wrapText(line, columns))
+  return `${[...reasonLines, ...formatBulletPoints([...brief.next, brief.seeMore ?? []].flat(), columns)].join('\n')}\n`
 }
 
 export const supportsColours = (stream: { readonly isTTY?: boolean }, environment: NodeJS.ProcessEnv): boolean =>

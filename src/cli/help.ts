@@ -35,11 +35,11 @@ const commandsByJob: Readonly<Record<string, Readonly<Record<string, string>>>> 
 
 export default class DcosctlHelp extends Help {
   protected override async showRootHelp(): Promise<void> {
-    const sections = Object.entries(commandsByJob).map(([sectionTitle, commands]) =>
+    const sectionTexts = Object.entries(commandsByJob).map(([sectionTitle, commands]) =>
       [sectionTitle, ...Object.entries(commands).map(([name, summary]) => `  ${name.padEnd(12)}${summary}`)].join('\n'),
     )
     const footer = 'For flags, examples and subcommands, add --help to a command.'
-    this.log([this.config.pjson.description, ...sections, footer].join('\n\n'))
+    this.log([this.config.pjson.description, ...sectionTexts, footer].join('\n\n'))
   }
 
   protected override formatCommand(command: Command.Loadable): string {

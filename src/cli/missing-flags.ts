@@ -20,9 +20,9 @@ export function buildWholeCommand(typedArgs: readonly string[], missingFlags: re
   const redactedArgs = typedArgs.map(argument =>
     argument.replace(/\w+:\/\/\S*/g, redactUrl) === argument ? argument : argument.replace(/^(--[\w-]+=)?.*/s, '$1…'),
   )
-  const replacesConfirm = missingFlags.some(({ name }) => name === 'confirm')
+  const isConfirmMissing = missingFlags.some(({ name }) => name === 'confirm')
   const keptArgs = redactedArgs.filter(
-    (argument, index) => !replacesConfirm || !(hasFlag([argument], 'confirm') || typedArgs[index - 1] === '--confirm'),
+    (argument, index) => !isConfirmMissing || !(hasFlag([argument], 'confirm') || typedArgs[index - 1] === '--confirm'),
   )
   const addedArgs = withReason(typedArgs, missingFlags).flatMap(({ name, value }) => [`--${name}`, value ?? []].flat())
   return shell`dcosctl ${addFlags(keptArgs, addedArgs)}`
@@ -53,17 +53,17 @@ export async function askForMissingFlags(
   missingFlags: readonly MissingFlag[],
   promptUser: (question: string) => Promise<string | undefined>,
 ): Promise<readonly string[] | undefined> {
-  const addedArgs: string[] = []
+  const answeredFlagArgs: string[] = []
   for (const { name, value, question } of withReason(argv, missingFlags)) {
     if (value === undefined) {
       if ((await promptUser(`Type \`yes\` to ${question}: `)) !== 'yes') return undefined
-      addedArgs.push(`--${name}`)
+      answeredFlagArgs.push(`--${name}`)
       continue
     }
     const answer = await promptUser(question === undefined ? `Type \`${value}\` to ${name} that: ` : `${question}: `)
     if (!answer || (question === undefined && answer !== value)) return undefined
     // No shell has expanded the path.
-    addedArgs.push(`--${name}=${answer.replace(/^~(?=\/)/, homedir)}`)
+    answeredFlagArgs.push(`--${name}=${answer.replace(/^~(?=\/)/, homedir)}`)
   }
-  return addedArgs
+  return answeredFlagArgs
 }

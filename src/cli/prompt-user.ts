@@ -11,14 +11,14 @@ export const canPromptUser = (): boolean => process.stdin.isTTY && process.stder
 export async function promptUser(question: string): Promise<string | undefined> {
   const restoreWaitIndicator = hideWaitIndicator()
   const debugBuffer = bufferDebugLines()
-  const lineReader = createInterface({ input: process.stdin, output: process.stderr })
+  const readlineInterface = createInterface({ input: process.stdin, output: process.stderr })
   try {
-    return (await lineReader.question(escapeControlCharacters(question))).trim()
+    return (await readlineInterface.question(escapeControlCharacters(question))).trim()
   } catch (error) {
     if (error instanceof Error && error.name === 'AbortError') return undefined
     throw error
   } finally {
-    lineReader.close()
+    readlineInterface.close()
     debugBuffer.release()
     restoreWaitIndicator()
   }

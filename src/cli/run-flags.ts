@@ -85,18 +85,18 @@ export const applicationFlags = {
 /** Returns the names of the flags that the user typed, leaving out those set by a default. */
 export const listExplicitFlags = (
   flags: Readonly<Record<string, unknown>>,
-  { flags: metadata }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },
-): readonly string[] => Object.keys(flags).filter(flagName => metadata[flagName]?.setFromDefault !== true)
+  { flags: flagMeta }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },
+): readonly string[] => Object.keys(flags).filter(flagName => flagMeta[flagName]?.setFromDefault !== true)
 
-export const buildStoreFlag = (defaultStore: 'main' | 'all' | 'the one that has it') => ({
+export const buildStoreFlag = (defaultStoreHelpText: 'main' | 'all' | 'the one that has it') => ({
   store: Flags.string({
-    description: `use this store: main, or a name under \`copies\` (default: ${defaultStore})`,
+    description: `use this store: main, or a name under \`copies\` (default: ${defaultStoreHelpText})`,
     helpValue: 'NAME',
   }),
 })
 
-export const buildAgeIdentityFlag = (description = 'age key to decrypt the backup') => ({
-  'age-identity': Flags.string({ description, helpValue: 'FILE', aliases: ['identity'] }),
+export const buildAgeIdentityFlag = (flagHelpText = 'age key to decrypt the backup') => ({
+  'age-identity': Flags.string({ description: flagHelpText, helpValue: 'FILE', aliases: ['identity'] }),
 })
 
 /** Gives `--age-identity` the name that plans store. */

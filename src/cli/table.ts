@@ -8,12 +8,12 @@ import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 export function formatTable(
   headings: readonly string[],
   rows: readonly (readonly string[])[],
-  fixedWidths: readonly number[],
+  leadingColumnWidths: readonly number[],
   hasColours: boolean,
 ): string {
-  const lastColumnWidth = defaultWrapColumns - fixedWidths.reduce((sum, width) => sum + width + 1, 0) - 1
+  const lastColumnWidth = defaultWrapColumns - leadingColumnWidths.reduce((sum, width) => sum + width + 1, 0) - 1
   return [headings.map(heading => colourize.bold(heading, hasColours)), ...rows]
-    .flatMap(cells => formatRowLines(cells, [...fixedWidths, lastColumnWidth]))
+    .flatMap(rowCells => formatRowLines(rowCells, [...leadingColumnWidths, lastColumnWidth]))
     .join('\n')
 }
 
@@ -28,8 +28,8 @@ function formatRowLines(cells: readonly string[], columnWidths: readonly number[
   )
 }
 
-function cellLines(cell: string, columnWidth: number): readonly string[] {
-  const cellText = withoutLineBreaks(cell)
+function cellLines(cellContent: string, columnWidth: number): readonly string[] {
+  const cellText = withoutLineBreaks(cellContent)
   if (visibleLength(cellText) <= columnWidth) return [cellText]
   return wrapText(cellText, columnWidth).flatMap(line => line.match(new RegExp(`.{1,${columnWidth}}`, 'gu')) ?? [])
 }

@@ -16,11 +16,11 @@ export function parseWindowEnd(untilFlagValue: string, nowMs: number): string {
       untilFlagValue.replace(/UTC$/, 'Z'),
     ) ?? []
   const baseDateText = dateText ?? '1970-01-01'
-  const parsedMs = Date.parse(`${baseDateText}T${timeText.replace(/^\d:/, '0$&')}${utcOffset}`)
+  const parsedEpochMs = Date.parse(`${baseDateText}T${timeText.replace(/^\d:/, '0$&')}${utcOffset}`)
   // Date.parse takes 30 February for a day in March.
-  if (Number.isNaN(parsedMs) || !new Date(baseDateText).toISOString().startsWith(baseDateText))
+  if (Number.isNaN(parsedEpochMs) || !new Date(baseDateText).toISOString().startsWith(baseDateText))
     throw usageError(`--until takes a time such as 05:00, 05:00+01:00 or 2027-01-31T05:00, not ${untilFlagValue}.`)
-  const endMs = dateText ? parsedMs : parsedMs + (Math.floor((nowMs - parsedMs) / dayMs) + 1) * dayMs
+  const endMs = dateText ? parsedEpochMs : parsedEpochMs + (Math.floor((nowMs - parsedEpochMs) / dayMs) + 1) * dayMs
   if (endMs <= nowMs) throw usageError(`--until ${untilFlagValue} has passed: it is ${formatUtcMinute(nowMs)}.`)
   return new Date(endMs).toISOString()
 }

@@ -1,7 +1,7 @@
 // The flags of `init` for a secured ZooKeeper. `operations/init/zookeeper-security.ts` turns them into settings.
 import { Flags } from '@oclif/core'
 
-const fileFlag = (description: string) => Flags.string({ description, helpValue: 'FILE' })
+const fileFlag = (flagHelpText: string) => Flags.string({ description: flagHelpText, helpValue: 'FILE' })
 
 export const zookeeperSecurityFlags = {
   tls: Flags.boolean({ description: 'talk TLS to ZooKeeper; every --tls-… flag implies it' }),

@@ -18,9 +18,9 @@ export async function withCluster<T>(flags: ConfigFlag, useCluster: (ctx: Cluste
 export async function withClusterFromFile<T>(
   clusterFile: ClusterFile,
   useCluster: (ctx: ClusterContext) => Promise<T>,
-  environment = process.env,
+  processEnv = process.env,
 ): Promise<T> {
-  const ctx = createClusterContext(clusterFile, environment)
+  const ctx = createClusterContext(clusterFile, processEnv)
   try {
     return await useCluster(ctx)
   } catch (error) {

@@ -6,16 +6,16 @@ import type { Clock } from './ports.ts'
 /** Returns the promise's value as `value`, or undefined once the signal is aborted. A later result is ignored. */
 export async function awaitUnlessAborted<T>(
   promise: Promise<T>,
-  signal: AbortSignal,
+  abortSignal: AbortSignal,
 ): Promise<{ value: T } | undefined> {
-  const abortWaiter = Promise.withResolvers<undefined>()
-  const onAbort = (): void => abortWaiter.resolve(undefined)
-  signal.addEventListener('abort', onAbort, { once: true })
-  if (signal.aborted) onAbort()
+  const abortDeferred = Promise.withResolvers<undefined>()
+  const onAbort = (): void => abortDeferred.resolve(undefined)
+  abortSignal.addEventListener('abort', onAbort, { once: true })
+  if (abortSignal.aborted) onAbort()
   try {
-    return await Promise.race([promise.then(value => ({ value })), abortWaiter.promise])
+    return await Promise.race([promise.then(resolvedValue => ({ value: resolvedValue })), abortDeferred.promise])
   } finally {
-    signal.removeEventListener('abort', onAbort)
+    abortSignal.removeEventListener('abort', onAbort)
   }
 }
 
@@ -43,9 +43,9 @@ const minPauseSeconds = 0.1
 
 export interface PollCountdown {
   /** Runs one poll. Returns undefined if aborted. Throws the poll's own error, or `NoAnswerError` on a timeout. */
-  ask<T>(runPoll: (signal: AbortSignal) => Promise<T>): Promise<{ value: T } | undefined>
+  ask<T>(runPoll: (pollAbortSignal: AbortSignal) => Promise<T>): Promise<{ value: T } | undefined>
   /** Waits until the next poll is due, or for `maxMs` milliseconds if that is sooner. */
-  wait(maxMs?: number): Promise<void>
+  wait(maxWaitMs?: number): Promise<void>
   secondsLeft(): number
   /** Returns true once the time is up and the minimum number of polls has run. */
   isOver(): boolean
@@ -60,8 +60,8 @@ export function startPollCountdown(
   clock: Clock,
   stopSignal: AbortSignal,
 ): PollCountdown {
-  const pauseLengthMs = Math.max(every, minPauseSeconds) * 1000
-  const minPollCount = within === 0 ? 1 : Math.max(2, Math.ceil((steady * 1000) / pauseLengthMs) + 1)
+  const pollIntervalMs = Math.max(every, minPauseSeconds) * 1000
+  const minPollCount = within === 0 ? 1 : Math.max(2, Math.ceil((steady * 1000) / pollIntervalMs) + 1)
   let elapsedMs = 0
   let pollCount = 0
   const getRemainingMs = (): number => Math.max(0, within * 1000 - elapsedMs)
@@ -70,24 +70,24 @@ export function startPollCountdown(
     async ask(runPoll) {
       const pollStartMs = clock.monotonic()
       const pollController = new AbortController()
-      const signal = AbortSignal.any([stopSignal, pollController.signal])
-      const answerLimitMs = Math.max(getRemainingMs(), pauseLengthMs, answerTimeoutSeconds * 1000)
-      const timeoutPromise = sleepUnlessAborted(clock, answerLimitMs, pollController.signal).then((): never => {
-        throw new NoAnswerError(`no answer within ${answerLimitMs / 1000} s`)
+      const pollAbortSignal = AbortSignal.any([stopSignal, pollController.signal])
+      const pollTimeoutMs = Math.max(getRemainingMs(), pollIntervalMs, answerTimeoutSeconds * 1000)
+      const pollTimeoutRejection = sleepUnlessAborted(clock, pollTimeoutMs, pollController.signal).then((): never => {
+        throw new NoAnswerError(`no answer within ${pollTimeoutMs / 1000} s`)
       })
       try {
-        return await awaitUnlessAborted(Promise.race([runPoll(signal), timeoutPromise]), stopSignal)
+        return await awaitUnlessAborted(Promise.race([runPoll(pollAbortSignal), pollTimeoutRejection]), stopSignal)
       } finally {
         pollCount++
         elapsedMs += clock.monotonic() - pollStartMs
-        timeoutPromise.catch(() => {}) // The timeout lost the race, so ignore its rejection.
+        pollTimeoutRejection.catch(() => {}) // The timeout lost the race, so ignore its rejection.
         pollController.abort()
       }
     },
-    async wait(maxMs = pauseLengthMs) {
+    async wait(maxWaitMs = pollIntervalMs) {
       const pauseStartMs = clock.monotonic()
-      await sleepUnlessAborted(clock, Math.min(pauseLengthMs, Math.max(maxMs, minPauseSeconds * 1000)), stopSignal)
-      elapsedMs += Math.min(pauseLengthMs, clock.monotonic() - pauseStartMs)
+      await sleepUnlessAborted(clock, Math.min(pollIntervalMs, Math.max(maxWaitMs, minPauseSeconds * 1000)), stopSignal)
+      elapsedMs += Math.min(pollIntervalMs, clock.monotonic() - pauseStartMs)
     },
     secondsLeft: () => Math.round(getRemainingMs() / 1000),
     isOver: () => getRemainingMs() === 0 && pollCount >= minPollCount,

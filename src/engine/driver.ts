@@ -32,26 +32,26 @@ export interface RunDriver extends ResumeState {
   admit?(partId: PartId): Promise<RunStopReason | undefined>
 }
 
-export function createRunDriver(initialState: RunState, ports: EnginePorts): RunDriver {
-  const { journal, clock, lock, interruption } = ports
+export function createRunDriver(initialState: RunState, enginePorts: EnginePorts): RunDriver {
+  const { journal, clock, lock, interruption } = enginePorts
   const stateTracker = createRunStateTracker(initialState)
-  const failController = new AbortController()
+  const journalFailureAbort = new AbortController()
 
   function emit(event: RunEvent | RunProgressEvent): void {
     try {
-      ports.emit({ ...event, at: clock.now().toISOString() })
+      enginePorts.emit({ ...event, at: clock.now().toISOString() })
     } catch (error) {
-      ports.rendererFailed(error)
+      enginePorts.rendererFailed(error)
     }
   }
 
   async function record(...events: readonly RunEvent[]): Promise<void> {
-    failController.signal.throwIfAborted()
+    journalFailureAbort.signal.throwIfAborted()
     try {
       await journal.append(events)
     } catch (error) {
-      failController.abort(new JournalWriteError(initialState.run, error))
-      throw failController.signal.reason
+      journalFailureAbort.abort(new JournalWriteError(initialState.run, error))
+      throw journalFailureAbort.signal.reason
     }
     for (const event of events) {
       stateTracker.applyEvent(event)
@@ -64,13 +64,13 @@ export function createRunDriver(initialState: RunState, ports: EnginePorts): Run
       await record(...events)
       return true
     } catch (error) {
-      if (error !== failController.signal.reason) throw error
+      if (error !== journalFailureAbort.signal.reason) throw error
       return false
     }
   }
 
   function halted(part: PartId): RunStopReason | undefined {
-    failController.signal.throwIfAborted()
+    journalFailureAbort.signal.throwIfAborted()
     if (lock.lossSignal.aborted) return { part, why: 'claim-lost', reason: errorMessage(lock.lossSignal.reason) }
     if (interruption.stop.aborted || interruption.detach.aborted)
       return { part, why: 'interrupted', reason: interruption.reason ?? 'you stopped it' }
@@ -79,12 +79,12 @@ export function createRunDriver(initialState: RunState, ports: EnginePorts): Run
 
   return {
     state: stateTracker.state,
-    ports,
+    ports: enginePorts,
     record,
     tryToRecord,
     emit,
     halted,
-    stopSignal: AbortSignal.any([failController.signal, lock.lossSignal, interruption.stop, interruption.detach]),
+    stopSignal: AbortSignal.any([journalFailureAbort.signal, lock.lossSignal, interruption.stop, interruption.detach]),
     detachSignal: AbortSignal.any([lock.lossSignal, interruption.detach]),
     activeSteps: new Set(),
     underWay: new Set(),
@@ -94,7 +94,7 @@ export function createRunDriver(initialState: RunState, ports: EnginePorts): Run
 export function createStepContext(
   { state, ports, emit, record }: RunDriver,
   part: PartId,
-  signal: AbortSignal,
+  stepAbortSignal: AbortSignal,
 ): StepContext {
   const { attempt = 1, repairs = false } = state.steps.get(part) ?? {}
   return {
@@ -105,9 +105,9 @@ export function createStepContext(
     token: ports.lock.token,
     finished: () => finishedActions(state),
     planned: () => listActions(state.plan),
-    recordName: name => record({ event: 'step-named', part, name }),
+    recordName: resourceName => record({ event: 'step-named', part, name: resourceName }),
     nameOf: stepId => state.names.get(stepId),
-    signal,
+    signal: stepAbortSignal,
     log: (text, logLevel) => emit({ event: 'said', part, text, ...(logLevel === 'warning' && { isWarning: true }) }),
   }
 }

@@ -20,11 +20,11 @@ import { probeWhetherStepIsDone } from './step.ts'
  * Runs a plan from its start. `run-started` is on disk before anything else happens. Throws `RunRefusedError` for a
  * plan that it can't run. Throws `JournalWriteError` only after restarting the services that the run had stopped.
  */
-export async function executePlan(plan: Plan, runId: string, ports: EnginePorts): Promise<RunOutcome> {
-  assertRunnablePlan(plan, ports)
-  const startEvent = { event: 'run-started', run: runId, plan, by: getDriverIdentity(ports) } as const
-  const driver = createRunDriver(createInitialRunState(startEvent), ports)
-  await driver.record(startEvent)
+export async function executePlan(plan: Plan, runId: string, enginePorts: EnginePorts): Promise<RunOutcome> {
+  assertRunnablePlan(plan, enginePorts)
+  const runStartedEvent = { event: 'run-started', run: runId, plan, by: getDriverIdentity(enginePorts) } as const
+  const driver = createRunDriver(createInitialRunState(runStartedEvent), enginePorts)
+  await driver.record(runStartedEvent)
   return withStopMessages(driver, () => runRemainingParts(driver))
 }
 
@@ -32,13 +32,13 @@ export async function executePlan(plan: Plan, runId: string, ports: EnginePorts)
  * Continues a run: restarts the services that it had stopped, finds the steps that are still running, then does the
  * rest.
  */
-export async function executeResumedRun(state: RunState, ports: EnginePorts): Promise<RunOutcome> {
-  assertResumable(state, ports)
-  const driver = createRunDriver(state, ports)
-  await driver.tryToRecord({ event: 'run-resumed', by: getDriverIdentity(ports) })
+export async function executeResumedRun(runState: RunState, enginePorts: EnginePorts): Promise<RunOutcome> {
+  assertResumable(runState, enginePorts)
+  const driver = createRunDriver(runState, enginePorts)
+  await driver.tryToRecord({ event: 'run-resumed', by: getDriverIdentity(enginePorts) })
   return withStopMessages(driver, async () => {
-    const cleanupFailure = await closeOpenDurings(driver)
-    if (cleanupFailure) return pauseOrFail(driver, cleanupFailure)
+    const cleanupStopReason = await closeOpenDurings(driver)
+    if (cleanupStopReason) return pauseOrFail(driver, cleanupStopReason)
     await dropGoneNodesFromRun(driver)
     await findStepsInProgress(driver)
     return runRemainingParts(driver)
@@ -50,16 +50,16 @@ export async function executeResumedRun(state: RunState, ports: EnginePorts): Pr
  * Steps that are still running on nodes finish on their own.
  */
 export async function cleanUpAndAbandonRun(
-  state: RunState,
-  ports: EnginePorts,
+  runState: RunState,
+  enginePorts: EnginePorts,
   operatorName: string,
-  reason: string,
+  abandonReason: string,
 ): Promise<RunOutcome> {
-  assertResumable(state, ports)
-  const driver = createRunDriver(state, ports)
-  const cleanupFailure = await closeOpenDurings(driver)
-  if (cleanupFailure) return pauseOrFail(driver, cleanupFailure)
-  await driver.record({ event: 'run-abandoned', by: operatorName, reason })
+  assertResumable(runState, enginePorts)
+  const driver = createRunDriver(runState, enginePorts)
+  const cleanupStopReason = await closeOpenDurings(driver)
+  if (cleanupStopReason) return pauseOrFail(driver, cleanupStopReason)
+  await driver.record({ event: 'run-abandoned', by: operatorName, reason: abandonReason })
   return { run: 'abandoned' }
 }
 
@@ -70,8 +70,8 @@ function getDriverIdentity({ processIdentity, lock }: EnginePorts) {
 async function runRemainingParts(driver: RunDriver): Promise<RunOutcome> {
   const { plan } = driver.state
   const stopReason = await runPartsUntilOneStops(driver, plan.stages.slice(findResumeStageIndex(plan, driver)), stage =>
-    runPartsUntilOneStops(driver, groupGatesThatMustStayHealthy(listRemainingParts(stage.parts, driver)), part =>
-      part.kind === 'rolling' ? runRollingPart(driver, part) : runPart(driver, part),
+    runPartsUntilOneStops(driver, groupGatesThatMustStayHealthy(listRemainingParts(stage.parts, driver)), stagePart =>
+      stagePart.kind === 'rolling' ? runRollingPart(driver, stagePart) : runPart(driver, stagePart),
     ),
   )
   if (stopReason) return pauseOrFail(driver, stopReason)
@@ -79,29 +79,29 @@ async function runRemainingParts(driver: RunDriver): Promise<RunOutcome> {
 }
 
 /** Finishes the run, after asking the cluster about nodes that have joined since the plan was made. */
-async function finish(driver: RunDriver): Promise<RunOutcome> {
-  const { ports, state } = driver
+async function finish(runDriver: RunDriver): Promise<RunOutcome> {
+  const { ports, state } = runDriver
   let missedNodes: readonly NodeMissedByRun[]
   try {
     missedNodes = (await ports.membership?.findBehind(state.plan, ports.ctx)) ?? []
   } catch (error) {
     const lastStageId = state.plan.stages.at(-1)?.id ?? ''
-    return pauseOrFail(driver, {
+    return pauseOrFail(runDriver, {
       part: lastStageId,
       why: 'gate',
       reason: `can't tell whether nodes have joined: ${errorMessage(error)}`,
     })
   }
-  await driver.record({ event: 'run-finished', ...(missedNodes.length > 0 && { behind: missedNodes }) })
+  await runDriver.record({ event: 'run-finished', ...(missedNodes.length > 0 && { behind: missedNodes }) })
   return { run: 'finished' }
 }
 
 async function pauseOrFail(driver: RunDriver, stop: RunStopReason): Promise<RunOutcome> {
   if (driver.state.plan.onFailure === 'pause') {
     const absent = haltsWholeRun(stop) ? [] : (await dropGoneNodesFromRun(driver)).map(({ node, id }) => ({ node, id }))
-    const pauseReason = { ...stop, ...(absent.length > 0 && { absent }) }
-    await driver.record({ event: 'run-paused', stop: pauseReason })
-    return { run: 'paused', stop: pauseReason }
+    const stopWithAbsentNodes = { ...stop, ...(absent.length > 0 && { absent }) }
+    await driver.record({ event: 'run-paused', stop: stopWithAbsentNodes })
+    return { run: 'paused', stop: stopWithAbsentNodes }
   }
   await driver.record({ event: 'run-failed', stop })
   return { run: 'failed', stop }
@@ -110,9 +110,9 @@ async function pauseOrFail(driver: RunDriver, stop: RunStopReason): Promise<RunO
 /** Runs the cleanup step of every `during` block that has left something stopped, and returns the first failure. */
 async function closeOpenDurings(driver: RunDriver): Promise<RunStopReason | undefined> {
   const duringBlocks: DuringBlock[] = []
-  visitPlan(driver.state.plan, { during: block => duringBlocks.push(block) })
-  const cleanupResults = await Promise.all(duringBlocks.map(block => runPendingDuringCleanup(driver, block)))
-  return cleanupResults.find(stopReason => stopReason !== undefined)
+  visitPlan(driver.state.plan, { during: duringBlock => duringBlocks.push(duringBlock) })
+  const cleanupStopReasons = await Promise.all(duringBlocks.map(block => runPendingDuringCleanup(driver, block)))
+  return cleanupStopReasons.find(cleanupStopReason => cleanupStopReason !== undefined)
 }
 
 /**
@@ -140,11 +140,11 @@ async function withStopMessages(driver: RunDriver, executeRun: () => Promise<Run
   const { stop, detach } = driver.ports.interruption
   const announceStopping = (): void => {
     const runningSteps = [...driver.activeSteps]
-    const message =
+    const stoppingMessage =
       runningSteps.length === 0
         ? 'Stopping now.'
         : `Stopping as soon as this is done: ${runningSteps.join(', ')}. Press Ctrl-C again to leave now; it then finishes by itself.`
-    driver.emit({ event: 'stopping', text: message })
+    driver.emit({ event: 'stopping', text: stoppingMessage })
   }
   const announceDetaching = (): void =>
     driver.emit({
@@ -171,16 +171,16 @@ function assertRunnablePlan(plan: Plan, { performers, checkers }: EnginePorts): 
     throw new RunRefusedError(`This version of dcosctl does not know parts of the plan: ${[...unknown].join(', ')}.`, [
       'use the version of dcosctl that made the plan',
     ])
-  const zeroLaneIds: string[] = []
-  visitPlan(plan, { rolling: ({ id, atMost }) => atMost >= 1 || zeroLaneIds.push(id) })
-  if (zeroLaneIds.length > 0)
-    throw new RunRefusedError(`The plan lets no lane of ${zeroLaneIds.join(', ')} begin: at most 0 at once.`)
-  const twice = findDuplicatePartIds(plan)
-  if (twice.length > 0) throw new RunRefusedError(`The plan names several parts the same: ${twice.join(', ')}.`)
+  const zeroLimitRollingIds: string[] = []
+  visitPlan(plan, { rolling: ({ id, atMost }) => atMost >= 1 || zeroLimitRollingIds.push(id) })
+  if (zeroLimitRollingIds.length > 0)
+    throw new RunRefusedError(`The plan lets no lane of ${zeroLimitRollingIds.join(', ')} begin: at most 0 at once.`)
+  const dupeIds = findDuplicatePartIds(plan)
+  if (dupeIds.length > 0) throw new RunRefusedError(`The plan names several parts the same: ${dupeIds.join(', ')}.`)
 }
 
-function assertResumable({ plan, status, run }: RunState, ports: EnginePorts): void {
-  assertRunnablePlan(plan, ports)
+function assertResumable({ plan, status, run }: RunState, enginePorts: EnginePorts): void {
+  assertRunnablePlan(plan, enginePorts)
   if (status.is === 'finished' || status.is === 'abandoned' || status.is === 'failed')
     throw new RunRefusedError(`Run ${run} is ${status.is}; there is nothing to continue.`, [
       suggest`see all runs:  dcosctl run list`,

@@ -27,9 +27,9 @@ export class StepInDoubtError extends OperationError {
 
 /** The run has lost its lock, so another operator could be changing the cluster. No further step may start. */
 export class LockLostError extends DcosctlError {
-  constructor(reason: string, runId: string, cause?: unknown) {
+  constructor(lossReason: string, runId: string, cause?: unknown) {
     super('PAUSED_LOCK', {
-      what: `The lock on the cluster was lost: ${reason}.`,
+      what: `The lock on the cluster was lost: ${lossReason}.`,
       state: 'No new step was started. Steps already running on nodes finish on their own.',
       next: [suggest`see who holds the lock:  dcosctl status`, suggest`then continue:  dcosctl run resume ${runId}`],
       ...(cause === undefined ? {} : { cause }),
@@ -39,12 +39,12 @@ export class LockLostError extends DcosctlError {
 }
 
 export class JournalWriteError extends DcosctlError {
-  constructor(runId: string, cause: unknown) {
+  constructor(runId: string, writeError: unknown) {
     super('PAUSED_STEP', {
-      what: `The journal of run ${runId} can't be written: ${errorMessage(cause)}`,
+      what: `The journal of run ${runId} can't be written: ${errorMessage(writeError)}`,
       state: 'No further step was started. Services that the run had stopped were started again, or are named above.',
       next: ['free disk space for the journal, or fix its disk', suggest`then continue:  dcosctl run resume`],
-      cause,
+      cause: writeError,
     })
   }
 }

@@ -38,13 +38,13 @@ export async function waitForGates(driver: RunDriver, gates: readonly Gate[]): P
   let [blockingPoll] = gatePolls
   for (;;) {
     const round = gatePolls.filter(({ isOverridden }) => !isOverridden)
-    for (const [index, poll] of round.entries()) {
-      const stopReason = await pollOnce(driver, poll)
+    for (const [index, gatePoll] of round.entries()) {
+      const stopReason = await pollOnce(driver, gatePoll)
       if (stopReason) return stopReason
-      if (poll.isOverridden || poll.wellSince !== undefined) continue
+      if (gatePoll.isOverridden || gatePoll.wellSince !== undefined) continue
       // Later gates are not polled while this one fails, so their healthy time starts over.
       for (const laterPoll of round.slice(index)) Object.assign(laterPoll, { wellSince: undefined, hasPassed: false })
-      blockingPoll = poll
+      blockingPoll = gatePoll
       break
     }
     const unpassedPolls = gatePolls.filter(({ hasPassed }) => !hasPassed)
@@ -64,11 +64,11 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   if (verdict.well && poll.hasPassed) return undefined
   driver.emit({ event: 'gate-asked', part: gateId, verdict, secondsLeft: countdown.secondsLeft() })
 
-  const nowMs = driver.ports.clock.monotonic()
+  const monotonicNowMs = driver.ports.clock.monotonic()
   const { override } = getPartOrThrow(driver.state.gates, gateId)
   if (override && (verdict.affected ?? []).every(id => override.covers?.includes(id) ?? true)) poll.isOverridden = true
-  poll.wellSince = verdict.well ? (poll.wellSince ?? nowMs) : undefined
-  poll.hasPassed = poll.isOverridden ?? msUntilSteady(poll, nowMs) <= 0
+  poll.wellSince = verdict.well ? (poll.wellSince ?? monotonicNowMs) : undefined
+  poll.hasPassed = poll.isOverridden ?? msUntilSteady(poll, monotonicNowMs) <= 0
   if (poll.hasPassed) await driver.record({ event: 'gate-passed', part: gateId, verdict })
   if (poll.hasPassed || verdict.well) {
     poll.lastObserved = undefined
@@ -76,10 +76,10 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   }
   if (verdict.saw !== poll.lastObserved) await driver.record({ event: 'gate-unwell', part: gateId, verdict })
   poll.lastObserved = verdict.saw
-  const isTimeUp = countdown.isOver()
+  const isGateTimeUp = countdown.isOver()
   // If a node has just been dropped, poll again: the answer may be different without it.
-  const hasDroppedNode = await dropGoneNodesThrottled(driver, isTimeUp)
-  return isTimeUp && !hasDroppedNode ? (driver.halted(gateId) ?? toGateStop(gate, verdict)) : undefined
+  const hasDroppedNode = await dropGoneNodesThrottled(driver, isGateTimeUp)
+  return isGateTimeUp && !hasDroppedNode ? (driver.halted(gateId) ?? toGateStop(gate, verdict)) : undefined
 }
 
 async function runCheck<C extends CheckData>(
@@ -96,26 +96,26 @@ async function runCheck<C extends CheckData>(
     const { saw, remedy } = result.value
     return { ...result.value, saw: truncateMessage(saw), ...(remedy && { remedy: fillInGateId(remedy, id) }) }
   } catch (error) {
-    const suggestion = findErrorSuggestion(error)
+    const errorSuggestion = findErrorSuggestion(error)
     const observedText = `${noAnswerPrefix}${errorMessage(error)}`
-    return { well: false, saw: observedText, wanted: 'an answer', ...(suggestion && { remedy: suggestion }) }
+    return { well: false, saw: observedText, wanted: 'an answer', ...(errorSuggestion && { remedy: errorSuggestion }) }
   }
 }
 
 const listOverriddenChecks = ({ plan, gates }: RunState): readonly OverriddenCheck[] =>
   [...gates].flatMap(([gateId, { is, verdict }]) => {
-    const check = is === 'passed' && verdict?.well === false ? findGate(plan, gateId)?.check : undefined
-    return check ? { check, affectedIds: verdict?.affected } : []
+    const overriddenCheck = is === 'passed' && verdict?.well === false ? findGate(plan, gateId)?.check : undefined
+    return overriddenCheck ? { check: overriddenCheck, affectedIds: verdict?.affected } : []
   })
 
 /** Returns true if the step that follows this gate has been started before. */
 function wasStepStarted({ plan, steps }: RunState, gateId: PartId): boolean {
-  const nextStepId = findStepAfterGate(plan, gateId)
-  return nextStepId !== undefined && getPartOrThrow(steps, nextStepId).is !== 'not-started'
+  const guardedStepId = findStepAfterGate(plan, gateId)
+  return guardedStepId !== undefined && getPartOrThrow(steps, guardedStepId).is !== 'not-started'
 }
 
 function toGateStop({ id, title, patience }: Gate<CheckData>, { saw, wanted, remedy }: CheckVerdict): RunStopReason {
-  const limitText = patience.within === 0 ? '' : ` within ${formatTimeLimit(patience.within)}`
-  const reason = `the check "${title}" did not pass${limitText}: ${saw} (expected: ${wanted})`
-  return { part: id, why: 'gate', reason, ...(remedy === undefined ? {} : { remedy }) }
+  const timeLimitSuffix = patience.within === 0 ? '' : ` within ${formatTimeLimit(patience.within)}`
+  const gateFailureText = `the check "${title}" did not pass${timeLimitSuffix}: ${saw} (expected: ${wanted})`
+  return { part: id, why: 'gate', reason: gateFailureText, ...(remedy === undefined ? {} : { remedy }) }
 }

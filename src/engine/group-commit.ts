@@ -4,7 +4,7 @@ import { encodeJournalRecord } from './journal.ts'
 import type { Clock, Journal } from './ports.ts'
 
 export interface AppendableFile {
-  appendFile(data: string): Promise<void>
+  appendFile(textToAppend: string): Promise<void>
   sync(): Promise<void>
 }
 
@@ -14,24 +14,24 @@ export interface AppendableFile {
  */
 export function createGroupCommitJournal(file: AppendableFile, lastSeq: number, clock: Pick<Clock, 'now'>): Journal {
   let sequenceNumber = lastSeq
-  let queuedLines = ''
+  let queuedJsonText = ''
   let nextCommit: Promise<void> | undefined
   let currentCommit: Promise<void> = Promise.resolve()
 
   async function commit(): Promise<void> {
     await currentCommit // Wait for the previous commit. Once one has failed, this always rejects.
-    const batchText = queuedLines
-    queuedLines = ''
+    const journalLinesToWrite = queuedJsonText
+    queuedJsonText = ''
     currentCommit = Promise.resolve(nextCommit)
     nextCommit = undefined
-    await file.appendFile(batchText)
+    await file.appendFile(journalLinesToWrite)
     await file.sync()
   }
 
   return {
     async append(events: readonly RunEvent[]): Promise<void> {
       const timestamp = clock.now().toISOString()
-      for (const event of events) queuedLines += encodeJournalRecord({ seq: ++sequenceNumber, at: timestamp, event })
+      for (const event of events) queuedJsonText += encodeJournalRecord({ seq: ++sequenceNumber, at: timestamp, event })
       nextCommit ??= commit()
       await nextCommit
     },

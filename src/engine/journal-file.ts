@@ -19,16 +19,16 @@ export function getJournalPath(runFolder: string): string {
 /** Creates a journal, or rejects with EEXIST if there is one. Its folder is synced to disk before this returns. */
 export async function createJournal(runFolder: string, clock: Pick<Clock, 'now'>): Promise<JournalFile> {
   const firstCreatedFolder = await mkdir(runFolder, { recursive: true, mode: 0o700 })
-  const path = getJournalPath(runFolder)
-  const fileHandle = await open(path, 'ax', 0o600)
+  const journalPath = getJournalPath(runFolder)
+  const journalHandle = await open(journalPath, 'ax', 0o600)
   try {
-    await fileHandle.sync()
+    await journalHandle.sync()
     await syncFolders(runFolder, firstCreatedFolder)
   } catch (error) {
-    await fileHandle.close()
+    await journalHandle.close()
     throw error
   }
-  return journalFile(path, fileHandle, [], clock)
+  return journalFile(journalPath, journalHandle, [], clock)
 }
 
 /**
@@ -36,26 +36,26 @@ export async function createJournal(runFolder: string, clock: Pick<Clock, 'now'>
  * Rejects with `DamagedJournalError` or `UnknownJournalFormatError`, and leaves the file alone.
  */
 export async function openJournal(runFolder: string, clock: Pick<Clock, 'now'>): Promise<JournalFile> {
-  const path = getJournalPath(runFolder)
-  const fileHandle = await open(path, constants.O_RDWR | constants.O_APPEND)
+  const journalPath = getJournalPath(runFolder)
+  const journalHandle = await open(journalPath, constants.O_RDWR | constants.O_APPEND)
   try {
-    const journalBytes = await fileHandle.readFile()
-    const { records, wholeBytes } = decodeJournal(journalBytes, path)
+    const journalBytes = await journalHandle.readFile()
+    const { records, wholeBytes } = decodeJournal(journalBytes, journalPath)
     if (wholeBytes < journalBytes.length) {
-      await fileHandle.truncate(wholeBytes)
-      await fileHandle.sync()
+      await journalHandle.truncate(wholeBytes)
+      await journalHandle.sync()
     }
-    return journalFile(path, fileHandle, records, clock)
+    return journalFile(journalPath, journalHandle, records, clock)
   } catch (error) {
-    await fileHandle.close()
+    await journalHandle.close()
     throw error
   }
 }
 
 /** Reads a journal, even while its run is active. Rejects like `openJournal`. */
 export async function readJournal(runFolder: string): Promise<readonly JournalRecord[]> {
-  const path = getJournalPath(runFolder)
-  return decodeJournal(await readFile(path), path).records
+  const journalPath = getJournalPath(runFolder)
+  return decodeJournal(await readFile(journalPath), journalPath).records
 }
 
 /**
@@ -70,39 +70,39 @@ export async function salvageJournal(
     return { journal: await openJournal(runFolder, clock) }
   } catch (error) {
     if (!(error instanceof DamagedJournalError)) throw error
-    const path = getJournalPath(runFolder)
-    const damagedCopyPath = `${path}.damaged-${clock.now().toISOString().replaceAll(':', '')}`
-    await copyFile(path, damagedCopyPath, constants.COPYFILE_EXCL)
-    const intactText = error.intactRecords.map(encodeJournalRecord).join('')
-    await writeFile(`${path}.new`, intactText, { mode: 0o600, flush: true })
+    const journalPath = getJournalPath(runFolder)
+    const damagedCopyPath = `${journalPath}.damaged-${clock.now().toISOString().replaceAll(':', '')}`
+    await copyFile(journalPath, damagedCopyPath, constants.COPYFILE_EXCL)
+    const intactRecordsText = error.intactRecords.map(encodeJournalRecord).join('')
+    await writeFile(`${journalPath}.new`, intactRecordsText, { mode: 0o600, flush: true })
     await syncFile(damagedCopyPath)
-    await rename(`${path}.new`, path)
+    await rename(`${journalPath}.new`, journalPath)
     await syncFile(runFolder)
     return { journal: await openJournal(runFolder, clock), kept: damagedCopyPath }
   }
 }
 
 function journalFile(
-  path: string,
+  journalPath: string,
   fileHandle: FileHandle,
-  records: readonly JournalRecord[],
+  existingRecords: readonly JournalRecord[],
   clock: Pick<Clock, 'now'>,
 ): JournalFile {
-  const { append } = createGroupCommitJournal(fileHandle, records.length, clock)
-  return { path, records, append, close: () => fileHandle.close() }
+  const { append } = createGroupCommitJournal(fileHandle, existingRecords.length, clock)
+  return { path: journalPath, records: existingRecords, append, close: () => fileHandle.close() }
 }
 
 /** Syncs the folders that were just created, and the one above them. */
 async function syncFolders(runFolder: string, firstCreatedFolder: string | undefined): Promise<void> {
-  const topFolder = dirname(firstCreatedFolder ?? runFolder)
-  for (let folder = runFolder; ; folder = dirname(folder)) {
-    await syncFile(folder)
-    if (folder === topFolder || folder === dirname(folder)) return
+  const topFolderToSync = dirname(firstCreatedFolder ?? runFolder)
+  for (let folderToSync = runFolder; ; folderToSync = dirname(folderToSync)) {
+    await syncFile(folderToSync)
+    if (folderToSync === topFolderToSync || folderToSync === dirname(folderToSync)) return
   }
 }
 
-async function syncFile(path: string): Promise<void> {
-  const handle = await open(path, 'r')
+async function syncFile(fileOrFolderPath: string): Promise<void> {
+  const handle = await open(fileOrFolderPath, 'r')
   try {
     await handle.sync()
   } finally {

@@ -18,9 +18,9 @@ export interface JournalRecord {
 export class DamagedJournalError extends DcosctlError {
   readonly intactRecords: readonly JournalRecord[]
 
-  constructor(journalPath: string, lineNumber: number, reason: string, intactRecords: readonly JournalRecord[]) {
+  constructor(journalPath: string, lineNumber: number, damageReason: string, intactRecords: readonly JournalRecord[]) {
     super('PAUSED_DOUBT', {
-      what: `${journalPath} is damaged at line ${lineNumber}: ${reason}. The ${intactRecords.length} records before it are intact.`,
+      what: `${journalPath} is damaged at line ${lineNumber}: ${damageReason}. The ${intactRecords.length} records before it are intact.`,
       state: 'The journal was not changed. What the run did after that line is not recorded.',
       next: [
         suggest`start again what the run had stopped, and end it:  dcosctl run abandon --reason '…'`,
@@ -33,9 +33,9 @@ export class DamagedJournalError extends DcosctlError {
 
 /** The journal was written by a later version of dcosctl. */
 export class UnknownJournalFormatError extends DcosctlError {
-  constructor(journalPath: string, problemText: string) {
+  constructor(journalPath: string, formatProblemText: string) {
     super('REFUSED', {
-      what: `${journalPath} ${problemText}.`,
+      what: `${journalPath} ${formatProblemText}.`,
       state: 'Nothing was changed.',
       next: ['continue with the version of dcosctl that wrote it'],
     })
@@ -44,8 +44,8 @@ export class UnknownJournalFormatError extends DcosctlError {
 
 /** Returns the record as a JSON line. Its `sum` field is the SHA-256 of the line without that field. */
 export function encodeJournalRecord(record: JournalRecord): string {
-  const recordJson = JSON.stringify({ v: version, seq: record.seq, at: record.at, event: record.event })
-  return `${recordJson.slice(0, -1)},"sum":"${sha256Hex(recordJson)}"}\n`
+  const jsonWithoutChecksum = JSON.stringify({ v: version, seq: record.seq, at: record.at, event: record.event })
+  return `${jsonWithoutChecksum.slice(0, -1)},"sum":"${sha256Hex(jsonWithoutChecksum)}"}\n`
 }
 
 /**
@@ -81,20 +81,20 @@ const newline = 0x0a
 const zeroedSector = '\0'.repeat(512)
 const checksumPattern = /^(.*),"sum":"([0-9a-f]{64})"\}$/s
 
-function decodeRecord(line: string, priorRecords: readonly JournalRecord[], journalPath: string): JournalRecord {
+function decodeRecord(recordLine: string, priorRecords: readonly JournalRecord[], journalPath: string): JournalRecord {
   const seq = priorRecords.length + 1
-  const damageError = (reason: string): DamagedJournalError =>
-    new DamagedJournalError(journalPath, seq, reason, priorRecords)
+  const damageError = (damageReason: string): DamagedJournalError =>
+    new DamagedJournalError(journalPath, seq, damageReason, priorRecords)
 
-  const [, jsonBeforeSum, checksum] = checksumPattern.exec(line) ?? []
-  const isIntact = jsonBeforeSum !== undefined && checksum === sha256Hex(`${jsonBeforeSum}}`)
-  const record = tryParseObject(line)
-  if (record && 'v' in record && record.v !== version && (isIntact || seq === 1))
+  const [, jsonBeforeSum, storedChecksum] = checksumPattern.exec(recordLine) ?? []
+  const isChecksumValid = jsonBeforeSum !== undefined && storedChecksum === sha256Hex(`${jsonBeforeSum}}`)
+  const record = tryParseObject(recordLine)
+  if (record && 'v' in record && record.v !== version && (isChecksumValid || seq === 1))
     throw new UnknownJournalFormatError(
       journalPath,
       `is written in format ${String(record.v)} (line ${seq}); this dcosctl reads format ${version}`,
     )
-  if (!record || !isIntact) throw damageError('its checksum does not fit')
+  if (!record || !isChecksumValid) throw damageError('its checksum does not fit')
   if (!('seq' in record) || record.seq !== seq) throw damageError(`record ${seq} is missing`)
   if (!('at' in record) || typeof record.at !== 'string') throw damageError('it has no time')
 
@@ -108,15 +108,15 @@ function decodeRecord(line: string, priorRecords: readonly JournalRecord[], jour
   return { seq, at: record.at, event: event.data }
 }
 
-function tryParseObject(line: string): object | undefined {
+function tryParseObject(jsonLine: string): object | undefined {
   try {
-    const parsed: unknown = JSON.parse(line)
-    return typeof parsed === 'object' && parsed !== null ? parsed : undefined
+    const parsedJson: unknown = JSON.parse(jsonLine)
+    return typeof parsedJson === 'object' && parsedJson !== null ? parsedJson : undefined
   } catch {
     return undefined
   }
 }
 
-function sha256Hex(body: string): string {
-  return createHash('sha256').update(body).digest('hex')
+function sha256Hex(textToHash: string): string {
+  return createHash('sha256').update(textToHash).digest('hex')
 }

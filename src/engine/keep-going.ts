@@ -15,11 +15,11 @@ export async function runPartsUntilOneStops<P>(
   parts: Iterable<P>,
   runPart: (part: P) => Promise<RunStopReason | undefined>,
 ): Promise<RunStopReason | undefined> {
-  let firstStop: RunStopReason | undefined
+  let firstStopReason: RunStopReason | undefined
   for (const part of parts) {
     const stopReason = await runPart(part)
     if (stopReason && (haltsWholeRun(stopReason) || !driver.state.plan.keepGoing)) return stopReason
-    firstStop ??= stopReason
+    firstStopReason ??= stopReason
   }
-  return firstStop
+  return firstStopReason
 }

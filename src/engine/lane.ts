@@ -24,8 +24,8 @@ export async function runLane(
 ): Promise<void> {
   const rollingId = rollingPart.id
   const lostTurnStop: RunStopReason = { part: rollingId, why: 'gate', reason: `it is no longer the turn of ${node}` }
-  const steps = parts.filter(part => part.kind === 'step')
-  const guardedIds = steps.filter(({ isHook }, index) => index === 0 || !isHook).map(({ id }) => id)
+  const laneSteps = parts.filter(lanePart => lanePart.kind === 'step')
+  const guardedIds = laneSteps.filter(({ isHook }, stepIndex) => stepIndex === 0 || !isHook).map(({ id }) => id)
   const isTooLate = (): boolean =>
     !hasLaneBegun(driver.state, { node, parts }) && findWindowStop(driver, rollingPart) !== undefined
   // Confirm the node's turn before each step, since gates, a pause or the step before may have taken hours.

@@ -20,25 +20,25 @@ const lastChecks = new WeakMap<RunDriver['state'], MembershipCheck>()
  * dropped.
  */
 export function dropGoneNodesFromRun(driver: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
-  const pendingCheck = lastChecks.get(driver.state)?.pendingCheck
-  if (pendingCheck) return pendingCheck
-  const membershipCheck: MembershipCheck = { checkedAtMs: driver.ports.clock.monotonic() }
-  lastChecks.set(driver.state, membershipCheck)
-  membershipCheck.pendingCheck = findAndDrop(driver).finally(() => {
-    membershipCheck.pendingCheck = undefined
+  const checkInProgress = lastChecks.get(driver.state)?.pendingCheck
+  if (checkInProgress) return checkInProgress
+  const newMembershipCheck: MembershipCheck = { checkedAtMs: driver.ports.clock.monotonic() }
+  lastChecks.set(driver.state, newMembershipCheck)
+  newMembershipCheck.pendingCheck = findAndDrop(driver).finally(() => {
+    newMembershipCheck.pendingCheck = undefined
   })
-  return membershipCheck.pendingCheck
+  return newMembershipCheck.pendingCheck
 }
 
 /**
  * Checks for gone nodes at intervals during a wait, or at once if `isLastChance`. Returns true if a node was dropped.
  */
-export async function dropGoneNodesThrottled(driver: RunDriver, isLastChance: boolean): Promise<boolean> {
+export async function dropGoneNodesThrottled(driver: RunDriver, skipsThrottle: boolean): Promise<boolean> {
   const nowMs = driver.ports.clock.monotonic()
-  const lastCheck = lastChecks.get(driver.state) ?? { checkedAtMs: nowMs }
-  lastChecks.set(driver.state, lastCheck)
+  const lastMembershipCheck = lastChecks.get(driver.state) ?? { checkedAtMs: nowMs }
+  lastChecks.set(driver.state, lastMembershipCheck)
   const oldDroppedCount = driver.state.dropped.size
-  if (isLastChance || nowMs - lastCheck.checkedAtMs >= minIntervalMs) await dropGoneNodesFromRun(driver)
+  if (skipsThrottle || nowMs - lastMembershipCheck.checkedAtMs >= minIntervalMs) await dropGoneNodesFromRun(driver)
   return driver.state.dropped.size > oldDroppedCount
 }
 
@@ -53,12 +53,12 @@ async function findAndDrop({
     () => undefined,
   )
   const missingNodes = (missingResult?.value ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
-  const goneNodes = missingNodes.filter(({ isGone, inMaintenance }) => isGone || inMaintenance)
-  const dropEvents = goneNodes.map(
+  const goneOrMaintenanceNodes = missingNodes.filter(({ isGone, inMaintenance }) => isGone || inMaintenance)
+  const nodeDroppedEvents = goneOrMaintenanceNodes.map(
     ({ node, id, isGone }) =>
       ({ event: 'node-dropped', node, id, ...(!isGone && { inMaintenance: true as const }) }) as const,
   )
-  if (dropEvents.length > 0) await record(...dropEvents)
+  if (nodeDroppedEvents.length > 0) await record(...nodeDroppedEvents)
   return missingNodes.filter(({ isGone, inMaintenance }) => !isGone && !inMaintenance)
 }
 

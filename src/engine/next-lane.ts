@@ -16,37 +16,37 @@ import { hasLaneBegun } from './window.ts'
 /** Returns the node to start, a stop, or `thinkAgain` if a lane has ended in the meantime or nothing new may start. */
 export async function chooseNextLane(
   driver: RunDriver,
-  part: RollingPart,
+  rolling: RollingPart,
   waitingNodes: readonly NodeName[],
   activeLanes: ActiveLanes,
 ): Promise<{ start: NodeName; reason: string } | { stop: RunStopReason } | { thinkAgain: true }> {
   const { ports, stopSignal } = driver
-  const countdown = startPollCountdown(part.patience, ports.clock, stopSignal)
-  let lastWaitText: string | undefined
+  const countdown = startPollCountdown(rolling.patience, ports.clock, stopSignal)
+  let lastWaitReason: string | undefined
 
   for (;;) {
     const laneOverview = lanesOf(activeLanes, waitingNodes)
     const { underWay } = laneOverview
-    const pollResult = await countdown.ask(() => choose(driver, part, laneOverview)).catch(toWaitChoice)
-    if (!pollResult || driver.stopSignal.aborted) return { thinkAgain: true }
-    const { value } = pollResult
+    const laneChoiceResult = await countdown.ask(() => choose(driver, rolling, laneOverview)).catch(toWaitChoice)
+    if (!laneChoiceResult || driver.stopSignal.aborted) return { thinkAgain: true }
+    const { value } = laneChoiceResult
     if ('start' in value) return value
 
     if (await dropGoneNodesThrottled(driver, underWay.length === 0 && countdown.isOver())) return { thinkAgain: true }
-    if (value.wait !== lastWaitText) driver.emit({ event: 'waiting', part: part.id, text: value.wait })
-    lastWaitText = value.wait
+    if (value.wait !== lastWaitReason) driver.emit({ event: 'waiting', part: rolling.id, text: value.wait })
+    lastWaitReason = value.wait
     if (underWay.length > 0) {
-      const pauseController = new AbortController()
+      const sleepAbortController = new AbortController()
       await awaitUnlessAborted(
-        Promise.race([activeLanes.laneEnded.promise, pauseFor(driver, part, pauseController.signal)]),
+        Promise.race([activeLanes.laneEnded.promise, pauseFor(driver, rolling, sleepAbortController.signal)]),
         stopSignal,
       )
-      pauseController.abort()
+      sleepAbortController.abort()
       return { thinkAgain: true }
     }
     const remedyField = value.remedy !== undefined && { remedy: value.remedy }
     if (countdown.isOver())
-      return { stop: { part: part.id, why: 'gate', reason: describeNoChoice(part, value.wait), ...remedyField } }
+      return { stop: { part: rolling.id, why: 'gate', reason: describeNoChoice(rolling, value.wait), ...remedyField } }
     await countdown.wait()
   }
 }
@@ -64,18 +64,18 @@ export async function isStillNodesTurn(
   if (rollingPart.order !== 'as-listed') return true
   const countdown = startPollCountdown({ ...rollingPart.patience, within: 0 }, driver.ports.clock, driver.stopSignal)
   const lanes = { ...lanesOf(activeLanes, [node]), underWay: [...activeLanes.underWay].filter(peer => peer !== node) }
-  const choice = await countdown.ask(() => choose(driver, rollingPart, lanes)).catch(toWaitChoice)
-  return choice !== undefined && 'start' in choice.value
+  const laneChoiceResult = await countdown.ask(() => choose(driver, rollingPart, lanes)).catch(toWaitChoice)
+  return laneChoiceResult !== undefined && 'start' in laneChoiceResult.value
 }
 
-const lanesOf = ({ underWay, failedLanes, toRetry }: ActiveLanes, candidates: readonly NodeName[]): LaneOverview => ({
-  candidates,
+const lanesOf = ({ underWay, failedLanes, toRetry }: ActiveLanes, waitingNodes: readonly NodeName[]): LaneOverview => ({
+  candidates: waitingNodes,
   underWay: [...underWay],
   failedNodes: [...failedLanes, ...toRetry].map(({ node }) => node),
 })
 
 async function choose({ ports, state }: RunDriver, part: RollingPart, overview: LaneOverview): Promise<NextLaneChoice> {
-  const choice = await ports.choose(
+  const nextLaneChoice = await ports.choose(
     part,
     {
       ...overview,
@@ -85,34 +85,34 @@ async function choose({ ports, state }: RunDriver, part: RollingPart, overview: 
     },
     ports.ctx,
   )
-  if ('start' in choice && !overview.candidates.includes(choice.start))
-    return { wait: `${choice.start} was chosen, but is not waiting` }
-  return choice
+  if ('start' in nextLaneChoice && !overview.candidates.includes(nextLaneChoice.start))
+    return { wait: `${nextLaneChoice.start} was chosen, but is not waiting` }
+  return nextLaneChoice
 }
 
-const listBegunLanes = (state: RunState, { id, lanes }: RollingPart): readonly NodeName[] =>
+const listBegunLanes = (runState: RunState, { id, lanes }: RollingPart): readonly NodeName[] =>
   lanes
-    .filter(({ node }) => ['under-way', 'stopped'].includes(state.rollings.get(id)?.lanes.get(node)?.is ?? ''))
-    .filter(({ node, parts }) => hasLaneBegun(state, { node, parts: parts.filter(part => !('isHook' in part)) }))
+    .filter(({ node }) => ['under-way', 'stopped'].includes(runState.rollings.get(id)?.lanes.get(node)?.is ?? ''))
+    .filter(({ node, parts }) => hasLaneBegun(runState, { node, parts: parts.filter(part => !('isHook' in part)) }))
     .map(({ node }) => node)
 
 function hasVerified({ plan, gates }: RunState, checkType: string): boolean {
-  const gateResults: boolean[] = []
+  const wasHealthyPerGate: boolean[] = []
   visitPlan(plan, {
     gate({ id, check }) {
       const gateState = check.ask === checkType ? gates.get(id) : undefined
-      if (gateState?.is === 'passed') gateResults.push(gateState.verdict?.well === true)
+      if (gateState?.is === 'passed') wasHealthyPerGate.push(gateState.verdict?.well === true)
     },
   })
-  return gateResults.length > 0 && !gateResults.includes(false)
+  return wasHealthyPerGate.length > 0 && !wasHealthyPerGate.includes(false)
 }
 
 function toWaitChoice(error: unknown): { value: NextLaneChoice } {
   return { value: { wait: `can't choose the next node: ${errorMessage(error)}` } }
 }
 
-function pauseFor({ ports }: RunDriver, { patience }: RollingPart, signal: AbortSignal): Promise<void> {
-  return sleepUnlessAborted(ports.clock, Math.max(patience.every, 1) * 1000, signal)
+function pauseFor({ ports }: RunDriver, { patience }: RollingPart, cancelSleepSignal: AbortSignal): Promise<void> {
+  return sleepUnlessAborted(ports.clock, Math.max(patience.every, 1) * 1000, cancelSleepSignal)
 }
 
 function describeNoChoice({ title, patience }: RollingPart, waitReason: string): string {

@@ -19,21 +19,21 @@ export type StepResolution = Extract<RunEvent, { event: 'resolved' }>['as']
 
 /** Returns the event for `run resolve PART --as done|not-done|repair`. Throws `RunRefusedError`. */
 export function createResolveStepEvent(
-  state: RunState,
+  runState: RunState,
   stepId: PartId,
   resolution: StepResolution,
   operatorName: string,
-  reason: string,
+  operatorReason: string,
 ): RunEvent {
-  assertUnfinished(state)
-  const stepState = state.steps.get(stepId)
+  assertUnfinished(runState)
+  const stepState = runState.steps.get(stepId)
   if (!stepState)
-    throw new RunRefusedError(`Run ${state.run} has no step ${stepId}.`, [suggest`see its steps:  dcosctl run show`])
+    throw new RunRefusedError(`Run ${runState.run} has no step ${stepId}.`, [suggest`see its steps:  dcosctl run show`])
   if (stepState.is === 'finished')
     throw new RunRefusedError(`${stepId} is finished (${stepState.evidence}); it needs no answer.`)
   if (stepState.is === 'not-started')
     throw new RunRefusedError(`${stepId} has not started yet. Continue with \`dcosctl run resume\`.`)
-  return { event: 'resolved', part: stepId, as: resolution, by: operatorName, reason: requireReason(reason) }
+  return { event: 'resolved', part: stepId, as: resolution, by: operatorName, reason: requireReason(operatorReason) }
 }
 
 /**
@@ -54,9 +54,9 @@ export function createHoldNodeEvent(state: RunState, node: NodeName, operatorNam
 }
 
 /** Returns the event that ends a node's hold. Throws `RunRefusedError`. */
-export function createReleaseNodeHoldEvent(state: RunState, node: NodeName, operatorName: string): RunEvent {
-  assertUnfinished(state)
-  if (!state.held.has(node)) throw new RunRefusedError(`${node} is not on hold in run ${state.run}.`)
+export function createReleaseNodeHoldEvent(runState: RunState, node: NodeName, operatorName: string): RunEvent {
+  assertUnfinished(runState)
+  if (!runState.held.has(node)) throw new RunRefusedError(`${node} is not on hold in run ${runState.run}.`)
   return { event: 'released', node, by: operatorName }
 }
 
@@ -67,8 +67,8 @@ function assertUnfinished({ run, status }: RunState): void {
     ])
 }
 
-function requireReason(reason: string): string {
-  const trimmedReason = reason.trim()
+function requireReason(operatorReason: string): string {
+  const trimmedReason = operatorReason.trim()
   if (trimmedReason === '')
     throw new RunRefusedError('Give a reason, which is recorded in the journal.', [
       suggest`add to the command:  --reason '…'`,
@@ -77,7 +77,7 @@ function requireReason(reason: string): string {
 }
 
 function suggestOverrides({ gates, plan }: RunState): string[] {
-  return [...gates].flatMap(([gateId, { is }]) =>
-    is === 'unwell' && findGate(plan, gateId)?.noOverride === undefined ? [`--override ${gateId}`] : [],
+  return [...gates].flatMap(([unwellGateId, { is }]) =>
+    is === 'unwell' && findGate(plan, unwellGateId)?.noOverride === undefined ? [`--override ${unwellGateId}`] : [],
   )
 }

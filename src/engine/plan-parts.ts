@@ -4,27 +4,27 @@ import type { DuringBlock, Gate, PartId, Plan, PlanPart, RollingPart, Step } fro
 type PlanVisitor = {
   step?(step: Step): void
   gate?(gate: Gate): void
-  during?(block: DuringBlock): void
+  during?(duringBlock: DuringBlock): void
   rolling?(rollingPart: RollingPart): void
 }
 
 /** Calls the visitor for each part, including nested ones, in the order of the plan. */
-export function visitParts(parts: readonly PlanPart[], visitor: PlanVisitor): void {
+export function visitParts(parts: readonly PlanPart[], planVisitor: PlanVisitor): void {
   for (const part of parts) {
     switch (part.kind) {
       case 'step':
-        visitor.step?.(part)
+        planVisitor.step?.(part)
         break
       case 'gate':
-        visitor.gate?.(part)
+        planVisitor.gate?.(part)
         break
       case 'during':
-        visitor.during?.(part)
-        visitParts([part.open, ...part.parts, part.close], visitor)
+        planVisitor.during?.(part)
+        visitParts([part.open, ...part.parts, part.close], planVisitor)
         break
       case 'rolling':
-        visitor.rolling?.(part)
-        for (const lane of part.lanes) visitParts(lane.parts, visitor)
+        planVisitor.rolling?.(part)
+        for (const lane of part.lanes) visitParts(lane.parts, planVisitor)
         break
     }
   }
@@ -59,30 +59,30 @@ const stepAfterGateCache = new WeakMap<Plan, ReadonlyMap<PartId, PartId>>()
 
 /** Returns the next step after a gate, unless a `during` or `rolling` comes between them. */
 export function findStepAfterGate(plan: Plan, gateId: PartId): PartId | undefined {
-  const stepByGate = stepAfterGateCache.get(plan) ?? mapGatesToSteps(plan)
-  stepAfterGateCache.set(plan, stepByGate)
-  return stepByGate.get(gateId)
+  const stepIdByGateId = stepAfterGateCache.get(plan) ?? mapGatesToSteps(plan)
+  stepAfterGateCache.set(plan, stepIdByGateId)
+  return stepIdByGateId.get(gateId)
 }
 
 /** Returns the gates that guard this step, in order. The inverse of `findStepAfterGate`. */
 export function listGatesBeforeStep(plan: Plan, stepId: PartId): readonly Gate[] {
-  const gates: Gate[] = []
-  visitPlan(plan, { gate: gate => findStepAfterGate(plan, gate.id) === stepId && gates.push(gate) })
-  return gates
+  const guardingGates: Gate[] = []
+  visitPlan(plan, { gate: gate => findStepAfterGate(plan, gate.id) === stepId && guardingGates.push(gate) })
+  return guardingGates
 }
 
 function mapGatesToSteps(plan: Plan): ReadonlyMap<PartId, PartId> {
-  const stepByGate = new Map<PartId, PartId>()
-  const pendingGateIds: PartId[] = []
+  const stepIdByGateId = new Map<PartId, PartId>()
+  const gateIdsSinceLastStep: PartId[] = []
   visitPlan(plan, {
-    gate: ({ id }) => pendingGateIds.push(id),
+    gate: ({ id }) => gateIdsSinceLastStep.push(id),
     step: ({ id }) => {
-      for (const gateId of pendingGateIds.splice(0)) stepByGate.set(gateId, id)
+      for (const gateId of gateIdsSinceLastStep.splice(0)) stepIdByGateId.set(gateId, id)
     },
-    during: () => pendingGateIds.splice(0),
-    rolling: () => pendingGateIds.splice(0),
+    during: () => gateIdsSinceLastStep.splice(0),
+    rolling: () => gateIdsSinceLastStep.splice(0),
   })
-  return stepByGate
+  return stepIdByGateId
 }
 
 /** Returns the ids that occur more than once. A plan with any of them can't be journaled. */

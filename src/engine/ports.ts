@@ -44,7 +44,7 @@ export interface StepContext {
    */
   readonly signal: AbortSignal
   /** Shows a progress message to the operator. It is not journaled, and only a warning stays on the screen. */
-  log(message: string, level?: 'warning'): void
+  log(message: string, logLevel?: 'warning'): void
 }
 
 export interface EngineActionHandler<A extends ActionData, W> {
@@ -81,7 +81,7 @@ type GateRunInfo = ExcusedNodes & {
  * @param again true if the step after this gate was started before, and so may have left something broken
  */
 export type GateChecker<C extends CheckData, W> = {
-  ask(check: C, ctx: W, signal: AbortSignal, isRetry?: boolean, runInfo?: GateRunInfo): Promise<CheckVerdict>
+  ask(checkParams: C, ctx: W, abortSignal: AbortSignal, isRetry?: boolean, runInfo?: GateRunInfo): Promise<CheckVerdict>
 }['ask']
 export type GateCheckerMap<C extends CheckData, W> = {
   readonly [K in C['ask']]: GateChecker<Extract<C, { ask: K }>, W>
@@ -131,7 +131,7 @@ export interface Clock {
   now(): Date
   /** Returns a time in milliseconds that never runs backwards, and stands still while a laptop sleeps. */
   monotonic(): number
-  sleep(milliseconds: number, signal: AbortSignal): Promise<void>
+  sleep(milliseconds: number, abortSignal: AbortSignal): Promise<void>
 }
 
 /** The lock on the cluster, as the engine sees it. */
@@ -176,7 +176,7 @@ export interface EnginePorts<A extends ActionData = ActionData, C extends CheckD
   /** Called after a step has changed the cluster or tried to, so that later gates don't use cached answers. */
   stepEnded(): void
   /** Passes an event to the renderers, which can't influence the run. */
-  emit(event: TimestampedRunEvent): void
+  emit(runEvent: TimestampedRunEvent): void
   /** Called when a renderer throws. The run continues. */
   rendererFailed(error: unknown): void
 }

@@ -37,35 +37,35 @@ const withoutEndedOptionalSteps = <P extends PlanPart>(parts: readonly P[], { st
 
 /** Returns the parts that are left to run, including the gates that must be checked again. */
 export function listRemainingParts<P extends PlanPart>(allParts: readonly P[], resumeState: ResumeState): readonly P[] {
-  const parts = withoutEndedOptionalSteps(allParts, resumeState)
-  const unfinishedIndex = parts.findIndex(part => part.kind !== 'gate' && !isFinished(part, resumeState))
-  const nextIndex = unfinishedIndex === -1 ? parts.length : unfinishedIndex
-  const nextPart = parts[nextIndex]
-  if (nextPart?.kind === 'step' && resumeState.underWay.has(nextPart.id)) return parts.slice(nextIndex)
-  return parts.slice(parts.slice(0, nextIndex).findLastIndex(({ kind }) => kind !== 'gate') + 1)
+  const relevantParts = withoutEndedOptionalSteps(allParts, resumeState)
+  const firstUnfinishedIndex = relevantParts.findIndex(part => part.kind !== 'gate' && !isFinished(part, resumeState))
+  const nextPartIndex = firstUnfinishedIndex === -1 ? relevantParts.length : firstUnfinishedIndex
+  const nextPart = relevantParts[nextPartIndex]
+  if (nextPart?.kind === 'step' && resumeState.underWay.has(nextPart.id)) return relevantParts.slice(nextPartIndex)
+  return relevantParts.slice(relevantParts.slice(0, nextPartIndex).findLastIndex(({ kind }) => kind !== 'gate') + 1)
 }
 
 /** Returns the index of the first stage with work left, or with gates after the last finished step. */
 export function findResumeStageIndex(plan: Plan, resumeState: ResumeState): number {
   const stages = plan.stages.map(stage => ({ ...stage, parts: withoutEndedOptionalSteps(stage.parts, resumeState) }))
-  const unfinishedIndex = stages.findIndex(({ parts }) =>
+  const firstUnfinishedIndex = stages.findIndex(({ parts }) =>
     parts.some(part => part.kind !== 'gate' && !isFinished(part, resumeState)),
   )
-  const stageIndex = unfinishedIndex === -1 ? stages.length : unfinishedIndex
-  const unfinishedStage = stages[stageIndex]
-  if (unfinishedStage && hasProgress(unfinishedStage, resumeState)) return stageIndex
+  const unfinishedOrEndIndex = firstUnfinishedIndex === -1 ? stages.length : firstUnfinishedIndex
+  const unfinishedStage = stages[unfinishedOrEndIndex]
+  if (unfinishedStage && hasProgress(unfinishedStage, resumeState)) return unfinishedOrEndIndex
   return Math.max(
     0,
-    stages.slice(0, stageIndex).findLastIndex(({ parts }) => parts.some(({ kind }) => kind !== 'gate')),
+    stages.slice(0, unfinishedOrEndIndex).findLastIndex(({ parts }) => parts.some(({ kind }) => kind !== 'gate')),
   )
 }
 
 function hasProgress({ parts }: Stage, { state, underWay }: ResumeState): boolean {
-  let hasBegun = false
+  let hasAnyStepBegun = false
   visitParts(parts, {
     step: ({ id }) => {
-      hasBegun ||= underWay.has(id) || getPartOrThrow(state.steps, id).is === 'finished'
+      hasAnyStepBegun ||= underWay.has(id) || getPartOrThrow(state.steps, id).is === 'finished'
     },
   })
-  return hasBegun
+  return hasAnyStepBegun
 }

@@ -20,7 +20,7 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
   const lanesByNode = new Map(rollingPart.lanes.map(lane => [lane.node, lane]))
   const { resumedNodes, toRetry, waitingNodes } = buildLaneQueues(rollingPart, rollingState, driver.state.held)
   const activeLanes: ActiveLanes = { underWay: new Set(), failedLanes: [], toRetry, laneEnded: Promise.withResolvers() }
-  let noLaneStop: RunStopReason | undefined
+  let noNextLaneStopReason: RunStopReason | undefined
 
   const startLane = (node: NodeName, startReason?: string): void => {
     const lane = getPartOrThrow(lanesByNode, node)
@@ -32,11 +32,11 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
       activeLanes.laneEnded = Promise.withResolvers()
     })
   }
-  const countRemaining = (): number => resumedNodes.length + toRetry.length + waitingNodes.length
-  let seenDropCount = driver.state.dropped.size
+  const countQueuedLanes = (): number => resumedNodes.length + toRetry.length + waitingNodes.length
+  let seenDroppedNodeCount = driver.state.dropped.size
   const removeDroppedNodes = (): void => {
-    if (seenDropCount === driver.state.dropped.size) return
-    seenDropCount = driver.state.dropped.size
+    if (seenDroppedNodeCount === driver.state.dropped.size) return
+    seenDroppedNodeCount = driver.state.dropped.size
     const isInRun = (node: NodeName) => !driver.state.dropped.has(node)
     for (const nodeQueue of [resumedNodes, waitingNodes]) keepOnly(nodeQueue, isInRun)
     for (const laneQueue of [toRetry, activeLanes.failedLanes])
@@ -45,15 +45,15 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
   const mayStartLane = (): boolean =>
     !activeLanes.haltReason &&
     !activeLanes.laneError &&
-    !noLaneStop &&
+    !noNextLaneStopReason &&
     !driver.stopSignal.aborted &&
     !isOverBudget(rollingPart, activeLanes)
 
   for (;;) {
     removeDroppedNodes()
-    if (activeLanes.underWay.size === 0 && !(mayStartLane() && countRemaining() > 0)) break
+    if (activeLanes.underWay.size === 0 && !(mayStartLane() && countQueuedLanes() > 0)) break
     const maxParallelLanes = isCanaryPhase(rollingPart, rollingState) ? 1 : rollingPart.atMost
-    if (!mayStartLane() || activeLanes.underWay.size >= maxParallelLanes || countRemaining() === 0) {
+    if (!mayStartLane() || activeLanes.underWay.size >= maxParallelLanes || countQueuedLanes() === 0) {
       await activeLanes.laneEnded.promise
       continue
     }
@@ -62,14 +62,14 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
       startLane(resumedNode)
       continue
     }
-    const windowStop = findWindowStop(driver, rollingPart)
-    const retryNodes = toRetry
+    const timeWindowStopReason = findWindowStop(driver, rollingPart)
+    const retryableNodes = toRetry
       .map(({ node }) => node)
-      .filter(node => !windowStop || hasLaneBegun(driver.state, getPartOrThrow(lanesByNode, node)))
-    if (windowStop && retryNodes.length === 0) {
+      .filter(node => !timeWindowStopReason || hasLaneBegun(driver.state, getPartOrThrow(lanesByNode, node)))
+    if (timeWindowStopReason && retryableNodes.length === 0) {
       // A lane that is under way may yet ask for another turn.
       if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
-      else noLaneStop = getHalfDoneStop(rollingPart, driver.state) ?? windowStop
+      else noNextLaneStopReason = getHalfDoneStop(rollingPart, driver.state) ?? timeWindowStopReason
       continue
     }
     if (mustSoak(rollingPart, rollingState)) {
@@ -79,14 +79,14 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     }
     // Retry failed lanes before new ones. A retry takes its node down again, so the chooser must approve it too. Offer
     // it all failed lanes, since the others may be waiting for one whose node is down.
-    const candidateNodes = retryNodes.length > 0 ? retryNodes : waitingNodes
-    const laneChoice = await chooseNextLane(driver, rollingPart, candidateNodes, activeLanes)
-    if ('start' in laneChoice && mayStartLane()) {
-      const retriedLane = toRetry.find(({ node }) => node === laneChoice.start)
+    const candidateNodes = retryableNodes.length > 0 ? retryableNodes : waitingNodes
+    const nextLaneChoice = await chooseNextLane(driver, rollingPart, candidateNodes, activeLanes)
+    if ('start' in nextLaneChoice && mayStartLane()) {
+      const retriedLane = toRetry.find(({ node }) => node === nextLaneChoice.start)
       if (retriedLane) toRetry.splice(toRetry.indexOf(retriedLane), 1)
-      else waitingNodes.splice(waitingNodes.indexOf(laneChoice.start), 1)
-      startLane(laneChoice.start, retriedLane ? retriedLane.reason : laneChoice.reason)
-    } else if ('stop' in laneChoice) noLaneStop = laneChoice.stop
+      else waitingNodes.splice(waitingNodes.indexOf(nextLaneChoice.start), 1)
+      startLane(nextLaneChoice.start, retriedLane ? retriedLane.reason : nextLaneChoice.reason)
+    } else if ('stop' in nextLaneChoice) noNextLaneStopReason = nextLaneChoice.stop
   }
 
   if (activeLanes.laneError) throw activeLanes.laneError.error
@@ -94,7 +94,7 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     driver.halted(rollingPart.id) ??
     activeLanes.haltReason ??
     getFailureStop(rollingPart, activeLanes) ??
-    noLaneStop ??
+    noNextLaneStopReason ??
     getHeldNodesStop(rollingPart, driver.state)
   )
 }
@@ -107,20 +107,20 @@ function keepOnly<T>(list: T[], shouldKeep: (item: T) => boolean): void {
 function buildLaneQueues(
   { lanes }: RollingPart,
   rollingState: RollingState,
-  heldNodes: ReadonlyMap<NodeName, { readonly by: string; readonly reason: string }>,
+  holdByNode: ReadonlyMap<NodeName, { readonly by: string; readonly reason: string }>,
 ) {
-  const resumedNodes: NodeName[] = []
+  const nodesUnderWay: NodeName[] = []
   const retryLanes: ActiveLanes['toRetry'] = []
   const waitingNodes: NodeName[] = []
   for (const { node } of lanes) {
     const lane = getPartOrThrow(rollingState.lanes, node)
     if (lane.is === 'finished' || lane.is === 'dropped') continue
-    if (lane.is === 'under-way') resumedNodes.push(node)
-    else if (heldNodes.has(node)) continue
+    if (lane.is === 'under-way') nodesUnderWay.push(node)
+    else if (holdByNode.has(node)) continue
     else if (lane.is === 'stopped') retryLanes.push({ node, reason: `second try; it had failed: ${lane.stop.reason}` })
     else waitingNodes.push(node)
   }
-  return { resumedNodes, toRetry: retryLanes, waitingNodes }
+  return { resumedNodes: nodesUnderWay, toRetry: retryLanes, waitingNodes }
 }
 
 /**
@@ -154,19 +154,19 @@ function isOverBudget({ budget, lanes }: RollingPart, { failedLanes }: ActiveLan
 }
 
 function getFailureStop({ budget, lanes }: RollingPart, { failedLanes }: ActiveLanes): RunStopReason | undefined {
-  const [firstFailure] = failedLanes
-  if (!firstFailure) return undefined
-  if (budget.failures === 0 || failedLanes.length <= budget.failures) return firstFailure.stop
+  const [firstFailedLane] = failedLanes
+  if (!firstFailedLane) return undefined
+  if (budget.failures === 0 || failedLanes.length <= budget.failures) return firstFailedLane.stop
   const failedNodesText = failedLanes.map(({ node }) => node).join(', ')
-  const reason = `${failedLanes.length} of ${lanes.length} nodes failed (${failedNodesText}), and at most ${budget.failures} may. The first failure: ${firstFailure.stop.reason}`
-  return { ...firstFailure.stop, why: 'budget', reason }
+  const overBudgetMessage = `${failedLanes.length} of ${lanes.length} nodes failed (${failedNodesText}), and at most ${budget.failures} may. The first failure: ${firstFailedLane.stop.reason}`
+  return { ...firstFailedLane.stop, why: 'budget', reason: overBudgetMessage }
 }
 
 function getHeldNodesStop({ id }: RollingPart, { rollings, held }: RunState): RunStopReason | undefined {
   const { lanes } = getPartOrThrow(rollings, id)
-  const heldNodes = [...held].filter(([node]) => lanes.has(node) && lanes.get(node)?.is !== 'finished')
-  if (heldNodes.length === 0) return undefined
-  const holdTexts = heldNodes.map(([node, { by, reason }]) => `${node} is on hold by ${by}: ${reason}`)
+  const unfinishedHolds = [...held].filter(([node]) => lanes.has(node) && lanes.get(node)?.is !== 'finished')
+  if (unfinishedHolds.length === 0) return undefined
+  const holdTexts = unfinishedHolds.map(([heldNode, { by, reason }]) => `${heldNode} is on hold by ${by}: ${reason}`)
   return { part: id, why: 'gate', reason: `all other nodes are done, but ${holdTexts.join('; ')}` }
 }
 

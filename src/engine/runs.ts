@@ -10,15 +10,15 @@ import { type RunState, replayRunEvents } from './state.ts'
  * Returns the local folder that holds a cluster's runs. A relative path in XDG_STATE_HOME counts as unset (XDG Base
  * Directory Specification).
  */
-export function getRunsFolder(environment: { readonly XDG_STATE_HOME?: string | undefined }, cluster: string): string {
-  return join(getStateFolder(environment), toSafeFolderName(cluster), 'runs')
+export function getRunsFolder(processEnv: { readonly XDG_STATE_HOME?: string | undefined }, cluster: string): string {
+  return join(getStateFolder(processEnv), toSafeFolderName(cluster), 'runs')
 }
 
-export function getStateFolder({ XDG_STATE_HOME: set }: { readonly XDG_STATE_HOME?: string | undefined }): string {
-  if (set?.startsWith('/')) return join(set, 'dcosctl')
+export function getStateFolder({ XDG_STATE_HOME: xdgState }: { readonly XDG_STATE_HOME?: string | undefined }): string {
+  if (xdgState?.startsWith('/')) return join(xdgState, 'dcosctl')
   // Ignore an empty HOME, which would put the state in the current folder, and anybody may own that.
-  const home = homedir().startsWith('/') ? homedir() : userInfo().homedir
-  return join(home, '.local', 'state', 'dcosctl')
+  const homeFolder = homedir().startsWith('/') ? homedir() : userInfo().homedir
+  return join(homeFolder, '.local', 'state', 'dcosctl')
 }
 
 export function getRunFolder(runsFolder: string, runId: string): string {
@@ -73,6 +73,6 @@ function isUnfinished(listedRun: ListedRun): boolean {
 }
 
 /** Escapes an untrusted name, so that it can't point outside the parent folder. */
-function toSafeFolderName(name: string): string {
-  return encodeURIComponent(name).replace(/^\.+$/, dots => '%2E'.repeat(dots.length))
+function toSafeFolderName(untrustedName: string): string {
+  return encodeURIComponent(untrustedName).replace(/^\.+$/, dotsOnlyName => '%2E'.repeat(dotsOnlyName.length))
 }

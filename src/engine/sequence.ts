@@ -29,9 +29,9 @@ interface GateGroup {
 export function groupGatesThatMustStayHealthy<P extends PlanPart>(parts: readonly P[]): readonly (P | GateGroup)[] {
   const groupedParts: (P | GateGroup)[] = []
   for (const part of parts) {
-    const lastGroup = groupedParts.at(-1)
+    const lastPartOrGroup = groupedParts.at(-1)
     if (part.kind !== 'gate' || part.patience.steady === 0) groupedParts.push(part)
-    else if (lastGroup?.kind === 'gates') lastGroup.gates.push(part)
+    else if (lastPartOrGroup?.kind === 'gates') lastPartOrGroup.gates.push(part)
     else groupedParts.push({ kind: 'gates', gates: [part] })
   }
   return groupedParts
@@ -73,39 +73,39 @@ async function runDuring(driver: RunDriver, block: DuringBlock): Promise<RunStop
  */
 export async function runPendingDuringCleanup(
   driver: RunDriver,
-  block: DuringBlock,
+  duringBlock: DuringBlock,
 ): Promise<RunStopReason | undefined> {
-  if (getPartOrThrow(driver.state.blocks, block.id) !== 'open') return undefined
-  return runAndRecordClose(driver, block, 'before its turn')
+  if (getPartOrThrow(driver.state.blocks, duringBlock.id) !== 'open') return undefined
+  return runAndRecordClose(driver, duringBlock, 'before its turn')
 }
 
 async function runAndRecordClose(
   driver: RunDriver,
   duringBlock: DuringBlock,
-  closeTiming: 'in its turn' | 'before its turn',
+  cleanupTiming: 'in its turn' | 'before its turn',
 ): Promise<RunStopReason | undefined> {
   const { id: closeStepId, title } = duringBlock.close
   if (getPartOrThrow(driver.state.steps, closeStepId).is !== 'started')
     await driver.tryToRecord({ event: 'step-started', part: closeStepId })
-  let evidence: string
+  let closeEvidenceText: string
   try {
-    evidence = await performClose(driver, duringBlock)
+    closeEvidenceText = await performClose(driver, duringBlock)
   } catch (error) {
-    const reason = `${title} failed, so it may still be stopped: ${errorMessage(error)}`
+    const closeFailureMessage = `${title} failed, so it may still be stopped: ${errorMessage(error)}`
     if (!(await driver.tryToRecord({ event: 'step-failed', part: closeStepId, error: errorMessage(error) })))
-      driver.emit({ event: 'said', part: closeStepId, text: reason, isWarning: true })
-    return { part: closeStepId, why: 'step', reason }
+      driver.emit({ event: 'said', part: closeStepId, text: closeFailureMessage, isWarning: true })
+    return { part: closeStepId, why: 'step', reason: closeFailureMessage }
   }
-  const isRecorded = await driver.tryToRecord(
-    closeTiming === 'in its turn'
-      ? { event: 'step-finished', part: closeStepId, found: 'absent', evidence }
-      : { event: 'brought-back', part: duringBlock.id, evidence },
+  const isCloseJournaled = await driver.tryToRecord(
+    cleanupTiming === 'in its turn'
+      ? { event: 'step-finished', part: closeStepId, found: 'absent', evidence: closeEvidenceText }
+      : { event: 'brought-back', part: duringBlock.id, evidence: closeEvidenceText },
   )
-  if (!isRecorded)
+  if (!isCloseJournaled)
     driver.emit({
       event: 'said',
       part: closeStepId,
-      text: `${title}: ${evidence}; the journal could not be written`,
+      text: `${title}: ${closeEvidenceText}; the journal could not be written`,
       isWarning: true,
     })
   return undefined
@@ -116,22 +116,22 @@ async function runAndRecordClose(
  * ended, since a running one could undo that a moment later.
  */
 async function performClose(driver: RunDriver, { open, parts, close }: DuringBlock): Promise<string> {
-  const startedSteps = [open, ...parts].flatMap(({ kind, id }) => {
+  const startedStepAttempts = [open, ...parts].flatMap(({ kind, id }) => {
     const { is, attempt } = kind === 'step' ? getPartOrThrow(driver.state.steps, id) : { is: 'not-started', attempt: 0 }
     return is === 'not-started' ? [] : [{ part: id, attempt }]
   })
   const { signal } = new AbortController() // This signal is never aborted, because the cleanup step must always complete.
-  const stepContext: StepContext = {
+  const closeStepContext: StepContext = {
     ...createStepContext(driver, close.id, signal),
-    stepsToAwait: startedSteps,
+    stepsToAwait: startedStepAttempts,
   }
-  if (startedSteps.every(({ part }) => getPartOrThrow(driver.state.steps, part).is === 'finished')) {
+  if (startedStepAttempts.every(({ part }) => getPartOrThrow(driver.state.steps, part).is === 'finished')) {
     const probeResult = await probeWhetherStepIsDone(driver, close, signal)
     if (probeResult && 'result' in probeResult && probeResult.result === 'in-place') return 'was in place'
   }
   driver.activeSteps.add(close.id)
   try {
-    return await performAction(driver, close.action, stepContext)
+    return await performAction(driver, close.action, closeStepContext)
   } finally {
     driver.activeSteps.delete(close.id)
   }

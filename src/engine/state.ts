@@ -95,16 +95,16 @@ interface MutableRolling {
 type Started = Extract<RunEvent, { event: 'run-started' }>
 
 export function createInitialRunState({ run, plan, by }: Started): RunState {
-  const steps = new Map<PartId, StepState>()
-  const gates = new Map<PartId, GateState>()
-  const blocks = new Map<PartId, DuringState>()
-  const rollings = new Map<PartId, RollingState>()
+  const stepStateById = new Map<PartId, StepState>()
+  const gateStateById = new Map<PartId, GateState>()
+  const duringStateById = new Map<PartId, DuringState>()
+  const rollingStateById = new Map<PartId, RollingState>()
   visitPlan(plan, {
-    step: ({ id }) => steps.set(id, { is: 'not-started', attempt: 1 }),
-    gate: ({ id }) => gates.set(id, { is: 'not-asked' }),
-    during: ({ id }) => blocks.set(id, 'shut'),
+    step: ({ id }) => stepStateById.set(id, { is: 'not-started', attempt: 1 }),
+    gate: ({ id }) => gateStateById.set(id, { is: 'not-asked' }),
+    during: ({ id }) => duringStateById.set(id, 'shut'),
     rolling: ({ id, lanes }) =>
-      rollings.set(id, {
+      rollingStateById.set(id, {
         lanes: new Map(lanes.map(({ node }) => [node, { is: 'waiting' } as const])),
         choices: [],
         hasSoaked: false,
@@ -118,11 +118,11 @@ export function createInitialRunState({ run, plan, by }: Started): RunState {
     plan,
     status: { is: 'running' },
     drivers: [by],
-    steps,
+    steps: stepStateById,
     names: new Map(),
-    gates,
-    blocks,
-    rollings,
+    gates: gateStateById,
+    blocks: duringStateById,
+    rollings: rollingStateById,
     held: new Map(),
     dropped: new Map(),
     inMaintenance: new Set(),
@@ -133,23 +133,23 @@ export function createInitialRunState({ run, plan, by }: Started): RunState {
 export function createRunStateTracker(initialState: RunState): RunStateTracker {
   const { run, plan } = initialState
   const steps = new Map(initialState.steps)
-  const nameByStep = new Map(initialState.names)
+  const recordedNameByStepId = new Map(initialState.names)
   const gates = new Map(initialState.gates)
-  const duringStates = new Map(initialState.blocks)
+  const duringStateById = new Map(initialState.blocks)
   const rollings = new Map<PartId, MutableRolling>()
   for (const [rollingId, rollingState] of initialState.rollings)
     rollings.set(rollingId, { ...rollingState, lanes: new Map(rollingState.lanes), choices: [...rollingState.choices] })
   const holdByNode = new Map(initialState.held)
-  const droppedIdByNode = new Map(initialState.dropped)
+  const droppedNodeIdByName = new Map(initialState.dropped)
   const maintenanceNodes = new Set(initialState.inMaintenance)
-  const runProcesses = [...initialState.drivers]
+  const driverIdentities = [...initialState.drivers]
   let runStatus = initialState.status
 
-  const duringByPartId = new Map<PartId, DuringBlock>()
+  const duringBlockById = new Map<PartId, DuringBlock>()
   const lanesByRollingId = new Map<PartId, ReadonlyMap<NodeName, Lane>>()
   visitPlan(plan, {
     during: duringBlock => {
-      for (const id of [duringBlock.id, duringBlock.open.id, duringBlock.close.id]) duringByPartId.set(id, duringBlock)
+      for (const id of [duringBlock.id, duringBlock.open.id, duringBlock.close.id]) duringBlockById.set(id, duringBlock)
     },
     rolling: ({ id, lanes }) => lanesByRollingId.set(id, new Map(lanes.map(lane => [lane.node, lane]))),
   })
@@ -167,28 +167,28 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   function stepBegan(stepId: PartId): void {
     const { attempt, repairs } = getPartOrThrow(steps, stepId)
     steps.set(stepId, { is: 'started', attempt, ...(repairs && { repairs }) })
-    const duringBlock = duringByPartId.get(stepId)
-    if (duringBlock?.open.id === stepId) duringStates.set(duringBlock.id, 'open')
+    const duringBlock = duringBlockById.get(stepId)
+    if (duringBlock?.open.id === stepId) duringStateById.set(duringBlock.id, 'open')
   }
 
-  function stepEnded(stepId: PartId, presence: StepAbsentOrInPlace, evidence: string): void {
-    steps.set(stepId, { is: 'finished', found: presence, evidence, attempt: getAttempt(stepId) })
-    const duringBlock = duringByPartId.get(stepId)
-    if (duringBlock) duringStates.set(duringBlock.id, duringBlock.close.id === stepId ? 'finished' : 'open')
+  function stepEnded(stepId: PartId, probeFinding: StepAbsentOrInPlace, evidenceText: string): void {
+    steps.set(stepId, { is: 'finished', found: probeFinding, evidence: evidenceText, attempt: getAttempt(stepId) })
+    const duringBlock = duringBlockById.get(stepId)
+    if (duringBlock) duringStateById.set(duringBlock.id, duringBlock.close.id === stepId ? 'finished' : 'open')
   }
 
-  function broughtBack(blockId: PartId): void {
-    const block = getPartOrThrow(duringByPartId, blockId)
+  function broughtBack(duringBlockId: PartId): void {
+    const block = getPartOrThrow(duringBlockById, duringBlockId)
     for (const { id } of [block.open, block.close]) steps.set(id, { is: 'not-started', attempt: getAttempt(id) + 1 })
-    duringStates.set(block.id, nothingLeft(block.parts) ? 'finished' : 'shut')
+    duringStateById.set(block.id, nothingLeft(block.parts) ? 'finished' : 'shut')
   }
 
-  function nothingLeft(blockParts: DuringBlock['parts']): boolean {
-    const lastStepIndex = blockParts.findLastIndex(({ kind }) => kind === 'step')
-    return blockParts.every(({ kind, id }, index) =>
+  function nothingLeft(duringInnerParts: DuringBlock['parts']): boolean {
+    const lastStepIndex = duringInnerParts.findLastIndex(({ kind }) => kind === 'step')
+    return duringInnerParts.every(({ kind, id }, partIndex) =>
       kind === 'step'
         ? getPartOrThrow(steps, id).is === 'finished'
-        : index < lastStepIndex || getPartOrThrow(gates, id).is === 'passed',
+        : partIndex < lastStepIndex || getPartOrThrow(gates, id).is === 'passed',
     )
   }
 
@@ -196,8 +196,8 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
     if (why === 'in-doubt') steps.set(part, { is: 'in-doubt', reason, attempt: getAttempt(part) })
   }
 
-  function drop(node: NodeName, nodeId: string): void {
-    droppedIdByNode.set(node, nodeId)
+  function drop(node: NodeName, droppedNodeId: string): void {
+    droppedNodeIdByName.set(node, droppedNodeId)
     holdByNode.delete(node)
     for (const rollingState of rollings.values()) {
       const laneState = rollingState.lanes.get(node)
@@ -212,20 +212,20 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
 
   function hear(event: RunEvent): void {
     // Ignore late events of a lane whose node was dropped while it was writing them.
-    if ('rolling' in event && 'node' in event && droppedIdByNode.has(event.node)) return
+    if ('rolling' in event && 'node' in event && droppedNodeIdByName.has(event.node)) return
     switch (event.event) {
       case 'run-started':
         if (event.run !== run) throw new OperationError(`the journal of run ${run} starts another one, ${event.run}`)
         break
       case 'run-resumed':
-        runProcesses.push(event.by)
+        driverIdentities.push(event.by)
         runStatus = { is: 'running' }
         break
       case 'step-started':
         stepBegan(event.part)
         break
       case 'step-named':
-        nameByStep.set(event.part, event.name)
+        recordedNameByStepId.set(event.part, event.name)
         break
       case 'step-finished':
         stepEnded(event.part, event.found, event.evidence)
@@ -315,14 +315,14 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       get status() {
         return runStatus
       },
-      drivers: runProcesses,
+      drivers: driverIdentities,
       steps,
-      names: nameByStep,
+      names: recordedNameByStepId,
       gates,
-      blocks: duringStates,
+      blocks: duringStateById,
       rollings,
       held: holdByNode,
-      dropped: droppedIdByNode,
+      dropped: droppedNodeIdByName,
       inMaintenance: maintenanceNodes,
     },
     applyEvent: hear,
@@ -338,9 +338,9 @@ export function replayRunEvents(events: readonly RunEvent[]): RunState | undefin
   if (!firstEvent) return undefined
   if (firstEvent.event !== 'run-started')
     throw new OperationError(`a journal begins with run-started, this one with ${firstEvent.event}`)
-  const tracker = createRunStateTracker(createInitialRunState(firstEvent))
-  for (const event of laterEvents) tracker.applyEvent(event)
-  return tracker.state
+  const stateTracker = createRunStateTracker(createInitialRunState(firstEvent))
+  for (const event of laterEvents) stateTracker.applyEvent(event)
+  return stateTracker.state
 }
 
 function reasonOf(rollingState: MutableRolling, node: NodeName): string {

@@ -20,15 +20,15 @@ const abortTimeoutMs = 10_000
  */
 export async function runStep(driver: RunDriver, step: Step): Promise<RunStopReason | undefined> {
   const { id: part } = step
-  const earlyStop = driver.halted(part)
-  if (earlyStop) return earlyStop
+  const haltReason = driver.halted(part)
+  if (haltReason) return haltReason
 
   const probeResult = await probeWhetherStepIsDone(driver, step, driver.stopSignal)
   if (!probeResult) return driver.halted(part)
   if ('error' in probeResult) {
-    const reason = `${step.title}: can't tell whether it was done already: ${errorMessage(probeResult.error)}`
-    const suggestion = findErrorSuggestion(probeResult.error)
-    return { part, why: 'step', reason, ...(suggestion && { remedy: suggestion }) }
+    const probeFailure = `${step.title}: can't tell whether it was done already: ${errorMessage(probeResult.error)}`
+    const probeErrorSuggestion = findErrorSuggestion(probeResult.error)
+    return { part, why: 'step', reason: probeFailure, ...(probeErrorSuggestion && { remedy: probeErrorSuggestion }) }
   }
 
   if (probeResult.result === 'absent' && driver.underWay.delete(part)) {
@@ -46,8 +46,8 @@ export async function runStep(driver: RunDriver, step: Step): Promise<RunStopRea
   if (typeof probeResult.result === 'object' && is !== 'resolved-not-done')
     return toInDoubtStop(part, probeResult.result.unclear, probeResult.result)
 
-  const admissionStop = probeResult.result === 'under-way' ? undefined : await driver.admit?.(part)
-  if (admissionStop) return admissionStop
+  const notAdmittedStopReason = probeResult.result === 'under-way' ? undefined : await driver.admit?.(part)
+  if (notAdmittedStopReason) return notAdmittedStopReason
 
   if (started.length > 0) await driver.record(...started)
   try {
@@ -81,9 +81,9 @@ async function performAndRecord(
   driver.activeSteps.add(stepId)
   try {
     const stepContext = createStepContext(driver, stepId, driver.detachSignal)
-    const evidence = await awaitUntilDetached(driver, performAction(driver, action, stepContext))
-    if (!evidence) return driver.halted(stepId)
-    await driver.record({ event: 'step-finished', part: stepId, found: 'absent', evidence: evidence.value })
+    const evidenceResult = await awaitUntilDetached(driver, performAction(driver, action, stepContext))
+    if (!evidenceResult) return driver.halted(stepId)
+    await driver.record({ event: 'step-finished', part: stepId, found: 'absent', evidence: evidenceResult.value })
     return undefined
   } catch (error) {
     const haltReason = driver.halted(stepId)
@@ -112,14 +112,14 @@ async function awaitUntilDetached<T>(
   { detachSignal, ports }: RunDriver,
   pendingAction: Promise<T>,
 ): Promise<{ value: T } | undefined> {
-  const result = await awaitUnlessAborted(pendingAction, detachSignal)
-  if (result) return result
-  const graceController = new AbortController()
-  sleepUnlessAborted(ports.clock, abortTimeoutMs, graceController.signal).then(() => graceController.abort())
+  const resultBeforeDetach = await awaitUnlessAborted(pendingAction, detachSignal)
+  if (resultBeforeDetach) return resultBeforeDetach
+  const gracePeriodAbort = new AbortController()
+  sleepUnlessAborted(ports.clock, abortTimeoutMs, gracePeriodAbort.signal).then(() => gracePeriodAbort.abort())
   try {
-    return await awaitUnlessAborted(pendingAction, graceController.signal)
+    return await awaitUnlessAborted(pendingAction, gracePeriodAbort.signal)
   } finally {
-    graceController.abort()
+    gracePeriodAbort.abort()
   }
 }
 
@@ -133,17 +133,17 @@ function getHandler<A extends ActionData>(
 
 function toInDoubtStop(
   stepId: PartId,
-  reason: string,
+  doubtReason: string,
   { canRepair, stillRuns }: Partial<Pick<StepInDoubtError, 'canRepair' | 'stillRuns'>>,
 ): RunStopReason {
   // Don't suggest `run resolve`: it can't help while that step is still running.
-  if (stillRuns) return { part: stepId, why: 'in-doubt', reason, stillRuns }
-  const choicesText = canRepair ? 'repair' : 'done|not-done'
+  if (stillRuns) return { part: stepId, why: 'in-doubt', reason: doubtReason, stillRuns }
+  const resolveAsChoices = canRepair ? 'repair' : 'done|not-done'
   return {
     part: stepId,
     why: 'in-doubt',
-    reason,
-    remedy: `dcosctl run resolve ${stepId} --as ${choicesText} --reason …`,
+    reason: doubtReason,
+    remedy: `dcosctl run resolve ${stepId} --as ${resolveAsChoices} --reason …`,
     ...(canRepair && { canRepair }),
   }
 }

@@ -12,8 +12,8 @@ export const hasLaneBegun = ({ steps }: RunState, { parts }: Lane): boolean =>
 export function findWindowStop({ ports }: RunDriver, { id: rollingId, order }: RollingPart): RunStopReason | undefined {
   const { until } = ports.processIdentity
   if (until === undefined || order === 'any') return undefined
-  const laneSeconds = ports.estimateLaneSeconds?.(rollingId) ?? 0
-  if (ports.clock.now().getTime() + laneSeconds * 1000 <= Date.parse(until)) return undefined
-  const reason = `the next node takes ${formatApproximateDuration(laneSeconds)}, and would not be done by ${until.slice(0, 16).replace('T', ' ')} UTC`
-  return { part: rollingId, why: 'window', reason }
+  const estimatedLaneSeconds = ports.estimateLaneSeconds?.(rollingId) ?? 0
+  if (ports.clock.now().getTime() + estimatedLaneSeconds * 1000 <= Date.parse(until)) return undefined
+  const windowEndMessage = `the next node takes ${formatApproximateDuration(estimatedLaneSeconds)}, and would not be done by ${until.slice(0, 16).replace('T', ' ')} UTC`
+  return { part: rollingId, why: 'window', reason: windowEndMessage }
 }

@@ -43,16 +43,16 @@ const kinds = {
  * @throws InvalidCronExpressionError naming the field and what it may be
  */
 export function parseCron(rawText: string): CronExpression {
-  const text = rawText
+  const normalizedText = rawText
     .trim()
     .replace(/[ \t]+/g, ' ')
     .replace(/(?<=^| )\*\/1(?= |$)/g, '*')
-  const [minuteText, hourText, dayText, monthText, weekdayText, ...extraFields] = text.split(' ')
+  const [minuteText, hourText, dayText, monthText, weekdayText, ...extraFields] = normalizedText.split(' ')
   if (minuteText?.startsWith('@'))
     throw new InvalidCronExpressionError(`${minuteText} is not understood by every cron daemon: write the five fields`)
   if (!minuteText || !hourText || !dayText || !monthText || !weekdayText || extraFields.length > 0)
     throw new InvalidCronExpressionError(
-      `'${text}' is not five fields: minute, hour, day of the month, month, day of the week`,
+      `'${normalizedText}' is not five fields: minute, hour, day of the month, month, day of the week`,
     )
   const days = field(dayText, kinds.days)
   const read = field(weekdayText, kinds.weekdays)
@@ -63,17 +63,17 @@ export function parseCron(rawText: string): CronExpression {
       `'${dayText}' with '${weekdayText}': cron daemons do not agree on a step beside another day; list the days instead`,
     )
   const weekdayNumbers = [...new Set(read.values.map(dayNumber => dayNumber % 7))].toSorted((a, b) => a - b)
-  const expression = {
-    text,
+  const cronExpression = {
+    text: normalizedText,
     minutes: field(minuteText, kinds.minutes),
     hours: field(hourText, kinds.hours),
     days,
     months: field(monthText, kinds.months),
     weekdays: { isAny: read.isAny, values: weekdayNumbers },
   }
-  if (getNextCronRuns(expression, 1, new Date()).length === 0)
-    throw new InvalidCronExpressionError(`'${text}' never comes: no such day is in those months`)
-  return expression
+  if (getNextCronRuns(cronExpression, 1, new Date()).length === 0)
+    throw new InvalidCronExpressionError(`'${normalizedText}' never comes: no such day is in those months`)
+  return cronExpression
 }
 
 /** Returns the next run times, in this machine's time zone. */
@@ -83,38 +83,38 @@ export const getNextCronRuns = ({ text }: { readonly text: string }, count: numb
 /** Returns the previous run times, newest first. */
 export const getPreviousCronRuns = (
   { text }: { readonly text: string },
-  count: number,
+  runCount: number,
   beforeDate: Date,
-): readonly Date[] => new Cron(text, { mode: '5-part', paused: true }).previousRuns(count, beforeDate)
+): readonly Date[] => new Cron(text, { mode: '5-part', paused: true }).previousRuns(runCount, beforeDate)
 
 const startsWide = (fieldText: string): boolean => fieldText.startsWith('*/')
 
 function field(text: string, fieldSpec: Kind): CronField {
-  const values = text.split(',').flatMap(listItem => valuesOf(listItem, text, fieldSpec))
-  const rangeSize = fieldSpec.names === weekdays ? 7 : fieldSpec.to - fieldSpec.min + 1
-  const uniqueValues = [...new Set(values)].toSorted((a, b) => a - b)
-  return { isAny: text === '*' || (text.startsWith('*') && uniqueValues.length >= rangeSize), values: uniqueValues }
+  const allowedNumbers = text.split(',').flatMap(commaListItem => valuesOf(commaListItem, text, fieldSpec))
+  const fullRangeSize = fieldSpec.names === weekdays ? 7 : fieldSpec.to - fieldSpec.min + 1
+  const uniqueValues = [...new Set(allowedNumbers)].toSorted((a, b) => a - b)
+  return { isAny: text === '*' || (text.startsWith('*') && uniqueValues.length >= fullRangeSize), values: uniqueValues }
 }
 
 function valuesOf(listItem: string, fieldText: string, fieldSpec: Kind): readonly number[] {
-  const fieldError = (reason: string) => new InvalidCronExpressionError(`${fieldSpec.label} '${fieldText}': ${reason}`)
-  const nameIndex = fieldSpec.names.indexOf(listItem.toLowerCase())
-  if (nameIndex >= 0) {
+  const makeError = (reason: string) => new InvalidCronExpressionError(`${fieldSpec.label} '${fieldText}': ${reason}`)
+  const monthOrWeekdayIndex = fieldSpec.names.indexOf(listItem.toLowerCase())
+  if (monthOrWeekdayIndex >= 0) {
     // crontab(5): "Ranges or lists of names are not allowed."
-    if (fieldText !== listItem) throw fieldError('not every cron takes names in lists: write numbers')
-    return [nameIndex + fieldSpec.min]
+    if (fieldText !== listItem) throw makeError('not every cron takes names in lists: write numbers')
+    return [monthOrWeekdayIndex + fieldSpec.min]
   }
   const [, star, startText, last, stepText] = /^(?:(\*)|(\d{1,2})(?:-(\d{1,2}))?)(?:\/(\d{1,2}))?$/.exec(listItem) ?? []
   if (star === undefined && startText === undefined)
-    throw fieldError(`may be *, numbers from ${fieldSpec.min} to ${fieldSpec.to}, ranges, steps and lists of them`)
+    throw makeError(`may be *, numbers from ${fieldSpec.min} to ${fieldSpec.to}, ranges, steps and lists of them`)
   if (stepText !== undefined && star === undefined && last === undefined)
-    throw fieldError(`a step needs a range: ${startText}-${fieldSpec.to}/${stepText}`)
-  const start = startText === undefined ? fieldSpec.min : Number(startText)
+    throw makeError(`a step needs a range: ${startText}-${fieldSpec.to}/${stepText}`)
+  const rangeFrom = startText === undefined ? fieldSpec.min : Number(startText)
   const to = startText === undefined ? fieldSpec.to - (fieldSpec.names === weekdays ? 1 : 0) : Number(last ?? startText)
   const stepSize = Number(stepText ?? 1)
-  if (start < fieldSpec.min || to > fieldSpec.to) throw fieldError(`goes from ${fieldSpec.min} to ${fieldSpec.to}`)
-  if (start > to) throw fieldError(`${listItem} runs backwards`)
-  if (stepSize === 0) throw fieldError('a step of 0 never moves')
-  if (stepSize > fieldSpec.to) throw fieldError(`a step of ${stepSize} leaves the field`)
-  return Array.from({ length: Math.floor((to - start) / stepSize) + 1 }, (_, index) => start + index * stepSize)
+  if (rangeFrom < fieldSpec.min || to > fieldSpec.to) throw makeError(`goes from ${fieldSpec.min} to ${fieldSpec.to}`)
+  if (rangeFrom > to) throw makeError(`${listItem} runs backwards`)
+  if (stepSize === 0) throw makeError('a step of 0 never moves')
+  if (stepSize > fieldSpec.to) throw makeError(`a step of ${stepSize} leaves the field`)
+  return Array.from({ length: Math.floor((to - rangeFrom) / stepSize) + 1 }, (_, index) => rangeFrom + index * stepSize)
 }

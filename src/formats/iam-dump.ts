@@ -11,16 +11,16 @@ export interface IamDumpSummary {
 }
 
 /** Reads the tables and rows of a dump. Never throws: statements that it does not know are skipped. */
-export function summarizeIamDump(sql: string): IamDumpSummary {
+export function summarizeIamDump(dumpSql: string): IamDumpSummary {
   const rowHashByUid = new Map<string, string>()
   const hashByTable = new Map<string, bigint>()
   let signingKeyHash: string | undefined
   let currentInsert: { readonly table: string; columns?: readonly string[] } | undefined
-  for (const { prefix, values, startsStatement } of readParenthesizedLists(sql)) {
+  for (const { prefix, values, startsStatement } of readParenthesizedLists(dumpSql)) {
     if (startsStatement) {
-      const [, statementType, table] = /^(CREATE TABLE|INSERT INTO) (?:[\w"]+\.){0,2}"?(\w+)"?$/.exec(prefix) ?? []
-      if (table && !hashByTable.has(table)) hashByTable.set(table, 0n)
-      currentInsert = table && statementType === 'INSERT INTO' ? { table } : undefined
+      const [, statementType, tableName] = /^(CREATE TABLE|INSERT INTO) (?:[\w"]+\.){0,2}"?(\w+)"?$/.exec(prefix) ?? []
+      if (tableName && !hashByTable.has(tableName)) hashByTable.set(tableName, 0n)
+      currentInsert = tableName && statementType === 'INSERT INTO' ? { table: tableName } : undefined
     }
     if (!currentInsert) continue
     if (!currentInsert.columns) {
@@ -28,10 +28,10 @@ export function summarizeIamDump(sql: string): IamDumpSummary {
       continue
     }
     const { table, columns } = currentInsert
-    const getCell = (column: string) => values[columns.indexOf(column)] ?? ''
-    const rowDigest = sha256(JSON.stringify(values))
-    hashByTable.set(table, (hashByTable.get(table) ?? 0n) + BigInt(`0x${rowDigest}`))
-    if (table === 'users') rowHashByUid.set(unquote(getCell('uid')), rowDigest)
+    const getCell = (columnName: string) => values[columns.indexOf(columnName)] ?? ''
+    const rowSha256Hex = sha256(JSON.stringify(values))
+    hashByTable.set(table, (hashByTable.get(table) ?? 0n) + BigInt(`0x${rowSha256Hex}`))
+    if (table === 'users') rowHashByUid.set(unquote(getCell('uid')), rowSha256Hex)
     if (table === 'configs' && unquote(getCell('key')) === 'privkey') signingKeyHash = sha256(getCell('value'))
   }
   return { rowHashByUid, hashByTable, signingKeyHash }
@@ -40,7 +40,7 @@ export function summarizeIamDump(sql: string): IamDumpSummary {
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')
 
 /** Removes the quotes of a name or string. Escapes stay, since a valid `uid` has none. */
-const unquote = (text: string): string => /^e?(['"])(.*)\1(?::::\w+)?$/s.exec(text)?.[2] ?? text
+const unquote = (quotedText: string): string => /^e?(['"])(.*)\1(?::::\w+)?$/s.exec(quotedText)?.[2] ?? quotedText
 
 interface ParenthesizedList {
   readonly startsStatement: boolean
@@ -51,22 +51,22 @@ interface ParenthesizedList {
 
 /** Yields each outermost list in parentheses, split at its commas. */
 function* readParenthesizedLists(sql: string): Generator<ParenthesizedList> {
-  let [depth, textStart, startsStatement, prefix] = [0, 0, true, '']
+  let [parenthesisDepth, textStartOffset, startsStatement, statementPrefix] = [0, 0, true, '']
   let values: string[] = []
-  for (const offset of findPunctuation(sql)) {
-    const punctuation = sql[offset]
-    if (punctuation === '(' ? depth++ > 0 : depth > 1) {
-      if (punctuation === ')') depth--
+  for (const punctuationOffset of findPunctuation(sql)) {
+    const punctuation = sql[punctuationOffset]
+    if (punctuation === '(' ? parenthesisDepth++ > 0 : parenthesisDepth > 1) {
+      if (punctuation === ')') parenthesisDepth--
       continue
     }
-    const precedingText = sql.slice(textStart, offset).trim()
-    textStart = offset + 1
-    if (punctuation === '(') [prefix, values] = [precedingText.slice(precedingText.lastIndexOf('\n') + 1), []]
-    else if (depth === 0) startsStatement ||= punctuation === ';'
+    const precedingText = sql.slice(textStartOffset, punctuationOffset).trim()
+    textStartOffset = punctuationOffset + 1
+    if (punctuation === '(') [statementPrefix, values] = [precedingText.slice(precedingText.lastIndexOf('\n') + 1), []]
+    else if (parenthesisDepth === 0) startsStatement ||= punctuation === ';'
     else values.push(precedingText)
-    if (punctuation !== ')' || depth === 0) continue
-    yield { startsStatement, prefix, values }
-    ;[depth, startsStatement] = [0, false]
+    if (punctuation !== ')' || parenthesisDepth === 0) continue
+    yield { startsStatement, prefix: statementPrefix, values }
+    ;[parenthesisDepth, startsStatement] = [0, false]
   }
 }
 
@@ -81,8 +81,8 @@ function* findPunctuation(sql: string): Generator<number> {
 }
 
 /** A doubled quote needs no handling: it reads like two strings in a row. */
-function findClosing(sql: string, openOffset: number, closingChar: string, hasEscapes: boolean): number {
+function findClosing(sql: string, openOffset: number, closingChar: string, allowsBackslashes: boolean): number {
   let offset = openOffset + 1
-  while (offset < sql.length && sql[offset] !== closingChar) offset += hasEscapes && sql[offset] === '\\' ? 2 : 1
+  while (offset < sql.length && sql[offset] !== closingChar) offset += allowsBackslashes && sql[offset] === '\\' ? 2 : 1
   return offset
 }

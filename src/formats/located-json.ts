@@ -22,9 +22,9 @@ interface Positions {
 
 class NotJson extends Error {
   readonly offset: number
-  constructor(offset: number, message: string) {
+  constructor(errorCharOffset: number, message: string) {
     super(message)
-    this.offset = offset
+    this.offset = errorCharOffset
   }
 }
 
@@ -72,18 +72,18 @@ class Scanner {
       if (char === ' ' || char === '\n' || char === '\t' || char === '\r') this.#offset++
       else if (char === undefined || !mayBeIgnored.test(char)) return char
       else {
-        const ignoredStart = this.#offset
+        const ignoredStartOffset = this.#offset
         if (!this.#skip(ignored)) return char
-        this.#leaveOut(ignoredStart, this.#offset)
+        this.#leaveOut(ignoredStartOffset, this.#offset)
       }
     }
   }
 
   /** Moves past a match of the sticky pattern. Returns false if there is none. */
-  #skip(pattern: RegExp): boolean {
-    pattern.lastIndex = this.#offset
-    if (!pattern.test(this.#text)) return false
-    this.#offset = pattern.lastIndex
+  #skip(stickyPattern: RegExp): boolean {
+    stickyPattern.lastIndex = this.#offset
+    if (!stickyPattern.test(this.#text)) return false
+    this.#offset = stickyPattern.lastIndex
     return true
   }
 
@@ -98,8 +98,8 @@ class Scanner {
     else this.#keptPieces.push(this.#keptPieces.pop()?.slice(0, -1) ?? '')
   }
 
-  #fail(message: string, errorOffset = this.#offset): never {
-    throw new NotJson(errorOffset, message)
+  #fail(errorMessage: string, errorOffset = this.#offset): never {
+    throw new NotJson(errorOffset, errorMessage)
   }
 
   #expected(expectedText: string): never {
@@ -110,15 +110,15 @@ class Scanner {
     )
   }
 
-  #scanValue(depth: number, nameStart: number): void {
+  #scanValue(nestingDepth: number, nameStartOffset: number): void {
     const firstChar = this.#next()
     const valueIndex = this.#valueCount++
     if (valueIndex === maxValues) this.#fail(`it has more than ${maxValues / 1e6} million values; split it`)
     const { starts, ends, nameStarts, siblings } = this.positions
     starts[valueIndex] = this.#offset
-    nameStarts[valueIndex] = nameStart
+    nameStarts[valueIndex] = nameStartOffset
     if (firstChar === '"') this.#scanText()
-    else if (firstChar === '{' || firstChar === '[') this.#scanCollection(firstChar === '{' ? '}' : ']', depth)
+    else if (firstChar === '{' || firstChar === '[') this.#scanCollection(firstChar === '{' ? '}' : ']', nestingDepth)
     else if (!this.#skip(literal)) this.#expected('a value')
     ends[valueIndex] = this.#offset
     siblings[valueIndex] = this.#valueCount
@@ -140,19 +140,19 @@ class Scanner {
   }
 
   /** Scans an object or a list. A comma may stand before the closing bracket, as many editors allow. */
-  #scanCollection(closer: '}' | ']', depth: number): void {
-    if (depth === maxNestingDepth) this.#fail(`there are more than ${maxNestingDepth} levels of brackets`)
+  #scanCollection(closer: '}' | ']', nestingDepth: number): void {
+    if (nestingDepth === maxNestingDepth) this.#fail(`there are more than ${maxNestingDepth} levels of brackets`)
     if (++this.#collectionCount > maxCollections)
       this.#fail(`it has more than ${maxCollections / 1e6} million objects and lists; split it`)
-    const seenNames = closer === '}' ? new Set<string>() : undefined
-    let commaOffset: number | undefined
+    const seenPropertyNames = closer === '}' ? new Set<string>() : undefined
+    let lastCommaOffset: number | undefined
     this.#offset++
     while (this.#next() !== closer) {
-      this.#scanValue(depth + 1, seenNames ? this.#scanName(seenNames) : 0)
-      commaOffset = this.#next() === ',' ? this.#offset++ : undefined
-      if (commaOffset === undefined && this.#text[this.#offset] !== closer) this.#expected(`a comma or ${closer}`)
+      this.#scanValue(nestingDepth + 1, seenPropertyNames ? this.#scanName(seenPropertyNames) : 0)
+      lastCommaOffset = this.#next() === ',' ? this.#offset++ : undefined
+      if (lastCommaOffset === undefined && this.#text[this.#offset] !== closer) this.#expected(`a comma or ${closer}`)
     }
-    if (commaOffset !== undefined) this.#leaveOutLastComma(commaOffset)
+    if (lastCommaOffset !== undefined) this.#leaveOutLastComma(lastCommaOffset)
     this.#offset++
   }
 
@@ -178,8 +178,8 @@ const ignored = /[\s\uFEFF]+|\/\/[^\n]*|\/\*[\s\S]*?\*\/|#[^\n]*/y
 const word = /[^\s,:[\]{}"]+|[\s\S]?/y
 
 /** Returns the index of the closing quote, or -1 if there is none. */
-function closingQuote(text: string, openingOffset: number): number {
-  for (let offset = text.indexOf('"', openingOffset + 1); offset >= 0; offset = text.indexOf('"', offset + 1)) {
+function closingQuote(text: string, openingQuoteOffset: number): number {
+  for (let offset = text.indexOf('"', openingQuoteOffset + 1); offset >= 0; offset = text.indexOf('"', offset + 1)) {
     let backslashCount = 0
     while (text[offset - backslashCount - 1] === '\\') backslashCount++
     if (backslashCount % 2 === 0) return offset
@@ -187,28 +187,28 @@ function closingQuote(text: string, openingOffset: number): number {
   return -1
 }
 
-function lineCounter(text: string): (offset: number) => number {
+function lineCounter(text: string): (charOffset: number) => number {
   const starts = [0]
   for (let offset = text.indexOf('\n'); offset >= 0; offset = text.indexOf('\n', offset + 1)) starts.push(offset + 1)
-  return offset => {
-    let [low, high] = [0, starts.length]
-    while (high - low > 1) {
-      const middle = (low + high) >> 1
-      if ((starts[middle] ?? 0) <= offset) low = middle
-      else high = middle
+  return charOffset => {
+    let [lowLineIndex, highLineIndex] = [0, starts.length]
+    while (highLineIndex - lowLineIndex > 1) {
+      const middleLineIndex = (lowLineIndex + highLineIndex) >> 1
+      if ((starts[middleLineIndex] ?? 0) <= charOffset) lowLineIndex = middleLineIndex
+      else highLineIndex = middleLineIndex
     }
-    return low + 1
+    return lowLineIndex + 1
   }
 }
 
 function locate(
-  text: string,
+  jsonText: string,
   rootValue: unknown,
   { starts, ends, nameStarts, siblings }: Positions,
 ): DocumentWithSourcePositions {
   const getNameRange = (valueIndex: number): readonly [number, number] | undefined => {
-    const nameStart = nameStarts[valueIndex]
-    return nameStart ? [nameStart, closingQuote(text, nameStart) + 1] : undefined
+    const nameStartOffset = nameStarts[valueIndex]
+    return nameStartOffset ? [nameStartOffset, closingQuote(jsonText, nameStartOffset) + 1] : undefined
   }
   const listMembers = (parentIndex: number): readonly number[] => {
     const memberIndexes: number[] = []
@@ -217,11 +217,11 @@ function locate(
     return memberIndexes
   }
   /** Returns a function that finds the number of a member by its name or index. */
-  const buildMemberLookup = (parentIndex: number): ((key: PropertyKey) => number | undefined) => {
+  const buildMemberLookup = (parentIndex: number): ((nameOrArrayIndex: PropertyKey) => number | undefined) => {
     const members = listMembers(parentIndex)
     if (!nameStarts[parentIndex + 1]) return key => (typeof key === 'number' ? members[key] : undefined)
     const memberByName = new Map<string, number>()
-    for (const member of members) memberByName.set(JSON.parse(text.slice(...(getNameRange(member) ?? []))), member)
+    for (const member of members) memberByName.set(JSON.parse(jsonText.slice(...(getNameRange(member) ?? []))), member)
     return key => memberByName.get(String(key))
   }
   // Findings come from all over the file, so keep the index of each collection that is slow to make one for.
@@ -232,22 +232,22 @@ function locate(
     return lookUpMember(key)
   }
   /** Returns the numbers of the root and of each path segment, stopping at the first that does not exist. */
-  const findIndexesOnPath = (path: ValuePath): readonly number[] => {
-    const valueIndexes = [0]
-    for (const key of path) {
-      const memberIndex = findMember(valueIndexes.at(-1) ?? 0, key)
+  const findIndexesOnPath = (valuePath: ValuePath): readonly number[] => {
+    const valueIndexesOnPath = [0]
+    for (const key of valuePath) {
+      const memberIndex = findMember(valueIndexesOnPath.at(-1) ?? 0, key)
       if (memberIndex === undefined) break
-      valueIndexes.push(memberIndex)
+      valueIndexesOnPath.push(memberIndex)
     }
-    return valueIndexes
+    return valueIndexesOnPath
   }
-  let getLineAt: ((offset: number) => number) | undefined
+  let getLineAt: ((charOffset: number) => number) | undefined
   return {
     value: rootValue,
     lineOf(path) {
-      const nearestIndex = findIndexesOnPath(path).at(-1) ?? 0
-      getLineAt ??= lineCounter(text)
-      return getLineAt(nameStarts[nearestIndex] || (starts[nearestIndex] ?? 0))
+      const nearestValueIndex = findIndexesOnPath(path).at(-1) ?? 0
+      getLineAt ??= lineCounter(jsonText)
+      return getLineAt(nameStarts[nearestValueIndex] || (starts[nearestValueIndex] ?? 0))
     },
     rangeOf(path) {
       const valueIndex = findIndexesOnPath(path)[path.length]

@@ -16,10 +16,10 @@ type Range = readonly [from: number, to: number]
 export interface DocumentWithSourcePositions {
   readonly value: unknown
   /** Returns the line of the key or, if it does not exist, of its nearest parent. */
-  lineOf(path: ValuePath): number
+  lineOf(valuePath: ValuePath): number
   /** Returns the value's start offset and exclusive end offset, or undefined if it does not exist. */
-  rangeOf(path: ValuePath): Range | undefined
-  nameRangeOf(path: ValuePath): Range | undefined
+  rangeOf(valuePath: ValuePath): Range | undefined
+  nameRangeOf(valuePath: ValuePath): Range | undefined
 }
 
 export interface ParseProblem {
@@ -32,13 +32,13 @@ export type ParsedDocument = DocumentWithSourcePositions | { readonly problems: 
 const options = { prettyErrors: false, uniqueKeys: false }
 
 /** Parses a single document, without support for merge keys. */
-export const parseYamlWithLocations = (text: string): ParsedDocument =>
-  withLines(text, lineCounter => {
-    const document = parseDocument(text, { ...options, lineCounter })
-    const parseProblems = mistakesIn(document, lineCounter)
+export const parseYamlWithLocations = (yamlText: string): ParsedDocument =>
+  withLines(yamlText, lineCounter => {
+    const yamlDocument = parseDocument(yamlText, { ...options, lineCounter })
+    const parseProblems = mistakesIn(yamlDocument, lineCounter)
     return parseProblems.length > 0
-      ? { problems: withUnicodeSpaceErrors(text, parseProblems) }
-      : locate(document, document.toJS(), lineCounter)
+      ? { problems: withUnicodeSpaceErrors(yamlText, parseProblems) }
+      : locate(yamlDocument, yamlDocument.toJS(), lineCounter)
   })
 
 /** Parses YAML with support for merge keys. Several documents are returned as a list, and none as null. */
@@ -49,10 +49,10 @@ export const parseYamlDocumentsWithLocations = (text: string): ParsedDocument =>
     if (parseProblems.length > 0) return { problems: withUnicodeSpaceErrors(text, parseProblems) }
     const rootNodes = documents.map(document => document.contents)
     checkYamlExpansionLimits(rootNodes)
-    const badLines = new Set(documents.flatMap(misreadSpaces).map(offset => lineCounter.linePos(offset).line))
-    const spaceErrors =
+    const badLines = new Set(documents.flatMap(misreadSpaces).map(spaceOffset => lineCounter.linePos(spaceOffset).line))
+    const unicodeSpaceProblems =
       badLines.size > 0 ? withUnicodeSpaceErrors<ParseProblem>(text, []).filter(({ line }) => badLines.has(line)) : []
-    if (spaceErrors.length > 0) return { problems: spaceErrors }
+    if (unicodeSpaceProblems.length > 0) return { problems: unicodeSpaceProblems }
     const documentValues = documents.map(document => document.toJS({ maxAliasCount: -1 }))
     const [firstDocument] = documents
     return firstDocument && documents.length === 1
@@ -60,9 +60,9 @@ export const parseYamlDocumentsWithLocations = (text: string): ParsedDocument =>
       : locate(new Document(rootNodes), firstDocument ? documentValues : null, lineCounter)
   })
 
-function withLines(text: string, parse: (lineCounter: LineCounter) => ParsedDocument): ParsedDocument {
+function withLines(yamlText: string, parse: (lineCounter: LineCounter) => ParsedDocument): ParsedDocument {
   // The parser would take it for one line, and a file that begins with a comment for empty.
-  if (!text.includes('\n') && /\r./.test(text))
+  if (!yamlText.includes('\n') && /\r./.test(yamlText))
     return { problems: [{ line: 1, says: 'its lines end in CR alone; save it with Unix or Windows line ends' }] }
   const lineCounter = new LineCounter()
   try {
@@ -80,14 +80,14 @@ function withLines(text: string, parse: (lineCounter: LineCounter) => ParsedDocu
 }
 
 /** Returns the offsets at which a Unicode space, meant as indentation or after a colon, has become part of a word. */
-function misreadSpaces(document: Document): readonly number[] {
-  const offsets: number[] = []
-  visit(document, {
+function misreadSpaces(yamlDocument: Document): readonly number[] {
+  const misreadSpaceOffsets: number[] = []
+  visit(yamlDocument, {
     Scalar(_, { type, source = '', range }) {
-      if (type === 'PLAIN' && range && /^(-|\w+:)?[^\S \t\n]/.test(source)) offsets.push(range[0])
+      if (type === 'PLAIN' && range && /^(-|\w+:)?[^\S \t\n]/.test(source)) misreadSpaceOffsets.push(range[0])
     },
   })
-  return offsets
+  return misreadSpaceOffsets
 }
 
 const ownWords: Readonly<Record<string, string>> = {
@@ -95,15 +95,15 @@ const ownWords: Readonly<Record<string, string>> = {
   RESOURCE_EXHAUSTION: nestedTooDeeplyMessage,
 }
 
-function mistakesIn(document: Document, lineCounter: LineCounter): readonly ParseProblem[] {
+function mistakesIn(yamlDocument: Document, lineCounter: LineCounter): readonly ParseProblem[] {
   // After a tab, the parser reports spurious errors, so show only the tabs.
-  const tabErrors = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT')
+  const tabErrors = yamlDocument.errors.filter(({ code }) => code === 'TAB_AS_INDENT')
   return [
-    ...(tabErrors.length > 0 ? tabErrors : document.errors).map(({ pos, code, message }) => ({
+    ...(tabErrors.length > 0 ? tabErrors : yamlDocument.errors).map(({ pos, code, message }) => ({
       line: lineCounter.linePos(pos[0]).line,
       says: ownWords[code] ?? message,
     })),
-    ...keysGivenTwice(document).map(({ offset, name }) => ({
+    ...keysGivenTwice(yamlDocument).map(({ offset, name }) => ({
       line: lineCounter.linePos(offset).line,
       says: `${JSON.stringify(name)} is there twice`,
     })),
@@ -118,11 +118,11 @@ function locate(document: Document, rootValue: unknown, lineCounter: LineCounter
   }
   return {
     value: rootValue,
-    lineOf(path) {
-      for (let prefixLength = path.length; prefixLength >= 0; prefixLength--) {
-        const pathPrefix = path.slice(0, prefixLength)
-        const range = rangeOfNode(getKeyNodeAt(pathPrefix) ?? getNodeAt(pathPrefix))
-        if (range) return lineCounter.linePos(range[0]).line
+    lineOf(valuePath) {
+      for (let prefixLength = valuePath.length; prefixLength >= 0; prefixLength--) {
+        const pathPrefix = valuePath.slice(0, prefixLength)
+        const sourceOffsetRange = rangeOfNode(getKeyNodeAt(pathPrefix) ?? getNodeAt(pathPrefix))
+        if (sourceOffsetRange) return lineCounter.linePos(sourceOffsetRange[0]).line
       }
       return 1
     },
@@ -134,33 +134,33 @@ function locate(document: Document, rootValue: unknown, lineCounter: LineCounter
 /**
  * Finds duplicate keys. The parser's own check compares each key with every other, which takes minutes in a large file.
  */
-function keysGivenTwice(document: Document): readonly { offset: number; name: unknown }[] {
-  const duplicates: { offset: number; name: unknown }[] = []
-  visit(document, {
+function keysGivenTwice(yamlDocument: Document): readonly { offset: number; name: unknown }[] {
+  const duplicateKeys: { offset: number; name: unknown }[] = []
+  visit(yamlDocument, {
     Map(_, { items }) {
-      const seenNames = new Set<unknown>()
+      const seenKeysInMap = new Set<unknown>()
       for (const { key } of items) {
-        const keyValue = isScalar(key) ? key.value : key
+        const keyName = isScalar(key) ? key.value : key
         const keyRange = rangeOfNode(key)
-        if (seenNames.has(keyValue) && keyRange) duplicates.push({ offset: keyRange[0], name: keyValue })
-        seenNames.add(keyValue)
+        if (seenKeysInMap.has(keyName) && keyRange) duplicateKeys.push({ offset: keyRange[0], name: keyName })
+        seenKeysInMap.add(keyName)
       }
     },
   })
-  return duplicates
+  return duplicateKeys
 }
 
-const rangeOfNode = (node: unknown): Range | undefined =>
-  typeof node === 'object' && node !== null && 'range' in node && Array.isArray(node.range)
-    ? [Number(node.range[0]), Number(node.range[1])]
+const rangeOfNode = (yamlNode: unknown): Range | undefined =>
+  typeof yamlNode === 'object' && yamlNode !== null && 'range' in yamlNode && Array.isArray(yamlNode.range)
+    ? [Number(yamlNode.range[0]), Number(yamlNode.range[1])]
     : undefined
 
 /** Formats a path such as `container.docker.image`, `env["my.name"]` or `masters[0].address`. */
-export const formatValuePath = (path: ValuePath): string =>
-  path
-    .map((segment, index) => {
+export const formatValuePath = (valuePath: ValuePath): string =>
+  valuePath
+    .map((segment, segmentIndex) => {
       if (typeof segment === 'number') return `[${segment}]`
       if (!/^[\w-]+$/.test(String(segment))) return `[${JSON.stringify(segment)}]`
-      return index === 0 ? String(segment) : `.${String(segment)}`
+      return segmentIndex === 0 ? String(segment) : `.${String(segment)}`
     })
     .join('')

@@ -5,9 +5,9 @@ import { createDecipheriv, pbkdf2Sync, X509Certificate } from 'node:crypto'
 
 export class Pkcs12Error extends Error {
   readonly reason: 'damaged' | 'password' | 'old-cipher'
-  constructor(reason: Pkcs12Error['reason']) {
-    super(`PKCS #12: ${reason}`)
-    this.reason = reason
+  constructor(failureKind: Pkcs12Error['reason']) {
+    super(`PKCS #12: ${failureKind}`)
+    this.reason = failureKind
   }
 }
 
@@ -48,14 +48,14 @@ function splitValues(derBytes: Buffer): readonly Buffer[] {
 }
 
 /** Descends into nested values, by the position of each. */
-const select = (bytes: Buffer, ...childIndexes: readonly number[]): Buffer =>
-  childIndexes.reduce((parent, index) => {
-    const child = splitValues(parent)[index]
-    if (!child) throw new Pkcs12Error('damaged')
-    return child
-  }, bytes)
+const select = (derBytes: Buffer, ...childIndexes: readonly number[]): Buffer =>
+  childIndexes.reduce((parentDerValue, childIndex) => {
+    const childDerValue = splitValues(parentDerValue)[childIndex]
+    if (!childDerValue) throw new Pkcs12Error('damaged')
+    return childDerValue
+  }, derBytes)
 
-const oidOf = (sequence: Buffer): string => select(sequence, 0).toString('hex')
+const oidOf = (derSequence: Buffer): string => select(derSequence, 0).toString('hex')
 
 /**
  * Returns the certificates in PEM. The file's checksum is not verified, as in Java when no password is given.
@@ -68,8 +68,8 @@ export function readPkcs12Certificates(fileBytes: Buffer, password: string): rea
         if (oidOf(contentInfo) === oids.data) return splitValues(select(contentInfo, 1, 0, 0))
         return oidOf(contentInfo) === oids.encryptedData ? decryptBags(select(contentInfo, 1, 0, 1), password) : []
       })
-      .filter(bag => oidOf(bag) === oids.certBag)
-      .map(bag => new X509Certificate(select(bag, 1, 0, 1, 0)).toString())
+      .filter(safeBag => oidOf(safeBag) === oids.certBag)
+      .map(certBag => new X509Certificate(select(certBag, 1, 0, 1, 0)).toString())
   } catch (error) {
     throw error instanceof Pkcs12Error ? error : new Pkcs12Error('damaged')
   }
@@ -78,17 +78,17 @@ export function readPkcs12Certificates(fileBytes: Buffer, password: string): rea
 /** Decrypts an EncryptedContentInfo with PBES2 (RFC 8018). Older files use RC2, which Node no longer has. */
 function decryptBags(encryptedInfo: Buffer, password: string): readonly Buffer[] {
   if (oidOf(select(encryptedInfo, 1)) !== oids.pbes2) throw new Pkcs12Error('old-cipher')
-  const [keyDerivation, encryptionScheme] = [select(encryptedInfo, 1, 1, 0), select(encryptedInfo, 1, 1, 1)]
-  const [, , ...optionalParams] = splitValues(select(keyDerivation, 1))
-  const hashParameter = optionalParams.find(({ length }) => length > 4)
-  const hashName = hashParameter ? hashes.get(oidOf(hashParameter)) : 'sha1'
-  const cipherSpec = ciphers.get(oidOf(encryptionScheme))
-  if (oidOf(keyDerivation) !== oids.pbkdf2 || !hashName || !cipherSpec) throw new Pkcs12Error('old-cipher')
-  const iterationBytes = select(keyDerivation, 1, 1)
-  const iterations = iterationBytes.readUIntBE(0, iterationBytes.length)
-  if (iterations > maxIterations) throw new Pkcs12Error('damaged')
-  const derivedKey = pbkdf2Sync(password, select(keyDerivation, 1, 0), iterations, cipherSpec.keyBytes, hashName)
-  const decipher = createDecipheriv(cipherSpec.name, derivedKey, select(encryptionScheme, 1))
+  const [keyDerivationDer, encryptionSchemeDer] = [select(encryptedInfo, 1, 1, 0), select(encryptedInfo, 1, 1, 1)]
+  const [, , ...optionalPbkdf2Params] = splitValues(select(keyDerivationDer, 1))
+  const hashAlgorithmDer = optionalPbkdf2Params.find(({ length }) => length > 4)
+  const hashName = hashAlgorithmDer ? hashes.get(oidOf(hashAlgorithmDer)) : 'sha1'
+  const cipherSpec = ciphers.get(oidOf(encryptionSchemeDer))
+  if (oidOf(keyDerivationDer) !== oids.pbkdf2 || !hashName || !cipherSpec) throw new Pkcs12Error('old-cipher')
+  const iterationCountBytes = select(keyDerivationDer, 1, 1)
+  const iterationCount = iterationCountBytes.readUIntBE(0, iterationCountBytes.length)
+  if (iterationCount > maxIterations) throw new Pkcs12Error('damaged')
+  const derivedKey = pbkdf2Sync(password, select(keyDerivationDer, 1, 0), iterationCount, cipherSpec.keyBytes, hashName)
+  const decipher = createDecipheriv(cipherSpec.name, derivedKey, select(encryptionSchemeDer, 1))
   const ciphertext = select(encryptedInfo, 2)
   try {
     return splitValues(select(Buffer.concat([decipher.update(ciphertext), decipher.final()]), 0))

@@ -15,7 +15,7 @@ export const formatPrometheusMetrics = (metrics: readonly PrometheusMetric[]): s
     .join('')
 
 /** Formats a sample's labels, escaping backslashes, quotes and line feeds in the values. */
-const labelsText = (labels: Readonly<Record<string, string>>): string =>
-  `{${Object.entries(labels)
+const labelsText = (labelValueByName: Readonly<Record<string, string>>): string =>
+  `{${Object.entries(labelValueByName)
     .map(([name, value]) => `${name}="${value.replace(/[\\"\n]/g, char => (char === '\n' ? '\\n' : `\\${char}`))}"`)
     .join(',')}}`

@@ -4,10 +4,10 @@
 export class SnappyDamageError extends Error {
   readonly offset: number
 
-  constructor(offset: number, problem: string) {
-    super(`Snappy block damaged at byte ${offset}: ${problem}`)
+  constructor(compressedOffset: number, damageDescription: string) {
+    super(`Snappy block damaged at byte ${compressedOffset}: ${damageDescription}`)
     this.name = 'SnappyDamageError'
-    this.offset = offset
+    this.offset = compressedOffset
   }
 }
 
@@ -23,12 +23,12 @@ export function decodeSnappy(block: Uint8Array, limit: number): Uint8Array {
   if (size > limit) throw new SnappyDamageError(0, `it claims to hold ${size} bytes, more than the ${limit} allowed`)
 
   const output = new Uint8Array(size)
-  let writtenBytes = 0
+  let outputOffset = 0
   let pos = dataStart
 
   const reserveOutput = (length: number): number => {
-    if (writtenBytes + length > size) throw new SnappyDamageError(pos, `it holds more than the ${size} bytes it claims`)
-    return writtenBytes + length
+    if (outputOffset + length > size) throw new SnappyDamageError(pos, `it holds more than the ${size} bytes it claims`)
+    return outputOffset + length
   }
 
   while (pos < block.length) {
@@ -40,42 +40,42 @@ export function decodeSnappy(block: Uint8Array, limit: number): Uint8Array {
       const literalStart = pos + 1 + lengthByteCount
       if (literalStart + length > block.length)
         throw new SnappyDamageError(pos, `a literal of ${length} bytes runs past the end`)
-      const outputEnd = reserveOutput(length)
+      const outputEndOffset = reserveOutput(length)
       pos = literalStart + length
-      if (length > manyBytes) output.set(block.subarray(literalStart, pos), writtenBytes)
-      else for (let index = 0; index < length; index++) output[writtenBytes + index] = block[literalStart + index] ?? 0
-      writtenBytes = outputEnd
+      if (length > manyBytes) output.set(block.subarray(literalStart, pos), outputOffset)
+      else for (let index = 0; index < length; index++) output[outputOffset + index] = block[literalStart + index] ?? 0
+      outputOffset = outputEndOffset
     } else {
       const distanceByteCount = elementType === 1 ? 1 : elementType === 2 ? 2 : 4
       const copyLength = elementType === 1 ? ((tagByte >> 2) & 7) + 4 : (tagByte >> 2) + 1
-      const distance = littleEndian(block, pos + 1, distanceByteCount) + (elementType === 1 ? (tagByte >> 5) * 256 : 0)
-      if (distance === 0 || distance > writtenBytes)
-        throw new SnappyDamageError(pos, `a copy reaches ${distance} bytes back from ${writtenBytes}`)
+      const bytesBack = littleEndian(block, pos + 1, distanceByteCount) + (elementType === 1 ? (tagByte >> 5) * 256 : 0)
+      if (bytesBack === 0 || bytesBack > outputOffset)
+        throw new SnappyDamageError(pos, `a copy reaches ${bytesBack} bytes back from ${outputOffset}`)
       const outputEnd = reserveOutput(copyLength)
       // Byte by byte: a copy may overlap what it writes, which is how Snappy repeats a pattern.
-      for (; writtenBytes < outputEnd; writtenBytes++) output[writtenBytes] = output[writtenBytes - distance] ?? 0
+      for (; outputOffset < outputEnd; outputOffset++) output[outputOffset] = output[outputOffset - bytesBack] ?? 0
       pos += 1 + distanceByteCount
     }
   }
 
-  if (writtenBytes !== size) throw new SnappyDamageError(pos, `it holds ${writtenBytes} bytes and claims ${size}`)
+  if (outputOffset !== size) throw new SnappyDamageError(pos, `it holds ${outputOffset} bytes and claims ${size}`)
   return output
 }
 
-function claimedSize(block: Uint8Array): { size: number; dataStart: number } {
-  let decodedBytes = 0
+function claimedSize(compressedBlock: Uint8Array): { size: number; dataStart: number } {
+  let uncompressedSize = 0
   for (let offset = 0; offset < 5; offset++) {
-    const byte = byteAt(block, offset)
-    decodedBytes += (byte & 0x7f) * 2 ** (7 * offset)
-    if (byte < 0x80) return { size: decodedBytes, dataStart: offset + 1 }
+    const byte = byteAt(compressedBlock, offset)
+    uncompressedSize += (byte & 0x7f) * 2 ** (7 * offset)
+    if (byte < 0x80) return { size: uncompressedSize, dataStart: offset + 1 }
   }
   throw new SnappyDamageError(0, 'its size field does not end')
 }
 
 function littleEndian(bytes: Uint8Array, offset: number, byteCount: number): number {
-  let value = 0
-  for (let i = byteCount - 1; i >= 0; i--) value = value * 256 + byteAt(bytes, offset + i)
-  return value
+  let decodedNumber = 0
+  for (let i = byteCount - 1; i >= 0; i--) decodedNumber = decodedNumber * 256 + byteAt(bytes, offset + i)
+  return decodedNumber
 }
 
 function byteAt(bytes: Uint8Array, offset: number): number {

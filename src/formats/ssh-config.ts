@@ -14,12 +14,12 @@ export interface SshConfigDirective {
 }
 
 /** Returns a directive for each line that is not empty or a comment. Never throws. */
-export function parseSshConfig(text: string): readonly SshConfigDirective[] {
-  return text.split('\n').flatMap((line, index) => {
+export function parseSshConfig(configText: string): readonly SshConfigDirective[] {
+  return configText.split('\n').flatMap((line, lineIndex) => {
     const [, rawKeyword, rawValue = ''] = /^([^\s=#][^\s=]*)\s*=?\s*(.*)$/s.exec(line.trim()) ?? []
     if (rawKeyword === undefined) return []
     const keyword = rawKeyword.replaceAll('"', '').toLowerCase()
-    return { lineNumber: index + 1, name: rawKeyword, keyword, rawValue, ...splitArguments(rawValue) }
+    return { lineNumber: lineIndex + 1, name: rawKeyword, keyword, rawValue, ...splitArguments(rawValue) }
   })
 }
 
@@ -27,21 +27,21 @@ export function parseSshConfig(text: string): readonly SshConfigDirective[] {
 function splitArguments(argumentText: string): Pick<SshConfigDirective, 'args' | 'hasUnclosedQuote'> {
   const args: string[] = []
   let currentWord: string | undefined
-  let openQuote: string | undefined
+  let openQuoteChar: string | undefined
   for (const [charOrEscape] of argumentText.matchAll(/\\["'\\ ]|./gs)) {
     if (currentWord === undefined && charOrEscape === '#') break
-    if (openQuote === undefined && (charOrEscape === ' ' || charOrEscape === '\t')) {
+    if (openQuoteChar === undefined && (charOrEscape === ' ' || charOrEscape === '\t')) {
       if (currentWord !== undefined) args.push(currentWord)
       currentWord = undefined
       continue
     }
     currentWord ??= ''
-    if (charOrEscape === openQuote) openQuote = undefined
-    else if (openQuote === undefined && (charOrEscape === '"' || charOrEscape === "'")) openQuote = charOrEscape
-    else if (charOrEscape === '\\ ' && openQuote !== undefined) currentWord += charOrEscape
+    if (charOrEscape === openQuoteChar) openQuoteChar = undefined
+    else if (openQuoteChar === undefined && (charOrEscape === '"' || charOrEscape === "'")) openQuoteChar = charOrEscape
+    else if (charOrEscape === '\\ ' && openQuoteChar !== undefined) currentWord += charOrEscape
     else currentWord += charOrEscape.at(-1)
   }
   // ssh refuses such a line. The quote is most likely part of a name.
-  if (openQuote !== undefined) return { args: argumentText.split(/[ \t]+/), hasUnclosedQuote: true }
+  if (openQuoteChar !== undefined) return { args: argumentText.split(/[ \t]+/), hasUnclosedQuote: true }
   return { args: currentWord === undefined ? args : [...args, currentWord], hasUnclosedQuote: false }
 }

@@ -20,30 +20,30 @@ export interface PrivateSshKey {
 }
 
 /** Returns the key's fingerprint as `ssh-keygen -l` prints it. */
-export function sshKeyFingerprint(publicKey: Uint8Array): string {
-  return `SHA256:${createHash('sha256').update(publicKey).digest('base64').replace(/=+$/, '')}`
+export function sshKeyFingerprint(publicKeyWireBytes: Uint8Array): string {
+  return `SHA256:${createHash('sha256').update(publicKeyWireBytes).digest('base64').replace(/=+$/, '')}`
 }
 
 /** Formats a key as in a `.pub` file: `ssh-ed25519 AAAA…`. */
-export const formatSshPublicKey = (publicKey: Uint8Array): string =>
-  `${keyType} ${Buffer.from(publicKey).toString('base64')}`
+export const formatSshPublicKey = (publicKeyWireBytes: Uint8Array): string =>
+  `${keyType} ${Buffer.from(publicKeyWireBytes).toString('base64')}`
 
 /**
  * Parses an ed25519 public key in SSH wire format.
  * @throws Error if these bytes are not an ed25519 key
  */
-export function parseEd25519PublicKey(publicKey: Buffer): KeyObject {
-  const reader = createSshWireReader(publicKey)
-  const type = reader.string().toString('latin1')
+export function parseEd25519PublicKey(publicKeyWireBytes: Buffer): KeyObject {
+  const wireReader = createSshWireReader(publicKeyWireBytes)
+  const type = wireReader.string().toString('latin1')
   if (type !== keyType) throw new Error(`a key of type ${JSON.stringify(type)}; dcosctl knows ${keyType} alone`)
-  const rawPublicKey = reader.string()
-  if (rawPublicKey.length !== 32 || !reader.atEnd()) throw new Error(`not a whole ${keyType} key`)
+  const rawPublicKey = wireReader.string()
+  if (rawPublicKey.length !== 32 || !wireReader.atEnd()) throw new Error(`not a whole ${keyType} key`)
   return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x: rawPublicKey.toString('base64url') }, format: 'jwk' })
 }
 
-export function generateSshKey(comment: string): PrivateSshKey {
+export function generateSshKey(keyComment: string): PrivateSshKey {
   const { privateKey } = generateKeyPairSync('ed25519')
-  return { privateKey, publicKey: sshPublicKey(halvesOf(privateKey).x), comment }
+  return { privateKey, publicKey: sshPublicKey(halvesOf(privateKey).x), comment: keyComment }
 }
 
 const sshPublicKey = (rawKey: Buffer): Buffer => Buffer.concat([encodeSshString(keyType), encodeSshString(rawKey)])
@@ -60,7 +60,7 @@ const magic = Buffer.from('openssh-key-v1\0')
 export function formatPrivateKeyFile({ privateKey, publicKey, comment }: PrivateSshKey): string {
   const { seed, x } = halvesOf(privateKey)
   const randomCheckBytes = randomBytes(4)
-  const privateSection = Buffer.concat([
+  const privateKeySection = Buffer.concat([
     ...[
       randomCheckBytes,
       randomCheckBytes,
@@ -70,12 +70,12 @@ export function formatPrivateKeyFile({ privateKey, publicKey, comment }: Private
       encodeSshString(comment),
     ],
   ])
-  const padding = Buffer.from(Array.from({ length: (8 - (privateSection.length % 8)) % 8 }, (_, index) => index + 1))
-  const fileBytes = Buffer.concat([
+  const padding = Buffer.from(Array.from({ length: (8 - (privateKeySection.length % 8)) % 8 }, (_, index) => index + 1))
+  const binaryKeyFile = Buffer.concat([
     ...[magic, encodeSshString('none'), encodeSshString('none'), encodeSshString('')],
-    ...[encodeSshUint32(1), encodeSshString(publicKey), encodeSshString(Buffer.concat([privateSection, padding]))],
+    ...[encodeSshUint32(1), encodeSshString(publicKey), encodeSshString(Buffer.concat([privateKeySection, padding]))],
   ])
-  return `${beginMarker}\n${toWrappedBase64(fileBytes)}\n${endMarker}\n`
+  return `${beginMarker}\n${toWrappedBase64(binaryKeyFile)}\n${endMarker}\n`
 }
 
 /** Encodes bytes as Base64 with a line break after every 70 characters, as OpenSSH does. */
@@ -94,25 +94,25 @@ export function findPublicKeyInPrivateKeyFile(text: string): Buffer | undefined 
 }
 
 /** Parses an OpenSSH private key. @throws Error, whose message never contains any part of the key */
-export function parsePrivateKeyFile(text: string): PrivateSshKey {
-  const [, base64] = new RegExp(`^${beginMarker}\n([A-Za-z0-9+/=\n]+)\n${endMarker}\n*$`).exec(text) ?? []
-  if (base64 === undefined) throw new Error('it is not a private key of OpenSSH')
-  const fileReader = createSshWireReader(Buffer.from(base64, 'base64'))
+export function parsePrivateKeyFile(keyFileText: string): PrivateSshKey {
+  const [, base64Body] = new RegExp(`^${beginMarker}\n([A-Za-z0-9+/=\n]+)\n${endMarker}\n*$`).exec(keyFileText) ?? []
+  if (base64Body === undefined) throw new Error('it is not a private key of OpenSSH')
+  const fileReader = createSshWireReader(Buffer.from(base64Body, 'base64'))
   if (!fileReader.bytes(magic.length).equals(magic)) throw new Error('it is not a private key of OpenSSH')
   if (fileReader.string().toString() !== 'none') throw new Error('it has a passphrase')
   fileReader.string()
   fileReader.string()
   if (fileReader.number() !== 1) throw new Error('it holds more than one key')
-  const publicKey = Buffer.from(fileReader.string())
-  parseEd25519PublicKey(publicKey)
+  const wirePubKey = Buffer.from(fileReader.string())
+  parseEd25519PublicKey(wirePubKey)
   const privateSectionReader = createSshWireReader(fileReader.string())
-  const checkNumber = privateSectionReader.number()
-  if (privateSectionReader.number() !== checkNumber) throw new Error('it is damaged')
+  const firstCheckInt = privateSectionReader.number()
+  if (privateSectionReader.number() !== firstCheckInt) throw new Error('it is damaged')
   privateSectionReader.string()
   const rawPublicKey = privateSectionReader.string()
   const seed = privateSectionReader.string().subarray(0, 32)
   const jwk = { kty: 'OKP', crv: 'Ed25519', d: seed.toString('base64url'), x: rawPublicKey.toString('base64url') }
   const privateKey = createPrivateKey({ key: jwk, format: 'jwk' })
-  if (!sshPublicKey(halvesOf(privateKey).x).equals(publicKey)) throw new Error('its two halves do not belong together')
-  return { privateKey, publicKey, comment: privateSectionReader.string().toString() }
+  if (!sshPublicKey(halvesOf(privateKey).x).equals(wirePubKey)) throw new Error('its two halves do not belong together')
+  return { privateKey, publicKey: wirePubKey, comment: privateSectionReader.string().toString() }
 }

@@ -1,23 +1,23 @@
 // Matches names against the patterns of OpenSSH (ssh_config(5), PATTERNS).
 
 /** True if one of the patterns matches the name, and none that begins with `!` does. Letter case counts. */
-export function matchesSshPatterns(patterns: readonly string[], candidate: string): boolean {
-  if (patterns.some(pattern => pattern.startsWith('!') && matchesWildcards(pattern.slice(1), candidate))) return false
-  return patterns.some(pattern => !pattern.startsWith('!') && matchesWildcards(pattern, candidate))
+export function matchesSshPatterns(patterns: readonly string[], nameToMatch: string): boolean {
+  if (patterns.some(pattern => pattern.startsWith('!') && matchesWildcards(pattern.slice(1), nameToMatch))) return false
+  return patterns.some(pattern => !pattern.startsWith('!') && matchesWildcards(pattern, nameToMatch))
 }
 
 /** `?` stands for exactly one character, and `*` for any number. A regular expression could backtrack for hours. */
-function matchesWildcards(pattern: string, name: string): boolean {
-  const [prefix = '', ...middleParts] = pattern.split('*')
-  const suffix = middleParts.pop()
+function matchesWildcards(wildcardPattern: string, name: string): boolean {
+  const [textBeforeFirstStar = '', ...textsBetweenStars] = wildcardPattern.split('*')
+  const suffix = textsBetweenStars.pop()
   const matchesAt = (patternPart: string, nameOffset: number) =>
-    patternPart.split('').every((character, offset) => character === '?' || character === name[nameOffset + offset])
-  if (suffix === undefined) return prefix.length === name.length && matchesAt(prefix, 0)
-  let matchOffset = prefix.length
-  for (const middlePart of middleParts) {
+    patternPart.split('').every((globChar, offset) => globChar === '?' || globChar === name[nameOffset + offset])
+  if (suffix === undefined) return textBeforeFirstStar.length === name.length && matchesAt(textBeforeFirstStar, 0)
+  let matchOffset = textBeforeFirstStar.length
+  for (const middlePart of textsBetweenStars) {
     while (matchOffset < name.length && !matchesAt(middlePart, matchOffset)) matchOffset += 1
     matchOffset += middlePart.length
   }
-  const suffixStart = name.length - suffix.length
-  return matchOffset <= suffixStart && matchesAt(prefix, 0) && matchesAt(suffix, suffixStart)
+  const suffixStartOffset = name.length - suffix.length
+  return matchOffset <= suffixStartOffset && matchesAt(textBeforeFirstStar, 0) && matchesAt(suffix, suffixStartOffset)
 }

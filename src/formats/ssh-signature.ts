@@ -14,26 +14,26 @@ const digests = ['sha512', 'sha256']
  * Builds the bytes that are signed. The namespace says what a signature is for, so that it can't be used for anything
  * else.
  */
-const signedBytes = (namespace: string, hashAlgorithm: string, message: Uint8Array): Buffer =>
+const signedBytes = (signatureNamespace: string, hashAlgorithm: string, messageBytes: Uint8Array): Buffer =>
   Buffer.concat([
-    ...[magic, encodeSshString(namespace), encodeSshString(''), encodeSshString(hashAlgorithm)],
-    encodeSshString(createHash(hashAlgorithm).update(message).digest()),
+    ...[magic, encodeSshString(signatureNamespace), encodeSshString(''), encodeSshString(hashAlgorithm)],
+    encodeSshString(createHash(hashAlgorithm).update(messageBytes).digest()),
   ])
 
-export function createSshSignature(message: Uint8Array, namespace: string, key: PrivateSshKey): string {
-  const signatureBytes = sign(null, signedBytes(namespace, 'sha512', message), key.privateKey)
-  const signatureBlob = Buffer.concat([
+export function createSshSignature(messageBytes: Uint8Array, signatureNamespace: string, key: PrivateSshKey): string {
+  const rawEd25519Signature = sign(null, signedBytes(signatureNamespace, 'sha512', messageBytes), key.privateKey)
+  const sshsigBlob = Buffer.concat([
     ...[
       magic,
       encodeSshUint32(version),
       encodeSshString(key.publicKey),
-      encodeSshString(namespace),
+      encodeSshString(signatureNamespace),
       encodeSshString(''),
       encodeSshString('sha512'),
     ],
-    encodeSshString(Buffer.concat([encodeSshString(signatureType), encodeSshString(signatureBytes)])),
+    encodeSshString(Buffer.concat([encodeSshString(signatureType), encodeSshString(rawEd25519Signature)])),
   ])
-  return `${beginMarker}\n${toWrappedBase64(signatureBlob)}\n${endMarker}\n`
+  return `${beginMarker}\n${toWrappedBase64(sshsigBlob)}\n${endMarker}\n`
 }
 
 /**
@@ -47,16 +47,16 @@ export function verifySshSignature(message: Uint8Array, namespace: string, armor
   const blobReader = createSshWireReader(Buffer.from(base64, 'base64'))
   if (!blobReader.bytes(magic.length).equals(magic) || blobReader.number() !== version)
     throw new Error('it is not an SSH signature of version 1')
-  const publicKey = Buffer.from(blobReader.string())
-  const itsNamespace = blobReader.string().toString()
-  if (itsNamespace !== namespace) throw new Error(`it is for ${JSON.stringify(itsNamespace)}, not for ${namespace}`)
+  const signerPublicKey = Buffer.from(blobReader.string())
+  const foundNamespace = blobReader.string().toString()
+  if (foundNamespace !== namespace) throw new Error(`it is for ${JSON.stringify(foundNamespace)}, not for ${namespace}`)
   blobReader.string()
   const digest = blobReader.string().toString()
   if (!digests.includes(digest)) throw new Error(`it is made with ${JSON.stringify(digest)}`)
   const reader = createSshWireReader(blobReader.string())
-  const verifier = parseEd25519PublicKey(publicKey)
+  const pubKey = parseEd25519PublicKey(signerPublicKey)
   const actualType = reader.string().toString()
-  if (actualType !== signatureType || !verify(null, signedBytes(namespace, digest, message), verifier, reader.string()))
+  if (actualType !== signatureType || !verify(null, signedBytes(namespace, digest, message), pubKey, reader.string()))
     throw new Error('it is not the signature of these bytes')
-  return publicKey
+  return signerPublicKey
 }

@@ -12,10 +12,10 @@ const typeAt = 156
  * @throws what reading `tarStream` throws, and Error if it is damaged or cut off
  */
 export async function* readTarEntries(tarStream: AsyncIterable<unknown>) {
-  const extractor = extract()
-  const pipelineDone = pipeline(requireTarEnd(tarStream), extractor)
+  const tarExtractor = extract()
+  const pipelineDone = pipeline(requireTarEnd(tarStream), tarExtractor)
   pipelineDone.catch(() => {}) // The reader of the entries gets the error, and the promise is awaited below.
-  yield* extractor
+  yield* tarExtractor
   await pipelineDone
 }
 
@@ -23,14 +23,14 @@ export async function* readTarEntries(tarStream: AsyncIterable<unknown>) {
  * Passes the stream through, and throws if its end marker is missing. tar-stream accepts a tar that stops between two
  * files, which is where a connection may drop.
  */
-async function* requireTarEnd(chunks: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
-  const endDetector = new TarEnd()
-  for await (const chunk of chunks) {
+async function* requireTarEnd(tarChunks: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
+  const endMarkerDetector = new TarEnd()
+  for await (const chunk of tarChunks) {
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a tar is made of bytes')
-    endDetector.pass(chunk)
+    endMarkerDetector.pass(chunk)
     yield chunk
   }
-  if (!endDetector.isEndReached) throw new Error('the archive was cut off: the end of the tar is missing')
+  if (!endMarkerDetector.isEndReached) throw new Error('the archive was cut off: the end of the tar is missing')
 }
 
 /** Looks for a block of zeros where the next header would be. */
@@ -41,17 +41,17 @@ class TarEnd {
   isEndReached = false
 
   pass(chunk: Uint8Array): void {
-    for (let offset = 0; offset < chunk.length && !this.isEndReached; ) {
+    for (let offsetInChunk = 0; offsetInChunk < chunk.length && !this.isEndReached; ) {
       if (this.#contentBytesLeft > 0) {
-        const skippedBytes = Math.min(this.#contentBytesLeft, chunk.length - offset)
-        this.#contentBytesLeft -= skippedBytes
-        offset += skippedBytes
+        const skippedByteCount = Math.min(this.#contentBytesLeft, chunk.length - offsetInChunk)
+        this.#contentBytesLeft -= skippedByteCount
+        offsetInChunk += skippedByteCount
         continue
       }
-      const headerPart = chunk.subarray(offset, offset + blockBytes - this.#headerBytesRead)
-      this.#headerBlock.set(headerPart, this.#headerBytesRead)
-      this.#headerBytesRead += headerPart.length
-      offset += headerPart.length
+      const headerBytesInChunk = chunk.subarray(offsetInChunk, offsetInChunk + blockBytes - this.#headerBytesRead)
+      this.#headerBlock.set(headerBytesInChunk, this.#headerBytesRead)
+      this.#headerBytesRead += headerBytesInChunk.length
+      offsetInChunk += headerBytesInChunk.length
       if (this.#headerBytesRead === blockBytes) this.#readHeader()
     }
   }
@@ -67,13 +67,13 @@ class TarEnd {
  * Returns an entry's size, which is octal or, above 8 GiB, binary with the highest bit set (GNU tar). Links, devices
  * and folders have no content.
  */
-function sizeIn(header: Buffer): number {
-  const entryType = header[typeAt] ?? 0
-  if (entryType >= 0x31 && entryType <= 0x36) return 0
-  if (header.readUInt8(sizeAt) >= 0x80) return Number(header.readBigUInt64BE(sizeAt + sizeBytes - 8))
-  const octalDigits = header
+function sizeIn(tarHeaderBlock: Buffer): number {
+  const typeFlagByte = tarHeaderBlock[typeAt] ?? 0
+  if (typeFlagByte >= 0x31 && typeFlagByte <= 0x36) return 0
+  if (tarHeaderBlock.readUInt8(sizeAt) >= 0x80) return Number(tarHeaderBlock.readBigUInt64BE(sizeAt + sizeBytes - 8))
+  const octalSizeText = tarHeaderBlock
     .toString('latin1', sizeAt, sizeAt + sizeBytes)
     .replaceAll('\0', ' ')
     .trim()
-  return Number.parseInt(octalDigits || '0', 8)
+  return Number.parseInt(octalSizeText || '0', 8)
 }

@@ -4,19 +4,19 @@ const oddSpace = /[\u00a0\u2000-\u200b\u202f\u2060\u3000]/
 const quotedOrComment = /"[^"]*"|'[^']*'|(?:^| )#.*/g
 
 /** Finds such spaces in YAML or JSON that failed to parse. They are harmless in quotes and comments. */
-function oddSpaces(text: string): readonly { readonly line: number; readonly says: string }[] {
-  if (!oddSpace.test(text)) return []
-  return text.split('\n').flatMap((line, index) => {
+function oddSpaces(yamlOrJsonText: string): readonly { readonly line: number; readonly says: string }[] {
+  if (!oddSpace.test(yamlOrJsonText)) return []
+  return yamlOrJsonText.split('\n').flatMap((line, lineIndex) => {
     const spaceMatch = oddSpace.exec(line.replaceAll(quotedOrComment, ignoredText => ' '.repeat(ignoredText.length)))
     if (!spaceMatch) return []
     const positionText = line[spaceMatch.index - 1] === ':' ? 'after the colon' : `in column ${spaceMatch.index + 1}`
-    const [spaceKind, suggestion] = /[\u200b\u2060]/.test(spaceMatch[0])
+    const [spaceKindName, suggestion] = /[\u200b\u2060]/.test(spaceMatch[0])
       ? ['zero-width', 'delete it']
       : [/[\u00a0\u2007\u202f]/.test(spaceMatch[0]) ? 'no-break' : 'typographic', 'type a normal space']
     return [
       {
-        line: index + 1,
-        says: `there is a ${spaceKind} space ${positionText} (invisible, from a web page or chat); ${suggestion}`,
+        line: lineIndex + 1,
+        says: `there is a ${spaceKindName} space ${positionText} (invisible, from a web page or chat); ${suggestion}`,
       },
     ]
   })
@@ -24,10 +24,10 @@ function oddSpaces(text: string): readonly { readonly line: number; readonly say
 
 /** Reports Unicode spaces, and drops the parser's misleading errors for the same line and the next. */
 export function withUnicodeSpaceErrors<T extends { readonly line: number }>(
-  text: string,
+  yamlOrJsonText: string,
   parseErrors: readonly T[],
 ): readonly (T | ReturnType<typeof oddSpaces>[number])[] {
-  const spaceErrors = oddSpaces(text)
-  const affectedLines = new Set(spaceErrors.flatMap(({ line }) => [line, line + 1]))
-  return [...spaceErrors, ...parseErrors.filter(({ line }) => !affectedLines.has(line))]
+  const unicodeSpaceErrors = oddSpaces(yamlOrJsonText)
+  const suppressedLineNumbers = new Set(unicodeSpaceErrors.flatMap(({ line }) => [line, line + 1]))
+  return [...unicodeSpaceErrors, ...parseErrors.filter(({ line }) => !suppressedLineNumbers.has(line))]
 }

@@ -12,19 +12,19 @@ const maxValues = 2_000_000
 const costOfAlias = 200
 
 /** Counts words and brackets, for each of which the parser needs about 600 bytes. One line can hold millions. */
-export function hasMoreYamlTokensThan(text: string, maxTokens: number): boolean {
-  if (text.length <= maxTokens) return false
+export function hasMoreYamlTokensThan(yamlText: string, maxTokens: number): boolean {
+  if (yamlText.length <= maxTokens) return false
   let tokenCount = 0
-  for (const token of new Lexer().lex(text)) if (token.trim() !== '' && ++tokenCount > maxTokens) return true
+  for (const token of new Lexer().lex(yamlText)) if (token.trim() !== '' && ++tokenCount > maxTokens) return true
   return false
 }
 
 export class InvalidYamlError extends Error {
   /** The offset in characters from the start of the text. */
   readonly charOffset: number
-  constructor(node: Node, message: string) {
+  constructor(offendingYamlNode: Node, message: string) {
     super(message)
-    this.charOffset = node.range?.[0] ?? 0
+    this.charOffset = offendingYamlNode.range?.[0] ?? 0
   }
 }
 
@@ -32,21 +32,21 @@ export class InvalidYamlError extends Error {
 export function checkYamlExpansionLimits(documentRoots: readonly unknown[]): void {
   const nodeByAnchor = new Map<string, Node>()
   const targetByAlias = new Map<Node, Node | undefined>()
-  const resolveAlias = (node: unknown) => (isAlias(node) ? targetByAlias.get(node) : node)
-  let valueCount = 0
-  const visitNode = (node: unknown, depth: number, isCopy: boolean): void => {
-    if (!isNode(node)) return
-    valueCount += isAlias(node) ? costOfAlias : 1
-    if (valueCount > maxValues) throw new InvalidYamlError(node, tooManyAliasesMessage)
-    if (depth > maxNestingDepth) throw new InvalidYamlError(node, nestedTooDeeplyMessage)
-    if (isAlias(node)) {
-      if (!isCopy) targetByAlias.set(node, nodeByAnchor.get(node.source))
-      if (!resolveAlias(node))
-        throw new InvalidYamlError(node, `there is no anchor &${node.source} above it in this document`)
-      visitNode(resolveAlias(node), depth, true)
-    } else if (node.anchor && !isCopy) nodeByAnchor.set(node.anchor, node)
-    for (const item of isCollection(node) ? node.items : []) {
-      for (const childNode of isPair(item) ? [item.key, item.value] : [item]) visitNode(childNode, depth + 1, isCopy)
+  const resolveAlias = (yamlNode: unknown) => (isAlias(yamlNode) ? targetByAlias.get(yamlNode) : yamlNode)
+  let expandedValueCount = 0
+  const visitNode = (yamlNode: unknown, depth: number, viaAlias: boolean): void => {
+    if (!isNode(yamlNode)) return
+    expandedValueCount += isAlias(yamlNode) ? costOfAlias : 1
+    if (expandedValueCount > maxValues) throw new InvalidYamlError(yamlNode, tooManyAliasesMessage)
+    if (depth > maxNestingDepth) throw new InvalidYamlError(yamlNode, nestedTooDeeplyMessage)
+    if (isAlias(yamlNode)) {
+      if (!viaAlias) targetByAlias.set(yamlNode, nodeByAnchor.get(yamlNode.source))
+      if (!resolveAlias(yamlNode))
+        throw new InvalidYamlError(yamlNode, `there is no anchor &${yamlNode.source} above it in this document`)
+      visitNode(resolveAlias(yamlNode), depth, true)
+    } else if (yamlNode.anchor && !viaAlias) nodeByAnchor.set(yamlNode.anchor, yamlNode)
+    for (const item of isCollection(yamlNode) ? yamlNode.items : []) {
+      for (const childNode of isPair(item) ? [item.key, item.value] : [item]) visitNode(childNode, depth + 1, viaAlias)
       if (!isPair(item) || !isScalar(item.key) || item.key.source !== '<<' || item.key.type !== 'PLAIN') continue
       const mergeSource = resolveAlias(item.value)
       if (!(isSeq(mergeSource) ? mergeSource.items.map(resolveAlias) : [mergeSource]).every(isMap))

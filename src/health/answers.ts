@@ -30,35 +30,35 @@ interface NodeProblem {
 export function combineNodeAnswers<T>(
   nodeAnswers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
-  findProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
+  findNodeProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
   const problems: NodeProblem[] = []
   for (const answer of nodeAnswers) {
     const { node } = answer
     if ('value' in answer) {
-      const problem = findProblem(answer.value, node)
+      const problem = findNodeProblem(answer.value, node)
       if (typeof problem === 'string') problems.push({ node, message: problem })
       else if (problem) problems.push({ node, ...problem })
     } else problems.push({ node, message: stripNodeName(answer), isStateUnknown: !answer.isDown })
   }
   if (problems.length === 0) return { well: true, saw, wanted }
   const problemTexts = [...Map.groupBy(problems, ({ message }) => message)].map(
-    ([message, sameProblems]) => `${formatNodes(sameProblems)}: ${message}`,
+    ([message, sameMessageProblems]) => `${formatNodes(sameMessageProblems)}: ${message}`,
   )
-  const areAllUnknown = problems.every(({ isStateUnknown }) => isStateUnknown)
-  const severity = findWorstSeverity(problems)
+  const areAllStatesUnknown = problems.every(({ isStateUnknown }) => isStateUnknown)
+  const worstSeverity = findWorstSeverity(problems)
   return {
     well: false,
-    ...(areAllUnknown && { unknown: areAllUnknown }),
+    ...(areAllStatesUnknown && { unknown: areAllStatesUnknown }),
     saw: formatShortList(problemTexts, '; '),
     wanted,
     remedy,
-    ...(severity && { severity }),
+    ...(worstSeverity && { severity: worstSeverity }),
   }
 }
 
-const formatNodes = (nodeResults: readonly { readonly node: NodeName }[]): string =>
-  formatShortList(nodeResults.map(({ node }) => node))
+const formatNodes = (itemsWithNode: readonly { readonly node: NodeName }[]): string =>
+  formatShortList(itemsWithNode.map(({ node }) => node))
 
 const stripNodeName = ({ node, trouble }: { readonly node: string; readonly trouble: string }): string =>
   trouble.startsWith(`${node} `) ? trouble.slice(node.length + 1) : trouble
@@ -78,16 +78,16 @@ export function evaluateRespondingNodes<T>(
   noAnswerRemedy: Suggestion,
   findProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
-  const successes = nodeAnswers.filter(answer => 'value' in answer)
-  const failures = nodeAnswers.filter(answer => 'trouble' in answer)
-  const [firstFailure] = failures
-  if (firstFailure && successes.length === 0) {
-    const isUnknown = failures.some(({ isDown }) => !isDown)
-    const noAnswerText = `no node answers; ${firstFailure.node}: ${stripNodeName(firstFailure)}`
+  const successfulAnswers = nodeAnswers.filter(answer => 'value' in answer)
+  const failedAnswers = nodeAnswers.filter(answer => 'trouble' in answer)
+  const [firstFailedAnswer] = failedAnswers
+  if (firstFailedAnswer && successfulAnswers.length === 0) {
+    const isUnknown = failedAnswers.some(({ isDown }) => !isDown)
+    const noAnswerText = `no node answers; ${firstFailedAnswer.node}: ${stripNodeName(firstFailedAnswer)}`
     return { well: false, ...(isUnknown && { unknown: isUnknown }), saw: noAnswerText, wanted, remedy: noAnswerRemedy }
   }
-  const healthyText = firstFailure ? `${saw}; no answer from ${formatNodes(failures)}` : saw
-  return combineNodeAnswers(successes, { saw: healthyText, wanted, remedy }, findProblem)
+  const messageIfHealthy = firstFailedAnswer ? `${saw}; no answer from ${formatNodes(failedAnswers)}` : saw
+  return combineNodeAnswers(successfulAnswers, { saw: messageIfHealthy, wanted, remedy }, findProblem)
 }
 
 export const getSuccessfulAnswerValues = <T>(answers: readonly PerNodeResult<T>[]): readonly T[] =>
@@ -95,4 +95,4 @@ export const getSuccessfulAnswerValues = <T>(answers: readonly PerNodeResult<T>[
 
 /** Returns the metrics of the leading Mesos master. Those of the other masters are 0. */
 export const findMesosLeaderMetrics = (answers: readonly PerNodeResult<MesosMetrics>[]): MesosMetrics | undefined =>
-  getSuccessfulAnswerValues(answers).find(metrics => metrics['master/elected'] === 1)
+  getSuccessfulAnswerValues(answers).find(masterMetrics => masterMetrics['master/elected'] === 1)

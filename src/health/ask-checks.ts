@@ -26,10 +26,10 @@ export async function askHealthChecks(
   enableLongerResponseCaching(ctx)
   const [agentSource] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', discoverAgents }] as const)
   // Without a leading master the agents can't be listed, so they are not checked.
-  const agentsPromise = agentSource?.discoverAgents(ctx).catch(() => [])
-  const checkTimeoutsMs = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
-  const timeoutMsPromise = Promise.resolve(agentsPromise).then(agentList =>
-    Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + (agentList?.length ?? 0)), ...checkTimeoutsMs),
+  const discoverAgentsPromise = agentSource?.discoverAgents(ctx).catch(() => [])
+  const onRequestTimeoutsMs = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
+  const timeoutMsPromise = Promise.resolve(discoverAgentsPromise).then(discoveredAgents =>
+    Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + (discoveredAgents?.length ?? 0)), ...onRequestTimeoutsMs),
   )
   const startAttempt = () => {
     const signal = abortAfter(timeoutMsPromise)
@@ -38,45 +38,45 @@ export async function askHealthChecks(
   }
   const firstAttempt = startAttempt()
   const { limits } = ctx.file.checks
-  const results = await Promise.all(
+  const checkResults = await Promise.all(
     checks.map(async (check): Promise<HealthCheckResult> => {
       const { id, title, category, severity, source } = check
       const checkStartMs = performance.now()
-      const threshold = limits[id] ?? check.limit?.usual ?? 0
-      const runAttempt = (isFirst: boolean) => (isFirst ? firstAttempt : startAttempt()).answer(check, threshold)
+      const checkThreshold = limits[id] ?? check.limit?.usual ?? 0
+      const runAttempt = (isFirst: boolean) => (isFirst ? firstAttempt : startAttempt()).answer(check, checkThreshold)
       const { well: healthy, ...finding } = await runCheckWithRetries(check, runAttempt, waitToRecheck)
-      const observedText = truncateMessage(finding.saw)
+      const truncatedMessage = truncateMessage(finding.saw)
       const remedy = finding.remedy ?? null
       const seconds = Math.round(performance.now() - checkStartMs) / 1000
-      return { id, title, category, severity, healthy, ...finding, saw: observedText, remedy, source, seconds }
+      return { id, title, category, severity, healthy, ...finding, saw: truncatedMessage, remedy, source, seconds }
     }),
   )
-  await Promise.all([agentsPromise, saveMetrics?.(firstAttempt.observed)])
-  return results
+  await Promise.all([discoverAgentsPromise, saveMetrics?.(firstAttempt.observed)])
+  return checkResults
 }
 
 /** The time counts from when it is known, so that checks need not wait for that. */
 function abortAfter(timeoutMsPromise: Promise<number>): AbortSignal {
-  const controller = new AbortController()
+  const abortController = new AbortController()
   void timeoutMsPromise.then(timeLimitMs => {
     const timeoutSignal = AbortSignal.timeout(timeLimitMs)
-    const forwardAbort = () => controller.abort(timeoutSignal.reason)
+    const forwardAbort = () => abortController.abort(timeoutSignal.reason)
     if (timeoutSignal.aborted) forwardAbort()
     else timeoutSignal.addEventListener('abort', forwardAbort)
   })
-  return controller.signal
+  return abortController.signal
 }
 
 /** Waits for a check's finding. An exception or a timeout becomes a failed finding with the reason. */
-async function awaitFinding(pendingFinding: Promise<HealthFinding>, signal: AbortSignal): Promise<HealthFinding> {
+async function awaitFinding(pendingFinding: Promise<HealthFinding>, abortSignal: AbortSignal): Promise<HealthFinding> {
   try {
-    const settledFinding = await awaitUnlessAborted(pendingFinding, signal)
+    const settledFinding = await awaitUnlessAborted(pendingFinding, abortSignal)
     if (settledFinding) return settledFinding.value
     throw new OperationError('no answer within the time limit')
   } catch (error) {
     const remedy = findErrorSuggestion(error)
-    const unknownFlag = !provesServiceDown(error) && ({ unknown: true } as const)
-    return { well: false, ...unknownFlag, saw: errorMessage(error), wanted: 'an answer', ...(remedy && { remedy }) }
+    const unknownField = !provesServiceDown(error) && ({ unknown: true } as const)
+    return { well: false, ...unknownField, saw: errorMessage(error), wanted: 'an answer', ...(remedy && { remedy }) }
   }
 }
 

@@ -18,9 +18,9 @@ type LocationAssessment = Pick<CheckVerdict, 'saw' | 'remedy'>
  */
 export async function assessBackupStoreSafety(ctx: ClusterContext): Promise<LocationAssessment> {
   const assessments = await Promise.all(listStoreNames(ctx).map(name => assessStore(getContextForStore(ctx, name))))
-  const combinedText = assessments.map(assessment => assessment.saw).join('; ')
+  const joinedDescriptions = assessments.map(assessment => assessment.saw).join('; ')
   const remedy = assessments.some(assessment => assessment.remedy === undefined) ? undefined : assessments[0]?.remedy
-  return remedy === undefined ? { saw: combinedText } : { saw: combinedText, remedy }
+  return remedy === undefined ? { saw: joinedDescriptions } : { saw: joinedDescriptions, remedy }
 }
 
 async function assessStore(ctx: ClusterContext): Promise<LocationAssessment> {
@@ -28,22 +28,22 @@ async function assessStore(ctx: ClusterContext): Promise<LocationAssessment> {
   const { nodes } = ctx.file
   const storeSettings = getStoreSettings(ctx)
   if (storeSettings && 's3' in storeSettings) {
-    const versioning = await store.staysAfterRemoval()
-    if (versioning?.isSuspended)
+    const versionState = await store.staysAfterRemoval()
+    if (versionState?.isSuspended)
       return { saw: `versioning of ${store.where} is suspended`, remedy: 'switch on versioning for the bucket' }
-    if (versioning && storeSettings.s3.objectLock)
+    if (versionState && storeSettings.s3.objectLock)
       return { saw: `${store.where} keeps locked versions of what is deleted (Object Lock)` }
-    if (versioning?.keepsAllVersions) return { saw: `${store.where} keeps versions of what is deleted` }
-    if (versioning) return { saw: versioning.message, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
+    if (versionState?.keepsAllVersions) return { saw: `${store.where} keeps versions of what is deleted` }
+    if (versionState) return { saw: versionState.message, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
     return { saw: `${store.where} keeps no versions`, remedy: 'switch on versioning for the bucket' }
   }
   for await (const _ of store.list(`${ctx.file.cluster.name}/`)) break // Start a listing only to test the store: it fails if the directory is gone.
-  const localAddresses = Object.values(networkInterfaces()).flatMap(interfaces =>
-    (interfaces ?? []).map(({ address }) => address),
+  const localAddresses = Object.values(networkInterfaces()).flatMap(interfaceAddresses =>
+    (interfaceAddresses ?? []).map(({ address }) => address),
   )
   const nodeAddresses = [...[...ctx.nodes.values()].map(({ address }) => address), ...Object.keys(nodes)]
-  const isOnClusterNode = nodeAddresses.some(nodeAddress => localAddresses.includes(nodeAddress))
-  if (!isOnClusterNode) return { saw: `${store.where} is on no node of the cluster` }
+  const isThisHostClusterNode = nodeAddresses.some(nodeAddress => localAddresses.includes(nodeAddress))
+  if (!isThisHostClusterNode) return { saw: `${store.where} is on no node of the cluster` }
   const { type } = await getHungMountGuard(store.where)(() => statfs(store.where))
   if (remoteFilesystemTypes.includes(type)) return { saw: `${store.where} is on a share` }
   return { saw: `${store.where} is on a node of the cluster`, remedy: 'keep backups in a bucket or on a share' }

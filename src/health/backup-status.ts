@@ -80,18 +80,18 @@ export async function getBackupStatus(
     ...(assessed && isFlawedButRestorable(assessed) && ({ isRestorable: true } as const)),
   }))
   const readableBackups = passedOver.flatMap(({ assessed }) => assessed ?? [])
-  const appCountBackup = newest ?? readableBackups.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
-  const backupAppCount = findAppCount(appCountBackup ? [appCountBackup] : [])
+  const countedBackup = newest ?? readableBackups.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
+  const appCountInBackup = findAppCount(countedBackup ? [countedBackup] : [])
   if (!newest)
     return {
       newest: null,
-      apps: backupAppCount,
+      apps: appCountInBackup,
       passedOver: skippedBackups,
       deletedHint: await findVersionedBucketUndeleteHint(await ctx.store()),
     }
   const { manifest } = newest
   const [running, earlierBackups] = await Promise.all([dcosVersions, findEarlierBackupsForShrinkCheck(catalog, newest)])
-  const manifests = earlierBackups.map(backup => backup.manifest)
+  const manifests = earlierBackups.map(earlierBackup => earlierBackup.manifest)
   const [shrinkage] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id])
   const { restores } = assessBackup(newest, { running })
   const restoreLimitations = describeWhatCannotBeRestored(
@@ -101,7 +101,7 @@ export async function getBackupStatus(
   return {
     newest: { ...getBackedUpZnodeTreeSize(newest), host: manifest.host, limits: restoreLimitations, isOutdated },
     shrunk: shrinkage && { before: shrinkage.earlierBackup, says: shrinkage.says },
-    apps: backupAppCount,
+    apps: appCountInBackup,
     appsBefore: findAppCount(earlierBackups),
     passedOver: skippedBackups,
   }
@@ -122,12 +122,12 @@ function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] 
 }
 
 export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupStatus, now: Date): readonly string[] {
-  const headline = newest
+  const newestBackupLine = newest
     ? `${newest.backup}, ${formatAge(newest.finished, now)} old`
     : passedOver.length > 0
       ? 'no good one'
       : 'none'
-  const formatReasonCounts = (groupLabel: string, backups: BackupStatus['passedOver']) => {
+  const formatSkipReasonCounts = (groupLabel: string, backups: BackupStatus['passedOver']) => {
     const countTexts = [...Map.groupBy(backups, ({ why }) => why)].map(([reason, group]) => `${group.length} ${reason}`)
     return backups.length > 0 ? [`${groupLabel}: ${countTexts.join(', ')}`] : []
   }
@@ -135,11 +135,11 @@ export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupSt
     skippedBackup.isRestorable ? 'restorable' : 'other',
   )
   return [
-    headline,
+    newestBackupLine,
     ...(newest?.limits ?? []),
     ...(deletedHint ? [deletedHint.says] : []),
-    ...formatReasonCounts(newest ? 'Newer, but not usable' : 'Not usable', other),
-    ...formatReasonCounts(newest ? 'Newer and restorable, but not good' : 'Restorable, but not good', restorable),
+    ...formatSkipReasonCounts(newest ? 'Newer, but not usable' : 'Not usable', other),
+    ...formatSkipReasonCounts(newest ? 'Newer and restorable, but not good' : 'Restorable, but not good', restorable),
   ]
 }
 
@@ -154,13 +154,13 @@ export async function getLocalScheduleStatus(clusterName: string): Promise<Backu
   const schedules = await findInstalledSchedules(clusterName)
   if (schedules.length === 0) return null
   const problems = (await Promise.all(schedules.map(schedule => findScheduleProblems(schedule, new Date())))).flat()
-  const [cron = '?'] = schedules.flatMap(schedule => getScheduleMetadata(schedule)?.cron ?? [])
-  return { cron, problems: problems.map(({ what }) => what), next: problems.map(({ next }) => next) }
+  const [firstCron = '?'] = schedules.flatMap(schedule => getScheduleMetadata(schedule)?.cron ?? [])
+  return { cron: firstCron, problems: problems.map(({ what }) => what), next: problems.map(({ next }) => next) }
 }
 
-export function formatScheduleStatus(schedule: BackupScheduleStatus): readonly string[] {
-  if (!schedule) return ['none scheduled on this host']
-  const { cron, problems } = schedule
+export function formatScheduleStatus(scheduleStatus: BackupScheduleStatus): readonly string[] {
+  if (!scheduleStatus) return ['none scheduled on this host']
+  const { cron, problems } = scheduleStatus
   if (problems.length === 0) return [`scheduled on this host: ${cron}`]
   return [`scheduled on this host, but ${problems.join('; ')}`]
 }

@@ -53,13 +53,13 @@ export class QueryCache {
       const ageMs = fact.lastSuccess ? now.getTime() - fact.lastSuccess.at.getTime() : Number.POSITIVE_INFINITY
       if (fact.lastSuccess && !fact.failure && ageMs < maxAgeMs) return { value: fact.lastSuccess.value }
       fact.inFlight ??= refresh(fact, fetchFact, now)
-      const result = await awaitWithTimeout(fact.inFlight, timeoutMs)
-      if (result && 'value' in result) return result
+      const response = await awaitWithTimeout(fact.inFlight, timeoutMs)
+      if (response && 'value' in response) return response
       const { lastSuccess, failure } = fact
       // The query is still running, so keep using the cached value for a while: a store that always takes ten seconds is
       // not a failure.
-      if (!result && lastSuccess && !failure && ageMs < maxAgeMs + 3 * timeoutMs) return { value: lastSuccess.value }
-      return { ...(result ?? failure ?? pending), ...(lastSuccess && { last: lastSuccess }) }
+      if (!response && lastSuccess && !failure && ageMs < maxAgeMs + 3 * timeoutMs) return { value: lastSuccess.value }
+      return { ...(response ?? failure ?? pending), ...(lastSuccess && { last: lastSuccess }) }
     }
   }
 
@@ -75,11 +75,11 @@ export class QueryCache {
 }
 
 async function refresh<T>(cachedFact: CachedFact<T>, fetchFact: () => Promise<T>, now: Date): Promise<QueryResult<T>> {
-  const result = await captureQueryResultOrError(fetchFact)
+  const queryResult = await captureQueryResultOrError(fetchFact)
   cachedFact.inFlight = undefined
-  cachedFact.failure = 'trouble' in result ? result : undefined
-  if ('value' in result) cachedFact.lastSuccess = { value: result.value, at: now }
-  return result
+  cachedFact.failure = 'trouble' in queryResult ? queryResult : undefined
+  if ('value' in queryResult) cachedFact.lastSuccess = { value: queryResult.value, at: now }
+  return queryResult
 }
 
 const pending = { trouble: 'no answer yet', isPending: true } as const
@@ -102,15 +102,15 @@ export async function captureQueryResultOrError<T>(
   try {
     return { value: await fetchFact() }
   } catch (error) {
-    const lacksQuorum = error instanceof AwaitingQuorumError
+    const isAwaitingQuorum = error instanceof AwaitingQuorumError
     return {
       trouble: errorMessage(error),
       ...(provesServiceDown(error) && { isDown: true }),
       ...(error instanceof StoreError && error.remedy !== undefined && { remedy: error.remedy }),
       ...((error instanceof ZookeeperUnaskableError || error instanceof ZookeeperHangsUpError) &&
         error.next[0] !== undefined && { remedy: error.next[0] }),
-      ...(lacksQuorum && { lacksQuorum }),
-      ...((error instanceof NodeTimeoutError || (error instanceof ZookeeperDownError && !lacksQuorum)) && {
+      ...(isAwaitingQuorum && { lacksQuorum: isAwaitingQuorum }),
+      ...((error instanceof NodeTimeoutError || (error instanceof ZookeeperDownError && !isAwaitingQuorum)) && {
         isSilent: true,
       }),
       ...(error instanceof NodeError && loginErrors.some(kind => error instanceof kind) && { noLogin: error.next }),
@@ -119,8 +119,8 @@ export async function captureQueryResultOrError<T>(
   }
 }
 
-export const mapQueryResult = <T, S>(result: QueryResult<T>, mapValue: (value: T) => S): QueryResult<S> =>
-  'value' in result ? { value: mapValue(result.value) } : mapQueryFailure(result, mapValue)
+export const mapQueryResult = <T, S>(queryResult: QueryResult<T>, mapValue: (value: T) => S): QueryResult<S> =>
+  'value' in queryResult ? { value: mapValue(queryResult.value) } : mapQueryFailure(queryResult, mapValue)
 
 export const mapQueryFailure = <T, S>({ last, ...failure }: QueryFailure<T>, map: (value: T) => S): QueryFailure<S> =>
   last ? { ...failure, last: { value: map(last.value), at: last.at } } : failure

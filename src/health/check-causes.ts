@@ -33,15 +33,15 @@ export async function runChecksWithDiagnosis(
   const startDiagnosis = () => {
     search ??= import('./find-causes.ts').then(finder => finder.findCausesWithoutBackups(ctx, { findsChanges: false }))
   }
-  const diagnoseOnFailure = (check: HealthCheck): HealthCheck => ({
+  const withDiagnosisOnFailure = (check: HealthCheck): HealthCheck => ({
     ...check,
-    ask(dataSource, checkLimit) {
-      const pendingFinding = check.ask(dataSource, checkLimit)
+    ask(dataSource, checkThreshold) {
+      const pendingFinding = check.ask(dataSource, checkThreshold)
       if (isDiagnosedCheck(check.id)) pendingFinding.then(({ well }) => well || startDiagnosis(), startDiagnosis)
       return pendingFinding
     },
   })
-  const checkResults = await executeChecks(selectedChecks.map(diagnoseOnFailure))
+  const checkResults = await executeChecks(selectedChecks.map(withDiagnosisOnFailure))
   if ([...(ctx.atLogin?.values() ?? [])].some(({ status }) => status.hasFullDisk)) startDiagnosis()
   const hasDiagnosableFailure = checkResults.some(({ id, healthy }) => !healthy && isDiagnosedCheck(id))
   // Drop the catch-all for unexplained symptoms: the failed checks describe those better.
@@ -61,7 +61,7 @@ function addCause(checkResult: HealthCheckResult, causes: readonly DiagnosedCaus
  * code, because the cluster is healthy.
  */
 export async function findUnnoticedLossAndBackupFailures(ctx: ClusterContext): Promise<readonly DiagnosedCause[]> {
-  const [znodeLossCauses, backupLossCauses, schedule] = await Promise.all([
+  const [znodeLossCauses, backupLossCauses, backupScheduleStatus] = await Promise.all([
     findZnodeLoss(ctx).catch(() => []),
     findAndDescribeLostBackups(ctx),
     getLocalScheduleStatus(ctx.file.cluster.name).catch(() => undefined),
@@ -69,7 +69,7 @@ export async function findUnnoticedLossAndBackupFailures(ctx: ClusterContext): P
   return [
     ...toDiagnosedCauses(znodesLostCauseId, znodeLossCauses),
     ...toDiagnosedCauses(backupLostRule.id, backupLossCauses),
-    ...toDiagnosedCauses(backupScheduleBrokenRule.id, describeBackupScheduleProblem(schedule)),
+    ...toDiagnosedCauses(backupScheduleBrokenRule.id, describeBackupScheduleProblem(backupScheduleStatus)),
   ]
 }
 

@@ -75,26 +75,26 @@ export async function runCheckCommand(
     const savedHistory = await loadCheckHistory(cluster.name, flags, process.env)
     const { history, gauges } =
       all && format === 'prometheus' ? await strategy.withGauges(savedHistory) : { history: savedHistory, gauges: [] }
-    const selected = history.past.length > 0 || !all ? chosenChecks : chosenChecks.filter(({ overTime }) => !overTime)
+    const runnable = history.past.length > 0 || !all ? chosenChecks : chosenChecks.filter(({ overTime }) => !overTime)
     const executeChecks = (checks: readonly HealthCheck[]) =>
       runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined)
     if (name === undefined && hasBasicChecks) startAgentLoginsInBackground(ctx)
-    const looksForCauses = name === undefined && hasBasicChecks && format === 'text'
-    const pendingUnnoticed =
+    const shouldDiagnose = name === undefined && hasBasicChecks && format === 'text'
+    const pendingLosses =
       name === undefined && hasBasicChecks && !all && format === 'text' ? findUnnoticedLossAndBackupFailures(ctx) : []
-    const { checks, causes } = looksForCauses
-      ? await runChecksWithDiagnosis(ctx, selected, executeChecks)
-      : { checks: await executeChecks(selected), causes: [] }
+    const { checks, causes } = shouldDiagnose
+      ? await runChecksWithDiagnosis(ctx, runnable, executeChecks)
+      : { checks: await executeChecks(runnable), causes: [] }
     if (flags.record) await recordFreeSpace(ctx, [...ctx.nodes.keys()], process.env)
 
-    const checksWithoutCause = checks.filter(({ cause }) => cause === undefined)
-    const [suggestions, failureReason] = await strategy.explainFailures(ctx, checksWithoutCause)
+    const resultsWithoutCause = checks.filter(({ cause }) => cause === undefined)
+    const [suggestions, failureReason] = await strategy.explainFailures(ctx, resultsWithoutCause)
     const error = failedChecksError(cluster.name, checks, failOnSeverity, suggestions, failureReason, causes)
     // If checks failed, wait only a second for the backup store.
-    const silent = await (error ? Promise.race([pendingUnnoticed, pause(1000, [], { ref: false })]) : pendingUnnoticed)
+    const silent = await (error ? Promise.race([pendingLosses, pause(1000, [], { ref: false })]) : pendingLosses)
     const warningLines = all || error ? [] : await strategy.formatWarnings(checks, failOnSeverity)
     // The table would only repeat the cause, and push it off a terminal.
-    const hidesCheckTable =
+    const shouldHideCheckTable =
       process.stdout.isTTY &&
       !isVerbose() &&
       error !== undefined &&
@@ -108,7 +108,7 @@ export async function runCheckCommand(
           ...formatCauseSection([...causes, ...silent]),
           all
             ? formatFailedChecksPage(checks, failOnSeverity, colours)
-            : hidesCheckTable
+            : shouldHideCheckTable
               ? 'To see each check, add --verbose.'
               : formatCheckTable(checks, colours),
           ...warningLines,
@@ -135,20 +135,20 @@ export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeo
       '--before takes no name of a check and no --format.',
       suggest`for a script:  dcosctl check --before upgrade --json`,
     )
-  const preflightModule = await import('../runs/before-upgrade.ts')
+  const beforeUpgradeModule = await import('../runs/before-upgrade.ts')
   return withCluster(flags, ctx => {
     assertClusterHasFeature(ctx.file, 'dcos', '--before upgrade')
-    return preflightModule.reportWhetherUpgradeCanStart(ctx, flags.scriptUrl)
+    return beforeUpgradeModule.reportWhetherUpgradeCanStart(ctx, flags.scriptUrl)
   })
 }
 
 /** Returns a context that never waits twice for an unreachable node. Use it only for a single pass of checks. */
 export function withoutLoginRetries(ctx: ClusterContext): ClusterContext {
-  const errorByNode = new Map<string, NodeUnreachableError>()
+  const unreachableErrorByNode = new Map<string, NodeUnreachableError>()
   const connectToHost: ClusterContext['hosts']['host'] = async nodeName => {
-    if (errorByNode.has(nodeName)) throw errorByNode.get(nodeName)
+    if (unreachableErrorByNode.has(nodeName)) throw unreachableErrorByNode.get(nodeName)
     return ctx.hosts.host(nodeName).catch((error: unknown) => {
-      if (error instanceof NodeUnreachableError) errorByNode.set(nodeName, error)
+      if (error instanceof NodeUnreachableError) unreachableErrorByNode.set(nodeName, error)
       throw error
     })
   }
@@ -168,8 +168,8 @@ export async function loadCheckHistory(
 ): Promise<CheckHistory> {
   const periodSeconds = parseDuration(since ?? defaultPeriod)
   if (!periodSeconds) throw usageError(`${since} is not a duration such as 90m, 24h or 7d.`)
-  const pastReadings = await metricsHistoryFile.read(environment, clusterName)
-  if (since !== undefined && !record && pastReadings.length === 0)
+  const pastMetricsReadings = await metricsHistoryFile.read(environment, clusterName)
+  if (since !== undefined && !record && pastMetricsReadings.length === 0)
     throw refusedError(
       `No numbers of ${clusterName} were recorded on this host yet, so there is nothing to compare with.`,
       suggest`nightly backups record them:  dcosctl backup schedule --help`,
@@ -177,5 +177,5 @@ export async function loadCheckHistory(
     )
   const saveMetrics = async (dataSource: HealthCheckDataSource) =>
     metricsHistoryFile.record(environment, clusterName, await takeMetricsReading(dataSource))
-  return { past: pastReadings, periodSeconds, ...(record ? { saveMetrics } : {}) }
+  return { past: pastMetricsReadings, periodSeconds, ...(record ? { saveMetrics } : {}) }
 }

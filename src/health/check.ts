@@ -32,14 +32,14 @@ export function selectHealthChecks(
   return healthChecks.filter(({ id }) => id === checkId)
 }
 
-function assertLimitsApply(limitedCheckIds: readonly string[], healthChecks: readonly HealthCheck[]): void {
-  assertKnownChecks(limitedCheckIds, healthChecks)
-  const idsWithLimit = healthChecks.flatMap(({ id, limit }) => (limit ? [id] : []))
-  const idWithoutLimit = limitedCheckIds.find(checkId => !idsWithLimit.includes(checkId))
-  if (idWithoutLimit === undefined) return
+function assertLimitsApply(configuredCheckIds: readonly string[], healthChecks: readonly HealthCheck[]): void {
+  assertKnownChecks(configuredCheckIds, healthChecks)
+  const checkIdsWithLimit = healthChecks.flatMap(({ id, limit }) => (limit ? [id] : []))
+  const checkIdWithoutLimit = configuredCheckIds.find(checkId => !checkIdsWithLimit.includes(checkId))
+  if (checkIdWithoutLimit === undefined) return
   throw usageError(
-    `The cluster file sets a limit for ${idWithoutLimit} under checks.limits, but that check has none.`,
-    `remove it; these have one: ${idsWithLimit.join(', ')}`,
+    `The cluster file sets a limit for ${checkIdWithoutLimit} under checks.limits, but that check has none.`,
+    `remove it; these have one: ${checkIdsWithLimit.join(', ')}`,
   )
 }
 

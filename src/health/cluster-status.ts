@@ -33,8 +33,8 @@ export interface QueryFailure<T> {
 }
 
 /** Returns the query's value, or undefined if the query failed or is pending. */
-export const getQueryValueIfAnswered = <T>(result: QueryResult<T>): T | undefined =>
-  'value' in result ? result.value : undefined
+export const getQueryValueIfAnswered = <T>(queryResult: QueryResult<T>): T | undefined =>
+  'value' in queryResult ? queryResult.value : undefined
 
 /** A Mesos master's role. It is `not-recovered` until it has recovered its registrar log, or as the leader its registry. */
 export type MesosMasterState =
@@ -119,8 +119,8 @@ export interface DiagnosedCause {
 }
 
 /** True if a ZooKeeper server takes writes on its own, although it should be one of several. */
-export const isStandaloneAmongOthers = (modeResult: QueryResult<string>, members: readonly unknown[]): boolean =>
-  members.length > 1 && getQueryValueIfAnswered(modeResult) === 'standalone'
+export const isStandaloneAmongOthers = (zookeeperMode: QueryResult<string>, members: readonly unknown[]): boolean =>
+  members.length > 1 && getQueryValueIfAnswered(zookeeperMode) === 'standalone'
 
 export const activeRunCauseId = 'run'
 export const unexplainedCauseId = 'unexplained'

@@ -44,12 +44,12 @@ export function startChecksForDiagnosis<E extends HostEvidence>(
   diagnose: (evidence: E) => readonly DiagnosedCause[],
   { checkMode, findsChanges }: StatusOptions,
 ): (evidence: E) => Promise<CompletedDiagnosis> {
-  const checksPromise = checkMode && queryFact('checks', () => runBasicChecks(ctx, checkMode), shortMaxAgeMs)
+  const basicChecksQuery = checkMode && queryFact('checks', () => runBasicChecks(ctx, checkMode), shortMaxAgeMs)
   return async evidence => {
     const initialCauses = diagnose(evidence)
     // Beside a broken service, checks add nothing, and may take long.
     const isExplained = initialCauses.some(({ id, explains }) => explains.length > 0 && id !== unexplainedCauseId)
-    const checksResult = checkMode === 'repeated' || !(isExplained || evidence.run) ? await checksPromise : undefined
+    const checksResult = checkMode === 'repeated' || !(isExplained || evidence.run) ? await basicChecksQuery : undefined
     const baseCauses = checksResult
       ? diagnose({ ...evidence, failedChecks: getQueryValueIfAnswered(checksResult)?.failed })
       : initialCauses
@@ -75,8 +75,8 @@ async function runBasicChecks(ctx: ClusterContext, checkMode: StatusOptions['che
     ({ id, severity }) => severity === 'error' && (checkMode === 'all' || !notRepeatedCheckIds.includes(id)),
   )
   const checkResults = await askHealthChecks(ctx, basicChecks)
-  const failures = checkResults.filter(({ healthy, severity }) => !healthy && severity === 'error')
-  return { at: new Date(), all: checkResults.length, failed: failures }
+  const failedErrorChecks = checkResults.filter(({ healthy, severity }) => !healthy && severity === 'error')
+  return { at: new Date(), all: checkResults.length, failed: failedErrorChecks }
 }
 
 async function addChangesAndErrors(
@@ -88,10 +88,10 @@ async function addChangesAndErrors(
   const answering = listInspectedNodes(evidence).flatMap(({ node }) =>
     evidence.masters.some(({ name }) => name === node) ? [node] : [],
   )
-  const [changes = [], logErrors = []] = await Promise.all([
+  const [changes = [], recentErrors = []] = await Promise.all([
     query('changes', () => findChangesOfSickNodes(ctx, causes, answering), shortMaxAgeMs).then(getQueryValueIfAnswered),
     query('errors', () => findRecentErrors(ctx, causes, answering), shortMaxAgeMs).then(getQueryValueIfAnswered),
   ])
   // Behind a new firewall rule, the logs only repeat that connections fail, and would push the remedy off the screen.
-  return addRecentErrorsToCauses(addChangesToCauses(causes, changes), hasNewBlockingRule(changes) ? [] : logErrors)
+  return addRecentErrorsToCauses(addChangesToCauses(causes, changes), hasNewBlockingRule(changes) ? [] : recentErrors)
 }

@@ -19,12 +19,12 @@ export async function diagnosePausedRun(ctx: ClusterContext): Promise<PauseDiagn
   const pendingCauses = findCausesWithoutBackups(ctx, { findsChanges: true })
   const timedSearch = withTimeLimit(timeoutMs, pendingCauses, () => new OperationError('no answer')).catch(() => [])
   const allCauses = await withWaitIndicator('the diagnosis of', ctx.file.cluster.name, timedSearch)
-  const runCause = allCauses.find(({ id }) => id === activeRunCauseId)
+  const activeRunCause = allCauses.find(({ id }) => id === activeRunCauseId)
   const failureCauses = allCauses.filter(cause => explainsFailure(cause) && cause.id !== stepStillRunningRule.id)
   // Without the lock's answer, the diagnosis did not know what the run has stopped on purpose.
-  if (!runCause || failureCauses.length === 0) return undefined
+  if (!activeRunCause || failureCauses.length === 0) return undefined
   return {
     lines: formatCauseLines(failureCauses, Number.POSITIVE_INFINITY),
-    suggestions: listSuggestedCommandsForCauses([...failureCauses, { ...runCause, next: [] }]),
+    suggestions: listSuggestedCommandsForCauses([...failureCauses, { ...activeRunCause, next: [] }]),
   }
 }

@@ -44,23 +44,23 @@ export async function getEnsembleStatus(
         query(`evidence ${name}`, () => collectNodeEvidence(ctx, name), shortMaxAgeMs),
     })
   // Each member is asked separately, so that a hung one doesn't hide the others.
-  const queryRunningSteps = (name: string) => query(`steps ${name}`, () => findRunningSteps(ctx, [name]), shortMaxAgeMs)
+  const queryMemberSteps = (name: string) => query(`steps ${name}`, () => findRunningSteps(ctx, [name]), shortMaxAgeMs)
   const { rows, steps, compared, lock, backup, stores, nightly } = await awaitFields({
     rows: Promise.all(ctx.file.masters.map(queryMember)),
-    steps: Promise.all(listMembersThatRunSteps(ctx).map(queryRunningSteps)),
+    steps: Promise.all(listMembersThatRunSteps(ctx).map(queryMemberSteps)),
     ...queryCommonFacts(ctx, query, Promise.resolve([])),
   })
-  const liveServers = rows.flatMap(({ server }) => getQueryValueIfAnswered(server) ?? [])
+  const liveServerStates = rows.flatMap(({ server }) => getQueryValueIfAnswered(server) ?? [])
   const { run, activeRunName } = getQueryValueIfAnswered(lock) ?? {}
   const diagnosis = await completeDiagnosis({
     masters: rows.map(({ name, server }) => ({ name, zookeeper: mapQueryResult(server, ({ mode }) => mode) })),
     nodes: new Map(rows.flatMap(({ name, host }) => (host ? [[name, host]] : []))),
-    ...getLargestZnodeTreeSize(liveServers),
+    ...getLargestZnodeTreeSize(liveServerStates),
     backup,
     memberComparison: compared,
     run,
     activeRunName,
-    steps: steps.flatMap(stepsResult => getQueryValueIfAnswered(stepsResult)?.steps ?? []),
+    steps: steps.flatMap(memberStepsResult => getQueryValueIfAnswered(memberStepsResult)?.steps ?? []),
     now,
   })
   const backupSuggestions = [
@@ -75,14 +75,14 @@ export async function getEnsembleStatus(
       address,
       server: mapQueryResult(server, ({ mode, zxid, version = null }) => ({ mode, zxid: formatHex(zxid), version })),
     })),
-    lock: mapQueryResult(lock, lockHolder => lockHolder?.says ?? null),
+    lock: mapQueryResult(lock, lockSummary => lockSummary?.says ?? null),
     backup,
     stores,
     nightly,
     ...diagnosis,
     next: [
       ...listSuggestedCommandsForCauses(diagnosis.causes),
-      ...(liveServers.length === rows.length && !run ? backupSuggestions : []),
+      ...(liveServerStates.length === rows.length && !run ? backupSuggestions : []),
     ],
   }
 }

@@ -22,17 +22,17 @@ export async function suggestZookeeperRebuild(
   ctx: ClusterContext,
   checkResults: readonly HealthCheckResult[],
 ): Promise<readonly Suggestion[]> {
-  const isZookeeperFailure = ({ id, healthy }: HealthCheckResult) =>
+  const isFailedZookeeperCheck = ({ id, healthy }: HealthCheckResult) =>
     !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
-  if (!checkResults.some(isZookeeperFailure)) return []
-  const stateQueries = listMasterNames(ctx).map(async masterName => {
+  if (!checkResults.some(isFailedZookeeperCheck)) return []
+  const serverModePromises = listMasterNames(ctx).map(async masterName => {
     const serverState = await ignoreMissing(fetchZookeeperState(ctx, masterName), provesServiceDown)
     return { name: masterName, mode: serverState?.mode }
   })
   // Suggest nothing if a server can't be queried, because it may be healthy.
-  const node = await Promise.all(stateQueries).then(findOnlyMemberOutOfQuorum, () => undefined)
-  const nodeStatus = node !== undefined && (await fetchNodeStatus(ctx, node).catch(() => undefined))
-  if (!nodeStatus || (await isWaitingForQuorum(ctx, node)) || (await suggestDiskOrClockFix(ctx, node))) return []
+  const node = await Promise.all(serverModePromises).then(findOnlyMemberOutOfQuorum, () => undefined)
+  const downMasterStatus = node !== undefined && (await fetchNodeStatus(ctx, node).catch(() => undefined))
+  if (!downMasterStatus || (await isWaitingForQuorum(ctx, node)) || (await suggestDiskOrClockFix(ctx, node))) return []
   // Ignore errors reading the lock: the restore checks it again.
   const lockHolder = await findLockHolder(ctx).catch(() => undefined)
   return [formatRebuildSuggestion(node, lockHolder !== undefined)]
@@ -42,8 +42,8 @@ export async function suggestZookeeperRebuild(
  * Returns the suggestion to rebuild ZooKeeper on `node`. A run that holds the lock must end first, because it may have
  * stopped the server.
  */
-const formatRebuildSuggestion = (node: NodeName, isLocked: boolean): Suggestion =>
-  suggest`if ZooKeeper on ${node} reports damaged files, ${isLocked ? 'finish or abandon the current run, then ' : ''}rebuild it:  dcosctl restore --only zookeeper --node ${node}`
+const formatRebuildSuggestion = (nodeName: NodeName, isLockHeldByRun: boolean): Suggestion =>
+  suggest`if ZooKeeper on ${nodeName} reports damaged files, ${isLockHeldByRun ? 'finish or abandon the current run, then ' : ''}rebuild it:  dcosctl restore --only zookeeper --node ${nodeName}`
 
 /**
  * Returns the explanation, or undefined if strict mode isn't the reason or no master answers (the checks report that).
@@ -53,10 +53,10 @@ export async function explainStrictModeFailures(
   checkResults: readonly HealthCheckResult[],
 ): Promise<string | undefined> {
   if (checkResults.every(({ healthy }) => healthy)) return undefined
-  const isStrictMode = await queryNodesUntilOneAnswers(listMasterNames(ctx), async master => {
-    const host = await ctx.hosts.host(master)
+  const isStrictMode = await queryNodesUntilOneAnswers(listMasterNames(ctx), async masterName => {
+    const masterHost = await ctx.hosts.host(masterName)
     const scriptOptions = { purpose: 'checking for strict mode', runAs: 'root', timeoutMs: 10_000 } as const
-    return (await host.run(detectStrictModeScript, scriptOptions)).exit === 0
+    return (await masterHost.run(detectStrictModeScript, scriptOptions)).exit === 0
   }).catch(() => false)
   return isStrictMode ? strictModeUnsupportedMessage : undefined
 }

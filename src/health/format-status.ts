@@ -38,11 +38,11 @@ export function formatMasterQueryFailures(
     const timeByProblem = new Map<string, number | undefined>()
     for (const [service, answer] of Object.entries({ login, zookeeper, mesos, marathon })) {
       if ('value' in answer) continue
-      const cause = causes.find(
+      const explainingCause = causes.find(
         ({ id, explains }) =>
           id !== unexplainedCauseId && !answer.isPending && explains.some(symptom => symptom === `${service}:${name}`),
       )
-      const problem = answer.trouble + formatCauseSuffix(cause?.id)
+      const problem = answer.trouble + formatCauseSuffix(explainingCause?.id)
       timeByProblem.set(problem, Math.max(timeByProblem.get(problem) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
     }
     return [...timeByProblem].map(([problemText, lastAnswerMs]) =>
@@ -63,34 +63,34 @@ export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusP
     const unknownCount = answers.filter(roleResult => 'trouble' in roleResult && !roleResult.isDown).length
     const hasQuorum = roles.length > masters.length / 2 && roles.some(leads)
     const mayBeOk = unknownCount > 0 && roles.length + unknownCount > masters.length / 2
-    const problemText = roles.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
-    return `${roles.length} of ${masters.length}${hasQuorum ? '' : mayBeOk ? `, ${unknownCount} unknown` : problemText}`
+    const errorSuffix = roles.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
+    return `${roles.length} of ${masters.length}${hasQuorum ? '' : mayBeOk ? `, ${unknownCount} unknown` : errorSuffix}`
   }
-  const zookeeperText = count(
+  const zookeeperQuorumText = count(
     masters.map(master => master.zookeeper),
     zookeeperMode => !isStandaloneAmongOthers({ value: zookeeperMode }, masters),
     isLeaderMode,
   )
-  const mesosText = count(
+  const mesosQuorumText = count(
     masters.map(master => master.mesos),
     mesosState => !isNotRecovered(mesosState),
     mesosState => mesosState === 'leading',
   )
-  return [`ZooKeeper ${zookeeperText}; Mesos ${mesosText}`]
+  return [`ZooKeeper ${zookeeperQuorumText}; Mesos ${mesosQuorumText}`]
 }
 
 export function formatAgentsSummary(agentsSummary: AgentsSummary): StatusParagraphs {
   const { active, inactive, deactivated, unreachable, mesos, used } = agentsSummary
   const { missing = [], inMaintenance = [], refused = [] } = agentsSummary
-  const inactiveText = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
+  const inactiveAgentsText = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
   const versionCountTexts = Object.entries(mesos).map(([mesosVersion, count]) => `${count} run Mesos ${mesosVersion}`)
-  const versionsText = versionCountTexts.length > 1 ? formatShortList(versionCountTexts) : ''
+  const mesosVersionsText = versionCountTexts.length > 1 ? formatShortList(versionCountTexts) : ''
   const summaryParts = [
-    `${active} active${inactiveText}`,
+    `${active} active${inactiveAgentsText}`,
     missing.length > 0 ? `not in Mesos: ${formatShortList(missing)}` : '',
     describeDeactivatedAgents(deactivated),
     describeMaintenance(inMaintenance),
-    versionsText,
+    mesosVersionsText,
     formatShortList(unreachable.map(describeUnreachableAgent), '; '),
     formatShortList(refused, '; '),
   ]
@@ -104,18 +104,18 @@ const formatUsage = ({ cpus, memory, disk }: AgentsSummary['used']): string =>
 
 export function formatAppsSummary({ all, pods, unhealthy, deploying }: AppsSummary): StatusParagraphs {
   const both = pods > 0 ? `${all} and ${formatCount(pods, 'pod')}` : all
-  const healthText = unhealthy.length > 0 ? `${both}, unhealthy: ${formatShortList(unhealthy)}` : `${both}, all healthy`
+  const appsText = unhealthy.length > 0 ? `${both}, unhealthy: ${formatShortList(unhealthy)}` : `${both}, all healthy`
   const { deployments, apps } = deploying
-  if (deployments === 0) return [healthText]
-  return [`${healthText}; ${formatCount(deployments, 'deployment')} in progress: ${formatShortList(apps)}`]
+  if (deployments === 0) return [appsText]
+  return [`${appsText}; ${formatCount(deployments, 'deployment')} in progress: ${formatShortList(apps)}`]
 }
 
 export function formatChecksSummary({ at, all, failed }: HealthChecksSummary, now: Date): StatusParagraphs {
-  const ageText = `${formatRoughDuration((now.getTime() - at.getTime()) / 1000)} ago`
-  if (failed.length === 0) return [`${all} passed ${ageText}`]
+  const checkedAgoText = `${formatRoughDuration((now.getTime() - at.getTime()) / 1000)} ago`
+  if (failed.length === 0) return [`${all} passed ${checkedAgoText}`]
   const open = failed.filter(({ unknown }) => unknown).length
   const answer = [failed.length > open ? `${failed.length - open} failed` : [], open > 0 ? `${open} got no answer` : []]
-  return [`Of ${all}, ${answer.flat().join(', ')} ${ageText}`, ...failed.map(({ id, saw }) => `${id}: ${saw}`)]
+  return [`Of ${all}, ${answer.flat().join(', ')} ${checkedAgoText}`, ...failed.map(({ id, saw }) => `${id}: ${saw}`)]
 }
 
 /**
@@ -130,6 +130,6 @@ export function formatQueryResult<T>(
   if ('value' in queryResult) return formatValue(queryResult.value)
   const { trouble, last } = queryResult
   if (!last) return [`? ${trouble}`]
-  const ageText = formatRoughDuration((now.getTime() - last.at.getTime()) / 1000)
-  return [...formatValue(last.value), `This is ${ageText} old: ${trouble}`]
+  const lastValueAgeText = formatRoughDuration((now.getTime() - last.at.getTime()) / 1000)
+  return [...formatValue(last.value), `This is ${lastValueAgeText} old: ${trouble}`]
 }

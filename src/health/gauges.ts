@@ -25,11 +25,11 @@ export function addPrometheusGaugeCollection({ saveMetrics, ...history }: CheckH
 /** Builds the gauges. Services that didn't answer are left out; a check reports why. */
 async function collectGauges(dataSource: HealthCheckDataSource): Promise<readonly PrometheusMetric[]> {
   const { ctx, mesos, zookeeper, masterHosts } = dataSource
-  const [mesosAnswers, zookeeperAnswers, hostAnswers] = await Promise.all([mesos(), zookeeper(), masterHosts()])
+  const [mesosAnswers, zookeeperAnswers, masterHostAnswers] = await Promise.all([mesos(), zookeeper(), masterHosts()])
   const leaderMetrics = findMesosLeaderMetrics(mesosAnswers)
   const readLeaderMetric = (metricName: string) => leaderMetrics?.[`master/${metricName}`]
-  const buildZookeeperSamples = (counterName: string, unitDivisor = 1): readonly Sample[] =>
-    samplesPerMaster(zookeeperAnswers, counters => [[parseScaled(counters.get(counterName), unitDivisor), {}]])
+  const buildZookeeperSamples = (mntrCounterName: string, unitDivisor = 1): readonly Sample[] =>
+    samplesPerMaster(zookeeperAnswers, counters => [[parseScaled(counters.get(mntrCounterName), unitDivisor), {}]])
   const { name: cluster, id } = ctx.file.cluster
   const buildGauge = (gaugeName: string, helpText: string, samples: readonly Sample[]): readonly PrometheusMetric[] => {
     const validSamples = samples.flatMap(([value, labels]) =>
@@ -63,7 +63,7 @@ async function collectGauges(dataSource: HealthCheckDataSource): Promise<readonl
     ...buildGauge(
       'master_disk_free_bytes',
       'Free space on the file systems that DC/OS uses.',
-      samplesPerMaster(hostAnswers, ({ disks }) =>
+      samplesPerMaster(masterHostAnswers, ({ disks }) =>
         [...new Map(disks.map(({ mount, freeKib }) => [mount, freeKib]))].map(([mount, freeKib]) => [
           freeKib * 1024,
           { mount },

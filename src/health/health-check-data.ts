@@ -62,29 +62,29 @@ export function createHealthCheckDataSource(
 ) {
   const masters = listMasterNames(ctx)
   const getMesosLeader = memoize(() => getMesosLeaderClient(ctx))
-  const getMarathon = memoize(async () => (await findMarathonLeader(ctx)).marathon)
+  const getMarathonClient = memoize(async () => (await findMarathonLeader(ctx)).marathon)
   const buildMasterQuery = <T>(query: (master: NodeName) => Promise<T>) => memoize(() => queryEach(masters, query))
   /** Each master's clock, memory, disks and journal. */
-  const masterHosts = buildMasterQuery(master => fetchHostFacts(ctx, master))
+  const getMasterHosts = buildMasterQuery(master => fetchHostFacts(ctx, master))
   /** The sample of active agents to log in to; `rest` describes the agents that are skipped. */
   const getAgentSample = memoize(async () => {
     const { agents, drained: _, ...skippedInfo } = await sampleAgents(ctx)
     return { active: agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...skippedInfo }
   })
-  const servers = buildMasterQuery(master => fetchZookeeperState(ctx, master))
+  const querySrvr = buildMasterQuery(master => fetchZookeeperState(ctx, master))
   /** Asks only the servers that serve, so that no check waits for a session. */
   async function readLock(): Promise<LockState> {
-    if (!(await servers()).some(serverAnswer => 'value' in serverAnswer)) throw new OperationError('no server serves')
+    if (!(await querySrvr()).some(serverAnswer => 'value' in serverAnswer)) throw new OperationError('no server serves')
     return readLockFromFirstServingMember(ctx)
   }
-  const getCatalog = memoize(() => getBackupCatalog(ctx))
-  const runGateCheck = <A extends ClusterCheck['ask']>(check: Extract<ClusterCheck, { ask: A }>) =>
-    clusterGateChecks[check.ask](check, ctx, signal)
+  const loadBackupCatalog = memoize(() => getBackupCatalog(ctx))
+  const runGateCheck = <A extends ClusterCheck['ask']>(gateCheck: Extract<ClusterCheck, { ask: A }>) =>
+    clusterGateChecks[gateCheck.ask](gateCheck, ctx, signal)
   return {
     ctx,
     masters,
     /** The `srvr` output of each ZooKeeper server. */
-    servers,
+    servers: querySrvr,
     /** The run that holds the lock. */
     lockHolder: memoize(() => findLockHolder(ctx, readLock)),
     /** Each member's settings, process, disks and clock. Only for ensembles. */
@@ -106,13 +106,13 @@ export function createHealthCheckDataSource(
     mesosSummary: memoize(async () => fetchClusterSummary(await getMesosLeader())),
     /** Roles that a framework is subscribed to. */
     rolesInUse: memoize(async () => fetchSubscribedRoles(await getMesosLeader())),
-    masterHosts,
+    masterHosts: getMasterHosts,
     /** What the masters and the sampled agents would find after an election. */
     election: memoize(() => surveyElection(ctx)),
     /** Host data of the masters and the sampled agents; `rest` describes the agents that are skipped. */
     nodeHosts: memoize(async () => {
       const { active, ...skippedInfo } = await getAgentSample()
-      const hostAnswers = await Promise.all([masterHosts(), queryEach(active, agent => fetchHostFacts(ctx, agent))])
+      const hostAnswers = await Promise.all([getMasterHosts(), queryEach(active, agent => fetchHostFacts(ctx, agent))])
       return { hosts: hostAnswers.flat(), ...skippedInfo }
     }),
     /**
@@ -128,36 +128,36 @@ export function createHealthCheckDataSource(
     },
     /** What the masters and the sampled agents would find at their next boot. */
     async bootFacts() {
-      const [agentSampler] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', sample: getAgentSample }])
-      const { active, ...skippedInfo } = (await agentSampler?.sample()) ?? { active: [], rest: undefined }
+      const [agentSamplerIfMesos] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', sample: getAgentSample }])
+      const { active, ...skippedInfo } = (await agentSamplerIfMesos?.sample()) ?? { active: [], rest: undefined }
       return { hosts: await queryEach([...masters, ...active], node => fetchBootFacts(ctx, node)), ...skippedInfo }
     },
     /** The expiry date of Admin Router's certificate on each master, or why it has none. */
     certificates: buildMasterQuery(master => readAdminRouterCertExpiry(ctx, master)),
-    apps: memoize(async () => fetchAppStatuses(await getMarathon())),
-    deployments: memoize(async () => fetchDeployments(await getMarathon())),
-    queued: memoize(async () => fetchLaunchQueue(await getMarathon())),
+    apps: memoize(async () => fetchAppStatuses(await getMarathonClient())),
+    deployments: memoize(async () => fetchDeployments(await getMarathonClient())),
+    queued: memoize(async () => fetchLaunchQueue(await getMarathonClient())),
     /** The newest backup, preferably a good one, followed by earlier ones to compare it with. */
-    newestBackups: memoize(async () => newestBackups(await getCatalog())),
+    newestBackups: memoize(async () => newestBackups(await loadBackupCatalog())),
     /** Damaged backups that are newer than the newest good one. */
     damagedBackups: async () =>
-      (await findNewestGoodBackup(await getCatalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
+      (await findNewestGoodBackup(await loadBackupCatalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
     storeSafety: () => assessBackupStoreSafety(ctx),
     stores: memoize(() => getStoreHealthStatuses(ctx)),
     deletedBackupsHint: () => ctx.store().then(findVersionedBucketUndeleteHint, () => undefined),
     nightly: () => getLocalScheduleStatus(ctx.file.cluster.name),
     /** Returns the masters where this host can reach the service without SSH or a login. */
-    async mastersOpenWithoutLogin(service: keyof typeof readOnlyEndpoints) {
-      const { port, path } = readOnlyEndpoints[service]
-      const portOpenFlags = await Promise.all(masters.map(master => isPortOpenWithoutLogin(ctx, master, port, path)))
-      return masters.filter((_, index) => portOpenFlags[index])
+    async mastersOpenWithoutLogin(serviceName: keyof typeof readOnlyEndpoints) {
+      const { port, path } = readOnlyEndpoints[serviceName]
+      const isOpenPerMaster = await Promise.all(masters.map(master => isPortOpenWithoutLogin(ctx, master, port, path)))
+      return masters.filter((_, masterIndex) => isOpenPerMaster[masterIndex])
     },
     /** The time when the checks began, in epoch milliseconds. */
     now: Date.now(),
     past,
     periodSeconds,
     /** Evaluates a gate's check once, with the same code that an upgrade uses. */
-    gate: (check: ClusterCheck) => runGateCheck(check),
+    gate: (gateCheck: ClusterCheck) => runGateCheck(gateCheck),
   }
 }
 
@@ -178,11 +178,11 @@ const readOnlyEndpoints = {
 
 async function newestBackups(catalog: BackupCatalog): Promise<readonly AssessedBackup[]> {
   const { newest, passedOver } = await findNewestGoodBackup(catalog)
-  const latestBackup = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
-  return latestBackup ? [latestBackup, ...(await findEarlierBackupsForShrinkCheck(catalog, latestBackup))] : []
+  const newestReadable = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
+  return newestReadable ? [newestReadable, ...(await findEarlierBackupsForShrinkCheck(catalog, newestReadable))] : []
 }
 
 function memoize<T>(fetchValue: () => Promise<T>): () => Promise<T> {
-  let cachedResult: Promise<T> | undefined
-  return () => (cachedResult ??= fetchValue())
+  let cachedPromise: Promise<T> | undefined
+  return () => (cachedPromise ??= fetchValue())
 }

@@ -14,9 +14,9 @@ export interface HealthFinding extends CheckVerdict {
   readonly next?: readonly Suggestion[]
 }
 
-export const suggestionsToRemedyFields = (next: readonly Suggestion[]): Pick<HealthFinding, 'remedy' | 'next'> => ({
-  remedy: next.map(toStoredSuggestion).join('; '),
-  next,
+export const suggestionsToRemedyFields = (steps: readonly Suggestion[]): Pick<HealthFinding, 'remedy' | 'next'> => ({
+  remedy: steps.map(toStoredSuggestion).join('; '),
+  next: steps,
 })
 
 /** `check --explain --json` prints this object, so its fields keep their names. */

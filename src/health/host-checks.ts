@@ -21,12 +21,12 @@ type HostsQuery = (
 ) => Promise<{ readonly hosts: readonly PerNodeResult<HostFacts>[]; readonly rest?: string }>
 
 const defineHostCheck =
-  (fetchHosts: HostsQuery) =>
+  (fetchHostFactAnswers: HostsQuery) =>
   ({ okText, wanted, remedy, findProblem, ...checkFields }: HostCheck): HealthCheck => ({
     ...checkFields,
     remedy,
     async ask(dataSource, threshold) {
-      const { hosts, rest } = await fetchHosts(dataSource)
+      const { hosts, rest } = await fetchHostFactAnswers(dataSource)
       const findingTexts = { saw: okText, wanted, remedy }
       const finding = evaluateRespondingNodes(hosts, findingTexts, runLoginCheckSuggestion, hostFacts =>
         findProblem(hostFacts, threshold, dataSource.now),
@@ -54,11 +54,11 @@ export const canLogInToNodesHealthCheck: HealthCheck = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/',
   async ask({ nodeHosts }) {
     const { hosts, rest } = await nodeHosts()
-    const suggestion = suggest`log in as dcosctl does, on this host:  ssh NODE sudo true`
+    const sshLoginSuggestion = suggest`log in as dcosctl does, on this host:  ssh NODE sudo true`
     const findingTexts = {
       saw: `${hosts.length} of ${hosts.length} can be reached`,
       wanted: 'a login and sudo on every node',
-      remedy: suggestion,
+      remedy: sshLoginSuggestion,
     }
     const finding = combineNodeAnswers(hosts, findingTexts, () => undefined)
     return appendSkippedNote(finding, rest)

@@ -12,28 +12,28 @@ import {
 import type { HealthCheckResult } from './health-check.ts'
 
 export const toCheckCommandJson = (
-  cluster: ClusterStatus['cluster'],
+  clusterNameAndId: ClusterStatus['cluster'],
   isHealthy: boolean,
   checkResults: readonly HealthCheckResult[],
   causes: readonly DiagnosedCause[] = [],
 ) => ({
-  cluster,
+  cluster: clusterNameAndId,
   healthy: isHealthy,
   well: isHealthy,
   causes,
   checks: checkResults.map(checkResult => ({ ...checkResult, well: checkResult.healthy })),
 })
 
-export function toStatusJson(status: ClusterStatus) {
-  const { masters, apps, lock, backup } = status
+export function toStatusJson(clusterStatus: ClusterStatus) {
+  const { masters, apps, lock, backup } = clusterStatus
   const newestBackup = getQueryValueIfAnswered(backup)?.newest
   const newestBackupFields = { backup: newestBackup?.backup, finished: newestBackup?.finished }
   return {
-    ...status,
-    masters: masters.map(master => ({
-      ...master,
-      mesos: withLegacyLabel(master.mesos),
-      marathon: labelRole(master.marathon),
+    ...clusterStatus,
+    masters: masters.map(masterRow => ({
+      ...masterRow,
+      mesos: withLegacyLabel(masterRow.mesos),
+      marathon: labelRole(masterRow.marathon),
     })),
     apps: 'value' in apps ? { value: { ...apps.value, notWell: apps.value.unhealthy } } : apps,
     claim: lock,

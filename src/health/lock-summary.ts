@@ -24,16 +24,16 @@ import type { RunEvidence } from './causes/cause.ts'
 
 /** Returns who holds the lock, plus the run's progress if it was started on this host. */
 export async function summarizeLockHolder(ctx: ClusterContext, lockHolder: LockHolderInfo) {
-  const listedRun = await readRun(getRunsFolder(process.env, ctx.file.cluster.name), lockHolder.run)
-  const progressText = await describeLocalRunProgress(listedRun)
-  const lanes = 'state' in listedRun ? [...listedRun.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
+  const localRun = await readRun(getRunsFolder(process.env, ctx.file.cluster.name), lockHolder.run)
+  const progressText = await describeLocalRunProgress(localRun)
+  const lanes = 'state' in localRun ? [...localRun.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
   return {
     says: [describeLockHolder(lockHolder), progressText ?? []].flat().join('. '),
     /** The run's name, if a process is still executing it. */
     activeRunName: lockHolder.driver && lockHolder.run,
-    run: await describeLockingRun(ctx, lockHolder, listedRun),
+    run: await describeLockingRun(ctx, lockHolder, localRun),
     /** The nodes that the run is working on, if its journal is on this host. */
-    agents: lanes.flatMap(([node, { is }]) => (is === 'under-way' ? [node] : [])),
+    agents: lanes.flatMap(([nodeName, { is }]) => (is === 'under-way' ? [nodeName] : [])),
   }
 }
 
@@ -43,29 +43,29 @@ export async function summarizeLockHolder(ctx: ClusterContext, lockHolder: LockH
 async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, listed: ListedRun): Promise<RunEvidence> {
   const { who, since, driver, restores } = lock
   const clusterName = ctx.file.cluster.name
-  const runText = `The ${describeLockPurpose(lock)} that ${who.user}@${who.host} began at ${formatUtcMinute(since)}`
+  const runSubject = `The ${describeLockPurpose(lock)} that ${who.user}@${who.host} began at ${formatUtcMinute(since)}`
   if (driver)
     return {
-      says: `${runText} is running.`,
+      says: `${runSubject} is running.`,
       next: [suggest`wait until it pauses or ends, then look again:  dcosctl status`],
     }
   if ('state' in listed && listed.state.status.is === 'paused') {
     const { stop } = listed.state.status
     const heldServicesText = describeHeldServices(listed.state)
-    const driftNotes = describeSettingsDrift(listed.state, ctx.file)
+    const settingsDriftNotes = describeSettingsDrift(listed.state, ctx.file)
     const says = [
-      ...describeStop(`${runText} is paused`, stop, listed.state),
+      ...describeStop(`${runSubject} is paused`, stop, listed.state),
       ...(heldServicesText === undefined ? describeNodeProgress(listed.state) : [heldServicesText]),
-      ...driftNotes,
+      ...settingsDriftNotes,
     ].join(' ')
-    const listSuggestions = (hasCause: boolean) =>
-      suggestForPausedRun(stop, listed.state, driftNotes.length > 0, hasCause).filter(
+    const listSuggestions = (hasDiagnosedCause: boolean) =>
+      suggestForPausedRun(stop, listed.state, settingsDriftNotes.length > 0, hasDiagnosedCause).filter(
         suggestion => String(suggestion) !== String(runningStepsSuggestion),
       )
     const mayHaveStopped = listNodesThatRunMayHaveStopped(listed.state)
     return { says, next: listSuggestions(false), pausedRun: { mayHaveStopped, nextAfterCause: listSuggestions(true) } }
   }
-  const says = `${runText} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
+  const says = `${runSubject} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
   if (lock.cluster !== ctx.file.cluster.id) return { says, next: suggestForOtherClusterLock(lock) }
   const backupId = isDestructiveRestore(restores) ? await findLastBackupBefore(ctx, since) : undefined
   const next = suggestForLock(lock, undefined, getWorkstationInfo(clusterName, lock.run), backupId)

@@ -5,11 +5,11 @@ import { formatPrometheusMetrics, type PrometheusMetric } from '../formats/prome
 import type { HealthCheckResult } from './health-check.ts'
 
 export function formatChecksAsPrometheus(
-  cluster: { readonly name: string; readonly id: string },
+  clusterNameAndId: { readonly name: string; readonly id: string },
   checkResults: readonly HealthCheckResult[],
   gauges: readonly PrometheusMetric[],
 ): string {
-  const clusterLabels = { cluster: cluster.name, cluster_id: cluster.id }
+  const clusterLabels = { cluster: clusterNameAndId.name, cluster_id: clusterNameAndId.id }
   return formatPrometheusMetrics([
     {
       name: 'dcosctl_check_healthy',
@@ -34,14 +34,14 @@ export function formatChecksAsPrometheus(
 /** Returns JUnit XML. Findings below severity `failOn` appear as skipped, so they don't fail a pipeline. */
 export function formatChecksAsJunit(cluster: string, results: readonly HealthCheckResult[], failOn: Severity): string {
   const isFailure = ({ healthy, severity }: HealthCheckResult) => !healthy && isSeverityAtLeast(severity, failOn)
-  const testCaseElements = results.map(check => {
-    const { id, category, healthy, severity, unknown, saw, wanted, remedy, seconds } = check
-    const testCaseOpening = `  <testcase classname="${escapeXml(`${cluster}.${category}`)}" name="${escapeXml(id)}" time="${seconds}"`
-    if (healthy) return `${testCaseOpening}/>`
-    const outcomeTag = isFailure(check) ? 'failure' : 'skipped'
-    const typeAttribute = isFailure(check) ? ` type="${severity}"` : ''
+  const testCaseElements = results.map(checkResult => {
+    const { id, category, healthy, severity, unknown, saw, wanted, remedy, seconds } = checkResult
+    const testCaseStartTag = `  <testcase classname="${escapeXml(`${cluster}.${category}`)}" name="${escapeXml(id)}" time="${seconds}"`
+    if (healthy) return `${testCaseStartTag}/>`
+    const outcomeTag = isFailure(checkResult) ? 'failure' : 'skipped'
+    const typeAttribute = isFailure(checkResult) ? ` type="${severity}"` : ''
     const message = [`${unknown ? 'unknown' : severity}: ${saw} (wanted: ${wanted})`, remedy ?? []].flat().join('; ')
-    return `${testCaseOpening}>\n    <${outcomeTag}${typeAttribute} message="${escapeXml(message)}"/>\n  </testcase>`
+    return `${testCaseStartTag}>\n    <${outcomeTag}${typeAttribute} message="${escapeXml(message)}"/>\n  </testcase>`
   })
   const failureCount = results.filter(isFailure).length
   const skippedCount = results.filter(({ healthy }) => !healthy).length - failureCount

@@ -4,46 +4,46 @@ import type { HealthCheckDataSource } from './health-check-data.ts'
 import type { MetricsReading } from './history.ts'
 
 /** Returns the value as a count, or 0 if the server sent anything else. */
-const parseCount = (rawValue: number | string | undefined): number => {
-  const count = Number(rawValue)
+const parseCount = (rawMetricValue: number | string | undefined): number => {
+  const count = Number(rawMetricValue)
   return count >= 0 && count <= Number.MAX_SAFE_INTEGER ? count : 0
 }
 
 export async function takeMetricsReading(cluster: HealthCheckDataSource): Promise<MetricsReading> {
-  const [mesos, zkAnswers, hosts] = await Promise.all([cluster.mesos(), cluster.zookeeper(), cluster.masterHosts()])
-  const leaderReadings = mesos.flatMap(mesosAnswer => {
+  const [mesos, zkAnswers, hostFacts] = await Promise.all([cluster.mesos(), cluster.zookeeper(), cluster.masterHosts()])
+  const mesosLeaderReadings = mesos.flatMap(mesosAnswer => {
     if (!('value' in mesosAnswer) || mesosAnswer.value['master/elected'] !== 1) return []
-    const readMetric = (metricName: string) => parseCount(mesosAnswer.value[`master/${metricName}`])
+    const readMesosMetric = (metricName: string) => parseCount(mesosAnswer.value[`master/${metricName}`])
     return {
       master: mesosAnswer.node,
-      seconds: readMetric('uptime_secs'),
-      failed: readMetric('tasks_failed'),
-      lost: readMetric('tasks_lost') + readMetric('tasks_error'),
-      killed: readMetric('tasks_killed'),
-      removed: readMetric('slave_removals'),
-      returned: readMetric('slave_reregistrations'),
-      away: readMetric('slaves_disconnected') + readMetric('slaves_unreachable'),
+      seconds: readMesosMetric('uptime_secs'),
+      failed: readMesosMetric('tasks_failed'),
+      lost: readMesosMetric('tasks_lost') + readMesosMetric('tasks_error'),
+      killed: readMesosMetric('tasks_killed'),
+      removed: readMesosMetric('slave_removals'),
+      returned: readMesosMetric('slave_reregistrations'),
+      away: readMesosMetric('slaves_disconnected') + readMesosMetric('slaves_unreachable'),
     }
   })
   const zookeeperReadings = zkAnswers.flatMap(zookeeperAnswer => {
-    const readMetric = (name: string) => ('value' in zookeeperAnswer ? parseCount(zookeeperAnswer.value.get(name)) : 0)
-    const znodes = readMetric('zk_znode_count')
-    const clientCount = readMetric('zk_num_alive_connections')
-    const watches = readMetric('zk_watch_count')
-    return znodes > 0 ? [{ znodes, bytes: readMetric('zk_approximate_data_size'), clients: clientCount, watches }] : []
+    const readCounter = (name: string) => ('value' in zookeeperAnswer ? parseCount(zookeeperAnswer.value.get(name)) : 0)
+    const znodes = readCounter('zk_znode_count')
+    const clientCount = readCounter('zk_num_alive_connections')
+    const watches = readCounter('zk_watch_count')
+    return znodes > 0 ? [{ znodes, bytes: readCounter('zk_approximate_data_size'), clients: clientCount, watches }] : []
   })
-  const [largestTree] = zookeeperReadings.toSorted((a, b) => b.znodes - a.znodes)
+  const [mostZnodesReading] = zookeeperReadings.toSorted((a, b) => b.znodes - a.znodes)
   const sumOf = (metric: 'clients' | 'watches') => zookeeperReadings.reduce((total, size) => total + size[metric], 0)
-  const unitStarts = hosts.flatMap(answer =>
+  const unitStartEntries = hostFacts.flatMap(answer =>
     'value' in answer
       ? Object.entries(answer.value.starts).map(([unit, startInfo]) => [`${answer.node} ${unit}`, startInfo] as const)
       : [],
   )
   return {
     at: new Date(cluster.now).toISOString(),
-    leader: leaderReadings[0],
-    zookeeper: largestTree && { ...largestTree, clients: sumOf('clients'), watches: sumOf('watches') },
-    starts: Object.fromEntries(unitStarts),
+    leader: mesosLeaderReadings[0],
+    zookeeper: mostZnodesReading && { ...mostZnodesReading, clients: sumOf('clients'), watches: sumOf('watches') },
+    starts: Object.fromEntries(unitStartEntries),
   }
 }
 
@@ -69,25 +69,25 @@ export function countTaskOrAgentEvents(
   readings: readonly MetricsReading[],
   eventKind: 'failed' | 'lost' | 'killed' | 'removed' | 'returned',
 ): number | undefined {
-  const leaderReadings = readings.flatMap(({ leader }) => leader ?? [])
-  if (leaderReadings.length < 2) return undefined
-  return leaderReadings.slice(1).reduce((sum, leaderReading, index) => {
-    const previousReading = leaderReadings[index]
-    const counterValue = leaderReading[eventKind] ?? 0
+  const mesosLeaderReadings = readings.flatMap(({ leader }) => leader ?? [])
+  if (mesosLeaderReadings.length < 2) return undefined
+  return mesosLeaderReadings.slice(1).reduce((eventTotal, leaderReading, previousIndex) => {
+    const previousReading = mesosLeaderReadings[previousIndex]
+    const eventCounterValue = leaderReading[eventKind] ?? 0
     // A leader that steps down exits, so the counters of a different or restarted one start at 0.
     if (previousReading?.master === leaderReading.master && previousReading.seconds <= leaderReading.seconds)
-      return sum + Math.max(0, counterValue - (previousReading[eventKind] ?? counterValue))
+      return eventTotal + Math.max(0, eventCounterValue - (previousReading[eventKind] ?? eventCounterValue))
     // Every agent re-registers with a new leader, so those re-registrations don't count.
-    return eventKind === 'returned' ? sum : sum + counterValue
+    return eventKind === 'returned' ? eventTotal : eventTotal + eventCounterValue
   }, 0)
 }
 
 /** Returns how many tasks failed, were lost or were killed between the first and last reading. */
 export function countFailedTasks(readings: readonly MetricsReading[], isKilledCounted: boolean): number | undefined {
-  const failed = countTaskOrAgentEvents(readings, 'failed')
+  const failedSum = countTaskOrAgentEvents(readings, 'failed')
   const lost = countTaskOrAgentEvents(readings, 'lost')
   const killed = isKilledCounted ? countTaskOrAgentEvents(readings, 'killed') : 0
-  return failed === undefined || lost === undefined || killed === undefined ? undefined : failed + lost + killed
+  return failedSum === undefined || lost === undefined || killed === undefined ? undefined : failedSum + lost + killed
 }
 
 /**
@@ -95,18 +95,18 @@ export function countFailedTasks(readings: readonly MetricsReading[], isKilledCo
  * between two readings count as one.
  */
 export function countServiceRestarts(readings: readonly MetricsReading[]): ReadonlyMap<string, number> {
-  const restartsByUnit = new Map<string, number>()
-  const startByUnit = new Map<string, MetricsReading['starts'][string]>()
+  const restartCountByUnit = new Map<string, number>()
+  const lastStartByUnit = new Map<string, MetricsReading['starts'][string]>()
   for (const { starts } of readings) {
-    for (const [masterAndUnit, startInfo] of Object.entries(starts)) {
-      const previousStart = startByUnit.get(masterAndUnit)
-      startByUnit.set(masterAndUnit, startInfo)
-      if (!previousStart || previousStart.last === startInfo.last) continue
-      const newRestartCount = (startInfo.restarts ?? 0) - (previousStart.restarts ?? 0)
-      restartsByUnit.set(masterAndUnit, (restartsByUnit.get(masterAndUnit) ?? 0) + Math.max(1, newRestartCount))
+    for (const [masterAndUnit, unitStartInfo] of Object.entries(starts)) {
+      const previousStart = lastStartByUnit.get(masterAndUnit)
+      lastStartByUnit.set(masterAndUnit, unitStartInfo)
+      if (!previousStart || previousStart.last === unitStartInfo.last) continue
+      const newRestartCount = (unitStartInfo.restarts ?? 0) - (previousStart.restarts ?? 0)
+      restartCountByUnit.set(masterAndUnit, (restartCountByUnit.get(masterAndUnit) ?? 0) + Math.max(1, newRestartCount))
     }
   }
-  return restartsByUnit
+  return restartCountByUnit
 }
 
 /** Returns the minutes between the first and last reading. */

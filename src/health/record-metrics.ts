@@ -26,10 +26,10 @@ export async function recordMetricsAndFreeSpace(
   environment: StateFolderEnvironment,
 ): Promise<void> {
   const dataSource = createHealthCheckDataSource(ctx, AbortSignal.timeout(timeoutMs), { past: [], periodSeconds: 0 })
-  const knownNodes = [...ctx.nodes.keys()]
+  const knownNodeNames = [...ctx.nodes.keys()]
   const [metricsReading, agentNames] = await Promise.all([takeMetricsReading(dataSource), listConnectedAgents(ctx)])
   await metricsHistoryFile.record(environment, ctx.file.cluster.name, metricsReading)
-  await recordFreeSpace(ctx, [...new Set([...knownNodes, ...agentNames])], environment)
+  await recordFreeSpace(ctx, [...new Set([...knownNodeNames, ...agentNames])], environment)
 }
 
 const agentListTimeoutMs = 15_000

@@ -21,15 +21,15 @@ import { listNodesWithoutLogin } from './format-status.ts'
 import type { HealthCheck, HealthCheckResult } from './health-check.ts'
 
 export function formatCheckTable(checkResults: readonly HealthCheckResult[], useColours: boolean): string {
-  const rows = checkResults.flatMap(check => {
-    const { id, healthy, saw, wanted, cause } = check
+  const tableRows = checkResults.flatMap(checkResult => {
+    const { id, healthy, saw, wanted, cause } = checkResult
     if (healthy) return [[colourize.green('healthy', useColours), id, saw]]
     return [
-      [formatState(check, useColours), id, saw + formatCauseSuffix(cause)],
+      [formatState(checkResult, useColours), id, saw + formatCauseSuffix(cause)],
       ['', '', `wanted: ${wanted}`],
     ]
   })
-  return formatTable(['', 'check', 'seen'], rows, [9, 20], useColours)
+  return formatTable(['', 'check', 'seen'], tableRows, [9, 20], useColours)
 }
 
 function formatState({ severity, unknown }: HealthCheckResult, useColours: boolean): string {
@@ -43,18 +43,18 @@ function formatState({ severity, unknown }: HealthCheckResult, useColours: boole
  */
 export function formatFailedChecksPage(
   checks: readonly HealthCheckResult[],
-  failOn: Severity,
+  failOnSeverity: Severity,
   useColours: boolean,
 ): string {
   const failed = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
-  const mergedFailures = [...Map.groupBy(failed, ({ saw }) => saw).values()].flatMap(([check, ...sameFindings]) =>
+  const mergedFailures = [...Map.groupBy(failed, ({ saw }) => saw).values()].flatMap(([check, ...sameTextChecks]) =>
     check
-      ? [{ ...check, saw: [check.saw, sameFindings.map(({ id }) => id).join(', ')].filter(Boolean).join('; also ') }]
+      ? [{ ...check, saw: [check.saw, sameTextChecks.map(({ id }) => id).join(', ')].filter(Boolean).join('; also ') }]
       : [],
   )
   return [
     ...(mergedFailures.length > 0 ? [formatCheckTable(mergedFailures, useColours), ''] : []),
-    ...formatAdviceForNonFatalFindings(mergedFailures, failOn, 'What to do about the others:'),
+    ...formatAdviceForNonFatalFindings(mergedFailures, failOnSeverity, 'What to do about the others:'),
     suggest`${checks.length - failed.length} of ${checks.length} checks passed. Why one matters:  dcosctl check --explain CHECK`,
   ].join('\n')
 }
@@ -65,13 +65,13 @@ const getSuggestions = ({ remedy, next }: HealthCheckResult): readonly Suggestio
 /** Returns suggestions for findings that don't fail the command, or nothing if there are none. */
 export function formatAdviceForNonFatalFindings(
   checkResults: readonly HealthCheckResult[],
-  failOn: Severity,
+  failOnSeverity: Severity,
   heading: string,
 ): readonly string[] {
-  const suggestions = checkResults.flatMap(check =>
-    isSeverityAtLeast(check.severity, failOn)
+  const suggestions = checkResults.flatMap(checkResult =>
+    isSeverityAtLeast(checkResult.severity, failOnSeverity)
       ? []
-      : getSuggestions(check).map(suggestion => prefixSuggestion(`${check.id}: `, suggestion)),
+      : getSuggestions(checkResult).map(suggestion => prefixSuggestion(`${checkResult.id}: `, suggestion)),
   )
   return suggestions.length > 0 ? [heading, ...formatBulletPoints(suggestions), ''] : []
 }
@@ -82,7 +82,7 @@ export function failedChecksError(
   checkResults: readonly HealthCheckResult[],
   failOn: Severity,
   extraSuggestions: readonly Suggestion[] = [],
-  commonReason?: string,
+  sharedFailureReason?: string,
   causes: readonly DiagnosedCause[] = [],
 ): DcosctlError | undefined {
   const failedChecks = checkResults.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, failOn))
@@ -92,7 +92,7 @@ export function failedChecksError(
   // Collect the suggested fixes. The set may be empty: a check that timed out has no suggestion.
   const fixes = uniqueSuggestions([
     ...listSuggestedCommandsForCauses(causes),
-    ...failedChecks.flatMap(check => (check.cause ? [] : getSuggestions(check))),
+    ...failedChecks.flatMap(failedCheck => (failedCheck.cause ? [] : getSuggestions(failedCheck))),
   ])
   // Drop suggestions to run the checks that the user has just run.
   const checkCommands = [shell`dcosctl check`, ...checkResults.map(({ id }) => shell`dcosctl check ${id}`)]
@@ -104,7 +104,7 @@ export function failedChecksError(
         ? `There is no login on ${formatShortList(noLoginNodes)}.`
         : [],
       fullDiskNodes.length > 0 ? `A disk is full on ${formatShortList([...new Set(fullDiskNodes)])}.` : [],
-      commonReason ?? [],
+      sharedFailureReason ?? [],
     ].flat(),
     state: 'Nothing was changed: checks only read.',
     next: nextSteps.length > 0 ? nextSteps : [suggest`see the whole cluster:  dcosctl status`],
@@ -112,10 +112,10 @@ export function failedChecksError(
 }
 
 /** Summarizes the failures. Checks that got no answer are counted separately from failed ones. */
-function summarizeFailures(cluster: string, results: readonly HealthCheckResult[], total: number): readonly string[] {
-  const joinCheckIds = (checks: readonly HealthCheckResult[]) => checks.map(({ id }) => id).join(', ')
-  const failed = results.filter(({ unknown }) => !unknown)
-  const open = results.filter(({ unknown }) => unknown)
+function summarizeFailures(cluster: string, failures: readonly HealthCheckResult[], total: number): readonly string[] {
+  const joinCheckIds = (checkResults: readonly HealthCheckResult[]) => checkResults.map(({ id }) => id).join(', ')
+  const failed = failures.filter(({ unknown }) => !unknown)
+  const open = failures.filter(({ unknown }) => unknown)
   return [
     failed.length > 0 ? `${failed.length} of ${total} checks failed on ${cluster}: ${joinCheckIds(failed)}.` : [],
     open.length > 0 ? `${open.length} of ${total} checks got no answer from ${cluster}: ${joinCheckIds(open)}.` : [],

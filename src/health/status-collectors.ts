@@ -23,9 +23,9 @@ export interface StatusCollector {
   collectWithProgress(ctx: ClusterContext): Promise<CollectedStatus>
 }
 
-const ofCluster = (status: ClusterStatus): CollectedStatus => ({
-  json: toStatusJson(status),
-  layOut: now => buildClusterStatusLayout(status, now),
+const ofCluster = (clusterStatus: ClusterStatus): CollectedStatus => ({
+  json: toStatusJson(clusterStatus),
+  layOut: now => buildClusterStatusLayout(clusterStatus, now),
 })
 
 export const dcosStatusCollector: StatusCollector = {
@@ -34,8 +34,8 @@ export const dcosStatusCollector: StatusCollector = {
 }
 
 const collectEnsemble: StatusCollector['collect'] = async (ctx, now, options) => {
-  const status = await getEnsembleStatus(ctx, now, options)
-  return { json: status, layOut: shownAt => buildEnsembleStatusLayout(status, shownAt) }
+  const ensembleStatus = await getEnsembleStatus(ctx, now, options)
+  return { json: ensembleStatus, layOut: shownAt => buildEnsembleStatusLayout(ensembleStatus, shownAt) }
 }
 
 export const ensembleStatusCollector: StatusCollector = {
@@ -67,10 +67,10 @@ const printDelayMs = 5000
  */
 async function getStatusWithProgress(ctx: ClusterContext): Promise<ClusterStatus> {
   const { fullStatus, soFar } = startStatusQuery(ctx)
-  const renderPartialPage = async (): Promise<string> => formatStatusPage(await soFar(), new Date())
+  const renderStatusSoFar = async (): Promise<string> => formatStatusPage(await soFar(), new Date())
   const restoreWaitIndicator = hideWaitIndicator()
   const progressTimer = canRedrawTerminal(process.stderr)
-    ? setInterval(async () => showTransientLines((await renderPartialPage()).split('\n')), redrawIntervalMs)
+    ? setInterval(async () => showTransientLines((await renderStatusSoFar()).split('\n')), redrawIntervalMs)
     : setTimeout(
         async () =>
           writeStderr(`${[...formatCauseLines((await soFar()).causes), 'Waiting for the rest …'].join('\n')}\n\n`),

@@ -9,10 +9,10 @@ import { getQueryValueIfAnswered } from './cluster-status.ts'
 import { getLockSummary } from './status-parts.ts'
 
 /** @param masterVersions the DC/OS versions of the masters, which decide what a backup can restore */
-export const queryCommonFacts = (ctx: ClusterContext, query: Query, masterVersions: Promise<readonly string[]>) => ({
+export const queryCommonFacts = (ctx: ClusterContext, query: Query, dcosVersions: Promise<readonly string[]>) => ({
   compared: query('compared', () => compareMemberZnodeCounts(ctx, listMasterNames(ctx))).then(getQueryValueIfAnswered),
   lock: query('lock', () => getLockSummary(ctx), shortMaxAgeMs),
-  backup: query('backup', () => getBackupStatus(ctx, masterVersions), longMaxAgeMs),
+  backup: query('backup', () => getBackupStatus(ctx, dcosVersions), longMaxAgeMs),
   stores: query('stores', () => getStoreHealthStatuses(ctx), longMaxAgeMs),
   nightly: query('nightly', () => getLocalScheduleStatus(ctx.file.cluster.name), longMaxAgeMs),
 })

@@ -9,8 +9,8 @@ import type { StatusLayout } from './status-layout.ts'
 /** How often the HTML page reloads itself, so that a wall display shows the latest file that cron wrote. */
 const reloadIntervalSeconds = 60
 
-export function renderStatusHtml(layout: StatusLayout, now: Date): string {
-  const { cluster, title, table, queryFailures, sections, causes, next } = layout
+export function renderStatusHtml(statusLayout: StatusLayout, now: Date): string {
+  const { cluster, title, table, queryFailures, sections, causes, next } = statusLayout
   const problemsHtml = [
     ...formatCauseSentences(causes).map(causeSentence => html`<p class="bad"><b>${causeSentence}</b></p>`),
     ...listClues(causes).map(([clueHeading, clueLines]) => html`<p>${clueHeading}</p>${htmlList(clueLines)}`),
@@ -25,7 +25,7 @@ ${problemsHtml.length > 0 ? html`<div class="box bad">${problemsHtml}</div>` : h
 ${htmlTable(table.head, table.rows)}
 ${queryFailures.length > 0 ? html`<div class="box bad">${htmlList(queryFailures)}</div>` : ''}
 <h2>Cluster</h2>
-${htmlDefinitionList(sections.filter(([, paragraphs]) => paragraphs.length > 0))}`,
+${htmlDefinitionList(sections.filter(([, sectionParagraphs]) => sectionParagraphs.length > 0))}`,
     reloadIntervalSeconds,
   )
 }

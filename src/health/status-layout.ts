@@ -34,15 +34,15 @@ export interface StatusLayout extends Pick<ClusterStatus, 'cluster' | 'causes' |
   readonly sections: readonly Section[]
 }
 
-export function buildClusterStatusLayout(status: ClusterStatus, now: Date): StatusLayout {
-  const { cluster, masters, lostLogs, causes, next } = status
+export function buildClusterStatusLayout(clusterStatus: ClusterStatus, now: Date): StatusLayout {
+  const { cluster, masters, lostLogs, causes, next } = clusterStatus
   // If no master can be asked, every part fails for the reason that stands at the top.
-  const isLockedOut = masters.every(({ name }) => listNodesWithoutLogin(causes).includes(name))
-  const shortenError = <T>(queryResult: QueryResult<T>): QueryResult<T> =>
-    isLockedOut && 'trouble' in queryResult ? { ...queryResult, trouble: 'no master can be asked' } : queryResult
-  const agentsResult = shortenError(status.agents)
-  const appsResult = shortenError(status.apps)
-  const lockResult = shortenError(status.lock)
+  const noMasterHasLogin = masters.every(({ name }) => listNodesWithoutLogin(causes).includes(name))
+  const shortenErrorIfNoLogin = <T>(queryResult: QueryResult<T>): QueryResult<T> =>
+    noMasterHasLogin && 'trouble' in queryResult ? { ...queryResult, trouble: 'no master can be asked' } : queryResult
+  const agentsResult = shortenErrorIfNoLogin(clusterStatus.agents)
+  const appsResult = shortenErrorIfNoLogin(clusterStatus.apps)
+  const lockResult = shortenErrorIfNoLogin(clusterStatus.lock)
   const masterRows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
     name,
     address,
@@ -64,20 +64,20 @@ export function buildClusterStatusLayout(status: ClusterStatus, now: Date): Stat
       ['Mesos', lostLogs.length > 0 ? [describeLostReplicatedLogs(lostLogs)] : []],
       ['Agents', formatQueryResult(agentsResult, formatAgentsSummary, now)],
       ['Apps', formatQueryResult(appsResult, formatAppsSummary, now)],
-      ...listSharedSections({ ...status, lock: lockResult }, [], now),
+      ...listSharedSections({ ...clusterStatus, lock: lockResult }, [], now),
     ],
   }
 }
 
-export function buildEnsembleStatusLayout(status: EnsembleStatus, now: Date): StatusLayout {
-  const { cluster, members, stores, causes, next } = status
+export function buildEnsembleStatusLayout(ensembleStatus: EnsembleStatus, now: Date): StatusLayout {
+  const { cluster, members, stores, causes, next } = ensembleStatus
   const rows = members.map(({ name, address, server }) =>
     'value' in server
       ? [name, address, server.value.mode, server.value.version ?? '?', server.value.zxid]
       : [name, address, server.lacksQuorum ? 'no quorum' : server.isDown ? 'down' : '?', '', ''],
   )
   const noLoginNodes = listNodesWithoutLogin(causes)
-  const storeProblems = listStoreProblems(stores).map(({ says }) => says)
+  const storeProblemMessages = listStoreProblems(stores).map(({ says }) => says)
   return {
     cluster,
     causes,
@@ -87,20 +87,20 @@ export function buildEnsembleStatusLayout(status: EnsembleStatus, now: Date): St
     queryFailures: members.flatMap(({ name, server }) =>
       'value' in server || noLoginNodes.includes(name) ? [] : [withoutLineBreaks(server.trouble)],
     ),
-    sections: listSharedSections(status, storeProblems, now),
+    sections: listSharedSections(ensembleStatus, storeProblemMessages, now),
   }
 }
 
 function listSharedSections(
   status: ClusterStatus | EnsembleStatus,
-  storeProblems: readonly string[],
+  storeProblemMessages: readonly string[],
   now: Date,
 ): readonly Section[] {
   const { lock, stores, nightly, checks } = status
   return [
     ['Run', formatQueryResult(lock, lockHolderText => [lockHolderText ?? 'none'], now)],
     ['Backup', formatStatusBackupSection(status, now)],
-    ['Stores', [...formatStoreStates(stores, now), ...storeProblems]],
+    ['Stores', [...formatStoreStates(stores, now), ...storeProblemMessages]],
     ['Nightly', formatQueryResult(nightly, formatScheduleStatus, now)],
     ['Checks', checks ? formatQueryResult(checks, checksSummary => formatChecksSummary(checksSummary, now), now) : []],
   ]

@@ -15,11 +15,11 @@ export interface StatusPageBlock {
   readonly minLines: number
 }
 
-export const formatStatusPage = (status: ClusterStatus, now: Date): string =>
-  formatStatusLayout(buildClusterStatusLayout(status, now))
+export const formatStatusPage = (clusterStatus: ClusterStatus, now: Date): string =>
+  formatStatusLayout(buildClusterStatusLayout(clusterStatus, now))
 
-export const formatStatusLayout = (layout: StatusLayout): string =>
-  buildStatusBlocks(layout, [`${layout.cluster.name} (${layout.cluster.id})`, ''])
+export const formatStatusLayout = (statusLayout: StatusLayout): string =>
+  buildStatusBlocks(statusLayout, [`${statusLayout.cluster.name} (${statusLayout.cluster.id})`, ''])
     .flatMap(({ lines }) => lines)
     .join('\n')
 
@@ -45,8 +45,8 @@ export function buildStatusBlocks(
 }
 
 function fixedBlock(unwrappedLines: readonly string[]): StatusPageBlock {
-  const lines = unwrappedLines.flatMap(line => wrapWithoutBreakingCommand(line))
-  return { lines, minLines: unwrappedLines.length }
+  const wrappedLines = unwrappedLines.flatMap(unwrappedLine => wrapWithoutBreakingCommand(unwrappedLine))
+  return { lines: wrappedLines, minLines: unwrappedLines.length }
 }
 
 const shrinkableBlock = (lines: readonly string[]): StatusPageBlock => ({

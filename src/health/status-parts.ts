@@ -24,38 +24,38 @@ import { findStuckDeployments } from './stuck-deployments.ts'
 export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSummary> {
   const agents = await discoverAgents(ctx)
   const sortedAgents = agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const listNamesWith = (wantedStatus: AgentStatus) =>
+  const listAgentsWithStatus = (wantedStatus: AgentStatus) =>
     sortedAgents.flatMap(({ name, standing }) => (standing === wantedStatus ? [name] : []))
-  const agentListing = await fetchAgents(ctx)
-  const unreachableAgents = agentListing.unreachable > 0 ? await findUnreachableAgents(ctx) : []
-  const registeredNames = agents.map(({ name }) => name)
-  const absentNames = listUnregisteredAgents(ctx, registeredNames)
+  const mesosAgentListing = await fetchAgents(ctx)
+  const unreachableAgents = mesosAgentListing.unreachable > 0 ? await findUnreachableAgents(ctx) : []
+  const registeredAgentNames = agents.map(({ name }) => name)
+  const absentNames = listUnregisteredAgents(ctx, registeredAgentNames)
   const maintenanceMachines = absentNames.length > 0 ? await findAgentsInMaintenance(ctx) : []
-  const inMaintenance = absentNames.filter(absentName => maintenanceMachines.some(({ node }) => node === absentName))
-  const unlistedNames = absentNames.filter(absentName => !inMaintenance.includes(absentName))
-  const refusedAgents = await findRefusedAgents(ctx, [...listNamesWith('not active'), ...unlistedNames])
+  const maintenanceNames = absentNames.filter(absentName => maintenanceMachines.some(({ node }) => node === absentName))
+  const missingAgents = absentNames.filter(absentName => !maintenanceNames.includes(absentName))
+  const refusedAgents = await findRefusedAgents(ctx, [...listAgentsWithStatus('not active'), ...missingAgents])
   // Skip inactive agents without a version: they are already reported as inactive.
   const countedAgents = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
-  const agentsByVersion = Map.groupBy(countedAgents, ({ version }) => version ?? 'unknown')
-  const activeNames = new Set(listNamesWith('active'))
+  const agentsByMesosVersion = Map.groupBy(countedAgents, ({ version }) => version ?? 'unknown')
+  const activeAgentNames = new Set(listAgentsWithStatus('active'))
   return {
-    active: listNamesWith('active').length,
-    inactive: listNamesWith('not active'),
-    missing: unlistedNames.filter(name => !unreachableAgents.some(({ host }) => 'node' in host && host.node === name)),
-    twice: listNamesWith('not active').filter(inactiveName => activeNames.has(inactiveName)),
-    inMaintenance,
+    active: listAgentsWithStatus('active').length,
+    inactive: listAgentsWithStatus('not active'),
+    missing: missingAgents.filter(name => !unreachableAgents.some(({ host }) => 'node' in host && host.node === name)),
+    twice: listAgentsWithStatus('not active').filter(inactiveAgentName => activeAgentNames.has(inactiveAgentName)),
+    inMaintenance: maintenanceNames,
     unreachable: unreachableAgents,
     refused: refusedAgents.map(({ why }) => why),
     refusals: refusedAgents,
     deactivated: sortedAgents.filter(isAgentDeactivated).map(({ name, standing }) => ({ name, standing })),
-    mesos: Object.fromEntries([...agentsByVersion].map(([mesosVersion, agents]) => [mesosVersion, agents.length])),
-    used: agentListing.used,
+    mesos: Object.fromEntries([...agentsByMesosVersion].map(([mesosVersion, agents]) => [mesosVersion, agents.length])),
+    used: mesosAgentListing.used,
   }
 }
 
 export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> {
-  const [appStatuses, runningDeployments] = await queryNodesUntilOneAnswers(listMasterNames(ctx), master => {
-    const marathonClient = createNodeServiceHttpClient(ctx, master, 'marathon')
+  const [appStatuses, runningDeployments] = await queryNodesUntilOneAnswers(listMasterNames(ctx), masterName => {
+    const marathonClient = createNodeServiceHttpClient(ctx, masterName, 'marathon')
     return Promise.all([fetchAppStatuses(marathonClient), fetchDeployments(marathonClient)])
   })
   const unhealthyApps = appStatuses.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
@@ -64,7 +64,7 @@ export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> 
     all: appStatuses.length - podCount,
     pods: podCount,
     unhealthy: unhealthyApps.map(({ id }) => id).toSorted(),
-    runningTasks: appStatuses.reduce((sum, { tasksRunning }) => sum + tasksRunning, 0),
+    runningTasks: appStatuses.reduce((runningTaskTotal, { tasksRunning }) => runningTaskTotal + tasksRunning, 0),
     stuck: await findStuckDeployments(ctx, runningDeployments),
     deploying: {
       deployments: runningDeployments.length,
@@ -84,8 +84,8 @@ export async function getFrameworksSummary(
   const frameworks = await findRegisteredFrameworks(ctx)
   if (countGhostTasks(getQueryValueIfAnswered(await pendingAppsResult), frameworks) === 0) return { frameworks }
   await pause(taskUpdateMs)
-  const [refetchedFrameworks, refetchedApps] = await Promise.all([findRegisteredFrameworks(ctx), getAppsSummary(ctx)])
-  return { frameworks: refetchedFrameworks, apps: { value: refetchedApps } }
+  const [refetchedFrameworks, newAppsSummary] = await Promise.all([findRegisteredFrameworks(ctx), getAppsSummary(ctx)])
+  return { frameworks: refetchedFrameworks, apps: { value: newAppsSummary } }
 }
 
 /** Loads the code that describes runs only if there is one. */

@@ -43,7 +43,7 @@ export async function getClusterStatus(
   const { cluster, schedule, store } = ctx.file
   const leaderAddress = query('leader of Marathon', () => fetchMarathonLeaderAddress(ctx)).then(getQueryValueIfAnswered)
   const pendingMasterRows = Promise.all(ctx.file.masters.map(master => queryMaster(ctx, query, master, leaderAddress)))
-  const masterVersions = pendingMasterRows.then(masterRows =>
+  const masterDcosVersions = pendingMasterRows.then(masterRows =>
     [...new Set(masterRows.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))]
       .filter(isKnown)
       .toSorted(),
@@ -52,14 +52,14 @@ export async function getClusterStatus(
   const areServicesHealthy = options.checkMode === 'all' && pendingMasterRows.then(areMastersHealthy)
   const agentsPromise = query('agents', () => getAgentsSummary(ctx))
   const appsPromise = query('apps', () => getAppsSummary(ctx))
-  const commonFacts = queryCommonFacts(ctx, query, masterVersions)
+  const commonFactPromises = queryCommonFacts(ctx, query, masterDcosVersions)
   const completeDiagnosis = startChecksForDiagnosis(ctx, query, diagnoseCluster, options)
   const backupRecordPath = getLastBackupRecordPath(process.env, cluster.name)
-  const facts = await awaitFields({
-    ...commonFacts,
+  const collectedFacts = await awaitFields({
+    ...commonFactPromises,
     frameworksSummary: query('frameworks', () => getFrameworksSummary(ctx, appsPromise)).then(getQueryValueIfAnswered),
     unhealthyEtcd: query('etcd', () => findMasterWithUnhealthyEtcd(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
-    leftovers: queryLeftovers(ctx, query, commonFacts.lock),
+    leftovers: queryLeftovers(ctx, query, commonFactPromises.lock),
     tree: query('tree', () => readLiveZnodeTreeSize(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
     lastTry: query('last try', () => readLastBackupRecord(backupRecordPath, cluster.id)).then(getQueryValueIfAnswered),
     lostLogs: query('lost logs', () => findMastersWithLostReplicatedLogs(ctx)).then(getQueryValueIfAnswered),
@@ -71,7 +71,7 @@ export async function getClusterStatus(
       areServicesHealthy,
     ),
   })
-  const { frameworksSummary, lostLogs = [], backup, stores, nightly, lock, compared, unhealthyEtcd } = facts
+  const { frameworksSummary, lostLogs = [], backup, stores, nightly, lock, compared, unhealthyEtcd } = collectedFacts
   const queryResults = {
     cluster,
     masters: await pendingMasterRows,
@@ -81,18 +81,18 @@ export async function getClusterStatus(
     backup,
     stores,
     nightly,
-    lock: mapQueryResult(lock, lockHolder => lockHolder?.says ?? null),
+    lock: mapQueryResult(lock, lockSummary => lockSummary?.says ?? null),
   }
   const { run, activeRunName } = getQueryValueIfAnswered(lock) ?? {}
   const diagnosis = await completeDiagnosis({
     ...queryResults,
-    ...facts.evidence,
-    ...facts.leftovers,
-    ...facts.tree,
+    ...collectedFacts.evidence,
+    ...collectedFacts.leftovers,
+    ...collectedFacts.tree,
     frameworks: frameworksSummary?.frameworks,
     unhealthyEtcdNode: unhealthyEtcd,
     memberComparison: compared,
-    lastTry: facts.lastTry?.ended,
+    lastTry: collectedFacts.lastTry?.ended,
     run,
     activeRunName,
     localHost: { hostName: hostname(), backupCron: schedule.cron, hasBackupStore: store !== undefined },
@@ -109,13 +109,13 @@ async function queryLeftovers(
 ): Promise<Pick<ClusterEvidence, 'steps' | 'behind'>> {
   const findAgentLeftovers = async () =>
     findRunningStepsAndOutdatedAgents(ctx, getQueryValueIfAnswered(await lockPromise)?.agents ?? [])
-  const [agentLeftovers, ...masterStepResults] = await Promise.all([
+  const [agentFindingsResult, ...masterStepResults] = await Promise.all([
     queryFact('leftovers', findAgentLeftovers, longMaxAgeMs),
     ...listMasterNames(ctx).map(masterName =>
       queryFact(`steps ${masterName}`, () => findRunningStepsOnMaster(ctx, masterName), shortMaxAgeMs),
     ),
   ])
-  const { steps = [], behind } = getQueryValueIfAnswered(agentLeftovers) ?? {}
+  const { steps = [], behind } = getQueryValueIfAnswered(agentFindingsResult) ?? {}
   return { steps: [...masterStepResults.flatMap(answer => getQueryValueIfAnswered(answer) ?? []), ...steps], behind }
 }
 
@@ -130,12 +130,12 @@ async function queryEvidence(
   const taskFailures = queryFact('task failures', async () => collectTaskFailures(ctx, await apps), shortMaxAgeMs).then(
     getQueryValueIfAnswered,
   )
-  const inspectAgents = async () => collectAgentEvidence(ctx, await agentsPromise, await apps, await taskFailures)
-  const inspectMaster = (masterName: NodeName) =>
+  const gatherAgentEvidence = async () => collectAgentEvidence(ctx, await agentsPromise, await apps, await taskFailures)
+  const queryMasterEvidence = (masterName: NodeName) =>
     queryFact(`evidence ${masterName}`, () => collectNodeEvidence(ctx, masterName, areServicesHealthy), shortMaxAgeMs)
   const [agentEvidence = [], ...masterEvidence] = await Promise.all([
-    queryFact('agent evidence', inspectAgents, longMaxAgeMs).then(getQueryValueIfAnswered),
-    ...listMasterNames(ctx).map(async masterName => [masterName, await inspectMaster(masterName)] as const),
+    queryFact('agent evidence', gatherAgentEvidence, longMaxAgeMs).then(getQueryValueIfAnswered),
+    ...listMasterNames(ctx).map(async masterName => [masterName, await queryMasterEvidence(masterName)] as const),
   ])
   return { nodes: new Map([...masterEvidence, ...agentEvidence]), taskFailures: await taskFailures }
 }
@@ -148,29 +148,29 @@ async function queryMaster(
   { name, address }: Pick<MasterStatusRow, 'name' | 'address'>,
   marathonLeaderAddress: Promise<string | undefined>,
 ): Promise<MasterStatusRow> {
-  const [versionResult, zookeeperResult, mesosResult, marathonPing] = await Promise.all([
+  const [dcosVersionResult, zookeeperModeResult, mesosHealthResult, marathonPingResult] = await Promise.all([
     query(`version ${name}`, async () => (await fetchNodeStatus(ctx, name)).version ?? unknownVersion, shortMaxAgeMs),
     query(`zookeeper ${name}`, async () => (await fetchZookeeperStateEvenIfReadOnly(ctx, name)).mode),
     query(`mesos ${name}`, () => getMasterHealth(ctx, name)),
     query(`marathon ${name}`, () => pingMarathonOnNode(ctx, name)),
   ])
   const isMarathonLeader = (await marathonLeaderAddress) === address
-  const mesosState = getQueryValueIfAnswered(mesosResult)?.standing
+  const mesosState = getQueryValueIfAnswered(mesosHealthResult)?.standing
   return {
     name,
     address,
-    version: versionResult,
-    leads: listServicesLedByMaster(getQueryValueIfAnswered(zookeeperResult), mesosState, isMarathonLeader),
-    zookeeper: zookeeperResult,
-    mesos: mapQueryResult(mesosResult, mesosHealth => getMesosMasterState(mesosHealth, ctx.file.masters.length)),
-    marathon: mapQueryResult(marathonPing, () => (isMarathonLeader ? 'leading' : 'standby')),
+    version: dcosVersionResult,
+    leads: listServicesLedByMaster(getQueryValueIfAnswered(zookeeperModeResult), mesosState, isMarathonLeader),
+    zookeeper: zookeeperModeResult,
+    mesos: mapQueryResult(mesosHealthResult, mesosHealth => getMesosMasterState(mesosHealth, ctx.file.masters.length)),
+    marathon: mapQueryResult(marathonPingResult, () => (isMarathonLeader ? 'leading' : 'standby')),
   }
 }
 
-const isKnown = (version: string): boolean => version !== unknownVersion
+const isKnown = (dcosVersion: string): boolean => dcosVersion !== unknownVersion
 
-function getMesosMasterState(health: MasterHealth, masterCount: number): MesosMasterState {
-  const { standing, recovered } = health
-  if (standing === 'leading' && hasLostReplicatedLogQuorum(health, masterCount)) return 'leading-without-quorum'
+function getMesosMasterState(masterHealth: MasterHealth, masterCount: number): MesosMasterState {
+  const { standing, recovered } = masterHealth
+  if (standing === 'leading' && hasLostReplicatedLogQuorum(masterHealth, masterCount)) return 'leading-without-quorum'
   return recovered || standing === 'elected-not-recovered' ? standing : `${standing}-not-recovered`
 }

@@ -21,10 +21,10 @@ interface NodeWithStatus {
 }
 
 /** Returns the status of each node. Nodes that don't answer are skipped; other parts of `status` report them. */
-async function queryNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly NodeWithStatus[]> {
-  const nodeStatuses = await mapParallel(nodes, maxParallelNodes, async node => {
-    const status = await fetchNodeStatus(ctx, node).catch(() => undefined)
-    return status ? [{ node, status }] : []
+async function queryNodes(ctx: ClusterContext, nodeNames: readonly NodeName[]): Promise<readonly NodeWithStatus[]> {
+  const nodeStatuses = await mapParallel(nodeNames, maxParallelNodes, async node => {
+    const nodeStatus = await fetchNodeStatus(ctx, node).catch(() => undefined)
+    return nodeStatus ? [{ node, status: nodeStatus }] : []
   })
   return nodeStatuses.flat()
 }
@@ -33,15 +33,15 @@ async function findStepsOn(
   ctx: ClusterContext,
   nodeStatuses: readonly NodeWithStatus[],
 ): Promise<readonly RunningStepWithNode[]> {
-  const busyNodes = nodeStatuses.flatMap(({ node, status }) => (status.hasOpenStep ? [node] : []))
-  return (await findRunningSteps(ctx, busyNodes)).steps
+  const nodesWithOpenStep = nodeStatuses.flatMap(({ node, status }) => (status.hasOpenStep ? [node] : []))
+  return (await findRunningSteps(ctx, nodesWithOpenStep)).steps
 }
 
 /** Finds running steps on one master. Each is queried separately, so that a hung master doesn't hide the others. */
 export const findRunningStepsOnMaster = async (
   ctx: ClusterContext,
-  master: NodeName,
-): Promise<readonly RunningStepWithNode[]> => findStepsOn(ctx, await queryNodes(ctx, [master]))
+  masterName: NodeName,
+): Promise<readonly RunningStepWithNode[]> => findStepsOn(ctx, await queryNodes(ctx, [masterName]))
 
 const maxAgents = 50
 
@@ -73,10 +73,10 @@ function findOutdatedAgents(
   agentStatuses: readonly NodeWithStatus[],
   masterStatuses: readonly NodeWithStatus[],
 ): RunningStepsAndOutdatedAgents['behind'] {
-  const masterStatus = masterStatuses[0]?.status
+  const firstMasterStatus = masterStatuses[0]?.status
   const matchesFirstMaster = ({ status }: NodeWithStatus) =>
-    status.version === masterStatus?.version && status.packages === masterStatus?.packages
-  const masterVersion = masterStatus?.version
+    status.version === firstMasterStatus?.version && status.packages === firstMasterStatus?.packages
+  const masterVersion = firstMasterStatus?.version
   if (masterVersion === undefined || !masterStatuses.every(matchesFirstMaster)) return []
   return agentStatuses
     .filter(agentStatus => !matchesFirstMaster(agentStatus) && !agentStatus.status.brokenSwap)

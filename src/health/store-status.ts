@@ -26,11 +26,11 @@ export function formatStatusBackupSection(
   const mainStoreLines = formatQueryResult(backup, backupStatus => formatBackupStatus(backupStatus, now), now)
   const { name, newest } = (stores && getQueryValueIfAnswered(stores))?.find(({ hasLatest }) => hasLatest) ?? {}
   if (!newest) return mainStoreLines
-  const [firstLine, ...otherLines] = mainStoreLines
+  const [firstMainStoreLine, ...otherMainStoreLines] = mainStoreLines
   return [
     `${newest.backup}, ${formatAge(newest.finished, now)} old, in store ${name}`,
-    `In ${mainStoreName}: ${firstLine}`,
-    ...otherLines,
+    `In ${mainStoreName}: ${firstMainStoreLine}`,
+    ...otherMainStoreLines,
   ]
 }
 
@@ -39,8 +39,8 @@ export function formatStoreStates(storesResult: ClusterQueryResults['stores'], n
   const storeStatuses = (storesResult && getQueryValueIfAnswered(storesResult)) ?? []
   if (storeStatuses.length === 1 && storeStatuses[0]?.problem?.kind !== 'lost') return []
   return storeStatuses.map(({ name, newest, problem }) => {
-    const backupText = newest ? `${newest.backup}, ${formatAge(newest.finished, now)} old` : 'no good backup'
+    const newestBackupText = newest ? `${newest.backup}, ${formatAge(newest.finished, now)} old` : 'no good backup'
     if (problem?.kind === 'unreachable') return `${name}: can't be read`
-    return `${name}: ${backupText}${problem ? (problem.kind === 'lost' ? '; HAS LOST A BACKUP' : '; lacks the newest') : ''}`
+    return `${name}: ${newestBackupText}${problem ? (problem.kind === 'lost' ? '; HAS LOST A BACKUP' : '; lacks the newest') : ''}`
   })
 }

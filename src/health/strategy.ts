@@ -25,7 +25,7 @@ interface HealthStrategy {
     checkResults: readonly HealthCheckResult[],
   ): Promise<[advice: readonly Suggestion[], reason: string | undefined]>
   /** Returns the lines below the table of a `check` that passed. */
-  formatWarnings(checkResults: readonly HealthCheckResult[], failOn: Severity): Promise<readonly string[]>
+  formatWarnings(checkResults: readonly HealthCheckResult[], failOnSeverity: Severity): Promise<readonly string[]>
 }
 
 /** Each query reports a failed login itself. */
@@ -42,7 +42,7 @@ const dcosHealth: HealthStrategy = {
   loadStatusCollector: async () => (await import('./status-collectors.ts')).dcosStatusCollector,
   recordMetrics: async (ctx, environment) =>
     (await import('./record-metrics.ts')).recordMetricsAndFreeSpace(ctx, environment),
-  withGauges: async history => (await import('./gauges.ts')).addPrometheusGaugeCollection(history),
+  withGauges: async checkHistory => (await import('./gauges.ts')).addPrometheusGaugeCollection(checkHistory),
   async explainFailures(ctx, checkResults) {
     const { explainStrictModeFailures, suggestZookeeperRebuild } = await import('./explain-failures.ts')
     return Promise.all([suggestZookeeperRebuild(ctx, checkResults), explainStrictModeFailures(ctx, checkResults)])
@@ -54,10 +54,10 @@ const ensembleHealth: HealthStrategy = {
   startLogins: ctx => startMasterLogins(ctx, 0),
   loadStatusCollector: async () => (await import('./status-collectors.ts')).ensembleStatusCollector,
   recordMetrics: async () => {},
-  withGauges: async history => ({ history, gauges: [] }),
+  withGauges: async checkHistory => ({ history: checkHistory, gauges: [] }),
   explainFailures: async () => [[], undefined],
-  formatWarnings: async (checkResults, failOn) =>
-    (await import('./report.ts')).formatAdviceForNonFatalFindings(checkResults, failOn, '\nWhat to do:'),
+  formatWarnings: async (checkResults, failOnSeverity) =>
+    (await import('./report.ts')).formatAdviceForNonFatalFindings(checkResults, failOnSeverity, '\nWhat to do:'),
 }
 
 export const getHealthStrategyForClusterKind = ({ file }: ClusterContext): HealthStrategy =>

@@ -21,20 +21,20 @@ export async function findStuckDeployments(
   ctx: ClusterContext,
   deployments: readonly MarathonDeployment[],
 ): Promise<readonly StuckDeployment[]> {
-  const maxAgeMs = (ctx.file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
-  const overdueDeployments = deployments.filter(({ version }) => Date.now() - Date.parse(version ?? '') > maxAgeMs)
-  const [oldestStartTime] = overdueDeployments.flatMap(({ version }) => version ?? []).toSorted()
-  if (oldestStartTime === undefined) return []
+  const stuckAfterMs = (ctx.file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
+  const overdueDeployments = deployments.filter(({ version }) => Date.now() - Date.parse(version ?? '') > stuckAfterMs)
+  const [oldestStartIsoTime] = overdueDeployments.flatMap(({ version }) => version ?? []).toSorted()
+  if (oldestStartIsoTime === undefined) return []
   const [waitingDeployments, lastGoodBackup] = await Promise.all([
     findMarathonLeader(ctx).then(
       ({ marathon }) => findWaitingDeployments(marathon, overdueDeployments),
       () => [],
     ),
-    findLastBackupBefore(ctx, oldestStartTime),
+    findLastBackupBefore(ctx, oldestStartIsoTime),
   ])
-  return overdueDeployments.map(({ id, version: since = oldestStartTime, affectedApps, affectedPods }) => ({
+  return overdueDeployments.map(({ id, version: startedAt = oldestStartIsoTime, affectedApps, affectedPods }) => ({
     id,
-    since,
+    since: startedAt,
     apps: [...affectedApps, ...affectedPods],
     why: waitingDeployments.find(waitingDeployment => waitingDeployment.id === id)?.waitReason,
     lastGoodBackup,

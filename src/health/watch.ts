@@ -43,22 +43,22 @@ export async function watchStatus(
   const screen = openFullScreenDisplay(terminal)
   let lastStatus: CollectedStatus | undefined
 
-  const draw = () =>
+  const drawStatusPage = () =>
     screen.draw(formatWatchPage(ctx.file.cluster.name, lastStatus, { now: new Date(), intervalSeconds }, terminal.rows))
-  terminal.on('resize', draw)
+  terminal.on('resize', drawStatusPage)
   try {
-    draw()
+    drawStatusPage()
     while (!stopSignal.aborted) {
-      const intervalPause = pause(intervalMs, undefined, { signal: stopSignal }).catch(() => undefined)
+      const refreshDelayPromise = pause(intervalMs, undefined, { signal: stopSignal }).catch(() => undefined)
       const collectedStatus = (await awaitUnlessAborted(collectStatus(new Date()), stopSignal))?.value
       if (!collectedStatus) break
       lastStatus = collectedStatus
-      draw()
-      await intervalPause
+      drawStatusPage()
+      await refreshDelayPromise
     }
     return lastStatus
   } finally {
-    terminal.off('resize', draw)
+    terminal.off('resize', drawStatusPage)
     screen.close()
     off() // Stop handling interrupts, so that a second Ctrl-C kills the process if connections don't close.
   }
@@ -66,17 +66,17 @@ export async function watchStatus(
 
 function formatWatchPage(
   clusterName: string,
-  status: CollectedStatus | undefined,
+  collectedStatus: CollectedStatus | undefined,
   { now, intervalSeconds }: { readonly now: Date; readonly intervalSeconds: number },
   terminalHeight: number,
 ): readonly string[] {
   const clockText = `${now.toISOString().slice(11, 19)} UTC`
-  const refreshText = `every ${intervalSeconds} s, Ctrl-C to quit`
-  const headerLines = [`${clusterName}, ${clockText}`.padEnd(defaultWrapColumns - refreshText.length) + refreshText, '']
+  const refreshHint = `every ${intervalSeconds} s, Ctrl-C to quit`
+  const headerLines = [`${clusterName}, ${clockText}`.padEnd(defaultWrapColumns - refreshHint.length) + refreshHint, '']
   return [
     ...headerLines,
-    ...(status
-      ? fitBlocksToHeight(buildStatusBlocks(status.layOut(now)), terminalHeight - headerLines.length)
+    ...(collectedStatus
+      ? fitBlocksToHeight(buildStatusBlocks(collectedStatus.layOut(now)), terminalHeight - headerLines.length)
       : ['Asking the cluster …']),
   ]
 }

@@ -16,9 +16,9 @@ export const znodesLostCauseId = 'znodes-lost'
  * Returns the znode count and zxid of the server with the most znodes. A loss on a single server is reported as a
  * disagreement instead.
  */
-export function getLargestZnodeTreeSize(servers: readonly ZookeeperServerState[]): ZnodeTreeSize {
-  const [largestServer] = servers.toSorted((a, b) => (b.znodes ?? 0) - (a.znodes ?? 0))
-  return largestServer ? { znodes: largestServer.znodes, zxid: formatHex(largestServer.zxid) } : {}
+export function getLargestZnodeTreeSize(serverStates: readonly ZookeeperServerState[]): ZnodeTreeSize {
+  const [serverWithMostZnodes] = serverStates.toSorted((a, b) => (b.znodes ?? 0) - (a.znodes ?? 0))
+  return serverWithMostZnodes ? { znodes: serverWithMostZnodes.znodes, zxid: formatHex(serverWithMostZnodes.zxid) } : {}
 }
 
 /** Returns the current size of the tree, ignoring servers that don't answer. */
@@ -38,24 +38,24 @@ const lossThreshold = { share: 0.3, minCount: 100 }
  * zxid also counts: the zxid normally only grows, even across a restore.
  */
 export function describeZnodeLoss(
-  liveSize: ZnodeTreeSize,
-  backupSize: BackedUpZnodeTreeSize | null | undefined,
+  liveTree: ZnodeTreeSize,
+  backedUpTree: BackedUpZnodeTreeSize | null | undefined,
 ): readonly CauseFoundByRule[] {
-  if (liveSize.znodes === undefined || backupSize?.znodes === undefined) return []
-  const hasLostMany =
-    backupSize.znodes - liveSize.znodes >= Math.max(lossThreshold.minCount, backupSize.znodes * lossThreshold.share)
+  if (liveTree.znodes === undefined || backedUpTree?.znodes === undefined) return []
+  const hasLostManyZnodes =
+    backedUpTree.znodes - liveTree.znodes >= Math.max(lossThreshold.minCount, backedUpTree.znodes * lossThreshold.share)
   const isZxidLower =
-    liveSize.zxid !== undefined && backupSize.zxid !== undefined && BigInt(liveSize.zxid) < BigInt(backupSize.zxid)
-  if (!hasLostMany && !(isZxidLower && exceedsShrinkLimit(liveSize.znodes, backupSize.znodes))) return []
-  const countsText = `ZooKeeper has ${liveSize.znodes} znodes; at ${formatUtcMinute(backupSize.finished)} it had ${backupSize.znodes}.`
-  const zxidText = ` Its zxid is lower than in backup ${backupSize.backup} (${liveSize.zxid}, was ${backupSize.zxid}): it may have come back empty.`
+    liveTree.zxid !== undefined && backedUpTree.zxid !== undefined && BigInt(liveTree.zxid) < BigInt(backedUpTree.zxid)
+  if (!hasLostManyZnodes && !(isZxidLower && exceedsShrinkLimit(liveTree.znodes, backedUpTree.znodes))) return []
+  const znodeCountsText = `ZooKeeper has ${liveTree.znodes} znodes; at ${formatUtcMinute(backedUpTree.finished)} it had ${backedUpTree.znodes}.`
+  const lowerZxidText = ` Its zxid is lower than in backup ${backedUpTree.backup} (${liveTree.zxid}, was ${backedUpTree.zxid}): it may have come back empty.`
   return [
     {
-      says: isZxidLower ? countsText + zxidText : countsText,
+      says: isZxidLower ? znodeCountsText + lowerZxidText : znodeCountsText,
       next: [
-        suggest`see what is missing:  dcosctl backup diff ${backupSize.backup}`,
+        suggest`see what is missing:  dcosctl backup diff ${backedUpTree.backup}`,
         ...(isZxidLower
-          ? [suggest`see what a restore would do:  dcosctl restore ${backupSize.backup} --only zookeeper --plan`]
+          ? [suggest`see what a restore would do:  dcosctl restore ${backedUpTree.backup} --only zookeeper --plan`]
           : []),
         suggest`or, if that is meant, take a backup:  dcosctl backup`,
       ],

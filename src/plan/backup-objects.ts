@@ -125,5 +125,5 @@ export const backupObjectKinds = [
 ] as const
 
 /** True for the objects that hold ZooKeeper's tree: its files, or a copy through its API. */
-export const isZookeeperObjectKind = (kind: string): boolean =>
-  kind === 'zookeeper-files' || kind === 'zookeeper-znodes'
+export const isZookeeperObjectKind = (backupObjectKind: string): boolean =>
+  backupObjectKind === 'zookeeper-files' || backupObjectKind === 'zookeeper-znodes'

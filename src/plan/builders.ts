@@ -4,38 +4,38 @@ import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { Gate, GateTiming, Lane, LanePart, NodeName, PlanPart, RollingPart, Stage, Step } from './types.ts'
 
-export const step = (id: string, title: string, action: Action): Step<Action> => ({
+export const step = (stepId: string, title: string, action: Action): Step<Action> => ({
   kind: 'step',
-  id,
+  id: stepId,
   title,
   action,
 })
 
 export const optionalStep = (requiredStep: Step<Action>): Step<Action> => ({ ...requiredStep, optional: true })
 
-export const gate = (id: string, title: string, check: Check, gateTiming: GateTiming): Gate<Check> => ({
+export const gate = (gateId: string, title: string, check: Check, gateTiming: GateTiming): Gate<Check> => ({
   kind: 'gate',
-  id,
+  id: gateId,
   title,
   check,
   patience: gateTiming,
 })
 
 /** Makes a gate impossible to override. `reason` is shown to an operator who tries. */
-export const forbidOverride = (reason: string, baseGate: Gate<Check>): Gate<Check> => ({
+export const forbidOverride = (noOverrideReason: string, baseGate: Gate<Check>): Gate<Check> => ({
   ...baseGate,
-  noOverride: reason,
+  noOverride: noOverrideReason,
 })
 
 /** Prefixes a part's id, which makes a path such as `masters/m2/upgrade`. */
-const prefixId = <P extends LanePart<Action, Check>>(idPrefix: string, part: P): P => ({
-  ...part,
-  id: `${idPrefix}/${part.id}`,
+const prefixId = <P extends LanePart<Action, Check>>(idPrefix: string, stepOrGate: P): P => ({
+  ...stepOrGate,
+  id: `${idPrefix}/${stepOrGate.id}`,
 })
 
-export const lane = (node: NodeName, parts: readonly (Step<Action> | Gate<Check>)[]): Lane<Action, Check> => ({
+export const lane = (node: NodeName, stepsAndGates: readonly (Step<Action> | Gate<Check>)[]): Lane<Action, Check> => ({
   node,
-  parts,
+  parts: stepsAndGates,
 })
 
 export function rolling(
@@ -59,5 +59,5 @@ export const nonEmptyStages = (...stages: readonly Stage<Action, Check>[]): read
   stages.filter(({ parts }) => parts.some(part => part.kind !== 'rolling' || part.lanes.length > 0))
 
 /** Drops the texts whose condition is false: `omitFalse(count > 0 && 'some failed')`. */
-export const omitFalse = <T>(...items: readonly (T | false)[]): readonly T[] =>
-  items.filter((item): item is T => item !== false)
+export const omitFalse = <T>(...itemsOrFalse: readonly (T | false)[]): readonly T[] =>
+  itemsOrFalse.filter((itemOrFalse): itemOrFalse is T => itemOrFalse !== false)

@@ -31,19 +31,19 @@ interface Sequence {
 }
 
 function sequenceOf(parts: readonly DcosPart[]): Sequence {
-  const workItems: Sequence['work'][number][] = []
-  const gateGroups: Gate<Check>[][] = [[]]
-  const addWorkItem = (workItem: Sequence['work'][number]) => {
-    workItems.push(workItem)
-    gateGroups.push([])
+  const stepsAndRollingParts: Sequence['work'][number][] = []
+  const gatesBetweenWorkItems: Gate<Check>[][] = [[]]
+  const addWorkItem = (stepOrRollingPart: Sequence['work'][number]) => {
+    stepsAndRollingParts.push(stepOrRollingPart)
+    gatesBetweenWorkItems.push([])
   }
   const flatParts = parts.flatMap(part => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]))
   for (const part of flatParts) {
-    if (part.kind === 'gate') gateGroups.at(-1)?.push(part)
+    if (part.kind === 'gate') gatesBetweenWorkItems.at(-1)?.push(part)
     else if (part.kind === 'step') addWorkItem({ id: part.id, action: part.action })
     else addWorkItem({ id: part.id, rolling: part })
   }
-  return { work: workItems, gates: gateGroups }
+  return { work: stepsAndRollingParts, gates: gatesBetweenWorkItems }
 }
 
 function sequenceDifferences(
@@ -53,16 +53,16 @@ function sequenceDifferences(
 ): readonly string[] {
   const savedSequence = sequenceOf(savedParts)
   const freshSeq = sequenceOf(freshParts)
-  const listWorkIds = ({ work }: Sequence) =>
+  const listIdsAndActions = ({ work }: Sequence) =>
     work.map(({ id, ...workItem }) => ({ id, ...('action' in workItem && { do: workItem.action.do }) }))
   if (savedSequence.work.length !== freshSeq.work.length) {
-    const stepDiffs = listDifferences(`${label}: steps`, listWorkIds(savedSequence), listWorkIds(freshSeq))
+    const stepDiffs = listDifferences(`${label}: steps`, listIdsAndActions(savedSequence), listIdsAndActions(freshSeq))
     return stepDiffs.length > 0
       ? stepDiffs
       : [`${label}: steps are ${savedSequence.work.length} in the plan, and would be ${freshSeq.work.length} now`]
   }
   return [
-    ...savedSequence.work.flatMap((savedItem, index) => workDifferences(savedItem, freshSeq.work[index])),
+    ...savedSequence.work.flatMap((savedWorkItem, index) => workDifferences(savedWorkItem, freshSeq.work[index])),
     ...savedSequence.gates.flatMap((gates, i) => gates.flatMap(gate => gateDifferences(gate, freshSeq.gates[i] ?? []))),
   ]
 }
@@ -83,9 +83,9 @@ function workDifferences(
 
 /** Reports a gate of the saved plan that is no longer checked at the same place, or has become easier to override. */
 function gateDifferences({ id, check, noOverride }: Gate<Check>, newGates: readonly Gate<Check>[]): readonly string[] {
-  const matchingGates = newGates.filter(newGate => newGate.check.ask === check.ask)
-  if (matchingGates.length === 0) return [`${id} is in the plan, and would not be asked there now`]
-  return noOverride === undefined || matchingGates.some(newGate => newGate.noOverride !== undefined)
+  const gatesWithSameCheck = newGates.filter(newGate => newGate.check.ask === check.ask)
+  if (gatesWithSameCheck.length === 0) return [`${id} is in the plan, and would not be asked there now`]
+  return noOverride === undefined || gatesWithSameCheck.some(newGate => newGate.noOverride !== undefined)
     ? []
     : [`${id} can't be overridden in the plan, and could be now`]
 }
@@ -102,12 +102,12 @@ function rollingDifferences(oldPart: DcosRolling, fresh: DcosRolling): readonly 
   // Ignore the order of masters: it is decided during the run, as leaders change.
   const lanes = ({ order, lanes }: DcosRolling) =>
     order === 'as-listed' ? lanes : lanes.toSorted((a, b) => (a.node < b.node ? -1 : 1))
-  const listNodes = (rollingPart: DcosRolling) => lanes(rollingPart).map(({ node }) => node)
-  const nodeDiffs = listDifferences(oldPart.id, listNodes(oldPart), listNodes(fresh))
+  const listLaneNodeNames = (rollingPart: DcosRolling) => lanes(rollingPart).map(({ node }) => node)
+  const nodeListDifferences = listDifferences(oldPart.id, listLaneNodeNames(oldPart), listLaneNodeNames(fresh))
   return [
     ...differences(oldPart.id, pickLimits(oldPart), pickLimits(fresh)),
-    ...nodeDiffs,
-    ...(nodeDiffs.length > 0
+    ...nodeListDifferences,
+    ...(nodeListDifferences.length > 0
       ? []
       : lanes(oldPart).flatMap((lane, i) => sequenceDifferences(lane.node, lane.parts, lanes(fresh)[i]?.parts ?? []))),
   ]
@@ -119,30 +119,30 @@ const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 /**
  * Describes how two values differ, at any depth. Ignores keys that `oldValue` lacks: its release did not know them.
  */
-function differences(label: string, savedValue: unknown, newValue: unknown): readonly string[] {
-  if (Array.isArray(savedValue) && Array.isArray(newValue)) return listDifferences(label, savedValue, newValue)
+function differences(messagePrefix: string, savedValue: unknown, newValue: unknown): readonly string[] {
+  if (Array.isArray(savedValue) && Array.isArray(newValue)) return listDifferences(messagePrefix, savedValue, newValue)
   if (isRecord(savedValue) && isRecord(newValue))
     return Object.keys(savedValue)
-      .filter(key => !ignoredKeys.has(key))
+      .filter(fieldName => !ignoredKeys.has(fieldName))
       .flatMap(key => {
-        const fieldLabel = `${label}: ${key.replaceAll(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)}`
+        const fieldLabel = `${messagePrefix}: ${key.replaceAll(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)}`
         if (key === 'objects') return objectDifferences(savedValue[key], newValue[key])
         if (key === 'masters') return differences(fieldLabel, sortedNames(savedValue[key]), sortedNames(newValue[key]))
         return differences(fieldLabel, savedValue[key], newValue[key])
       })
   if (savedValue === newValue) return []
-  return [`${label} is ${formatValue(savedValue)} in the plan, and would be ${formatValue(newValue)} now`]
+  return [`${messagePrefix} is ${formatValue(savedValue)} in the plan, and would be ${formatValue(newValue)} now`]
 }
 
 const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.toSorted() : names)
 
 /** Compares the objects to back up, ignoring which master they are read from. Additional objects are fine. */
-function objectDifferences(savedObjects: unknown, freshObjects: unknown): readonly string[] {
+function objectDifferences(savedBackupObjects: unknown, freshBackupObjects: unknown): readonly string[] {
   const indexByName = (objects: unknown) => new Map((Array.isArray(objects) ? objects : []).map(withoutItsMaster))
-  const freshByName = indexByName(freshObjects)
-  return [...indexByName(savedObjects)].flatMap(([objectName, savedObject]) =>
-    freshByName.has(objectName)
-      ? differences(objectName, savedObject, freshByName.get(objectName))
+  const freshObjectByName = indexByName(freshBackupObjects)
+  return [...indexByName(savedBackupObjects)].flatMap(([objectName, savedObjectFields]) =>
+    freshObjectByName.has(objectName)
+      ? differences(objectName, savedObjectFields, freshObjectByName.get(objectName))
       : [`${objectName} is in the plan, and would not be now`],
   )
 }
@@ -159,32 +159,32 @@ function withoutItsMaster(backupObject: unknown): readonly [string, unknown] {
 
 function listDifferences(label: string, savedItems: readonly unknown[], fresh: readonly unknown[]): readonly string[] {
   const savedByName = byName(savedItems)
-  const freshByName = byName(fresh)
-  const hasRecordItems = [...savedItems, ...fresh].some(isRecord)
-  const qualify = (itemName: string) => (hasRecordItems ? itemName : `${label}: ${itemName}`)
-  const itemDiffs = [
-    ...[...freshByName].flatMap(([name, item]) =>
+  const freshItemByName = byName(fresh)
+  const hasObjectItems = [...savedItems, ...fresh].some(isRecord)
+  const qualify = (itemName: string) => (hasObjectItems ? itemName : `${label}: ${itemName}`)
+  const itemDifferenceTexts = [
+    ...[...freshItemByName].flatMap(([name, item]) =>
       savedByName.has(name) ? differences(name, savedByName.get(name), item) : [`${qualify(name)} is not in the plan`],
     ),
     ...[...savedByName.keys()]
-      .filter(itemName => !freshByName.has(itemName))
+      .filter(itemName => !freshItemByName.has(itemName))
       .map(itemName => `${qualify(itemName)} is in the plan, and would not be now`),
   ]
-  if (itemDiffs.length > 0) return itemDiffs
+  if (itemDifferenceTexts.length > 0) return itemDifferenceTexts
   if (savedItems.length !== fresh.length)
     return [`${label} are ${savedItems.length} in the plan, and would be ${fresh.length} now`]
-  return [...savedByName.keys()].join('\n') !== [...freshByName.keys()].join('\n')
+  return [...savedByName.keys()].join('\n') !== [...freshItemByName.keys()].join('\n')
     ? [`${label} are in another order in the plan`]
     : []
 }
 
-const byName = (items: readonly unknown[]): ReadonlyMap<string, unknown> =>
-  new Map(items.map(item => [nameOf(item), item]))
+const byName = (planListItems: readonly unknown[]): ReadonlyMap<string, unknown> =>
+  new Map(planListItems.map(planListItem => [nameOf(planListItem), planListItem]))
 
-function nameOf(item: unknown): string {
-  if (!isRecord(item)) return String(item)
-  const name = item.id ?? item.node ?? item.name ?? item.path ?? item.what
-  return typeof name === 'string' ? name : JSON.stringify(item)
+function nameOf(planListItem: unknown): string {
+  if (!isRecord(planListItem)) return String(planListItem)
+  const name = planListItem.id ?? planListItem.node ?? planListItem.name ?? planListItem.path ?? planListItem.what
+  return typeof name === 'string' ? name : JSON.stringify(planListItem)
 }
 
 const formatValue = (value: unknown): string =>
@@ -195,13 +195,13 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 
 /** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */
 export function limitZnodeDeletionsToSavedPlan(savedPlan: DcosPlan, freshPlan: DcosPlan): DcosPlan {
-  const savedLimitById = new Map<string, string>()
+  const savedZxidByPartId = new Map<string, string>()
   for (const savedPart of listTopLevelParts(savedPlan)) {
     const savedZxidLimit = limitOf(savedPart)
-    if (savedZxidLimit !== undefined) savedLimitById.set(savedPart.id, savedZxidLimit)
+    if (savedZxidLimit !== undefined) savedZxidByPartId.set(savedPart.id, savedZxidLimit)
   }
-  const applyLimit = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
-    const savedZxid = savedLimitById.get(part.id)
+  const capRemovesUpTo = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
+    const savedZxid = savedZxidByPartId.get(part.id)
     const freshZxid = limitOf(part)
     if (savedZxid === undefined || freshZxid === undefined || BigInt(savedZxid) >= BigInt(freshZxid)) return part
     if (part.kind === 'step' && part.action.do === 'restore-subtree')
@@ -210,7 +210,7 @@ export function limitZnodeDeletionsToSavedPlan(savedPlan: DcosPlan, freshPlan: D
       return { ...part, check: { ...part.check, removesUpTo: savedZxid } }
     return part
   }
-  return { ...freshPlan, stages: freshPlan.stages.map(stage => ({ ...stage, parts: stage.parts.map(applyLimit) })) }
+  return { ...freshPlan, stages: freshPlan.stages.map(stage => ({ ...stage, parts: stage.parts.map(capRemovesUpTo) })) }
 }
 
 function limitOf(part: PlanPart<Action, Check>): string | undefined {

@@ -13,12 +13,12 @@ const schema = createPlanSchema<Action, Check>(actionSchema, checkSchema)
  * Validates JSON as a plan.
  * @throws Error that names the first difference from a plan of this version
  */
-export function parsePlan(json: unknown): DcosPlan {
-  const parseResult = schema.safeParse(json)
+export function parsePlan(planJson: unknown): DcosPlan {
+  const parseResult = schema.safeParse(planJson)
   if (parseResult.success) return parseResult.data
-  const [firstIssue] = parseResult.error.issues
+  const [firstSchemaIssue] = parseResult.error.issues
   throw new Error(
-    `it is not a plan of this version of dcosctl: ${firstIssue?.path.join('.') || 'its top level'}: ${firstIssue?.message}`,
+    `it is not a plan of this version of dcosctl: ${firstSchemaIssue?.path.join('.') || 'its top level'}: ${firstSchemaIssue?.message}`,
   )
 }
 

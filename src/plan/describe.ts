@@ -9,7 +9,7 @@ import { formatServerList } from './server-lines.ts'
 /** A line of a description. Only `--verbose` shows a `detail`. */
 type Line = string | { readonly verboseText: string }
 
-const detail = (text: string): Line => ({ verboseText: text })
+const detail = (verboseText: string): Line => ({ verboseText })
 
 export const describeAction = (action: Action, isVerbose: boolean): readonly string[] =>
   listLines(action).flatMap(line => (typeof line === 'string' ? line : isVerbose ? line.verboseText : []))
@@ -39,9 +39,9 @@ function listLines(action: Action): readonly Line[] {
     case 'run-command':
     case 'install-zookeeper':
     case 'run-install-command': {
-      const runText = `run this as root${action.timeLimit ? ` for up to ${formatTimeLimit(action.timeLimit)}` : ''}`
+      const asRootText = `run this as root${action.timeLimit ? ` for up to ${formatTimeLimit(action.timeLimit)}` : ''}`
       return [
-        action.do === 'run-install-command' ? `stop ZooKeeper, ${runText}, and start it:` : `${runText}:`,
+        action.do === 'run-install-command' ? `stop ZooKeeper, ${asRootText}, and start it:` : `${asRootText}:`,
         ...action.command
           .trimEnd()
           .split('\n')
@@ -181,9 +181,9 @@ function listLines(action: Action): readonly Line[] {
 
 /** Lists the items, biggest first: `a1: 12, 2100 MiB: redis:5, nginx:1.19, mysql:8 and 9 more`. */
 function describeItems({ node, items }: ActionOf<'free-disk'>['nodes'][number]): string {
-  const itemLabels = items.toSorted((a, b) => b.bytes - a.bytes).map(({ name, says = name }) => says)
-  const mebibytes = Math.ceil(items.reduce((sum, { bytes }) => sum + bytes, 0) / 2 ** 20)
-  return `${node}: ${items.length}, ${mebibytes} MiB: ${formatShortList(itemLabels, ', ', 3)}`
+  const labelsBiggestFirst = items.toSorted((a, b) => b.bytes - a.bytes).map(({ name, says = name }) => says)
+  const totalMib = Math.ceil(items.reduce((totalBytes, { bytes }) => totalBytes + bytes, 0) / 2 ** 20)
+  return `${node}: ${items.length}, ${totalMib} MiB: ${formatShortList(labelsBiggestFirst, ', ', 3)}`
 }
 
 const describeArchive = ({ source, sha512 }: PinnedArchive): readonly Line[] => [

@@ -33,25 +33,25 @@ export function formatApproximateDuration(seconds: number): string {
 export function describePlanEstimate(
   plan: Plan,
 ): { readonly totalText: string; readonly detailLines: readonly string[] } | undefined {
-  const estimatedParts = listRollingParts(plan).flatMap(rollingPart => {
+  const rollingPartEstimates = listRollingParts(plan).flatMap(rollingPart => {
     const estimate = plan.estimates?.find(({ of }) => of === rollingPart.id)
     return estimate && estimate.nodes > 0
       ? [{ rolling: rollingPart, estimate, estimatedSeconds: estimateRollingSeconds(rollingPart, estimate) }]
       : []
   })
-  if (estimatedParts.length === 0) return undefined
-  const partLines = estimatedParts.map(({ rolling, estimate: { nodes, each, run }, estimatedSeconds }) => {
-    const perNodeText = each < 90 ? `${Math.round(each)} s` : `${Math.round(each / 60)} min`
-    const basisText = run === undefined ? 'a guess from the time limits' : `as in run ${run}`
+  if (rollingPartEstimates.length === 0) return undefined
+  const partLines = rollingPartEstimates.map(({ rolling, estimate: { nodes, each, run }, estimatedSeconds }) => {
+    const timePerNodeText = each < 90 ? `${Math.round(each)} s` : `${Math.round(each / 60)} min`
+    const estimateSourceText = run === undefined ? 'a guess from the time limits' : `as in run ${run}`
     const soakText = rolling.soak > 0 && rolling.canaries > 0 && nodes > rolling.canaries ? ', and the soak' : ''
-    return `${rolling.title}: ${formatApproximateDuration(estimatedSeconds)} for ${nodes}, ${rolling.atMost} at a time${soakText}; each takes ${perNodeText}, ${basisText}.`
+    return `${rolling.title}: ${formatApproximateDuration(estimatedSeconds)} for ${nodes}, ${rolling.atMost} at a time${soakText}; each takes ${timePerNodeText}, ${estimateSourceText}.`
   })
-  const whenToStopText = estimatedParts.length > 1 ? ', best when the masters are done' : ''
-  const basisSentence = estimatedParts.some(({ estimate }) => estimate.run === undefined)
+  const whenToStopText = rollingPartEstimates.length > 1 ? ', best when the masters are done' : ''
+  const estimateSourceSentence = rollingPartEstimates.some(({ estimate }) => estimate.run === undefined)
     ? 'This is a guess until a run is timed'
     : 'This is based on earlier runs'
   return {
-    totalText: `${formatApproximateDuration(estimatedParts.reduce((sum, { estimatedSeconds }) => sum + estimatedSeconds, 0)).replace('about', 'About')} for all nodes. ${basisSentence}.`,
+    totalText: `${formatApproximateDuration(rollingPartEstimates.reduce((totalSeconds, { estimatedSeconds }) => totalSeconds + estimatedSeconds, 0)).replace('about', 'About')} for all nodes. ${estimateSourceSentence}.`,
     detailLines: [
       ...partLines,
       `You can stop with Ctrl-C after any node${whenToStopText}, and continue later with \`dcosctl run resume\`. The run corrects its estimate with each node.`,

@@ -8,17 +8,17 @@ export interface KafkaBrokerHost {
 
 /** Returns undefined if the value is malformed. A host that is repeated gets the folders of all its entries. */
 export function parseKafkaBrokers(flagValue: string): readonly KafkaBrokerHost[] | undefined {
-  const entryMatches = flagValue.split(/,(?! *\/)/).map(entry => /^ *(\w[\w.-]*)(?::(\/\P{Cc}*))?$/u.exec(entry))
-  const foldersByHost = new Map<string, readonly string[]>()
-  for (const entryMatch of entryMatches) {
-    if (!entryMatch) return undefined
-    const [, host = '', logDirsText = ''] = entryMatch
-    const earlierLogDirs = foldersByHost.get(host)
+  const hostEntryMatches = flagValue.split(/,(?! *\/)/).map(entry => /^ *(\w[\w.-]*)(?::(\/\P{Cc}*))?$/u.exec(entry))
+  const logDirsByHost = new Map<string, readonly string[]>()
+  for (const hostEntryMatch of hostEntryMatches) {
+    if (!hostEntryMatch) return undefined
+    const [, brokerHost = '', logDirsText = ''] = hostEntryMatch
+    const earlierLogDirs = logDirsByHost.get(brokerHost)
     const logDirs = splitKafkaLogDirs(logDirsText)
     if (earlierLogDirs && (earlierLogDirs.length === 0 || logDirs.length === 0)) return undefined
-    foldersByHost.set(host, [...(earlierLogDirs ?? []), ...logDirs])
+    logDirsByHost.set(brokerHost, [...(earlierLogDirs ?? []), ...logDirs])
   }
-  return [...foldersByHost].map(([host, logDirs]) => ({ host, logDirs }))
+  return [...logDirsByHost].map(([host, logDirs]) => ({ host, logDirs }))
 }
 
 /** Splits a value of log.dirs as Kafka does. */

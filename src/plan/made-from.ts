@@ -39,7 +39,7 @@ function optionsFor(action: Action, actions: readonly Action[]): readonly PlanCo
       const { source } = action
       if (!('backup' in source)) return []
       const ids = actions.flatMap(action => (action.do === 'put-app' || action.do === 'remove-app' ? [action.id] : []))
-      return listEnclosingScopes(ids).flatMap(scope => modes.map(mode => restore(source, scope, { how: mode })))
+      return listEnclosingScopes(ids).flatMap(onlyScope => modes.map(mode => restore(source, onlyScope, { how: mode })))
     }
     default:
       return []
@@ -60,9 +60,9 @@ function restore(
  * itself.
  */
 function listEnclosingScopes(appIds: readonly string[]): readonly string[] {
-  const [firstId = '', ...otherIds] = appIds
-  const groups = firstId.split('/').slice(1)
+  const [firstAppId = '', ...otherAppIds] = appIds
+  const groups = firstAppId.split('/').slice(1)
   return ['marathon', ...groups.map((_, index) => `marathon:/${groups.slice(0, index + 1).join('/')}`)].filter(scope =>
-    otherIds.every(appId => scope === 'marathon' || appId.startsWith(`${scope.slice('marathon:'.length)}/`)),
+    otherAppIds.every(appId => scope === 'marathon' || appId.startsWith(`${scope.slice('marathon:'.length)}/`)),
   )
 }

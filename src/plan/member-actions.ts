@@ -41,7 +41,7 @@ export const settingChangesSchema = z.array(
 )
 export type SettingChange = Immutable<z.infer<typeof settingChangesSchema>>[number]
 
-export const isDataFolderKey = (key: string): boolean => key === 'dataDir' || key === 'dataLogDir'
+export const isDataFolderKey = (zooCfgKey: string): boolean => zooCfgKey === 'dataDir' || zooCfgKey === 'dataLogDir'
 const dataFoldersSchema = z.strictObject({ dataDir: nodePathSchema, dataLogDir: nodePathSchema })
 const dataMoveSchema = z.strictObject({ from: dataFoldersSchema, to: dataFoldersSchema })
 export type DataMove = Immutable<z.infer<typeof dataMoveSchema>>

@@ -11,10 +11,10 @@ export interface KeyNote {
 
 export type Note = string | KeyNote
 
-export const lossNote = (text: string): KeyNote => ({ topic: 'loss', text })
-export const changeNote = (text: string): KeyNote => ({ topic: 'change', text })
-export const stopNote = (text: string): KeyNote => ({ topic: 'stop', text })
-export const wayBackNote = (text: string): KeyNote => ({ topic: 'way-back', text })
+export const lossNote = (noteText: string): KeyNote => ({ topic: 'loss', text: noteText })
+export const changeNote = (noteText: string): KeyNote => ({ topic: 'change', text: noteText })
+export const stopNote = (noteText: string): KeyNote => ({ topic: 'stop', text: noteText })
+export const wayBackNote = (noteText: string): KeyNote => ({ topic: 'way-back', text: noteText })
 
 export const getNoteText = (note: Note): string => (typeof note === 'string' ? note : note.text)
 

@@ -28,21 +28,21 @@ const additions: readonly (readonly PartName[])[] = [
 
 /** Returns the new plan without the added features that the saved plan lacks, because nobody approved them. */
 export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, newPlan: DcosPlan, rows = additions): DcosPlan {
-  const approvedNames = listActionAndCheckNames(savedPlan)
-  const omittedNames = new Set(rows.filter(featureParts => !featureParts.some(name => approvedNames.has(name))).flat())
-  const isPartKept = (part: Step<Action> | Gate<Check>) => !omittedNames.has(getName(part))
-  const pruneLanePart = (part: LanePart<Action, Check>): readonly LanePart<Action, Check>[] => {
-    if (part.kind !== 'during') return isPartKept(part) ? [part] : []
-    const keptParts = part.parts.filter(isPartKept)
-    return isPartKept(part.open) ? [{ ...part, parts: keptParts }] : keptParts
+  const savedPartNames = listActionAndCheckNames(savedPlan)
+  const omittedNames = new Set(rows.filter(featureNames => !featureNames.some(name => savedPartNames.has(name))).flat())
+  const isPartKept = (stepOrGate: Step<Action> | Gate<Check>) => !omittedNames.has(getName(stepOrGate))
+  const pruneLanePart = (lanePart: LanePart<Action, Check>): readonly LanePart<Action, Check>[] => {
+    if (lanePart.kind !== 'during') return isPartKept(lanePart) ? [lanePart] : []
+    const keptInnerParts = lanePart.parts.filter(isPartKept)
+    return isPartKept(lanePart.open) ? [{ ...lanePart, parts: keptInnerParts }] : keptInnerParts
   }
-  const prunePart = (part: DcosPart): readonly DcosPart[] => {
+  const pruneTopLevelPart = (part: DcosPart): readonly DcosPart[] => {
     if (part.kind !== 'rolling') return pruneLanePart(part)
     const prunedLanes = part.lanes.map(lane => ({ ...lane, parts: lane.parts.flatMap(pruneLanePart) }))
     return losesAllSteps([part], [{ ...part, lanes: prunedLanes }]) ? [] : [{ ...part, lanes: prunedLanes }]
   }
   const stages = newPlan.stages.flatMap(stage => {
-    const keptParts = stage.parts.flatMap(prunePart)
+    const keptParts = stage.parts.flatMap(pruneTopLevelPart)
     return keptParts.length === 0 || losesAllSteps(stage.parts, keptParts) ? [] : [{ ...stage, parts: keptParts }]
   })
   const omittedStages = newPlan.stages.filter(stage => !stages.some(({ id }) => id === stage.id))
@@ -70,10 +70,10 @@ const olderPlan = z.looseObject({ kind: z.enum(['changing', 'reading']), runbook
 /**
  * Adds the `lock` field to a plan from an older version. Other input is returned unchanged, for the schema to validate.
  */
-export function addLockFieldToOldPlan(json: unknown): unknown {
-  const parseResult = olderPlan.safeParse(json)
-  if (!parseResult.success || 'lock' in parseResult.data) return json
-  const { kind, ...plan } = parseResult.data
+export function addLockFieldToOldPlan(planJson: unknown): unknown {
+  const oldPlanParseResult = olderPlan.safeParse(planJson)
+  if (!oldPlanParseResult.success || 'lock' in oldPlanParseResult.data) return planJson
+  const { kind, ...plan } = oldPlanParseResult.data
   const isAtRest = kind === 'reading' && JSON.stringify(plan.stages).includes('"zookeeper-files-at-rest"')
   return { ...plan, lock: isAtRest ? 'reading-without-zookeeper' : (getRunbookTraits(plan).lockInOlderPlans ?? kind) }
 }

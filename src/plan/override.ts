@@ -18,8 +18,8 @@ export const gateOverrideCommandTemplate = buildGateOverrideCommand(gatePlacehol
 
 export const fillInGateId = (suggestion: Suggestion, gateId: string): Suggestion =>
   offersOverride(suggestion)
-    ? changeSuggestedCommand(suggestion, args =>
-        args.flatMap(arg => (arg === gatePlaceholder ? shell`${gateId}`.args : arg)),
+    ? changeSuggestedCommand(suggestion, commandArgs =>
+        commandArgs.flatMap(arg => (arg === gatePlaceholder ? shell`${gateId}`.args : arg)),
       )
     : suggestion
 

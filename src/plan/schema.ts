@@ -32,36 +32,36 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
   actionSchema: z.ZodType<A>,
   checkSchema: z.ZodType<C>,
 ): z.ZodType<Plan<A, C>> {
-  const commonFields = { id: singleLineSchema, title: singleLineSchema }
+  const idAndTitleFields = { id: singleLineSchema, title: singleLineSchema }
   const stepSchema = z.strictObject({
     kind: z.literal('step'),
-    ...commonFields,
+    ...idAndTitleFields,
     action: actionSchema,
     optional: z.literal(true).exactOptional(),
     isHook: z.literal(true).exactOptional(),
   } satisfies Fields<Step<A>>)
   const gateSchema = z.strictObject({
     kind: z.literal('gate'),
-    ...commonFields,
+    ...idAndTitleFields,
     check: checkSchema,
     patience,
     noOverride: singleLineSchema.exactOptional(),
   } satisfies Fields<Gate<C>>)
-  const duringSchema = z.strictObject({
+  const duringBlockSchema = z.strictObject({
     kind: z.literal('during'),
-    ...commonFields,
+    ...idAndTitleFields,
     open: stepSchema,
     parts: z.array(z.discriminatedUnion('kind', [stepSchema, gateSchema])),
     close: stepSchema,
   } satisfies Fields<DuringBlock<A, C>>)
   const laneSchema = z.strictObject({
     node: nodeNameSchema,
-    parts: z.array(z.discriminatedUnion('kind', [stepSchema, gateSchema, duringSchema])),
+    parts: z.array(z.discriminatedUnion('kind', [stepSchema, gateSchema, duringBlockSchema])),
   } satisfies Fields<Lane<A, C>>)
   const rollingSchema = z
     .strictObject({
       kind: z.literal('rolling'),
-      ...commonFields,
+      ...idAndTitleFields,
       order: z.enum(['as-listed', 'by-rank', 'any']),
       atMost: z.int().min(1),
       canaries: count,
@@ -73,8 +73,8 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     } satisfies Fields<RollingPart<A, C>>)
     .refine(({ order, atMost }) => order !== 'by-rank' || atMost === 1, 'nodes by rank go one at a time, atMost is 1')
   const stageSchema = z.strictObject({
-    ...commonFields,
-    parts: z.array(z.discriminatedUnion('kind', [stepSchema, gateSchema, duringSchema, rollingSchema])),
+    ...idAndTitleFields,
+    parts: z.array(z.discriminatedUnion('kind', [stepSchema, gateSchema, duringBlockSchema, rollingSchema])),
   } satisfies Fields<Stage<A, C>>)
   const planSchema = z.strictObject({
     format: z.literal(1),

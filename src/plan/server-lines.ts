@@ -22,9 +22,9 @@ export const haveSameRoles = (a: ServerRoles, b: ServerRoles): boolean =>
 
 export function formatGroupKeys(serverRoles: ServerRoles): ReadonlyMap<string, string> {
   const voters = hasGroups(serverRoles) ? listVoters(serverRoles) : []
-  const votersByGroup = [...Map.groupBy(voters, ({ group }) => group)]
+  const groupEntries = [...Map.groupBy(voters, ({ group }) => group)]
   return new Map([
-    ...votersByGroup.map(([groupId, servers]) => [`group.${groupId}`, servers.map(({ id }) => id).join(':')] as const),
+    ...groupEntries.map(([groupId, servers]) => [`group.${groupId}`, servers.map(({ id }) => id).join(':')] as const),
     ...voters.filter(({ weight }) => weight !== 1).map(({ id, weight }) => [`weight.${id}`, `${weight}`] as const),
   ])
 }
@@ -39,5 +39,5 @@ export function formatServerLine(server: ListedServer): string {
 
 export const formatServerList = (serverList: ServerList): readonly string[] => [
   ...serverList.map(formatServerLine),
-  ...[...formatGroupKeys(serverList)].map(groupSetting => groupSetting.join('=')),
+  ...[...formatGroupKeys(serverList)].map(groupKeyAndValue => groupKeyAndValue.join('=')),
 ]

@@ -27,15 +27,15 @@ interface Row {
 /** Returns the title and the summary in at most 20 lines, and then what did not fit. */
 export function formatPlanSummary(plan: DcosPlan): readonly string[] {
   const headings = [plan.title, `Cluster ${plan.cluster.name}, id ${plan.cluster.id}`]
-  const headingLines = [...headings.flatMap(title => wrapText(title, defaultWrapColumns)), '']
+  const headingLines = [...headings.flatMap(heading => wrapText(heading, defaultWrapColumns)), '']
   const timeEstimate = describePlanEstimate(plan)
   const summaryRows = [
-    ...noteTopics.map(topic => buildRow(plan, topic)),
+    ...noteTopics.map(noteTopic => buildRow(plan, noteTopic)),
     { label: 'Takes', paragraphs: timeEstimate ? [wrapCell(timeEstimate.totalText)] : [] },
   ]
-  const rowHeights = fitRows(summaryRows, maxSummaryLines - headingLines.length)
-  const fittingLines = summaryRows.flatMap((row, index) => formatRow(row, 0, rowHeights[index]))
-  const overflowLines = summaryRows.flatMap((row, index) => formatRow(row, rowHeights[index]))
+  const fittingLinesPerRow = fitRows(summaryRows, maxSummaryLines - headingLines.length)
+  const fittingLines = summaryRows.flatMap((summaryRow, index) => formatRow(summaryRow, 0, fittingLinesPerRow[index]))
+  const overflowLines = summaryRows.flatMap((summaryRow, index) => formatRow(summaryRow, fittingLinesPerRow[index]))
   return [
     ...headingLines,
     ...(fittingLines.length > 0 ? [...fittingLines, ''] : []),
@@ -46,17 +46,17 @@ export function formatPlanSummary(plan: DcosPlan): readonly string[] {
 /** Returns what is said even if the plan is not printed: its losses, and its `summary` field. */
 export function formatPlanWarnings(plan: DcosPlan): readonly string[] {
   const lossNotes = plan.keyNotes?.filter(({ topic }) => topic === 'loss') ?? []
-  return noteTopics.flatMap(topic => formatRow(buildRow({ ...plan, keyNotes: lossNotes }, topic)))
+  return noteTopics.flatMap(noteTopic => formatRow(buildRow({ ...plan, keyNotes: lossNotes }, noteTopic)))
 }
 
-function buildRow(plan: DcosPlan, topic: NoteTopic): Row {
+function buildRow(plan: DcosPlan, noteTopic: NoteTopic): Row {
   const { summaryTopic = 'change', fixedNotes = [] } = getRunbookTraits(plan)
   const keyNotes = [...(plan.keyNotes ?? []), ...fixedNotes]
-  const noteTexts = new Set(keyNotes.filter(note => note.topic === topic).map(({ text }) => text))
+  const noteTexts = new Set(keyNotes.filter(note => note.topic === noteTopic).map(({ text }) => text))
   return {
-    label: labels[topic],
+    label: labels[noteTopic],
     paragraphs: [
-      ...(topic === summaryTopic ? wrapSummaryField(plan) : []),
+      ...(noteTopic === summaryTopic ? wrapSummaryField(plan) : []),
       ...[...noteTexts].map(noteText => wrapCell(String(parseStoredSuggestion(noteText)))),
     ],
   }
@@ -66,34 +66,34 @@ function buildRow(plan: DcosPlan, topic: NoteTopic): Row {
 function wrapSummaryField({ summary, keyNotes = [] }: DcosPlan): readonly Paragraph[] {
   if (!summary) return []
   const [firstBullet, ...others] = summary.lines
-    .filter(line => !keyNotes.some(({ text }) => text === line))
-    .map(line => wrapCell(`- ${line}`, '  '))
+    .filter(summaryLine => !keyNotes.some(({ text }) => text === summaryLine))
+    .map(summaryLine => wrapCell(`- ${summaryLine}`, '  '))
   return firstBullet ? [[...wrapCell(`${summary.title}:`), ...firstBullet], ...others] : [wrapCell(`${summary.title}.`)]
 }
 
 /** Returns how many lines of each row fit. Each gets its first paragraph, and earlier rows get the room that is left. */
-function fitRows(rows: readonly Row[], maxLines: number): readonly number[] {
-  const rowHeights = rows.map(({ paragraphs }) => paragraphs[0]?.length ?? 0)
-  let freeLineCount = Math.max(0, maxLines) - rowHeights.reduce((sum, height) => sum + height, 0)
+function fitRows(summaryRows: readonly Row[], maxLines: number): readonly number[] {
+  const lineCountPerRow = summaryRows.map(({ paragraphs }) => paragraphs[0]?.length ?? 0)
+  let freeLineCount = Math.max(0, maxLines) - lineCountPerRow.reduce((sum, rowLineCount) => sum + rowLineCount, 0)
   for (; freeLineCount < 0; freeLineCount++) {
-    const maxHeight = Math.max(...rowHeights)
-    rowHeights[rowHeights.lastIndexOf(maxHeight)] = maxHeight - 1
+    const tallestRowLineCount = Math.max(...lineCountPerRow)
+    lineCountPerRow[lineCountPerRow.lastIndexOf(tallestRowLineCount)] = tallestRowLineCount - 1
   }
-  return rows.map(({ paragraphs }, index) => {
-    let rowHeight = rowHeights[index] ?? 0
+  return summaryRows.map(({ paragraphs }, rowIndex) => {
+    let rowLineCount = lineCountPerRow[rowIndex] ?? 0
     for (const { length } of paragraphs.slice(1)) {
       if (length > freeLineCount) break
-      rowHeight += length
+      rowLineCount += length
       freeLineCount -= length
     }
-    return rowHeight
+    return rowLineCount
   })
 }
 
 const wrapCell = (text: string, indent = ''): Paragraph => wrapText(text, defaultWrapColumns - labelColumns, indent)
 
-const formatRow = ({ label, paragraphs }: Row, startLine?: number, endLine?: number): readonly string[] =>
+const formatRow = ({ label, paragraphs }: Row, startLineIndex?: number, endLineIndex?: number): readonly string[] =>
   paragraphs
     .flat()
-    .slice(startLine, endLine)
-    .map((line, index) => (index === 0 ? label : '').padEnd(labelColumns) + line)
+    .slice(startLineIndex, endLineIndex)
+    .map((line, lineIndex) => (lineIndex === 0 ? label : '').padEnd(labelColumns) + line)

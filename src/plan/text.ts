@@ -16,11 +16,11 @@ import { flattenPart, type Gate, type Lane, type LanePart, type RollingPart, typ
 
 /** @param isVerbose adds each check with its time limit, digests, the objects of a backup, and the estimate's basis */
 export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: boolean }): string {
-  const summaryTexts = new Set([...(plan.keyNotes ?? []).map(getNoteText), ...(plan.summary?.lines ?? [])])
-  const remainingNotes = [...new Set(plan.notes)].filter(note => !summaryTexts.has(note))
+  const textsShownInSummary = new Set([...(plan.keyNotes ?? []).map(getNoteText), ...(plan.summary?.lines ?? [])])
+  const notesNotInSummary = [...new Set(plan.notes)].filter(note => !textsShownInSummary.has(note))
   return [
     ...formatPlanSummary(plan),
-    ...plan.stages.flatMap((stage, index) => stageLines(stage, index + 1, isVerbose)),
+    ...plan.stages.flatMap((stage, stageIndex) => stageLines(stage, stageIndex + 1, isVerbose)),
     ...(isVerbose || plan.stages.length === 0 ? [] : ['To see every check and detail, add --verbose.', '']),
     ...section(
       'Accepted risks',
@@ -28,7 +28,7 @@ export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: 
     ),
     ...section(
       'Notes',
-      remainingNotes.map(note => String(parseStoredSuggestion(note))),
+      notesNotInSummary.map(note => String(parseStoredSuggestion(note))),
     ),
     ...section('Time', isVerbose ? describePlanEstimate(plan)?.detailLines : []),
   ].join('\n')
@@ -55,21 +55,21 @@ function stageLines({ title, parts }: Stage<Action, Check>, number: number, isVe
 function rollingLines(part: RollingPart<Action, Check>, stageTitle: string, isVerbose: boolean): readonly string[] {
   if (part.lanes.length === 0) return []
   const formatNodeNames = (lanes: readonly Lane[]) => collapseNameRanges(lanes.map(({ node }) => node)).join(', ')
-  const laneGroups = groupLanesThatLookAlike(part)
+  const alikeLanes = groupLanesThatLookAlike(part)
   return [
     ...wrapText(`   ${describeRolling(part)} ${formatNodeNames(part.lanes)}`, defaultWrapColumns, '   '),
-    ...laneGroups.flatMap(([firstLane, ...otherLanes]) => {
+    ...alikeLanes.flatMap(([firstLane, ...otherLanes]) => {
       if (!firstLane) return []
-      const nodeNames = formatNodeNames([firstLane, ...otherLanes])
+      const namesText = formatNodeNames([firstLane, ...otherLanes])
       const [only, ...laterParts] = firstLane.parts
       if (!isVerbose && only?.kind === 'step' && !only.optional && laterParts.length === 0 && only.title === stageTitle)
         return describeAction(only.action, isVerbose).flatMap(line =>
-          wrapText(`       ${laneGroups.length === 1 ? '' : `${nodeNames}: `}${line}`, defaultWrapColumns, '         '),
+          wrapText(`       ${alikeLanes.length === 1 ? '' : `${namesText}: `}${line}`, defaultWrapColumns, '         '),
         )
       const stepLines = firstLane.parts.flatMap(lanePart => lanePartLines(lanePart, '     ', isVerbose))
       if (stepLines.length === 0) return []
-      const prefix = otherLanes.length === 0 ? '' : `${laneGroups.length === 1 ? 'each node' : nodeNames}, here for `
-      return [...wrapText(`   Steps for ${prefix}${firstLane.node}:`, defaultWrapColumns, '   '), ...stepLines]
+      const groupText = otherLanes.length === 0 ? '' : `${alikeLanes.length === 1 ? 'each node' : namesText}, here for `
+      return [...wrapText(`   Steps for ${groupText}${firstLane.node}:`, defaultWrapColumns, '   '), ...stepLines]
     }),
   ]
 }
@@ -85,14 +85,14 @@ function groupLanesThatLookAlike({ lanes }: RollingPart<Action, Check>): readonl
 
 function describeRolling(part: RollingPart): string {
   if (part.lanes.length === 1) return '1 node:'
-  const orderText = part.order === 'by-rank' ? ', leaders last' : ''
+  const leadersLastText = part.order === 'by-rank' ? ', leaders last' : ''
   const soakText = part.soak > 0 ? `, ${formatTimeLimit(part.soak)} of soak` : ''
   const canaryText =
     part.canaries > 0
       ? `the first ${part.canaries === 1 ? 'as a canary' : `${part.canaries} as canaries`}${soakText}, then `
       : ''
-  const budgetText = part.budget.failures > 0 && part.order !== 'any' ? `; up to ${part.budget.failures} may fail` : ''
-  return `${part.lanes.length} nodes: ${canaryText}${part.atMost} at a time${orderText}${budgetText}:`
+  const mayFailText = part.budget.failures > 0 && part.order !== 'any' ? `; up to ${part.budget.failures} may fail` : ''
+  return `${part.lanes.length} nodes: ${canaryText}${part.atMost} at a time${leadersLastText}${mayFailText}:`
 }
 
 function lanePartLines(part: LanePart<Action, Check>, indent: string, isVerbose: boolean): readonly string[] {
@@ -117,11 +117,11 @@ function lanePartLines(part: LanePart<Action, Check>, indent: string, isVerbose:
 }
 
 function describeGateLimits({ patience, noOverride }: Gate): string {
-  const limitTexts = [
+  const gateLimitTexts = [
     ...(patience.within === 0 ? [] : [`waits up to ${formatTimeLimit(patience.within)}`]),
     ...(noOverride === undefined ? [] : ['no override']),
   ]
-  return limitTexts.length === 0 ? '' : ` (${limitTexts.join('; ')})`
+  return gateLimitTexts.length === 0 ? '' : ` (${gateLimitTexts.join('; ')})`
 }
 
-const bullet = (text: string): readonly string[] => wrapText(`   - ${text}`, defaultWrapColumns, '     ')
+const bullet = (bulletText: string): readonly string[] => wrapText(`   - ${bulletText}`, defaultWrapColumns, '     ')

@@ -1,8 +1,8 @@
 // Schemas for values in plans. They are strict because some values reach a shell on a node.
 import { z } from 'zod'
 
-const patternSchema = (pattern: RegExp, expectedKind: string) =>
-  z.string().max(4096).regex(pattern, `is not ${expectedKind}`)
+const patternSchema = (pattern: RegExp, expectedDescription: string) =>
+  z.string().max(4096).regex(pattern, `is not ${expectedDescription}`)
 
 /** A node's name, at most as long as a host name (RFC 1035). */
 export const nodeNameSchema = patternSchema(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'a node name')

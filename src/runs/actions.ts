@@ -83,13 +83,13 @@ import { runHookHandler } from './rollout/hooks.ts'
 
 /** Records the facts of nodes before a step takes their services down, so that a pause can say what has changed. */
 export const withNodeFactsRecorded = <D extends Action['do']>(
-  handler: ActionHandler<D>,
-  listNodes: (action: ActionOf<D>) => readonly NodeName[],
+  wrappedHandler: ActionHandler<D>,
+  getActionNodes: (action: ActionOf<D>) => readonly NodeName[],
 ): ActionHandler<D> => ({
-  ...handler,
+  ...wrappedHandler,
   async perform(action, ctx, stepContext) {
-    if (ctx.stateFolder !== undefined) await Promise.all(listNodes(action).map(node => recordNodeFacts(ctx, node)))
-    return handler.perform(action, ctx, stepContext)
+    if (ctx.stateFolder !== undefined) await Promise.all(getActionNodes(action).map(node => recordNodeFacts(ctx, node)))
+    return wrappedHandler.perform(action, ctx, stepContext)
   },
 })
 

@@ -48,11 +48,11 @@ export async function addSettingsDriftAndRunningSteps(
     if (state.plan.madeFrom?.command === 'upgrade') await updateAgentsNeedingAttention(ctx, { add, remove: laneNodes })
     return runResult
   }
-  const unfinishedNodes = nodesWithUnfinishedStep(state).filter(node => ctx.nodes.has(node))
-  if (unfinishedNodes.some(isAgent)) await updateAgentsNeedingAttention(ctx, { add: unfinishedNodes.filter(isAgent) })
+  const midStepNodes = nodesWithUnfinishedStep(state).filter(node => ctx.nodes.has(node))
+  if (midStepNodes.some(isAgent)) await updateAgentsNeedingAttention(ctx, { add: midStepNodes.filter(isAgent) })
   if (outcome.run === 'paused') return { ...runResult, settingsDrift: describeSettingsDrift(state, ctx.file) }
-  if (outcome.run !== 'abandoned' || unfinishedNodes.length === 0) return runResult
-  return { ...runResult, runningSteps: await findRunningSteps(ctx, unfinishedNodes) }
+  if (outcome.run !== 'abandoned' || midStepNodes.length === 0) return runResult
+  return { ...runResult, runningSteps: await findRunningSteps(ctx, midStepNodes) }
 }
 
 /** Returns the nodes on which a service that is stopped now may have been stopped by this run. */
@@ -96,7 +96,7 @@ export function explainRunningSteps({ steps, unknown }: RunningStepSearchResult)
   readonly state: readonly string[]
   readonly suggestions: readonly Suggestion[]
 } {
-  const hiddenCount = Math.max(0, steps.length - maxShown) + Math.max(0, unknown.length - maxShown)
+  const unlistedEntryCount = Math.max(0, steps.length - maxShown) + Math.max(0, unknown.length - maxShown)
   return {
     state: [
       ...steps
@@ -105,7 +105,7 @@ export function explainRunningSteps({ steps, unknown }: RunningStepSearchResult)
       ...unknown
         .slice(0, maxShown)
         .map(({ node, reason }) => `A step may still run on ${node}: ${reason.replace(/\.?$/, '.')}`),
-      ...(hiddenCount > 0 ? [`And ${hiddenCount} more like that; --json lists them.`] : []),
+      ...(unlistedEntryCount > 0 ? [`And ${unlistedEntryCount} more like that; --json lists them.`] : []),
     ],
     suggestions: steps.slice(0, maxShown).flatMap(suggestForRunningStep),
   }

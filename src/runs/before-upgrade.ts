@@ -84,9 +84,9 @@ export async function reportWhetherUpgradeCanStart(
 ): Promise<CommandReport<Readiness>> {
   const flags = { scriptUrl, accept: ['undocumented-path', 'single-master-outage', taskLossRisk], reason: 'only asked' }
   const { obstacles, toAccept } = await planUpgrade(ctx, flags, 'nobody').then(
-    async plan => ({
-      obstacles: await findUpgradeBlockers(plan, ctx),
-      toAccept: plan.accepted.map(({ what }) => what),
+    async upgradePlan => ({
+      obstacles: await findUpgradeBlockers(upgradePlan, ctx),
+      toAccept: upgradePlan.accepted.map(({ what }) => what),
     }),
     (error: unknown) => {
       if (![DcosctlError, OperationError, AggregateError].some(errorClass => error instanceof errorClass)) throw error
@@ -101,7 +101,7 @@ export async function reportWhetherUpgradeCanStart(
     suggest`find the cause:  dcosctl status`,
     ...uniqueSuggestions(obstacles.flatMap(({ remedy }) => remedy ?? [])),
   ]
-  const message = `${ctx.file.cluster.name} is not ready for an upgrade.`
+  const notReadyText = `${ctx.file.cluster.name} is not ready for an upgrade.`
   return {
     text: [
       describeUpgradeReadiness(obstacles),
@@ -110,6 +110,6 @@ export async function reportWhetherUpgradeCanStart(
     json: { ready: isReady, obstacles, toAccept },
     error: isReady
       ? undefined
-      : new DcosctlError('CHECK_FAILED', { what: message, state: 'Nothing was changed: checks only read.', next }),
+      : new DcosctlError('CHECK_FAILED', { what: notReadyText, state: 'Nothing was changed: checks only read.', next }),
   }
 }

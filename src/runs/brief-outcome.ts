@@ -18,14 +18,14 @@ export function describeStop(
   { part, why, reason }: RunStopReason,
   { plan, gates, steps }: RunState,
 ): readonly string[] {
-  const gateState = gates.get(part)
+  const stoppingGateState = gates.get(part)
   if (why === 'gate' && findGate(plan, part)?.check.ask === 'operator-agrees')
-    return [`${heading} for your decision.`, toSentence(`Found: ${gateState?.verdict?.saw}`)]
-  if (why === 'gate' && gateState?.is === 'unwell' && gateState.verdict)
+    return [`${heading} for your decision.`, toSentence(`Found: ${stoppingGateState?.verdict?.saw}`)]
+  if (why === 'gate' && stoppingGateState?.is === 'unwell' && stoppingGateState.verdict)
     return [
       `${heading}, because a check did not pass.`,
       toSentence(`Expected: ${findGate(plan, part)?.title}`),
-      toSentence(`Found: ${describeFinding(gateState.verdict)}`),
+      toSentence(`Found: ${describeFinding(stoppingGateState.verdict)}`),
     ]
   if (why === 'budget' || (why === 'step' && steps.get(part)?.is === 'failed'))
     return [`${heading}.`, toSentence(reason)]
@@ -42,15 +42,15 @@ const suggestsHold = (suggestion: Suggestion): boolean =>
  * Chooses the likeliest steps for a paused run: the repairs, the resume, and then other ways on.
  * @param seeAllStep takes the place of the resume if not all repairs fit before it
  */
-export function chooseNextSteps(suggestions: readonly Suggestion[], seeAllStep: Suggestion): readonly Suggestion[] {
+export function chooseNextSteps(suggestions: readonly Suggestion[], seeAllCommand: Suggestion): readonly Suggestion[] {
   const resumeIndex = suggestions.findIndex(suggestion => suggestsCommand(suggestion, shell`dcosctl run resume`))
-  const beforeResume = resumeIndex === -1 ? suggestions : suggestions.slice(0, resumeIndex)
-  const candidates = beforeResume.length > 1 ? beforeResume.filter(step => !pointsToCheck(step)) : beforeResume
+  const preResumeSteps = resumeIndex === -1 ? suggestions : suggestions.slice(0, resumeIndex)
+  const candidates = preResumeSteps.length > 1 ? preResumeSteps.filter(step => !pointsToCheck(step)) : preResumeSteps
   // A hold repairs nothing, so it must not take the place of the resume.
   const repairSteps = candidates.length < maxNextSteps ? candidates : candidates.filter(step => !suggestsHold(step))
   if (suggestions.length > maxNextSteps && repairSteps.length >= maxNextSteps)
-    return [...repairSteps.slice(0, maxNextSteps - 1), seeAllStep]
-  const continueSteps = suggestions.slice(beforeResume.length)
-  const canRollBack = continueSteps.some(suggestsRollback)
-  return [...repairSteps, ...continueSteps.filter(step => !canRollBack || !offersOverride(step))].slice(0, maxNextSteps)
+    return [...repairSteps.slice(0, maxNextSteps - 1), seeAllCommand]
+  const fromResumeOn = suggestions.slice(preResumeSteps.length)
+  const canRollBack = fromResumeOn.some(suggestsRollback)
+  return [...repairSteps, ...fromResumeOn.filter(step => !canRollBack || !offersOverride(step))].slice(0, maxNextSteps)
 }

@@ -6,19 +6,19 @@ import { describeLeaderRoles, sortLeadersLast } from '../plan/facts/ranks.ts'
 import type { NodeName } from '../plan/types.ts'
 
 export async function chooseMasterByRank(queue: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
-  const [firstNode, ...otherNodes] = queue
-  if (firstNode && otherNodes.length === 0) return chooseLast(firstNode, ctx)
+  const [firstWaitingMaster, ...otherWaitingMasters] = queue
+  if (firstWaitingMaster && otherWaitingMasters.length === 0) return chooseLast(firstWaitingMaster, ctx)
   const leads = await findLeadersByMaster(ctx)
   // Wait for a leader before ranking: a new leader that is still recovering would look like a standby.
-  if (![...leads.values()].some(services => services.includes('mesos'))) return { wait: 'no Mesos master is leading' }
-  const rankedMasters = sortLeadersLast(queue.map(name => ({ name, leads: leads.get(name) ?? [] })))
-  const [nextMaster, ...laterMasters] = rankedMasters
+  if (![...leads.values()].some(ledRoles => ledRoles.includes('mesos'))) return { wait: 'no Mesos master is leading' }
+  const mastersLeadersLast = sortLeadersLast(queue.map(name => ({ name, leads: leads.get(name) ?? [] })))
+  const [nextMaster, ...laterMasters] = mastersLeadersLast
   if (!nextMaster) return { wait: 'no node is waiting' }
-  const laterMastersText =
+  const laterMasterRolesText =
     laterMasters.length > 0
       ? `; ${laterMasters.map(({ name, leads: ledServices }) => `${name} ${describeLeaderRoles(ledServices)}`).join(', ')}`
       : ''
-  return { start: nextMaster.name, reason: `${describeLeaderRoles(nextMaster.leads)}${laterMastersText}` }
+  return { start: nextMaster.name, reason: `${describeLeaderRoles(nextMaster.leads)}${laterMasterRolesText}` }
 }
 
 /**
@@ -27,6 +27,6 @@ export async function chooseMasterByRank(queue: readonly NodeName[], ctx: Cluste
  */
 async function chooseLast(node: NodeName, ctx: ClusterContext): Promise<NextLaneChoice> {
   const ledServicesByMaster = await findLeadersByMaster(ctx).catch(() => undefined)
-  const services = ledServicesByMaster?.get(node)
-  return { start: node, reason: services ? `${describeLeaderRoles(services)}; the last master` : 'the last master' }
+  const ledRoles = ledServicesByMaster?.get(node)
+  return { start: node, reason: ledRoles ? `${describeLeaderRoles(ledRoles)}; the last master` : 'the last master' }
 }

@@ -39,51 +39,51 @@ async function chooseAgentInOrder(
   ctx: ClusterContext,
 ): Promise<NextLaneChoice> {
   const { atMost, lanes } = rolling
-  const { agents: listedAgents, unreachable } = await fetchAgents(ctx)
-  const agents = listedAgents.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
+  const { agents: agentsFromMesos, unreachable } = await fetchAgents(ctx)
+  const namedAgents = agentsFromMesos.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
   const countsTowardLimit = (node: NodeName) => !underWay.includes(node) && !droppedNodes?.has(node)
   // Mesos lists a drained agent the same way whether it runs or not, and takes minutes to miss any other.
   const nodesInMaintenance = isMaintenance(rolling) ? (listBegun?.() ?? []).filter(countsTowardLimit) : []
-  const drainedAgent = agents.find(
+  const drainedAgent = namedAgents.find(
     agent => isAgentDeactivated(agent) && nodesInMaintenance.includes(agent.name) && candidates.includes(agent.name),
   )
   if (drainedAgent && hasStep(rolling, 'drain-agent')) return { start: drainedAgent.name, reason: 'drained already' }
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
   // override here as there is at a gate.
   const lost = unreachable > 0 && hasVerified?.('agents-registered') ? await findUndrainedUnreachableAgents(ctx) : []
-  const liveNodes = new Set(agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
+  const liveAgentNames = new Set(namedAgents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
   // Clear agents that are back. No gate does that for a node whose lane has stopped.
-  for (const node of liveNodes) resetAgentUnreachableTimer(ctx, node)
-  const stepSearch = await findNodesRunningSteps(ctx, { recheckNodes: failedNodes, liveNodes })
-  const runningSteps = stepSearch.steps.filter(({ node }) => countsTowardLimit(node))
-  const unknownNodes = stepSearch.unknown.filter(countsTowardLimit)
+  for (const node of liveAgentNames) resetAgentUnreachableTimer(ctx, node)
+  const runningStepSearch = await findNodesRunningSteps(ctx, { recheckNodes: failedNodes, liveNodes: liveAgentNames })
+  const runningSteps = runningStepSearch.steps.filter(({ node }) => countsTowardLimit(node))
+  const unknownNodes = runningStepSearch.unknown.filter(countsTowardLimit)
   const remedy = runningStepsSuggestion
-  const masterStep = runningSteps.find(({ node }) => listMasterNames(ctx).includes(node))
-  if (masterStep) return { wait: formatRunningStep(masterStep), remedy }
+  const stepRunningOnMaster = runningSteps.find(({ node }) => listMasterNames(ctx).includes(node))
+  if (stepRunningOnMaster) return { wait: formatRunningStep(stepRunningOnMaster), remedy }
 
-  const knownNodes = [
+  const knownAgentNames = [
     ...lanes.flatMap(({ node }) => (droppedNodes?.has(node) ? [] : [node])),
-    ...agents.map(({ name }) => name),
+    ...namedAgents.map(({ name }) => name),
     ...lost.map(({ node }) => node),
   ]
-  const down = new Set(knownNodes.filter(node => !liveNodes.has(node) && !underWay.includes(node)))
+  const down = new Set(knownAgentNames.filter(node => !liveAgentNames.has(node) && !underWay.includes(node)))
   const busy = new Set([...runningSteps.map(({ node }) => node), ...unknownNodes, ...nodesInMaintenance])
   const { nextNode, obstacle } = await pickAgent(rolling, { candidates, underWay, nodesInMaintenance, down, busy }, ctx)
   if (!nextNode) return { wait: 'no node is waiting' }
-  const overdueNodes = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !droppedNodes?.has(node))
-  if (overdueNodes.length > 0)
+  const longAbsentAgents = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !droppedNodes?.has(node))
+  if (longAbsentAgents.length > 0)
     return {
-      wait: `waiting for ${formatShortList(overdueNodes)}: Mesos is about to give up on ${overdueNodes.length === 1 ? 'it' : 'them'}`,
+      wait: `waiting for ${formatShortList(longAbsentAgents)}: Mesos is about to give up on ${longAbsentAgents.length === 1 ? 'it' : 'them'}`,
     }
   const otherDownNodes = [...new Set([...down, ...busy])].filter(node => node !== nextNode)
   const downLimitText = `at most ${atMost} may be down, and ${formatShortList([...underWay, ...otherDownNodes])} ${underWay.length + otherDownNodes.length === 1 ? 'is' : 'are'}`
   const wait = underWay.length + otherDownNodes.length >= atMost ? downLimitText : obstacle
   if (wait !== undefined) {
-    const stepDetails = [
+    const busyStepTexts = [
       ...runningSteps.filter(({ node }) => node !== nextNode).map(formatRunningStep),
       ...unknownNodes.filter(node => node !== nextNode).map(node => `can't tell whether a step still runs on ${node}`),
     ]
-    return stepDetails.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(stepDetails, '; ')}`, remedy }
+    return busyStepTexts.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(busyStepTexts, '; ')}`, remedy }
   }
   const choiceReason = down.has(nextNode) ? 'down already' : 'next in the list'
   return {
@@ -106,31 +106,31 @@ async function pickAgent(
   ctx: ClusterContext,
 ): Promise<{ readonly nextNode?: NodeName; readonly obstacle?: string | undefined }> {
   const takenDownNodes = [...underWay, ...nodesInMaintenance]
-  const nodeInMaintenance = candidates.find(node => nodesInMaintenance.includes(node))
+  const candidateInMaintenance = candidates.find(node => nodesInMaintenance.includes(node))
   // Agents that have failed together would wait for each other for ever, so one goes on and its gates decide.
-  const nodeToResume = underWay.length === 0 ? nodeInMaintenance : undefined
-  const findConflict = await createConflictFinder(ctx, rollingPart.lanes, nodeToResume ? [] : takenDownNodes)
+  const nodeToResume = underWay.length === 0 ? candidateInMaintenance : undefined
+  const findTaskConflict = await createConflictFinder(ctx, rollingPart.lanes, nodeToResume ? [] : takenDownNodes)
   const zoneByNode = mapNodesToZones(rollingPart)
-  const currentZone = zoneByNode.get(underWay[0] ?? nodeInMaintenance ?? candidates[0] ?? '')
-  const zoneCandidates = candidates.filter(node => zoneByNode.get(node) === currentZone)
+  const currentZone = zoneByNode.get(underWay[0] ?? candidateInMaintenance ?? candidates[0] ?? '')
+  const sameZoneCandidates = candidates.filter(node => zoneByNode.get(node) === currentZone)
   // Prefer a node that is down already: upgrading it takes no other agent away.
   const nextNode =
     candidates.find(node => down.has(node)) ??
     nodeToResume ??
-    zoneCandidates.find(node => !busy.has(node) && !findConflict(node)) ??
-    zoneCandidates[0] ??
+    sameZoneCandidates.find(node => !busy.has(node) && !findTaskConflict(node)) ??
+    sameZoneCandidates[0] ??
     candidates[0]
   if (!nextNode) return {}
   const unavailableNodes = new Set(down.has(nextNode) ? takenDownNodes : [...underWay, ...busy, ...down])
-  const downInOtherZones = [...unavailableNodes].filter(node => zoneByNode.get(node) !== zoneByNode.get(nextNode))
-  if (downInOtherZones.length > 0)
-    return { nextNode, obstacle: `${nextNode} waits for ${formatShortList(downInOtherZones)} in another zone` }
-  const taskConflict = findConflict(nextNode)
-  return { nextNode, obstacle: taskConflict && `${nextNode} waits, since ${taskConflict}` }
+  const nodesDownInOtherZones = [...unavailableNodes].filter(node => zoneByNode.get(node) !== zoneByNode.get(nextNode))
+  if (nodesDownInOtherZones.length > 0)
+    return { nextNode, obstacle: `${nextNode} waits for ${formatShortList(nodesDownInOtherZones)} in another zone` }
+  const taskConflictReason = findTaskConflict(nextNode)
+  return { nextNode, obstacle: taskConflictReason && `${nextNode} waits, since ${taskConflictReason}` }
 }
 
-const hasStep = ({ lanes: [firstLane] }: RollingPart<Action, Check>, actionName: Action['do']): boolean =>
-  firstLane?.parts.some(part => part.kind === 'step' && part.action.do === actionName) ?? false
+const hasStep = ({ lanes: [firstLane] }: RollingPart<Action, Check>, stepActionName: Action['do']): boolean =>
+  firstLane?.parts.some(part => part.kind === 'step' && part.action.do === stepActionName) ?? false
 
 const isMaintenance = (rollingPart: RollingPart<Action, Check>): boolean =>
   hasStep(rollingPart, 'run-command') || hasStep(rollingPart, 'reboot-node')

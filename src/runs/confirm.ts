@@ -38,26 +38,26 @@ export const willPromptForConfirmation = (confirmFlag: string | undefined): bool
  * @throws DcosctlError REFUSED if the answer is wrong, or nobody is there to ask
  */
 export async function confirmByTypingName(
-  expectedName: string,
-  title: string,
+  nameToType: string,
+  operationTitle: string,
   confirmFlag: string | undefined,
   previewText = '',
   warning?: string,
 ): Promise<void> {
-  const willAsk = willPromptForConfirmation(confirmFlag)
-  if (willAsk) writeStderr(previewText)
+  const willPromptUser = willPromptForConfirmation(confirmFlag)
+  if (willPromptUser) writeStderr(previewText)
   if (warning !== undefined) writeStderr(warning)
-  if (confirmFlag === expectedName) return
+  if (confirmFlag === nameToType) return
   if (confirmFlag !== undefined) {
-    throw refusedError(`--confirm names ${confirmFlag}, but this cluster is ${expectedName}.`)
+    throw refusedError(`--confirm names ${confirmFlag}, but this cluster is ${nameToType}.`)
   }
-  if (!willAsk) {
+  if (!willPromptUser) {
     throw refusedError(
-      `${title}: this needs your confirmation, and there is no terminal to ask on.`,
-      suggest`add this to the command:  --confirm ${expectedName}`,
-    ).withMissingFlags({ name: 'confirm', value: expectedName })
+      `${operationTitle}: this needs your confirmation, and there is no terminal to ask on.`,
+      suggest`add this to the command:  --confirm ${nameToType}`,
+    ).withMissingFlags({ name: 'confirm', value: nameToType })
   }
-  const typedName = await promptUser(`${title}.\nType \`${expectedName}\` to continue: `)
-  if (typedName === expectedName) return
-  throw refusedError(typedName ? `You typed \`${typedName}\`, not \`${expectedName}\`.` : 'You did not confirm.')
+  const typedName = await promptUser(`${operationTitle}.\nType \`${nameToType}\` to continue: `)
+  if (typedName === nameToType) return
+  throw refusedError(typedName ? `You typed \`${typedName}\`, not \`${nameToType}\`.` : 'You did not confirm.')
 }

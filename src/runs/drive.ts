@@ -106,7 +106,7 @@ function lockNotReleasedError({ path }: JournalFile, { run: runStatus }: RunOutc
 function createEnginePorts(
   ctx: ClusterContext,
   journal: JournalFile,
-  lock: LockHandle,
+  lockHandle: LockHandle,
   interruptSignals: InterruptSignals,
   renderer: RunRenderer,
 ): EnginePorts<Action, Check, ClusterContext> {
@@ -119,10 +119,10 @@ function createEnginePorts(
     membership: mesosAgentMembershipProvider,
     journal,
     clock: systemClock,
-    lock,
+    lock: lockHandle,
     interruption: interruptSignals,
     stepEnded: () => invalidateRequestCache(ctx),
-    emit: event => renderer.emit(event),
+    emit: runEvent => renderer.emit(runEvent),
     rendererFailed: error => process.emitWarning(`The display failed; the run continues: ${errorMessage(error)}`),
   }
 }
@@ -132,19 +132,19 @@ function withWindow(
   { records }: JournalFile,
   untilFlag: string | undefined,
 ): EnginePorts<Action, Check, ClusterContext> {
-  const lastStartEvent = records
+  const lastStartOrResume = records
     .map(({ event }) => event)
     .findLast(event => event.event === 'run-started' || event.event === 'run-resumed')
-  const windowEnd = untilFlag ?? lastStartEvent?.by.until ?? 'none'
-  if (windowEnd === 'none') return enginePorts
-  const timeEstimator = createTimeLeftEstimator()
-  for (const { at, event } of records) timeEstimator.handleEvent({ ...event, at })
+  const windowEndIsoOrNone = untilFlag ?? lastStartOrResume?.by.until ?? 'none'
+  if (windowEndIsoOrNone === 'none') return enginePorts
+  const timeLeftEstimator = createTimeLeftEstimator()
+  for (const { at, event } of records) timeLeftEstimator.handleEvent({ ...event, at })
   return {
     ...enginePorts,
-    processIdentity: { ...enginePorts.processIdentity, until: windowEnd },
-    estimateLaneSeconds: timeEstimator.getSlowestSeconds,
+    processIdentity: { ...enginePorts.processIdentity, until: windowEndIsoOrNone },
+    estimateLaneSeconds: timeLeftEstimator.getSlowestSeconds,
     emit(event) {
-      timeEstimator.handleEvent(event)
+      timeLeftEstimator.handleEvent(event)
       enginePorts.emit(event)
     },
   }
@@ -153,16 +153,16 @@ function withWindow(
 /** Returns true if the journal has a record. A run without one can't be resumed, so it must not keep the lock. */
 export const hasRunStarted = async ({ path }: JournalFile): Promise<boolean> =>
   readJournal(dirname(path)).then(
-    records => records.length > 0,
+    journalRecords => journalRecords.length > 0,
     () => true,
   )
 
 const silent: RunRenderer = { emit: () => undefined, replay: () => undefined, close: async () => undefined }
 
-async function createRenderer(format: ProgressOutputFormat | undefined, isQuiet: boolean): Promise<RunRenderer> {
+async function createRenderer(outputFormat: ProgressOutputFormat | undefined, isQuiet: boolean): Promise<RunRenderer> {
   if (isQuiet) return silent
   const write = createWriterIgnoringStreamErrors(process.stderr)
-  switch (format ?? (canRedrawTerminal(process.stderr) ? 'tty' : 'plain')) {
+  switch (outputFormat ?? (canRedrawTerminal(process.stderr) ? 'tty' : 'plain')) {
     case 'jsonl':
       return createJsonRenderer(write)
     case 'plain':

@@ -45,8 +45,8 @@ export async function loadRunAllowingDamage(clusterName: string, runName: string
 }
 
 async function find(clusterName: string, runName: string | undefined) {
-  const runs = getRunsFolder(process.env, clusterName)
-  const listedRun = runName === undefined ? await findLatestUnfinishedRun(runs) : await readRun(runs, runName)
+  const runsDir = getRunsFolder(process.env, clusterName)
+  const listedRun = runName === undefined ? await findLatestUnfinishedRun(runsDir) : await readRun(runsDir, runName)
   if (listedRun && !('neverBegan' in listedRun)) return listedRun
   throw new DcosctlError('USAGE', {
     what:
@@ -68,8 +68,8 @@ const buildReleaseCommand = (runName: string): ShellCommand => shell`dcosctl run
  * Returns the name given for `run abandon --lost`. A lost run has no journal here, so the operator must name it.
  * @throws DcosctlError USAGE
  */
-export function requireLostRunName(runName: string | undefined): string {
-  if (runName !== undefined) return runName
+export function requireLostRunName(lostRunName: string | undefined): string {
+  if (lostRunName !== undefined) return lostRunName
   throw usageError(
     'Name the run that is lost.',
     suggest`see who holds the lock:  dcosctl status`,

@@ -23,32 +23,32 @@ export interface InterruptListener extends InterruptSignals {
  * while it holds the lock.
  */
 export function listenForInterrupts(): InterruptListener {
-  const signalNames: readonly Signal[] = isSighupIgnored(process.env)
+  const handledSignalNames: readonly Signal[] = isSighupIgnored(process.env)
     ? ['SIGINT', 'SIGTERM']
     : ['SIGINT', 'SIGTERM', 'SIGHUP']
   const stopController = new AbortController()
   const detachController = new AbortController()
-  let firstSignal: Signal | undefined
+  let firstSignalName: Signal | undefined
 
-  function onSignal(signal: Signal): void {
-    firstSignal ??= signal
-    if (signal === 'SIGHUP') {
+  function onSignal(signalName: Signal): void {
+    firstSignalName ??= signalName
+    if (signalName === 'SIGHUP') {
       // A closed terminal sends SIGHUP twice, through the shell and through the kernel. The second one must neither
       // detach from the step nor kill the process during clean-up.
-      process.on(signal, () => {}).off(signal, onSignal)
+      process.on(signalName, () => {}).off(signalName, onSignal)
       stopController.abort()
     } else (stopController.signal.aborted ? detachController : stopController).abort()
   }
 
-  for (const signal of signalNames) process.on(signal, onSignal)
+  for (const signalName of handledSignalNames) process.on(signalName, onSignal)
   return {
     stop: stopController.signal,
     detach: detachController.signal,
     get reason() {
-      return firstSignal && reasons[firstSignal]
+      return firstSignalName && reasons[firstSignalName]
     },
     off: () => {
-      for (const signal of signalNames) process.off(signal, onSignal)
+      for (const signalName of handledSignalNames) process.off(signalName, onSignal)
     },
   }
 }
@@ -58,9 +58,9 @@ export function listenForInterrupts(): InterruptListener {
  * would then start its own run as if none had come.
  * @throws DcosctlError INTERRUPTED
  */
-export async function cleanUpOrStop(cleanUp: () => Promise<unknown>): Promise<void> {
+export async function cleanUpOrStop(cleanUpEarlierRun: () => Promise<unknown>): Promise<void> {
   const interruptListener = listenForInterrupts()
-  await cleanUp().finally(interruptListener.off)
+  await cleanUpEarlierRun().finally(interruptListener.off)
   if (!interruptListener.stop.aborted) return
   throw new DcosctlError('INTERRUPTED', {
     what: `${interruptListener.reason ?? 'You pressed Ctrl-C'} while an earlier run was being ended.`,

@@ -28,8 +28,8 @@ export async function assertJournalIsPrivate(runFolder: string): Promise<void> {
   }
 }
 
-const refusal = (path: string, problem: string, fixCommand: ShellCommand): DcosctlError =>
+const refusal = (unsafePath: string, permissionProblem: string, fixCommand: ShellCommand): DcosctlError =>
   refusedError(
-    `The run can't be continued from its journal: ${path} ${problem}. Somebody could have changed what the run does on the nodes.`,
-    suggest`if you know that nobody changed it:  ${fixCommand} ${path}`,
+    `The run can't be continued from its journal: ${unsafePath} ${permissionProblem}. Somebody could have changed what the run does on the nodes.`,
+    suggest`if you know that nobody changed it:  ${fixCommand} ${unsafePath}`,
   )

@@ -33,9 +33,9 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
     if (!planAgents) return []
     const { agents, unreachable } = await fetchAgents(ctx)
     const liveIds = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? [] : [id])))
-    const missingAgents = planAgents.filter(({ id }) => !liveIds.has(id))
-    const goneAgents = missingAgents.length === 0 ? [] : (await fetchRegistry(await getMesosLeaderClient(ctx))).gone
-    const maintenanceAgents = missingAgents.length === 0 ? [] : await findAgentsInMaintenance(ctx)
+    const missingPlanAgents = planAgents.filter(({ id }) => !liveIds.has(id))
+    const goneAgents = missingPlanAgents.length === 0 ? [] : (await fetchRegistry(await getMesosLeaderClient(ctx))).gone
+    const agentsInMaintenance = missingPlanAgents.length === 0 ? [] : await findAgentsInMaintenance(ctx)
     const goneAgentIds = new Set(goneAgents.map(({ id }) => id))
     // Include missing agents that are not in the plan, because they block its gates too.
     const plannedAgentIds = new Set(planAgents.map(({ id }) => id))
@@ -43,12 +43,12 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
       ...agents.filter(({ id }) => !liveIds.has(id)).map(agent => ({ node: getAgentName(ctx, agent), id: agent.id })),
       ...(unreachable > 0 ? await findUndrainedUnreachableAgents(ctx) : []),
     ].filter(({ id }) => !plannedAgentIds.has(id))
-    return [...missingAgents, ...unplannedMissingAgents].map(
+    return [...missingPlanAgents, ...unplannedMissingAgents].map(
       ({ node, id }): PlannedNodeMissingFromCluster => ({
         node,
         id,
         isGone: goneAgentIds.has(id),
-        ...(maintenanceAgents.some(maintenanceAgent => maintenanceAgent.node === node) && { inMaintenance: true }),
+        ...(agentsInMaintenance.some(maintenanceAgent => maintenanceAgent.node === node) && { inMaintenance: true }),
       }),
     )
   },
@@ -58,10 +58,10 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
     if (!script) return []
     invalidateRequestCache(ctx)
     const plannedAgentIds = new Set(plannedAgents(plan)?.map(({ id }) => id))
-    const newAgents = (await discoverAgents(ctx)).filter(({ id }) => !plannedAgentIds.has(id))
-    const uniqueAgents = [...new Map(newAgents.map(agent => [agent.name, agent])).values()]
+    const agentsNotInPlan = (await discoverAgents(ctx)).filter(({ id }) => !plannedAgentIds.has(id))
+    const uniqueAgents = [...new Map(agentsNotInPlan.map(agent => [agent.name, agent])).values()]
     const mismatches = await mapParallel(uniqueAgents, maxParallelNodes, agent => compareWithScript(ctx, agent, script))
-    const checkedAgentIds = new Set([...plannedAgentIds, ...newAgents.map(({ id }) => id)])
+    const checkedAgentIds = new Set([...plannedAgentIds, ...agentsNotInPlan.map(({ id }) => id)])
     return [...mismatches.flat(), ...(await findLostNewcomers(plan, ctx, checkedAgentIds))]
   },
 }
@@ -73,11 +73,11 @@ async function findLostNewcomers(
   checkedAgentIds: ReadonlySet<string>,
 ): Promise<readonly NodeMissedByRun[]> {
   if ((await fetchAgents(ctx)).unreachable === 0) return []
-  const lostSinceById = new Map(
+  const baselineLostSinceById = new Map(
     listBaselines(plan).flatMap(({ unreachable = [] }) => unreachable.map(({ id, since }) => [id, since])),
   )
   return (await findUnreachableAgents(ctx))
-    .filter(({ id, since }) => !checkedAgentIds.has(id) && lostSinceById.get(id) !== since)
+    .filter(({ id, since }) => !checkedAgentIds.has(id) && baselineLostSinceById.get(id) !== since)
     .map(agent => ({ node: getLostAgentName(agent), saw: "is unreachable, and can't be checked", lostId: agent.id }))
 }
 
@@ -109,16 +109,16 @@ export function findUpgradeScriptInPlan(plan: DcosPlan): PinnedUpgradeScript | u
 
 async function compareWithScript(
   ctx: ClusterContext,
-  { name: node }: NamedAgent,
+  { name: agentName }: NamedAgent,
   upgradeScript: PinnedUpgradeScript,
 ): Promise<readonly NodeMissedByRun[]> {
   try {
-    const { version = 'an unknown version', packages } = await fetchNodeStatus(ctx, node)
-    if (version !== upgradeScript.to) return [{ node, saw: `runs ${version}` }]
+    const { version = 'an unknown version', packages } = await fetchNodeStatus(ctx, agentName)
+    if (version !== upgradeScript.to) return [{ node: agentName, saw: `runs ${version}` }]
     return upgradeScript.packages === undefined || packages === upgradeScript.packages
       ? []
-      : [{ node, saw: 'has another configuration' }]
+      : [{ node: agentName, saw: 'has another configuration' }]
   } catch (error) {
-    return [{ node, saw: `can't be checked: ${errorMessage(error).replace(/\.$/, '')}` }]
+    return [{ node: agentName, saw: `can't be checked: ${errorMessage(error).replace(/\.$/, '')}` }]
   }
 }

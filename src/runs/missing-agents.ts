@@ -34,7 +34,7 @@ export function buildMissingAgentHints(
   const absentAgents = (stop.absent ?? []).filter(({ node, id }) => runState.dropped.get(node) !== id)
   const canBeHeld = (node: NodeName) =>
     !runState.held.has(node) && ['waiting', 'stopped'].includes(laneOf(runState, node)?.is ?? '')
-  const absentSuggestions = absentAgents
+  const forgetOrHoldHints = absentAgents
     .slice(0, maxNamed)
     .flatMap(({ node, id }) => [
       suggest`if ${node} is gone for good, ${laneOf(runState, node) ? 'it leaves the run' : 'remove its id'}:  ${forgetCommand(id)}`,
@@ -64,11 +64,11 @@ export function buildMissingAgentHints(
     stoppedLaneAgent &&
     !stop.canRepair &&
     (stop.why === 'step' || findGate(runState.plan, stop.part)?.check.ask === 'attributes-kept')
-  const waitsAtRolling = rollingPart !== undefined && stop.remedy === undefined && absentAgents.length + held.length > 0
-  const explainsPause = Boolean(isAgentUnresponsive) || waitsAtRolling
+  const waitsForAgents = rollingPart !== undefined && stop.remedy === undefined && absentAgents.length + held.length > 0
+  const explainsPause = Boolean(isAgentUnresponsive) || waitsForAgents
   const agentToRestart = stoppedLaneAgent ?? absentAgents[0]
   const restartSuggestions = explainsPause && agentToRestart ? [suggestUnitRestart(agentToRestart.node, 'agent')] : []
-  return { next: [...restartSuggestions, ...absentSuggestions, ...releaseSteps], explainsPause }
+  return { next: [...restartSuggestions, ...forgetOrHoldHints, ...releaseSteps], explainsPause }
 }
 
 /** Returns an error if nodes joined during the run. The run never touches them, because its plan did not show them. */
@@ -76,15 +76,15 @@ export function nodesJoinedDuringRunError(runState: RunState): DcosctlError | un
   const { run, plan, status } = runState
   const behind = status.is === 'finished' ? (status.behind ?? []) : []
   if (behind.length === 0) return undefined
-  const findingTexts = [...Map.groupBy(behind, ({ saw }) => saw)].map(
-    ([finding, missedNodes]) => `${formatShortList(missedNodes.map(({ node }) => node))}: ${finding}`,
+  const joinedNodeFindingTexts = [...Map.groupBy(behind, ({ saw }) => saw)].map(
+    ([findingText, nodesWithFinding]) => `${formatShortList(nodesWithFinding.map(({ node }) => node))}: ${findingText}`,
   )
   const scriptUrl = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined
-  const displayUrl = scriptUrl !== undefined && scriptUrl === redactUrl(scriptUrl) ? scriptUrl : 'URL'
+  const scriptUrlToShow = scriptUrl !== undefined && scriptUrl === redactUrl(scriptUrl) ? scriptUrl : 'URL'
   const [subject, pronoun] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
   const runWarnings = collectRunWarnings(runState)
   return new DcosctlError('CHECK_FAILED', {
-    what: `Run ${run} has finished, but ${subject} joined meanwhile. ${formatShortList(findingTexts, '; ')}.`,
+    what: `Run ${run} has finished, but ${subject} joined meanwhile. ${formatShortList(joinedNodeFindingTexts, '; ')}.`,
     state: [
       `The nodes of the plan are done. The run did not touch ${pronoun}.`,
       ...listNodesOutOfService(runState).map(unfinishedWork => unfinishedWork.state),
@@ -97,7 +97,7 @@ export function nodesJoinedDuringRunError(runState: RunState): DcosctlError | un
           lostId === undefined ? [] : suggest`bring ${node} back; or if it is gone for good:  ${forgetCommand(lostId)}`,
         )
         .slice(0, maxNamed),
-      suggest`upgrade ${pronoun}; all others are skipped:  dcosctl upgrade --script-url ${displayUrl} ${formatAcceptFlags(plan.accepted)}`,
+      suggest`upgrade ${pronoun}; all others are skipped:  dcosctl upgrade --script-url ${scriptUrlToShow} ${formatAcceptFlags(plan.accepted)}`,
     ],
   })
 }

@@ -81,28 +81,28 @@ function pausedError(
   runName: string,
   stopReason: RunStopReason,
   runState: RunState,
-  driftNotes: readonly string[],
+  settingsDriftNotes: readonly string[],
   diagnosis: PauseDiagnosis | undefined,
 ): DcosctlError {
   const diagnosisLines = diagnosis?.lines ?? []
   const next = uniqueSuggestions([
     ...(diagnosis?.suggestions ?? []),
-    ...suggestForPausedRun(stopReason, runState, driftNotes.length > 0, diagnosis !== undefined),
+    ...suggestForPausedRun(stopReason, runState, settingsDriftNotes.length > 0, diagnosis !== undefined),
   ])
   const seeAllSuggestion = suggest`see the other steps, and how to go on:  dcosctl ${diagnosis ? 'status' : ['run', 'show']}`
   const shownSuggestions = chooseNextSteps(next, seeAllSuggestion)
-  const hasHiddenSteps = shownSuggestions.length < next.length && !shownSuggestions.includes(seeAllSuggestion)
+  const hasHiddenSuggestions = shownSuggestions.length < next.length && !shownSuggestions.includes(seeAllSuggestion)
   const hiddenRollback = next.find(suggestion => suggestsRollback(suggestion) && !shownSuggestions.includes(suggestion))
   const seeMoreSuggestion = hiddenRollback
     ? suggest`The way back:  ${getSuggestedArgs(hiddenRollback)}`
-    : hasHiddenSteps && suggest`Details, and other ways such as giving up:  dcosctl run show`
+    : hasHiddenSuggestions && suggest`Details, and other ways such as giving up:  dcosctl run show`
   return new DcosctlError(codes[stopReason.why], {
     what: [...diagnosisLines, `Run ${runName} is paused: ${stopReason.reason}.`.replace(/\.\.$/, '.')],
     state: [
       ...describeNodeStates(runState).split('\n'),
       ...listUnfinishedWork(runState).map(unfinishedWork => unfinishedWork.state),
       ...collectRunWarnings(runState).text,
-      ...driftNotes,
+      ...settingsDriftNotes,
     ],
     next,
     briefError: {
@@ -142,29 +142,29 @@ export function suggestForPausedRun(
       suggest`then continue; after a step was ended, the first resume may only report that:  dcosctl run resume`,
       abandonStep,
     ]
-  const agentSuggestions = buildMissingAgentHints(stop, runState)
+  const missingAgentHints = buildMissingAgentHints(stop, runState)
   // If the cause is a missing node, neither an override nor `run resolve` helps.
-  if (agentSuggestions.explainsPause) return [...agentSuggestions.next, resumeSuggestion, abandonStep]
+  if (missingAgentHints.explainsPause) return [...missingAgentHints.next, resumeSuggestion, abandonStep]
   const checkName = findGate(runState.plan, stop.part)?.check.ask ?? ''
   if (checkName === 'operator-agrees')
     return [
       suggest`let the new version replace the old one:  ${buildGateOverrideCommand(stop.part)}`,
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
     ]
-  const checkSuggestions = hasDiagnosis || pointsToCheck(stop.remedy) ? [] : [suggest`find out more:  dcosctl check`]
-  const overrideText = quorumChecks.includes(checkName)
+  const runCheckSuggestions = hasDiagnosis || pointsToCheck(stop.remedy) ? [] : [suggest`find out more:  dcosctl check`]
+  const overrideLabel = quorumChecks.includes(checkName)
     ? 'or continue although the check fails, which endangers the quorum'
     : 'or continue although the check fails'
   const hintsByReason: { readonly [W in typeof stop.why]: readonly Suggestion[] } = {
     gate: [
-      ...checkSuggestions,
+      ...runCheckSuggestions,
       resumeSuggestion,
       // Offer an override only at a real gate. If no node can go next, the run stops at the `rolling` instead.
       ...(canOverride(runState, stop.part) && !offersOverride(stop.remedy)
-        ? [suggest`${overrideText}:  ${buildGateOverrideCommand(stop.part)}`]
+        ? [suggest`${overrideLabel}:  ${buildGateOverrideCommand(stop.part)}`]
         : []),
     ],
-    step: [...(stop.remedy === undefined ? checkSuggestions : []), resumeSuggestion],
+    step: [...(stop.remedy === undefined ? runCheckSuggestions : []), resumeSuggestion],
     'in-doubt': stop.canRepair
       ? [suggest`let dcosctl repair it:  dcosctl run resolve ${stop.part} --as repair --reason '…'`, resumeSuggestion]
       : [
@@ -181,7 +181,7 @@ export function suggestForPausedRun(
     hasDiagnosis && !abandonsRun(stop.remedy) && (serviceChecks.includes(checkName) || pointsToOverview(stop.remedy))
   const fixes = stop.remedy === undefined || stop.why === 'in-doubt' || isRemedySuperseded ? [] : [stop.remedy]
   const rollback = suggestRollback(runState)
-  return [...fixes, ...agentSuggestions.next, ...hintsByReason[stop.why], ...(rollback ? [rollback] : []), abandonStep]
+  return [...fixes, ...missingAgentHints.next, ...hintsByReason[stop.why], ...(rollback ? [rollback] : []), abandonStep]
 }
 
 /** The checks that keep a second master from going down while one is out of ZooKeeper's or Mesos' quorum. */
@@ -235,43 +235,43 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, runState:
  */
 function formatRetryFlags(plan: Plan): ShellCommand[] {
   if (!getRunbookTraits(plan).isBackup) return []
-  const methodFlags = listTopLevelSteps(plan)
+  const backupMethodFlags = listTopLevelSteps(plan)
     .flatMap(({ action }) => ('way' in action ? [action.way] : []))
     .flatMap(backupMethod => (backupMethod === 'files' ? [] : shell`--way ${String(backupMethod)}`))
-  return [...methodFlags, ...formatAcceptFlags(plan.accepted)]
+  return [...backupMethodFlags, ...formatAcceptFlags(plan.accepted)]
 }
 
 const leftDown = 'A service may still be stopped; its node starts it again within 5 min. Earlier backups are unchanged.'
 
-const formatNodes = (nodes: readonly string[]): string =>
-  formatShortList(collapseNameRanges(nodes.toSorted(compareNamesNaturally)))
+const formatNodes = (nodeNames: readonly string[]): string =>
+  formatShortList(collapseNameRanges(nodeNames.toSorted(compareNamesNaturally)))
 
 /** Describes the state of the nodes, in one sentence for each `rolling` that has started. */
 function describeNodeStates(runState: RunState): string {
   const { plan, rollings } = runState
-  const swapText = describeSwapOutcome(runState)
-  if (swapText) return swapText
+  const swapOutcomeText = describeSwapOutcome(runState)
+  if (swapOutcomeText) return swapOutcomeText
   const { holdsServices, changesMembers } = getRunbookTraits(plan)
   if (holdsServices || changesMembers) return describeDoneSteps(runState)
   const rollingParts = listRollingParts(plan)
-  const sentences = rollingParts.flatMap(({ id, title }) => {
+  const rollingStateSentences = rollingParts.flatMap(({ id, title }) => {
     const laneEntries = [...(rollings.get(id)?.lanes ?? [])]
-    const nodesIn = (status: string) => laneEntries.filter(([, lane]) => lane.is === status).map(([node]) => node)
+    const nodesIn = (laneState: string) => laneEntries.filter(([, lane]) => lane.is === laneState).map(([node]) => node)
     const done = nodesIn('finished')
     const unfinished = [...nodesIn('stopped'), ...nodesIn('under-way')]
     if (done.length + unfinished.length === 0) return []
     const nodesByStatus = Object.entries({ done, unfinished, gone: nodesIn('dropped'), untouched: nodesIn('waiting') })
-    const groupTexts = nodesByStatus
+    const nodesPerStatusTexts = nodesByStatus
       .filter(([, nodes]) => nodes.length > 0)
       .map(([statusLabel, nodes]) => `${statusLabel}: ${formatNodes(nodes)}`)
-    return [`${title} ${groupTexts.join('; ')}.`]
+    return [`${title} ${nodesPerStatusTexts.join('; ')}.`]
   })
-  if (sentences.length > 0) return sentences.join('\n')
+  if (rollingStateSentences.length > 0) return rollingStateSentences.join('\n')
   return rollingParts.length > 0 ? 'No node was changed.' : describeDoneSteps(runState)
 }
 
 /** Counts the finished steps, for plans that don't go node by node. */
 function describeDoneSteps({ steps }: RunState): string {
-  const doneCount = [...steps.values()].filter(({ is }) => is === 'finished').length
-  return `${doneCount} of ${steps.size} steps ${doneCount === 1 ? 'is' : 'are'} done.`
+  const finishedStepCount = [...steps.values()].filter(({ is }) => is === 'finished').length
+  return `${finishedStepCount} of ${steps.size} steps ${finishedStepCount === 1 ? 'is' : 'are'} done.`
 }

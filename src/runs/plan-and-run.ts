@@ -110,6 +110,6 @@ export async function runUpgradeRehearsal(
   flags: RunDisplayFlags,
 ): Promise<CommandReport<RehearsalResult | RunOutcomeJson>> {
   const runResult = await startRun(ctx, plan, flags)
-  const wasCutShort = 'stop' in runResult.outcome && haltsWholeRun(runResult.outcome.stop)
-  return wasCutShort ? buildRunReport(runResult) : reportRehearsal(runResult.state)
+  const wasWholeRunHalted = 'stop' in runResult.outcome && haltsWholeRun(runResult.outcome.stop)
+  return wasWholeRunHalted ? buildRunReport(runResult) : reportRehearsal(runResult.state)
 }

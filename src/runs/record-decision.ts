@@ -11,8 +11,8 @@ import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
 import type { LoadedRun } from './find-run.ts'
 
-export const createGateOverrideByCurrentUser = (runState: RunState, gateId: string, reason: string): RunEvent =>
-  createOverrideGateEvent(runState, gateId, formatUserAtHost(), reason)
+export const createGateOverrideByCurrentUser = (runState: RunState, gateId: string, overrideReason: string): RunEvent =>
+  createOverrideGateEvent(runState, gateId, formatUserAtHost(), overrideReason)
 
 /**
  * Returns the event for `run resolve`.
@@ -23,9 +23,9 @@ export function createValidatedResolveStepEvent(
   stepId: string,
   resolution: StepResolution,
   userAtHost: string,
-  reason: string,
+  operatorReason: string,
 ): RunEvent {
-  const resolveEvent = createResolveStepEvent(runState, stepId, resolution, userAtHost, reason)
+  const resolveEvent = createResolveStepEvent(runState, stepId, resolution, userAtHost, operatorReason)
   if (resolution !== 'repair' || findStep(runState.plan, stepId)?.action.do === 'upgrade-node') return resolveEvent
   throw refusedError(
     `${stepId} has nothing that dcosctl can repair.`,
@@ -39,16 +39,16 @@ export function createValidatedResolveStepEvent(
  * journal
  */
 export async function journalOperatorDecision(
-  { run, folder, state: loadedState }: LoadedRun,
+  { run, folder, state: earlierRunState }: LoadedRun,
   buildDecisionEvent: (runState: RunState, userAtHost: string) => RunEvent,
 ): Promise<RunEvent> {
-  assertPaused(run, loadedState)
+  assertPaused(run, earlierRunState)
   const journal = await openJournal(folder, systemClock)
   try {
     // Use the journal as it is now: the run may have continued since we read it.
-    const currentState = replayRunEvents(journal.records.map(({ event }) => event)) ?? loadedState
-    assertPaused(run, currentState)
-    const decisionEvent = buildDecisionEvent(currentState, formatUserAtHost())
+    const currentRunState = replayRunEvents(journal.records.map(({ event }) => event)) ?? earlierRunState
+    assertPaused(run, currentRunState)
+    const decisionEvent = buildDecisionEvent(currentRunState, formatUserAtHost())
     await journal.append([decisionEvent])
     return decisionEvent
   } finally {

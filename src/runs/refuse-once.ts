@@ -38,11 +38,11 @@ async function findLaterRefusals<F extends PlanningFlags>(
   const { accept = [], reason } = flags
   const assumableRisks = missingFlags.flatMap(({ value, canBeAssumed }) => (canBeAssumed && value) || [])
   if (assumableRisks.length < missingFlags.length || assumableRisks.every(risk => accept.includes(risk))) return []
-  const assumedFlags = { ...flags, accept: [...accept, ...assumableRisks], reason: reason || 'assumed' }
+  const flagsWithAccepts = { ...flags, accept: [...accept, ...assumableRisks], reason: reason || 'assumed' }
   try {
-    await makePlan(assumedFlags)
+    await makePlan(flagsWithAccepts)
     return []
   } catch (error) {
-    return error instanceof DcosctlError ? [error, ...(await findLaterRefusals(error, assumedFlags, makePlan))] : []
+    return error instanceof DcosctlError ? [error, ...(await findLaterRefusals(error, flagsWithAccepts, makePlan))] : []
   }
 }

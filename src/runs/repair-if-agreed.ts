@@ -22,8 +22,8 @@ export async function offerRepairAndResume(
   if (!canPromptUser() || outcome.run !== 'paused' || outcome.stop.canRepair !== true) return runResult
   const { part, reason } = outcome.stop
   const stoppedAction = findStep(runResult.state.plan, part)?.action
-  const node = stoppedAction && 'node' in stoppedAction ? String(stoppedAction.node) : 'it'
-  const answer = await promptUser(`Run ${run} is paused: ${reason}.\nType \`yes\` to repair ${node} and continue: `)
+  const nodeText = stoppedAction && 'node' in stoppedAction ? String(stoppedAction.node) : 'it'
+  const answer = await promptUser(`Run ${run} is paused: ${reason}.\nType \`yes\` to repair ${nodeText} and continue: `)
   if (answer !== 'yes') return runResult
   const loadedRun = await loadRun(ctx.file.cluster.name, run)
   const repairEvent = createValidatedResolveStepEvent(

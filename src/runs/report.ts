@@ -61,17 +61,17 @@ export const toRunTableRows = (listedRuns: readonly ListedRun[]): readonly RunRo
  * ran, this returns "interrupted" instead.
  */
 export function getRunStatusLabel({ status, drivers }: RunState): string {
-  const lastDriver = drivers.at(-1)
-  const isProcessDead = lastDriver !== undefined && lastDriver.host === whoami().host && !isProcessAlive(lastDriver.pid)
+  const runProcess = drivers.at(-1)
+  const isProcessDead = runProcess !== undefined && runProcess.host === whoami().host && !isProcessAlive(runProcess.pid)
   return status.is === 'running' && isProcessDead ? 'interrupted' : status.is
 }
 
 export function formatRunTable(runRows: readonly RunRow[], useColours: boolean): string {
-  const formatStatus = (status: string): string => {
-    if (status === 'finished') return colourize.green(status, useColours)
-    return status === 'paused' ? colourize.red(status, useColours) : status
+  const colourizeStatus = (runStatusLabel: string): string => {
+    if (runStatusLabel === 'finished') return colourize.green(runStatusLabel, useColours)
+    return runStatusLabel === 'paused' ? colourize.red(runStatusLabel, useColours) : runStatusLabel
   }
-  const tableRows = runRows.map(({ run, status, title }) => [run, formatStatus(status), title])
+  const tableRows = runRows.map(({ run, status, title }) => [run, colourizeStatus(status), title])
   return formatTable(['run', 'status', 'what'], tableRows, [23, 11], useColours)
 }
 
@@ -80,8 +80,8 @@ export function formatRunTable(runRows: readonly RunRow[], useColours: boolean):
  * suggests restoring deleted apps, which the next backup would lack.
  */
 function listFollowUpSuggestions(runName: string, runState: RunState): readonly Suggestion[] {
-  const deletedApps = [...runState.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
-  const backupName = hasRunTakenBackup(runState) ? runName : 'latest'
+  const deletedAppIds = [...runState.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
+  const backupNameOrLatest = hasRunTakenBackup(runState) ? runName : 'latest'
   const { installsDcosVersion, followUpSuggestions = [] } = getRunbookTraits(runState.plan)
   const goneNodes = listGoneNodes(runState)
   return [
@@ -90,8 +90,8 @@ function listFollowUpSuggestions(runName: string, runState: RunState): readonly 
           `remove ${formatShortList(goneNodes)} from \`nodes\` in the cluster file, or \`dcosctl check\` misses ${goneNodes.length === 1 ? 'it' : 'them'}`,
         ]
       : []),
-    ...(deletedApps.length > 0
-      ? [suggest`restore ${formatShortList(deletedApps)}:  dcosctl restore ${backupName} --only marathon`]
+    ...(deletedAppIds.length > 0
+      ? [suggest`restore ${formatShortList(deletedAppIds)}:  dcosctl restore ${backupNameOrLatest} --only marathon`]
       : []),
     ...(installsDcosVersion && findBackupAfterMasterUpgrade(runState) === undefined ? [takeNewBackupSuggestion] : []),
     ...followUpSuggestions,
@@ -124,24 +124,24 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
   const { run, outcome, state, runningSteps } = runResult
   const missedNodesField = state.status.is === 'finished' && state.status.behind && { behind: state.status.behind }
   if (runResult.onlyReleased) {
-    const releasedText = `Run ${run} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
+    const lockReleasedMessage = `Run ${run} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
     return {
-      text: wrapText(releasedText, defaultWrapColumns).join('\n'),
+      text: wrapText(lockReleasedMessage, defaultWrapColumns).join('\n'),
       json: { run, status: outcome.run, ...missedNodesField },
       error: missedNodesField ? getRunError(runResult) : undefined,
     }
   }
   const error = getRunError(runResult)
-  const swapText = describeSwapOutcome(state)
+  const swapOutcomeText = describeSwapOutcome(state)
   const unfinishedWork = outcome.run === 'abandoned' ? listUnfinishedWork(state) : listNodesOutOfService(state)
-  const runningStepNotes = explainRunningSteps(runningSteps ?? { steps: [], unknown: [] })
+  const runningStepsReport = explainRunningSteps(runningSteps ?? { steps: [], unknown: [] })
   const goneNodes = listGoneNodes(state)
   const secondBackupName = findBackupAfterMasterUpgrade(state)
   const runWarnings = collectRunWarnings(state)
   const hostChanges = listHostChanges(state)
   const reportLines = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
-    ...(swapText?.split('\n') ?? []),
+    ...(swapOutcomeText?.split('\n') ?? []),
     ...formatHostChanges(hostChanges),
     ...describeSavedIamDatabase(state),
     ...(state.plan.reportNotes ?? []).map(parseStoredSuggestion),
@@ -152,18 +152,18 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
         ]
       : []),
     ...buildMaintenanceNotes([...state.inMaintenance]),
-    ...runningStepNotes.state,
+    ...runningStepsReport.state,
     ...(secondBackupName === undefined ? [] : [`Backup ${secondBackupName} has the upgraded masters.`]),
     ...runWarnings.text,
   ]
   const outcomeSuggestions =
     outcome.run === 'finished'
       ? listFollowUpSuggestions(run, state)
-      : [...runningStepNotes.suggestions, ...unfinishedWork.map(unfinishedItem => unfinishedItem.suggestion)]
+      : [...runningStepsReport.suggestions, ...unfinishedWork.map(unfinishedItem => unfinishedItem.suggestion)]
   const allSuggestions = uniqueSuggestions([...runWarnings.suggestions, ...outcomeSuggestions])
   // What an abandoned run leaves undone is a list of duties, and is never cut.
-  const nextSteps = outcome.run === 'finished' ? allSuggestions.slice(0, maxNextSteps) : allSuggestions
-  const suggestionLines = nextSteps.length > 0 ? ['Try this:', ...formatBulletPoints(nextSteps)] : []
+  const shownSuggestions = outcome.run === 'finished' ? allSuggestions.slice(0, maxNextSteps) : allSuggestions
+  const suggestionLines = shownSuggestions.length > 0 ? ['Try this:', ...formatBulletPoints(shownSuggestions)] : []
   const reportText = error ? '' : [...reportLines.flatMap(wrapProse), ...suggestionLines].join('\n')
   const stopField = 'stop' in outcome ? { stop: outcome.stop } : {}
   return {
@@ -189,7 +189,7 @@ export function formatLostRunLockReleased(runName: string, runningSteps: Running
   return [
     suggest`The lock of run ${runName} is released. See what it has left:  dcosctl status`,
     suggest`See what the run has changed:  dcosctl backup diff latest`,
-    ...state.flatMap(stateLine => wrapText(stateLine, defaultWrapColumns)),
+    ...state.flatMap(runningStepSentence => wrapText(runningStepSentence, defaultWrapColumns)),
     ...(suggestions.length > 0 ? ['Try this:', ...formatBulletPoints(suggestions)] : []),
   ].join('\n')
 }
@@ -236,8 +236,8 @@ export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, p
   for (const stage of state.plan.stages) {
     reportLines.push('', stage.title, ...stage.parts.flatMap(part => partLines(part, state)))
   }
-  const suggestions = listNextSuggestions(state)
-  if (suggestions.length > 0) reportLines.push('', 'Try this:', ...formatBulletPoints(suggestions))
+  const nextStepSuggestions = listNextSuggestions(state)
+  if (nextStepSuggestions.length > 0) reportLines.push('', 'Try this:', ...formatBulletPoints(nextStepSuggestions))
   return reportLines.join('\n')
 }
 
@@ -257,12 +257,12 @@ function partLines(part: PlanPart, runState: RunState): readonly string[] {
   const rollingState = runState.rollings.get(part.id)
   return part.lanes.flatMap(({ node, parts }) => {
     const laneState = rollingState?.lanes.get(node)
-    const reasonText = laneState && laneState.is !== 'waiting' ? ` (${laneState.because})` : ''
-    const childLines =
+    const laneChoiceReasonText = laneState && laneState.is !== 'waiting' ? ` (${laneState.because})` : ''
+    const laneStepAndGateLines =
       laneState?.is === 'stopped' || laneState?.is === 'under-way'
         ? parts.flatMap(lanePart => lanePartLines(lanePart, runState, '      '))
         : []
-    return [`  ${mark(laneState?.is ?? 'waiting')} ${node}${reasonText}`, ...childLines]
+    return [`  ${mark(laneState?.is ?? 'waiting')} ${node}${laneChoiceReasonText}`, ...laneStepAndGateLines]
   })
 }
 
@@ -288,4 +288,4 @@ const mark = (partStatus: string): string =>
   })[partStatus] ?? '.'
 
 const listGoneNodes = ({ dropped, inMaintenance }: RunState): readonly string[] =>
-  [...dropped.keys()].filter(node => !inMaintenance.has(node))
+  [...dropped.keys()].filter(droppedNode => !inMaintenance.has(droppedNode))

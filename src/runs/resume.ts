@@ -136,8 +136,8 @@ async function continueRun(
     // still be writing.
     journal = await openRunJournal(folder)
     await journal.append(decisionEvents)
-    const replayedState = replayRunEvents((await readJournal(folder)).map(({ event }) => event))
-    current = replayedState ? validateState(replayedState) : runState
+    const stateAfterDecisions = replayRunEvents((await readJournal(folder)).map(({ event }) => event))
+    current = stateAfterDecisions ? validateState(stateAfterDecisions) : runState
   } catch (error) {
     interrupts.off()
     await heldLock
@@ -207,8 +207,8 @@ async function lockAgain(
   const { open, take } = resumeAndAdoptLockFunctions[mode]
   const session = await open(ctx, folder)
   try {
-    const taken = await take(ctx, session, run)
-    return { session, lock: plan ? await makeLockVisibleOnDisks(ctx, taken, { plan, run, undo: 'waits' }) : taken }
+    const zkLock = await take(ctx, session, run)
+    return { session, lock: plan ? await makeLockVisibleOnDisks(ctx, zkLock, { plan, run, undo: 'waits' }) : zkLock }
   } catch (error) {
     session.detach() // Don't close the session: it may belong to a process that is still running.
     throw error
@@ -238,9 +238,9 @@ function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
   for (const { action } of listTopLevelSteps(plan)) {
     if (action.do === 'free-disk') ctx.addAgents(action.nodes.map(({ node, address }) => ({ name: node, address })))
     if (action.do === 'install-node') {
-      const { node: name, address, role } = action
-      if (role !== 'master') ctx.addAgents([{ name, address }])
-      if (isAccepted(plan.accepted, emptyMachineAcceptFlagValue)) ctx.mayBeEmpty?.add(name)
+      const { node: installedNodeName, address, role } = action
+      if (role !== 'master') ctx.addAgents([{ name: installedNodeName, address }])
+      if (isAccepted(plan.accepted, emptyMachineAcceptFlagValue)) ctx.mayBeEmpty?.add(installedNodeName)
     }
   }
   addChangingMembers(ctx, plan)

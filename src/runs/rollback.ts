@@ -19,13 +19,13 @@ export async function loadUpgradeToRollBack({ file }: ClusterContext, runName: s
   const runs = runName === undefined ? await listRuns(getRunsFolder(process.env, name)) : []
   // Names sort only by the second.
   const upgradeRuns = runs.filter(run => 'state' in run).filter(({ state }) => getRunbookTraits(state.plan).hasRollback)
-  const chosenRunName = runName ?? upgradeRuns.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).at(-1)?.run
-  if (chosenRunName === undefined)
+  const upgradeRunName = runName ?? upgradeRuns.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).at(-1)?.run
+  if (upgradeRunName === undefined)
     throw usageError(
       `There is no upgrade of ${name} on this host.`,
       suggest`to undo a change of settings, name its run; see them:  dcosctl run list`,
     )
-  const loadedRun = await loadRun(name, chosenRunName)
+  const loadedRun = await loadRun(name, upgradeRunName)
   await assertJournalIsPrivate(loadedRun.folder)
   return loadedRun
 }

@@ -38,9 +38,9 @@ interface RolloutStrategy {
 type Planner<F> = (ctx: ClusterContext, flags: F, operatorName: string) => Promise<DcosPlan>
 
 const withSettings =
-  <F>(buildPlan: Planner<F>): Planner<F> =>
+  <F>(buildBasePlan: Planner<F>): Planner<F> =>
   async (ctx, flags, operatorName) =>
-    applyRolloutSettings(ctx, await buildPlan(ctx, flags, operatorName))
+    applyRolloutSettings(ctx, await buildBasePlan(ctx, flags, operatorName))
 
 const dcos: RolloutStrategy = {
   planRestart: withSettings(planNodeRestart),

@@ -41,9 +41,9 @@ export async function runRecovery(
   flags: RecoverFlags,
 ): ReturnType<typeof showOrRunPlan> {
   const { accept = [], reason = '' } = flags
-  const unknownRisk = accept.find(riskName => !isRecoveryRisk(riskName) && !isBackupTrustRisk(riskName))
-  if (unknownRisk !== undefined)
-    throw usageError(`There is no risk called ${unknownRisk}.`, 'leave out --accept: the refusal names the risks')
+  const unknownRiskName = accept.find(riskName => !isRecoveryRisk(riskName) && !isBackupTrustRisk(riskName))
+  if (unknownRiskName !== undefined)
+    throw usageError(`There is no risk called ${unknownRiskName}.`, 'leave out --accept: the refusal names the risks')
   const acceptable = accept.map(riskName => ({ what: riskName, by: whoami().user, reason }))
   const config = await loadConfigWithPath(flags)
   try {
@@ -76,38 +76,38 @@ async function planAndRunRecovery(
   command: BaseCommand,
   backupName: string,
   flags: RecoverFlags,
-  config: Awaited<ReturnType<typeof loadConfigWithPath>>,
+  loadedClusterConfig: Awaited<ReturnType<typeof loadConfigWithPath>>,
   acceptedRisks: readonly AcceptedRisk[],
 ): ReturnType<typeof showOrRunPlan> {
   const identity = flags.identity === undefined ? undefined : resolve(flags.identity)
-  const editedConfig = await changeMasterAddresses(config, flags['new-address'] ?? [])
-  const { file } = editedConfig ?? config
-  const hostKeyResults = flags.plan
+  const addressEdit = await changeMasterAddresses(loadedClusterConfig, flags['new-address'] ?? [])
+  const { file } = addressEdit ?? loadedClusterConfig
+  const hostKeyTrustResults = flags.plan
     ? []
     : await withClusterFromFile(file, ctx => trustNewMasterHostKeys(ctx, flags.fingerprint ?? []))
-  for (const [path, nodeResults] of Map.groupBy(hostKeyResults, ({ saved }) => saved?.file))
-    if (path) command.printNote(`${path} now knows ${formatFullList(nodeResults.map(({ node }) => node))}.`)
+  for (const [knownHosts, nodeResults] of Map.groupBy(hostKeyTrustResults, ({ saved }) => saved?.file))
+    if (knownHosts) command.printNote(`${knownHosts} now knows ${formatFullList(nodeResults.map(({ node }) => node))}.`)
   return withClusterFromFile(file, async baseCtx => {
     allowAcceptedMachines(baseCtx, acceptedRisks)
     const { ctx, store, manifest, accepted } = await findBackup(baseCtx, backupName, flags, acceptedRisks)
     const { backup } = manifest
     const backupCheck = await checkBackupForRecovery(ctx, manifest, { identity, store, accepted: acceptedRisks })
     const request = { identity, scriptUrl: flags['script-url'], damaged: backupCheck.damaged, accepted: acceptedRisks }
-    const basePlan = await planRecovery(ctx, manifest, {
+    const recoveryPlan = await planRecovery(ctx, manifest, {
       ...request,
-      oldAddresses: editedConfig?.oldAddresses,
+      oldAddresses: addressEdit?.oldAddresses,
       applicationChoices: toApplicationChoices(flags),
     })
     if (!flags.plan) await retryAfterReleasingStaleLock(baseCtx, () => refuseWhileLocked(baseCtx))
     const plan = {
-      ...basePlan,
-      notes: [...backupCheck.warnings, ...(editedConfig ? [editedConfig.planNote] : []), ...basePlan.notes],
-      accepted: [...accepted, ...backupCheck.accepted, ...basePlan.accepted],
+      ...recoveryPlan,
+      notes: [...backupCheck.warnings, ...(addressEdit ? [addressEdit.planNote] : []), ...recoveryPlan.notes],
+      accepted: [...accepted, ...backupCheck.accepted, ...recoveryPlan.accepted],
     }
     // The file is written before the run starts, because `run resume` finds the masters by it.
-    return showOrRunRestorePlan(command, baseCtx, plan, flags, { backup, only: 'recover', store }, editedConfig?.save)
+    return showOrRunRestorePlan(command, baseCtx, plan, flags, { backup, only: 'recover', store }, addressEdit?.save)
   }).catch((error: unknown) => {
-    const hasSavedHostKeys = hostKeyResults.some(({ saved }) => saved)
+    const hasSavedHostKeys = hostKeyTrustResults.some(({ saved }) => saved)
     throw hasSavedHostKeys && error instanceof DcosctlError && error.state === nothingChanged
       ? error.withState('The new host keys are saved. Nothing else was changed.')
       : error

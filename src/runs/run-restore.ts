@@ -51,14 +51,14 @@ export async function runRestore(
     const hasSteps = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
     if (!hasSteps) await printHint()
     // Without a prompt the plan is not printed, so say what is lost and which servers are about to change.
-    const warnings = formatPlanWarnings(plan)
-    if (warnings.length > 0 && !flags.plan && !willPromptForConfirmation(flags.confirm))
-      command.printNote([...warnings, ''].join('\n'))
-    const from = plan.madeFrom
+    const planWarningLines = formatPlanWarnings(plan)
+    if (planWarningLines.length > 0 && !flags.plan && !willPromptForConfirmation(flags.confirm))
+      command.printNote([...planWarningLines, ''].join('\n'))
+    const madeFrom = plan.madeFrom
     // Another cluster's store gets no record.
-    if (!hasSteps || from?.command !== 'restore' || from.backup === null || from.otherCluster !== undefined)
+    if (!hasSteps || madeFrom?.command !== 'restore' || madeFrom.backup === null || madeFrom.otherCluster !== undefined)
       return showOrRunPlan(command, ctx, plan, flags)
-    return showOrRunRestorePlan(command, ctx, plan, flags, { ...from, backup: from.backup })
+    return showOrRunRestorePlan(command, ctx, plan, flags, { ...madeFrom, backup: madeFrom.backup })
   })
 }
 
@@ -73,11 +73,11 @@ export function showOrRunRestorePlan(
 ): ReturnType<typeof showOrRunPlan> {
   const retentionNote = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
   // Failing to write the record is only a warning, because a restore must work with read-only credentials.
-  const recordInStore = async (storeName: string) =>
+  const recordRestore = async (storeName: string) =>
     recordBackupUsedForRestore(await getContextForStore(ctx, storeName).store(), plan.cluster.name, backup, only)
-  const recordInAllStores = async () => {
+  const recordRestoreInStores = async () => {
     await beforeRun?.()
-    await recordInStore(store ?? mainStoreName).catch(error =>
+    await recordRestore(store ?? mainStoreName).catch(error =>
       command.printNote(
         `Warning: prune may delete ${backup}, since its record can't be written: ${errorMessage(error)}`,
       ),
@@ -85,9 +85,9 @@ export function showOrRunRestorePlan(
     // Ignore failures in the other stores, which are often the reason for using this one. `backup copy` adds the
     // record to them later.
     const otherStoreNames = listStoreNames(ctx).filter(storeName => storeName !== (store ?? mainStoreName))
-    await Promise.allSettled(otherStoreNames.map(name => withStoreTimeLimit(recordInStore(name), otherStoresTimeoutMs)))
+    await Promise.allSettled(otherStoreNames.map(name => withStoreTimeLimit(recordRestore(name), otherStoresTimeoutMs)))
   }
-  return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, retentionNote] }, flags, recordInAllStores)
+  return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, retentionNote] }, flags, recordRestoreInStores)
 }
 
 const otherStoresTimeoutMs = 5000
@@ -97,7 +97,7 @@ async function printEarlierStates(
   ctx: ClusterContext,
   backup: string | undefined,
   flags: RestoreFlags,
-  printNote: (text: string) => void,
+  printNote: (noteText: string) => void,
 ): Promise<void> {
   const only = flags.only === undefined ? undefined : parseOnlyFlag(flags.only)
   if (backup === undefined || (only?.kind !== 'path' && only?.kind !== 'marathon')) return

@@ -70,18 +70,18 @@ function assertPlausibleSize(planJson: string): string {
  * Reads and validates a plan file.
  * @throws DcosctlError USAGE if the file is missing or not a plan
  */
-export async function readPlanFile(path: string, commandName = 'upgrade'): Promise<DcosPlan> {
+export async function readPlanFile(planFilePath: string, commandName = 'upgrade'): Promise<DcosPlan> {
   try {
-    return parsePlan(JSON.parse(assertPlausibleSize(await readValidTextFile(path, maxPlanBytes))))
+    return parsePlan(JSON.parse(assertPlausibleSize(await readValidTextFile(planFilePath, maxPlanBytes))))
   } catch (error) {
     if (hasErrorCode(error, 'ENOENT'))
       throw usageError(
-        `There is no plan file ${path}.`,
+        `There is no plan file ${planFilePath}.`,
         suggest`did you mean this?  dcosctl ${commandName} --plan`,
-        suggest`to save one:  dcosctl ${commandName} --plan --out ${path}`,
+        suggest`to save one:  dcosctl ${commandName} --plan --out ${planFilePath}`,
       )
     throw usageError(
-      `${path} can't be read as a plan: ${errorMessage(error)}.`,
+      `${planFilePath} can't be read as a plan: ${errorMessage(error)}.`,
       suggest`make a new plan:  dcosctl ${commandName} --plan --out plan.json`,
     )
   }
@@ -104,26 +104,26 @@ const flagsAllowedWithPlanFile: ReadonlySet<string> = new Set([
  * @throws DcosctlError USAGE for the plan of another command, and for flags that would change it
  */
 export async function readSavedPlanForCommand(
-  path: string,
+  planFilePath: string,
   commandName: 'upgrade' | 'restore',
   typedFlagNames: readonly string[],
 ): Promise<SavedPlan> {
-  const plan = await readPlanFile(path, commandName)
-  const [planOptions, ...alternativeOptions] = inferPlanCommandLineOptions(plan)
+  const plan = await readPlanFile(planFilePath, commandName)
+  const [planOptions, ...otherCandidateOptions] = inferPlanCommandLineOptions(plan)
   // 0.1.0 also saved restores that had nothing to do, and ran them.
-  const doesNothing = plan.stages.every(({ parts }) => parts.every(({ kind }) => kind === 'gate'))
-  if (!planOptions && doesNothing && commandName === 'restore') return { path, plan, madeFrom: [] }
+  const hasOnlyGates = plan.stages.every(({ parts }) => parts.every(({ kind }) => kind === 'gate'))
+  if (!planOptions && hasOnlyGates && commandName === 'restore') return { path: planFilePath, plan, madeFrom: [] }
   if (!planOptions)
     throw usageError(
-      `${path} does not say which options it was made from.`,
+      `${planFilePath} does not say which options it was made from.`,
       suggest`make a new plan:  dcosctl ${commandName} … --plan --out FILE`,
     )
   if (getCommandName(planOptions) !== commandName)
     throw usageError(
-      `${path} is a plan of dcosctl ${getCommandName(planOptions)}.`,
-      suggest`run it:  dcosctl ${getCommandName(planOptions)} ${path}`,
+      `${planFilePath} is a plan of dcosctl ${getCommandName(planOptions)}.`,
+      suggest`run it:  dcosctl ${getCommandName(planOptions)} ${planFilePath}`,
     )
-  const invalidFlags = typedFlagNames
+  const flagsNotAllowed = typedFlagNames
     .filter(
       flagName =>
         !flagsAllowedWithPlanFile.has(flagName) &&
@@ -131,12 +131,12 @@ export async function readSavedPlanForCommand(
         !(flagName === 'install-command' && needsInstallCommand(planOptions)),
     )
     .map(flagName => `--${flagName}`)
-  if (invalidFlags.length > 0)
+  if (flagsNotAllowed.length > 0)
     throw usageError(
-      `${invalidFlags.join(' and ')} can't be used with a saved plan, which holds its options.`,
+      `${flagsNotAllowed.join(' and ')} can't be used with a saved plan, which holds its options.`,
       suggest`make another plan:  dcosctl ${commandName} … --plan --out FILE`,
     )
-  return { path, plan, madeFrom: [planOptions, ...alternativeOptions] }
+  return { path: planFilePath, plan, madeFrom: [planOptions, ...otherCandidateOptions] }
 }
 
 /**
@@ -146,8 +146,8 @@ export async function readSavedPlanForCommand(
 export async function replanAndCompare(
   ctx: ClusterContext,
   { path, plan: savedPlan, madeFrom }: SavedPlan,
-  installCommand?: string,
-  kafkaBrokers?: string,
+  typedInstallCommand?: string,
+  typedKafkaBrokers?: string,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
   const replanSuggestion = suggest`make a new plan:  dcosctl ${getCommandName(madeFrom[0])} … --plan --out FILE`
@@ -157,31 +157,31 @@ export async function replanAndCompare(
       replanSuggestion,
     )
   }
-  if (needsInstallCommand(madeFrom[0]) && (installCommand ?? ctx.file.upgrade.installCommand) === undefined)
+  if (needsInstallCommand(madeFrom[0]) && (typedInstallCommand ?? ctx.file.upgrade.installCommand) === undefined)
     throw usageError(
       `${path} runs a command, and a plan file alone never makes dcosctl run one.`,
       suggest`give the same command again:  dcosctl upgrade ${path} --install-command '…'`,
     )
-  requireTypedBrokers(ctx, getKafkaBrokers(madeFrom[0]), kafkaBrokers)
+  requireTypedBrokers(ctx, getKafkaBrokers(madeFrom[0]), typedKafkaBrokers)
   if (madeFrom.length === 0) return { ...savedPlan, lock: 'none', stages: [] }
   let fewestDifferences: readonly string[] = []
   for (const planOptions of madeFrom) {
-    const newPlan = await planFrom(ctx, planOptions, savedPlan, installCommand).catch((error: unknown) => {
+    const unprunedPlan = await planFrom(ctx, planOptions, savedPlan, typedInstallCommand).catch((error: unknown) => {
       // No flag can be added to a saved plan.
       throw error instanceof DcosctlError && error.missingFlags.length > 0
         ? error.withSuggestions([replanSuggestion, ...error.next], [])
         : error
     })
-    const approvedPlan = omitStepsNewerThanSavedPlan(savedPlan, newPlan)
-    const freshPlan = planOptions.command === 'restore' ? approvedPlan : await applyRolloutSettings(ctx, approvedPlan)
+    const prunedPlan = omitStepsNewerThanSavedPlan(savedPlan, unprunedPlan)
+    const freshPlan = planOptions.command === 'restore' ? prunedPlan : await applyRolloutSettings(ctx, prunedPlan)
     const differences = listPlanDifferences(savedPlan, freshPlan)
     if (differences.length === 0) return limitZnodeDeletionsToSavedPlan(savedPlan, freshPlan)
     if (fewestDifferences.length === 0 || differences.length < fewestDifferences.length) fewestDifferences = differences
   }
   const differenceLines = fewestDifferences.slice(0, maxShownDifferences).map(difference => `\n  ${difference}`)
-  const hiddenCount = fewestDifferences.length - differenceLines.length
+  const hiddenDifferenceCount = fewestDifferences.length - differenceLines.length
   throw refusedError(
-    `The plan in ${path} no longer fits the cluster:${differenceLines.join('')}${hiddenCount > 0 ? `\n  and ${hiddenCount} more differences` : ''}`,
+    `The plan in ${path} no longer fits the cluster:${differenceLines.join('')}${hiddenDifferenceCount > 0 ? `\n  and ${hiddenDifferenceCount} more differences` : ''}`,
     replanSuggestion,
   )
 }

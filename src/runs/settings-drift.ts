@@ -25,7 +25,7 @@ export function describeSettingsDrift(runState: RunState, clusterFile: ClusterFi
     return []
   }
   const { ignoresRolloutSettings } = getRunbookTraits(plan)
-  const format = (value: string | number) => redactUrl(String(value))
+  const format = (settingValue: string | number) => redactUrl(String(settingValue))
   return [
     ...scriptSettings(plan, clusterFile),
     ...(ignoresRolloutSettings ? [] : [...agentSettings(plan, clusterFile), ...hookSettings(plan, clusterFile)]),
@@ -59,13 +59,13 @@ function agentSettings(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): re
 
 /** A hook's command is read from the cluster file when it runs, so only a hook that the plan has no step for differs. */
 function hookSettings(plan: DcosPlan, { hooks }: ClusterFile): readonly Setting[] {
-  const laneParts = listRollouts(plan).flatMap(({ lanes }) => lanes[0]?.parts ?? [])
-  const plannedHooks = laneParts.flatMap(part =>
+  const firstLaneParts = listRollouts(plan).flatMap(({ lanes }) => lanes[0]?.parts ?? [])
+  const plannedHookNames = firstLaneParts.flatMap(part =>
     part.kind === 'step' && 'hook' in part.action ? part.action.hook : [],
   )
   return (['beforeNode', 'afterNode'] as const)
-    .filter(hook => hooks?.[hook] && laneParts.length > 0 && !plannedHooks.includes(hook))
-    .map(hook => [`hooks.${hook}`, 'nothing', 'a command'])
+    .filter(hookName => hooks?.[hookName] && firstLaneParts.length > 0 && !plannedHookNames.includes(hookName))
+    .map(hookName => [`hooks.${hookName}`, 'nothing', 'a command'])
 }
 
 /**
@@ -80,7 +80,7 @@ function getTimeoutKind(check: CheckData): 'cluster' | 'master' | 'agent' | unde
 }
 
 function timeoutSettings(plan: DcosPlan, clusterFile: ClusterFile): readonly Setting[] {
-  const fileTimeouts = getGateTimeouts(clusterFile)
+  const configTimeouts = getGateTimeouts(clusterFile)
   const settingsByKey = new Map<string, Setting>()
   visitPlan(plan, {
     gate({ check, patience }) {
@@ -89,7 +89,7 @@ function timeoutSettings(plan: DcosPlan, clusterFile: ClusterFile): readonly Set
       for (const field of ['within', 'every', 'steady'] as const) {
         const key = `patience.${kind}.${field}`
         if (!settingsByKey.has(key))
-          settingsByKey.set(key, [key, formatDuration(patience[field]), formatDuration(fileTimeouts[kind][field])])
+          settingsByKey.set(key, [key, formatDuration(patience[field]), formatDuration(configTimeouts[kind][field])])
       }
     },
   })

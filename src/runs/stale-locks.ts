@@ -31,20 +31,20 @@ export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, opera
  * Releases the lock of a run that has ended or died. Returns false if its process is alive, or if the operator has to
  * decide what happens to the run.
  */
-async function releaseIfStale(ctx: ClusterContext, lockRecord: LockRecord, isActive: boolean): Promise<boolean> {
+async function releaseIfStale(ctx: ClusterContext, lockRecord: LockRecord, hasLockProcess: boolean): Promise<boolean> {
   const { run, who } = lockRecord
   if (await hasRunReleasedDiskLock(ctx, run)) return releaseLockWithNewSession(ctx, run)
   const identity = whoami()
   // Check the pid only if the lock has an active process: after a reboot, another program may have that pid.
-  if (who.host !== identity.host || (isActive && isProcessAlive(who.pid))) return false
+  if (who.host !== identity.host || (hasLockProcess && isProcessAlive(who.pid))) return false
   const runsFolder = getRunsFolder(process.env, ctx.file.cluster.name)
   if (!existsSync(getRunFolder(runsFolder, run))) return false
-  const listedRun = await readRun(runsFolder, run)
-  if ('readError' in listedRun) return false
+  const lockHoldingRun = await readRun(runsFolder, run)
+  if ('readError' in lockHoldingRun) return false
   try {
-    if ('neverBegan' in listedRun) await releaseLockOfUnstartedRun(ctx, listedRun.folder, run)
+    if ('neverBegan' in lockHoldingRun) await releaseLockOfUnstartedRun(ctx, lockHoldingRun.folder, run)
     else {
-      const { plan, status } = listedRun.state
+      const { plan, status } = lockHoldingRun.state
       if (plan.onFailure === 'pause' && (status.is === 'running' || status.is === 'paused')) return false
       if (plan.lock === 'reading-without-zookeeper') await (await resumeDiskLock(ctx, { run, who: identity })).release()
       else await abandonRun(ctx, run, processDiedReason, { quiet: true })

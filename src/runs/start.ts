@@ -37,13 +37,13 @@ async function acquire(
 ): Promise<LockWithZookeeperSession> {
   switch (plan.lock) {
     case 'changing':
-      return lockInZookeeper(ctx, runFolder, async session =>
-        makeLockVisibleOnDisks(ctx, await lockForChanges(ctx, session, plan, run), { plan, run, undo: 'ended' }),
+      return lockInZookeeper(ctx, runFolder, async zkSession =>
+        makeLockVisibleOnDisks(ctx, await lockForChanges(ctx, zkSession, plan, run), { plan, run, undo: 'ended' }),
       )
     case 'changing-without-zookeeper':
       return lockZookeeperAndDisks(ctx, plan, run, runFolder)
     case 'reading':
-      return lockInZookeeper(ctx, runFolder, session => lockForReading(ctx, session, plan, run))
+      return lockInZookeeper(ctx, runFolder, zookeeperSession => lockForReading(ctx, zookeeperSession, plan, run))
     case 'reading-without-zookeeper':
       return { lock: await takeReadLockOnMasterDisks(ctx, plan, run) }
     case 'none':
@@ -107,9 +107,9 @@ export async function startRun(
     return await addSettingsDriftAndRunningSteps(ctx, runResult)
   } catch (error) {
     if (!(error instanceof JournalWriteError)) throw error
-    const hasBegun = await hasRunStarted(journal)
-    if (!hasBegun) await rm(runFolder, { recursive: true, force: true })
-    throw journalFailureError(error, plan, hasBegun)
+    const hasRunBegun = await hasRunStarted(journal)
+    if (!hasRunBegun) await rm(runFolder, { recursive: true, force: true })
+    throw journalFailureError(error, plan, hasRunBegun)
   }
 }
 
@@ -118,25 +118,25 @@ async function lockInZookeeper(
   runFolder: string,
   takeLock: (session: ZookeeperSession) => Promise<AcquiredLock>,
 ): Promise<LockWithZookeeperSession> {
-  const session = await openLockSession(ctx, runFolder)
+  const zookeeperSession = await openLockSession(ctx, runFolder)
   try {
-    return { session, lock: await takeLock(session) }
+    return { session: zookeeperSession, lock: await takeLock(zookeeperSession) }
   } catch (error) {
-    await session.close()
+    await zookeeperSession.close()
     throw error
   }
 }
 
 /** Explains that the journal can't be written. Only runs that can wait for the operator are reported as paused. */
-function journalFailureError(error: JournalWriteError, { onFailure }: DcosPlan, hasBegun: boolean): DcosctlError {
+function journalFailureError(error: JournalWriteError, { onFailure }: DcosPlan, hasRunBegun: boolean): DcosctlError {
   const next = ['free disk space for the journal, or fix its disk, then try again']
-  if (!hasBegun)
+  if (!hasRunBegun)
     return new DcosctlError('REFUSED', { what: error.message, state: 'Nothing was changed.', next, cause: error })
   if (onFailure === 'pause') return error
-  const stateText = 'Everything that was stopped runs again, and earlier backups are unchanged.'
+  const clusterStateText = 'Everything that was stopped runs again, and earlier backups are unchanged.'
   return new DcosctlError('FAILED', {
     what: error.message,
-    state: stateText,
+    state: clusterStateText,
     next: [...next, suggest`see:  dcosctl backup list`],
     cause: error,
   })

@@ -35,10 +35,10 @@ function describeUnfinishedRecovery(runState: RunState): readonly UnfinishedWork
 }
 
 function findStepByAction({ plan, steps }: RunState, actionName: Action['do']) {
-  const step = listTopLevelSteps(plan).find(planStep => planStep.action.do === actionName)
-  const stepStatus = step && steps.get(step.id)?.is
+  const matchingStep = listTopLevelSteps(plan).find(planStep => planStep.action.do === actionName)
+  const stepStatus = matchingStep && steps.get(matchingStep.id)?.is
   return {
-    action: actionSchema.safeParse(step?.action).data,
+    action: actionSchema.safeParse(matchingStep?.action).data,
     hasBegun: stepStatus !== undefined && stepStatus !== 'not-started',
     isUnfinished: stepStatus !== undefined && stepStatus !== 'finished',
   }
@@ -49,25 +49,25 @@ function findStepByAction({ plan, steps }: RunState, actionName: Action['do']) {
  * since it is the reason for the reinstall.
  */
 function describeUnfinishedReinstall(runState: RunState): readonly UnfinishedWork[] {
-  const installStep = findStepByAction(runState, 'install-node')
-  if (installStep.action?.do !== 'install-node') return []
-  const { node, role } = installStep.action
+  const installStepProgress = findStepByAction(runState, 'install-node')
+  if (installStepProgress.action?.do !== 'install-node') return []
+  const { node, role } = installStepProgress.action
   const wasEmptyMachine = isAccepted(runState.plan.accepted, emptyMachineAcceptFlagValue)
-  const retryCommand = omitFalse(
+  const reinstallCommandParts = omitFalse(
     shell`dcosctl node reinstall ${node}`,
     wasEmptyMachine && role !== 'master' && shell`--agent ${role === 'slave' ? 'private' : 'public'}`,
     wasEmptyMachine && shell`--accept ${emptyMachineAcceptFlagValue} --reason '…'`,
   )
   const downWarning = {
     state: `The installation has not finished: expect DC/OS on ${node} to be down. Any old programs that it moved are in ${oldInstallDir}/${runState.run}.* there.`,
-    suggestion: suggest`install it again:  ${retryCommand}`,
+    suggestion: suggest`install it again:  ${reinstallCommandParts}`,
   }
   const drainWarning = {
     state: `${node} gets no new tasks until it is activated.`,
     suggestion: suggest`once it is back:  dcosctl node activate ${node}`,
   }
   return [
-    ...(installStep.hasBegun && installStep.isUnfinished ? [downWarning] : []),
+    ...(installStepProgress.hasBegun && installStepProgress.isUnfinished ? [downWarning] : []),
     ...(findStepByAction(runState, 'drain-agent').hasBegun && findStepByAction(runState, 'activate-agent').isUnfinished
       ? [drainWarning]
       : []),

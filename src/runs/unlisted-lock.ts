@@ -33,10 +33,10 @@ export async function describeLockForRunList(
     const lines = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...suggestions]
     return { text: isShown(lock, listedRuns) ? [] : lines, json: { value: lock } }
   } catch (error) {
-    const errorText = errorMessage(error)
+    const lockLookupErrorText = errorMessage(error)
     return {
-      text: ['', ...wrapText(`Can't find out who holds the lock: ${errorText}`, defaultWrapColumns)],
-      json: { trouble: errorText },
+      text: ['', ...wrapText(`Can't find out who holds the lock: ${lockLookupErrorText}`, defaultWrapColumns)],
+      json: { trouble: lockLookupErrorText },
     }
   }
 }

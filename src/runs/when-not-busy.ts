@@ -55,10 +55,10 @@ export async function runWhenNotBusy<T>(
       try {
         return await operation()
       } catch (error) {
-        const conflictError =
+        const newBusyError =
           error instanceof ClusterBusyError ? error : isTransientOutage(error) && (await findActiveRun(assertIdle))
-        if (!conflictError) throw error
-        lastBusyError = conflictError
+        if (!newBusyError) throw error
+        lastBusyError = newBusyError
       }
     }
     if (idleCheckError instanceof ClusterBusyError) lastBusyError = idleCheckError

@@ -15,8 +15,8 @@ export interface UserAccount {
  * Returns the named account, or by default the user who typed the command, even under sudo.
  * @throws DcosctlError USAGE
  */
-export async function lookUpAccount(named: string | undefined, environment: NodeJS.ProcessEnv): Promise<UserAccount> {
-  const userName = named ?? environment.SUDO_USER ?? userInfo().username
+export async function lookUpAccount(userArg: string | undefined, environment: NodeJS.ProcessEnv): Promise<UserAccount> {
+  const userName = userArg ?? environment.SUDO_USER ?? userInfo().username
   const [, , uid, gid, , homeDir] = (await readPasswdEntry(userName)).trim().split(':')
   if (uid && gid && homeDir) return { name: userName, uid: Number(uid), gid: Number(gid), homeDir }
   throw usageError(`There is no user ${userName} on this host.`)

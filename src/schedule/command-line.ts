@@ -53,15 +53,15 @@ export class UnwritableScheduleValueError extends OperationError {
  * Quotes the words for a POSIX shell.
  * @throws UnwritableScheduleValueError for characters that a crontab can't contain
  */
-export function quoteShellCommand(words: readonly string[]): string {
-  for (const word of words) {
+export function quoteShellCommand(argv: readonly string[]): string {
+  for (const argument of argv) {
     // Cron daemons treat backslashes differently (do_command.c of vixie-cron and of cronie).
-    if (/[\\\p{Cc}]/u.test(word))
+    if (/[\\\p{Cc}]/u.test(argument))
       throw new UnwritableScheduleValueError(
-        `'${word}' has a backslash or a control character, which not every cron accepts`,
+        `'${argument}' has a backslash or a control character, which not every cron accepts`,
       )
   }
-  return words.map(word => (/^[\w@+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`)).join(' ')
+  return argv.map(word => (/^[\w@+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`)).join(' ')
 }
 
 /** The longest cron command: MAX_COMMAND of vixie-cron, which silently cuts off longer lines. */
@@ -80,16 +80,16 @@ export function escapeCronCommand(shellCommand: string): string {
 }
 
 /** Escapes specifiers, variables and quotes as described in systemd.service(5), "Command lines". */
-export const quoteSystemdExecCommand = (words: readonly string[]): string =>
-  words.map(word => quoteSystemdSettingValue(word.replaceAll('$', '$$$$'))).join(' ')
+export const quoteSystemdExecCommand = (commandArgv: readonly string[]): string =>
+  commandArgv.map(argument => quoteSystemdSettingValue(argument.replaceAll('$', '$$$$'))).join(' ')
 
 /**
  * Quotes a value for `Environment=` like a command word, except that $ is literal (systemd.exec(5)).
  * @throws UnwritableScheduleValueError
  */
-export function quoteSystemdSettingValue(word: string): string {
-  if (/\p{Cc}/u.test(word))
-    throw new UnwritableScheduleValueError(`'${word}' has a control character, which a systemd unit can't contain`)
-  const escaped = word.replaceAll('%', '%%')
+export function quoteSystemdSettingValue(rawValue: string): string {
+  if (/\p{Cc}/u.test(rawValue))
+    throw new UnwritableScheduleValueError(`'${rawValue}' has a control character, which a systemd unit can't contain`)
+  const escaped = rawValue.replaceAll('%', '%%')
   return /^[\w@+=:,./%$-]+$/.test(escaped) ? escaped : `"${escaped.replace(/["\\]/g, match => `\\${match}`)}"`
 }

@@ -12,7 +12,7 @@ export const noCronDaemon: ScheduleProblem = {
 const cronProcessNames = ['cron', 'crond']
 
 export async function isCronDaemonRunning(): Promise<boolean> {
-  const pids = (await readdir('/proc')).filter(entryName => /^\d+$/.test(entryName))
+  const pids = (await readdir('/proc')).filter(procEntryName => /^\d+$/.test(procEntryName))
   // Processes may end while we look.
   const processNames = await Promise.all(pids.map(pid => readFile(`/proc/${pid}/comm`, 'utf8').catch(() => '')))
   return processNames.some(processName => cronProcessNames.includes(processName.trim()))

@@ -54,10 +54,10 @@ export function renderScheduleFiles(schedule: Schedule): readonly ScheduleFile[]
 }
 
 function crontab({ facts, cronExpression, command, environment, mailTo }: Schedule): string {
-  const cronVariables = { SHELL: '/bin/sh', ...environment, ...(mailTo === undefined ? {} : { MAILTO: mailTo }) }
+  const crontabEnvVariables = { SHELL: '/bin/sh', ...environment, ...(mailTo === undefined ? {} : { MAILTO: mailTo }) }
   return [
     `# Backup of the cluster ${facts.cluster}. To change it:  dcosctl backup schedule`,
-    ...Object.entries(cronVariables).map(([variableName, value]) => `${variableName}=${crontabValue(value)}`),
+    ...Object.entries(crontabEnvVariables).map(([variableName, value]) => `${variableName}=${crontabValue(value)}`),
     `${cronExpression.text} ${facts.user} ${escapeCronCommand(quoteShellCommand(buildScheduledArgv(command)))}`,
     '', // cron ignores a last line that has no line end
   ].join('\n')
@@ -79,7 +79,7 @@ After=network-online.target
 Type=oneshot
 User=${facts.user}
 ${Object.entries(environment)
-  .map(([variableName, value]) => `Environment=${quoteSystemdSettingValue(`${variableName}=${value}`)}\n`)
+  .map(([variableName, envValue]) => `Environment=${quoteSystemdSettingValue(`${variableName}=${envValue}`)}\n`)
   .join('')}WorkingDirectory=${facts.home.replaceAll('%', '%%')}
 ExecStart=${quoteSystemdExecCommand(buildScheduledArgv(command))}
 # 5: skipped, because an upgrade or restore is running.
@@ -95,7 +95,7 @@ Description=Backup schedule of the cluster ${facts.cluster}
 [Timer]
 # ${cronExpression.text}
 ${cronToOnCalendar(cronExpression)
-  .map(calendarSpec => `OnCalendar=${calendarSpec}\n`)
+  .map(onCalendarValue => `OnCalendar=${onCalendarValue}\n`)
   .join('')}AccuracySec=1s
 RandomizedDelaySec=${facts.jitter}
 Persistent=true
@@ -106,7 +106,7 @@ WantedBy=timers.target
 
 /** Returns the environment variables from a crontab or service that `renderScheduleFiles` wrote. */
 export function parseScheduleEnvironment(fileText: string): Readonly<Record<string, string>> {
-  const unquote = (value: string) => value.replace(/^"(.*)"$/, '$1')
+  const unquote = (maybeQuotedValue: string) => maybeQuotedValue.replace(/^"(.*)"$/, '$1')
   const envAssignments = fileText.includes('\n[Service]\n')
     ? [...fileText.matchAll(/^Environment=(.*)$/gm)].map(([, assignment = '']) =>
         unquote(assignment).replaceAll(/\\(.)/g, '$1').replaceAll('%%', '%'),
@@ -122,12 +122,12 @@ const weekdayNames = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
  * several do. So cron's rule that either the day of the month or the day of the week may match translates exactly.
  */
 export function cronToOnCalendar({ minutes, hours, days, months, weekdays }: CronExpression): readonly string[] {
-  const timeSpec = `${formatField(hours)}:${formatField(minutes)}:00`
-  const formatCalendarLine = (weekday: string, day: string) => `${weekday}*-${formatField(months)}-${day} ${timeSpec}`
-  const weekdayLine = formatCalendarLine(`${weekdays.values.map(weekday => weekdayNames[weekday]).join(',')} `, '*')
+  const timeOfDay = `${formatField(hours)}:${formatField(minutes)}:00`
+  const formatCalendarLine = (weekday: string, day: string) => `${weekday}*-${formatField(months)}-${day} ${timeOfDay}`
+  const onWeekdaysSpec = formatCalendarLine(`${weekdays.values.map(weekday => weekdayNames[weekday]).join(',')} `, '*')
   if (weekdays.isAny) return [formatCalendarLine('', formatField(days))]
-  return days.isAny ? [weekdayLine] : [formatCalendarLine('', formatField(days)), weekdayLine]
+  return days.isAny ? [onWeekdaysSpec] : [formatCalendarLine('', formatField(days)), onWeekdaysSpec]
 }
 
 const formatField = ({ isAny, values }: CronField): string =>
-  isAny ? '*' : values.map(value => String(value).padStart(2, '0')).join(',')
+  isAny ? '*' : values.map(fieldNumber => String(fieldNumber).padStart(2, '0')).join(',')

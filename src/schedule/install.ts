@@ -17,7 +17,7 @@ import { enableTimer, type SystemdTimer, writeAndActivateSchedule } from './writ
 export interface SchedulePromptOptions {
   readonly confirm: string | undefined
   /** Prints to stderr. */
-  readonly show: (text: string) => void
+  readonly show: (message: string) => void
 }
 
 /**
@@ -35,12 +35,12 @@ export async function installSchedule(
     facts.system === 'systemd'
       ? { timerUnit: `${getScheduleUnitName(facts.cluster)}.timer`, systemctl: runSystemctl }
       : undefined
-  const changeTexts = await Promise.all(renderedSchedule.files.map(describeChange))
-  if (changeTexts.every(changeText => changeText === undefined)) {
+  const fileDiffTexts = await Promise.all(renderedSchedule.files.map(describeChange))
+  if (fileDiffTexts.every(fileDiffText => fileDiffText === undefined)) {
     if (systemdTimer) await enableTimer(systemdTimer)
     return 'was there'
   }
-  for (const changeText of changeTexts) if (changeText !== undefined) promptOptions.show(`${changeText.trimEnd()}\n`)
+  for (const fileDiff of fileDiffTexts) if (fileDiff !== undefined) promptOptions.show(`${fileDiff.trimEnd()}\n`)
   promptOptions.show(`Trying the backup command as cron would run it, as ${account.name} …`)
   await dryRunScheduledCommand(renderedSchedule.schedule, account)
   await confirmByTypingName(
@@ -53,12 +53,12 @@ export async function installSchedule(
 }
 
 async function assertCanInstall({ schedule: { facts, environment } }: RenderedSchedule): Promise<void> {
-  const sudoAssignments = environment.XDG_STATE_HOME ? [`XDG_STATE_HOME=${environment.XDG_STATE_HOME}`] : []
+  const stateHomeAssignment = environment.XDG_STATE_HOME ? [`XDG_STATE_HOME=${environment.XDG_STATE_HOME}`] : []
   if (process.getuid?.() !== 0)
     throw refusedError(
       `Only root can install a schedule.`,
       suggest`to see what would be installed, add:  --plan`,
-      suggest`to install it:  sudo ${sudoAssignments} ${facts.launcher} backup schedule --config ${facts.config} …`,
+      suggest`to install it:  sudo ${stateHomeAssignment} ${facts.launcher} backup schedule --config ${facts.config} …`,
     )
   if (facts.system === 'cron' && !existsSync('/etc/cron.d'))
     throw refusedError('There is no /etc/cron.d on this host.', suggest`install cron, or use:  --system systemd`)

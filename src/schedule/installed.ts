@@ -13,17 +13,17 @@ export interface InstalledSchedule {
 
 /** Returns an entry for cron and one for systemd, each only if at least one of its files exists. */
 export async function findInstalledSchedules(clusterName: string): Promise<readonly InstalledSchedule[]> {
-  const pathsBySystem = [
+  const systemAndPathsPairs = [
     ['cron', [getCronFilePath(clusterName)]],
     ['systemd', [getServiceUnitPath(clusterName), getTimerUnitPath(clusterName)]],
   ] as const
-  const schedules = await Promise.all(
-    pathsBySystem.map(async ([system, filePaths]) => ({
+  const candidateSchedules = await Promise.all(
+    systemAndPathsPairs.map(async ([system, filePaths]) => ({
       system,
       files: await Promise.all(filePaths.map(async path => ({ path, seen: await inspectManagedFile(path) }))),
     })),
   )
-  return schedules.filter(({ files }) => files.some(({ seen }) => seen.kind !== 'absent'))
+  return candidateSchedules.filter(({ files }) => files.some(({ seen }) => seen.kind !== 'absent'))
 }
 
 export const getScheduleMetadata = ({ files }: InstalledSchedule): ScheduleMetadata | undefined =>

@@ -39,40 +39,40 @@ export interface RenderedSchedule {
  */
 export function buildSchedule(
   flags: ScheduleFlags,
-  account: UserAccount,
+  runAsAccount: UserAccount,
   { clusterFile, configPath, root, environment }: DcosctlInstallation,
-  stateHome = getDefaultStateHome(account.homeDir),
+  xdgStateHome = getDefaultStateHome(runAsAccount.homeDir),
 ): RenderedSchedule {
-  const cronText = flags.cron ?? clusterFile.schedule.cron
-  if (cronText === undefined)
+  const cronExpressionText = flags.cron ?? clusterFile.schedule.cron
+  if (cronExpressionText === undefined)
     throw usageError(
       'Say when to back up.',
       suggest`for example, every night at four:  --cron '0 4 * * *'`,
       'or add  schedule: { cron: … }  to the cluster file',
     )
-  const jitterText = flags.jitter ?? clusterFile.schedule.jitter
-  const waitIfBusy = flags['wait-if-busy'] ?? clusterFile.schedule.waitIfBusy
-  if (waitIfBusy !== undefined) parseDurationFlag('wait-if-busy', waitIfBusy)
-  const scheduler = flags.system ?? clusterFile.schedule.system ?? (existsSync('/etc/cron.d') ? 'cron' : 'systemd')
-  if (scheduler === 'systemd' && flags.mail !== undefined)
+  const jitterDurationText = flags.jitter ?? clusterFile.schedule.jitter
+  const waitIfBusyDuration = flags['wait-if-busy'] ?? clusterFile.schedule.waitIfBusy
+  if (waitIfBusyDuration !== undefined) parseDurationFlag('wait-if-busy', waitIfBusyDuration)
+  const cronOrSystemd = flags.system ?? clusterFile.schedule.system ?? (existsSync('/etc/cron.d') ? 'cron' : 'systemd')
+  if (cronOrSystemd === 'systemd' && flags.mail !== undefined)
     throw usageError(
       'systemd sends no mail.',
       'use `notify:` in the cluster file instead of --mail',
       suggest`or use:  --system cron`,
     )
-  const jitterSeconds = parseDurationFlag('jitter', jitterText)
+  const jitterSeconds = parseDurationFlag('jitter', jitterDurationText)
   const launcherPath = join(root, 'bin', 'dcosctl')
   try {
-    const cronExpression = parseCron(cronText)
+    const cronExpression = parseCron(cronExpressionText)
     const schedule: Schedule = {
       facts: {
         cluster: clusterFile.cluster.name,
         id: clusterFile.cluster.id,
-        system: scheduler,
+        system: cronOrSystemd,
         cron: cronExpression.text,
         jitter: jitterSeconds,
-        user: account.name,
-        home: account.homeDir,
+        user: runAsAccount.name,
+        home: runAsAccount.homeDir,
         launcher: launcherPath,
         config: configPath,
       },
@@ -80,13 +80,13 @@ export function buildSchedule(
       command: {
         launcherPath,
         configPath,
-        maxStartDelay: scheduler === 'cron' && jitterSeconds > 0 ? jitterText : undefined,
-        waitIfBusy,
+        maxStartDelay: cronOrSystemd === 'cron' && jitterSeconds > 0 ? jitterDurationText : undefined,
+        waitIfBusy: waitIfBusyDuration,
       },
       environment: {
-        HOME: account.homeDir,
+        HOME: runAsAccount.homeDir,
         PATH: buildPath(root),
-        ...(stateHome !== getDefaultStateHome(account.homeDir) && { XDG_STATE_HOME: stateHome }),
+        ...(xdgStateHome !== getDefaultStateHome(runAsAccount.homeDir) && { XDG_STATE_HOME: xdgStateHome }),
         ...pickInheritedVariables(environment),
       },
       mailTo: validateMailAddress(flags.mail),
@@ -99,18 +99,18 @@ export function buildSchedule(
   }
 }
 
-function validateMailAddress(mailAddress: string | undefined): string | undefined {
-  if (mailAddress === undefined || /^[^\s@,'"\\]+(@[^\s@,'"\\]+)?(,[^\s@,'"\\]+(@[^\s@,'"\\]+)?)*$/.test(mailAddress))
-    return mailAddress
-  throw new UnwritableScheduleValueError(`'${mailAddress}' is not an address or a list of them`)
+function validateMailAddress(mailToList: string | undefined): string | undefined {
+  if (mailToList === undefined || /^[^\s@,'"\\]+(@[^\s@,'"\\]+)?(,[^\s@,'"\\]+(@[^\s@,'"\\]+)?)*$/.test(mailToList))
+    return mailToList
+  throw new UnwritableScheduleValueError(`'${mailToList}' is not an address or a list of them`)
 }
 
 /** Returns cron's default PATH, with Node's folder in front if dcosctl does not bundle its own Node. */
 function buildPath(installFolder: string): string {
-  const defaultPaths = ['/usr/bin', '/bin']
+  const cronPathDirs = ['/usr/bin', '/bin']
   const nodeBinFolder = dirname(process.execPath)
   const bundlesNode = ['node_modules/node/bin/node', 'runtime/node'].some(path => existsSync(join(installFolder, path)))
-  return [...(bundlesNode || defaultPaths.includes(nodeBinFolder) ? [] : [nodeBinFolder]), ...defaultPaths].join(':')
+  return [...(bundlesNode || cronPathDirs.includes(nodeBinFolder) ? [] : [nodeBinFolder]), ...cronPathDirs].join(':')
 }
 
 /** Variables for Node and the S3 client that contain no secrets. */
@@ -129,16 +129,16 @@ const inheritedVariables = [
 ]
 
 function pickInheritedVariables(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
-  const envEntries = inheritedVariables.flatMap(variableName => {
+  const inheritedEnvEntries = inheritedVariables.flatMap(variableName => {
     const envValue = environment[variableName]
     return envValue ? [[variableName, envValue] as const] : []
   })
-  for (const [variableName, envValue] of envEntries) {
-    const url = URL.parse(envValue)
-    if (url?.username || url?.password || (/_proxy$/i.test(variableName) && envValue.includes('@')))
+  for (const [variableName, envValue] of inheritedEnvEntries) {
+    const valueAsUrl = URL.parse(envValue)
+    if (valueAsUrl?.username || valueAsUrl?.password || (/_proxy$/i.test(variableName) && envValue.includes('@')))
       throw new UnwritableScheduleValueError(
         `${variableName} holds a user or password, and everybody can read the installed file`,
       )
   }
-  return Object.fromEntries(envEntries)
+  return Object.fromEntries(inheritedEnvEntries)
 }

@@ -28,23 +28,23 @@ export type ManagedFileState =
   | { readonly kind: 'as-written' | 'edited'; readonly text: string; readonly metadata: ScheduleMetadata | undefined }
 
 /** Prepends a checksum and the metadata. `body` must be in a format in which # begins a comment. */
-export function addChecksumAndMetadataHeader(metadata: ScheduleMetadata, body: string): string {
-  const checksummedText = `# ${JSON.stringify(metadata)}\n${body}`
+export function addChecksumAndMetadataHeader(scheduleMetadata: ScheduleMetadata, fileBody: string): string {
+  const checksummedText = `# ${JSON.stringify(scheduleMetadata)}\n${fileBody}`
   return `${marker}${digest(checksummedText)}\n${checksummedText}`
 }
 
 /** Determines from the header whether dcosctl wrote this text, and whether it has been edited. Pure. */
-export function classifyManagedFile(text: string): ManagedFileState {
-  const firstLineEnd = text.indexOf('\n')
-  const checksummedText = text.slice(firstLineEnd + 1)
-  if (firstLineEnd < 0 || !text.startsWith(marker)) return { kind: 'foreign', text }
-  const editState = text.slice(marker.length, firstLineEnd) === digest(checksummedText) ? 'as-written' : 'edited'
-  return { kind: editState, text, metadata: parseMetadata(checksummedText.split('\n')[0] ?? '') }
+export function classifyManagedFile(fileText: string): ManagedFileState {
+  const firstLineEnd = fileText.indexOf('\n')
+  const checksummedText = fileText.slice(firstLineEnd + 1)
+  if (firstLineEnd < 0 || !fileText.startsWith(marker)) return { kind: 'foreign', text: fileText }
+  const editState = fileText.slice(marker.length, firstLineEnd) === digest(checksummedText) ? 'as-written' : 'edited'
+  return { kind: editState, text: fileText, metadata: parseMetadata(checksummedText.split('\n')[0] ?? '') }
 }
 
 export async function inspectManagedFile(path: string): Promise<ManagedFileState> {
-  const text = await ignoreMissing(readFile(path, 'utf8'))
-  return text === undefined ? { kind: 'absent' } : classifyManagedFile(text)
+  const fileText = await ignoreMissing(readFile(path, 'utf8'))
+  return fileText === undefined ? { kind: 'absent' } : classifyManagedFile(fileText)
 }
 
 function parseMetadata(metadataLine: string): ScheduleMetadata | undefined {

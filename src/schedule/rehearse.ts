@@ -16,9 +16,9 @@ const timeoutMs = 300_000
  */
 export async function dryRunScheduledCommand({ command, environment }: Schedule, account: UserAccount): Promise<void> {
   const shellCommand = `${quoteShellCommand(buildScheduledArgv(command))} --plan`
-  const { exit, said: output } = await runShellAsAccount(account, shellCommand, environment, timeoutMs)
+  const { exit, said: stderrText } = await runShellAsAccount(account, shellCommand, environment, timeoutMs)
   if (exit === 0) return
-  const told = output.trimEnd() || 'It printed nothing.'
+  const told = stderrText.trimEnd() || 'It printed nothing.'
   throw new DcosctlError('REFUSED', {
     what: [`The backup command fails when cron runs it as ${account.name} (exit ${exit}):`, '', ...indented(told), ''],
     state: 'Nothing was installed.',
@@ -44,10 +44,10 @@ export function runShellAsAccount(
   timeoutMs: number,
 ): Promise<CommandResult> {
   const setprivArgs = account.uid === userInfo().uid ? [] : buildSetprivArgs(account)
-  const [program = '', ...args] = [...setprivArgs, '/bin/sh', '-c', `cd "$HOME" && ${shellCommand}`]
+  const [program = '', ...programArgs] = [...setprivArgs, '/bin/sh', '-c', `cd "$HOME" && ${shellCommand}`]
   const { promise, resolve, reject } = Promise.withResolvers<CommandResult>()
   // In a new session there is no terminal, so nothing can ask for input.
-  const shellProcess = spawn(program, args, {
+  const shellProcess = spawn(program, programArgs, {
     cwd: '/',
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -55,8 +55,8 @@ export function runShellAsAccount(
   })
   let stderrText = ''
   let hasTimedOut = false
-  shellProcess.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-    stderrText += chunk
+  shellProcess.stderr.setEncoding('utf8').on('data', (stderrChunk: string) => {
+    stderrText += stderrChunk
   })
   const killTimer = setTimeout(() => {
     hasTimedOut = true
@@ -76,4 +76,4 @@ const buildSetprivArgs = ({ uid, gid }: UserAccount): readonly string[] => [
 const indented = (text: string): readonly string[] => text.split('\n').map(line => `    ${line}`.trimEnd())
 
 const assignments = (environment: Schedule['environment']): string[] =>
-  Object.entries(environment).map(([variableName, value]) => `${variableName}=${value}`)
+  Object.entries(environment).map(([variableName, variableValue]) => `${variableName}=${variableValue}`)

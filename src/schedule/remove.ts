@@ -14,35 +14,35 @@ import { isSystemdRunning, runSystemctl } from './systemctl.ts'
  * @throws DcosctlError REFUSED for files that dcosctl did not write, and without root
  */
 export async function removeSchedule(clusterName: string, prompt: SchedulePromptOptions): Promise<readonly string[]> {
-  const schedules = await findInstalledSchedules(clusterName)
-  const allFiles = schedules.flatMap(({ files }) => files)
-  const foreignPaths = allFiles.filter(({ seen }) => seen.kind === 'foreign').map(({ path }) => path)
+  const installedSchedules = await findInstalledSchedules(clusterName)
+  const scheduleFiles = installedSchedules.flatMap(({ files }) => files)
+  const foreignPaths = scheduleFiles.filter(({ seen }) => seen.kind === 'foreign').map(({ path }) => path)
   if (foreignPaths.length > 0)
     throw refusedError(
       `${foreignPaths.join(', ')} exists, and dcosctl did not write it.`,
       'delete it yourself if you no longer need it',
     )
-  if (allFiles.length === 0) return []
+  if (scheduleFiles.length === 0) return []
   if (process.getuid?.() !== 0)
     throw refusedError('Only root can remove the schedule.', 'run the same command with sudo')
-  for (const { path, seen } of allFiles) {
+  for (const { path, seen } of scheduleFiles) {
     if (seen.kind !== 'edited') continue
     prompt.show(`${path} was edited by hand:\n\n${seen.text}`)
     await confirmByTypingName(clusterName, `Remove ${path} with its edits`, prompt.confirm)
   }
   const removedPaths: string[] = []
-  for (const schedule of schedules) removedPaths.push(...(await removeOne(clusterName, schedule)))
+  for (const schedule of installedSchedules) removedPaths.push(...(await removeOne(clusterName, schedule)))
   return removedPaths
 }
 
 async function removeOne(clusterName: string, { system, files }: InstalledSchedule): Promise<readonly string[]> {
   const existingPaths = files.filter(({ seen }) => seen.kind !== 'absent').map(({ path }) => path)
-  const timer = existingPaths.find(path => path.endsWith('.timer'))
+  const timer = existingPaths.find(existingPath => existingPath.endsWith('.timer'))
   if (timer && isSystemdRunning()) await runSystemctl('disable', '--now', `${getScheduleUnitName(clusterName)}.timer`)
   // Remove the timer before its service, so that no timer is left without a service.
-  for (const path of existingPaths.toReversed()) {
-    await rm(path, { force: true })
-    await fsyncFolder(dirname(path))
+  for (const scheduleFilePath of existingPaths.toReversed()) {
+    await rm(scheduleFilePath, { force: true })
+    await fsyncFolder(dirname(scheduleFilePath))
   }
   if (system === 'systemd' && isSystemdRunning()) await runSystemctl('daemon-reload')
   return existingPaths

@@ -17,9 +17,9 @@ const takeBackupSuggestion = suggest`take one, and see why it fails:  dcosctl ba
 
 export function findLastBackupProblem(
   { started, ended }: LastBackupRecord,
-  backupState: PreviousBackupState,
+  lastBackupState: PreviousBackupState,
 ): ScheduleProblem | undefined {
-  switch (backupState.kind) {
+  switch (lastBackupState.kind) {
     case 'ended':
       if (!ended || ended.exit === 0 || ended.code === 'SKIPPED') return undefined
       if (ended.code === 'CHECK_FAILED')
@@ -27,13 +27,13 @@ export function findLastBackupProblem(
       return { what: `the last backup failed (${ended.code}, exit ${ended.exit})`, next: takeBackupSuggestion }
     case 'killed':
       return {
-        what: `the last backup, started ${started}, was killed (process ${backupState.pid})`,
+        what: `the last backup, started ${started}, was killed (process ${lastBackupState.pid})`,
         next: takeBackupSuggestion,
       }
     case 'hangs':
       return {
-        what: `the last backup, started ${started}, seems to hang (process ${backupState.pid})`,
-        next: suggest`end it, then take a new one:  kill ${backupState.pid}`,
+        what: `the last backup, started ${started}, seems to hang (process ${lastBackupState.pid})`,
+        next: suggest`end it, then take a new one:  kill ${lastBackupState.pid}`,
       }
     case 'at work':
     case 'unknown':
@@ -56,28 +56,28 @@ const graceMs = 5 * 60_000
  * @param dueCutoff now, or the start of a backup that is running
  */
 export function findBackupAgeProblem(
-  newestLookup: NewestBackupLookup,
-  timing: ScheduleTiming,
-  dueCutoff: Date,
+  newestBackupLookup: NewestBackupLookup,
+  scheduleTiming: ScheduleTiming,
+  nowOrBackupStart: Date,
   now: Date,
 ): ScheduleProblem | undefined {
-  if ('unknown' in newestLookup)
+  if ('unknown' in newestBackupLookup)
     return {
-      what: `the age of the newest good backup is unknown (${newestLookup.unknown})`,
+      what: `the age of the newest good backup is unknown (${newestBackupLookup.unknown})`,
       next: suggest`find out why the store does not answer:  dcosctl backup list`,
     }
-  const { good } = newestLookup
-  const [lastDueAt, previousDueAt] = listDueTimes(timing, dueCutoff)
+  const { good } = newestBackupLookup
+  const [lastDueAt, secondLastDueAt] = listDueTimes(scheduleTiming, nowOrBackupStart)
   if (!good)
     return (
       lastDueAt && {
-        what: `${explainNoGoodBackup(newestLookup)}, and one was due ${lastDueAt.toISOString()}`,
+        what: `${explainNoGoodBackup(newestBackupLookup)}, and one was due ${lastDueAt.toISOString()}`,
         next: takeBackupSuggestion,
       }
     )
-  if (!previousDueAt || Date.parse(good.finished) >= previousDueAt.getTime()) return undefined
-  const ageText = formatAge(good.finished, now)
-  const message = `the newest good backup, ${good.backup}, is ${ageText} old, and two were due since`
+  if (!secondLastDueAt || Date.parse(good.finished) >= secondLastDueAt.getTime()) return undefined
+  const newestBackupAgeText = formatAge(good.finished, now)
+  const message = `the newest good backup, ${good.backup}, is ${newestBackupAgeText} old, and two were due since`
   return { what: message, next: takeBackupSuggestion }
 }
 
@@ -89,17 +89,17 @@ export function findMissedScheduledBackup(
   timing: ScheduleTiming,
   now: Date,
 ): ScheduleProblem | undefined {
-  const [dueAt] = listDueTimes(timing, now)
-  if (!dueAt || !ended || Date.parse(ended.at) >= dueAt.getTime()) return undefined
-  const journalFilter = timing.facts.system === 'cron' ? shell`-t CRON -t CROND -t crond` : shell`-u 'dcosctl-backup-*'`
+  const [lastDueAt] = listDueTimes(timing, now)
+  if (!lastDueAt || !ended || Date.parse(ended.at) >= lastDueAt.getTime()) return undefined
+  const journalArgs = timing.facts.system === 'cron' ? shell`-t CRON -t CROND -t crond` : shell`-u 'dcosctl-backup-*'`
   return {
-    what: `the backup that was due ${dueAt.toISOString()} did not start`,
-    next: suggest`if this host was on, see why:  sudo journalctl ${journalFilter}`,
+    what: `the backup that was due ${lastDueAt.toISOString()} did not start`,
+    next: suggest`if this host was on, see why:  sudo journalctl ${journalArgs}`,
   }
 }
 
 /** Returns the last two times at which a backup was due, newest first. */
-function listDueTimes({ facts, since }: ScheduleTiming, endTime: Date): readonly Date[] {
-  const latestDueTime = new Date(endTime.getTime() - facts.jitter * 1000 - graceMs)
-  return getPreviousStarts(facts, 2, latestDueTime).filter(startTime => startTime > since)
+function listDueTimes({ facts, since }: ScheduleTiming, cutoffTime: Date): readonly Date[] {
+  const cutoffMinusGrace = new Date(cutoffTime.getTime() - facts.jitter * 1000 - graceMs)
+  return getPreviousStarts(facts, 2, cutoffMinusGrace).filter(scheduledStart => scheduledStart > since)
 }

@@ -33,7 +33,7 @@ interface SetUp {
 export async function setUpSchedule(
   flags: SetUpFlags,
   root: string,
-  show: (text: string) => void,
+  show: (message: string) => void,
 ): Promise<CommandReport<SetUp>> {
   const environment = process.env
   const { file, path, warnings } = await loadClusterFile(listConfigLocations(flags.config, environment, process.cwd()))
@@ -42,19 +42,19 @@ export async function setUpSchedule(
   const account = await lookUpAccount(flags.user, environment)
   const stateHome = await chooseStateHome(file.cluster.name, account, environment)
   const rendered = buildSchedule(flags, account, { clusterFile: file, configPath: path, root, environment }, stateHome)
-  const keyWarning = (await warnOfNewKey(stateHome)) ?? (await warnOfUntrustedKey(file, stateHome, environment))
-  if (keyWarning && !flags.plan) show(keyWarning)
+  const signingKeyWarning = (await warnOfNewKey(stateHome)) ?? (await warnOfUntrustedKey(file, stateHome, environment))
+  if (signingKeyWarning && !flags.plan) show(signingKeyWarning)
   const skippedStartWarning = warnOfLeftOutStart(rendered.schedule.facts, new Date())
   if (skippedStartWarning) show(String(skippedStartWarning))
   const nextStarts = getNextStarts(rendered.schedule.facts, 3, new Date()).map(startTime => startTime.toISOString())
   const status = flags.plan ? 'planned' : await installSchedule(rendered, account, { confirm: flags.confirm, show })
   if (!flags.plan && rendered.schedule.facts.system === 'cron' && !(await isCronDaemonRunning()))
     show(`Warning: ${noCronDaemon.what}.\nNo backup is taken until you ${noCronDaemon.next}`)
-  const pathListText = rendered.files.map(scheduleFile => scheduleFile.path).join(', ')
+  const schedulePathsText = rendered.files.map(scheduleFile => scheduleFile.path).join(', ')
   const texts = {
     planned: formatSchedulePreview(rendered),
-    installed: suggest`Installed ${pathListText}. Check it with:  dcosctl backup schedule show`,
-    'was there': `Already installed: ${pathListText}.`,
+    installed: suggest`Installed ${schedulePathsText}. Check it with:  dcosctl backup schedule show`,
+    'was there': `Already installed: ${schedulePathsText}.`,
   }
   return { text: String(texts[status]), json: { status, files: rendered.files, next: nextStarts }, error: undefined }
 }

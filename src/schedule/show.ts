@@ -55,25 +55,25 @@ export const getScheduleReport = async (clusterFile: ClusterFile, now: Date): Pr
 
 export async function buildScheduleReport(
   clusterFile: ClusterFile,
-  schedules: readonly InstalledSchedule[],
+  installedSchedules: readonly InstalledSchedule[],
   now: Date,
 ): Promise<ScheduleReport> {
   const { name, id } = clusterFile.cluster
-  const mainSchedule = schedules.find(schedule => getScheduleMetadata(schedule))
-  const mainMetadata = mainSchedule && getScheduleMetadata(mainSchedule)
-  const stateEnvironment = mainSchedule ? getStateEnvironment(mainSchedule) : process.env
-  const [lastBackupLookup, { newest, states }, scheduleProblems, since] = await Promise.all([
-    lookUpLastBackup(getLastBackupRecordPath(stateEnvironment, name), id, now),
-    findNewestGoodBackupInAllStores(clusterFile, { ...process.env, ...stateEnvironment }),
-    Promise.all(schedules.map(schedule => findScheduleProblems(schedule, now))),
-    mainSchedule && getLastWriteTime(mainSchedule),
+  const scheduleWithMetadata = installedSchedules.find(schedule => getScheduleMetadata(schedule))
+  const scheduleMetadata = scheduleWithMetadata && getScheduleMetadata(scheduleWithMetadata)
+  const stateHomeEnvironment = scheduleWithMetadata ? getStateEnvironment(scheduleWithMetadata) : process.env
+  const [lastBackupLookup, { newest, states }, problemsPerSchedule, since] = await Promise.all([
+    lookUpLastBackup(getLastBackupRecordPath(stateHomeEnvironment, name), id, now),
+    findNewestGoodBackupInAllStores(clusterFile, { ...process.env, ...stateHomeEnvironment }),
+    Promise.all(installedSchedules.map(schedule => findScheduleProblems(schedule, now))),
+    scheduleWithMetadata && getLastWriteTime(scheduleWithMetadata),
   ])
   const lastBackup = lastBackupLookup && 'lastRecord' in lastBackupLookup ? lastBackupLookup : undefined
   const dueCutoff = lastBackup?.backupState.kind === 'at work' ? new Date(lastBackup.lastRecord.started) : now
   const problems = [
-    ...(schedules.length === 0 ? [nothingScheduled(name)] : scheduleProblems.flat()),
+    ...(installedSchedules.length === 0 ? [nothingScheduled(name)] : problemsPerSchedule.flat()),
     lastBackup && findLastBackupProblem(lastBackup.lastRecord, lastBackup.backupState),
-    mainMetadata && since && findBackupAgeProblem(newest, { facts: mainMetadata, since }, dueCutoff, now),
+    scheduleMetadata && since && findBackupAgeProblem(newest, { facts: scheduleMetadata, since }, dueCutoff, now),
     // Skip the problems of single stores if none answers, since that is reported above.
     ...states.flatMap(({ problem }) =>
       problem && !('unknown' in newest) ? { what: problem.says.replace(/\.$/, ''), next: problem.next[0] ?? '' } : [],
@@ -81,14 +81,14 @@ export async function buildScheduleReport(
   ].filter(problem => problem !== undefined)
   return {
     cluster: name,
-    installed: schedules.map(schedule => {
+    installed: installedSchedules.map(schedule => {
       const metadata = getScheduleMetadata(schedule)
-      const nextStarts = metadata ? getNextStarts(metadata, 3, now).map(startTime => startTime.toISOString()) : []
+      const nextStartTimes = metadata ? getNextStarts(metadata, 3, now).map(startTime => startTime.toISOString()) : []
       return {
         system: schedule.system,
         files: schedule.files.map(({ path, seen }) => ({ path, is: seen.kind })),
         facts: metadata,
-        next: nextStarts,
+        next: nextStartTimes,
       }
     }),
     last: lastBackupLookup && 'lastRecord' in lastBackupLookup ? lastBackupLookup.lastRecord : lastBackupLookup,
@@ -110,8 +110,8 @@ async function lookUpLastBackup(recordPath: string, clusterId: string, now: Date
     if (!lastRecord) return null
     const backupState = await getPreviousBackupState(lastRecord, now)
     if (backupState.kind !== 'killed') return { lastRecord, backupState }
-    const freshRecord = await readLastBackupRecord(recordPath, clusterId)
-    if (freshRecord?.started === lastRecord.started && !freshRecord.ended) return { lastRecord, backupState }
+    const rereadRecord = await readLastBackupRecord(recordPath, clusterId)
+    if (rereadRecord?.started === lastRecord.started && !rereadRecord.ended) return { lastRecord, backupState }
     return lookUpLastBackup(recordPath, clusterId, now) // The backup ended between the two reads, so start over.
   } catch (error) {
     return { trouble: errorMessage(error) }
@@ -154,16 +154,16 @@ export async function findScheduleProblems(
   schedule: InstalledSchedule,
   now: Date,
 ): Promise<readonly ScheduleProblem[]> {
-  const problems = await findSetupProblems(schedule)
+  const setupProblems = await findSetupProblems(schedule)
   const facts = getScheduleMetadata(schedule)
   // Skip the check if TZ is set: it hides the host's time zone, which the schedule follows.
-  if (problems.length > 0 || !facts || process.env.TZ !== undefined) return problems
+  if (setupProblems.length > 0 || !facts || process.env.TZ !== undefined) return setupProblems
   const last = await readLastBackupRecord(
     getLastBackupRecordPath(getStateEnvironment(schedule), facts.cluster),
     facts.id,
   ).catch(() => undefined)
-  const missedBackup = last && findMissedScheduledBackup(last, { facts, since: await getLastWriteTime(schedule) }, now)
-  return missedBackup ? [missedBackup] : []
+  const missedProblem = last && findMissedScheduledBackup(last, { facts, since: await getLastWriteTime(schedule) }, now)
+  return missedProblem ? [missedProblem] : []
 }
 
 const getStateEnvironment = (schedule: InstalledSchedule) => ({ XDG_STATE_HOME: getInstalledStateHome(schedule) })
@@ -181,7 +181,7 @@ export function formatScheduleReport(
     ...(scheduleLines.length > 0 ? scheduleLines : [`Nothing is scheduled for ${cluster} on this host.`]),
     labelled('Last', formatLastBackup(last, lastIs, now)),
     labelled('Newest', formatNewestBackup(newest, now)),
-    ...problems.map(problem => labelled('Problem', problem)),
+    ...problems.map(problemText => labelled('Problem', problemText)),
   ].join('\n')
 }
 
@@ -203,10 +203,10 @@ function formatJitter({ system, jitter, id }: ScheduleMetadata): string {
 
 /** Formats a time like `Sat 2026-11-28 02:00`, in the time zone of this host. */
 function formatLocalTime(time: Date): string {
-  const padTwo = (datePart: number) => String(datePart).padStart(2, '0')
+  const padToTwoDigits = (dateOrTimeNumber: number) => String(dateOrTimeNumber).padStart(2, '0')
   const weekdayName = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'][time.getDay()]
-  const dateText = [time.getFullYear(), padTwo(time.getMonth() + 1), padTwo(time.getDate())].join('-')
-  return `${weekdayName} ${dateText} ${padTwo(time.getHours())}:${padTwo(time.getMinutes())}`
+  const dateText = [time.getFullYear(), padToTwoDigits(time.getMonth() + 1), padToTwoDigits(time.getDate())].join('-')
+  return `${weekdayName} ${dateText} ${padToTwoDigits(time.getHours())}:${padToTwoDigits(time.getMinutes())}`
 }
 
 const lastStateLabels: Readonly<Record<PreviousBackupState['kind'], string>> = {
@@ -226,11 +226,11 @@ function formatLastBackup(lastBackup: ScheduleReport['last'], lastState: Schedul
   return code === 'DONE' ? `${startedText}: succeeded` : `${startedText}: ${code} (exit ${exit}): ${what}`
 }
 
-function formatNewestBackup(newestLookup: NewestBackupLookup, now: Date): string {
-  if ('unknown' in newestLookup) return `? ${newestLookup.unknown}`
-  return newestLookup.good
-    ? `${newestLookup.good.backup}, ${formatAge(newestLookup.good.finished, now)} old`
-    : explainNoGoodBackup(newestLookup)
+function formatNewestBackup(newestBackupLookup: NewestBackupLookup, now: Date): string {
+  if ('unknown' in newestBackupLookup) return `? ${newestBackupLookup.unknown}`
+  return newestBackupLookup.good
+    ? `${newestBackupLookup.good.backup}, ${formatAge(newestBackupLookup.good.finished, now)} old`
+    : explainNoGoodBackup(newestBackupLookup)
 }
 
 /** Returns an error that lists the problems, or undefined if there are none. */

@@ -14,13 +14,13 @@ import { readUnitLastRun } from './systemctl.ts'
 
 export async function findWhyScheduledBackupCannotStart(
   schedule: InstalledSchedule,
-  metadata: ScheduleMetadata,
+  scheduleMetadata: ScheduleMetadata,
 ): Promise<ScheduleProblem | undefined> {
-  const [testStartProblem, unitProblem] = await Promise.all([
-    tryStart(schedule, metadata),
-    schedule.system === 'systemd' ? findUnitFailure(metadata) : undefined,
+  const [trialStartProblem, systemdUnitFailure] = await Promise.all([
+    tryStart(schedule, scheduleMetadata),
+    schedule.system === 'systemd' ? findUnitFailure(scheduleMetadata) : undefined,
   ])
-  return testStartProblem ?? unitProblem
+  return trialStartProblem ?? systemdUnitFailure
 }
 
 const trialTimeoutMs = 20_000
@@ -31,19 +31,19 @@ const trialTimeoutMs = 20_000
  */
 async function tryStart({ files }: InstalledSchedule, facts: ScheduleMetadata): Promise<ScheduleProblem | undefined> {
   const [{ seen } = { seen: undefined }] = files
-  const environment = seen?.kind === 'as-written' ? parseScheduleEnvironment(seen.text) : {}
+  const scheduleEnv = seen?.kind === 'as-written' ? parseScheduleEnvironment(seen.text) : {}
   const { uid, username } = userInfo()
-  if (environment.PATH === undefined || (uid !== 0 && username !== facts.user)) return undefined
+  if (scheduleEnv.PATH === undefined || (uid !== 0 && username !== facts.user)) return undefined
   const account = await lookUpAccount(facts.user, {}).catch(() => undefined)
   const reinstallSuggestion = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts.cron}`
   if (!account)
     return {
       what: `its user ${facts.user} no longer exists`,
-      next: changeSuggestedCommand(reinstallSuggestion, args => [...args, '--user', 'NAME']),
+      next: changeSuggestedCommand(reinstallSuggestion, reinstallArgs => [...reinstallArgs, '--user', 'NAME']),
     }
-  const words = ['backup', 'schedule', '--plan', '--cron', facts.cron, '--user', facts.user, '--config', facts.config]
-  const shellCommand = quoteShellCommand([facts.launcher, ...words])
-  const testRun = await runShellAsAccount(account, shellCommand, environment, trialTimeoutMs).catch(() => undefined)
+  const cliArgs = ['backup', 'schedule', '--plan', '--cron', facts.cron, '--user', facts.user, '--config', facts.config]
+  const trialCommand = quoteShellCommand([facts.launcher, ...cliArgs])
+  const testRun = await runShellAsAccount(account, trialCommand, scheduleEnv, trialTimeoutMs).catch(() => undefined)
   // Without setpriv, or on a busy host, the trial proves nothing.
   if (!testRun || testRun.exit === 0 || testRun.hasTimedOut || testRun.said.startsWith('setpriv:')) return undefined
   return {
@@ -56,21 +56,21 @@ async function tryStart({ files }: InstalledSchedule, facts: ScheduleMetadata): 
 const recordedExits: readonly number[] = Object.values(exitCodes).flatMap(({ exit }) => (exit > 2 ? exit : []))
 
 async function findUnitFailure({ cluster }: ScheduleMetadata): Promise<ScheduleProblem | undefined> {
-  const unitName = `${getScheduleUnitName(cluster)}.service`
-  const last = await readUnitLastRun(unitName)
+  const serviceUnit = `${getScheduleUnitName(cluster)}.service`
+  const last = await readUnitLastRun(serviceUnit)
   if (!last || last.result === 'success' || (last.result === 'exit-code' && recordedExits.includes(last.exitStatus)))
     return undefined
   const resultText = last.result === 'exit-code' ? `exit ${last.exitStatus}` : last.result
   const firstError = extractFirstError(await last.output())
   return {
-    what: `the last start of ${unitName} failed (${resultText})${firstError === undefined ? '' : `: ${firstError}`}`,
-    next: suggest`see why (sudo journalctl -u ${unitName}), fix it, then:  sudo systemctl start ${unitName}`,
+    what: `the last start of ${serviceUnit} failed (${resultText})${firstError === undefined ? '' : `: ${firstError}`}`,
+    next: suggest`see why (sudo journalctl -u ${serviceUnit}), fix it, then:  sudo systemctl start ${serviceUnit}`,
   }
 }
 
 /** Returns the first error message, without the warnings before it and the hints after it. */
-function extractFirstError(output: string): string | undefined {
-  const textFromError = output.slice(Math.max(0, output.search(/^Error: /m))).replace(/^Error: /, '')
+function extractFirstError(commandOutput: string): string | undefined {
+  const textFromError = commandOutput.slice(Math.max(0, commandOutput.search(/^Error: /m))).replace(/^Error: /, '')
   const [errorText = ''] = textFromError.split(/^(?:Nothing was changed\.|Code: |Try this:)/m)
   return truncateMessage(errorText.trim().replaceAll(/\s+/g, ' ').replace(/\.$/, '')) || undefined
 }

@@ -10,34 +10,34 @@ type Timing = Pick<ScheduleMetadata, 'cron' | 'system'>
 const maxSkippedStarts = 60
 
 /** Returns a test for the moments that cron only has because the real time does not exist. */
-function isLeftOutBy({ cron, system }: Timing): (time: Date) => boolean {
+function isLeftOutBy({ cron, system }: Timing): (startTime: Date) => boolean {
   if (system === 'cron') return () => false
   const { hours, minutes } = parseCron(cron)
-  return time => !hours.values.includes(time.getHours()) || !minutes.values.includes(time.getMinutes())
+  return startTime => !hours.values.includes(startTime.getHours()) || !minutes.values.includes(startTime.getMinutes())
 }
 
 function listStarts(list: typeof getNextCronRuns, timing: Timing, count: number, fromTime: Date): readonly Date[] {
   const isLeftOut = isLeftOutBy(timing)
   const starts = list({ text: timing.cron }, count, fromTime)
-  const candidates = starts.some(isLeftOut) ? list({ text: timing.cron }, count + maxSkippedStarts, fromTime) : starts
-  return candidates.filter(time => !isLeftOut(time)).slice(0, count)
+  const cronStarts = starts.some(isLeftOut) ? list({ text: timing.cron }, count + maxSkippedStarts, fromTime) : starts
+  return cronStarts.filter(startTime => !isLeftOut(startTime)).slice(0, count)
 }
 
-export const getNextStarts = (timing: Timing, count: number, afterTime: Date): readonly Date[] =>
-  listStarts(getNextCronRuns, timing, count, afterTime)
+export const getNextStarts = (cronAndSystem: Timing, startCount: number, afterTime: Date): readonly Date[] =>
+  listStarts(getNextCronRuns, cronAndSystem, startCount, afterTime)
 
 /** Newest first. */
-export const getPreviousStarts = (timing: Timing, count: number, beforeTime: Date): readonly Date[] =>
-  listStarts(getPreviousCronRuns, timing, count, beforeTime)
+export const getPreviousStarts = (cronAndSystem: Timing, startCount: number, beforeTime: Date): readonly Date[] =>
+  listStarts(getPreviousCronRuns, cronAndSystem, startCount, beforeTime)
 
 /** Returns a warning if systemd will leave out a start within a year. One of several a day is no loss. */
-export function warnOfLeftOutStart(timing: Timing, now: Date): Suggestion | undefined {
-  const { hours, minutes } = parseCron(timing.cron)
-  if (timing.system === 'cron' || hours.values.length > 1) return undefined
-  const yearAheadMs = now.getTime() + 366 * 24 * 3600 * 1000
-  const dailyCron = timing.cron.replace(/^\S+/, String(minutes.values[0]))
-  const skippedStart = getNextCronRuns({ text: dailyCron }, 366, now).find(isLeftOutBy(timing))
-  if (!skippedStart || skippedStart.getTime() > yearAheadMs) return undefined
-  const skippedDate = skippedStart.toLocaleDateString('sv')
-  return suggest`Warning: the clocks skip this time on ${skippedDate}, so systemd will take no backup\nthat night. Choose another hour, such as:  --cron '0 4 * * *'`
+export function warnOfLeftOutStart(cronAndSystem: Timing, now: Date): Suggestion | undefined {
+  const { hours, minutes } = parseCron(cronAndSystem.cron)
+  if (cronAndSystem.system === 'cron' || hours.values.length > 1) return undefined
+  const yearAheadEpochMs = now.getTime() + 366 * 24 * 3600 * 1000
+  const firstMinuteCronText = cronAndSystem.cron.replace(/^\S+/, String(minutes.values[0]))
+  const skippedStart = getNextCronRuns({ text: firstMinuteCronText }, 366, now).find(isLeftOutBy(cronAndSystem))
+  if (!skippedStart || skippedStart.getTime() > yearAheadEpochMs) return undefined
+  const skippedDateText = skippedStart.toLocaleDateString('sv')
+  return suggest`Warning: the clocks skip this time on ${skippedDateText}, so systemd will take no backup\nthat night. Choose another hour, such as:  --cron '0 4 * * *'`
 }

@@ -16,10 +16,10 @@ export const getDefaultStateHome = (homeDir: string): string => join(homeDir, '.
 
 /** Returns the XDG_STATE_HOME that applies to the backups of a schedule, or undefined if it is not ours. */
 export function getInstalledStateHome(schedule: InstalledSchedule): string | undefined {
-  const metadata = getScheduleMetadata(schedule)
+  const scheduleMetadata = getScheduleMetadata(schedule)
   const fileState = schedule.files[0]?.seen
   const named = fileState && 'text' in fileState ? parseScheduleEnvironment(fileState.text).XDG_STATE_HOME : undefined
-  return metadata && (named ?? getDefaultStateHome(metadata.home))
+  return scheduleMetadata && (named ?? getDefaultStateHome(scheduleMetadata.home))
 }
 
 /**
@@ -31,18 +31,18 @@ export async function chooseStateHome(
   account: UserAccount,
   environment: NodeJS.ProcessEnv,
 ): Promise<string> {
-  const stateFolder = getStateFolder(environment)
-  if ((await stat(stateFolder).catch(() => undefined))?.uid === account.uid) return dirname(stateFolder)
-  const schedules = await findInstalledSchedules(clusterName)
-  const previousSchedule = schedules.find(schedule => getScheduleMetadata(schedule)?.user === account.name)
-  return (previousSchedule && getInstalledStateHome(previousSchedule)) ?? getDefaultStateHome(account.homeDir)
+  const dcosctlStateFolder = getStateFolder(environment)
+  if ((await stat(dcosctlStateFolder).catch(() => undefined))?.uid === account.uid) return dirname(dcosctlStateFolder)
+  const installedSchedules = await findInstalledSchedules(clusterName)
+  const scheduleOfAccount = installedSchedules.find(schedule => getScheduleMetadata(schedule)?.user === account.name)
+  return (scheduleOfAccount && getInstalledStateHome(scheduleOfAccount)) ?? getDefaultStateHome(account.homeDir)
 }
 
 const readScheduleKey = (stateHome: string) =>
   openAccountSigningKeys({ signers: [] }, { XDG_STATE_HOME: stateHome }).ownKey()
 
-const formatWarning = (text: string, lineToCopy: string): string =>
-  [...wrapText(`Warning: ${text}`, defaultWrapColumns), `  ${toPrintableLine(lineToCopy)}`].join('\n')
+const formatWarning = (warningText: string, lineToCopy: string): string =>
+  [...wrapText(`Warning: ${warningText}`, defaultWrapColumns), `  ${toPrintableLine(lineToCopy)}`].join('\n')
 
 export async function warnOfNewKey(stateHome: string): Promise<string | undefined> {
   const { kind, path } = await readScheduleKey(stateHome)
@@ -58,14 +58,14 @@ export async function warnOfUntrustedKey(
   stateHome: string,
   environment: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
-  const scheduleKey = await readScheduleKey(stateHome)
+  const scheduleSigningKey = await readScheduleKey(stateHome)
   // Under sudo, the keys of this command are not those of the operator.
-  if (scheduleKey.kind !== 'usable' || environment.SUDO_USER !== undefined) return undefined
-  const { publicKey, comment } = scheduleKey.key
+  if (scheduleSigningKey.kind !== 'usable' || environment.SUDO_USER !== undefined) return undefined
+  const { publicKey, comment } = scheduleSigningKey.key
   const trustedSigners = await openAccountSigningKeys(clusterFile, environment).trusted()
   if (trustedSigners.some(signer => signer.publicKey.equals(publicKey))) return undefined
   return formatWarning(
-    `scheduled backups are signed with ${scheduleKey.path}, which you don't trust yet. To verify and restore them, add this entry to the list \`signers\` in the cluster file:`,
+    `scheduled backups are signed with ${scheduleSigningKey.path}, which you don't trust yet. To verify and restore them, add this entry to the list \`signers\` in the cluster file:`,
     `'${comment} ${formatSshPublicKey(publicKey)}'`,
   )
 }
@@ -74,8 +74,8 @@ export async function warnOfInstalledKey(
   clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
-  const [stateHome] = (await findInstalledSchedules(clusterFile.cluster.name)).flatMap(
+  const [scheduleStateHome] = (await findInstalledSchedules(clusterFile.cluster.name)).flatMap(
     schedule => getInstalledStateHome(schedule) ?? [],
   )
-  return stateHome && warnOfUntrustedKey(clusterFile, stateHome, environment)
+  return scheduleStateHome && warnOfUntrustedKey(clusterFile, scheduleStateHome, environment)
 }

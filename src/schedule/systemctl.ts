@@ -11,17 +11,17 @@ export const isSystemdRunning = (): boolean => existsSync('/run/systemd/system')
  * Runs systemctl on this host.
  * @throws DcosctlError REFUSED with the output of systemctl
  */
-export async function runSystemctl(...args: readonly string[]): Promise<void> {
+export async function runSystemctl(...systemctlArgs: readonly string[]): Promise<void> {
   try {
-    await promisify(execFile)('systemctl', [...args], { timeout: 60_000 })
+    await promisify(execFile)('systemctl', [...systemctlArgs], { timeout: 60_000 })
   } catch (error) {
     const errorOutput = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : String(error)
-    throw new DcosctlError('REFUSED', { what: `systemctl ${args.join(' ')}: ${errorOutput}`, cause: error })
+    throw new DcosctlError('REFUSED', { what: `systemctl ${systemctlArgs.join(' ')}: ${errorOutput}`, cause: error })
   }
 }
 
-export const isUnitActive = (unit: string): Promise<boolean> =>
-  runSystemctl('is-active', '--quiet', unit).then(
+export const isUnitActive = (unitName: string): Promise<boolean> =>
+  runSystemctl('is-active', '--quiet', unitName).then(
     () => true,
     () => false,
   )
@@ -35,9 +35,9 @@ interface UnitLastRun {
 }
 
 /** Returns the result of the unit's last run, or undefined if systemd does not report one. */
-export async function readUnitLastRun(unit: string): Promise<UnitLastRun | undefined> {
-  const propertiesText = await outputOf('systemctl show -p Result,ExecMainStatus,ExecMainPID', unit)
-  const value = (propertyName: string) => new RegExp(`^${propertyName}=(.+)$`, 'm').exec(propertiesText)?.[1]
+export async function readUnitLastRun(unitName: string): Promise<UnitLastRun | undefined> {
+  const systemctlShowOutput = await outputOf('systemctl show -p Result,ExecMainStatus,ExecMainPID', unitName)
+  const value = (propertyName: string) => new RegExp(`^${propertyName}=(.+)$`, 'm').exec(systemctlShowOutput)?.[1]
   const systemdResult = value('Result')
   if (systemdResult === undefined) return undefined
   // Filter by pid, because the journal does not know the unit of a process that exits at once (systemd/systemd#2913).
@@ -45,9 +45,9 @@ export async function readUnitLastRun(unit: string): Promise<UnitLastRun | undef
   return { result: systemdResult, exitStatus: Number(value('ExecMainStatus')), output: readOutput }
 }
 
-function outputOf(command: string, lastArg: string): Promise<string> {
-  const [program = '', ...args] = command.split(' ')
-  return promisify(execFile)(program, [...args, lastArg], { timeout: 10_000 }).then(
+function outputOf(commandLine: string, lastArg: string): Promise<string> {
+  const [program = '', ...leadingArgs] = commandLine.split(' ')
+  return promisify(execFile)(program, [...leadingArgs, lastArg], { timeout: 10_000 }).then(
     ({ stdout }) => stdout,
     () => '',
   )

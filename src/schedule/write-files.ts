@@ -25,14 +25,14 @@ export async function enableTimer({ timerUnit, systemctl }: SystemdTimer): Promi
  */
 export async function writeAndActivateSchedule(
   files: readonly ScheduleFile[],
-  timer: SystemdTimer | undefined,
+  systemdTimer: SystemdTimer | undefined,
 ): Promise<void> {
   const previousFiles = await Promise.all(files.map(async ({ path }) => ({ path, text: await readIfExists(path) })))
   try {
     for (const { path, text } of files) await writeFileAtomically(path, text, 0o644)
-    if (timer) await enableTimer(timer)
+    if (systemdTimer) await enableTimer(systemdTimer)
   } catch (error) {
-    throw withState(error, await restorePrevious(previousFiles, timer))
+    throw withState(error, await restorePrevious(previousFiles, systemdTimer))
   }
 }
 
@@ -55,11 +55,11 @@ interface RollbackResult {
 /** Puts the previous schedule back. Never throws: what could not be restored is part of the result. */
 async function restorePrevious(
   previousFiles: readonly PreviousFile[],
-  timer: SystemdTimer | undefined,
+  systemdTimer: SystemdTimer | undefined,
 ): Promise<RollbackResult> {
   const isFirstInstall = previousFiles.every(({ text }) => text === undefined)
   // `disable` needs the unit file to remove its links, if there are any.
-  if (isFirstInstall) await timer?.systemctl('disable', '--now', timer.timerUnit).catch(() => undefined)
+  if (isFirstInstall) await systemdTimer?.systemctl('disable', '--now', systemdTimer.timerUnit).catch(() => undefined)
   const restoreErrors = (await Promise.all(previousFiles.map(restoreFile))).flatMap(restoreError => restoreError ?? [])
   if (restoreErrors.length > 0)
     return {
@@ -68,17 +68,17 @@ async function restorePrevious(
     }
   if (isFirstInstall) {
     // Ignore a failure here, since the first error already says what is wrong.
-    await timer?.systemctl('daemon-reload').catch(() => undefined)
+    await systemdTimer?.systemctl('daemon-reload').catch(() => undefined)
     return { state: 'Nothing is scheduled: what was written was removed again.', suggestions: [] }
   }
-  if (!timer) return { state: 'The previous schedule is installed again.', suggestions: [] }
+  if (!systemdTimer) return { state: 'The previous schedule is installed again.', suggestions: [] }
   try {
-    await enableTimer(timer)
+    await enableTimer(systemdTimer)
     return { state: 'The previous schedule is installed and active again.', suggestions: [] }
   } catch (error) {
     return {
       state: `The previous files are installed again, but systemd could not load them: ${errorMessage(error)}`,
-      suggestions: [suggest`load them:  systemctl daemon-reload && systemctl enable --now ${timer.timerUnit}`],
+      suggestions: [suggest`load them:  systemctl daemon-reload && systemctl enable --now ${systemdTimer.timerUnit}`],
     }
   }
 }

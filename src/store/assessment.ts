@@ -68,13 +68,13 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
 ): E & BackupAssessment {
   const { manifest, signed, verification, written, dating = dateBackupByName(manifest.backup) } = backupInfo
   const { running = [], backupVersions = getBackupDcosVersions(manifest) } = dcosVersions
-  const missingOrResized = lostObjects(backupInfo)
-  const failedObjectNames = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
-  const damagedNames = [...new Set([...missingOrResized.map(({ object }) => object), ...failedObjectNames])]
+  const lostOrResizedObjects = lostObjects(backupInfo)
+  const failedVerifyNames = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
+  const damagedObjectNames = [...new Set([...lostOrResizedObjects.map(({ object }) => object), ...failedVerifyNames])]
   const getVerdict = (restoreKind: RestoreKind): RestoreVerdict => {
     const neededObjectNames = getObjectsForRestore(manifest, restoreKind).map(({ name }) => name)
-    const unusableNames = neededObjectNames.filter(objectName => damagedNames.includes(objectName))
-    if (unusableNames.length > 0) return { can: 'no', why: `is damaged in ${formatShortList(unusableNames)}` }
+    const damagedNeededNames = neededObjectNames.filter(objectName => damagedObjectNames.includes(objectName))
+    if (damagedNeededNames.length > 0) return { can: 'no', why: `is damaged in ${formatShortList(damagedNeededNames)}` }
     if (neededObjectNames.length > 0 && signed.by === 'bad-signature')
       return { can: 'no', why: `is ${formatSignatureStatus(signed)}` }
     return checkRestorableIfIntact(manifest, restoreKind, running, backupVersions)
@@ -82,9 +82,9 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
   return {
     ...backupInfo,
     ...dating,
-    problem: findProblem(backupInfo, missingOrResized),
-    lost: missingOrResized,
-    damaged: damagedNames,
+    problem: findProblem(backupInfo, lostOrResizedObjects),
+    lost: lostOrResizedObjects,
+    damaged: damagedObjectNames,
     gaps: getComponentsThatFailedToCopy(manifest),
     restores: getRestoreKindsForBackup(manifest).map(kind => ({ what: kind, ...getVerdict(kind) })),
     finished: backupInfo.dating?.misdated && written ? written.toISOString() : manifest.finished,
@@ -94,7 +94,7 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
 export const getRestoreVerdict = (
   { restores }: Pick<BackupAssessment, 'restores'>,
   restoreKind: RestoreKind,
-): RestoreVerdict => restores.find(verdict => verdict.what === restoreKind) ?? { can: 'absent' }
+): RestoreVerdict => restores.find(restoreVerdict => restoreVerdict.what === restoreKind) ?? { can: 'absent' }
 
 /** True if the backup can restore this, or if that depends on versions that are not known. */
 export const mayBeRestorable = (assessment: Pick<BackupAssessment, 'restores'>, restoreKind: RestoreKind): boolean =>
@@ -113,11 +113,11 @@ export const isFlawedButRestorable = ({
 
 function lostObjects({ manifest, sizes }: ManifestWithIntegrityInfo): readonly DamagedObject[] {
   return manifest.objects.flatMap(({ name: object, bytes }): readonly DamagedObject[] => {
-    const listedSize = sizes ? sizes.get(object) : bytes
-    if (listedSize === bytes) return []
+    const listedBytes = sizes ? sizes.get(object) : bytes
+    if (listedBytes === bytes) return []
     const wanted = `${bytes} bytes`
-    if (listedSize === undefined) return [{ object, fault: 'missing', saw: 'nothing there', wanted }]
-    return [{ object, fault: listedSize < bytes ? 'truncated' : 'flipped', saw: `${listedSize} bytes`, wanted }]
+    if (listedBytes === undefined) return [{ object, fault: 'missing', saw: 'nothing there', wanted }]
+    return [{ object, fault: listedBytes < bytes ? 'truncated' : 'flipped', saw: `${listedBytes} bytes`, wanted }]
   })
 }
 

@@ -15,8 +15,8 @@ export async function hashStoredManifestFile(
   cluster: ClusterNameAndId,
   backupName: string,
 ): Promise<string | undefined> {
-  const manifestRead = store.get(getBackupFolder(cluster, backupName) + manifestFileName)
-  return (await ignoreMissing(manifestRead.then(measureStream), isObjectNotFoundError))?.sha256
+  const manifestStreamPromise = store.get(getBackupFolder(cluster, backupName) + manifestFileName)
+  return (await ignoreMissing(manifestStreamPromise.then(measureStream), isObjectNotFoundError))?.sha256
 }
 
 /**
@@ -26,11 +26,11 @@ export async function hashStoredManifestFile(
 export async function deleteBackupFolder(
   store: Store,
   backupFolder: string,
-  extraKeys: readonly string[] = [],
+  keysOutsideFolder: readonly string[] = [],
 ): Promise<void> {
   if (!/^[^/]+\/[^/]+\/$/.test(backupFolder)) throw new Error(`${backupFolder} is not the folder of one backup`)
   await store.delete([backupFolder + manifestFileName])
-  if (extraKeys.length > 0) await store.delete(extraKeys)
+  if (keysOutsideFolder.length > 0) await store.delete(keysOutsideFolder)
   const listedObjects = await Array.fromAsync(store.list(backupFolder))
   await store.delete(listedObjects.map(({ key }) => key))
   for await (const { discard } of store.unfinished(backupFolder)) await discard()
@@ -46,11 +46,11 @@ export async function deleteIncompleteBackup(store: Store, backupFolder: string)
  * Protects a finished backup from being written to or cleared away.
  * @throws StoreError if there is a manifest in this folder
  */
-export async function assertFolderHasNoManifest(store: Store, folder: string): Promise<void> {
-  const manifestRead = store.get(folder + manifestFileName, { from: 0, to: 1 })
+export async function assertFolderHasNoManifest(store: Store, backupFolder: string): Promise<void> {
+  const manifestStreamPromise = store.get(backupFolder + manifestFileName, { from: 0, to: 1 })
   if (
     (await ignoreMissing(
-      manifestRead.then(body => Array.fromAsync(body)),
+      manifestStreamPromise.then(manifestStream => Array.fromAsync(manifestStream)),
       isObjectNotFoundError,
     )) === undefined
   )
@@ -58,13 +58,13 @@ export async function assertFolderHasNoManifest(store: Store, folder: string): P
   throw new StoreError(
     'other',
     store.where,
-    `${folder} has a manifest: a finished backup is never written to nor cleared away`,
+    `${backupFolder} has a manifest: a finished backup is never written to nor cleared away`,
   )
 }
 
 /** Describes until when the store protects any of these keys from deletion. Returns undefined if it protects none. */
-export async function findObjectLockReason(store: Store, keys: readonly string[]): Promise<string | undefined> {
-  return describeObjectLocks(await mapParallel(keys, maxConcurrentStoreRequests, key => store.keptUntil(key)))
+export async function findObjectLockReason(store: Store, objectKeys: readonly string[]): Promise<string | undefined> {
+  return describeObjectLocks(await mapParallel(objectKeys, maxConcurrentStoreRequests, key => store.keptUntil(key)))
 }
 
 /**
@@ -73,8 +73,8 @@ export async function findObjectLockReason(store: Store, keys: readonly string[]
  */
 export function describeObjectLocks(lockStatuses: readonly ObjectLockStatus[]): string | undefined {
   if (lockStatuses.includes('held')) return 'kept by a legal hold'
-  const dates = lockStatuses.flatMap(lockStatus => (lockStatus instanceof Date ? lockStatus.getTime() : []))
-  return dates.length === 0 ? undefined : `kept until ${new Date(Math.max(...dates)).toISOString()} by Object Lock`
+  const untilMs = lockStatuses.flatMap(lockStatus => (lockStatus instanceof Date ? lockStatus.getTime() : []))
+  return untilMs.length === 0 ? undefined : `kept until ${new Date(Math.max(...untilMs)).toISOString()} by Object Lock`
 }
 
 /**
@@ -82,8 +82,8 @@ export function describeObjectLocks(lockStatuses: readonly ObjectLockStatus[]): 
  * outlives the backup. If this is interrupted, the next prune removes the rest.
  */
 export async function deleteBackup(store: Store, cluster: ClusterNameAndId, backupName: string): Promise<void> {
-  const recordKeys = (await Array.fromAsync(store.list(getVerificationRecordKey(cluster.name, backupName)))).map(
+  const verificationKeys = (await Array.fromAsync(store.list(getVerificationRecordKey(cluster.name, backupName)))).map(
     ({ key }) => key,
   )
-  await deleteBackupFolder(store, getBackupFolder(cluster, backupName), recordKeys)
+  await deleteBackupFolder(store, getBackupFolder(cluster, backupName), verificationKeys)
 }

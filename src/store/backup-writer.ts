@@ -43,7 +43,7 @@ export interface BackupWriter {
    */
   object(objectName: string, plaintext: AsyncIterable<Uint8Array>, content: () => ObjectContent): Promise<BackupObject>
   /** Writes the manifest. When it returns, the backup is complete and final. */
-  commit(metadata: BackupMetadata): Promise<Manifest>
+  commit(backupMetadata: BackupMetadata): Promise<Manifest>
   /** Removes this backup's folder. Refuses if the backup was finished. */
   discard(): Promise<void>
 }
@@ -61,7 +61,7 @@ export function createBackupWriter({
   const objectsByName = new Map<string, BackupObject>()
   let isCommitted = false
   let ourManifest: Buffer | undefined // Set as soon as we attempt to write the manifest.
-  let noManifestCheck: Promise<void> | undefined
+  let noManifestCheckPromise: Promise<void> | undefined
 
   const verifyReadBack = async (objectName: string, sent: { readonly bytes: number; readonly sha256: string }) => {
     const { bytes, sha256 } = await measureStream(await store.get(folder + objectName))
@@ -75,12 +75,12 @@ export function createBackupWriter({
   }
 
   return {
-    async object(objectName, plaintext, content) {
+    async object(objectName, plaintextStream, content) {
       const finalName = storedObjectNameSchema.parse(`${objectName}.zst${encryption === 'none' ? '' : '.age'}`)
       if (isCommitted || objectsByName.has(finalName)) throw new OperationError(`${finalName} is in the backup already`)
-      noManifestCheck ??= assertFolderHasNoManifest(store, folder)
-      await noManifestCheck
-      const { stream, getSizeAndDigest } = createMeasuredStream(plaintext)
+      noManifestCheckPromise ??= assertFolderHasNoManifest(store, folder)
+      await noManifestCheckPromise
+      const { stream, getSizeAndDigest } = createMeasuredStream(plaintextStream)
       const zstdStream = compressStream(stream)
       const { bytes, sha256 } = await store.put(
         folder + finalName,
@@ -94,10 +94,10 @@ export function createBackupWriter({
       return facts
     },
 
-    async commit(metadata) {
+    async commit(backupMetadata) {
       const sortedObjects = [...objectsByName.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
-      const checksumsFile = Buffer.from(formatChecksumsFile(sortedObjects))
-      const { dcosctl, started, finished, host, way, absent } = metadata
+      const checksumsFileBytes = Buffer.from(formatChecksumsFile(sortedObjects))
+      const { dcosctl, started, finished, host, way, absent } = backupMetadata
       const manifest: Manifest = {
         format: 'dcosctl-backup',
         version: 1,
@@ -112,12 +112,12 @@ export function createBackupWriter({
         levels: { decoded: true, stored: readBack },
         objects: sortedObjects,
         absent: [...absent],
-        sums: sha256Hex(checksumsFile),
+        sums: sha256Hex(checksumsFileBytes),
       }
       // Throws for an invalid manifest, before anything is written.
       const manifestBytes = serializeManifest(manifest)
       await assertFolderHasNoManifest(store, folder)
-      await readAgainAfterPut(checksumsFileName, checksumsFile)
+      await readAgainAfterPut(checksumsFileName, checksumsFileBytes)
       if (signedBy !== 'nobody')
         await readAgainAfterPut(signatureFileName, Buffer.from(createBackupSignature(manifestBytes, signedBy)))
       await createManifest(manifestBytes)
@@ -135,8 +135,8 @@ export function createBackupWriter({
     },
   }
 
-  async function readAgainAfterPut(fileName: string, bytes: Buffer) {
-    const putResult = await store.put(folder + fileName, bytesToStream(bytes))
+  async function readAgainAfterPut(fileName: string, fileContents: Buffer) {
+    const putResult = await store.put(folder + fileName, bytesToStream(fileContents))
     if (readBack) await verifyReadBack(fileName, putResult)
   }
 
@@ -153,15 +153,15 @@ export function createBackupWriter({
     } catch (error) {
       failure = error
     }
-    const storedManifest = await manifestThere(key, bytes.length)
-    if (storedManifest?.equals(bytes)) return
+    const storedManifestBytes = await manifestThere(key, bytes.length)
+    if (storedManifestBytes?.equals(bytes)) return
     throw failure ?? new StoreError('damaged', store.where, `${key} does not read back as it was written`)
   }
 
-  function manifestThere(manifestKey: string, expectedBytes: number): Promise<Buffer | undefined> {
-    const bodyPromise = store.get(manifestKey, { from: 0, to: expectedBytes + 1 })
+  function manifestThere(manifestKey: string, expectedByteCount: number): Promise<Buffer | undefined> {
+    const manifestStreamPromise = store.get(manifestKey, { from: 0, to: expectedByteCount + 1 })
     return ignoreMissing(
-      bodyPromise.then(body => readStreamToBuffer(body, expectedBytes + 1)),
+      manifestStreamPromise.then(manifestStream => readStreamToBuffer(manifestStream, expectedByteCount + 1)),
       isObjectNotFoundError,
     )
   }

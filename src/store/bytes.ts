@@ -10,16 +10,16 @@ export interface MeasuredStream {
 }
 
 export function createMeasuredStream(source: AsyncIterable<Uint8Array>): MeasuredStream {
-  const hash = createHash('sha256')
+  const runningSha256 = createHash('sha256')
   let byteCount = 0
   async function* pass() {
     for await (const chunk of source) {
-      hash.update(chunk)
+      runningSha256.update(chunk)
       byteCount += chunk.byteLength
       yield chunk
     }
   }
-  return { stream: pass(), getSizeAndDigest: () => ({ bytes: byteCount, sha256: hash.copy().digest('hex') }) }
+  return { stream: pass(), getSizeAndDigest: () => ({ bytes: byteCount, sha256: runningSha256.copy().digest('hex') }) }
 }
 
 /**
@@ -28,30 +28,30 @@ export function createMeasuredStream(source: AsyncIterable<Uint8Array>): Measure
  */
 export async function* splitIntoChunks(
   source: AsyncIterable<Uint8Array>,
-  pieceBytes: number,
-  getBuffer: () => Buffer = () => Buffer.allocUnsafeSlow(pieceBytes),
+  chunkSizeBytes: number,
+  getBuffer: () => Buffer = () => Buffer.allocUnsafeSlow(chunkSizeBytes),
 ): AsyncGenerator<Buffer, undefined> {
   let outputChunk = getBuffer()
-  let filledBytes = 0
+  let filledByteCount = 0
   for await (const inputChunk of source) {
-    for (let offset = 0; offset < inputChunk.byteLength; ) {
-      const slice = inputChunk.subarray(offset, offset + pieceBytes - filledBytes)
-      outputChunk.set(slice, filledBytes)
-      filledBytes += slice.byteLength
-      offset += slice.byteLength
-      if (filledBytes < pieceBytes) continue
+    for (let inputChunkOffset = 0; inputChunkOffset < inputChunk.byteLength; ) {
+      const inputSlice = inputChunk.subarray(inputChunkOffset, inputChunkOffset + chunkSizeBytes - filledByteCount)
+      outputChunk.set(inputSlice, filledByteCount)
+      filledByteCount += inputSlice.byteLength
+      inputChunkOffset += inputSlice.byteLength
+      if (filledByteCount < chunkSizeBytes) continue
       yield outputChunk
       outputChunk = getBuffer()
-      filledBytes = 0
+      filledByteCount = 0
     }
   }
-  if (filledBytes > 0) yield outputChunk.subarray(0, filledBytes)
+  if (filledByteCount > 0) yield outputChunk.subarray(0, filledByteCount)
   return undefined
 }
 
 /** Returns the SHA-256 digest in lower-case hex. */
-export function sha256Hex(bytes: Uint8Array | string): string {
-  return createHash('sha256').update(bytes).digest('hex')
+export function sha256Hex(bytesOrText: Uint8Array | string): string {
+  return createHash('sha256').update(bytesOrText).digest('hex')
 }
 
 /** Throws if the stream exceeds `atMost` bytes, because a few bytes can decompress to any size. */
@@ -71,10 +71,10 @@ export async function measureStream(source: AsyncIterable<Uint8Array>): Promise<
 }
 
 /** Reads a small stream. @throws RangeError beyond `maxBytes` bytes, to protect our memory */
-export async function readStreamToBuffer(source: AsyncIterable<unknown>, maxBytes: number): Promise<Buffer> {
+export async function readStreamToBuffer(byteStream: AsyncIterable<unknown>, maxBytes: number): Promise<Buffer> {
   const chunks: Uint8Array[] = []
   let byteCount = 0
-  for await (const chunk of source) {
+  for await (const chunk of byteStream) {
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a stream of bytes gave something else')
     byteCount += chunk.byteLength
     if (byteCount > maxBytes) throw new RangeError(`longer than the ${maxBytes} bytes expected at most`)

@@ -92,41 +92,41 @@ export interface CatalogOptions {
 export async function openCatalog(
   store: Store,
   cluster: ClusterNameAndId,
-  options: CatalogOptions,
+  catalogOptions: CatalogOptions,
 ): Promise<BackupCatalog> {
-  const { signers, now = new Date(), cache = createBackupMetadataCache() } = options
+  const { signers, now = new Date(), cache = createBackupMetadataCache() } = catalogOptions
   const backupFolders = await listBackupFolders(store, cluster.name)
   const finishedFolders = backupFolders.filter(isFinishedBackupFolder)
-  const leftovers = backupFolders
+  const foldersWithoutManifest = backupFolders
     .filter(folder => !isFinishedBackupFolder(folder))
     .map(({ backup, lastWrite, bytes }) => ({ backup, lastWrite, bytes }))
-  const referenceByBackup = pairMisdatedBackupsWithReferences(finishedFolders, now)
-  const futureIds = findFutureDatedBackups(finishedFolders, now)
-  const fitting = smallestFirst(finishedFolders)
-  const readCache = new Map<string, Promise<Read>>()
+  const dateReferenceByBackup = pairMisdatedBackupsWithReferences(finishedFolders, now)
+  const futureDated = findFutureDatedBackups(finishedFolders, now)
+  const idsThatFit = smallestFirst(finishedFolders)
+  const evidenceByBackupId = new Map<string, Promise<Read>>()
 
   function read(folder: FinishedBackupFolder): Promise<Read> {
     const tooLarge = { kind: 'damaged', reason: 'its manifest is too large to be read beside the others' } as const
-    const readPromise =
-      readCache.get(folder.backup) ??
-      (fitting.has(folder.backup) ? readEvidence(store, cluster, folder, signers, cache) : Promise.resolve(tooLarge))
-    readCache.set(folder.backup, readPromise)
-    return readPromise
+    const evidencePromise =
+      evidenceByBackupId.get(folder.backup) ??
+      (idsThatFit.has(folder.backup) ? readEvidence(store, cluster, folder, signers, cache) : Promise.resolve(tooLarge))
+    evidenceByBackupId.set(folder.backup, evidencePromise)
+    return evidencePromise
   }
 
   async function entryOf(folder: FinishedBackupFolder): Promise<CatalogEntry> {
-    const referenceFolder = referenceByBackup.get(folder.backup)
+    const referenceFolder = dateReferenceByBackup.get(folder.backup)
     const [evidence, referenceBackup] = await Promise.all([read(folder), referenceFolder && read(referenceFolder)])
     if (evidence.kind !== 'whole') return { ...evidence, ...dateBackupByName(folder.backup) }
     const isTrusted = referenceBackup?.kind === 'whole' && referenceBackup.signed.by === 'trusted'
     return assessBackup({
       ...evidence,
-      dating: determineBackupDate(evidence, isTrusted ? referenceBackup : undefined, futureIds.has(evidence.backup)),
+      dating: determineBackupDate(evidence, isTrusted ? referenceBackup : undefined, futureDated.has(evidence.backup)),
     })
   }
 
   return {
-    leftovers,
+    leftovers: foldersWithoutManifest,
 
     async get(backupName) {
       const folder = finishedFolders.find(finishedFolder => finishedFolder.backup === backupName)
@@ -135,15 +135,15 @@ export async function openCatalog(
 
     async *newestFirst() {
       const unread = finishedFolders
-        .map(folder => ({ folder, ...getLatestPossibleBackupDate(folder, referenceByBackup.get(folder.backup)) }))
+        .map(folder => ({ folder, ...getLatestPossibleBackupDate(folder, dateReferenceByBackup.get(folder.backup)) }))
         .sort(compareBackupsOldestFirst)
-      const pendingEntries: CatalogEntry[] = []
-      while (unread.length + pendingEntries.length > 0) {
-        const newestEntry = pendingEntries.sort(compareBackupsOldestFirst).at(-1)
-        const rivals = newestEntry ? unread.filter(item => compareBackupsOldestFirst(item, newestEntry) > 0).length : 1
-        if (rivals === 0) yield* pendingEntries.splice(-1).filter(entry => entry.kind !== 'foreign')
+      const readButUnyielded: CatalogEntry[] = []
+      while (unread.length + readButUnyielded.length > 0) {
+        const newestRead = readButUnyielded.sort(compareBackupsOldestFirst).at(-1)
+        const rivals = newestRead ? unread.filter(item => compareBackupsOldestFirst(item, newestRead) > 0).length : 1
+        if (rivals === 0) yield* readButUnyielded.splice(-1).filter(catalogEntry => catalogEntry.kind !== 'foreign')
         else
-          pendingEntries.push(
+          readButUnyielded.push(
             ...(await mapParallel(unread.splice(-rivals), maxConcurrentStoreRequests, item => entryOf(item.folder))),
           )
       }
@@ -154,15 +154,15 @@ export async function openCatalog(
         compareBackupsOldestFirst,
       )
       return {
-        assessed: catalogEntries.filter(entry => entry.kind === 'whole'),
+        assessed: catalogEntries.filter(catalogEntry => catalogEntry.kind === 'whole'),
         archived: catalogEntries.flatMap(entry => (entry.kind === 'archived' ? { backup: entry.backup } : [])),
-        damaged: catalogEntries.flatMap(entry =>
-          entry.kind === 'damaged' ? { backup: entry.backup, why: entry.reason } : [],
+        damaged: catalogEntries.flatMap(catalogEntry =>
+          catalogEntry.kind === 'damaged' ? { backup: catalogEntry.backup, why: catalogEntry.reason } : [],
         ),
-        foreign: catalogEntries.flatMap(entry =>
-          entry.kind === 'foreign' ? { backup: entry.backup, clusterId: entry.clusterId } : [],
+        foreign: catalogEntries.flatMap(catalogEntry =>
+          catalogEntry.kind === 'foreign' ? { backup: catalogEntry.backup, clusterId: catalogEntry.clusterId } : [],
         ),
-        leftovers,
+        leftovers: foldersWithoutManifest,
       }
     },
   }
@@ -171,23 +171,23 @@ export async function openCatalog(
 /** Returns the newest backup, whether good or not. @throws StoreError */
 export async function findNewestCatalogEntry(
   catalog: BackupCatalog,
-  excludedId?: string,
+  excludedBackupId?: string,
 ): Promise<CatalogEntryOfThisCluster | undefined> {
-  for await (const entry of catalog.newestFirst()) if (entry.backup !== excludedId) return entry
+  for await (const entry of catalog.newestFirst()) if (entry.backup !== excludedBackupId) return entry
   return undefined
 }
 
 /** Selects the manifests that fit into memory, smallest first, so that huge ones can't crowd out the real ones. */
-function smallestFirst(folders: readonly BackupFolder[]): ReadonlySet<string> {
+function smallestFirst(backupFolders: readonly BackupFolder[]): ReadonlySet<string> {
   const getManifestSize = ({ sizeByObjectName }: BackupFolder) => sizeByObjectName.get(manifestFileName) ?? 0
-  const idsInBudget = new Set<string>()
-  let bytesLeft = maxManifestBytesInAll
-  for (const folder of folders.toSorted((a, b) => getManifestSize(a) - getManifestSize(b))) {
-    bytesLeft -= getManifestSize(folder)
-    if (bytesLeft < 0) break
-    idsInBudget.add(folder.backup)
+  const backupIdsWithinBudget = new Set<string>()
+  let manifestBudgetBytes = maxManifestBytesInAll
+  for (const folder of backupFolders.toSorted((a, b) => getManifestSize(a) - getManifestSize(b))) {
+    manifestBudgetBytes -= getManifestSize(folder)
+    if (manifestBudgetBytes < 0) break
+    backupIdsWithinBudget.add(folder.backup)
   }
-  return idsInBudget
+  return backupIdsWithinBudget
 }
 
 type Read = ({ readonly kind: 'whole' } & StoredEvidence) | Unreadable
@@ -196,26 +196,26 @@ type Read = ({ readonly kind: 'whole' } & StoredEvidence) | Unreadable
 async function readEvidence(
   store: Store,
   cluster: ClusterNameAndId,
-  folder: FinishedBackupFolder,
+  backupFolder: FinishedBackupFolder,
   signers: readonly TrustedSigner[],
-  cache: BackupMetadataCache,
+  metadataCache: BackupMetadataCache,
 ): Promise<Read> {
-  const { backup, written, sizeByObjectName, hasArchivedObjects } = folder
+  const { backup, written, sizeByObjectName, hasArchivedObjects } = backupFolder
   try {
-    const cachedManifest = cache.manifests.get(backup)
-    const result = cachedManifest ? { manifest: cachedManifest } : await readManifest(store, cluster.name, backup)
-    if (!('manifest' in result)) return { kind: 'damaged', reason: result.problem }
-    const { manifest } = result
-    cache.manifests.set(backup, manifest)
+    const cachedManifest = metadataCache.manifests.get(backup)
+    const manifestRead = cachedManifest ? { manifest: cachedManifest } : await readManifest(store, cluster.name, backup)
+    if (!('manifest' in manifestRead)) return { kind: 'damaged', reason: manifestRead.problem }
+    const { manifest } = manifestRead
+    metadataCache.manifests.set(backup, manifest)
     if (manifest.cluster.id !== cluster.id) return { kind: 'foreign', clusterId: manifest.cluster.id }
     const [signatureStatus, verified, restoredAt] = await Promise.all([
       sizeByObjectName.has(signatureFileName)
-        ? (cache.signatures.get(backup) ?? checkBackupSignature(store, cluster.name, manifest, signers))
+        ? (metadataCache.signatures.get(backup) ?? checkBackupSignature(store, cluster.name, manifest, signers))
         : ({ by: 'nobody' } as const),
-      folder.hasVerificationRecord ? readVerificationRecord(store, cluster, backup, signers) : undefined,
-      folder.restoreRecordAt && readLastRestoreTime(store, cluster.name, backup, folder.restoreRecordAt),
+      backupFolder.hasVerificationRecord ? readVerificationRecord(store, cluster, backup, signers) : undefined,
+      backupFolder.restoreRecordAt && readLastRestoreTime(store, cluster.name, backup, backupFolder.restoreRecordAt),
     ])
-    if (signatureStatus.by === 'trusted') cache.signatures.set(backup, signatureStatus)
+    if (signatureStatus.by === 'trusted') metadataCache.signatures.set(backup, signatureStatus)
     const verification = verified?.signed.by === 'trusted' ? verified : undefined
     const listingFields = { backup, written, sizes: sizeByObjectName, hasArchivedObjects }
     return { kind: 'whole', ...listingFields, manifest, signed: signatureStatus, verified, verification, restoredAt }

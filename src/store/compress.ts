@@ -24,35 +24,35 @@ const params = {
 }
 
 /** Compresses a stream. Every frame has a checksum of its content. */
-export function compressStream(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+export function compressStream(plainStream: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const compressor = createZstdCompress({ chunkSize: compressionChunkBytes, params })
-  return through(compressor, () => feed(source, compressor))
+  return through(compressor, () => feed(plainStream, compressor))
 }
 
 /**
  * Decompresses a zstd stream.
  * @throws while it is read, if the stream is damaged or truncated
  */
-export function decompressStream(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+export function decompressStream(compressedStream: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const stage = createZstdDecompress({ chunkSize: 128 * 1024 })
-  return through(stage, () => pipeline(Readable.from(source, { objectMode: true, highWaterMark: 4 }), stage))
+  return through(stage, () => pipeline(Readable.from(compressedStream, { objectMode: true, highWaterMark: 4 }), stage))
 }
 
 /** Yields the stage's output, and propagates backpressure and errors from either end. */
-async function* through(transform: Transform, startFeeding: () => Promise<void>): AsyncGenerator<Uint8Array> {
+async function* through(zstdTransform: Transform, startFeeding: () => Promise<void>): AsyncGenerator<Uint8Array> {
   const feedPromise = startFeeding()
   let feedFailure: { readonly feedError: unknown } | undefined
   feedPromise.catch((feedError: unknown) => {
     feedFailure = { feedError }
-    transform.destroy()
+    zstdTransform.destroy()
   })
   try {
-    for await (const chunk of transform) yield chunk
+    for await (const outputChunk of zstdTransform) yield outputChunk
     await feedPromise
   } catch (error) {
     throw feedFailure === undefined ? error : feedFailure.feedError
   } finally {
-    transform.destroy()
+    zstdTransform.destroy()
   }
 }
 
@@ -66,12 +66,12 @@ async function feed(source: AsyncIterable<Uint8Array>, compressor: Transform): P
     ;[spare, active] = [active, spare]
     return active
   }
-  let pendingWrite = Promise.resolve(true)
+  let pendingWriteSucceeded = Promise.resolve(true)
   for await (const inputChunk of splitIntoChunks(whileOpen(source, compressor), compressionChunkBytes, swapBuffers)) {
-    if (!(await pendingWrite)) throw endedBefore()
-    pendingWrite = writeAndWait(compressor, inputChunk)
+    if (!(await pendingWriteSucceeded)) throw endedBefore()
+    pendingWriteSucceeded = writeAndWait(compressor, inputChunk)
   }
-  if (!(await pendingWrite)) throw endedBefore()
+  if (!(await pendingWriteSucceeded)) throw endedBefore()
   compressor.end()
 }
 
@@ -79,8 +79,8 @@ async function feed(source: AsyncIterable<Uint8Array>, compressor: Transform): P
  * Passes chunks on until the compressor is destroyed, so that the source stops at the next chunk instead of filling a
  * whole buffer first.
  */
-async function* whileOpen(source: AsyncIterable<Uint8Array>, compressor: Transform): AsyncGenerator<Uint8Array> {
-  for await (const chunk of source) {
+async function* whileOpen(plainStream: AsyncIterable<Uint8Array>, compressor: Transform): AsyncGenerator<Uint8Array> {
+  for await (const chunk of plainStream) {
     if (compressor.destroyed) throw endedBefore()
     yield chunk
   }

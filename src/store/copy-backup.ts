@@ -33,12 +33,12 @@ export async function copyBackup({ from, to, cluster, signers }: CopyBackupOptio
     await from.get(folder + signatureFileName, { from: 0, to: maxSignatureBytes }),
     maxSignatureBytes,
   )
-  const signatureCheck = checkSignature(serializeManifest(manifest), signatureBytes.toString('latin1'), signers)
-  if (signatureCheck.by !== 'trusted')
-    throw new StoreError('damaged', from.where, `${manifest.backup} is ${formatSignatureStatus(signatureCheck)}`)
+  const signatureStatus = checkSignature(serializeManifest(manifest), signatureBytes.toString('latin1'), signers)
+  if (signatureStatus.by !== 'trusted')
+    throw new StoreError('damaged', from.where, `${manifest.backup} is ${formatSignatureStatus(signatureStatus)}`)
 
-  const writeAndVerify = async (name: string, body: AsyncIterable<Uint8Array>) => {
-    const sent = await to.put(folder + name, body)
+  const writeAndVerify = async (name: string, objectStream: AsyncIterable<Uint8Array>) => {
+    const sent = await to.put(folder + name, objectStream)
     if ((await measureStream(await to.get(folder + name))).sha256 !== sent.sha256) throw notReadBack(to, folder + name)
   }
   for (const backupObject of manifest.objects)
@@ -61,9 +61,9 @@ async function* readVerifiedObject(store: Store, key: string, expected: SizeAndD
 
 /** True if the store already has this manifest. @throws StoreError if it has a different or damaged one */
 async function hasManifest(store: Store, cluster: ClusterNameAndId, manifest: Manifest): Promise<boolean> {
-  const readResult = await readManifest(store, cluster.name, manifest.backup)
-  if ('manifest' in readResult && manifestDigest(readResult.manifest) === manifestDigest(manifest)) return true
-  if ('missing' in readResult && readResult.missing) return false
+  const storedManifest = await readManifest(store, cluster.name, manifest.backup)
+  if ('manifest' in storedManifest && manifestDigest(storedManifest.manifest) === manifestDigest(manifest)) return true
+  if ('missing' in storedManifest && storedManifest.missing) return false
   throw new StoreError('damaged', store.where, `${manifest.backup} has another manifest there, or a damaged one`)
 }
 

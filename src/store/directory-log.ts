@@ -4,9 +4,9 @@ import { type DebugLogOperation, formatErrorForLog, logOperation, runAndLogOpera
 import type { Store } from './store.ts'
 
 export function withStoreDebugLog(store: Store): Store {
-  const toOperation = (purpose: string): DebugLogOperation => ({ kind: 'store', node: basename(store.where), purpose })
+  const toLogEntry = (purpose: string): DebugLogOperation => ({ kind: 'store', node: basename(store.where), purpose })
 
-  async function* listing<T>(purpose: string, listedItems: AsyncIterable<T>): AsyncGenerator<T> {
+  async function* listing<T>(requestDescription: string, listedItems: AsyncIterable<T>): AsyncGenerator<T> {
     const listStartMs = performance.now()
     let itemCount = 0
     let errorText: string | undefined
@@ -19,27 +19,27 @@ export function withStoreDebugLog(store: Store): Store {
       errorText = formatErrorForLog(error)
       throw error
     } finally {
-      logOperation(toOperation(purpose), listStartMs, errorText ?? `${itemCount} found`)
+      logOperation(toLogEntry(requestDescription), listStartMs, errorText ?? `${itemCount} found`)
     }
   }
 
   return {
     ...store,
-    put: (key, body) =>
+    put: (objectKey, objectStream) =>
       runAndLogOperation(
-        toOperation(`write ${key}`),
-        () => store.put(key, body),
+        toLogEntry(`write ${objectKey}`),
+        () => store.put(objectKey, objectStream),
         ({ bytes }) => `${bytes} bytes`,
       ),
-    get: (key, range) => runAndLogOperation(toOperation(`open ${key}`), () => store.get(key, range)),
-    list: prefix => listing(`list ${prefix}`, store.list(prefix)),
+    get: (objectKey, range) => runAndLogOperation(toLogEntry(`open ${objectKey}`), () => store.get(objectKey, range)),
+    list: keyPrefix => listing(`list ${keyPrefix}`, store.list(keyPrefix)),
     delete: keys =>
-      runAndLogOperation(toOperation(`delete ${keys.length === 1 ? keys[0] : `${keys.length} files`}`), () =>
+      runAndLogOperation(toLogEntry(`delete ${keys.length === 1 ? keys[0] : `${keys.length} files`}`), () =>
         store.delete(keys),
       ),
-    createExclusive: (key, bytes) =>
-      runAndLogOperation(toOperation(`create ${key}`), () => store.createExclusive(key, bytes), String),
-    unfinished: prefix => listing(`list unfinished ${prefix}`, store.unfinished(prefix)),
-    check: () => runAndLogOperation(toOperation('test'), () => store.check()),
+    createExclusive: (objectKey, bytes) =>
+      runAndLogOperation(toLogEntry(`create ${objectKey}`), () => store.createExclusive(objectKey, bytes), String),
+    unfinished: keyPrefix => listing(`list unfinished ${keyPrefix}`, store.unfinished(keyPrefix)),
+    check: () => runAndLogOperation(toLogEntry('test'), () => store.check()),
   }
 }

@@ -29,9 +29,9 @@ const guards = new Map<string, HungMountGuard>()
 
 /** Returns the guard for a path. Guards are shared, because a backup opens its store several times. */
 export function getHungMountGuard(storePath: string): HungMountGuard {
-  const guard = guards.get(storePath) ?? createHungMountGuard(storePath)
-  guards.set(storePath, guard)
-  return guard
+  const hungMountGuard = guards.get(storePath) ?? createHungMountGuard(storePath)
+  guards.set(storePath, hungMountGuard)
+  return hungMountGuard
 }
 
 /**
@@ -39,10 +39,10 @@ export function getHungMountGuard(storePath: string): HungMountGuard {
  * nested.
  */
 export function createHungMountGuard(storePath: string, tickIntervalMs = tickMs): HungMountGuard {
-  const queuedStarts: (() => void)[] = []
-  const giveUpCallbacks = new Set<() => void>()
-  let runningCount = 0
-  let silentTicks = 0
+  const queuedCallStarters: (() => void)[] = []
+  const timeoutCallbacks = new Set<() => void>()
+  let runningCallCount = 0
+  let ticksWithoutAnswer = 0
   let tickTimer: NodeJS.Timeout | undefined
 
   const createTimeoutError = () =>
@@ -50,13 +50,13 @@ export function createHungMountGuard(storePath: string, tickIntervalMs = tickMs)
       remedy: suggest`see what is mounted there, and repair its server or disk:  findmnt`,
     })
   const onTick = () => {
-    if (runningCount === 0) {
+    if (runningCallCount === 0) {
       clearInterval(tickTimer)
       tickTimer = undefined
-    } else if (++silentTicks === maxSilentTicks) {
-      queuedStarts.length = 0
-      for (const failWithTimeout of giveUpCallbacks) failWithTimeout()
-      giveUpCallbacks.clear()
+    } else if (++ticksWithoutAnswer === maxSilentTicks) {
+      queuedCallStarters.length = 0
+      for (const failWithTimeout of timeoutCallbacks) failWithTimeout()
+      timeoutCallbacks.clear()
     }
   }
 
@@ -66,24 +66,24 @@ export function createHungMountGuard(storePath: string, tickIntervalMs = tickMs)
         abandoned.push(fileSystemCall)
         reject(createTimeoutError())
       }
-      if (silentTicks >= maxSilentTicks) return failWithTimeout()
+      if (ticksWithoutAnswer >= maxSilentTicks) return failWithTimeout()
       const startCall = async () => {
-        runningCount += 1
+        runningCallCount += 1
         tickTimer ??= setInterval(onTick, tickIntervalMs).unref()
         try {
-          const callResult = await trackPendingStoreCall('file', fileSystemCall)
-          if (!giveUpCallbacks.has(failWithTimeout)) abandoned.push(callResult)
-          resolve(callResult)
+          const fileSystemCallResult = await trackPendingStoreCall('file', fileSystemCall)
+          if (!timeoutCallbacks.has(failWithTimeout)) abandoned.push(fileSystemCallResult)
+          resolve(fileSystemCallResult)
         } catch (error) {
           reject(error)
         }
-        giveUpCallbacks.delete(failWithTimeout)
-        runningCount -= 1
-        silentTicks = 0
-        queuedStarts.shift()?.()
+        timeoutCallbacks.delete(failWithTimeout)
+        runningCallCount -= 1
+        ticksWithoutAnswer = 0
+        queuedCallStarters.shift()?.()
       }
-      giveUpCallbacks.add(failWithTimeout)
-      if (runningCount < maxConcurrentCalls) void startCall()
-      else queuedStarts.push(startCall)
+      timeoutCallbacks.add(failWithTimeout)
+      if (runningCallCount < maxConcurrentCalls) void startCall()
+      else queuedCallStarters.push(startCall)
     })
 }

@@ -9,11 +9,11 @@ type ErrorWrapper = <T>(failureMessage: string, fileOperation: () => Promise<T>)
 
 /** Yields all files whose key begins with `prefix`, including unfinished ones. Ignores symbolic links. */
 export async function* walkStoreDirectory(
-  root: string,
+  storeRootPath: string,
   keyPrefix: string,
   withStoreErrors: ErrorWrapper,
 ): AsyncGenerator<ListedObject> {
-  yield* below(root, keyPrefix.slice(0, keyPrefix.lastIndexOf('/') + 1), keyPrefix, withStoreErrors)
+  yield* below(storeRootPath, keyPrefix.slice(0, keyPrefix.lastIndexOf('/') + 1), keyPrefix, withStoreErrors)
 }
 
 async function* below(
@@ -44,11 +44,11 @@ interface Entry {
  * Returns a folder's files and subfolders in key order. Subfolders sort by their name with a slash, as the keys below
  * them do.
  */
-async function entriesOf(folder: string): Promise<readonly Entry[]> {
-  const entries = await ignoreMissing(readdir(folder, { withFileTypes: true }))
-  return (entries ?? [])
-    .filter((entry: Dirent) => entry.isDirectory() || entry.isFile())
-    .map((entry: Dirent) => ({ name: entry.name, isFolder: entry.isDirectory() }))
+async function entriesOf(folderPath: string): Promise<readonly Entry[]> {
+  const dirents = await ignoreMissing(readdir(folderPath, { withFileTypes: true }))
+  return (dirents ?? [])
+    .filter((dirent: Dirent) => dirent.isDirectory() || dirent.isFile())
+    .map((dirent: Dirent) => ({ name: dirent.name, isFolder: dirent.isDirectory() }))
     .sort((a, b) => Buffer.compare(sortKey(a), sortKey(b)))
 }
 
@@ -57,7 +57,7 @@ function sortKey({ name, isFolder }: Entry): Buffer {
 }
 
 /** Returns a file's size and modification time, or undefined if somebody else has removed it in the meantime. */
-async function factsOf(path: string): Promise<{ bytes: number; modifiedAt: Date } | undefined> {
-  const fileStats = await ignoreMissing(lstat(path))
+async function factsOf(filePath: string): Promise<{ bytes: number; modifiedAt: Date } | undefined> {
+  const fileStats = await ignoreMissing(lstat(filePath))
   return fileStats === undefined ? undefined : { bytes: fileStats.size, modifiedAt: fileStats.mtime }
 }

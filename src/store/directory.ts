@@ -35,9 +35,9 @@ export function createDirectoryStore(
     const remedy = `mount ${missing}`
     throw new StoreError('no-such-place', where, `/etc/fstab has a mount at ${missing}, and it is missing`, { remedy })
   }
-  const keyToPath = (key: string) => {
-    assertValidStoreKey(where, key)
-    return join(where, key)
+  const keyToPath = (objectKey: string) => {
+    assertValidStoreKey(where, objectKey)
+    return join(where, objectKey)
   }
   const withStoreErrors = async <T>(failure: string, fsCall: () => Promise<T>, isReadingObject = false): Promise<T> => {
     try {
@@ -51,19 +51,19 @@ export function createDirectoryStore(
     yield* walkStoreDirectory(where, keyPrefix, withStoreErrors)
   }
 
-  const store: Store = {
+  const unloggedStore: Store = {
     where,
     async put(key, body) {
       const filePath = keyToPath(key)
       await withStoreErrors(`can't write ${key}`, assertRootExists)
       const tempFile = await withStoreErrors(`can't write ${key}`, () => openUnfinished(where, filePath))
       try {
-        const writeResult = await write(tempFile.file, body, fsCall => withStoreErrors(`can't write ${key}`, fsCall))
+        const sizeAndDigest = await write(tempFile.file, body, fsCall => withStoreErrors(`can't write ${key}`, fsCall))
         await withStoreErrors(`can't finish ${key}`, async () => {
           await rename(tempFile.path, filePath)
           await fsyncFolder(dirname(filePath))
         })
-        return writeResult
+        return sizeAndDigest
       } catch (error) {
         await withStoreErrors(`can't write ${key}`, () => rm(tempFile.path, { force: true }))
         throw error
@@ -71,31 +71,31 @@ export function createDirectoryStore(
         await withStoreErrors(`can't finish ${key}`, () => tempFile.file.close())
       }
     },
-    async get(key, range) {
-      const filePath = keyToPath(key)
-      const withReadErrors = <T>(fsCall: () => Promise<T>) => withStoreErrors(`can't read ${key}`, fsCall, true)
+    async get(objectKey, range) {
+      const filePath = keyToPath(objectKey)
+      const withReadErrors = <T>(fsCall: () => Promise<T>) => withStoreErrors(`can't read ${objectKey}`, fsCall, true)
       return read(await withReadErrors(() => open(filePath, readFlags | constants.O_NOFOLLOW)), range, withReadErrors)
     },
-    async *list(prefix) {
-      for await (const { key, bytes, modifiedAt } of files(prefix)) {
+    async *list(keyPrefix) {
+      for await (const { key, bytes, modifiedAt } of files(keyPrefix)) {
         if (!lastPart(key).startsWith(unfinishedFilePrefix)) yield { key, bytes, modifiedAt }
       }
     },
-    async delete(keys) {
-      for (const key of keys) {
-        const filePath = keyToPath(key)
-        await withStoreErrors(`can't remove ${key}`, () => remove(where, filePath))
+    async delete(objectKeys) {
+      for (const objectKey of objectKeys) {
+        const filePath = keyToPath(objectKey)
+        await withStoreErrors(`can't remove ${objectKey}`, () => remove(where, filePath))
       }
     },
-    async createExclusive(key, bytes) {
-      const filePath = keyToPath(key)
-      await withStoreErrors(`can't create ${key}`, assertRootExists)
-      const tempFile = await withStoreErrors(`can't create ${key}`, () => openUnfinished(where, filePath))
+    async createExclusive(objectKey, bytes) {
+      const filePath = keyToPath(objectKey)
+      await withStoreErrors(`can't create ${objectKey}`, assertRootExists)
+      const tempFile = await withStoreErrors(`can't create ${objectKey}`, () => openUnfinished(where, filePath))
       try {
-        await write(tempFile.file, bytesToStream(bytes), fsCall => withStoreErrors(`can't create ${key}`, fsCall))
-        return await withStoreErrors(`can't create ${key}`, () => claimName(tempFile.path, filePath))
+        await write(tempFile.file, bytesToStream(bytes), fsCall => withStoreErrors(`can't create ${objectKey}`, fsCall))
+        return await withStoreErrors(`can't create ${objectKey}`, () => claimName(tempFile.path, filePath))
       } finally {
-        await withStoreErrors(`can't create ${key}`, async () => {
+        await withStoreErrors(`can't create ${objectKey}`, async () => {
           await tempFile.file.close()
           await rm(tempFile.path, { force: true })
         })
@@ -103,8 +103,8 @@ export function createDirectoryStore(
     },
     keptUntil: async () => undefined,
     staysAfterRemoval: async () => undefined,
-    async *unfinished(prefix) {
-      for await (const { key, modifiedAt } of files(prefix)) {
+    async *unfinished(keyPrefix) {
+      for await (const { key, modifiedAt } of files(keyPrefix)) {
         if (!lastPart(key).startsWith(unfinishedFilePrefix)) continue
         const discardFile = () => withStoreErrors(`can't remove ${key}`, () => remove(where, join(where, key)))
         yield { key, since: modifiedAt, discard: discardFile }
@@ -114,50 +114,50 @@ export function createDirectoryStore(
       const probeKey = `dcosctl-check-${randomBytes(6).toString('hex')}`
       const probeBytes = randomBytes(32)
       try {
-        const firstCreateResult = await store.createExclusive(probeKey, probeBytes)
-        const secondCreateResult = await store.createExclusive(probeKey, probeBytes)
-        const readBackBytes = await readStreamToBuffer(await store.get(probeKey), probeBytes.length + 1)
+        const firstCreateResult = await unloggedStore.createExclusive(probeKey, probeBytes)
+        const secondCreateResult = await unloggedStore.createExclusive(probeKey, probeBytes)
+        const readBackBytes = await readStreamToBuffer(await unloggedStore.get(probeKey), probeBytes.length + 1)
         if (firstCreateResult !== 'created' || secondCreateResult !== 'exists' || !readBackBytes.equals(probeBytes)) {
           throw new StoreError('unsupported', where, 'a file written there does not read back as written')
         }
         return []
       } finally {
-        await store.delete([probeKey])
+        await unloggedStore.delete([probeKey])
       }
     },
   }
-  return withStoreDebugLog(store)
+  return withStoreDebugLog(unloggedStore)
 }
 
 // The flags for opening a file to read. Without O_NONBLOCK, opening a named pipe would wait until somebody writes to
 // it.
 const readFlags = constants.O_RDONLY | constants.O_NONBLOCK
 
-function lastPart(key: string): string {
-  return key.slice(key.lastIndexOf('/') + 1)
+function lastPart(objectKey: string): string {
+  return objectKey.slice(objectKey.lastIndexOf('/') + 1)
 }
 
 /**
  * Creates the temporary file for a write. Tries again if a concurrent `delete` removes the folder between mkdir and
  * open.
  */
-async function openUnfinished(root: string, finalPath: string): Promise<{ file: FileHandle; path: string }> {
+async function openUnfinished(storeRoot: string, finalPath: string): Promise<{ file: FileHandle; path: string }> {
   const tempPath = join(dirname(finalPath), unfinishedFilePrefix + randomBytes(8).toString('hex'))
-  for (let attempt = 1; ; attempt++) {
-    await makeFolders(root, dirname(finalPath))
+  for (let attemptNumber = 1; ; attemptNumber++) {
+    await makeFolders(storeRoot, dirname(finalPath))
     try {
       return { file: await open(tempPath, 'wx', 0o600), path: tempPath }
     } catch (error) {
-      if (!hasErrorCode(error, 'ENOENT') || attempt === 5) throw error
+      if (!hasErrorCode(error, 'ENOENT') || attemptNumber === 5) throw error
     }
   }
 }
 
 /** Creates missing folders and syncs their parents to disk. */
-async function makeFolders(root: string, folder: string): Promise<void> {
-  const firstCreatedFolder = await mkdir(folder, { recursive: true, mode: 0o700 })
+async function makeFolders(storeRoot: string, folderPath: string): Promise<void> {
+  const firstCreatedFolder = await mkdir(folderPath, { recursive: true, mode: 0o700 })
   if (firstCreatedFolder === undefined) return
-  for (let made = folder; made.length >= firstCreatedFolder.length && made !== root; made = dirname(made)) {
+  for (let made = folderPath; made.length >= firstCreatedFolder.length && made !== storeRoot; made = dirname(made)) {
     await fsyncFolder(dirname(made))
   }
 }
@@ -172,20 +172,20 @@ const maxUnsyncedBytes = 32 * 1024 * 1024
  * unchanged.
  */
 async function write(
-  file: FileHandle,
-  body: AsyncIterable<Uint8Array>,
+  fileHandle: FileHandle,
+  objectStream: AsyncIterable<Uint8Array>,
   withStoreErrors: (fsCall: () => Promise<void>) => Promise<void>,
 ): Promise<SizeAndDigest> {
-  const { stream, getSizeAndDigest } = createMeasuredStream(body)
-  let unsyncedBytes = 0
+  const { stream, getSizeAndDigest } = createMeasuredStream(objectStream)
+  let unsyncedByteCount = 0
   for await (const chunk of stream) {
-    await withStoreErrors(() => file.writeFile(chunk)) // writeFile writes the whole chunk at the file's current position.
-    unsyncedBytes += chunk.byteLength
-    if (unsyncedBytes < maxUnsyncedBytes) continue
-    await withStoreErrors(() => file.datasync())
-    unsyncedBytes = 0
+    await withStoreErrors(() => fileHandle.writeFile(chunk)) // writeFile writes the whole chunk at the file's current position.
+    unsyncedByteCount += chunk.byteLength
+    if (unsyncedByteCount < maxUnsyncedBytes) continue
+    await withStoreErrors(() => fileHandle.datasync())
+    unsyncedByteCount = 0
   }
-  await withStoreErrors(() => file.sync())
+  await withStoreErrors(() => fileHandle.sync())
   return getSizeAndDigest()
 }
 
@@ -201,22 +201,22 @@ async function claimName(tempPath: string, finalPath: string): Promise<'created'
 }
 
 async function* read(
-  file: FileHandle,
-  range: ByteRange | undefined,
+  fileHandle: FileHandle,
+  byteRange: ByteRange | undefined,
   withReadErrors: <T>(fsCall: () => Promise<T>) => Promise<T>,
 ): AsyncGenerator<Uint8Array> {
   try {
-    const endOffset = range?.to ?? Number.POSITIVE_INFINITY
-    let position = range?.from ?? 0
-    while (position < endOffset) {
-      const chunk = Buffer.allocUnsafe(Math.min(256 * 1024, endOffset - position))
-      const { bytesRead } = await withReadErrors(() => file.read(chunk, 0, chunk.length, position))
+    const endOffset = byteRange?.to ?? Number.POSITIVE_INFINITY
+    let fileOffset = byteRange?.from ?? 0
+    while (fileOffset < endOffset) {
+      const chunk = Buffer.allocUnsafe(Math.min(256 * 1024, endOffset - fileOffset))
+      const { bytesRead } = await withReadErrors(() => fileHandle.read(chunk, 0, chunk.length, fileOffset))
       if (bytesRead === 0) return
-      position += bytesRead
+      fileOffset += bytesRead
       yield chunk.subarray(0, bytesRead)
     }
   } finally {
-    await withReadErrors(() => file.close())
+    await withReadErrors(() => fileHandle.close())
   }
 }
 
@@ -235,19 +235,19 @@ async function remove(storeRoot: string, filePath: string): Promise<void> {
  * files elsewhere.
  * @throws ELOOP for a link that belongs to neither us nor root
  */
-async function unlinkBelow(storeRoot: string, path: string): Promise<void> {
-  const folderNames = relative(storeRoot, dirname(path)).split('/')
+async function unlinkBelow(storeRoot: string, filePath: string): Promise<void> {
+  const parentFolderNames = relative(storeRoot, dirname(filePath)).split('/')
   let folderHandle = await open(storeRoot, constants.O_RDONLY | constants.O_DIRECTORY)
   try {
-    for (const folderName of folderNames.filter(segment => segment !== '')) {
-      const entryPath = `/proc/self/fd/${folderHandle.fd}/${folderName}`
-      const entryStats = await lstat(entryPath)
-      const isOurLink = entryStats.isSymbolicLink() && [0, process.geteuid?.()].includes(entryStats.uid)
-      const subfolderHandle = await open(entryPath, readFlags | (isOurLink ? 0 : constants.O_NOFOLLOW))
+    for (const folderName of parentFolderNames.filter(segment => segment !== '')) {
+      const subfolderProcPath = `/proc/self/fd/${folderHandle.fd}/${folderName}`
+      const subfolderStats = await lstat(subfolderProcPath)
+      const isOurLink = subfolderStats.isSymbolicLink() && [0, process.geteuid?.()].includes(subfolderStats.uid)
+      const subfolderHandle = await open(subfolderProcPath, readFlags | (isOurLink ? 0 : constants.O_NOFOLLOW))
       await folderHandle.close()
       folderHandle = subfolderHandle
     }
-    await unlink(`/proc/self/fd/${folderHandle.fd}/${basename(path)}`)
+    await unlink(`/proc/self/fd/${folderHandle.fd}/${basename(filePath)}`)
     await fsyncFolderHandle(folderHandle)
   } finally {
     await folderHandle.close()

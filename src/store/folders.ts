@@ -38,36 +38,36 @@ export const getRestoreRecordKey = (clusterName: string, backupName: string): st
 
 /** Returns the cluster's backup folders, sorted by name. @throws StoreError */
 export async function listBackupFolders(store: Store, cluster: string): Promise<readonly BackupFolder[]> {
-  const foldersByBackup = new Map<
+  const folderByBackupName = new Map<
     string,
     Omit<BackupFolder, 'hasVerificationRecord' | 'restoreRecordAt'> & { readonly sizeByObjectName: Map<string, number> }
   >()
-  const recordTimeByKey = new Map<string, Date>()
-  const add = ({ key, modifiedAt, bytes, isInArchive }: ListedObject, isUnfinished = false) => {
-    const [, backupName = '', ...nameSegments] = key.split('/')
-    const objectName = nameSegments.join('/')
-    const knownFolder = foldersByBackup.get(backupName)
-    if (!isUnfinished && key.startsWith(getVerificationRecordKey(cluster, objectName.replace(/\.json.*/, ''))))
-      recordTimeByKey.set(key, modifiedAt)
-    if (objectName === '' || !(knownFolder || isBackupId(backupName))) return
-    const sizeByObjectName = knownFolder?.sizeByObjectName ?? new Map<string, number>()
-    if (!isUnfinished) sizeByObjectName.set(objectName, bytes)
-    foldersByBackup.set(backupName, {
+  const modifiedAtByRecordKey = new Map<string, Date>()
+  const add = ({ key, modifiedAt, bytes, isInArchive }: ListedObject, isUnfinishedUpload = false) => {
+    const [, backupName = '', ...objectNameSegments] = key.split('/')
+    const objectName = objectNameSegments.join('/')
+    const folderSoFar = folderByBackupName.get(backupName)
+    if (!isUnfinishedUpload && key.startsWith(getVerificationRecordKey(cluster, objectName.replace(/\.json.*/, ''))))
+      modifiedAtByRecordKey.set(key, modifiedAt)
+    if (objectName === '' || !(folderSoFar || isBackupId(backupName))) return
+    const sizeByObjectName = folderSoFar?.sizeByObjectName ?? new Map<string, number>()
+    if (!isUnfinishedUpload) sizeByObjectName.set(objectName, bytes)
+    folderByBackupName.set(backupName, {
       backup: backupName,
       sizeByObjectName,
-      written: bytes > 0 && objectName === manifestFileName ? modifiedAt : knownFolder?.written,
-      lastWrite: knownFolder && knownFolder.lastWrite > modifiedAt ? knownFolder.lastWrite : modifiedAt,
-      bytes: bytes + (knownFolder?.bytes ?? 0),
-      hasArchivedObjects: knownFolder?.hasArchivedObjects || isInArchive === true,
+      written: bytes > 0 && objectName === manifestFileName ? modifiedAt : folderSoFar?.written,
+      lastWrite: folderSoFar && folderSoFar.lastWrite > modifiedAt ? folderSoFar.lastWrite : modifiedAt,
+      bytes: bytes + (folderSoFar?.bytes ?? 0),
+      hasArchivedObjects: folderSoFar?.hasArchivedObjects || isInArchive === true,
     })
   }
   for await (const listedObject of store.list(`${cluster}/`)) add(listedObject)
   for await (const { key, since } of store.unfinished(`${cluster}/`)) add({ key, modifiedAt: since, bytes: 0 }, true)
-  return [...foldersByBackup.values()]
+  return [...folderByBackupName.values()]
     .map(folder => ({
       ...folder,
-      hasVerificationRecord: recordTimeByKey.has(getVerificationRecordKey(cluster, folder.backup)),
-      restoreRecordAt: recordTimeByKey.get(getRestoreRecordKey(cluster, folder.backup)),
+      hasVerificationRecord: modifiedAtByRecordKey.has(getVerificationRecordKey(cluster, folder.backup)),
+      restoreRecordAt: modifiedAtByRecordKey.get(getRestoreRecordKey(cluster, folder.backup)),
     }))
     .sort((a, b) => (a.backup < b.backup ? -1 : 1))
 }

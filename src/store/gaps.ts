@@ -33,7 +33,7 @@ function kindOf({ what, why }: ComponentAbsentFromBackup): OmissionKind {
 type WithAbsent = Pick<Manifest, 'absent'>
 
 const omitted = ({ absent }: WithAbsent, ...kinds: readonly OmissionKind[]): readonly ComponentAbsentFromBackup[] =>
-  absent.filter(component => kinds.includes(kindOf(component)))
+  absent.filter(absentComponent => kinds.includes(kindOf(absentComponent)))
 
 /** Returns the objects that should have been copied but were not. */
 export const getComponentsThatFailedToCopy = (manifest: WithAbsent): readonly ComponentAbsentFromBackup[] =>

@@ -81,8 +81,8 @@ export type BackupObjectOfKind<K extends ObjectContent['kind']> = BackupObject &
 
 export const hasObjectKind = <K extends ObjectContent['kind']>(
   backupObject: BackupObject,
-  kind: K,
-): backupObject is BackupObjectOfKind<K> => backupObject.content.kind === kind
+  objectContentKind: K,
+): backupObject is BackupObjectOfKind<K> => backupObject.content.kind === objectContentKind
 
 /** Returns the name without the suffixes of compression and encryption, such as `nodes/m1.tar`. */
 export const getPlainObjectName = ({ name }: BackupObject): string => name.replace(/\.zst(\.age)?$/, '')
@@ -95,8 +95,8 @@ export class ManifestError extends OperationError {
 export const parseBackupIdTime = (backupId: string): Date =>
   new Date(backupId.replace(/^(.{10})T(\d\d)(\d\d)(\d\d)Z.*$/, '$1T$2:$3:$4Z'))
 
-export function isBackupId(name: string): boolean {
-  return backupIdSchema.safeParse(name).success
+export function isBackupId(candidateName: string): boolean {
+  return backupIdSchema.safeParse(candidateName).success
 }
 
 /**
@@ -108,10 +108,10 @@ export function serializeManifest(manifest: Manifest): Buffer {
   const encodedManifest = z.encode(manifestSchema, manifest)
   manifestSchema.parse(encodedManifest) // `encode` misses faults within arrays that have a minimum (zod 4.6).
   const jsonText = JSON.stringify(sorted(encodedManifest), undefined, 2)
-  const hashedBytes = Buffer.from(`${jsonText.slice(0, -'\n}'.length)},\n`)
-  if (hashedBytes.length > maxManifestBytes - 100)
-    throw new RangeError(`a manifest of ${hashedBytes.length} bytes is too large`)
-  return Buffer.concat([hashedBytes, Buffer.from(lastLines(sha256Hex(hashedBytes)))])
+  const bytesBeforeDigest = Buffer.from(`${jsonText.slice(0, -'\n}'.length)},\n`)
+  if (bytesBeforeDigest.length > maxManifestBytes - 100)
+    throw new RangeError(`a manifest of ${bytesBeforeDigest.length} bytes is too large`)
+  return Buffer.concat([bytesBeforeDigest, Buffer.from(lastLines(sha256Hex(bytesBeforeDigest)))])
 }
 
 export const manifestDigest = (manifest: Manifest): string => sha256Hex(serializeManifest(manifest))
@@ -120,14 +120,14 @@ export const manifestDigest = (manifest: Manifest): string => sha256Hex(serializ
  * Parses a manifest and checks its own digest.
  * @throws ManifestError if a single byte has changed
  */
-export function parseManifest(bytes: Uint8Array): Manifest {
-  const hashedBytes = bytes.subarray(0, bytes.byteLength - lastLines('0'.repeat(64)).length)
-  const expectedTail = lastLines(sha256Hex(hashedBytes))
-  const actualTail = Buffer.from(bytes.subarray(hashedBytes.byteLength))
-  if (bytes.byteLength < expectedTail.length || !actualTail.equals(Buffer.from(expectedTail))) {
+export function parseManifest(manifestBytes: Uint8Array): Manifest {
+  const bytesBeforeDigest = manifestBytes.subarray(0, manifestBytes.byteLength - lastLines('0'.repeat(64)).length)
+  const expectedDigestLines = lastLines(sha256Hex(bytesBeforeDigest))
+  const actualTail = Buffer.from(manifestBytes.subarray(bytesBeforeDigest.byteLength))
+  if (manifestBytes.byteLength < expectedDigestLines.length || !actualTail.equals(Buffer.from(expectedDigestLines))) {
     throw new ManifestError('its bytes do not have the digest that its last line says: it is damaged or was cut off')
   }
-  const jsonText = `${new TextDecoder('utf-8', { fatal: true }).decode(hashedBytes).trimEnd().slice(0, -1)}}`
+  const jsonText = `${new TextDecoder('utf-8', { fatal: true }).decode(bytesBeforeDigest).trimEnd().slice(0, -1)}}`
   const parseResult = manifestSchema.safeParse(JSON.parse(jsonText))
   if (parseResult.success) return parseResult.data
   throw new ManifestError(
@@ -135,8 +135,8 @@ export function parseManifest(bytes: Uint8Array): Manifest {
   )
 }
 
-function lastLines(sha256: string): string {
-  return `  "sha256": "${sha256}"\n}\n`
+function lastLines(manifestSha256: string): string {
+  return `  "sha256": "${manifestSha256}"\n}\n`
 }
 
 /** Sorts keys alphabetically, except at the top, where the order of the schema reads best. */

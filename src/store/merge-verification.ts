@@ -12,7 +12,7 @@ export interface VerificationOutcome {
   readonly failure: { readonly level: VerificationLevel; readonly why: string } | undefined
 }
 
-const rank = (level: VerificationLevel): number => verificationLevels.indexOf(level)
+const rank = (verificationLevel: VerificationLevel): number => verificationLevels.indexOf(verificationLevel)
 
 /**
  * Returns the updated record. A success also counts for all lower levels, and a failure for all higher ones. Other
@@ -20,22 +20,22 @@ const rank = (level: VerificationLevel): number => verificationLevels.indexOf(le
  */
 export function mergeVerificationResult(
   before: VerificationRecord | undefined,
-  outcome: VerificationOutcome,
+  newVerification: VerificationOutcome,
 ): VerificationRecord {
-  const { backup, clusterId, verifiedAt: at, reached, failure } = outcome
-  const levelTimes = verificationLevels.map((level): readonly [VerificationLevel, string | undefined] => {
+  const { backup, clusterId, verifiedAt: at, reached, failure } = newVerification
+  const levelAndTimePairs = verificationLevels.map((level): readonly [VerificationLevel, string | undefined] => {
     if (reached && rank(level) <= rank(reached)) return [level, at]
     if (failure && rank(level) >= rank(failure.level)) return [level, undefined]
     return [level, before?.reached[level]]
   })
-  const oldFailure = before?.failed && (!reached || rank(before.failed.level) > rank(reached)) ? before.failed : null
+  const keptFailure = before?.failed && (!reached || rank(before.failed.level) > rank(reached)) ? before.failed : null
   return {
     format: 'dcosctl-verified',
     version: 1,
     backup,
     clusterId,
-    reached: Object.fromEntries(levelTimes.filter(([, verifiedAt]) => verifiedAt !== undefined)),
-    failed: failure ? { at, level: failure.level, why: failure.why.slice(0, maxReasonChars) } : oldFailure,
+    reached: Object.fromEntries(levelAndTimePairs.filter(([, levelVerifiedAt]) => levelVerifiedAt !== undefined)),
+    failed: failure ? { at, level: failure.level, why: failure.why.slice(0, maxReasonChars) } : keptFailure,
   }
 }
 
@@ -53,11 +53,11 @@ export const formatVerificationFindings = (damagedObjects: readonly DamagedObjec
  * known.
  */
 export function parseFailedObjectNames(failureText: string, { objects }: Manifest): readonly string[] {
-  const allNames = objects.map(({ name }) => name)
+  const allObjectNames = objects.map(({ name }) => name)
   const isNamed = (objectName: string) => `; ${failureText}`.includes(`; ${objectName}: `)
-  const failedNames = allNames.filter(isNamed)
+  const failedNames = allObjectNames.filter(isNamed)
   const isTextRecognized = failedNames.length > 0 || isNamed(checksumsFileName) || failureText.includes(': surplus: ')
-  return isTextRecognized && failureText.length < maxReasonChars ? failedNames : allNames
+  return isTextRecognized && failureText.length < maxReasonChars ? failedNames : allObjectNames
 }
 
 /** The highest level reached, and when. */

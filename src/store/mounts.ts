@@ -15,22 +15,22 @@ export interface FstabAndActualMountPoints {
  */
 export async function readLocalMounts(): Promise<FstabAndActualMountPoints> {
   const [fstabText, mountinfoText] = await Promise.all(
-    ['/etc/fstab', '/proc/self/mountinfo'].map(tablePath => ignoreMissing(readFile(tablePath, 'utf8'))),
+    ['/etc/fstab', '/proc/self/mountinfo'].map(mountTablePath => ignoreMissing(readFile(mountTablePath, 'utf8'))),
   )
   if (fstabText === undefined || mountinfoText === undefined) return { wanted: [], present: [] }
   return parseMounts(fstabText, mountinfoText)
 }
 
 /** Extracts the mount points from fstab(5) and from proc_pid_mountinfo(5), where they are the fifth field. */
-export function parseMounts(fstab: string, mountinfo: string): FstabAndActualMountPoints {
-  const extractMountPoints = (tableText: string, columnIndex: number) =>
-    tableText
+export function parseMounts(fstabText: string, mountinfoText: string): FstabAndActualMountPoints {
+  const extractMountPoints = (mountTableText: string, mountPointColumnIndex: number) =>
+    mountTableText
       .split('\n')
       .filter(line => !/^\s*(#|$)/.test(line))
-      .flatMap(line => line.trim().split(/\s+/)[columnIndex] ?? [])
+      .flatMap(line => line.trim().split(/\s+/)[mountPointColumnIndex] ?? [])
       .map(unescaped)
       .filter(mountPoint => mountPoint.startsWith('/'))
-  return { wanted: extractMountPoints(fstab, 1), present: extractMountPoints(mountinfo, 4) }
+  return { wanted: extractMountPoints(fstabText, 1), present: extractMountPoints(mountinfoText, 4) }
 }
 
 /** The mount point at or above this path that should be mounted but is not; undefined if none. */
@@ -38,8 +38,8 @@ export function findMissingMount(path: string, { wanted, present }: FstabAndActu
   const containsPath = (mount: string) => mount === '/' || path === mount || path.startsWith(`${mount}/`)
   const findDeepest = (mountPoints: readonly string[]) =>
     mountPoints.filter(containsPath).reduce((deepest, mount) => (mount.length > deepest.length ? mount : deepest), '/')
-  const expectedMount = findDeepest(wanted.map(mount => mount.replace(/(?<=.)\/+$/, '')))
-  return expectedMount.length > findDeepest(present).length ? expectedMount : undefined
+  const deepestFstabMountPoint = findDeepest(wanted.map(fstabMountPoint => fstabMountPoint.replace(/(?<=.)\/+$/, '')))
+  return deepestFstabMountPoint.length > findDeepest(present).length ? deepestFstabMountPoint : undefined
 }
 
 const unescaped = (escapedPath: string): string =>

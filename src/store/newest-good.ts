@@ -29,16 +29,16 @@ const maxLookedAt = 31
  */
 export async function findNewestGoodBackup(
   catalog: BackupCatalog,
-  isSuitable: (backup: AssessedBackup) => boolean = () => true,
+  isSuitable: (goodBackup: AssessedBackup) => boolean = () => true,
 ): Promise<NewestGoodBackupResult> {
   const skippedBackups: SkippedBackup[] = []
-  let checkedCount = 0
+  let checkedBackupCount = 0
   for await (const entry of catalog.newestFirst()) {
     const problem = getReasonBackupIsNotGood(entry)
     if (entry.kind === 'whole' && !problem && isSuitable(entry)) return { newest: entry, passedOver: skippedBackups }
     if (problem)
       skippedBackups.push({ backup: entry.backup, ...problem, ...(entry.kind === 'whole' && { assessed: entry }) })
-    if (++checkedCount >= maxLookedAt) break
+    if (++checkedBackupCount >= maxLookedAt) break
   }
   return { newest: undefined, passedOver: skippedBackups }
 }
@@ -57,16 +57,16 @@ export async function findEarlierBackupsForShrinkCheck(
   catalog: BackupCatalog,
   newerBackup: AssessedBackup,
 ): Promise<readonly AssessedBackup[]> {
-  const neededCountNames = new Set(getBackupZnodeAndAppCounts(newerBackup.manifest).keys())
+  const countNamesNotYetFound = new Set(getBackupZnodeAndAppCounts(newerBackup.manifest).keys())
   const earlierBackups: AssessedBackup[] = []
-  let checkedCount = 0
+  let checkedBackupCount = 0
   for await (const entry of catalog.newestFirst()) {
     if (compareBackupsOldestFirst(entry, newerBackup) >= 0) continue
     if (entry.kind === 'whole' && (!entry.problem || entry.problem.kind === newerBackup.problem?.kind)) {
       earlierBackups.push(entry)
-      for (const countName of getBackupZnodeAndAppCounts(entry.manifest).keys()) neededCountNames.delete(countName)
+      for (const countName of getBackupZnodeAndAppCounts(entry.manifest).keys()) countNamesNotYetFound.delete(countName)
     }
-    if ((earlierBackups.length > 0 && neededCountNames.size === 0) || ++checkedCount >= maxLookedAt) break
+    if ((earlierBackups.length > 0 && countNamesNotYetFound.size === 0) || ++checkedBackupCount >= maxLookedAt) break
   }
   return earlierBackups
 }

@@ -7,7 +7,7 @@ import { decompressStream } from './compress.ts'
 import type { BackupObject } from './manifest.ts'
 import { type Store, StoreError } from './store.ts'
 
-export type DecryptStream = (ciphertext: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
+export type DecryptStream = (encryptedStream: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
 
 /**
  * Thrown if an object is encrypted for other keys. Damage at its start looks the same, and only the digest tells the
@@ -37,20 +37,20 @@ export async function* readBackupObject(
   const key = `${cluster}/${backup}/${object.name}`
   const remedy = suggest`see the other backups:  dcosctl backup list`
   const createDamageError = (problem: string) => new StoreError('damaged', store.where, `${key} ${problem}`, { remedy })
-  const encrypted = object.name.endsWith('.age')
-  if (encrypted && decrypt === undefined) throw createDamageError('is encrypted, and no identity was given')
+  const isAgeFile = object.name.endsWith('.age')
+  if (isAgeFile && decrypt === undefined) throw createDamageError('is encrypted, and no identity was given')
   const stored = createMeasuredStream(await store.get(key))
-  const measuredPlain = createMeasuredStream(
-    limitStreamSize(decompressStream(encrypted && decrypt ? decrypt(stored.stream) : stored.stream), object.plainBytes),
+  const measuredPlainStream = createMeasuredStream(
+    limitStreamSize(decompressStream(isAgeFile && decrypt ? decrypt(stored.stream) : stored.stream), object.plainBytes),
   )
   try {
-    yield* measuredPlain.stream
+    yield* measuredPlainStream.stream
   } catch (error) {
     if (error instanceof WrongIdentityError) error.backup = backup
     if (error instanceof StoreError || error instanceof WrongIdentityError) throw error
     throw createDamageError(`is damaged: ${errorMessage(error)}`)
   }
-  const { sha256: plainSha256 } = measuredPlain.getSizeAndDigest()
+  const { sha256: plainSha256 } = measuredPlainStream.getSizeAndDigest()
   if (plainSha256 !== object.plainSha256)
     throw createDamageError(`has plain bytes with SHA-256 ${plainSha256}, not ${object.plainSha256}`)
   // Decompression may finish before the last stored bytes, which the digest also covers.

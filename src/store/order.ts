@@ -40,30 +40,30 @@ export const isAheadOfStoreClock = (backup: Received): boolean => isAfter(nameMs
  * @param sortedBackups the backups, sorted by name
  */
 export function pairMisdatedBackupsWithReferences<T extends Received>(
-  sortedBackups: readonly T[],
+  backupsSortedByName: readonly T[],
   now: Date,
 ): ReadonlyMap<string, T> {
   const witnesses = new Map<string, T>()
   // A backup may be dated too late if one with an earlier name arrived after it, whatever the store's clock says. If
   // only this host doubts the name, compare it with the last earlier backup on which the clocks agree.
   let lastPlausibleBackup: T | undefined
-  const laterArrivals: T[] = []
-  for (const backup of sortedBackups) {
-    const isArrivalCredible = !isAfter(backup.written.getTime(), now)
-    if (isArrivalCredible)
-      laterArrivals.length = laterArrivals.findLastIndex(({ written }) => written > backup.written) + 1
-    const isNameAhead = isAheadOfStoreClock(backup) || isAfter(nameMs(backup), now)
-    const referenceBackup = isAheadOfStoreClock(backup) ? laterArrivals.at(-1) : lastPlausibleBackup
-    if (isNameAhead && referenceBackup) witnesses.set(backup.backup, referenceBackup)
-    if (isArrivalCredible) laterArrivals.push(backup)
-    if (isArrivalCredible && !isNameAhead) lastPlausibleBackup = backup
+  const laterWrittenBackups: T[] = []
+  for (const backup of backupsSortedByName) {
+    const isWrittenTimeCredible = !isAfter(backup.written.getTime(), now)
+    if (isWrittenTimeCredible)
+      laterWrittenBackups.length = laterWrittenBackups.findLastIndex(({ written }) => written > backup.written) + 1
+    const isNameTimeInFuture = isAheadOfStoreClock(backup) || isAfter(nameMs(backup), now)
+    const referenceBackup = isAheadOfStoreClock(backup) ? laterWrittenBackups.at(-1) : lastPlausibleBackup
+    if (isNameTimeInFuture && referenceBackup) witnesses.set(backup.backup, referenceBackup)
+    if (isWrittenTimeCredible) laterWrittenBackups.push(backup)
+    if (isWrittenTimeCredible && !isNameTimeInFuture) lastPlausibleBackup = backup
   }
   // A backup may be dated too early if one with a later name arrived before it.
-  let latestEntry: T | undefined
-  for (const entry of sortedBackups.toSorted((a, b) => a.written.getTime() - b.written.getTime())) {
+  let latestNamed: T | undefined
+  for (const entry of backupsSortedByName.toSorted((a, b) => a.written.getTime() - b.written.getTime())) {
     if (isAheadOfStoreClock(entry)) continue
-    if (!latestEntry || entry.backup > latestEntry.backup) latestEntry = entry
-    else if (isAfter(entry.written.getTime(), parseBackupIdTime(entry.backup))) witnesses.set(entry.backup, latestEntry)
+    if (!latestNamed || entry.backup > latestNamed.backup) latestNamed = entry
+    else if (isAfter(entry.written.getTime(), parseBackupIdTime(entry.backup))) witnesses.set(entry.backup, latestNamed)
   }
   return witnesses
 }
@@ -80,16 +80,16 @@ const maxLeapMs = 27 * 60 * 60 * 1000
  * behind.
  * @param sortedBackups the backups, sorted by name
  */
-export function findFutureDatedBackups(sortedBackups: readonly Received[], now: Date): ReadonlySet<string> {
+export function findFutureDatedBackups(backupsSortedByName: readonly Received[], now: Date): ReadonlySet<string> {
   const getLeadMs = (backup: Received) => Math.max(0, nameMs(backup) - backup.written.getTime())
-  const futureDatedIds = new Set<string>()
+  const futureDatedBackupIds = new Set<string>()
   let lastGood: Received | undefined
-  for (const entry of sortedBackups) {
+  for (const entry of backupsSortedByName) {
     const hasLeapt = lastGood && entry.written >= lastGood.written && getLeadMs(entry) - getLeadMs(lastGood) > maxLeapMs
-    if (hasLeapt || (isAheadOfStoreClock(entry) && isAfter(nameMs(entry), now))) futureDatedIds.add(entry.backup)
+    if (hasLeapt || (isAheadOfStoreClock(entry) && isAfter(nameMs(entry), now))) futureDatedBackupIds.add(entry.backup)
     else lastGood = entry
   }
-  return futureDatedIds
+  return futureDatedBackupIds
 }
 
 /**
@@ -112,32 +112,32 @@ const afterBoth = (backup: Received, referenceBackup: Received): Date =>
 export function determineBackupDate(
   backup: Readable,
   witness: Readable | undefined,
-  isInFuture: boolean,
+  isFutureDated: boolean,
 ): BackupDateWithClockVerdict {
   const byName: BackupDateWithClockVerdict = {
     ...dateBackupByName(backup.backup),
-    ...(isInFuture && { misdated: 'too-late' }),
+    ...(isFutureDated && { misdated: 'too-late' }),
   }
   if (!witness) return byName
-  const [ownZxid, referenceZxid] = [getBackupZxid(backup.manifest), getBackupZxid(witness.manifest)]
-  const isNewerState = ownZxid !== undefined && referenceZxid !== undefined && ownZxid > referenceZxid
-  const isOlderState = ownZxid !== undefined && referenceZxid !== undefined && ownZxid < referenceZxid
+  const [backupZxid, referenceZxid] = [getBackupZxid(backup.manifest), getBackupZxid(witness.manifest)]
+  const hasNewerZxid = backupZxid !== undefined && referenceZxid !== undefined && backupZxid > referenceZxid
+  const hasOlderZxid = backupZxid !== undefined && referenceZxid !== undefined && backupZxid < referenceZxid
   if (witness.backup > backup.backup) {
-    if (!isNewerState || hasBackupShrunkSharply(backup.manifest, witness.manifest)) return byName
+    if (!hasNewerZxid || hasBackupShrunkSharply(backup.manifest, witness.manifest)) return byName
     // The clock may have been right: an upgrade that pauses before its backup takes it later than its name says.
     const isClockWrong = isAfter(backup.written.getTime(), new Date(backup.manifest.finished))
     return { ...byName, takenAt: afterBoth(backup, witness), ...(isClockWrong && { misdated: 'too-early' }) }
   }
-  const isNamedTooLate = isAheadOfStoreClock(backup) ? witness.written > backup.written && !isNewerState : isOlderState
+  const isNamedTooLate = isAheadOfStoreClock(backup) ? witness.written > backup.written && !hasNewerZxid : hasOlderZxid
   if (!isNamedTooLate) return byName
   return { ...byName, takenAt: new Date(Math.min(backup.written.getTime(), nameMs(witness) - 1)), misdated: 'too-late' }
 }
 
 /** Returns the zxid of the ZooKeeper state in the backup. */
 export function getBackupZxid({ objects }: Manifest): bigint | undefined {
-  const [zxid] = objects.flatMap(({ content }) => {
+  const [zxidHex] = objects.flatMap(({ content }) => {
     if (content.kind === 'zookeeper-files') return [content.exactAt]
     return content.kind === 'zookeeper-znodes' ? [content.zxid ?? content.last] : []
   })
-  return typeof zxid === 'string' && /^0x[0-9a-f]+$/.test(zxid) ? BigInt(zxid) : undefined
+  return typeof zxidHex === 'string' && /^0x[0-9a-f]+$/.test(zxidHex) ? BigInt(zxidHex) : undefined
 }

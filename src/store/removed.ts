@@ -39,7 +39,7 @@ export async function storeHasObject(store: Store, objectKey: string): Promise<b
   try {
     return (
       (await ignoreMissing(
-        store.get(objectKey, { from: 0, to: 1 }).then(body => Array.fromAsync(body)),
+        store.get(objectKey, { from: 0, to: 1 }).then(firstByteStream => Array.fromAsync(firstByteStream)),
         isObjectNotFoundError,
       )) !== undefined
     )

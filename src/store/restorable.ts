@@ -26,7 +26,7 @@ export type RestoreVerdict = (
   readonly but?: string
 }
 
-const reads: { readonly [W in RestoreKind]: (object: BackupObject) => boolean } = {
+const reads: { readonly [W in RestoreKind]: (backupObject: BackupObject) => boolean } = {
   zookeeper: ({ content }) => content.kind === 'zookeeper-files',
   path: ({ content }) => content.kind === 'zookeeper-files' || content.kind === 'zookeeper-znodes',
   'replicated-log': ({ content }) => content.kind === 'replicated-logs',
@@ -71,8 +71,8 @@ export const getBackupConnectionString = ({ objects }: Manifest): string | undef
   objects.find(backupObject => hasObjectKind(backupObject, 'cluster-file'))?.content.connect
 
 export function parseBackupConnectionString(manifest: Manifest): ConnectionString | undefined {
-  const parseResult = parseConnectionString(getBackupConnectionString(manifest) ?? '')
-  return 'servers' in parseResult ? parseResult : undefined
+  const parsedConnectionString = parseConnectionString(getBackupConnectionString(manifest) ?? '')
+  return 'servers' in parsedConnectionString ? parsedConnectionString : undefined
 }
 
 /** Returns the chroot that the backup's paths are below. Empty if there is none. */
@@ -107,16 +107,16 @@ export const getBackupDcosVersions = ({ objects }: Manifest): readonly string[] 
 export function checkRestorableIfIntact(
   backup: Manifest,
   kind: RestoreKind,
-  liveVersions: readonly string[],
-  backupVersions: readonly string[],
+  liveDcosVersions: readonly string[],
+  backupDcosVersions: readonly string[],
 ): RestoreVerdict {
   if (getObjectsForRestore(backup, kind).length === 0) return { can: 'absent' }
   if (kind === 'marathon' || kind === 'metronome') return { can: 'yes' }
   if (isBackupOfEmptyTree(backup)) return { can: 'no', why: emptyTreeText }
-  if (isDatabase(kind)) return checkDcosVersionAllowsRestore(liveVersions, backupVersions)
+  if (isDatabase(kind)) return checkDcosVersionAllowsRestore(liveDcosVersions, backupDcosVersions)
   const dataVerdict = kind === 'replicated-log' ? checkReplicatedLogsRestorable(backup) : restorableZookeeper(backup)
   if (dataVerdict.can === 'no' || kind === 'path') return dataVerdict
-  const versionVerdict = getRestorabilityRules(backup).checkVersions(liveVersions, backupVersions)
+  const versionVerdict = getRestorabilityRules(backup).checkVersions(liveDcosVersions, backupDcosVersions)
   return versionVerdict.can === 'no' ? versionVerdict : { ...dataVerdict, ...versionVerdict }
 }
 
@@ -135,13 +135,13 @@ const restorableZookeeper = (manifest: Manifest): RestoreVerdict =>
  */
 export function checkReplicatedLogsRestorable({ objects }: Pick<Manifest, 'objects'>): RestoreVerdict {
   const logCopies = objects.filter(object => hasObjectKind(object, 'replicated-logs')).map(({ content }) => content)
-  const completeCopy = logCopies.find(logCopy => concernsOf(logCopy).length === 0)
-  if (completeCopy === undefined) {
+  const completeLogCopy = logCopies.find(logCopy => concernsOf(logCopy).length === 0)
+  if (completeLogCopy === undefined) {
     const incompleteReasons = logCopies.map(logCopy => `of ${logCopy.from}: ${concernsOf(logCopy).join('; ')}`)
     if (incompleteReasons.length === 0) return { can: 'absent' }
     return { can: 'no', why: `has only incomplete logs, ${incompleteReasons.join('; ')}` }
   }
-  const { behind = [], notCompared } = completeCopy
+  const { behind = [], notCompared } = completeLogCopy
   if (behind.length > 0)
     return { can: 'yes', but: `are older than the registry that the leader had: the copy ${formatShortList(behind)}` }
   if (notCompared === undefined) return { can: 'yes' }
@@ -151,28 +151,28 @@ export function checkReplicatedLogsRestorable({ objects }: Pick<Manifest, 'objec
 const log = z.object({ concerns: z.array(z.string()).default([]) })
 
 const concernsOf = ({ logs }: BackupObjectOfKind<'replicated-logs'>['content']): readonly string[] =>
-  Object.entries(logs).flatMap(([logName, logInfo]) =>
-    (log.safeParse(logInfo).data?.concerns ?? []).map(concern => `${logName}: ${concern}`),
+  Object.entries(logs).flatMap(([logName, logManifestEntry]) =>
+    (log.safeParse(logManifestEntry).data?.concerns ?? []).map(concern => `${logName}: ${concern}`),
   )
 
 /** Returns the masters whose logs had holes when the backup was taken. Such masters still vote. */
 export const getMastersWithIncompleteLogs = ({ objects }: Pick<Manifest, 'objects'>) =>
   objects.flatMap(object => (hasObjectKind(object, 'replicated-logs') ? (object.content.incomplete ?? []) : []))
 
-export const formatRepairLogsCommand = (master: string): ShellCommand =>
-  shell`dcosctl restore --only replicated-log --node ${master}`
+export const formatRepairLogsCommand = (masterName: string): ShellCommand =>
+  shell`dcosctl restore --only replicated-log --node ${masterName}`
 
 /**
  * Checks the backup's DC/OS versions (`backedUp`) against the running ones (`current`). Files and databases can be
  * restored only into the version that wrote them.
  */
 export function checkDcosVersionAllowsRestore(current: readonly string[], backedUp: readonly string[]): RestoreVerdict {
-  const [backupText, liveText] = [backedUp.join(' and '), current.join(' and ')]
+  const [backupText, liveVersionsText] = [backedUp.join(' and '), current.join(' and ')]
   if (backedUp.length > 1) return { can: 'no', why: `was taken in the middle of an upgrade, from DC/OS ${backupText}` }
   if (backupText === '') return { can: 'depends', why: 'the same version of DC/OS, which the backup does not name' }
-  if (liveText === '') return { can: 'depends', why: `DC/OS ${backupText}` }
-  if (backupText === liveText) return { can: 'yes' }
-  return { can: 'no', why: `was taken from DC/OS ${backupText}, but the masters run ${liveText}` }
+  if (liveVersionsText === '') return { can: 'depends', why: `DC/OS ${backupText}` }
+  if (backupText === liveVersionsText) return { can: 'yes' }
+  return { can: 'no', why: `was taken from DC/OS ${backupText}, but the masters run ${liveVersionsText}` }
 }
 
 /** Returns the kind of cluster that the backup was taken from. */
@@ -194,9 +194,9 @@ interface RestorabilityRules {
   /** The kind of restore whose objects `--only zookeeper` reads. */
   readonly wholeZookeeperReads: 'zookeeper' | 'path'
   /** Checks whether a cluster with the versions `liveVersions` can run the data of the versions `backupVersions`. */
-  checkVersions(liveVersions: readonly string[], backupVersions: readonly string[]): RestoreVerdict
+  checkVersions(liveDcosVersions: readonly string[], backupDcosVersions: readonly string[]): RestoreVerdict
   /** Returns the gaps that leave a part of the cluster without a backup. */
-  filterSeriousGaps<T>(gaps: readonly T[]): readonly T[]
+  filterSeriousGaps<T>(missingComponents: readonly T[]): readonly T[]
 }
 
 // In an ensemble's backup no gap is serious: only a member's settings can be missing, and no restore reads them.
@@ -206,7 +206,7 @@ const restorabilityRules: RecordByClusterKind<RestorabilityRules> = {
   dcos: {
     wholeZookeeperReads: 'zookeeper',
     checkVersions: checkDcosVersionAllowsRestore,
-    filterSeriousGaps: gaps => gaps,
+    filterSeriousGaps: missingComponents => missingComponents,
   },
   zookeeper: { ...ensembleRules, wholeZookeeperReads: 'zookeeper' },
   'connection-string': { ...ensembleRules, wholeZookeeperReads: 'path' },

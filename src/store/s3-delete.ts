@@ -13,26 +13,26 @@ import { type ObjectLockStatus, StoreError } from './store.ts'
 export async function deleteS3Objects(
   sdk: S3Sdk,
   client: S3Client,
-  options: S3Options,
+  s3Options: S3Options,
   keys: readonly string[],
 ): Promise<void> {
-  const Bucket = options.bucket
+  const Bucket = s3Options.bucket
   const Delete = { Objects: keys.map(Key => ({ Key })), Quiet: true }
-  const batchResponse = await ignoreMissing(
+  const batchDeleteResponse = await ignoreMissing(
     client.send(new sdk.DeleteObjectsCommand({ Bucket, Delete })),
     isBatchDeleteUnsupported,
   )
-  if (!batchResponse) {
+  if (!batchDeleteResponse) {
     const isGone = (error: unknown) => getS3ErrorInfo(error).name === 'NoSuchKey'
     await mapParallel(keys, 8, Key => ignoreMissing(client.send(new sdk.DeleteObjectCommand({ Bucket, Key })), isGone))
     return
   }
-  const deleteErrors = (batchResponse.Errors ?? []).filter(({ Code }) => Code !== 'NoSuchKey')
+  const deleteErrors = (batchDeleteResponse.Errors ?? []).filter(({ Code }) => Code !== 'NoSuchKey')
   const [firstError] = deleteErrors
   if (firstError === undefined) return
   const errorKind = firstError.Code === 'AccessDenied' ? 'denied' : 'other'
   const detail = `${deleteErrors.length} of ${keys.length} are still there, ${firstError.Key} first: ${firstError.Code}`
-  throw new StoreError(errorKind, formatS3Location(options), `can't remove: ${detail} ${firstError.Message ?? ''}`)
+  throw new StoreError(errorKind, formatS3Location(s3Options), `can't remove: ${detail} ${firstError.Message ?? ''}`)
 }
 
 /**
@@ -46,24 +46,24 @@ const isBatchDeleteUnsupported = (error: unknown): boolean =>
 export async function getS3ObjectLock(
   sdk: S3Sdk,
   client: S3Client,
-  options: S3Options,
+  s3Options: S3Options,
   Key: string,
 ): Promise<ObjectLockStatus> {
-  const objectLocation = { Bucket: options.bucket, Key }
-  const head = await ignoreMissing(
-    client.send(new sdk.HeadObjectCommand(objectLocation)),
+  const bucketAndKey = { Bucket: s3Options.bucket, Key }
+  const headReply = await ignoreMissing(
+    client.send(new sdk.HeadObjectCommand(bucketAndKey)),
     error => getS3ErrorInfo(error).status === 404,
   )
-  if (head?.ObjectLockLegalHoldStatus === 'ON') return 'held'
+  if (headReply?.ObjectLockLegalHoldStatus === 'ON') return 'held'
   // An object without a version id has no lock, because only versions can be locked.
-  if (head?.ObjectLockRetainUntilDate || !head?.VersionId) return head?.ObjectLockRetainUntilDate
+  if (headReply?.ObjectLockRetainUntilDate || !headReply?.VersionId) return headReply?.ObjectLockRetainUntilDate
   try {
     // Without s3:GetObjectRetention, HeadObject silently omits the lock, whereas this request is denied.
-    return (await client.send(new sdk.GetObjectRetentionCommand(objectLocation))).Retention?.RetainUntilDate
+    return (await client.send(new sdk.GetObjectRetentionCommand(bucketAndKey))).Retention?.RetainUntilDate
   } catch (error) {
-    const { objectLock } = options
+    const { objectLock } = s3Options
     if (isS3AccessDenied(error))
-      return objectLock && head.LastModified ? getObjectLockExpiry(objectLock, head.LastModified) : 'unknown'
+      return objectLock && headReply.LastModified ? getObjectLockExpiry(objectLock, headReply.LastModified) : 'unknown'
     const { status } = getS3ErrorInfo(error)
     if (status === 400 || status === 404 || isS3NotImplemented(error)) return undefined
     throw error

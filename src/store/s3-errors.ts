@@ -40,8 +40,8 @@ export function s3Error(context: S3ErrorContext, summary: string, error: unknown
   }
   const plain = explainProxyOrHostName(context, error) ?? explainClass(context, name) ?? explain(context, name, status)
   const { trouble, why, remedy } = mayComeFromProxy(error) ? mentionProxy(context, plain) : plain
-  const failureText = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
-  return new StoreError(trouble, context.where, `${summary}: ${failureText}`, {
+  const reasonWithS3Details = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
+  return new StoreError(trouble, context.where, `${summary}: ${reasonWithS3Details}`, {
     ...(message === '' ? {} : { cause: error }), // An error without a message adds nothing as a cause.
     ...(remedy === undefined ? {} : { remedy }),
   })
@@ -50,9 +50,9 @@ export function s3Error(context: S3ErrorContext, summary: string, error: unknown
 /** The error's name in S3 or Node, and the HTTP status if there was a response. */
 export function getS3ErrorInfo(error: unknown): { name: string; status: number | undefined; message: string } {
   if (!(error instanceof Error)) return { name: '', status: undefined, message: String(error) }
-  const errorCode = 'code' in error && typeof error.code === 'string' ? error.code : undefined
+  const nodeErrorCode = 'code' in error && typeof error.code === 'string' ? error.code : undefined
   const message = error.message === 'UnknownError' ? '' : error.message
-  return { name: errorCode ?? error.name, status: statusOf(error), message }
+  return { name: nodeErrorCode ?? error.name, status: statusOf(error), message }
 }
 
 export const isS3AccessDenied = (error: unknown): boolean => getS3ErrorInfo(error).status === 403
@@ -65,9 +65,9 @@ export function isS3NotImplemented(error: unknown): boolean {
 
 function statusOf(error: object): number | undefined {
   if (!('$metadata' in error)) return undefined
-  const metadata = error.$metadata
-  if (typeof metadata !== 'object' || metadata === null || !('httpStatusCode' in metadata)) return undefined
-  return typeof metadata.httpStatusCode === 'number' ? metadata.httpStatusCode : undefined
+  const sdkMetadata = error.$metadata
+  if (typeof sdkMetadata !== 'object' || sdkMetadata === null || !('httpStatusCode' in sdkMetadata)) return undefined
+  return typeof sdkMetadata.httpStatusCode === 'number' ? sdkMetadata.httpStatusCode : undefined
 }
 
 const networkErrors = new Set([
@@ -120,14 +120,14 @@ function explainProxyOrHostName({ bucket, endpoint }: S3ErrorContext, error: unk
       remedy: 'correct HTTPS_PROXY, HTTP_PROXY or NO_PROXY, or have the proxy allow this server',
     }
   const endpointHost = URL.parse(endpoint ?? '')?.hostname ?? 'the endpoint'
-  const bucketHost = `${bucket}.${endpointHost}`
+  const bucketHostName = `${bucket}.${endpointHost}`
   const { name, message } = getS3ErrorInfo(error)
-  if (!message.includes(bucketHost)) return undefined
-  const suggestion = suggest`if ${endpointHost} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
+  if (!message.includes(bucketHostName)) return undefined
+  const pathStyleFix = suggest`if ${endpointHost} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
-    return { trouble: 'unreachable', why: `this host can't resolve the name ${bucketHost}`, remedy: suggestion }
+    return { trouble: 'unreachable', why: `this host can't resolve the name ${bucketHostName}`, remedy: pathStyleFix }
   if (name !== 'ERR_TLS_CERT_ALTNAME_INVALID') return undefined
-  return { trouble: 'unreachable', why: `the server's certificate is not for ${bucketHost}`, remedy: suggestion }
+  return { trouble: 'unreachable', why: `the server's certificate is not for ${bucketHostName}`, remedy: pathStyleFix }
 }
 
 /** True for silence, and for an answer without the marks of S3. Some servers send their 404 without any. */
@@ -149,20 +149,20 @@ function mentionProxy({ proxy }: S3ErrorContext, explanation: Explained): Explai
   }
 }
 
-function explain(context: S3ErrorContext, name: string, status: number | undefined): Explained {
-  const { bucket, awsProfile, accessKeyId } = context
-  const accessKeyText = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
+function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | undefined): Explained {
+  const { bucket, awsProfile, accessKeyId } = s3ErrorContext
+  const withKeyPhrase = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
   const profileSuggestion = awsProfile && `correct the profile ${awsProfile} in ~/.aws`
-  const { AWS_ACCESS_KEY_ID: envKeyId, AWS_PROFILE: envProfile = 'default' } = process.env
-  const variableNamesText = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
+  const { AWS_ACCESS_KEY_ID: envAccessKeyId, AWS_PROFILE: envAwsProfile = 'default' } = process.env
+  const credentialEnvVarsText = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
   const credentialsSuggestion =
     profileSuggestion ??
-    (envKeyId === accessKeyId
-      ? `correct ${variableNamesText}`
-      : `correct the profile ${envProfile} in ~/.aws/credentials, or set ${variableNamesText}`)
+    (envAccessKeyId === accessKeyId
+      ? `correct ${credentialEnvVarsText}`
+      : `correct the profile ${envAwsProfile} in ~/.aws/credentials, or set ${credentialEnvVarsText}`)
   if (name === 'NoSuchBucket') {
-    const suggestion = `create the bucket or correct ${setting(context, 'bucket')}: ${bucket}`
-    return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy: suggestion }
+    const createBucketSuggestion = `create the bucket or correct ${setting(s3ErrorContext, 'bucket')}: ${bucket}`
+    return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy: createBucketSuggestion }
   }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
   if (name === 'CredentialsProviderError') {
@@ -170,27 +170,27 @@ function explain(context: S3ErrorContext, name: string, status: number | undefin
     return { trouble: 'denied', why: 'no credentials were found', remedy: suggestion }
   }
   if (name === 'InvalidAccessKeyId')
-    return { trouble: 'denied', why: `the server refuses the login ${accessKeyText}`, remedy: credentialsSuggestion }
+    return { trouble: 'denied', why: `the server refuses the login ${withKeyPhrase}`, remedy: credentialsSuggestion }
   if (name === 'SignatureDoesNotMatch')
-    return { trouble: 'denied', why: `the secret is not the right one ${accessKeyText}`, remedy: credentialsSuggestion }
+    return { trouble: 'denied', why: `the secret is not the right one ${withKeyPhrase}`, remedy: credentialsSuggestion }
   if (name === 'RequestTimeTooSkewed') {
     return { trouble: 'denied', why: "this host's clock is wrong", remedy: setClock }
   }
   if (name === 'ExpiredToken') {
-    const suggestion = 'get new credentials: AWS_SESSION_TOKEN, or aws sso login'
-    return { trouble: 'denied', why: `the session has expired ${accessKeyText}`, remedy: suggestion }
+    const renewSessionHint = 'get new credentials: AWS_SESSION_TOKEN, or aws sso login'
+    return { trouble: 'denied', why: `the session has expired ${withKeyPhrase}`, remedy: renewSessionHint }
   }
   if (name === 'PreconditionFailed') return { trouble: 'other', why: 'the object has been replaced' }
   if (name === 'PermanentRedirect' || name === 'AuthorizationHeaderMalformed' || status === 301) {
     return {
       trouble: 'no-such-place',
       why: `bucket ${bucket} lives in another region`,
-      remedy: `correct ${setting(context, 'region')}`,
+      remedy: `correct ${setting(s3ErrorContext, 'region')}`,
     }
   }
   if (status === 401 || status === 403) {
-    const suggestion = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold`
-    return { trouble: 'denied', why: `not allowed in bucket ${bucket} ${accessKeyText}`, remedy: suggestion }
+    const permissionsSuggestion = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold`
+    return { trouble: 'denied', why: `not allowed in bucket ${bucket} ${withKeyPhrase}`, remedy: permissionsSuggestion }
   }
   if (name === 'QuotaExceeded' || name === 'StorageFull' || status === 507) {
     return { trouble: 'no-space', why: 'no room left', remedy: 'raise the quota or remove old backups' }
@@ -198,17 +198,17 @@ function explain(context: S3ErrorContext, name: string, status: number | undefin
   if (status === 429 || status === 503)
     return { trouble: 'busy', why: 'the server keeps asking to slow down', remedy: 'try again later' }
   if (status !== undefined && status >= 500 && status !== 501) {
-    const suggestion = "look at the server's own log"
-    return { trouble: 'other', why: 'the server keeps failing', remedy: suggestion }
+    const serverLogSuggestion = "look at the server's own log"
+    return { trouble: 'other', why: 'the server keeps failing', remedy: serverLogSuggestion }
   }
   if (status === 411 || status === 501)
     return { trouble: 'unsupported', why: 'this server lacks a feature that dcosctl needs' }
-  return status === undefined ? explainNetwork(context, name) : { trouble: 'other' }
+  return status === undefined ? explainNetwork(s3ErrorContext, name) : { trouble: 'other' }
 }
 
 /** Explains errors that came without a response from the server. */
-function explainNetwork(context: S3ErrorContext, name: string): Explained {
-  const { endpoint } = context
+function explainNetwork(s3ErrorContext: S3ErrorContext, name: string): Explained {
+  const { endpoint } = s3ErrorContext
   const [serverName, url] = [endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com']
   const asUnreachable = (why: string, remedy: Suggestion): Explained => ({ trouble: 'unreachable', why, remedy })
   const { hostname } = new URL(url)
@@ -227,7 +227,7 @@ function explainNetwork(context: S3ErrorContext, name: string): Explained {
   if (name === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return asUnreachable(
       `the certificate of ${serverName} is for another name`,
-      `correct ${setting(context, 'endpoint')} in the cluster file`,
+      `correct ${setting(s3ErrorContext, 'endpoint')} in the cluster file`,
     )
   if (unknownCaErrorCodes.has(name))
     return asUnreachable(

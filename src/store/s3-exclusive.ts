@@ -24,16 +24,16 @@ export async function createS3ObjectExclusively(
   // Check first, because Ceph 16 ignores the condition on versioned buckets and Swift rejects it.
   if (await isThere()) return 'exists'
   const putParams = { ...bucketAndKey, ...createParams, Body: content }
-  let conditionParams: { readonly IfNoneMatch?: '*' } = { IfNoneMatch: '*' }
+  let ifNoneMatchParams: { readonly IfNoneMatch?: '*' } = { IfNoneMatch: '*' }
   for (let attemptNumber = 1; ; attemptNumber++) {
     try {
-      await client.send(new sdk.PutObjectCommand({ ...putParams, ...conditionParams }))
+      await client.send(new sdk.PutObjectCommand({ ...putParams, ...ifNoneMatchParams }))
       return 'created'
     } catch (error) {
       const { status } = getS3ErrorInfo(error)
       // 409: another request is writing the object and may still fail.
       if (status === 409 && attemptNumber < 10) await pause(100 * attemptNumber)
-      else if (isS3NotImplemented(error) && conditionParams.IfNoneMatch) conditionParams = {}
+      else if (isS3NotImplemented(error) && ifNoneMatchParams.IfNoneMatch) ifNoneMatchParams = {}
       else if (status !== 412) throw error
       // 412 after a retry: the object may come from our first attempt.
       else return wasRetried(error) && (await isOurs()) ? 'created' : 'exists'

@@ -18,20 +18,20 @@ export async function* listS3Objects(sdk: S3Sdk, client: S3Client, bucketAndPref
   let Marker: string | undefined
   do {
     const pagePromise = client.send(new sdk.ListObjectsV2Command({ ...bucketAndPrefix, ContinuationToken }))
-    const page = await ignoreMissing(pagePromise, isS3NotImplemented)
-    if (!page) break
-    requireListing(page)
-    yield* page.Contents ?? []
-    if (!page.IsTruncated) return
-    Marker = page.Contents?.at(-1)?.Key ?? Marker
-    if (ContinuationToken && page.NextContinuationToken === ContinuationToken) throw stuckListingError()
-    ContinuationToken = page.NextContinuationToken
+    const listObjectsV2Page = await ignoreMissing(pagePromise, isS3NotImplemented)
+    if (!listObjectsV2Page) break
+    requireListing(listObjectsV2Page)
+    yield* listObjectsV2Page.Contents ?? []
+    if (!listObjectsV2Page.IsTruncated) return
+    Marker = listObjectsV2Page.Contents?.at(-1)?.Key ?? Marker
+    if (ContinuationToken && listObjectsV2Page.NextContinuationToken === ContinuationToken) throw stuckListingError()
+    ContinuationToken = listObjectsV2Page.NextContinuationToken
   } while (ContinuationToken)
 
   for (;;) {
-    const page = await client.send(new sdk.ListObjectsCommand({ ...bucketAndPrefix, Marker }))
-    requireListing(page)
-    const { Contents = [], IsTruncated, NextMarker } = page
+    const listObjectsV1Page = await client.send(new sdk.ListObjectsCommand({ ...bucketAndPrefix, Marker }))
+    requireListing(listObjectsV1Page)
+    const { Contents = [], IsTruncated, NextMarker } = listObjectsV1Page
     const nextMarker = NextMarker || Contents.at(-1)?.Key
     if (IsTruncated && (nextMarker === undefined || nextMarker === Marker)) throw stuckListingError()
     yield* Contents
@@ -59,19 +59,19 @@ export async function* listMultipartUploads(
   client: S3Client,
   bucketAndPrefix: Below,
 ): AsyncGenerator<MultipartUpload> {
-  const seenMarkers = new Set<string>()
+  const seenPageMarkersJson = new Set<string>()
   for (let pageMarkers = {}; ; ) {
     const pagePromise = client.send(new sdk.ListMultipartUploadsCommand({ ...bucketAndPrefix, ...pageMarkers }))
-    const page = await ignoreMissing(pagePromise, error => isS3AccessDenied(error) || isS3NotImplemented(error))
-    yield* page?.Uploads ?? []
-    if (!page?.IsTruncated) return
-    const lastUpload = page.Uploads?.at(-1)
-    const nextMarkers = page.NextKeyMarker
-      ? { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker }
-      : { KeyMarker: lastUpload?.Key, UploadIdMarker: lastUpload?.UploadId }
+    const uploadsPage = await ignoreMissing(pagePromise, error => isS3AccessDenied(error) || isS3NotImplemented(error))
+    yield* uploadsPage?.Uploads ?? []
+    if (!uploadsPage?.IsTruncated) return
+    const lastUploadOnPage = uploadsPage.Uploads?.at(-1)
+    const nextPageMarkers = uploadsPage.NextKeyMarker
+      ? { KeyMarker: uploadsPage.NextKeyMarker, UploadIdMarker: uploadsPage.NextUploadIdMarker }
+      : { KeyMarker: lastUploadOnPage?.Key, UploadIdMarker: lastUploadOnPage?.UploadId }
     // Stop instead of failing: a server that does not continue the list must not block access to the backups.
-    if (!nextMarkers.KeyMarker || seenMarkers.has(JSON.stringify(nextMarkers))) return
-    seenMarkers.add(JSON.stringify(nextMarkers))
-    pageMarkers = nextMarkers
+    if (!nextPageMarkers.KeyMarker || seenPageMarkersJson.has(JSON.stringify(nextPageMarkers))) return
+    seenPageMarkersJson.add(JSON.stringify(nextPageMarkers))
+    pageMarkers = nextPageMarkers
   }
 }

@@ -9,13 +9,13 @@ interface Answered {
 export function logS3Requests(client: S3Client, bucket: string): void {
   client.middlewareStack.add(
     (nextHandler, { commandName = '' }) =>
-      async args => {
-        const { Key, Prefix } = args.input as { readonly Key?: string; readonly Prefix?: string }
+      async middlewareArgs => {
+        const { Key, Prefix } = middlewareArgs.input as { readonly Key?: string; readonly Prefix?: string }
         const purpose = `${commandName.replace(/Command$/, '')} ${Key ?? Prefix ?? ''}`.trim()
         const startMs = performance.now()
         const logRequest = (result: string) => logOperation({ kind: 'store', node: bucket, purpose }, startMs, result)
         try {
-          const handlerResult = await nextHandler(args)
+          const handlerResult = await nextHandler(middlewareArgs)
           logRequest(String(handlerResult.output.$metadata.httpStatusCode))
           return handlerResult
         } catch (error) {

@@ -55,12 +55,12 @@ export const defaultS3UploadLimits: S3UploadLimits = { partBytes: 5 * 1024 * 102
 
 /** Formats the store's location for messages. */
 export function formatS3Location({ bucket, prefix, endpoint }: S3Options): string {
-  return `s3://${[bucket, prefix].filter(part => part !== '').join('/')}${endpoint === undefined ? '' : ` at ${endpoint}`}`
+  return `s3://${[bucket, prefix].filter(bucketOrPrefix => bucketOrPrefix !== '').join('/')}${endpoint === undefined ? '' : ` at ${endpoint}`}`
 }
 
 export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: ProxyEnvironmentOptions): S3Client {
   const { endpoint, credentials, profile, timeouts = defaultS3Timeouts } = options
-  const handlerOptions = (route: OutboundRoute | undefined) => ({
+  const toHandlerConfig = (route: OutboundRoute | undefined) => ({
     httpAgent: createRouteAgent('http:', route),
     httpsAgent: createRouteAgent('https:', route),
     connectionTimeout: timeouts.connectTimeoutMs,
@@ -86,11 +86,11 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: Pro
           },
         }),
     retryStrategy: createS3RetryStrategy(timeouts),
-    requestHandler: handlerOptions(undefined),
+    requestHandler: toHandlerConfig(undefined),
   })
   routeThroughProxy(
     client.config.requestHandler,
-    route => new sdk.S3Client({ region: options.region, requestHandler: handlerOptions(route) }).config.requestHandler,
+    route => new sdk.S3Client({ region: options.region, requestHandler: toHandlerConfig(route) }).config.requestHandler,
     proxyOptions,
   )
   limitSilence(client, timeouts)
@@ -110,10 +110,10 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: Pro
 
 function limitSilence({ config: { requestHandler } }: S3Client, timeouts: S3Timeouts): void {
   const originalHandle = requestHandler.handle.bind(requestHandler)
-  requestHandler.handle = (request: { hostname: string; port?: number; method: string }, options?: object) =>
+  requestHandler.handle = (request: { hostname: string; port?: number; method: string }, httpOptions?: object) =>
     sendUnlessServerStoppedAnswering(`${request.hostname}:${request.port}`, timeouts, abortSignal =>
       // An upload may take any time, as long as data keeps flowing.
-      originalHandle(request, { ...options, abortSignal, ...(request.method === 'PUT' && { requestTimeout: 0 }) }),
+      originalHandle(request, { ...httpOptions, abortSignal, ...(request.method === 'PUT' && { requestTimeout: 0 }) }),
     )
 }
 
@@ -123,8 +123,8 @@ function limitSilence({ config: { requestHandler } }: S3Client, timeouts: S3Time
  */
 const usesMd5 = ({ endpoint }: S3Options): boolean => endpoint !== undefined && getFips() === 0
 
-function sumWithMd5(request: unknown): void {
-  const { body, headers } = request as { readonly body: unknown; readonly headers: Record<string, string> }
+function sumWithMd5(sdkHttpRequest: unknown): void {
+  const { body, headers } = sdkHttpRequest as { readonly body: unknown; readonly headers: Record<string, string> }
   if (typeof body !== 'string' && !(body instanceof Uint8Array)) return
   delete headers['x-amz-checksum-crc32']
   delete headers['x-amz-sdk-checksum-algorithm']
@@ -141,8 +141,8 @@ export interface S3CreateParams {
   readonly ChecksumAlgorithm?: 'CRC32'
 }
 
-export function buildS3CreateParams(options: S3Options, now: Date): S3CreateParams {
-  const { storageClass, serverSide, objectLock, endpoint } = options
+export function buildS3CreateParams(s3Options: S3Options, now: Date): S3CreateParams {
+  const { storageClass, serverSide, objectLock, endpoint } = s3Options
   return {
     // The cast is needed because the SDK's type knows only Amazon's storage classes.
     ...(storageClass === undefined ? {} : { StorageClass: storageClass as StorageClass }),
@@ -152,7 +152,7 @@ export function buildS3CreateParams(options: S3Options, now: Date): S3CreatePara
       ? {}
       : { ObjectLockMode: objectLock.mode, ObjectLockRetainUntilDate: getObjectLockExpiry(objectLock, now) }),
     // Amazon demands a checksum with Object Lock. The SDK sends one, and parts must agree.
-    ...(endpoint === undefined || (objectLock && !usesMd5(options)) ? { ChecksumAlgorithm: 'CRC32' } : {}),
+    ...(endpoint === undefined || (objectLock && !usesMd5(s3Options)) ? { ChecksumAlgorithm: 'CRC32' } : {}),
   }
 }
 

@@ -18,27 +18,27 @@ export async function usesPathStyle(
   const destination = urlToDestination(endpointUrl)
   // The SDK also uses the path style for IP addresses and for bucket names that are not valid in a host name.
   if (isIP(destination.host) || (destination.isTls ? /[^a-z\d-]/ : /[^a-z\d.-]/).test(bucket)) return true
-  const findHostProblem = (host: string) =>
-    tryToReach({ ...destination, host }, proxyOptions).then(() => undefined, faultOfName)
+  const findHostNameProblem = (hostName: string) =>
+    tryToReach({ ...destination, host: hostName }, proxyOptions).then(() => undefined, faultOfName)
   const bucketHost = `${bucket}.${destination.host}`
-  const hostProblem = await findHostProblem(bucketHost)
-  if (hostProblem === undefined || (await findHostProblem(destination.host)) !== undefined) return false
+  const hostProblem = await findHostNameProblem(bucketHost)
+  if (hostProblem === undefined || (await findHostNameProblem(destination.host)) !== undefined) return false
   proxyOptions.warn(`Write \`pathStyle: true\` beside the endpoint in the cluster file: ${bucketHost} ${hostProblem}.`)
   return true
 }
 
 /** A proxy looks the name up only when it gets a request. Without one, a connection is enough. */
-async function tryToReach(server: OutboundDestination, proxyOptions: ProxyEnvironmentOptions): Promise<void> {
-  if (findProxy(server, proxyOptions.env) === undefined) {
-    const socket = await connectOnRoute(server, { kind: 'direct' }).catch((error: unknown) => {
+async function tryToReach(destination: OutboundDestination, proxyOptions: ProxyEnvironmentOptions): Promise<void> {
+  if (findProxy(destination, proxyOptions.env) === undefined) {
+    const socket = await connectOnRoute(destination, { kind: 'direct' }).catch((error: unknown) => {
       throw error instanceof RouteClosedError ? error.cause : error
     })
     socket.destroy()
     return
   }
-  const url = new URL(`${server.isTls ? 'https' : 'http'}://${server.host}:${server.port}`)
-  const headRequest = { method: 'HEAD', timeoutMs: 15_000, isFromServer: isS3Answer } as const
-  const { answer, doubt } = await sendSmallRequest(url, headRequest, { ...proxyOptions, warn() {} })
+  const serverUrl = new URL(`${destination.isTls ? 'https' : 'http'}://${destination.host}:${destination.port}`)
+  const headRequestOptions = { method: 'HEAD', timeoutMs: 15_000, isFromServer: isS3Answer } as const
+  const { answer, doubt } = await sendSmallRequest(serverUrl, headRequestOptions, { ...proxyOptions, warn() {} })
   answer.discard()
   if (doubt) throw doubt
 }

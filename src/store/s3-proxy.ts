@@ -47,35 +47,35 @@ export const isS3Answer = (headers: OutboundAnswer['headers']): boolean =>
  */
 export function routeThroughProxy(
   requestHandler: RequestHandler,
-  createHandler: (route: OutboundRoute) => RequestHandler,
+  createRouteHandler: (route: OutboundRoute) => RequestHandler,
   proxyOptions: ProxyEnvironmentOptions,
 ): void {
   const directHandler = { handle: requestHandler.handle.bind(requestHandler) }
-  const handlersByRoute = new Map<string, RequestHandler>()
+  const handlerByRouteKey = new Map<string, RequestHandler>()
   const handlerFor = (route: OutboundRoute) => {
     const routeKey = `${route.kind} ${route.kind === 'direct' ? '' : route.proxy}`
-    const routeHandler = handlersByRoute.get(routeKey) ?? createHandler(route)
-    handlersByRoute.set(routeKey, routeHandler)
+    const routeHandler = handlerByRouteKey.get(routeKey) ?? createRouteHandler(route)
+    handlerByRouteKey.set(routeKey, routeHandler)
     return routeHandler
   }
-  requestHandler.handle = async (request: SdkRequest, options?: { readonly abortSignal?: unknown }) => {
-    const url = new URL(`${request.protocol}//${request.hostname}:${request.port ?? ''}`)
+  requestHandler.handle = async (sdkRequest: SdkRequest, options?: { readonly abortSignal?: unknown }) => {
+    const serverUrl = new URL(`${sdkRequest.protocol}//${sdkRequest.hostname}:${sdkRequest.port ?? ''}`)
     const signal = options?.abortSignal instanceof AbortSignal ? options.abortSignal : new AbortController().signal
-    const destination = urlToDestination(url)
+    const destination = urlToDestination(serverUrl)
     lastServers.set(requestHandler, destination)
     const { answer } = await sendOutbound(destination, proxyOptions, signal, async (route, abortSignal) => {
-      const { path, routeHeaders } = addressRequest(route, { ...request, host: url.host })
-      const routed = { ...request, path, headers: { ...request.headers, ...routeHeaders } }
+      const { path, routeHeaders } = addressRequest(route, { ...sdkRequest, host: serverUrl.host })
+      const routed = { ...sdkRequest, path, headers: { ...sdkRequest.headers, ...routeHeaders } }
       const { response }: { response: SdkResponse } = await (route ? handlerFor(route) : directHandler).handle(routed, {
         ...options,
         abortSignal,
       })
-      const { statusCode: status, headers: replyHeaders, body } = response
+      const { statusCode: httpStatus, headers: responseHeaders, body } = response
       return {
         response,
-        status,
-        headers: replyHeaders,
-        isFromServer: isS3Answer(replyHeaders),
+        status: httpStatus,
+        headers: responseHeaders,
+        isFromServer: isS3Answer(responseHeaders),
         discard: () => void body.destroy(),
       }
     })

@@ -5,7 +5,7 @@ import type { GetObjectCommandOutput } from '@aws-sdk/client-s3'
 import { ignoreMissing, OperationError } from '../base/errors.ts'
 import type { ByteRange } from './store.ts'
 
-type Open = (headers: { readonly Range?: string; readonly IfMatch?: string }) => Promise<GetObjectCommandOutput>
+type Open = (rangeHeaders: { readonly Range?: string; readonly IfMatch?: string }) => Promise<GetObjectCommandOutput>
 type ErrorWrapper = <T>(s3Request: () => Promise<T>) => Promise<T>
 
 /** The number of consecutive broken connections to tolerate without receiving a byte. */
@@ -22,10 +22,10 @@ export async function openResumableS3Body(
 ): Promise<AsyncIterable<Uint8Array>> {
   const startOffset = range?.from ?? 0
   if (range?.to !== undefined && range.to <= startOffset) return Readable.from([])
-  const first = await withStoreErrors(() =>
+  const response = await withStoreErrors(() =>
     ignoreMissing(getObject(range === undefined ? {} : { Range: rangeOf(startOffset, range.to) }), isRangePastEnd),
   )
-  return first === undefined ? Readable.from([]) : read(first, startOffset, range?.to, getObject, withStoreErrors)
+  return response === undefined ? Readable.from([]) : read(response, startOffset, range?.to, getObject, withStoreErrors)
 }
 
 function rangeOf(startOffset: number, endOffset: number | undefined): string {
@@ -51,15 +51,15 @@ async function* read(
   let bodyIterator = bodyOf(firstResponse)
   let position = from
   try {
-    for (let disconnectCount = 0; ; ) {
+    for (let dropsWithoutProgress = 0; ; ) {
       const { chunk, dropped } = await next(bodyIterator)
       if (chunk !== undefined) {
-        disconnectCount = 0
+        dropsWithoutProgress = 0
         position += chunk.byteLength
         yield chunk
       } else if (dropped === undefined && (end === undefined || position === end)) {
         return
-      } else if (++disconnectCount > maxDrops || end === undefined) {
+      } else if (++dropsWithoutProgress > maxDrops || end === undefined) {
         const cause = dropped ?? new OperationError(`the body ended after ${position - from} of ${ContentLength} bytes`)
         await withStoreErrors(() => Promise.reject(cause))
       } else {

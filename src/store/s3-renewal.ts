@@ -5,8 +5,8 @@ import { isObject } from '../base/same-json.ts'
 /** The answer to a HEAD request has no body, so its status is all that tells. */
 function mayHaveExpired(error: unknown, commandName: string): boolean {
   if (!isObject(error)) return false
-  const isBadRequest = isObject(error.$metadata) && error.$metadata.httpStatusCode === 400
-  return error.name === 'ExpiredToken' || (isBadRequest && commandName.startsWith('Head'))
+  const isHttpStatus400 = isObject(error.$metadata) && error.$metadata.httpStatusCode === 400
+  return error.name === 'ExpiredToken' || (isHttpStatus400 && commandName.startsWith('Head'))
 }
 
 /** Repeats such a request once. The client needs `ignoreCache`, or the SDK never opens ~/.aws a second time. */

@@ -47,14 +47,14 @@ export const defaultS3Timeouts: S3Timeouts = {
  * 500, 502, 503 and 504. Callers of requests that are not idempotent check afterwards what happened.
  */
 export function createS3RetryStrategy(timeouts: S3Timeouts): RetryStrategy {
-  const { attempts, firstPauseMs, firstPauseWhenBusyMs: firstPauseWhenBusy, maxPauseMs, maxRetryAfterMs } = timeouts
+  const { attempts, firstPauseMs, firstPauseWhenBusyMs: firstBusyPauseMs, maxPauseMs, maxRetryAfterMs } = timeouts
   return {
     acquireInitialRetryToken: async () => token(0),
-    async refreshRetryTokenForRetry(lastToken, { errorType, retryAfterHint }) {
-      const retryCount = lastToken.getRetryCount() + 1
+    async refreshRetryTokenForRetry(lastRetryToken, { errorType, retryAfterHint }) {
+      const retryCount = lastRetryToken.getRetryCount() + 1
       const isThrottled = errorType === 'THROTTLING'
       if (retryCount >= attempts || !(isThrottled || errorType === 'TRANSIENT')) throw new OperationError('not again')
-      const backoffMs = Math.min((isThrottled ? firstPauseWhenBusy : firstPauseMs) * 2 ** (retryCount - 1), maxPauseMs)
+      const backoffMs = Math.min((isThrottled ? firstBusyPauseMs : firstPauseMs) * 2 ** (retryCount - 1), maxPauseMs)
       const retryAfterMs = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), maxRetryAfterMs)
       await sleep(Math.max(backoffMs * (0.5 + Math.random() / 2), retryAfterMs))
       return token(retryCount)

@@ -28,7 +28,7 @@ const silences = new Map<string, Silence>()
  * Returns the longest time that a request can stall before it times out: Node detects a stalled write only at its
  * second idle check. An older request must have made progress.
  */
-const longestStallMs = (idleMs: number): number => 2.1 * idleMs
+const longestStallMs = (idleTimeoutMs: number): number => 2.1 * idleTimeoutMs
 
 /** True if the error is a timeout. The SDK also names a connection reset TimeoutError, so those are excluded. */
 const isTimeout = (error: unknown): boolean =>
@@ -73,7 +73,7 @@ export async function sendUnlessServerStoppedAnswering<T>(
     if (!isServerGivenUp()) {
       if (!provesSilence(silence, request.startedAt, timeouts)) throw error
       silence.givenUpAt = now
-      for (const otherRequest of silence.requests) otherRequest.shorten()
+      for (const otherPendingRequest of silence.requests) otherPendingRequest.shorten()
     }
     throw new StoreSilentError('repeated attempts timed out')
   } finally {
@@ -87,8 +87,8 @@ function provesSilence(
   requestStartMs: number,
   { idleTimeoutMs, maxSilenceMs }: Limits,
 ): boolean {
-  const now = performance.now()
+  const nowMs = performance.now()
   const isRetry = first !== undefined && requestStartMs >= first.timedOutAt
-  const isAnotherMoving = [...requests].some(request => now - request.startedAt > longestStallMs(idleTimeoutMs))
-  return isRetry && now - first.silentSince >= maxSilenceMs && !isAnotherMoving
+  const isOtherRequestMoving = [...requests].some(request => nowMs - request.startedAt > longestStallMs(idleTimeoutMs))
+  return isRetry && nowMs - first.silentSince >= maxSilenceMs && !isOtherRequestMoving
 }

@@ -26,20 +26,20 @@ export async function uploadS3Object(options: S3UploadOptions, body: AsyncIterab
   const { sdk, client, to, creation, limits } = options
   const sent: Buffer[] = [] // Reuse the buffers of sent parts: garbage awaiting collection would take several times as much memory.
   const parts = splitIntoChunks(body, limits.partBytes, () => sent.pop() ?? Buffer.allocUnsafeSlow(limits.partBytes))
-  const firstRead = await parts.next()
-  const firstPart = firstRead.done ? Buffer.alloc(0) : firstRead.value
-  if (firstPart.length < limits.partBytes) {
-    await client.send(new sdk.PutObjectCommand({ ...to, ...creation, Body: firstPart }))
+  const firstPartIterResult = await parts.next()
+  const firstPartBuffer = firstPartIterResult.done ? Buffer.alloc(0) : firstPartIterResult.value
+  if (firstPartBuffer.length < limits.partBytes) {
+    await client.send(new sdk.PutObjectCommand({ ...to, ...creation, Body: firstPartBuffer }))
     return
   }
 
-  const uploadToken = randomUUID()
-  const createParams = { ...to, ...creation, Metadata: { [tokenName]: uploadToken } }
-  const { UploadId } = await client.send(new sdk.CreateMultipartUploadCommand(createParams))
+  const uploadMarkerUuid = randomUUID()
+  const createMultipartParams = { ...to, ...creation, Metadata: { [tokenName]: uploadMarkerUuid } }
+  const { UploadId } = await client.send(new sdk.CreateMultipartUploadCommand(createMultipartParams))
   if (UploadId === undefined) throw new OperationError('the server began a multipart upload without an UploadId')
   try {
-    const completedParts = await sendParts(options, UploadId, firstPart, parts, sent)
-    await complete(options, UploadId, completedParts, uploadToken)
+    const completedParts = await sendParts(options, UploadId, firstPartBuffer, parts, sent)
+    await complete(options, UploadId, completedParts, uploadMarkerUuid)
   } catch (error) {
     await parts.return(undefined)
     await abortMultipartUpload(sdk, client, to, UploadId)
@@ -68,32 +68,32 @@ async function complete({ sdk, client, to }: S3UploadOptions, UploadId: string, 
 async function sendParts(
   { sdk, client, to, creation, limits }: S3UploadOptions,
   UploadId: string,
-  firstPart: Buffer,
-  laterParts: AsyncIterable<Buffer>,
-  freeBuffers: Buffer[],
+  firstPartBuffer: Buffer,
+  laterPartBuffers: AsyncIterable<Buffer>,
+  reusablePartBuffers: Buffer[],
 ): Promise<CompletedPart[]> {
   const completedParts: CompletedPart[] = []
-  const pendingUploads = new Set<Promise<void>>()
+  const pendingPartUploads = new Set<Promise<void>>()
   const partErrors: unknown[] = []
   const { ChecksumAlgorithm } = creation
   const sendPart = async (PartNumber: number, Body: Buffer) => {
     const partParams = { ...to, UploadId, PartNumber, Body, ...(ChecksumAlgorithm ? { ChecksumAlgorithm } : {}) }
     const { ETag, ChecksumCRC32 } = await client.send(new sdk.UploadPartCommand(partParams))
     completedParts.push({ PartNumber, ETag, ...(ChecksumCRC32 === undefined ? {} : { ChecksumCRC32 }) })
-    if (Body.length === limits.partBytes) freeBuffers.push(Body)
+    if (Body.length === limits.partBytes) reusablePartBuffers.push(Body)
   }
   const startPartUpload = async (partNumber: number, partBuffer: Buffer) => {
-    const partUpload = sendPart(partNumber, partBuffer)
+    const partUploadPromise = sendPart(partNumber, partBuffer)
       .catch(error => void partErrors.push(error))
-      .finally(() => pendingUploads.delete(partUpload))
-    pendingUploads.add(partUpload)
-    if (pendingUploads.size >= limits.partsAtOnce) await Promise.race(pendingUploads)
+      .finally(() => pendingPartUploads.delete(partUploadPromise))
+    pendingPartUploads.add(partUploadPromise)
+    if (pendingPartUploads.size >= limits.partsAtOnce) await Promise.race(pendingPartUploads)
   }
 
   try {
     let partNumber = 1
-    await startPartUpload(partNumber, firstPart)
-    for await (const partBuffer of laterParts) {
+    await startPartUpload(partNumber, firstPartBuffer)
+    for await (const partBuffer of laterPartBuffers) {
       if (partErrors.length > 0) break
       if (++partNumber > maxParts) {
         throw new OperationError(`longer than ${maxParts} parts of ${limits.partBytes} bytes; larger parts are needed`)
@@ -101,7 +101,7 @@ async function sendParts(
       await startPartUpload(partNumber, partBuffer)
     }
   } finally {
-    await Promise.all(pendingUploads)
+    await Promise.all(pendingPartUploads)
   }
   if (partErrors.length > 0) throw partErrors[0]
   return completedParts.sort((a, b) => (a.PartNumber ?? 0) - (b.PartNumber ?? 0))
@@ -117,8 +117,8 @@ export async function abortMultipartUpload(
   bucketAndKey: S3UploadOptions['to'],
   UploadId: string,
 ): Promise<boolean> {
-  for (const delayMs of [0, 200, 500, 1000, 2000, 4000]) {
-    await pause(delayMs)
+  for (const retryDelayMs of [0, 200, 500, 1000, 2000, 4000]) {
+    await pause(retryDelayMs)
     try {
       await client.send(new sdk.AbortMultipartUploadCommand({ ...bucketAndKey, UploadId }))
     } catch (error) {
@@ -137,7 +137,7 @@ async function isGone(
 ): Promise<boolean> {
   try {
     const { Uploads } = await client.send(new sdk.ListMultipartUploadsCommand({ Bucket, Prefix: Key }))
-    return !(Uploads ?? []).some(upload => upload.UploadId === UploadId)
+    return !(Uploads ?? []).some(listedUpload => listedUpload.UploadId === UploadId)
   } catch {
     return false // We can't confirm that the upload is gone.
   }
@@ -152,18 +152,18 @@ export async function getUploadLastWriteTime(
   initiatedAt: Date | undefined, // SeaweedFS does not report this time.
 ): Promise<Date | undefined> {
   let last = initiatedAt
-  let partMarker = 0
+  let lastListedPartNumber = 0
   try {
     for (;;) {
-      const PartNumberMarker = String(partMarker)
+      const PartNumberMarker = String(lastListedPartNumber)
       const { Parts = [], IsTruncated } = await client.send(
         new sdk.ListPartsCommand({ ...bucketAndKey, UploadId, PartNumberMarker }),
       )
       for (const { LastModified } of Parts) if (LastModified && (!last || LastModified > last)) last = LastModified
       // At the end, Ceph 16 still reports more, with marker 0. Only a higher marker counts.
-      const highestPartNumber = Math.max(partMarker, ...Parts.map(({ PartNumber = 0 }) => PartNumber))
-      if (!IsTruncated || highestPartNumber === partMarker) break
-      partMarker = highestPartNumber
+      const highestPartNumber = Math.max(lastListedPartNumber, ...Parts.map(({ PartNumber = 0 }) => PartNumber))
+      if (!IsTruncated || highestPartNumber === lastListedPartNumber) break
+      lastListedPartNumber = highestPartNumber
     }
     return last
   } catch (error) {

@@ -25,23 +25,23 @@ import { assertValidStoreKey, isArchiveStorageClass, isObjectArchivedError, type
  * @param getNow the clock from which Object Lock's retention is counted
  */
 export async function createS3Store(
-  options: S3Options,
+  s3Options: S3Options,
   getNow: () => Date,
   proxyOptions: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
 ): Promise<Store> {
   const sdk = await import('./s3-sdk.ts')
   const client = createS3Client(
     sdk,
-    { ...options, pathStyle: await usesPathStyle(options, proxyOptions) },
+    { ...s3Options, pathStyle: await usesPathStyle(s3Options, proxyOptions) },
     proxyOptions,
   )
-  const location = formatS3Location(options)
-  const Bucket = options.bucket
-  const keyPrefix = options.prefix === '' ? '' : `${options.prefix}/`
-  if (keyPrefix !== '') assertValidStoreKey(location, options.prefix)
-  const toBucketAndKey = (key: string) => {
-    assertValidStoreKey(location, keyPrefix + key)
-    return { Bucket, Key: keyPrefix + key }
+  const location = formatS3Location(s3Options)
+  const Bucket = s3Options.bucket
+  const storeKeyPrefix = s3Options.prefix === '' ? '' : `${s3Options.prefix}/`
+  if (storeKeyPrefix !== '') assertValidStoreKey(location, s3Options.prefix)
+  const toBucketAndKey = (objectKey: string) => {
+    assertValidStoreKey(location, storeKeyPrefix + objectKey)
+    return { Bucket, Key: storeKeyPrefix + objectKey }
   }
   const buildErrorContext = async (): Promise<S3ErrorContext> => {
     const accessKeyId = await client.config.credentials().then(
@@ -50,11 +50,11 @@ export async function createS3Store(
     )
     return {
       where: location,
-      configKey: options.configKey,
+      configKey: s3Options.configKey,
       bucket: Bucket,
-      endpoint: options.endpoint,
-      awsProfile: options.profile,
-      storageClass: options.storageClass,
+      endpoint: s3Options.endpoint,
+      awsProfile: s3Options.profile,
+      storageClass: s3Options.storageClass,
       accessKeyId,
       proxy: findLastProxy(client, proxyOptions),
     }
@@ -66,46 +66,46 @@ export async function createS3Store(
       throw s3Error(await buildErrorContext(), failureMessage, error)
     }
   }
-  const wrapListing = async function* <T>(failureMessage: string, listing: AsyncIterable<T>): AsyncGenerator<T> {
+  const wrapListing = async function* <T>(failureMessage: string, listedItems: AsyncIterable<T>): AsyncGenerator<T> {
     try {
-      yield* listing
+      yield* listedItems
     } catch (error) {
       throw s3Error(await buildErrorContext(), failureMessage, error)
     }
   }
 
-  const objectHasBytes = async (key: string, expectedBytes: Uint8Array) => {
-    const maxBytes = expectedBytes.byteLength + 1
-    const storedBytes = await readStreamToBuffer(await store.get(key, { from: 0, to: maxBytes }), maxBytes)
-    return storedBytes.equals(expectedBytes)
+  const objectHasBytes = async (objectKey: string, expectedContent: Uint8Array) => {
+    const maxBytes = expectedContent.byteLength + 1
+    const storedContent = await readStreamToBuffer(await store.get(objectKey, { from: 0, to: maxBytes }), maxBytes)
+    return storedContent.equals(expectedContent)
   }
 
   const store: Store = {
     where: location,
     requireCredentials: () => withStoreErrors("can't log in", async () => void (await client.config.credentials())),
-    async put(key, body) {
+    async put(key, objectStream) {
       const target = toBucketAndKey(key)
-      let bodyFailure: { readonly bodyError: unknown } | undefined
+      let sourceStreamFailure: { readonly bodyError: unknown } | undefined
       const { stream, getSizeAndDigest } = createMeasuredStream(
         (async function* () {
           try {
-            yield* body
+            yield* objectStream
           } catch (bodyError) {
-            bodyFailure = { bodyError }
+            sourceStreamFailure = { bodyError }
             throw bodyError
           }
         })(),
       )
-      const createParams = buildS3CreateParams(options, getNow())
+      const createParams = buildS3CreateParams(s3Options, getNow())
       try {
         await uploadS3Object(
-          { sdk, client, to: target, creation: createParams, limits: options.limits ?? defaultS3UploadLimits },
+          { sdk, client, to: target, creation: createParams, limits: s3Options.limits ?? defaultS3UploadLimits },
           stream,
         )
         const { ContentLength, ObjectLockMode } = await client.send(new sdk.HeadObjectCommand(target))
         if (ContentLength !== getSizeAndDigest().bytes) {
-          const mismatchText = `the server holds ${ContentLength} bytes of the ${getSizeAndDigest().bytes} sent`
-          throw new StoreError('damaged', location, `can't write ${key}: ${mismatchText}`)
+          const sizeMismatchText = `the server holds ${ContentLength} bytes of the ${getSizeAndDigest().bytes} sent`
+          throw new StoreError('damaged', location, `can't write ${key}: ${sizeMismatchText}`)
         }
         const { ObjectLockMode: Mode, ObjectLockRetainUntilDate: RetainUntilDate } = createParams
         // Ceph 16 ignores Object Lock on multipart uploads.
@@ -114,46 +114,46 @@ export async function createS3Store(
         }
         return getSizeAndDigest()
       } catch (error) {
-        if (bodyFailure !== undefined) throw bodyFailure.bodyError
+        if (sourceStreamFailure !== undefined) throw sourceStreamFailure.bodyError
         throw s3Error(await buildErrorContext(), `can't write ${key}`, error)
       }
     },
-    async get(key, range) {
-      const objectLocation = toBucketAndKey(key)
-      const getObject = (headers: { readonly Range?: string; readonly IfMatch?: string }) =>
-        client.send(new sdk.GetObjectCommand({ ...objectLocation, ...headers }))
-      return await openResumableS3Body(range, getObject, request => withStoreErrors(`can't read ${key}`, request))
+    async get(objectKey, range) {
+      const bucketAndKey = toBucketAndKey(objectKey)
+      const getObject = (rangeHeaders: { readonly Range?: string; readonly IfMatch?: string }) =>
+        client.send(new sdk.GetObjectCommand({ ...bucketAndKey, ...rangeHeaders }))
+      return await openResumableS3Body(range, getObject, request => withStoreErrors(`can't read ${objectKey}`, request))
     },
-    async *list(prefix) {
-      const s3Objects = listS3Objects(sdk, client, { Bucket, Prefix: keyPrefix + prefix })
+    async *list(listPrefix) {
+      const s3Objects = listS3Objects(sdk, client, { Bucket, Prefix: storeKeyPrefix + listPrefix })
       for await (const { Key, Size, LastModified, StorageClass } of wrapListing("can't list", s3Objects)) {
         if (Key === undefined || Size === undefined || LastModified === undefined || Key.endsWith('/')) continue
-        const listedObject = { key: Key.slice(keyPrefix.length), bytes: Size, modifiedAt: LastModified }
+        const listedObject = { key: Key.slice(storeKeyPrefix.length), bytes: Size, modifiedAt: LastModified }
         yield isArchiveStorageClass(StorageClass) ? { ...listedObject, isInArchive: true } : listedObject
       }
     },
-    async delete(keys) {
-      for (let batchStart = 0; batchStart < keys.length; batchStart += 1000) {
-        const keyBatch = keys.slice(batchStart, batchStart + 1000).map(key => toBucketAndKey(key).Key)
-        await withStoreErrors("can't remove", () => deleteS3Objects(sdk, client, options, keyBatch))
+    async delete(objectKeys) {
+      for (let batchStartIndex = 0; batchStartIndex < objectKeys.length; batchStartIndex += 1000) {
+        const keyBatch = objectKeys.slice(batchStartIndex, batchStartIndex + 1000).map(key => toBucketAndKey(key).Key)
+        await withStoreErrors("can't remove", () => deleteS3Objects(sdk, client, s3Options, keyBatch))
       }
     },
-    async createExclusive(key, content) {
+    async createExclusive(key, objectBytes) {
       const bucketAndKey = toBucketAndKey(key)
-      const createParams = buildS3CreateParams(options, getNow())
+      const createParams = buildS3CreateParams(s3Options, getNow())
       const objectExists = async () => {
         for await (const listedObject of store.list(key)) return listedObject.key === key
         return false
       }
-      const isOurs = () => objectHasBytes(key, content)
-      const createOptions = { bucketAndKey, createParams, content, isThere: objectExists, isOurs }
+      const isOurs = () => objectHasBytes(key, objectBytes)
+      const createOptions = { bucketAndKey, createParams, content: objectBytes, isThere: objectExists, isOurs }
       return await withStoreErrors(`can't create ${key}`, () => createS3ObjectExclusively(sdk, client, createOptions))
     },
     async keptUntil(key) {
-      const lockStatus = await withStoreErrors(`can't look at ${key}`, () =>
-        getS3ObjectLock(sdk, client, options, toBucketAndKey(key).Key),
+      const objectLockStatus = await withStoreErrors(`can't look at ${key}`, () =>
+        getS3ObjectLock(sdk, client, s3Options, toBucketAndKey(key).Key),
       )
-      return lockStatus instanceof Date && lockStatus <= getNow() ? undefined : lockStatus
+      return objectLockStatus instanceof Date && objectLockStatus <= getNow() ? undefined : objectLockStatus
     },
     async staysAfterRemoval() {
       try {
@@ -161,38 +161,38 @@ export async function createS3Store(
         if (Status === undefined) return undefined
         // New objects get the null version, which a delete destroys (S3 User Guide, "versioning-suspended buckets").
         if (Status !== 'Enabled') {
-          const message = `versioning of bucket ${Bucket} is suspended: what is deleted is gone, but versions from before cost money until a lifecycle rule removes them`
-          return { keepsAllVersions: false, isSuspended: true, message }
+          const suspendedMessage = `versioning of bucket ${Bucket} is suspended: what is deleted is gone, but versions from before cost money until a lifecycle rule removes them`
+          return { keepsAllVersions: false, isSuspended: true, message: suspendedMessage }
         }
-        const message = `bucket ${Bucket} keeps old versions: deleted backups cost money until a lifecycle rule of the bucket removes those versions`
-        return { keepsAllVersions: true, message }
+        const keepsVersionsMessage = `bucket ${Bucket} keeps old versions: deleted backups cost money until a lifecycle rule of the bucket removes those versions`
+        return { keepsAllVersions: true, message: keepsVersionsMessage }
       } catch (error) {
         if (!isS3AccessDenied(error) && !isS3NotImplemented(error))
           throw s3Error(await buildErrorContext(), "can't ask whether the bucket keeps versions", error)
-        const message = `bucket ${Bucket} does not say whether it keeps old versions; if it does, deleted backups cost money until a lifecycle rule removes them`
-        return { keepsAllVersions: false, message }
+        const unknownVersioningText = `bucket ${Bucket} does not say whether it keeps old versions; if it does, deleted backups cost money until a lifecycle rule removes them`
+        return { keepsAllVersions: false, message: unknownVersioningText }
       }
     },
     async *unfinished(prefix) {
-      const uploads = listMultipartUploads(sdk, client, { Bucket, Prefix: keyPrefix + prefix })
-      for await (const { Key, UploadId, Initiated } of wrapListing("can't list unfinished uploads", uploads)) {
+      const multipartUploads = listMultipartUploads(sdk, client, { Bucket, Prefix: storeKeyPrefix + prefix })
+      for await (const { Key, UploadId, Initiated } of wrapListing("can't list unfinished uploads", multipartUploads)) {
         if (Key === undefined || UploadId === undefined) continue
-        const key = Key.slice(keyPrefix.length)
-        const discard = async () => {
+        const key = Key.slice(storeKeyPrefix.length)
+        const discardUpload = async () => {
           const isAborted = await abortMultipartUpload(sdk, client, { Bucket, Key }, UploadId)
           if (!isAborted) throw new StoreError('other', location, `the unfinished upload of ${key} can't be removed`)
         }
-        const lastWriteAt = await withStoreErrors("can't look at an unfinished upload", () =>
+        const uploadLastWriteAt = await withStoreErrors("can't look at an unfinished upload", () =>
           getUploadLastWriteTime(sdk, client, { Bucket, Key }, UploadId, Initiated),
         )
-        if (lastWriteAt !== undefined) yield { key, since: lastWriteAt, discard }
+        if (uploadLastWriteAt !== undefined) yield { key, since: uploadLastWriteAt, discard: discardUpload }
       }
     },
     async check() {
       const probeKey = `dcosctl-check-${randomBytes(6).toString('hex')}`
       // Write the probe like a real object, since policies may demand encryption (logstash-output-s3#146), but without
       // a lock.
-      const createParams = buildS3CreateParams({ ...options, objectLock: undefined }, getNow())
+      const createParams = buildS3CreateParams({ ...s3Options, objectLock: undefined }, getNow())
       const probeParams = { ...toBucketAndKey(probeKey), ...createParams, Body: randomBytes(32) }
       await withStoreErrors("can't write", () => client.send(new sdk.PutObjectCommand(probeParams)))
       try {

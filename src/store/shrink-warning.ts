@@ -11,11 +11,11 @@ import { type BackupShrinkage, backupShrinkCheckIdAndDefault, findBackupShrinkag
  */
 export async function findShrinkageSinceEarlierBackups(
   catalog: BackupCatalog,
-  backup: AssessedBackup,
+  newBackup: AssessedBackup,
   checkLimits: Readonly<Record<string, number>>,
 ): Promise<readonly BackupShrinkage[]> {
-  const olderManifests = (await findEarlierBackupsForShrinkCheck(catalog, backup)).map(({ manifest }) => manifest)
-  return findBackupShrinkage(backup.manifest, olderManifests, checkLimits[backupShrinkCheckIdAndDefault.id])
+  const olderManifests = (await findEarlierBackupsForShrinkCheck(catalog, newBackup)).map(({ manifest }) => manifest)
+  return findBackupShrinkage(newBackup.manifest, olderManifests, checkLimits[backupShrinkCheckIdAndDefault.id])
 }
 
 export const formatShrinkWarning = (backupName: string, { earlierBackup, says }: BackupShrinkage): Suggestion =>

@@ -9,12 +9,12 @@ export type BackupCountKind = 'znodes' | 'apps'
 /** Returns the numbers of znodes and apps in a backup, as far as its manifest records them. */
 export const getBackupZnodeAndAppCounts = (
   { objects }: Manifest,
-  useSnapshotCount = false,
+  useSnapshotZnodeCount = false,
 ): ReadonlyMap<BackupCountKind, number> =>
   new Map(
     objects.flatMap(({ content }): readonly (readonly [BackupCountKind, number])[] => {
       if (content.kind === 'zookeeper-files')
-        return [['znodes', (useSnapshotCount ? undefined : content.znodes) ?? content.znodesInSnapshot]]
+        return [['znodes', (useSnapshotZnodeCount ? undefined : content.znodes) ?? content.znodesInSnapshot]]
       if (content.kind === 'zookeeper-znodes') return [['znodes', content.znodes]]
       return content.kind === 'marathon-groups' && content.apps !== undefined ? [['apps', content.apps]] : []
     }),
@@ -23,8 +23,8 @@ export const getBackupZnodeAndAppCounts = (
 export const getBackupZnodeCount = (manifest: Manifest): number | undefined =>
   getBackupZnodeAndAppCounts(manifest).get('znodes')
 
-export const exceedsShrinkLimit = (now: number, had: number, limit = backupShrinkCheckIdAndDefault.usual): boolean =>
-  (had - now) * 100 > had * limit
+export const exceedsShrinkLimit = (now: number, had: number, limitPct = backupShrinkCheckIdAndDefault.usual): boolean =>
+  (had - now) * 100 > had * limitPct
 
 export interface BackupShrinkage {
   readonly figure: BackupCountKind
@@ -40,18 +40,18 @@ export interface BackupShrinkage {
  * @param olderManifests the earlier backups, newest first
  */
 export function findBackupShrinkage(
-  manifest: Manifest,
+  newManifest: Manifest,
   olderManifests: readonly Manifest[],
-  limitPercent = backupShrinkCheckIdAndDefault.usual,
+  maxShrinkPercent = backupShrinkCheckIdAndDefault.usual,
 ): readonly BackupShrinkage[] {
   // Without a quorum no server counts the znodes, so only the snapshots can be compared.
-  const useSnapshotCount = manifest.objects.some(
+  const useSnapshotZnodeCount = newManifest.objects.some(
     ({ content }) => content.kind === 'zookeeper-files' && content.atRest === true && content.znodes === undefined,
   )
-  return [...getBackupZnodeAndAppCounts(manifest)].flatMap(([figure, newCount]) => {
+  return [...getBackupZnodeAndAppCounts(newManifest)].flatMap(([figure, newCount]) => {
     const baseline = olderManifests.find(olderManifest => getBackupZnodeAndAppCounts(olderManifest).has(figure))
-    const oldCount = (baseline && getBackupZnodeAndAppCounts(baseline, useSnapshotCount).get(figure)) ?? 0
-    if (!baseline || !exceedsShrinkLimit(newCount, oldCount, limitPercent)) return []
+    const oldCount = (baseline && getBackupZnodeAndAppCounts(baseline, useSnapshotZnodeCount).get(figure)) ?? 0
+    if (!baseline || !exceedsShrinkLimit(newCount, oldCount, maxShrinkPercent)) return []
     return { figure, earlierBackup: baseline.backup, says: `${newCount} ${figure}, ${oldCount} in ${baseline.backup}` }
   })
 }

@@ -35,8 +35,8 @@ export function parseSigner(line: string): TrustedSigner {
   return { name: signerName || comment || sshKeyFingerprint(publicKey), publicKey }
 }
 
-export const createBackupSignature = (bytesToSign: Uint8Array, signingKey: PrivateSshKey): string =>
-  createSshSignature(bytesToSign, namespace, signingKey)
+export const createBackupSignature = (bytesToSign: Uint8Array, privateSigningKey: PrivateSshKey): string =>
+  createSshSignature(bytesToSign, namespace, privateSigningKey)
 
 /** Checks a signature against the trusted keys. @param signatureText the signature, if there is one */
 export function checkSignature(
@@ -51,10 +51,10 @@ export function checkSignature(
   } catch (error) {
     return { by: 'bad-signature', why: error instanceof Error ? error.message : String(error) }
   }
-  const signer = trustedSigners.find(trustedSigner => trustedSigner.publicKey.equals(publicKey))
-  if (!signer)
+  const matchingSigner = trustedSigners.find(trustedSigner => trustedSigner.publicKey.equals(publicKey))
+  if (!matchingSigner)
     return { by: 'unknown-signer', fingerprint: sshKeyFingerprint(publicKey), key: formatSshPublicKey(publicKey) }
-  return { by: 'trusted', name: signer.name, fingerprint: sshKeyFingerprint(publicKey) }
+  return { by: 'trusted', name: matchingSigner.name, fingerprint: sshKeyFingerprint(publicKey) }
 }
 
 export const maxSignatureBytes = 8 * 1024
@@ -69,9 +69,9 @@ export async function checkBackupSignature(
   manifest: Manifest,
   trustedSigners: readonly TrustedSigner[],
 ): Promise<SignatureStatus> {
-  const signatureKey = `${clusterName}/${manifest.backup}/${signatureFileName}`
+  const signatureObjectKey = `${clusterName}/${manifest.backup}/${signatureFileName}`
   try {
-    const text = (await readStreamToBuffer(await store.get(signatureKey), maxSignatureBytes)).toString('latin1')
+    const text = (await readStreamToBuffer(await store.get(signatureObjectKey), maxSignatureBytes)).toString('latin1')
     return checkSignature(serializeManifest(manifest), text, trustedSigners)
   } catch (error) {
     if (isObjectNotFoundError(error)) return { by: 'nobody' }
@@ -81,15 +81,15 @@ export async function checkBackupSignature(
 }
 
 /** Describes the signature as a phrase to embed in a sentence. */
-export function formatSignatureStatus(status: SignatureStatus): string {
-  switch (status.by) {
+export function formatSignatureStatus(signatureStatus: SignatureStatus): string {
+  switch (signatureStatus.by) {
     case 'trusted':
-      return `signed by ${status.name}, ${status.fingerprint}`
+      return `signed by ${signatureStatus.name}, ${signatureStatus.fingerprint}`
     case 'unknown-signer':
-      return `signed by a key that is not trusted here, ${status.fingerprint}`
+      return `signed by a key that is not trusted here, ${signatureStatus.fingerprint}`
     case 'nobody':
       return 'not signed'
     case 'bad-signature':
-      return `badly signed: ${status.why}`
+      return `badly signed: ${signatureStatus.why}`
   }
 }

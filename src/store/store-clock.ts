@@ -8,10 +8,10 @@ import { type Store, StoreError } from './store.ts'
  * time.
  */
 export async function readStoreClock(store: Store): Promise<Date | undefined> {
-  const probeKey = `dcosctl-check-${randomBytes(6).toString('hex')}`
+  const probeStoreKey = `dcosctl-check-${randomBytes(6).toString('hex')}`
   try {
-    await store.put(probeKey, bytesToStream(Buffer.from('clock\n')))
-    const [probeObject] = await Array.fromAsync(store.list(probeKey)).finally(() => store.delete([probeKey]))
+    await store.put(probeStoreKey, bytesToStream(Buffer.from('clock\n')))
+    const [probeObject] = await Array.fromAsync(store.list(probeStoreKey)).finally(() => store.delete([probeStoreKey]))
     return probeObject?.modifiedAt
   } catch (error) {
     if (error instanceof StoreError) return undefined

@@ -62,27 +62,27 @@ export interface Store {
    * Writes an object, and replaces `key` only once the last byte is safely stored. Uses bounded memory. After a network
    * error the object may exist anyway, and is then complete.
    */
-  put(key: string, body: AsyncIterable<Uint8Array>): Promise<SizeAndDigest>
+  put(objectKey: string, objectStream: AsyncIterable<Uint8Array>): Promise<SizeAndDigest>
   /** A missing object throws `not-found` here; a truncated body throws while it is read. */
-  get(key: string, range?: ByteRange): Promise<AsyncIterable<Uint8Array>>
+  get(objectKey: string, byteRange?: ByteRange): Promise<AsyncIterable<Uint8Array>>
   /** All keys that begin with `prefix`, in the order of their UTF-8 bytes; SeaweedFS sorts folder by folder. */
-  list(prefix: string): AsyncIterable<ListedObject>
+  list(keyPrefix: string): AsyncIterable<ListedObject>
   /** Deletes the keys, in any order. A missing key is not an error. */
-  delete(keys: readonly string[]): Promise<void>
+  delete(objectKeys: readonly string[]): Promise<void>
   /**
    * Creates an object unless it exists. Among racing writers exactly one gets `created`, unless `check` reports
    * otherwise.
    */
-  createExclusive(key: string, bytes: Uint8Array): Promise<'created' | 'exists'>
+  createExclusive(objectKey: string, objectContent: Uint8Array): Promise<'created' | 'exists'>
   /** Returns until when the store protects the object from deletion (Object Lock). */
-  keptUntil(key: string): Promise<ObjectLockStatus>
+  keptUntil(objectKey: string): Promise<ObjectLockStatus>
   /** Describes what remains of deleted objects, such as old versions. Undefined if nothing does. */
   staysAfterRemoval(): Promise<OldVersions | undefined>
   /**
    * Lists the partial uploads under `prefix`, if the store supports that. Active uploads look like abandoned ones, so
    * use `since` to decide.
    */
-  unfinished(prefix: string): AsyncIterable<Unfinished>
+  unfinished(keyPrefix: string): AsyncIterable<Unfinished>
   /**
    * Writes, reads and removes a small object. Throws if the store can't hold backups.
    * Returns a sentence for each guarantee of this interface that the store lacks.
@@ -112,14 +112,14 @@ export class StoreError extends OperationError {
 
   constructor(
     errorKind: StoreErrorKind,
-    location: string,
+    storeLocation: string,
     message: string,
-    options: { remedy?: Suggestion; cause?: unknown } = {},
+    remedyAndCause: { remedy?: Suggestion; cause?: unknown } = {},
   ) {
-    super(`${location}: ${message}`, { cause: options.cause })
+    super(`${storeLocation}: ${message}`, { cause: remedyAndCause.cause })
     this.name = 'StoreError'
     this.kind = errorKind
-    this.remedy = options.remedy
+    this.remedy = remedyAndCause.remedy
   }
 
   get logText(): string {
@@ -141,16 +141,16 @@ export const unfinishedFilePrefix = '.dcosctl-part-'
  * Refuses keys that not every store can hold. S3 takes 1024 bytes, prefix included.
  * @throws StoreError `bad-key`
  */
-export function assertValidStoreKey(storeLocation: string, key: string): void {
-  const keyProblem = findKeyProblem(key)
+export function assertValidStoreKey(storeLocation: string, objectKey: string): void {
+  const keyProblem = findKeyProblem(objectKey)
   if (keyProblem !== undefined)
-    throw new StoreError('bad-key', storeLocation, `can't keep anything at ${JSON.stringify(key)}: ${keyProblem}`)
+    throw new StoreError('bad-key', storeLocation, `can't keep anything at ${JSON.stringify(objectKey)}: ${keyProblem}`)
 }
 
-function findKeyProblem(key: string): string | undefined {
-  if (Buffer.byteLength(key) > 900) return 'longer than 900 bytes'
-  if (!key.isWellFormed()) return 'not well-formed Unicode'
-  for (const keySegment of key.split('/')) {
+function findKeyProblem(objectKey: string): string | undefined {
+  if (Buffer.byteLength(objectKey) > 900) return 'longer than 900 bytes'
+  if (!objectKey.isWellFormed()) return 'not well-formed Unicode'
+  for (const keySegment of objectKey.split('/')) {
     if (keySegment === '') return 'a part of it is empty'
     if (keySegment === '.' || keySegment === '..') return `"${keySegment}" leads elsewhere`
     if (Buffer.byteLength(keySegment) > 200) return 'a part is longer than 200 bytes'

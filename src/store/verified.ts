@@ -47,9 +47,9 @@ export async function writeVerificationRecord(
 ): Promise<void> {
   if (!isBackupId(verification.backup)) throw new Error(`${verification.backup} is not the id of a backup`)
   const record = recordSchema.parse(verification)
-  const signedRecord =
+  const recordToStore =
     signingKey === 'nobody' ? record : { ...record, signature: createBackupSignature(bytesOf(record), signingKey) }
-  await store.put(getVerificationRecordKey(clusterName, verification.backup), bytesToStream(bytesOf(signedRecord)))
+  await store.put(getVerificationRecordKey(clusterName, verification.backup), bytesToStream(bytesOf(recordToStore)))
 }
 
 const bytesOf = (record: object): Buffer => Buffer.from(`${JSON.stringify(record, undefined, 2)}\n`)
@@ -62,7 +62,7 @@ export async function readVerificationRecord(
   store: Store,
   cluster: ClusterNameAndId,
   backupName: string,
-  signers: readonly TrustedSigner[],
+  trustedSigners: readonly TrustedSigner[],
 ): Promise<VerificationRecordWithSignature | undefined> {
   try {
     const recordBytes = await readStreamToBuffer(
@@ -72,7 +72,7 @@ export async function readVerificationRecord(
     const parsed = signedRecordSchema.safeParse(JSON.parse(recordBytes.toString('utf8')))
     if (!parsed.success || parsed.data.backup !== backupName || parsed.data.clusterId !== cluster.id) return undefined
     const { signature: signatureText, ...record } = parsed.data
-    return { ...record, signed: checkSignature(bytesOf(record), signatureText, signers) }
+    return { ...record, signed: checkSignature(bytesOf(record), signatureText, trustedSigners) }
   } catch (error) {
     if (
       isObjectNotFoundError(error) ||

@@ -40,7 +40,7 @@ export interface IntegrityCheckResult {
 }
 
 /** Decodes an object, and throws if that fails. It need not read to the end. */
-export type ObjectDecoder = (backupObject: BackupObject, plaintext: AsyncIterable<Uint8Array>) => Promise<void>
+export type ObjectDecoder = (backupObject: BackupObject, plaintextStream: AsyncIterable<Uint8Array>) => Promise<void>
 
 interface Decoding {
   readonly decode: ObjectDecoder
@@ -52,7 +52,7 @@ export interface VerifyOptions {
   /** `stored`: compare the bytes with the manifest. Otherwise also decompress and decode them. */
   readonly level: 'stored' | Decoding
   /** Called after each object. */
-  readonly onProgress?: (update: { readonly object: string; readonly bytes: number; readonly total: number }) => void
+  readonly onProgress?: (progress: { readonly object: string; readonly bytes: number; readonly total: number }) => void
 }
 
 const maxConcurrentReads = 4
@@ -68,36 +68,36 @@ export async function verifyBackupAgainstManifest(
   { level, onProgress }: VerifyOptions,
 ): Promise<IntegrityCheckResult> {
   const backupFolder = `${clusterName}/${backupName}/`
-  const manifestResult = await readManifest(store, clusterName, backupName)
-  if (!('manifest' in manifestResult)) {
-    const manifestFault = manifestResult.missing ? 'missing' : 'flipped'
+  const manifestReadResult = await readManifest(store, clusterName, backupName)
+  if (!('manifest' in manifestReadResult)) {
+    const manifestFault = manifestReadResult.missing ? 'missing' : 'flipped'
     const manifestFinding: DamagedObject = {
       object: manifestFileName,
       fault: manifestFault,
-      saw: manifestResult.problem,
+      saw: manifestReadResult.problem,
       wanted: 'a manifest with its own digest',
     }
     return { backup: backupName, findings: [manifestFinding], objects: 0, bytes: 0 }
   }
 
-  const { manifest } = manifestResult
+  const { manifest } = manifestReadResult
   const damagedObjects: DamagedObject[] = await checkUnlisted(store, backupFolder, manifest)
-  const totalBytes = manifest.objects.reduce((sum, { bytes }) => sum + bytes, 0)
-  let doneBytes = 0
-  const objectQueue = manifest.objects.values()
-  let hasFailed = false
+  const totalBytes = manifest.objects.reduce((bytesSoFar, { bytes }) => bytesSoFar + bytes, 0)
+  let verifiedByteCount = 0
+  const uncheckedObjects = manifest.objects.values()
+  let hasAnyReaderFailed = false
   const reader = async () => {
-    for (const backupObject of objectQueue) {
-      if (hasFailed) return
-      const decode = level === 'stored' ? undefined : (storedBytes: Bytes) => decoded(storedBytes, backupObject, level)
+    for (const backupObject of uncheckedObjects) {
+      if (hasAnyReaderFailed) return
+      const decode = level === 'stored' ? undefined : (rawStream: Bytes) => decoded(rawStream, backupObject, level)
       const damagedObject = await checkObject(store, backupFolder, backupObject, decode)
       if (damagedObject !== undefined) damagedObjects.push(damagedObject)
-      doneBytes += backupObject.bytes
-      onProgress?.({ object: backupObject.name, bytes: doneBytes, total: totalBytes })
+      verifiedByteCount += backupObject.bytes
+      onProgress?.({ object: backupObject.name, bytes: verifiedByteCount, total: totalBytes })
     }
   }
   const stopOthers = (error: unknown) => {
-    hasFailed = true
+    hasAnyReaderFailed = true
     throw error
   }
   const results = await Promise.allSettled(Array.from({ length: maxConcurrentReads }, () => reader().catch(stopOthers)))
@@ -114,12 +114,12 @@ export async function findDamagedObjects(
   objects: readonly BackupObject[],
 ): Promise<readonly DamagedObject[]> {
   const backupFolder = `${clusterName}/${backup}/`
-  const damaged = await mapParallel(objects, maxConcurrentReads, object => checkObject(store, backupFolder, object))
-  return damaged.flatMap(damagedObject => damagedObject ?? [])
+  const findings = await mapParallel(objects, maxConcurrentReads, object => checkObject(store, backupFolder, object))
+  return findings.flatMap(damagedObject => damagedObject ?? [])
 }
 
 /** Checks what the manifest does not list: SHA256SUMS, and objects that don't belong here. */
-async function checkUnlisted(store: Store, folder: string, manifest: Manifest): Promise<DamagedObject[]> {
+async function checkUnlisted(store: Store, backupFolder: string, manifest: Manifest): Promise<DamagedObject[]> {
   const surplus: DamagedObject[] = []
   const named = new Set([
     manifestFileName,
@@ -127,14 +127,14 @@ async function checkUnlisted(store: Store, folder: string, manifest: Manifest): 
     checksumsFileName,
     ...manifest.objects.map(({ name }) => name),
   ])
-  for (const { key, bytes } of await Array.fromAsync(store.list(folder))) {
-    const object = key.slice(folder.length)
+  for (const { key, bytes } of await Array.fromAsync(store.list(backupFolder))) {
+    const object = key.slice(backupFolder.length)
     if (!named.has(object)) surplus.push({ object, fault: 'surplus', saw: `${bytes} bytes`, wanted: 'nothing there' })
   }
   const checksumsText = formatChecksumsFile(manifest.objects)
   const checksumsObject = { name: checksumsFileName, bytes: Buffer.byteLength(checksumsText), sha256: manifest.sums }
-  const checksumsFinding = await checkObject(store, folder, checksumsObject)
-  return checksumsFinding === undefined ? surplus : [...surplus, checksumsFinding]
+  const checksumsFileDamage = await checkObject(store, backupFolder, checksumsObject)
+  return checksumsFileDamage === undefined ? surplus : [...surplus, checksumsFileDamage]
 }
 
 type Bytes = AsyncIterable<Uint8Array>
@@ -142,33 +142,33 @@ type Bytes = AsyncIterable<Uint8Array>
 /** Checks one object's size and digest. `findDecodeProblem` returns the reason if the object can't be decoded. */
 async function checkObject(
   store: Store,
-  folder: string,
+  backupFolder: string,
   { name, bytes, sha256 }: Pick<BackupObject, 'name' | 'bytes' | 'sha256'>,
-  findDecodeProblem?: (storedBytes: Bytes) => Promise<string | WrongIdentityError | undefined>,
+  findDecodeProblem?: (storedStream: Bytes) => Promise<string | WrongIdentityError | undefined>,
 ): Promise<DamagedObject | undefined> {
-  let body: Bytes
+  let storedObjectStream: Bytes
   try {
-    body = await store.get(folder + name)
+    storedObjectStream = await store.get(backupFolder + name)
   } catch (error) {
     if (!isObjectNotFoundError(error)) throw error
     return { object: name, fault: 'missing', saw: 'nothing there', wanted: `${bytes} bytes` }
   }
-  const { stream, getSizeAndDigest } = createMeasuredStream(body)
+  const { stream, getSizeAndDigest } = createMeasuredStream(storedObjectStream)
   const keptOpenStream = keptOpen(stream)
   const decodeProblem = await findDecodeProblem?.(keptOpenStream)
   for await (const _ of keptOpenStream); // Read whatever decoding left, because the digest covers it too.
-  const measured = getSizeAndDigest()
-  if (measured.bytes < bytes) return sized('truncated')
-  if (measured.bytes > bytes) return sized('flipped')
-  if (measured.sha256 !== sha256) {
-    return { object: name, fault: 'flipped', saw: `SHA-256 ${measured.sha256}`, wanted: `SHA-256 ${sha256}` }
+  const actualSizeAndDigest = getSizeAndDigest()
+  if (actualSizeAndDigest.bytes < bytes) return sized('truncated')
+  if (actualSizeAndDigest.bytes > bytes) return sized('flipped')
+  if (actualSizeAndDigest.sha256 !== sha256) {
+    return { object: name, fault: 'flipped', saw: `SHA-256 ${actualSizeAndDigest.sha256}`, wanted: `SHA-256 ${sha256}` }
   }
   if (decodeProblem === undefined) return undefined
   if (decodeProblem instanceof WrongIdentityError) throw decodeProblem
   return { object: name, fault: 'not decodable', saw: decodeProblem, wanted: 'content that can be read' }
 
   function sized(fault: Fault): DamagedObject {
-    return { object: name, fault, saw: `${measured.bytes} bytes`, wanted: `${bytes} bytes` }
+    return { object: name, fault, saw: `${actualSizeAndDigest.bytes} bytes`, wanted: `${bytes} bytes` }
   }
 }
 
@@ -181,23 +181,23 @@ async function decoded(
   object: BackupObject,
   { decode, decrypt }: Decoding,
 ): Promise<string | WrongIdentityError | undefined> {
-  const encrypted = object.name.endsWith('.age')
-  if (encrypted && decrypt === undefined) return 'it is encrypted, and no identity was given'
+  const isAgeFile = object.name.endsWith('.age')
+  if (isAgeFile && decrypt === undefined) return 'it is encrypted, and no identity was given'
   const { stream, getSizeAndDigest } = createMeasuredStream(
-    limitStreamSize(decompressStream(encrypted && decrypt !== undefined ? decrypt(stored) : stored), object.plainBytes),
+    limitStreamSize(decompressStream(isAgeFile && decrypt !== undefined ? decrypt(stored) : stored), object.plainBytes),
   )
   try {
-    const plaintext = keptOpen(stream)
-    await decode(object, plaintext)
-    for await (const _ of plaintext);
+    const plaintextStream = keptOpen(stream)
+    await decode(object, plaintextStream)
+    for await (const _ of plaintextStream);
   } catch (error) {
     if (error instanceof StoreError) throw error
     if (error instanceof WrongIdentityError) return error
     return error instanceof Error ? error.message : String(error)
   }
-  const plainDigest = getSizeAndDigest()
-  if (plainDigest.sha256 === object.plainSha256) return undefined
-  return `${plainDigest.bytes} plain bytes with SHA-256 ${plainDigest.sha256}, not ${object.plainBytes} with ${object.plainSha256}`
+  const plainSizeAndDigest = getSizeAndDigest()
+  if (plainSizeAndDigest.sha256 === object.plainSha256) return undefined
+  return `${plainSizeAndDigest.bytes} plain bytes with SHA-256 ${plainSizeAndDigest.sha256}, not ${object.plainBytes} with ${object.plainSha256}`
 }
 
 /** Wraps a stream so that it stays open when its reader stops early, and another reader can take the rest. */

@@ -24,12 +24,12 @@ ${formatExitCodeHelp({ CHECK_FAILED: "nothing is scheduled, or you can't rely on
     const { warnOfInstalledKey } = await import('../../../src/schedule/state-home.ts')
     const clusterFile = await loadConfig(flags)
     const now = new Date()
-    const report = await getScheduleReport(clusterFile, now)
-    this.printResult(formatScheduleReport(report, now))
-    const keyWarning = await warnOfInstalledKey(clusterFile, process.env)
-    if (keyWarning) this.printNote(keyWarning)
-    const scheduleError = scheduleProblemsError(report)
+    const scheduleReport = await getScheduleReport(clusterFile, now)
+    this.printResult(formatScheduleReport(scheduleReport, now))
+    const signingKeyWarning = await warnOfInstalledKey(clusterFile, process.env)
+    if (signingKeyWarning) this.printNote(signingKeyWarning)
+    const scheduleError = scheduleProblemsError(scheduleReport)
     if (scheduleError) this.showFailure(scheduleError)
-    return report
+    return scheduleReport
   }
 }

@@ -47,25 +47,25 @@ export interface BackupCopyResult {
 
 type SourcedResult = BackupCopyResult & { readonly from: string }
 
-const withSource = (sourceStore: string, results: readonly BackupCopyResult[]): readonly SourcedResult[] =>
-  results.map(result => ({ from: sourceStore, ...result }))
+const withSource = (sourceStoreName: string, copyResults: readonly BackupCopyResult[]): readonly SourcedResult[] =>
+  copyResults.map(copyResult => ({ from: sourceStoreName, ...copyResult }))
 
 /** Copies a new backup from the context's store to the other stores. */
 export async function copyNewBackup(
   ctx: ClusterContext,
   manifest: Manifest,
-  targetStores: readonly string[] = listStoreNames(ctx),
+  targetStoreNames: readonly string[] = listStoreNames(ctx),
 ): Promise<readonly BackupCopyResult[]> {
-  const sourceStore = getStoreName(ctx)
-  const results: BackupCopyResult[] = []
-  for (const targetStore of targetStores.filter(storeName => storeName !== sourceStore)) {
-    const storeResults = await copySequentially(ctx, sourceStore, targetStore, [manifest])
+  const sourceStoreName = getStoreName(ctx)
+  const copyResults: BackupCopyResult[] = []
+  for (const targetStoreName of targetStoreNames.filter(storeName => storeName !== sourceStoreName)) {
+    const targetCopyResults = await copySequentially(ctx, sourceStoreName, targetStoreName, [manifest])
     // Remember on this host that the target store has the backup. If that fails, the copy is still good.
-    if (!hasFailed(storeResults))
-      await recordWrittenBackup(getContextForStore(ctx, targetStore), manifest.backup).catch(() => undefined)
-    results.push(...storeResults)
+    if (!hasFailed(targetCopyResults))
+      await recordWrittenBackup(getContextForStore(ctx, targetStoreName), manifest.backup).catch(() => undefined)
+    copyResults.push(...targetCopyResults)
   }
-  return results
+  return copyResults
 }
 
 const hasFailed = (results: readonly BackupCopyResult[]): boolean => results.some(({ status }) => status === 'failed')
@@ -79,21 +79,21 @@ const hasFailed = (results: readonly BackupCopyResult[]): boolean => results.som
  */
 export async function copyMissedBackupsToMainStore(
   ctx: ClusterContext,
-  sourceStores: readonly string[],
+  sourceStoreNames: readonly string[],
   { plan = false, newBackup }: { readonly plan?: boolean; readonly newBackup?: string },
 ): Promise<readonly SourcedResult[]> {
-  if (sourceStores.length === 0 || (await findLostBackup(ctx))?.isHiddenByMount === false) return []
+  if (sourceStoreNames.length === 0 || (await findLostBackup(ctx))?.isHiddenByMount === false) return []
   const mainStore = await ctx.store()
   const { awaited } = await readWrittenBackupsStateFile(ctx)
   const { assessed } = await listBackupsInStore(ctx, mainStoreName)
-  const newestGood = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
+  const mainNewest = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
   const results: SourcedResult[] = []
   const isWanted = async (sourceBackup: AssessedBackup) =>
-    (!newestGood || compareBackupsOldestFirst(sourceBackup, newestGood) > 0 || awaited.includes(sourceBackup.backup)) &&
+    (!mainNewest || compareBackupsOldestFirst(sourceBackup, mainNewest) > 0 || awaited.includes(sourceBackup.backup)) &&
     !results.some(({ backup, status }) => backup === sourceBackup.backup && status !== 'failed') &&
     !(await wasBackupRemovedOnPurpose(mainStore, ctx.file.cluster.name, sourceBackup.backup))
-  let hasListedAllStores = sourceStores.length === listCopyStoreNames(ctx).length
-  for (const from of sourceStores) {
+  let hasListedAllStores = sourceStoreNames.length === listCopyStoreNames(ctx).length
+  for (const from of sourceStoreNames) {
     // Ignore the error here: the later copy to that store reports it.
     const listing = await listBackupsInStore(ctx, from).catch(() => undefined)
     if (listing)
@@ -126,29 +126,29 @@ export async function copyMissingBackups(
       'The cluster file names no second store.',
       suggest`add one:  copies: { offsite: { directory: /mnt/offsite } }`,
     )
-  const isChosen = flags.from !== undefined
-  const lostBackups = isChosen ? [] : await findLostBackupOfEachStore(ctx)
-  const results = isChosen ? [] : [...(await copyMissedBackupsToMainStore(ctx, listCopyStoreNames(ctx), { plan }))]
+  const hasFrom = flags.from !== undefined
+  const lostBackups = hasFrom ? [] : await findLostBackupOfEachStore(ctx)
+  const copyResults = hasFrom ? [] : [...(await copyMissedBackupsToMainStore(ctx, listCopyStoreNames(ctx), { plan }))]
   const sourceListing = await listBackupsInStore(ctx, from)
-  for (const targetStore of listStoreNames(ctx).filter(storeName => storeName !== from)) {
-    const storeResults = await copyMissingToStore(ctx, sourceListing, targetStore, { from, plan }).catch(error => [
-      toFailedCopyResult(targetStore, error),
+  for (const targetName of listStoreNames(ctx).filter(storeName => storeName !== from)) {
+    const storeResults = await copyMissingToStore(ctx, sourceListing, targetName, { from, plan }).catch(error => [
+      toFailedCopyResult(targetName, error),
     ])
-    if (isChosen && !plan && !hasFailed(storeResults)) await clearLostBackupRecord(getContextForStore(ctx, targetStore))
-    results.push(...withSource(from, storeResults))
+    if (hasFrom && !plan && !hasFailed(storeResults)) await clearLostBackupRecord(getContextForStore(ctx, targetName))
+    copyResults.push(...withSource(from, storeResults))
   }
 
   const lossWarnings = await describeLostBackupOfEachStore(ctx, lostBackups, ({ store, backup }) =>
-    results.some(result => result.to === store && result.backup === backup && result.status !== 'failed'),
+    copyResults.some(result => result.to === store && result.backup === backup && result.status !== 'failed'),
   )
   const reportLines = [
     ...lossWarnings.flatMap(({ says, next }) => [...wrapReportLine(`Warning: ${says}`), ...formatBulletPoints(next)]),
-    ...results.flatMap(({ status, backup, to }) =>
+    ...copyResults.flatMap(({ status, backup, to }) =>
       status === 'failed' ? [] : `${plan ? 'Would copy' : 'Copied'} ${backup} to ${to}.`,
     ),
-    ...(results.length === 0 ? [`There is nothing to copy from ${from}.`] : []),
-    ...[...getProblemsByBackup(sourceListing)].flatMap(([unusableBackup, skipReason]) =>
-      wrapReportLine(`${unusableBackup} is not copied: ${skipReason}.`),
+    ...(copyResults.length === 0 ? [`There is nothing to copy from ${from}.`] : []),
+    ...[...getProblemsByBackup(sourceListing)].flatMap(([unusableBackupName, skipReason]) =>
+      wrapReportLine(`${unusableBackupName} is not copied: ${skipReason}.`),
     ),
     ...(sourceListing.assessed.some(({ signed }) => signed.by === 'nobody')
       ? wrapReportLine(
@@ -156,13 +156,13 @@ export async function copyMissingBackups(
         )
       : []),
   ]
-  const { what, next } = describeFailedCopies(results)
+  const { what, next } = describeFailedCopies(copyResults)
   const retryHint = suggest`then try again:  dcosctl backup copy ${toFlags({ from: from !== mainStoreName && from })}`
   const error =
     what.length === 0
       ? undefined
       : new DcosctlError('FAILED', { what, state: 'No backup was changed or deleted.', next: [...next, retryHint] })
-  return { text: quiet ? '' : reportLines.join('\n'), json: { from, backups: results }, error }
+  return { text: quiet ? '' : reportLines.join('\n'), json: { from, backups: copyResults }, error }
 }
 
 /** Lists the backups in the named store. @throws StoreError */
@@ -185,7 +185,7 @@ async function copyMissingToStore(
   sourceListing: BackupListing,
   to: string,
   { from, plan }: { readonly from: string; readonly plan: boolean },
-  shouldCopyBackup: (backup: AssessedBackup) => Promise<boolean> = async () => true,
+  shouldCopyBackup: (candidateBackup: AssessedBackup) => Promise<boolean> = async () => true,
 ): Promise<readonly BackupCopyResult[]> {
   const target = await listBackupsInStore(ctx, to)
   const missingBackups: AssessedBackup[] = []
@@ -210,46 +210,46 @@ async function copyMissingToStore(
   const targetStore = await getContextForStore(ctx, to).store()
   for (const { backup, restoredAt } of [...findMissingRestoreRecords(sourceListing, target), ...toCopy])
     if (restoredAt) await copyRestoreRecord(targetStore, ctx.file.cluster.name, backup, restoredAt)
-  const manifests = toCopy.map(({ manifest }) => manifest)
-  return [...blocked, ...(await copySequentially(ctx, from, to, manifests))]
+  const manifestsToCopy = toCopy.map(({ manifest }) => manifest)
+  return [...blocked, ...(await copySequentially(ctx, from, to, manifestsToCopy))]
 }
 
 /** Copies the backups one by one. Continues after a damaged backup, but stops if a store fails. */
 async function copySequentially(
   ctx: ClusterContext,
-  sourceStore: string,
-  targetStore: string,
+  sourceStoreName: string,
+  targetStoreName: string,
   manifests: readonly Manifest[],
 ): Promise<readonly BackupCopyResult[]> {
-  const results: BackupCopyResult[] = []
+  const copyResults: BackupCopyResult[] = []
   const progressLine = createProgressLine(process.stderr)
   for (const manifest of manifests) {
     const { backup } = manifest
-    progressLine.show(`Copying ${backup} to ${targetStore} (${results.length + 1} of ${manifests.length})`)
+    progressLine.show(`Copying ${backup} to ${targetStoreName} (${copyResults.length + 1} of ${manifests.length})`)
     try {
-      const stores = {
-        from: await getContextForStore(ctx, sourceStore).store(),
-        to: await getContextForStore(ctx, targetStore).store(),
+      const fromToStores = {
+        from: await getContextForStore(ctx, sourceStoreName).store(),
+        to: await getContextForStore(ctx, targetStoreName).store(),
       }
-      await copyBackup({ ...stores, cluster: ctx.file.cluster, signers: await ctx.signing.trusted() }, manifest)
-      await clearRemovalRecord(stores.to, ctx.file.cluster.name, backup)
-      results.push({ to: targetStore, backup, status: 'copied' })
+      await copyBackup({ ...fromToStores, cluster: ctx.file.cluster, signers: await ctx.signing.trusted() }, manifest)
+      await clearRemovalRecord(fromToStores.to, ctx.file.cluster.name, backup)
+      copyResults.push({ to: targetStoreName, backup, status: 'copied' })
     } catch (error) {
-      const isBackupError = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.kind)
-      const verifySuggestion = isBackupError
-        ? suggestInStore(sourceStore, suggest`see what is wrong:  dcosctl backup verify ${backup}`)
+      const isBackupAtFault = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.kind)
+      const verifySuggestion = isBackupAtFault
+        ? suggestInStore(sourceStoreName, suggest`see what is wrong:  dcosctl backup verify ${backup}`)
         : undefined
-      results.push({ ...toFailedCopyResult(targetStore, error, verifySuggestion), backup })
-      if (!isBackupError) break
+      copyResults.push({ ...toFailedCopyResult(targetStoreName, error, verifySuggestion), backup })
+      if (!isBackupAtFault) break
       // Ignore a failure to record the damage: the failed copy is reported anyway.
-      await getContextForStore(ctx, sourceStore)
+      await getContextForStore(ctx, sourceStoreName)
         .store()
-        .then(store => verifyBackupToRecordDamage(ctx, store, backup))
+        .then(sourceStore => verifyBackupToRecordDamage(ctx, sourceStore, backup))
         .catch(() => undefined)
     }
   }
   progressLine.close()
-  return results
+  return copyResults
 }
 
 export const toFailedCopyResult = (toStore: string, error: unknown, fallbackRemedy?: Suggestion): BackupCopyResult => ({
@@ -259,15 +259,15 @@ export const toFailedCopyResult = (toStore: string, error: unknown, fallbackReme
   remedy: findErrorSuggestion(error) ?? fallbackRemedy,
 })
 
-export function describeFailedCopies(results: readonly BackupCopyResult[]): {
+export function describeFailedCopies(copyResults: readonly BackupCopyResult[]): {
   readonly what: readonly string[]
   readonly next: readonly Suggestion[]
 } {
-  const failures = results.filter(({ status }) => status === 'failed')
+  const failedCopies = copyResults.filter(({ status }) => status === 'failed')
   return {
-    what: failures.map(
+    what: failedCopies.map(
       ({ backup, to, why }) => `${backup ? `Backup ${backup} was not` : 'Nothing was'} copied to ${to}: ${why}.`,
     ),
-    next: uniqueSuggestions(failures.flatMap(({ remedy }) => remedy ?? [])),
+    next: uniqueSuggestions(failedCopies.flatMap(({ remedy }) => remedy ?? [])),
   }
 }

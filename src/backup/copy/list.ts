@@ -46,8 +46,8 @@ type CopyState =
  * @throws StoreError, DcosctlError
  */
 export async function buildBackupListReport(ctx: ClusterContext, only: string | undefined) {
-  const store = await getContextForStore(ctx, only).store()
-  const [mainListing, running, ...otherListings] = await Promise.all([
+  const listedStore = await getContextForStore(ctx, only).store()
+  const [mainListing, running, ...copyStoreListings] = await Promise.all([
     listBackupsInStore(ctx, only).catch(error => Promise.reject(addTryOtherStoreSuggestions(ctx, only, error))),
     fetchMasterDcosVersions(ctx.file),
     ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async storeName => ({
@@ -57,22 +57,22 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
   ])
   const now = new Date()
   const backups = { ...mainListing, assessed: mainListing.assessed.map(backup => assessBackup(backup, { running })) }
-  const listMissingNames = (sourceListing: BackupListing, target: BackupListing) =>
-    findMissingBackups(sourceListing, target, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
+  const listMissingNames = (sourceListing: BackupListing, toListing: BackupListing) =>
+    findMissingBackups(sourceListing, toListing, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
   const copyStoreStates = await Promise.all(
-    otherListings.map(async ({ name, listing }): Promise<CopyState> => {
+    copyStoreListings.map(async ({ name, listing }): Promise<CopyState> => {
       if (typeof listing === 'string') return { name, unknown: listing }
       const onlyThere = listMissingNames(listing, backups)
-      const isRemovedByIndex = await mapParallel(onlyThere, maxConcurrentStoreRequests, backup =>
-        wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, backup),
+      const wasRemovedFlags = await mapParallel(onlyThere, maxConcurrentStoreRequests, backupName =>
+        wasBackupRemovedOnPurpose(listedStore, ctx.file.cluster.name, backupName),
       )
-      const removed = onlyThere.filter((_, index) => isRemovedByIndex[index])
+      const removed = onlyThere.filter((_, backupIndex) => wasRemovedFlags[backupIndex])
       return { name, backups: listing.assessed.length, missing: listMissingNames(backups, listing), onlyThere, removed }
     }),
   )
   const { assessed, archived, foreign, leftovers } = backups
-  const json = {
-    store: store.where,
+  const reportJson = {
+    store: listedStore.where,
     whole: assessed.map(({ manifest }) => manifest),
     archived,
     damaged: [
@@ -86,32 +86,32 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     restorable: assessed.map(entry => ({ backup: entry.backup, ...backupAssessmentToJson(entry), lacks: entry.gaps })),
     copies: copyStoreStates,
   }
-  const undeleteHint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
-  const hintLines = undeleteHint ? [undeleteHint.says, ...formatBulletPoints([undeleteHint.next])] : []
+  const undeleteHint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(listedStore) : undefined
+  const undeleteHintLines = undeleteHint ? [undeleteHint.says, ...formatBulletPoints([undeleteHint.next])] : []
   const reportText = [
     await whileSuggestingStore(toStoreFlag(only), () => formatBackupTable(backups, now)),
-    ...hintLines,
+    ...undeleteHintLines,
     ...copyStoreStates.flatMap(formatCopyState),
   ].join('\n')
-  return { text: reportText, json, error: undefined }
+  return { text: reportText, json: reportJson, error: undefined }
 }
 
 function formatCopyState(copyState: CopyState): readonly Suggestion[] {
   const wrapIndented = (sentence: string) => wrapText(sentence, defaultWrapColumns, '  ')
   if ('unknown' in copyState) return wrapIndented(`Store ${copyState.name} can't be read: ${copyState.unknown}`)
   const { name, backups, missing, onlyThere, removed } = copyState
-  const missingInMain = onlyThere.filter(backup => !removed.includes(backup))
-  const formatGapLines = (storeName: string, missingBackups: readonly string[], sourceStore?: string) =>
-    missingBackups.length === 0
+  const backupsMissingInMain = onlyThere.filter(backupName => !removed.includes(backupName))
+  const formatGapLines = (storeName: string, missingBackupNames: readonly string[], sourceStoreName?: string) =>
+    missingBackupNames.length === 0
       ? []
       : [
-          ...wrapIndented(`Store ${storeName} lacks a good copy of ${formatShortList(missingBackups)}`),
-          prefixSuggestion('  ', suggest`fill the gap:  dcosctl backup copy ${toFlags({ from: sourceStore })}`),
+          ...wrapIndented(`Store ${storeName} lacks a good copy of ${formatShortList(missingBackupNames)}`),
+          prefixSuggestion('  ', suggest`fill the gap:  dcosctl backup copy ${toFlags({ from: sourceStoreName })}`),
         ]
   return [
     `Backups in store ${name}: ${backups}`,
     ...formatGapLines(name, missing),
-    ...formatGapLines(mainStoreName, missingInMain, name),
+    ...formatGapLines(mainStoreName, backupsMissingInMain, name),
     ...(removed.length > 0
       ? wrapIndented(`Removed from ${mainStoreName}, but still in ${name}: ${formatShortList(removed)}`)
       : []),

@@ -39,25 +39,25 @@ export interface LostBackup {
  * @param newBackup a backup that was just written, and so does not count as a newer one
  * @throws StoreError
  */
-export async function findLostBackup(ctx: BackupStoreContext, newBackup?: string): Promise<LostBackup | undefined> {
+export async function findLostBackup(ctx: BackupStoreContext, newBackupName?: string): Promise<LostBackup | undefined> {
   const store = await ctx.store()
   const { cluster } = ctx.file
   const hasBackup = (backup: string) => storeHasObject(store, getBackupFolder(cluster, backup) + manifestFileName)
-  const wasBackupRemoved = (backup: string) => wasBackupRemovedOnPurpose(store, cluster.name, backup)
+  const wasBackupRemoved = (backupName: string) => wasBackupRemovedOnPurpose(store, cluster.name, backupName)
   const storeRecord = (await readWrittenBackupsStateFile(ctx)).stores[store.where]
-  const newestBackup = storeRecord?.newest ?? (await findBackupWrittenByOlderDcosctl(ctx, store.where))
-  if (newestBackup === undefined || (newestBackup === newBackup && !storeRecord?.lost)) return undefined
-  const earlierLoss = storeRecord?.lost
-  const isEarlierLossBack = earlierLoss !== undefined && (await hasBackup(earlierLoss))
-  if ((await hasBackup(newestBackup)) || (await wasBackupRemoved(newestBackup))) {
-    const isStillLost = earlierLoss !== undefined && !isEarlierLossBack && !(await wasBackupRemoved(earlierLoss))
-    return isStillLost ? { backup: earlierLoss, isHiddenByMount: false } : undefined
+  const newestWritten = storeRecord?.newest ?? (await findBackupWrittenByOlderDcosctl(ctx, store.where))
+  if (newestWritten === undefined || (newestWritten === newBackupName && !storeRecord?.lost)) return undefined
+  const lostBackupName = storeRecord?.lost
+  const isLostBackupBack = lostBackupName !== undefined && (await hasBackup(lostBackupName))
+  if ((await hasBackup(newestWritten)) || (await wasBackupRemoved(newestWritten))) {
+    const isStillLost = lostBackupName !== undefined && !isLostBackupBack && !(await wasBackupRemoved(lostBackupName))
+    return isStillLost ? { backup: lostBackupName, isHiddenByMount: false } : undefined
   }
-  const other = await findNewestCatalogEntry(await getBackupCatalog(ctx), newBackup)
+  const other = await findNewestCatalogEntry(await getBackupCatalog(ctx), newBackupName)
   // A newer backup explains the gap, because prune deletes a backup only if there is a newer one. Released versions
   // also left no record of a removal.
-  if (other && (!storeRecord || compareBackupsOldestFirst(other, dateBackupByName(newestBackup)) > 0)) return undefined
-  return { backup: newestBackup, isHiddenByMount: isEarlierLossBack }
+  if (other && (!storeRecord || compareBackupsOldestFirst(other, dateBackupByName(newestWritten)) > 0)) return undefined
+  return { backup: newestWritten, isHiddenByMount: isLostBackupBack }
 }
 
 /**
@@ -69,8 +69,8 @@ export async function recordWrittenBackup(ctx: BackupStoreContext, backup: strin
   if (ctx.stateFolder === undefined) return
   const { where } = await ctx.store()
   const lostBackup = await findLostBackup(ctx, backup)
-  const storeRecord = { newest: backup, ...(lostBackup && !lostBackup.isHiddenByMount && { lost: lostBackup.backup }) }
-  await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [where]: storeRecord } }))
+  const writtenEntry = { newest: backup, ...(lostBackup && !lostBackup.isHiddenByMount && { lost: lostBackup.backup }) }
+  await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [where]: writtenEntry } }))
 }
 
 /** Wraps the `take-backup` handler so that every run, including an upgrade, records the backup it wrote. */
@@ -112,8 +112,8 @@ export async function describeLostBackup(
 ): Promise<StoreProblem> {
   const store = await ctx.store()
   const storeName = getStoreName(ctx)
-  const storeText = listCopyStoreNames(ctx).length > 0 ? `store ${storeName} (${store.where})` : store.where
-  const lossSentence = `Backup ${backup}, which this host wrote, is no longer in ${storeText}.`
+  const storeLabel = listCopyStoreNames(ctx).length > 0 ? `store ${storeName} (${store.where})` : store.where
+  const lossSentence = `Backup ${backup}, which this host wrote, is no longer in ${storeLabel}.`
   if (isHiddenByMount)
     return {
       says: `${lossSentence} It was written while the store was away, and may be in the folder under the mount.`,
@@ -121,11 +121,11 @@ export async function describeLostBackup(
     }
   const isDirectory = 'directory' in (getStoreSettings(ctx) ?? {})
   const undelete = await findVersionedBucketUndeleteHint(store)
-  const [otherStore] = listStoreNames(ctx).filter(otherName => otherName !== storeName)
+  const [otherStoreName] = listStoreNames(ctx).filter(otherStoreCandidate => otherStoreCandidate !== storeName)
   const repairSuggestions = [
-    ...(otherStore === undefined
+    ...(otherStoreName === undefined
       ? []
-      : [suggest`if the store was emptied, fill it again:  dcosctl backup copy --from ${otherStore}`]),
+      : [suggest`if the store was emptied, fill it again:  dcosctl backup copy --from ${otherStoreName}`]),
     suggestInStore(
       storeName,
       suggest`if the backup is gone for good, say so:  dcosctl backup remove ${backup} --reason '…'`,
@@ -150,24 +150,24 @@ export async function findLostBackupOfEachStore(
   ctx: BackupStoreContext,
   storeNames = listStoreNames(ctx),
 ): Promise<readonly FoundLoss[]> {
-  const lossPromises = storeNames.map(async storeName => {
+  const lostBackupPromises = storeNames.map(async storeName => {
     const loss = await withStoreTimeLimit(findLostBackup(getContextForStore(ctx, storeName))).catch(() => undefined)
     return loss ? [{ ...loss, store: storeName }] : []
   })
-  return (await Promise.all(lossPromises)).flat()
+  return (await Promise.all(lostBackupPromises)).flat()
 }
 
 export async function describeLostBackupOfEachStore(
   ctx: BackupStoreContext,
-  losses: readonly FoundLoss[],
-  isRefillingStore: (loss: FoundLoss) => boolean = () => false,
+  lostBackups: readonly FoundLoss[],
+  isRefillingStore: (lostBackup: FoundLoss) => boolean = () => false,
 ): Promise<readonly StoreProblem[]> {
-  const descriptions = losses.map(loss =>
+  const descriptionPromises = lostBackups.map(loss =>
     withStoreTimeLimit(describeLostBackup(getContextForStore(ctx, loss.store), loss, isRefillingStore(loss))).catch(
       () => [],
     ),
   )
-  return (await Promise.all(descriptions)).flat()
+  return (await Promise.all(descriptionPromises)).flat()
 }
 
 export const findAndDescribeLostBackups = async (

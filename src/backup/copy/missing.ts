@@ -16,10 +16,10 @@ export function findMissingBackups(
 ): readonly AssessedBackup[] {
   // A backup that is only wrongly dated in the target has the same bytes, so it counts as present: nobody should remove
   // it to copy it again.
-  const intactBackups = targetListing.assessed.filter(({ problem }) => !problem || problem.kind === 'dated-in-future')
-  const presentNames = new Set([...intactBackups, ...targetListing.archived].map(targetBackup => targetBackup.backup))
+  const intactInTarget = targetListing.assessed.filter(({ problem }) => !problem || problem.kind === 'dated-in-future')
+  const targetNames = new Set([...intactInTarget, ...targetListing.archived].map(targetBackup => targetBackup.backup))
   const missingBackups = sourceListing.assessed.filter(
-    sourceBackup => !sourceBackup.problem && !presentNames.has(sourceBackup.backup) && !sourceBackup.hasArchivedObjects,
+    sourceBackup => !sourceBackup.problem && !targetNames.has(sourceBackup.backup) && !sourceBackup.hasArchivedObjects,
   )
   const missingNames = new Set(missingBackups.map(({ backup }) => backup))
   const mergedBackups = [...targetListing.assessed.filter(({ backup }) => !missingNames.has(backup)), ...missingBackups]
@@ -35,9 +35,9 @@ export function findMissingBackups(
  */
 function keepAfterPruning(backups: readonly AssessedBackup[], rules: PruneRules, now: Date): readonly AssessedBackup[] {
   const { decisions } = decideRetention(backups, rules, now)
-  const expiredNames = new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? [] : backup)))
-  if (expiredNames.size === 0) return backups
-  const keptBackups = backups.filter(({ backup }) => !expiredNames.has(backup))
+  const prunedBackupNames = new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? [] : backup)))
+  if (prunedBackupNames.size === 0) return backups
+  const keptBackups = backups.filter(({ backup }) => !prunedBackupNames.has(backup))
   return keepAfterPruning(keptBackups, rules, now)
 }
 
@@ -46,10 +46,10 @@ export function findMissingRestoreRecords(
   sourceListing: BackupListing,
   target: BackupListing,
 ): readonly { readonly backup: string; readonly restoredAt: Date }[] {
-  const restoreMsByName = new Map(target.assessed.map(({ backup, restoredAt }) => [backup, restoredAt?.getTime() ?? 0]))
+  const targetRestoreMs = new Map(target.assessed.map(({ backup, restoredAt }) => [backup, restoredAt?.getTime() ?? 0]))
   const aDayMs = 86_400_000
   return sourceListing.assessed.flatMap(({ backup, restoredAt: sourceRestoredAt }) =>
-    sourceRestoredAt && sourceRestoredAt.getTime() > (restoreMsByName.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
+    sourceRestoredAt && sourceRestoredAt.getTime() > (targetRestoreMs.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
       ? { backup, restoredAt: sourceRestoredAt }
       : [],
   )

@@ -43,11 +43,11 @@ type StoreProbe = StoreContents | { readonly name: string; readonly error: unkno
 
 /** Queries all stores. A store that fails is reported in the result instead of throwing. */
 export async function inspectStores(ctx: BackupStoreContext): Promise<StoresOverview> {
-  const probeStore = (name: string): Promise<StoreProbe> =>
+  const inspectStoreOrError = (name: string): Promise<StoreProbe> =>
     withStoreTimeLimit(inspectStore(getContextForStore(ctx, name), name)).catch((error: unknown) => ({ name, error }))
   const [mainProbe, ...copies] = await Promise.all([
-    probeStore(mainStoreName),
-    ...listStoreNames(ctx).slice(1).map(probeStore),
+    inspectStoreOrError(mainStoreName),
+    ...listStoreNames(ctx).slice(1).map(inspectStoreOrError),
   ])
   const best = copies.reduce((probe, rival) => (isNewer(newestIn(rival), newestIn(probe)) ? rival : probe), mainProbe)
   const storeStates = await Promise.all(
@@ -55,9 +55,9 @@ export async function inspectStores(ctx: BackupStoreContext): Promise<StoresOver
   )
   // Another store provides `latest` only if the main store has a problem. Otherwise the newer backup was removed from
   // the main store on purpose.
-  const fallbackStore = best !== mainProbe && storeStates[0]?.problem ? best.name : undefined
+  const storeNameForLatest = best !== mainProbe && storeStates[0]?.problem ? best.name : undefined
   return {
-    states: storeStates.map(state => (state.name === fallbackStore ? { ...state, hasLatest: true } : state)),
+    states: storeStates.map(state => (state.name === storeNameForLatest ? { ...state, hasLatest: true } : state)),
     best: 'error' in best ? { unknown: errorMessage(best.error) } : best,
   }
 }
@@ -73,10 +73,10 @@ async function inspectStore(ctx: BackupStoreContext, name: string): Promise<Stor
 
 const newestIn = (probe: StoreProbe): AssessedBackup | undefined => ('error' in probe ? undefined : probe.newest)
 
-const isNewer = (candidateBackup: AssessedBackup | undefined, baseline: AssessedBackup | undefined): boolean =>
+const isNewer = (candidateBackup: AssessedBackup | undefined, otherBackup: AssessedBackup | undefined): boolean =>
   candidateBackup !== undefined &&
-  (baseline === undefined ||
-    (candidateBackup.backup !== baseline.backup && compareBackupsOldestFirst(candidateBackup, baseline) > 0))
+  (otherBackup === undefined ||
+    (candidateBackup.backup !== otherBackup.backup && compareBackupsOldestFirst(candidateBackup, otherBackup) > 0))
 
 async function toStoreState(ctx: BackupStoreContext, probe: StoreProbe, best: StoreProbe): Promise<StoreHealthStatus> {
   const { name } = probe
@@ -91,12 +91,12 @@ async function toStoreState(ctx: BackupStoreContext, probe: StoreProbe, best: St
   }
   const newest = probe.newest ? { backup: probe.newest.backup, finished: probe.newest.finished } : null
   if (probe.loss) return { name, newest, problem: { kind: 'lost', ...probe.loss } }
-  const missingBackup = isNewer(newestIn(best), probe.newest) ? newestIn(best)?.backup : undefined
+  const missingBackupName = isNewer(newestIn(best), probe.newest) ? newestIn(best)?.backup : undefined
   if (
-    missingBackup === undefined ||
-    (await wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, missingBackup).catch(() => false))
+    missingBackupName === undefined ||
+    (await wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, missingBackupName).catch(() => false))
   )
     return { name, newest, problem: null }
-  const says = `Store ${name} lacks a good copy of the newest backup, ${missingBackup}, which is in ${best.name}.`
+  const says = `Store ${name} lacks a good copy of the newest backup, ${missingBackupName}, which is in ${best.name}.`
   return { name, newest, problem: { kind: 'behind', says, next: [suggest`fill the gap:  dcosctl backup copy`] } }
 }

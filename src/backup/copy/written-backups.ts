@@ -41,19 +41,19 @@ const fileName = 'written-backups.json'
  */
 export async function readWrittenBackupsStateFile(ctx: BackupStoreContext): Promise<WrittenBackups> {
   const clusterId = ctx.file.cluster.id
-  const writtenBackups = writtenBackupsSchema.safeParse(await readStateFile(ctx, fileName)).data
-  if (writtenBackups?.clusterId === clusterId) return writtenBackups
+  const parsedStateFile = writtenBackupsSchema.safeParse(await readStateFile(ctx, fileName)).data
+  if (parsedStateFile?.clusterId === clusterId) return parsedStateFile
   return { format: 'dcosctl-written-backups', version: 1, clusterId, stores: {}, awaited: [] }
 }
 
 export async function updateWrittenBackupsStateFile(
   ctx: BackupStoreContext,
-  buildUpdate: (oldState: WrittenBackups) => Partial<WrittenBackups>,
+  getChangedFields: (oldState: WrittenBackups) => Partial<WrittenBackups>,
 ): Promise<void> {
   if (ctx.stateFolder === undefined) return
   const previousState = await readWrittenBackupsStateFile(ctx)
   await mkdir(ctx.stateFolder, { recursive: true, mode: 0o700 })
-  const stateJson = `${JSON.stringify({ ...previousState, ...buildUpdate(previousState) }, undefined, 2)}\n`
+  const stateJson = `${JSON.stringify({ ...previousState, ...getChangedFields(previousState) }, undefined, 2)}\n`
   await writeFileAtomically(join(ctx.stateFolder, fileName), stateJson, 0o600)
 }
 
@@ -63,8 +63,8 @@ const maxAwaited = 1000
  * Records that the backup still needs to be copied to the main store. Never fails: without the record, the main store
  * still receives all backups newer than its own.
  */
-export const recordPendingCopyToMainStore = (ctx: BackupStoreContext, backup: string): Promise<void> =>
-  updateWrittenBackupsStateFile(ctx, ({ awaited }) => ({ awaited: [...awaited, backup].slice(-maxAwaited) })).catch(
+export const recordPendingCopyToMainStore = (ctx: BackupStoreContext, backupName: string): Promise<void> =>
+  updateWrittenBackupsStateFile(ctx, ({ awaited }) => ({ awaited: [...awaited, backupName].slice(-maxAwaited) })).catch(
     () => {},
   )
 
@@ -82,10 +82,10 @@ export async function findBackupWrittenByOlderDcosctl(
   if (legacyRecord?.clusterId !== ctx.file.cluster.id || ctx.stateFolder === undefined) return undefined
   const { readRun } = await import('../../engine/runs.ts')
   const { backup } = legacyRecord.lastSuccess
-  const listedRun = await readRun(join(ctx.stateFolder, 'runs'), backup)
-  const parts = 'state' in listedRun ? listTopLevelParts(listedRun.state.plan) : []
-  const wentThere = parts.some(part => part.kind === 'step' && 'store' in part.action && part.action.store === location)
-  return wentThere ? backup : undefined
+  const lastBackupRun = await readRun(join(ctx.stateFolder, 'runs'), backup)
+  const parts = 'state' in lastBackupRun ? listTopLevelParts(lastBackupRun.state.plan) : []
+  const isInStore = parts.some(part => part.kind === 'step' && 'store' in part.action && part.action.store === location)
+  return isInStore ? backup : undefined
 }
 
 async function readStateFile({ stateFolder }: BackupStoreContext, name: string): Promise<unknown> {

@@ -68,9 +68,9 @@ export async function planBackupByMethod(
   if (flags.way === 'files') assertClusterHasFeature(ctx.file, 'shell', '--way files')
   await loginToAnyMaster(ctx, listMasterNames(ctx)) // Don't wait for a quorum if SSH fails everywhere.
   const timing = getGateTimeouts(ctx.file)
-  const timeoutSeconds = flags.waitsForQuorum === false ? 0 : Math.min(quorumTimeoutSeconds, timing.cluster.within)
+  const maxWaitSeconds = flags.waitsForQuorum === false ? 0 : Math.min(quorumTimeoutSeconds, timing.cluster.within)
   const { quorum } = await pollUntil(
-    timeoutSeconds,
+    maxWaitSeconds,
     () => probeQuorumAndReadOnlyMode(ctx),
     // A person can try again, so only an unattended backup waits for an outage to end.
     probe => probe.quorum === 'serves' || isTlsRefused(probe.quorum) || (probe.isReadOnly && !flags.unattended),
@@ -91,7 +91,7 @@ export async function planBackupByMethod(
   const method = flags.way === 'api' ? 'api' : strategy.defaultMethod
   if (quorum === 'serves') {
     const lockFallback = await chooseBackupLockFallback(ctx, method, flags.probeLock)
-    return strategy.planOnline(ctx, { ...options, method, lockFallback }, { timeoutSeconds, onWaiting })
+    return strategy.planOnline(ctx, { ...options, method, lockFallback }, { timeoutSeconds: maxWaitSeconds, onWaiting })
   }
   if (strategy.defaultMethod === 'api' && quorum === 'none')
     throw refusedError(
@@ -104,8 +104,8 @@ export async function planBackupByMethod(
 
 async function planAtRest(
   ctx: ClusterContext,
-  options: BackupPlanOptions,
-  flags: BackupMethodFlags,
+  backupPlanOptions: BackupPlanOptions,
+  backupMethodFlags: BackupMethodFlags,
   operatorName: string,
   quorumStatus: NoQuorum,
 ): Promise<DcosPlan> {
@@ -119,30 +119,30 @@ async function planAtRest(
     throw quorumUnknownError(quorumStatus)
   const members = await readMemberZxidsFromDisk(ctx)
   if (!members.some(hasReadableMemberDisk)) {
-    const diskProblems = members.map(member => (hasReadableMemberDisk(member) ? '' : `${member.name}: ${member.why}`))
+    const diskReadErrors = members.map(member => (hasReadableMemberDisk(member) ? '' : `${member.name}: ${member.why}`))
     throw refusedError(
-      `${tlsProblem ?? 'ZooKeeper has no quorum'}, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${diskProblems.join('; ')}.`,
+      `${tlsProblem ?? 'ZooKeeper has no quorum'}, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${diskReadErrors.join('; ')}.`,
       `make sure that you can reach a ${getMasterOrMemberNoun(ctx)} by SSH`,
       suggest`if the data is lost on all of them:  dcosctl restore latest --only zookeeper --plan`,
     )
   }
-  const diskLockProblem = findWhyDisksCannotBeLocked(ctx)
-  const reason = `${tlsProblem ?? 'no ZooKeeper server that answers has a quorum'}, and ${diskLockProblem}`
-  const lockFallback = diskLockProblem === undefined ? undefined : ({ lockTarget: 'nothing', reason } as const)
+  const whyNoDiskLock = findWhyDisksCannotBeLocked(ctx)
+  const reason = `${tlsProblem ?? 'no ZooKeeper server that answers has a quorum'}, and ${whyNoDiskLock}`
+  const lockFallback = whyNoDiskLock === undefined ? undefined : ({ lockTarget: 'nothing', reason } as const)
   const acceptedRisks = lockFallback
     ? []
-    : await acceptMissingLock(ctx, flags, operatorName, tlsProblem === undefined ? quorumStatus : 'none')
+    : await acceptMissingLock(ctx, backupMethodFlags, operatorName, tlsProblem === undefined ? quorumStatus : 'none')
   return buildNoQuorumBackupPlan(
     { cluster: ctx.file.cluster, members, kind: ctx.file.kind, tlsProblem },
-    { ...options, accepted: acceptedRisks, lockFallback },
+    { ...backupPlanOptions, accepted: acceptedRisks, lockFallback },
     getGateTimeouts(ctx.file).cluster,
   )
 }
 
-const quorumRequiredError = (method: string, quorumStatus: NoQuorum): DcosctlError =>
+const quorumRequiredError = (backupMethod: string, quorumStatus: NoQuorum): DcosctlError =>
   quorumStatus === 'none'
     ? refusedError(
-        `--way ${method} needs a ZooKeeper quorum, and there is none.`,
+        `--way ${backupMethod} needs a ZooKeeper quorum, and there is none.`,
         suggest`back up the files on the disks instead:  dcosctl backup`,
       )
     : quorumUnknownError(quorumStatus)
@@ -154,21 +154,21 @@ type NoQuorum = Exclude<QuorumStatus, 'serves'>
  * get a backup of its disks alone, without apps.
  */
 function quorumUnknownError({ errors }: Exclude<NoQuorum, 'none'>): DcosctlError {
-  const errorMessages = [...new Set(errors.map(errorMessage))].map(message => message.replace(/\.$/, ''))
+  const probeErrorMessages = [...new Set(errors.map(errorMessage))].map(message => message.replace(/\.$/, ''))
   return refusedError(
-    `dcosctl can't find out whether ZooKeeper has a quorum: ${errorMessages.join('; ')}.`,
+    `dcosctl can't find out whether ZooKeeper has a quorum: ${probeErrorMessages.join('; ')}.`,
     ...uniqueSuggestions(errors.flatMap(probeError => findErrorSuggestion(probeError) ?? [])),
   )
 }
 
 function acceptOutage({ accept, reason }: BackupMethodFlags, operatorName: string): AcceptedRisk {
-  const risk = 'single-master-outage'
-  if (accept?.includes(risk) && reason) return { what: risk, by: operatorName, reason }
+  const outageRiskName = 'single-master-outage'
+  if (accept?.includes(outageRiskName) && reason) return { what: outageRiskName, by: operatorName, reason }
   throw refusedError(
     'There is only one master: while its ZooKeeper is stopped, the cluster has none.',
     suggest`take a backup without stopping anything:  dcosctl backup`,
-    suggest`or accept the outage:  --accept ${risk} --reason '…'`,
-  ).withMissingFlags(toAcceptFlag(risk))
+    suggest`or accept the outage:  --accept ${outageRiskName} --reason '…'`,
+  ).withMissingFlags(toAcceptFlag(outageRiskName))
 }
 
 /**
@@ -187,12 +187,12 @@ async function acceptMissingLock(
     if (quorumStatus !== 'none') throw quorumUnknownError(quorumStatus)
     return []
   }
-  const risk = 'no-majority-lock'
-  if (accept?.includes(risk) && reason) return [{ what: risk, by: operatorName, reason }]
+  const noLockRiskName = 'no-majority-lock'
+  if (accept?.includes(noLockRiskName) && reason) return [{ what: noLockRiskName, by: operatorName, reason }]
   throw refusedError(
     `No ZooKeeper server that answers has a quorum, and ${reached.length} of ${masters} ${getMasterOrMemberNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
     `make sure that you can reach another ${getMasterOrMemberNoun(ctx)} by SSH`,
-    suggest`or take the backup without a lock:  dcosctl backup --accept ${risk} --reason '…'`,
+    suggest`or take the backup without a lock:  dcosctl backup --accept ${noLockRiskName} --reason '…'`,
   )
 }
 
@@ -204,9 +204,9 @@ async function acceptMissingLock(
 async function chooseBackupLockFallback(
   ctx: ClusterContext,
   backupMethod: 'files' | 'api',
-  probeLock: LockProbe = findZookeeperLockProblem,
+  findLockError: LockProbe = findZookeeperLockProblem,
 ): Promise<BackupLockFallback | undefined> {
-  const lockError = await probeLock(ctx)
+  const lockError = await findLockError(ctx)
   // The run waits longer for a session, so an outage is no reason for another lock.
   if (!isZookeeperRefusal(lockError)) return undefined
   if (backupMethod === 'api' && lockError instanceof ZookeeperRefusedError)

@@ -41,7 +41,7 @@ interface BackupStrategy {
   planOnline(
     ctx: ClusterContext,
     planOptions: OnlineBackupOptions,
-    leaderWait: { readonly timeoutSeconds: number; readonly onWaiting: WaitingCallback },
+    leaderWaitOptions: { readonly timeoutSeconds: number; readonly onWaiting: WaitingCallback },
   ): Promise<DcosPlan>
   /** Returns the objects that show the present state, for a comparison with a backup. */
   listLiveObjects(ctx: ClusterContext): Promise<readonly PlannedBackupObject[]>
@@ -54,14 +54,14 @@ const dcosBackups: BackupStrategy = {
   async planOnline(ctx, planOptions, { timeoutSeconds, onWaiting }) {
     // If the leader just went down, the next one has to recover first.
     const attemptPlan = () => catchTransientOutage(planFromAvailableMasters(ctx, planOptions))
-    const pollOutcome = await pollUntil(
+    const polledPlanOrOutage = await pollUntil(
       timeoutSeconds,
       attemptPlan,
-      planAttempt => 'value' in planAttempt,
+      planOrOutage => 'value' in planOrOutage,
       (_, secondsLeft) => onWaiting('a Mesos leader and a Marathon leader', secondsLeft),
     )
     // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
-    const lastOutcome = 'value' in pollOutcome ? pollOutcome : await attemptPlan()
+    const lastOutcome = 'value' in polledPlanOrOutage ? polledPlanOrOutage : await attemptPlan()
     return 'value' in lastOutcome ? lastOutcome.value : planWithoutLeaders(ctx, planOptions, lastOutcome.outageError)
   },
   listLiveObjects: async ctx => planBackupObjects(await discoverCluster(ctx), 'files'),
@@ -71,8 +71,8 @@ const ensembleBackups: BackupStrategy = {
   defaultMethod: 'files',
   async planOnline(ctx, planOptions) {
     const backupSources = await discoverEnsembleFacts(ctx, planOptions.method)
-    const comparison = await compareAvailable(ctx, backupSources.unavailable)
-    return buildEnsembleBackupPlan(backupSources, { ...planOptions, comparison }, getGateTiming(ctx))
+    const memberComparison = await compareAvailable(ctx, backupSources.unavailable)
+    return buildEnsembleBackupPlan(backupSources, { ...planOptions, comparison: memberComparison }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
     const { from, orElse } = await discoverEnsembleFacts(ctx, 'files')
@@ -119,10 +119,10 @@ async function planFromAvailableMasters(ctx: ClusterContext, options: OnlineBack
   const { ctx: servingCtx, unavailable } = await excludeUnavailableMasters(ctx)
   const checkSuggestion = suggest`find out more:  dcosctl check`
   try {
-    const [facts, comparison] = await Promise.all([discoverCluster(servingCtx), compareAvailable(ctx, unavailable)])
+    const [facts, dataComparison] = await Promise.all([discoverCluster(servingCtx), compareAvailable(ctx, unavailable)])
     if (!zookeeperMayLead(facts.masters, unavailable))
       throw new NoLeaderError('No ZooKeeper server leads.', checkSuggestion)
-    return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison }, getGateTiming(ctx))
+    return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison: dataComparison }, getGateTiming(ctx))
   } catch (error) {
     if (isLoginRequiredError(error)) return planWithoutLeaders(ctx, options, error)
     if (!(error instanceof NoLeaderError) || unavailable.length === 0) throw error
@@ -155,6 +155,6 @@ async function planWithoutLeaders(
 ): Promise<DcosPlan> {
   const { facts, unavailable } = await discoverDespiteMissingLeaders(ctx)
   if (!zookeeperMayLead(facts.masters, unavailable)) throw error
-  const comparison = await compareAvailable(ctx, unavailable)
-  return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison }, getGateTiming(ctx))
+  const memberDataComparison = await compareAvailable(ctx, unavailable)
+  return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison: memberDataComparison }, getGateTiming(ctx))
 }

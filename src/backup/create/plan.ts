@@ -16,21 +16,21 @@ import { addSigningKeyNoteToPlan } from './signature-notes.ts'
 export async function planBackup(ctx: ClusterContext, flags: BackupMethodFlags = {}): Promise<DcosPlan> {
   const store = await ctx.store()
   const { encryption = 'none' } = ctx.file
-  const line = createProgressLine(process.stderr)
-  let lastWaitSubject: string | undefined
-  const waiting: WaitingCallback = (waitSubject, secondsLeft) => {
-    const waitingText = `Waiting for ${waitSubject} (at most ${formatDuration(secondsLeft)})`
-    if (flags.progress !== 'plain' && !flags.quiet) line.show(waitingText)
-    if (flags.progress === 'plain' && waitSubject !== lastWaitSubject) writeStderr(`${waitingText}\n`)
-    lastWaitSubject = waitSubject
+  const statusLine = createProgressLine(process.stderr)
+  let lastAwaitedCondition: string | undefined
+  const waiting: WaitingCallback = (awaitedCondition, secondsLeft) => {
+    const waitingText = `Waiting for ${awaitedCondition} (at most ${formatDuration(secondsLeft)})`
+    if (flags.progress !== 'plain' && !flags.quiet) statusLine.show(waitingText)
+    if (flags.progress === 'plain' && awaitedCondition !== lastAwaitedCondition) writeStderr(`${waitingText}\n`)
+    lastAwaitedCondition = awaitedCondition
   }
   const plan = planBackupByMethod(ctx, { store: store.where, encryption, mayLack: true }, flags, whoami().user, waiting)
-  const [backupPlan] = await Promise.all([plan, refuseWhileRecoveryIsUnfinished(ctx)]).finally(() => line.close())
+  const [backupPlan] = await Promise.all([plan, refuseWhileRecoveryIsUnfinished(ctx)]).finally(() => statusLine.close())
   // Also in a scheduled backup: it is good, but a restore would be refused.
   const changedSettings = findChangedSettings(ctx)
   if (changedSettings) {
-    const warningLines = wrapText(`Warning: ${formatChangedSettings(changedSettings)}`, defaultWrapColumns)
-    writeStderr(`${[...warningLines, ...formatBulletPoints(changedSettings.suggestions)].join('\n')}\n`)
+    const settingsWarningLines = wrapText(`Warning: ${formatChangedSettings(changedSettings)}`, defaultWrapColumns)
+    writeStderr(`${[...settingsWarningLines, ...formatBulletPoints(changedSettings.suggestions)].join('\n')}\n`)
   }
   return addSigningKeyNoteToPlan(ctx, backupPlan)
 }

@@ -6,16 +6,16 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { parseSigner } from '../../store/signed.ts'
 
 export async function addSigningKeyNoteToPlan(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
-  const note = await signatureNote(ctx)
-  return note === undefined ? plan : { ...plan, notes: [...plan.notes, note] }
+  const signingKeyNote = await signatureNote(ctx)
+  return signingKeyNote === undefined ? plan : { ...plan, notes: [...plan.notes, signingKeyNote] }
 }
 
 /** Returns the plan's note about the signing key, or undefined if none is needed. */
 async function signatureNote({ signing, file }: ClusterContext): Promise<string | undefined> {
-  const ownKey = await signing.ownKey()
-  if (ownKey.kind === 'unusable') return formatUnsignedWarning(ownKey)
-  if (ownKey.kind === 'missing') return `The backup is signed with a new key, which is made at ${ownKey.path}.`
-  const { publicKey, comment } = ownKey.key
+  const keyStatus = await signing.ownKey()
+  if (keyStatus.kind === 'unusable') return formatUnsignedWarning(keyStatus)
+  if (keyStatus.kind === 'missing') return `The backup is signed with a new key, which is made at ${keyStatus.path}.`
+  const { publicKey, comment } = keyStatus.key
   if (file.signers.some(signerEntry => parseSigner(signerEntry).publicKey.equals(publicKey))) return undefined
   return `Other accounts and hosts do not trust this account's backups until the cluster file lists its key under \`signers\`: ${signerLine(comment, publicKey)}`
 }
@@ -33,20 +33,20 @@ const signerLine = (keyOwner: string, publicKey: Buffer): string => `${keyOwner}
  */
 export async function ensureSigningKey(
   { signing, file }: ClusterContext,
-  notify: (notice: string) => void,
+  printNotice: (notice: string) => void,
   { isQuiet = false }: { readonly isQuiet?: boolean } = {},
 ): Promise<void> {
   const wasKeyMissing = (await signing.ownKey()).kind === 'missing'
-  const ownKey = await signing.ownOrNewKey()
-  if (ownKey.kind === 'unusable') return notify(`Warning: ${formatUnsignedWarning(ownKey)}`)
+  const signingKeyStatus = await signing.ownOrNewKey()
+  if (signingKeyStatus.kind === 'unusable') return printNotice(`Warning: ${formatUnsignedWarning(signingKeyStatus)}`)
   if (!wasKeyMissing || isQuiet) return
-  const { publicKey, comment } = ownKey.key
-  const signerEntry = `'${signerLine(comment, publicKey)}'`
+  const { publicKey, comment } = signingKeyStatus.key
+  const quotedSignerLine = `'${signerLine(comment, publicKey)}'`
   const trustInstruction =
     file.signers.length > 0
-      ? `add this entry to \`signers\` in the cluster file:\n  ${signerEntry}`
-      : `add this line to the cluster file:\n  signers: [${signerEntry}]`
-  notify(`This account now has a key that signs its backups. Keep its fingerprint
+      ? `add this entry to \`signers\` in the cluster file:\n  ${quotedSignerLine}`
+      : `add this line to the cluster file:\n  signers: [${quotedSignerLine}]`
+  printNotice(`This account now has a key that signs its backups. Keep its fingerprint
 elsewhere. If this host is lost, it proves which backups are yours:
   ${sshKeyFingerprint(publicKey)}
 For others to trust them, ${trustInstruction}`)

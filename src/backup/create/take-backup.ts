@@ -34,50 +34,50 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
   async probe(_action, ctx, { run }) {
     const store = await ctx.store()
     const { name } = ctx.file.cluster
-    const result = await readManifest(store, name, run)
-    if (!('manifest' in result))
-      return result.missing ? 'absent' : { unclear: `there is a manifest for ${run}, but ${result.problem}` }
+    const readOutcome = await readManifest(store, name, run)
+    if (!('manifest' in readOutcome))
+      return readOutcome.missing ? 'absent' : { unclear: `there is a manifest for ${run}, but ${readOutcome.problem}` }
     // Check the signature, so that write access to the store is not enough to fake a backup. Without a usable key, our
     // own backup is unsigned too.
-    const signature = await checkBackupSignature(store, name, result.manifest, await ctx.signing.trusted())
-    if (signature.by === 'trusted' || (await ctx.signing.ownKey()).kind === 'unusable') return 'in-place'
-    return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signature)}` }
+    const signedStatus = await checkBackupSignature(store, name, readOutcome.manifest, await ctx.signing.trusted())
+    if (signedStatus.by === 'trusted' || (await ctx.signing.ownKey()).kind === 'unusable') return 'in-place'
+    return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signedStatus)}` }
   },
 
-  async perform({ way, objects, absent, encryption, mayLack = false, store: location }, ctx, { run, signal, log }) {
-    const store = await openStoreNamedInPlan(ctx, location)
+  async perform({ way, objects, absent, encryption, mayLack = false, store: storeAddress }, ctx, { run, signal, log }) {
+    const store = await openStoreNamedInPlan(ctx, storeAddress)
     const { cluster } = ctx.file
     await deleteIncompleteBackup(store, getBackupFolder(cluster, run))
     const startedAt = await getSkewCorrectedBackupTime(ctx)
-    const ownKey = await ctx.signing.ownOrNewKey()
-    const writer = createBackupWriter({
+    const signingKeyStatus = await ctx.signing.ownOrNewKey()
+    const backupWriter = createBackupWriter({
       store,
       cluster,
       backup: run,
       encryption: encryption === 'none' ? 'none' : (await import('../../store/age.ts')).createAgeEncrypter(encryption),
       readBack: true,
-      signedBy: ownKey.kind === 'usable' ? ownKey.key : 'nobody',
+      signedBy: signingKeyStatus.kind === 'usable' ? signingKeyStatus.key : 'nobody',
     })
     try {
       let totalBytes = 0
       const absentComponents = [...absent]
       for (const plannedObject of objects) {
-        const copyResult = await copyBackupObject(ctx, writer, plannedObject, { run, signal, log, mayLack })
-        if ('why' in copyResult) {
-          absentComponents.push(copyResult)
-          log(`not included: ${copyResult.what}: ${copyResult.why}`, 'warning')
+        const copiedOrAbsent = await copyBackupObject(ctx, backupWriter, plannedObject, { run, signal, log, mayLack })
+        if ('why' in copiedOrAbsent) {
+          absentComponents.push(copiedOrAbsent)
+          log(`not included: ${copiedOrAbsent.what}: ${copiedOrAbsent.why}`, 'warning')
           continue
         }
-        totalBytes += copyResult.bytes
-        log(`${copyResult.name}: ${formatBytes(copyResult.bytes)}`)
-        if (hasObjectKind(copyResult, 'zookeeper-znodes'))
-          for (const znodeWarning of describeUnprovenZnodes(copyResult.content)) log(znodeWarning, 'warning')
-        if (hasObjectKind(copyResult, 'replicated-logs'))
-          for (const logWarning of describeReplicatedLogProblems({ objects: [copyResult] }))
-            log(toStoredSuggestion(logWarning), 'warning')
+        totalBytes += copiedOrAbsent.bytes
+        log(`${copiedOrAbsent.name}: ${formatBytes(copiedOrAbsent.bytes)}`)
+        if (hasObjectKind(copiedOrAbsent, 'zookeeper-znodes'))
+          for (const znodeWarning of describeUnprovenZnodes(copiedOrAbsent.content)) log(znodeWarning, 'warning')
+        if (hasObjectKind(copiedOrAbsent, 'replicated-logs'))
+          for (const replicatedLogWarning of describeReplicatedLogProblems({ objects: [copiedOrAbsent] }))
+            log(toStoredSuggestion(replicatedLogWarning), 'warning')
       }
       const finishedAt = (await getSkewCorrectedBackupTime(ctx)).toISOString()
-      await writer.commit({
+      await backupWriter.commit({
         dcosctl: dcosctlVersion,
         started: startedAt.toISOString(),
         finished: finishedAt,
@@ -85,22 +85,22 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         way,
         absent: way === 'api' ? [...absentComponents, apiBackupLacksContainerAndTtlNote] : absentComponents,
       })
-      const signatureText =
-        ownKey.kind === 'usable'
-          ? `signed by ${sshKeyFingerprint(ownKey.key.publicKey)}`
-          : `NOT SIGNED: ${ownKey.path}: ${ownKey.reason}`
-      const objectCount = objects.length - absentComponents.length + absent.length
-      return `backup ${run}: ${objectCount} objects, ${formatBytes(totalBytes)}, ${signatureText}`
+      const signatureStatusText =
+        signingKeyStatus.kind === 'usable'
+          ? `signed by ${sshKeyFingerprint(signingKeyStatus.key.publicKey)}`
+          : `NOT SIGNED: ${signingKeyStatus.path}: ${signingKeyStatus.reason}`
+      const copiedObjectCount = objects.length - absentComponents.length + absent.length
+      return `backup ${run}: ${copiedObjectCount} objects, ${formatBytes(totalBytes)}, ${signatureStatusText}`
     } catch (error) {
-      throw await discardAfterError(writer, error)
+      throw await discardAfterError(backupWriter, error)
     }
   },
 }
 
 /** Removes the incomplete backup, and reports if that fails too. */
-async function discardAfterError(writer: BackupWriter, error: unknown): Promise<unknown> {
+async function discardAfterError(backupWriter: BackupWriter, error: unknown): Promise<unknown> {
   try {
-    await writer.discard()
+    await backupWriter.discard()
     return error
   } catch (discardError) {
     if (error instanceof StepInDoubtError) return error
@@ -139,18 +139,18 @@ export async function copyBackupObject(
   const copyStartMs = performance.now()
   for (;;) {
     signal.throwIfAborted()
-    const currentNode = sources[at] ?? object.from
+    const triedSource = sources[at] ?? object.from
     let isSourceOpen = false
     try {
-      const fallbackNodes = sources.filter(sourceNode => sourceNode !== currentNode)
-      const source = await openObjectSource(ctx, { ...object, from: currentNode, orElse: fallbackNodes }, signal, run)
+      const fallbackNodes = sources.filter(candidateNode => candidateNode !== triedSource)
+      const source = await openObjectSource(ctx, { ...object, from: triedSource, orElse: fallbackNodes }, signal, run)
       isSourceOpen = true
       outageStartMs = undefined
-      return await writer.object(getObjectName(object, source.sourceNode ?? currentNode), source.plain, source.content)
+      return await writer.object(getObjectName(object, source.sourceNode ?? triedSource), source.plain, source.content)
     } catch (error) {
       if (signal.aborted || error instanceof StoreError) throw error
       if (error instanceof ScriptFailedError && error.exit === timeoutExitCode) {
-        hungNodes.add(currentNode)
+        hungNodes.add(triedSource)
         if (hungNodes.size === sources.length || performance.now() - copyStartMs > retryHungWithinMs)
           return omitOrThrow(object, error, mayLack)
       }
@@ -181,5 +181,5 @@ function omitOrThrow(
 }
 
 /** Replicated logs are named after the master that they come from. */
-const getObjectName = ({ what, name }: PlannedBackupObject, node: string): string =>
-  what === 'replicated-logs' ? `replicated-log/${node}.tar` : name
+const getObjectName = ({ what, name }: PlannedBackupObject, sourceMasterName: string): string =>
+  what === 'replicated-logs' ? `replicated-log/${sourceMasterName}.tar` : name

@@ -44,14 +44,14 @@ const maxShownResources = 20
  */
 export async function diffBackups(
   ctx: ClusterContext,
-  sideNames: readonly [string, string],
+  backupNamesOrLive: readonly [string, string],
   flags: DiffFlags,
   outputStream: Writable,
 ): Promise<DcosctlError | undefined> {
   if (flags.path !== undefined && !flags.path.startsWith('/'))
     throw usageError(`--path ${flags.path}: a path starts with /.`)
-  const { source: oldSource, ctx: oldStoreCtx } = await resolveDiffSource(ctx, sideNames[0], flags)
-  const { source: newSource } = await resolveDiffSource(ctx, sideNames[1], flags)
+  const { source: oldSource, ctx: oldStoreCtx } = await resolveDiffSource(ctx, backupNamesOrLive[0], flags)
+  const { source: newSource } = await resolveDiffSource(ctx, backupNamesOrLive[1], flags)
   const progressLine = createProgressLine(process.stderr)
   const hasDifferences = await withScratchFolder(estimateScratchBytes([oldSource, newSource]), async folder => {
     const sides = await openBoth([oldSource, newSource], folder, progressLine.show).finally(() => progressLine.close())
@@ -59,7 +59,7 @@ export async function diffBackups(
   })
   if (!hasDifferences || !flags.exitCode) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: `${sideNames[0]} and ${sideNames[1]} differ.`,
+    what: `${backupNamesOrLive[0]} and ${backupNamesOrLive[1]} differ.`,
     state: 'Nothing was changed.',
   })
 }
@@ -68,20 +68,20 @@ export async function diffBackups(
 async function resolveDiffSource(
   mainCtx: ClusterContext,
   name: string,
-  flags: DiffFlags,
+  diffFlags: DiffFlags,
 ): Promise<{ readonly source: DiffSource; readonly ctx: ClusterContext }> {
   if (name === live) return { source: await openLiveDiffSource(mainCtx, new AbortController().signal), ctx: mainCtx }
-  const { backup, store } = await findStoreThatHasBackup(mainCtx, name, flags.store)
+  const { backup, store } = await findStoreThatHasBackup(mainCtx, name, diffFlags.store)
   const ctx = getContextForStore(mainCtx, store)
-  return { source: await openBackupDiffSource(ctx, await ctx.store(), backup, flags.identity), ctx }
+  return { source: await openBackupDiffSource(ctx, await ctx.store(), backup, diffFlags.identity), ctx }
 }
 
 /** Returns the total size of ZooKeeper's files. A live cluster counts as 0, because its size is unknown. */
-const estimateScratchBytes = (sources: readonly DiffSource[]): number =>
-  sources
+const estimateScratchBytes = (diffSources: readonly DiffSource[]): number =>
+  diffSources
     .flatMap(({ objects }) => objects)
     .filter(({ kind }) => kind === 'zookeeper-files')
-    .reduce((sum, { plainBytes = 0 }) => sum + plainBytes, 0)
+    .reduce((totalBytes, { plainBytes = 0 }) => totalBytes + plainBytes, 0)
 
 type Sides = readonly [LoadedDiffSide, LoadedDiffSide]
 
@@ -102,8 +102,8 @@ async function* znodeDifferences([oldSide, newSide]: Sides, path: string | undef
   yield* diffDataTrees(oldSide.zookeeper.state, newSide.zookeeper.state, isInSubtree)
 }
 
-const createSummary = (sides: Sides, { path, stat }: DiffFlags, maxExamples: number): ZnodeDiffSummary =>
-  new ZnodeDiffSummary({ rootPath: path, stat, maxExamples, isBelowChroot: sides.some(({ chroot }) => chroot) })
+const createSummary = (diffSides: Sides, { path, stat }: DiffFlags, maxExamples: number): ZnodeDiffSummary =>
+  new ZnodeDiffSummary({ rootPath: path, stat, maxExamples, isBelowChroot: diffSides.some(({ chroot }) => chroot) })
 
 const resourceChanges = ([oldSide, newSide]: Sides, { path }: DiffFlags): readonly ResourceChange[] =>
   path === undefined ? diffResources(oldSide.resources, newSide.resources) : []
@@ -114,8 +114,8 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
   const znodeSummary = createSummary(sides, flags, all ? Number.POSITIVE_INFINITY : maxShownNames)
   const deleted = new Set<string>()
   for await (const difference of znodeDifferences(sides, path)) {
-    const isZnodeLost = znodeSummary.add(difference) && difference.change === 'deleted' && !difference.ephemeral
-    if (isZnodeLost && deleted.size < maxShownNames) deleted.add(difference.path.split('/', 2).join('/'))
+    const isPersistentDeleted = znodeSummary.add(difference) && difference.change === 'deleted' && !difference.ephemeral
+    if (isPersistentDeleted && deleted.size < maxShownNames) deleted.add(difference.path.split('/', 2).join('/'))
   }
   const changes = resourceChanges(sides, flags)
   const reportText = formatDiffReport({
@@ -131,24 +131,24 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
   await writeLines([reportText], output)
   const pathWithoutChroot = path && znodeSummary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
   if (pathWithoutChroot) {
-    const chrootHint = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${pathWithoutChroot}`
-    writeStderr(`\n${wrapReportLine(chrootHint).join('\n')}\n`)
+    const chrootSuggestion = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${pathWithoutChroot}`
+    writeStderr(`\n${wrapReportLine(chrootSuggestion).join('\n')}\n`)
   }
   const isAgainstLive = after.name === live && oldSide.name !== live
-  const restoreHint =
+  const nextStepsText =
     isAgainstLive && !flags.exitCode && (await suggestStepsAfterDiff(ctx, oldSide.name, { deleted, changes }, flags))
-  if (restoreHint) writeStderr(`\n${suggestInStore(flags.store, restoreHint)}\n`)
+  if (nextStepsText) writeStderr(`\n${suggestInStore(flags.store, nextStepsText)}\n`)
   return changes.length + znodeSummary.groups.length > 0
 }
 
 /** Writes the two sides first, then each difference as it is found. */
-async function writeJson(sides: Sides, flags: DiffFlags, outputStream: Writable): Promise<boolean> {
-  const changedResources = resourceChanges(sides, flags)
-  const znodeSummary = createSummary(sides, flags, 0)
+async function writeJson(loadedDiffSides: Sides, diffFlags: DiffFlags, outputStream: Writable): Promise<boolean> {
+  const changedResources = resourceChanges(loadedDiffSides, diffFlags)
+  const znodeSummary = createSummary(loadedDiffSides, diffFlags, 0)
   async function* lines() {
-    yield JSON.stringify(sidesJson(sides))
+    yield JSON.stringify(sidesJson(loadedDiffSides))
     for (const resourceChange of changedResources) yield JSON.stringify(resourceChange)
-    for await (const znodeDifference of znodeDifferences(sides, flags.path))
+    for await (const znodeDifference of znodeDifferences(loadedDiffSides, diffFlags.path))
       if (znodeSummary.add(znodeDifference)) yield JSON.stringify(znodeJson(znodeDifference))
   }
   await writeLines(lines(), outputStream)
@@ -189,21 +189,21 @@ const serviceRootPattern = /^\/(marathon|metronome|mesos|dcosctl|zookeeper)$/
  */
 async function suggestStepsAfterDiff(
   ctx: ClusterContext,
-  backup: string,
+  oldBackupName: string,
   { deleted, changes }: { readonly deleted: ReadonlySet<string>; readonly changes: readonly ResourceChange[] },
   { path, identity }: DiffFlags,
 ): Promise<string> {
   if (path !== undefined)
-    return deleted.size > 0 ? '' : describeLastBackupsBeforeChange(ctx, backup, { path }, identity)
+    return deleted.size > 0 ? '' : describeLastBackupsBeforeChange(ctx, oldBackupName, { path }, identity)
   const hasRemovedApps = changes.some(({ name, change }) => name.startsWith('/') && change === 'removed')
-  const restoreTargets = [
+  const onlyFlagValues = [
     ...[...deleted].filter(topPath => !serviceRootPattern.test(topPath)).map(topPath => `path:${topPath}`),
     ...(hasRemovedApps ? ['marathon'] : []),
   ]
-  if (restoreTargets.length === 0) return describeLastBackupsBeforeChange(ctx, backup, { group: '/' }, identity)
-  const suggestions = restoreTargets.map(
-    restoreTarget =>
-      suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${restoreTarget} ${toFlags({ 'age-identity': identity })}`,
+  if (onlyFlagValues.length === 0) return describeLastBackupsBeforeChange(ctx, oldBackupName, { group: '/' }, identity)
+  const restoreSuggestions = onlyFlagValues.map(
+    onlyFlagValue =>
+      suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${oldBackupName} --only ${onlyFlagValue} ${toFlags({ 'age-identity': identity })}`,
   )
-  return ['Try this:', ...formatBulletPoints(suggestions)].join('\n')
+  return ['Try this:', ...formatBulletPoints(restoreSuggestions)].join('\n')
 }

@@ -72,24 +72,24 @@ export interface LoadedDiffSide extends Omit<DiffSource, 'objects' | 'versionByP
  * @throws DcosctlError CHECK_FAILED if an object is damaged or its state can't be verified; StoreError
  */
 export async function loadDiffSide(
-  source: DiffSource,
+  diffSource: DiffSource,
   scratchFolder: string,
   showProgress: (progressText: string) => void,
 ): Promise<LoadedDiffSide> {
   let zkState: LoadedDiffSide['zookeeper']
-  const resources: NamedResourcesOfOneKind[] = []
-  for (const sourceObject of source.objects) {
-    showProgress(`${source.name}: ${sourceObject.name}`)
+  const resourcesPerKind: NamedResourcesOfOneKind[] = []
+  for (const sourceObject of diffSource.objects) {
+    showProgress(`${diffSource.name}: ${sourceObject.name}`)
     try {
       if (isZookeeperObjectKind(sourceObject.kind)) zkState ??= await openStateOfAnySource(sourceObject, scratchFolder)
-      else resources.push(...((await readers.get(sourceObject.kind)?.(await sourceObject.open())) ?? []))
+      else resourcesPerKind.push(...((await readers.get(sourceObject.kind)?.(await sourceObject.open())) ?? []))
     } catch (error) {
-      throw damagedObjectError(source, sourceObject, error)
+      throw damagedObjectError(diffSource, sourceObject, error)
     }
   }
-  const { name, label, signature, chroot = '', versionByProduct } = source
+  const { name, label, signature, chroot = '', versionByProduct } = diffSource
   const versionResources = versionsToDiffableResources({ ...versionByProduct, ZooKeeper: zkState?.serverVersion })
-  return { name, label, signature, chroot, zookeeper: zkState, resources: [...versionResources, ...resources] }
+  return { name, label, signature, chroot, zookeeper: zkState, resources: [...versionResources, ...resourcesPerKind] }
 }
 
 /** The function that extracts resources from each kind of object. */
@@ -121,12 +121,12 @@ function damagedObjectError({ name }: DiffSource, sourceObject: DiffSourceObject
 }
 
 async function openStateOfAnySource(sourceObject: DiffSourceObject, scratchFolder: string): Promise<OpenedState> {
-  for (let sourcesLeft = sourceObject.sourceNodeCount ?? 1; ; sourcesLeft--) {
+  for (let sourceNodesLeft = sourceObject.sourceNodeCount ?? 1; ; sourceNodesLeft--) {
     try {
       if (sourceObject.kind === 'zookeeper-znodes') return await openStateOfApiCopy(sourceObject)
       return await openState(sourceObject, await mkdtemp(join(scratchFolder, 'zookeeper-')))
     } catch (error) {
-      if (sourcesLeft === 1 || !(error instanceof OperationError)) throw error
+      if (sourceNodesLeft === 1 || !(error instanceof OperationError)) throw error
     }
   }
 }

@@ -39,8 +39,8 @@ export function formatDiffReport(report: DiffReport): string {
   ].join('\n')
 }
 
-const describeSide = (directionWord: string, { label: sideLabel, signature }: LoadedDiffSide): readonly string[] => [
-  `${directionWord} ${sideLabel}`,
+const describeSide = (fromOrToWord: string, { label: sideLabel, signature }: LoadedDiffSide): readonly string[] => [
+  `${fromOrToWord} ${sideLabel}`,
   ...(signature === undefined ? [] : wrapText(signature, defaultWrapColumns - 5).map(line => `     ${line}`)),
 ]
 
@@ -55,41 +55,41 @@ const changedResources = ({ resourceChanges, maxShownPerKind, oldSide }: DiffRep
 
 /** Formats the changes, grouped by kind, and shows a limited number of each kind. */
 export function formatResourceChanges(changes: readonly ResourceChange[], maxShownPerKind: number): readonly string[] {
-  return [...Map.groupBy(changes, ({ kind }) => kind)].flatMap(([resourceKind, kindChanges]) => {
-    const hiddenCount = kindChanges.length - maxShownPerKind
+  return [...Map.groupBy(changes, ({ kind }) => kind)].flatMap(([resourceKind, changesOfKind]) => {
+    const hiddenChangeCount = changesOfKind.length - maxShownPerKind
     return [
-      `${resourceKind}: ${formatChangeCounts(kindChanges)}`,
-      ...kindChanges.slice(0, maxShownPerKind).map(resourceLine),
-      ...(hiddenCount > 0 ? [`  … and ${hiddenCount} more:  --all`] : []),
+      `${resourceKind}: ${formatChangeCounts(changesOfKind)}`,
+      ...changesOfKind.slice(0, maxShownPerKind).map(resourceLine),
+      ...(hiddenChangeCount > 0 ? [`  … and ${hiddenChangeCount} more:  --all`] : []),
     ]
   })
 }
 
-function formatChangeCounts(changes: readonly ResourceChange[]): string {
+function formatChangeCounts(resourceChanges: readonly ResourceChange[]): string {
   const countTexts = (['added', 'removed', 'changed'] as const).flatMap(changeKind => {
-    const count = changes.filter(resourceChange => resourceChange.change === changeKind).length
-    return count > 0 ? [`${count} ${changeKind}`] : []
+    const changeCount = resourceChanges.filter(resourceChange => resourceChange.change === changeKind).length
+    return changeCount > 0 ? [`${changeCount} ${changeKind}`] : []
   })
   return countTexts.join(', ')
 }
 
 function resourceLine({ name, change, fields }: ResourceChange): string {
-  const fieldsText = fields.length === 0 ? '' : `: ${fields.map(formatFieldChange).join(', ')}`
-  return toPrintableLine(`  ${signs[change]} ${name}${fieldsText}`)
+  const fieldChangesText = fields.length === 0 ? '' : `: ${fields.map(formatFieldChange).join(', ')}`
+  return toPrintableLine(`  ${signs[change]} ${name}${fieldChangesText}`)
 }
 
 function formatFieldChange({ field, before, after }: FieldChange): string {
-  const transitionText = before === undefined ? '' : `${before} → ${after}`
-  return [field, transitionText].filter(part => part !== '').join(' ')
+  const beforeAfterText = before === undefined ? '' : `${before} → ${after}`
+  return [field, beforeAfterText].filter(textPart => textPart !== '').join(' ')
 }
 
 function zookeeperLines({ oldSide, after, subtreeChanges, routineChanges, withStat }: DiffReport): readonly string[] {
-  const oldState = oldSide.zookeeper
+  const oldZookeeperState = oldSide.zookeeper
   const newState = after.zookeeper
-  if (!oldState || !newState) return ['', 'ZooKeeper was not compared: one side has none of its files.']
-  const headline = `ZooKeeper: ${formatHex(oldState.zxid)} to ${formatHex(newState.zxid)}, from ${oldState.znodes} to ${newState.znodes} znodes`
+  if (!oldZookeeperState || !newState) return ['', 'ZooKeeper was not compared: one side has none of its files.']
+  const headline = `ZooKeeper: ${formatHex(oldZookeeperState.zxid)} to ${formatHex(newState.zxid)}, from ${oldZookeeperState.znodes} to ${newState.znodes} znodes`
   const routineChangeLines = routineChanges.map(
-    changes => `Also ${formatSubtreeCounts(changes)} in ${changes.subtree}, where changes are normal.`,
+    routineGroup => `Also ${formatSubtreeCounts(routineGroup)} in ${routineGroup.subtree}, where changes are normal.`,
   )
   if (subtreeChanges.length === 0) return ['', `${headline}: no difference.`, ...routineChangeLines]
   const columnTitles = ['created', 'deleted', 'data', 'ACL', ...(withStat ? ['stat'] : []), 'subtree']
@@ -107,12 +107,12 @@ function zookeeperLines({ oldSide, after, subtreeChanges, routineChanges, withSt
   ]
 }
 
-export function formatSubtreeChanges(changes: SubtreeChanges): readonly string[] {
-  const hiddenCount = countSubtreeChanges(changes) - changes.first.length
+export function formatSubtreeChanges(subtreeDiff: SubtreeChanges): readonly string[] {
+  const hiddenCount = countSubtreeChanges(subtreeDiff) - subtreeDiff.first.length
   return [
-    ...changes.first.map(znodeLine),
+    ...subtreeDiff.first.map(znodeLine),
     ...(hiddenCount > 0
-      ? [`  … and ${hiddenCount} more:  --path ${shellQuoteIfNeeded(toPrintableLine(changes.subtree))}, or --all`]
+      ? [`  … and ${hiddenCount} more:  --path ${shellQuoteIfNeeded(toPrintableLine(subtreeDiff.subtree))}, or --all`]
       : []),
   ]
 }
@@ -120,8 +120,8 @@ export function formatSubtreeChanges(changes: SubtreeChanges): readonly string[]
 const znodeSigns = { created: '+', deleted: '-', data: '~', acl: '~', 'data and acl': '~', stat: '~' } as const
 
 function znodeLine({ path, change }: ZnodeDifference): string {
-  const changeText = change === 'created' || change === 'deleted' ? '' : `  ${change === 'acl' ? 'ACL' : change}`
-  return toPrintableLine(`  ${znodeSigns[change]} ${path}${changeText}`)
+  const changeKindSuffix = change === 'created' || change === 'deleted' ? '' : `  ${change === 'acl' ? 'ACL' : change}`
+  return toPrintableLine(`  ${znodeSigns[change]} ${path}${changeKindSuffix}`)
 }
 
 function formatSubtreeCounts({ created, deleted, data, acl, stat }: SubtreeChanges): string {
@@ -133,7 +133,7 @@ function formatSubtreeCounts({ created, deleted, data, acl, stat }: SubtreeChang
     [stat, 'with another stat'],
   ] as const
   return labeledCounts
-    .filter(([count]) => count > 0)
-    .map(([count, label]) => `${count} ${label}`)
+    .filter(([znodeCount]) => znodeCount > 0)
+    .map(([znodeCount, changeLabel]) => `${znodeCount} ${changeLabel}`)
     .join(', ')
 }

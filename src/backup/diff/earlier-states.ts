@@ -28,7 +28,7 @@ const maxShown = 5
  */
 export async function describeLastBackupsBeforeChange(
   ctx: ClusterContext,
-  backup: string,
+  laterBackupName: string,
   target: ZnodePathOrAppGroup,
   ageKeyPath: string | undefined,
 ): Promise<string> {
@@ -36,23 +36,23 @@ export async function describeLastBackupsBeforeChange(
   const startMs = performance.now()
   const withBackup = async (name: string, onLoaded: (loadedSide: LoadedDiffSide) => Promise<void>): Promise<void> => {
     const diffSource = await openBackupDiffSource(ctx, await ctx.store(), name, ageKeyPath)
-    const objects = diffSource.objects.filter(({ kind }) =>
+    const objectsToCompare = diffSource.objects.filter(({ kind }) =>
       'path' in target ? isZookeeperObjectKind(kind) : kind === 'marathon-groups',
     )
-    await withScratchFolder(objects[0]?.plainBytes ?? 0, async scratchFolder =>
-      onLoaded(await loadDiffSide({ ...diffSource, objects }, scratchFolder, () => {})),
+    await withScratchFolder(objectsToCompare[0]?.plainBytes ?? 0, async scratchFolder =>
+      onLoaded(await loadDiffSide({ ...diffSource, objects: objectsToCompare }, scratchFolder, () => {})),
     )
   }
-  const searchPromise = withBackup(backup, async laterSide => {
-    for await (const olderBackup of listOlderBackups(ctx, laterSide.name)) {
-      await withBackup(olderBackup, async earlierSide => {
-        for (const [changedPath, changeText] of await differences(earlierSide, laterSide, target))
-          if (!changes.has(changedPath)) changes.set(changedPath, `${changedPath}: ${olderBackup} (${changeText})`)
+  const searchPromise = withBackup(laterBackupName, async laterSide => {
+    for await (const olderBackupName of listOlderBackups(ctx, laterSide.name)) {
+      await withBackup(olderBackupName, async earlierSide => {
+        for (const [appIdOrPath, changeText] of await differences(earlierSide, laterSide, target))
+          if (!changes.has(appIdOrPath)) changes.set(appIdOrPath, `${appIdOrPath}: ${olderBackupName} (${changeText})`)
       })
       if (changes.size >= ('path' in target ? 1 : maxShown) || performance.now() - startMs > searchTimeoutMs) return
     }
   })
-  await withWaitIndicator('the backups before', backup, searchPromise).catch(() => undefined)
+  await withWaitIndicator('the backups before', laterBackupName, searchPromise).catch(() => undefined)
   const bulletLines = formatBulletPoints([...changes.values()].slice(0, maxShown))
   return changes.size === 0
     ? ''
@@ -60,13 +60,13 @@ export async function describeLastBackupsBeforeChange(
 }
 
 /** Yields the older backups that have a trusted signature, newest first. */
-async function* listOlderBackups(ctx: ClusterContext, referenceBackup: string): AsyncGenerator<string> {
-  let searchedCount = 0
+async function* listOlderBackups(ctx: ClusterContext, referenceBackupName: string): AsyncGenerator<string> {
+  let searchedBackupCount = 0
   let isOlder = false
   for await (const catalogEntry of (await getBackupCatalog(ctx)).newestFirst()) {
     if (isOlder && catalogEntry.kind === 'whole' && catalogEntry.signed.by === 'trusted') yield catalogEntry.backup
-    if (isOlder && ++searchedCount === maxBackupsSearched) return
-    isOlder ||= catalogEntry.backup === referenceBackup
+    if (isOlder && ++searchedBackupCount === maxBackupsSearched) return
+    isOlder ||= catalogEntry.backup === referenceBackupName
   }
 }
 
@@ -88,6 +88,6 @@ async function differences(
   const znodeDiffs = diffDataTrees(earlierSide.zookeeper.state, laterSide.zookeeper.state, subtreeMatcher(target.path))
   for await (const { change, ephemeral } of znodeDiffs)
     if (!ephemeral && change !== 'created' && change !== 'stat') counts[change === 'deleted' ? 'deleted' : 'changed']++
-  const changeText = `${formatCount(counts.deleted, 'znode')} deleted since, ${counts.changed} changed`
-  return counts.deleted + counts.changed === 0 ? [] : [[target.path, changeText]]
+  const changeCountsText = `${formatCount(counts.deleted, 'znode')} deleted since, ${counts.changed} changed`
+  return counts.deleted + counts.changed === 0 ? [] : [[target.path, changeCountsText]]
 }

@@ -29,15 +29,15 @@ export async function openBackupDiffSource(
 ): Promise<DiffSource> {
   const { cluster } = ctx.file
   const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, backupName))
-  const resolvedName = manifest.backup
+  const fullBackupName = manifest.backup
   if (manifest.encryption !== 'none' && ageKeyPath === undefined) {
-    throw missingAgeKeyError(resolvedName)
+    throw missingAgeKeyError(fullBackupName)
   }
   const signatureStatus = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
   const decrypt = ageKeyPath === undefined ? undefined : await loadAgeDecrypter(ageKeyPath)
   return {
-    name: resolvedName,
-    label: `${resolvedName}, taken ${manifest.finished}`,
+    name: fullBackupName,
+    label: `${fullBackupName}, taken ${manifest.finished}`,
     signature: formatSignatureStatus(signatureStatus),
     chroot: getBackupChroot(manifest),
     versionByProduct: versionsIn(manifest),
@@ -48,7 +48,7 @@ export async function openBackupDiffSource(
           kind: object.content.kind,
           plainBytes: object.plainBytes,
           content: () => object.content,
-          open: async () => readBackupObject({ store, cluster: cluster.name, backup: resolvedName }, object, decrypt),
+          open: async () => readBackupObject({ store, cluster: cluster.name, backup: fullBackupName }, object, decrypt),
         }),
       )
       .filter(({ kind }) => comparedObjectKinds.includes(kind)),
@@ -56,31 +56,31 @@ export async function openBackupDiffSource(
 }
 
 function versionsIn({ objects }: Manifest): DiffSource['versionByProduct'] {
-  const getVersion = (objectKind: 'mesos-state' | 'marathon-info') =>
+  const getProductVersion = (objectKind: 'mesos-state' | 'marathon-info') =>
     objects.find(object => hasObjectKind(object, objectKind))?.content.version
-  return { Mesos: getVersion('mesos-state'), Marathon: getVersion('marathon-info') }
+  return { Mesos: getProductVersion('mesos-state'), Marathon: getProductVersion('marathon-info') }
 }
 
 /**
  * Reads from the live cluster the objects that a backup would copy.
  * @throws DcosctlError REFUSED if the cluster can't be queried
  */
-export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSignal): Promise<DiffSource> {
+export async function openLiveDiffSource(ctx: ClusterContext, abortSignal: AbortSignal): Promise<DiffSource> {
   const plannedObjects = (await getBackupStrategyForClusterKind(ctx).listLiveObjects(ctx)).filter(({ what }) =>
     comparedObjectKinds.includes(what),
   )
   const getSourceNode = (objectKind: string) => plannedObjects.find(object => object.what === objectKind)?.from
-  const mesosNode = getSourceNode('mesos-registry')
+  const mesosLeaderName = getSourceNode('mesos-registry')
   const marathon = getSourceNode('marathon-groups')
   return {
     name: 'live',
     label: `the cluster now, ${new Date().toISOString()}`,
     chroot: getChroot(ctx.file),
     versionByProduct: {
-      Mesos: mesosNode && (await fetchMesosVersion(createNodeServiceHttpClient(ctx, mesosNode, 'mesos'))),
+      Mesos: mesosLeaderName && (await fetchMesosVersion(createNodeServiceHttpClient(ctx, mesosLeaderName, 'mesos'))),
       Marathon: marathon && (await fetchMarathonInfo(createNodeServiceHttpClient(ctx, marathon, 'marathon'))).version,
     },
-    objects: plannedObjects.map(object => liveObject(ctx, object, signal)),
+    objects: plannedObjects.map(object => liveObject(ctx, object, abortSignal)),
   }
 }
 
@@ -88,19 +88,19 @@ export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSigna
 const placeholderRunId = 'diff'
 
 function liveObject(ctx: ClusterContext, plannedObject: PlannedBackupObject, signal: AbortSignal): DiffSourceObject {
-  let openedSource: Awaited<ReturnType<typeof openObjectSource>> | undefined
+  let openedObjectSource: Awaited<ReturnType<typeof openObjectSource>> | undefined
   return {
     name: plannedObject.name,
     sourceNodeCount: 1 + (plannedObject.orElse?.length ?? 0),
     kind: plannedObject.what,
     plainBytes: undefined,
     content() {
-      if (!openedSource) throw new Error('the content is known once it was read')
-      return openedSource.content()
+      if (!openedObjectSource) throw new Error('the content is known once it was read')
+      return openedObjectSource.content()
     },
     async open() {
-      openedSource = await openObjectSource(ctx, plannedObject, signal, placeholderRunId)
-      return openedSource.plain
+      openedObjectSource = await openObjectSource(ctx, plannedObject, signal, placeholderRunId)
+      return openedObjectSource.plain
     },
   }
 }

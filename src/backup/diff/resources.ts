@@ -41,9 +41,9 @@ export function diffResources(
   oldResources: readonly NamedResourcesOfOneKind[],
   newResources: readonly NamedResourcesOfOneKind[],
 ): readonly ResourceChange[] {
-  return oldResources.flatMap(oldGroup => {
-    const newGroup = newResources.find(({ kind }) => kind === oldGroup.kind)
-    return newGroup ? diffKind(oldGroup, newGroup) : []
+  return oldResources.flatMap(oldResourcesOfKind => {
+    const newResourcesOfKind = newResources.find(({ kind }) => kind === oldResourcesOfKind.kind)
+    return newResourcesOfKind ? diffKind(oldResourcesOfKind, newResourcesOfKind) : []
   })
 }
 
@@ -52,7 +52,7 @@ export function findResourceKindsOnOneSideOnly(
   oldResources: readonly NamedResourcesOfOneKind[],
   newResources: readonly NamedResourcesOfOneKind[],
 ): readonly string[] {
-  const listKinds = (resourceGroups: readonly NamedResourcesOfOneKind[]) => resourceGroups.map(({ kind }) => kind)
+  const listKinds = (resourcesPerKind: readonly NamedResourcesOfOneKind[]) => resourcesPerKind.map(({ kind }) => kind)
   const oldKinds = listKinds(oldResources)
   const newKinds = listKinds(newResources)
   return [...oldKinds.filter(kind => !newKinds.includes(kind)), ...newKinds.filter(kind => !oldKinds.includes(kind))]
@@ -87,15 +87,15 @@ function diffFields(
   return [shown(field) ? { field, before: formatValue(oldValue), after: formatValue(newValue) } : { field }]
 }
 
-const formatValue = (value: unknown): string =>
-  value === undefined ? 'nothing' : typeof value === 'string' ? value : JSON.stringify(value)
+const formatValue = (fieldValue: unknown): string =>
+  fieldValue === undefined ? 'nothing' : typeof fieldValue === 'string' ? fieldValue : JSON.stringify(fieldValue)
 
 /** @param isShown whether the value of a field may be printed */
 const toResources = (
-  kindLabel: string,
+  resourceKindLabel: string,
   resourceEntries: Iterable<readonly [name: string, value: unknown]>,
-  mayShowValue: NamedResourcesOfOneKind['isShown'] = () => true,
-): NamedResourcesOfOneKind => ({ kind: kindLabel, items: new Map(resourceEntries), isShown: mayShowValue })
+  canShowFieldValue: NamedResourcesOfOneKind['isShown'] = () => true,
+): NamedResourcesOfOneKind => ({ kind: resourceKindLabel, items: new Map(resourceEntries), isShown: canShowFieldValue })
 
 /** The fields whose values may be printed. Other fields may contain secrets, so we show only that they changed. */
 const plainFields = new Set([
@@ -110,12 +110,12 @@ const plainFields = new Set([
 ])
 
 /** Extracts apps and pods from a `/v2/groups` response. */
-export function parseMarathonResources(body: unknown): readonly NamedResourcesOfOneKind[] {
-  const appsAndPods = listAppsAndPods(marathonGroupSchema.parse(body))
-  const listDefinitions = (kind: AppOrPodKind) =>
+export function parseMarathonResources(groupsResponseJson: unknown): readonly NamedResourcesOfOneKind[] {
+  const appsAndPods = listAppsAndPods(marathonGroupSchema.parse(groupsResponseJson))
+  const listDefinitions = (appOrPodKind: AppOrPodKind) =>
     appsAndPods
-      .filter(appOrPod => appOrPod.kind === kind)
-      .map(({ id, definition }) => [id, normalizeDefinition(kind, definition)] as const)
+      .filter(appOrPod => appOrPod.kind === appOrPodKind)
+      .map(({ id, definition }) => [id, normalizeDefinition(appOrPodKind, definition)] as const)
   return [
     toResources('Marathon apps', listDefinitions('app'), fieldPath => plainFields.has(fieldPath)),
     toResources('Marathon pods', listDefinitions('pod'), fieldPath => plainFields.has(fieldPath)),
@@ -123,17 +123,17 @@ export function parseMarathonResources(body: unknown): readonly NamedResourcesOf
 }
 
 /** Extracts jobs from a response of Metronome's `/v1/jobs`. */
-export function parseMetronomeResources(body: unknown): readonly NamedResourcesOfOneKind[] {
-  const jobEntries = metronomeJobsSchema.parse(body).map(job => {
-    const schedules = Object.fromEntries(getJobSchedules(job))
-    return [job.id, { ...getJobWithoutSchedulesAndRuns(job), schedules }] as const
+export function parseMetronomeResources(jobsResponseJson: unknown): readonly NamedResourcesOfOneKind[] {
+  const jobEntries = metronomeJobsSchema.parse(jobsResponseJson).map(job => {
+    const schedulesById = Object.fromEntries(getJobSchedules(job))
+    return [job.id, { ...getJobWithoutSchedulesAndRuns(job), schedules: schedulesById }] as const
   })
   return [toResources('Metronome jobs', jobEntries, fieldPath => plainFields.has(fieldPath.replace(/^run\./, '')))]
 }
 
 /** Extracts agents, quotas and so on from a response of the leading master's `/registrar(1)/registry`. */
-export function parseMesosRegistryResources(body: unknown): readonly NamedResourcesOfOneKind[] {
-  const registry = mesosRegistrySchema.parse(body)
+export function parseMesosRegistryResources(registryResponseJson: unknown): readonly NamedResourcesOfOneKind[] {
+  const registry = mesosRegistrySchema.parse(registryResponseJson)
   const agentEntries = registry.slaves.slaves.map(
     ({ info }) => [agentName(info.id.value, info.hostname), { attributes: info.attributes }] as const,
   )
@@ -167,10 +167,10 @@ function machinesOf({ machine_ids, unavailability }: MesosRegistry['schedules'][
 const agentName = (agentId: string, hostname: string): string => `${hostname} (${agentId})`
 
 export function extractReplicatedLogAgents(
-  logVerdicts: readonly ReplicatedLogCheckResult[],
+  logCheckResults: readonly ReplicatedLogCheckResult[],
 ): readonly NamedResourcesOfOneKind[] {
-  const agents = listAgentsInReplicatedLog('', logVerdicts).flatMap(({ agents }) => [...agents])
-  const agentEntries = agents.map(([agentId, hostname]) => [agentName(agentId, hostname), {}] as const)
+  const agentIdHostnamePairs = listAgentsInReplicatedLog('', logCheckResults).flatMap(({ agents }) => [...agents])
+  const agentEntries = agentIdHostnamePairs.map(([agentId, hostname]) => [agentName(agentId, hostname), {}] as const)
   return [toResources('Agents in the replicated log', agentEntries)]
 }
 
@@ -183,8 +183,8 @@ const flagsOfOneMaster = new Set(['advertise_ip', 'hostname', 'ip'])
 const secretFlags = /credential|secret|password|acls|key|auth/i
 
 /** Extracts Mesos flags from a `/flags` response. Masks users and passwords in URLs. */
-export function parseMesosFlagResources(body: unknown): readonly NamedResourcesOfOneKind[] {
-  const { flags } = z.object({ flags: z.record(z.string(), z.string()) }).parse(body)
+export function parseMesosFlagResources(flagsResponseJson: unknown): readonly NamedResourcesOfOneKind[] {
+  const { flags } = z.object({ flags: z.record(z.string(), z.string()) }).parse(flagsResponseJson)
   const valueByFlag = new Map(
     Object.entries(flags)
       .filter(([flagName]) => !flagsOfOneMaster.has(flagName))
@@ -198,6 +198,6 @@ export function parseMesosFlagResources(body: unknown): readonly NamedResourcesO
 export function versionsToDiffableResources(
   versionByProduct: Readonly<Record<string, string | undefined>>,
 ): readonly NamedResourcesOfOneKind[] {
-  const knownVersions = Object.entries(versionByProduct).filter(([, version]) => version !== undefined)
-  return knownVersions.length === 0 ? [] : [toResources('Versions', knownVersions)]
+  const productVersionPairs = Object.entries(versionByProduct).filter(([, version]) => version !== undefined)
+  return productVersionPairs.length === 0 ? [] : [toResources('Versions', productVersionPairs)]
 }

@@ -34,19 +34,19 @@ export class ZnodeDiffSummary {
   readonly #changesBySubtree = new Map<string, SubtreeChanges>()
   readonly #routineChanges = new Map<SeparateGroup, SubtreeChanges>()
 
-  constructor(options: ZnodeSummaryOptions) {
-    this.#options = options
+  constructor(summaryOptions: ZnodeSummaryOptions) {
+    this.#options = summaryOptions
   }
 
   /** Adds a difference to the summary. Returns false if it is ignored. */
-  add(difference: ZnodeDifference): boolean {
-    if (difference.change === 'stat' && !this.#options.stat) return false
-    const separateGroupName = separateGroupOf(difference, this.#options)
-    const subtreeChanges = separateGroupName
-      ? groupIn(this.#routineChanges, separateGroupName)
-      : groupIn(this.#changesBySubtree, subtreeOf(difference.path, this.#options.rootPath))
-    count(subtreeChanges, difference)
-    if (subtreeChanges.first.length < this.#options.maxExamples) subtreeChanges.first.push(difference)
+  add(znodeDifference: ZnodeDifference): boolean {
+    if (znodeDifference.change === 'stat' && !this.#options.stat) return false
+    const routineGroupName = separateGroupOf(znodeDifference, this.#options)
+    const subtreeChanges = routineGroupName
+      ? groupIn(this.#routineChanges, routineGroupName)
+      : groupIn(this.#changesBySubtree, subtreeOf(znodeDifference.path, this.#options.rootPath))
+    count(subtreeChanges, znodeDifference)
+    if (subtreeChanges.first.length < this.#options.maxExamples) subtreeChanges.first.push(znodeDifference)
     return true
   }
 
@@ -55,7 +55,7 @@ export class ZnodeDiffSummary {
   }
 
   get separate(): readonly SubtreeChanges[] {
-    return separateNames.flatMap(groupName => this.#routineChanges.get(groupName) ?? [])
+    return separateNames.flatMap(routineGroupName => this.#routineChanges.get(routineGroupName) ?? [])
   }
 }
 
@@ -76,10 +76,10 @@ function separateGroupOf(
 }
 
 /** Returns the subtree that a path is grouped under: `/a` for `/a/b/c`, or `/a/b` if `rootPath` is `/a`. */
-function subtreeOf(path: string, rootPath: string | undefined): string {
+function subtreeOf(znodePath: string, rootPath: string | undefined): string {
   const rootPrefix = rootPath === undefined || rootPath === '/' ? '' : rootPath.replace(/\/+$/, '')
-  const nextSlashIndex = path.indexOf('/', rootPrefix.length + 1)
-  return nextSlashIndex < 0 ? path : path.slice(0, nextSlashIndex)
+  const nextSlashIndex = znodePath.indexOf('/', rootPrefix.length + 1)
+  return nextSlashIndex < 0 ? znodePath : znodePath.slice(0, nextSlashIndex)
 }
 
 function count(subtreeChanges: SubtreeChanges, { change }: ZnodeDifference): void {

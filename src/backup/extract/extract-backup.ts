@@ -45,17 +45,17 @@ export async function extractBackup(store: Store, clusterName: string, manifest:
     const isUnpacked = options.unpack && isArchive(object)
     return { object, isUnpacked, name: isUnpacked ? getUnpackedName(object) : getPlainObjectName(object) }
   })
-  const decrypt = await loadDecrypter(backup, extractions, options.identity)
-  const requiredBytes = extractions.reduce((sum, extraction) => sum + getMaxBytes(extraction), 0)
+  const decryptStream = await loadDecrypter(backup, extractions, options.identity)
+  const requiredBytes = extractions.reduce((bytesSoFar, extraction) => bytesSoFar + getMaxBytes(extraction), 0)
   const folder = await openTargetFolder(options.to, requiredBytes)
   const assertNamesAreFree = () => Promise.all(extractions.map(({ name }) => assertNameIsFree(folder, name)))
   await assertNamesAreFree()
 
   const extracted = await removeFolderAfter(await mkdtemp(join(folder, '.dcosctl-extract-')), async stagingDir => {
     const written = []
-    for (const [i, each] of extractions.entries()) {
-      const plaintext = readBackupObject({ store, cluster: clusterName, backup }, each.object, decrypt)
-      const counts = await writeObject(plaintext, each, join(stagingDir, String(i))).catch((error: unknown) => {
+    for (const [objIndex, each] of extractions.entries()) {
+      const plaintext = readBackupObject({ store, cluster: clusterName, backup }, each.object, decryptStream)
+      const counts = await writeObject(plaintext, each, join(stagingDir, String(objIndex))).catch((error: unknown) => {
         throw explainFailure(error, backup, each)
       })
       written.push({ name: each.object.name, kind: each.object.content.kind, path: join(folder, each.name), ...counts })
@@ -65,8 +65,8 @@ export async function extractBackup(store: Store, clusterName: string, manifest:
     return written
   })
 
-  const tableRows = extracted.map(({ bytes, files }, i) => {
-    const { name, isUnpacked } = extractions[i] ?? {}
+  const tableRows = extracted.map(({ bytes, files }, objectIndex) => {
+    const { name, isUnpacked } = extractions[objectIndex] ?? {}
     return [formatBytes(bytes), String(files), `${name}${isUnpacked ? '/' : ''}`]
   })
   const skipped = extracted.flatMap(({ path, skipped: names }) => names.map(name => toPrintableLine(join(path, name))))
@@ -82,13 +82,13 @@ export async function extractBackup(store: Store, clusterName: string, manifest:
 }
 
 async function loadDecrypter(
-  backup: string,
+  backupName: string,
   extractions: readonly Extraction[],
   ageKeyPath: string | undefined,
 ): Promise<DecryptStream | undefined> {
   if (ageKeyPath !== undefined) return loadAgeDecrypter(ageKeyPath)
   if (!extractions.some(({ object }) => object.name.endsWith('.age'))) return undefined
-  throw missingAgeKeyError(backup)
+  throw missingAgeKeyError(backupName)
 }
 
 const isGzipped = ({ object, isUnpacked }: Extraction): boolean =>
@@ -101,8 +101,8 @@ const tarOverheadBytes = 1024 * 1024
 function getMaxBytes(extraction: Extraction): number {
   const { plainBytes, content } = extraction.object
   if (!isGzipped(extraction)) return plainBytes
-  const snapshotBytes = content.kind === 'etcd' ? content.snapshotBytes : undefined
-  return (typeof snapshotBytes === 'number' ? snapshotBytes : plainBytes) + tarOverheadBytes
+  const etcdSnapshotBytes = content.kind === 'etcd' ? content.snapshotBytes : undefined
+  return (typeof etcdSnapshotBytes === 'number' ? etcdSnapshotBytes : plainBytes) + tarOverheadBytes
 }
 
 async function writeObject(
@@ -117,28 +117,28 @@ async function writeObject(
 }
 
 /** Ends only after all of `gzipStream` was read, because its digests are compared at its end. */
-async function* gunzip(gzipStream: AsyncIterable<Uint8Array>, maxBytes: number): AsyncGenerator<Uint8Array> {
+async function* gunzip(gzipStream: AsyncIterable<Uint8Array>, maxUnzipBytes: number): AsyncGenerator<Uint8Array> {
   const decompressor = createGunzip()
-  const pipelineDone = pipeline(gzipStream, decompressor)
-  pipelineDone.catch(() => {}) // The loop gets the error, and the promise is awaited below.
+  const pipelinePromise = pipeline(gzipStream, decompressor)
+  pipelinePromise.catch(() => {}) // The loop gets the error, and the promise is awaited below.
   let unpackedBytes = 0
-  for await (const chunk of decompressor) {
-    unpackedBytes += chunk.length
-    if (unpackedBytes > maxBytes) throw new OperationError(`it unpacks to more than ${formatBytes(maxBytes)}`)
-    yield chunk
+  for await (const unpackedChunk of decompressor) {
+    unpackedBytes += unpackedChunk.length
+    if (unpackedBytes > maxUnzipBytes) throw new OperationError(`it unpacks to more than ${formatBytes(maxUnzipBytes)}`)
+    yield unpackedChunk
   }
-  await pipelineDone
+  await pipelinePromise
 }
 
-function explainFailure(error: unknown, backup: string, { object }: Extraction): unknown {
+function explainFailure(error: unknown, backupName: string, { object }: Extraction): unknown {
   const isDamaged = error instanceof StoreError && (error.kind === 'damaged' || error.kind === 'not-found')
   const isDiskError = hasErrorCode(error, 'ENOSPC', 'EDQUOT', 'EACCES', 'EPERM', 'EROFS', 'EIO')
   if (!isDamaged && (error instanceof StoreError || error instanceof WrongIdentityError || isDiskError)) return error
   return new DcosctlError('CHECK_FAILED', {
-    what: `${getPlainObjectName(object)} of ${backup} can't be extracted: ${errorMessage(error)}.`,
+    what: `${getPlainObjectName(object)} of ${backupName} can't be extracted: ${errorMessage(error)}.`,
     state: 'Nothing was extracted.',
     next: [
-      suggest`see which objects are intact, and name only those:  dcosctl backup verify ${backup} --level stored`,
+      suggest`see which objects are intact, and name only those:  dcosctl backup verify ${backupName} --level stored`,
       ...(isDamaged ? [] : [suggest`if this one is intact, get it as an archive:  --no-unpack`]),
     ],
     cause: error,
@@ -147,15 +147,15 @@ function explainFailure(error: unknown, backup: string, { object }: Extraction):
 
 const archiveSuffix = /\.tar(\.gz)?$/
 
-const isArchive = (object: BackupObject): boolean => archiveSuffix.test(getPlainObjectName(object))
+const isArchive = (backupObject: BackupObject): boolean => archiveSuffix.test(getPlainObjectName(backupObject))
 
 /** Returns the name without any suffix, such as `nodes/m1`. A node's name may contain dots. */
-const getShortName = (object: BackupObject): string =>
-  getPlainObjectName(object).replace(/\.(tar\.gz|tar|jsonl?|sql|yaml)$/, '')
+const getShortName = (backupObject: BackupObject): string =>
+  getPlainObjectName(backupObject).replace(/\.(tar\.gz|tar|jsonl?|sql|yaml)$/, '')
 
 /** Returns the folder that an archive is unpacked into. The installer of DC/OS wants `genconf` in its own folder. */
-function getUnpackedName(object: BackupObject): string {
-  const archiveStem = getPlainObjectName(object).replace(archiveSuffix, '')
+function getUnpackedName(backupObject: BackupObject): string {
+  const archiveStem = getPlainObjectName(backupObject).replace(archiveSuffix, '')
   return archiveStem === 'bootstrap/genconf' || archiveStem === 'etcd/etcd' ? basename(archiveStem) : archiveStem
 }
 

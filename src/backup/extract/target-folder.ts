@@ -38,27 +38,27 @@ export async function openTargetFolder(folder: string, requiredBytes: number): P
 }
 
 /** Returns the folders between `folder` and `name`, outermost first. */
-const listParents = (folder: string, name: string): readonly string[] =>
-  dirname(name) === '.' ? [] : [...listParents(folder, dirname(name)), join(folder, dirname(name))]
+const listParents = (targetFolder: string, name: string): readonly string[] =>
+  dirname(name) === '.' ? [] : [...listParents(targetFolder, dirname(name)), join(targetFolder, dirname(name))]
 
 /** @throws DcosctlError REFUSED if `relativePath` exists, or the way to it leads through a link or somebody else's folder */
-export async function assertNameIsFree(folder: string, relativePath: string): Promise<void> {
-  for (const parent of listParents(folder, relativePath)) {
-    const stats = await ignoreMissing(lstat(parent))
-    if (stats) assertSafeFolder(parent, stats)
+export async function assertNameIsFree(targetFolder: string, relativePath: string): Promise<void> {
+  for (const parentFolder of listParents(targetFolder, relativePath)) {
+    const parentStats = await ignoreMissing(lstat(parentFolder))
+    if (parentStats) assertSafeFolder(parentFolder, parentStats)
   }
-  const path = join(folder, relativePath)
-  if (await ignoreMissing(lstat(path)))
-    throw refusedError(`${path} exists, and is not overwritten.`, newFolderSuggestion)
+  const destinationPath = join(targetFolder, relativePath)
+  if (await ignoreMissing(lstat(destinationPath)))
+    throw refusedError(`${destinationPath} exists, and is not overwritten.`, newFolderSuggestion)
 }
 
 /** Gives a verified file or folder its final name. */
-export async function moveIntoPlace(stagedPath: string, folder: string, relativePath: string): Promise<void> {
-  for (const parentFolder of listParents(folder, relativePath)) {
+export async function moveIntoPlace(stagedPath: string, targetFolder: string, relativePath: string): Promise<void> {
+  for (const parentFolder of listParents(targetFolder, relativePath)) {
     if (!(await ignoreMissing(lstat(parentFolder)))) await mkdir(parentFolder, { mode: privateFolderMode })
     assertSafeFolder(parentFolder, await lstat(parentFolder))
   }
   // rename(2) would replace a file. With a folder it replaces only an empty folder.
   const renameOrLink = (await lstat(stagedPath)).isDirectory() ? rename : link
-  await renameOrLink(stagedPath, join(folder, relativePath))
+  await renameOrLink(stagedPath, join(targetFolder, relativePath))
 }

@@ -20,10 +20,10 @@ export interface UnpackedTar {
 }
 
 /** Returns the path below the folder; `.` is the folder itself. */
-function toRelativePath(entryName: string): string {
-  const segments = entryName.split('/').filter(segment => segment !== '' && segment !== '.')
-  if (entryName.startsWith('/') || segments.includes('..'))
-    throw new OperationError(`${JSON.stringify(entryName)} in it would lead out of the folder`)
+function toRelativePath(tarEntryName: string): string {
+  const segments = tarEntryName.split('/').filter(segment => segment !== '' && segment !== '.')
+  if (tarEntryName.startsWith('/') || segments.includes('..'))
+    throw new OperationError(`${JSON.stringify(tarEntryName)} in it would lead out of the folder`)
   return segments.join('/') || '.'
 }
 
@@ -38,52 +38,52 @@ export async function unpackTar(
 ): Promise<UnpackedTar> {
   const createdFolders = new Set(['.'])
   const files = new Set<string>()
-  const skippedPaths: string[] = []
+  const skippedSpecialFiles: string[] = []
   let writtenBytes = 0
 
   function assertNewPath(path: string): void {
     if (files.has(path) || createdFolders.has(path)) throw new OperationError(`${JSON.stringify(path)} is in it twice`)
-    if (createdFolders.size + files.size + skippedPaths.length > maxPaths)
+    if (createdFolders.size + files.size + skippedSpecialFiles.length > maxPaths)
       throw new OperationError(`it has more than ${maxPaths} files and folders`)
   }
 
-  async function ensureFolder(path: string): Promise<void> {
-    if (createdFolders.has(path)) return
-    await ensureFolder(dirname(path))
-    assertNewPath(path)
-    await mkdir(join(targetFolder, path), { mode: privateFolderMode })
-    createdFolders.add(path)
+  async function ensureFolder(relativeFolderPath: string): Promise<void> {
+    if (createdFolders.has(relativeFolderPath)) return
+    await ensureFolder(dirname(relativeFolderPath))
+    assertNewPath(relativeFolderPath)
+    await mkdir(join(targetFolder, relativeFolderPath), { mode: privateFolderMode })
+    createdFolders.add(relativeFolderPath)
   }
 
   await mkdir(targetFolder, { mode: privateFolderMode })
   for await (const tarEntry of readTarEntries(tarStream)) {
     const { name, type, linkname, mode = 0, size = 0 } = tarEntry.header
     if (name.length > maxNameLength) throw new OperationError(`a name in it has ${name.length} characters`)
-    const path = toRelativePath(name)
+    const entryRelativePath = toRelativePath(name)
     if (type !== 'file') tarEntry.resume()
     if (type === 'directory') {
-      await ensureFolder(path)
+      await ensureFolder(entryRelativePath)
       continue
     }
-    assertNewPath(path)
+    assertNewPath(entryRelativePath)
     if (type !== 'file' && type !== 'link') {
-      skippedPaths.push(path)
+      skippedSpecialFiles.push(entryRelativePath)
       continue
     }
-    await ensureFolder(dirname(path))
+    await ensureFolder(dirname(entryRelativePath))
     if (type === 'link') {
       // `tar -h` stores a file that two symbolic links lead to once, and then a hard link to it.
       const original = toRelativePath(linkname ?? '')
       if (!files.has(original)) throw new OperationError(`${JSON.stringify(name)} in it is a link to no file before it`)
-      await link(join(targetFolder, original), join(targetFolder, path))
+      await link(join(targetFolder, original), join(targetFolder, entryRelativePath))
     } else {
-      await writeFile(join(targetFolder, path), tarEntry as AsyncIterable<Uint8Array>, {
+      await writeFile(join(targetFolder, entryRelativePath), tarEntry as AsyncIterable<Uint8Array>, {
         flag: 'wx',
         mode: mode & 0o111 ? 0o700 : privateFileMode,
       })
       writtenBytes += size
     }
-    files.add(path)
+    files.add(entryRelativePath)
   }
-  return { files: files.size, bytes: writtenBytes, skipped: skippedPaths }
+  return { files: files.size, bytes: writtenBytes, skipped: skippedSpecialFiles }
 }

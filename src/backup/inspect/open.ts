@@ -14,8 +14,8 @@ const archive = /\.(tar|tar\.gz|tgz|tar\.zst)$/
 /** Thrown if an archive can't be read to its end. Nothing in such an archive can be trusted. */
 export class BrokenArchiveError extends OperationError {
   override readonly name = 'BrokenArchiveError'
-  constructor(path: string, cause: unknown) {
-    super(`${basename(path)} can't be read to its end`, { cause })
+  constructor(archivePath: string, cause: unknown) {
+    super(`${basename(archivePath)} can't be read to its end`, { cause })
   }
 }
 
@@ -29,21 +29,21 @@ const isSystemError = (error: unknown): boolean => error instanceof Error && 'sy
  */
 export async function openFolderOrArchiveForInspect(path: string): Promise<ZookeeperDataFiles> {
   await requireArchive(path)
-  const guardRead = async <T>(runRead: () => Promise<T>): Promise<T> => {
+  const readOrThrowBroken = async <T>(runRead: () => Promise<T>): Promise<T> => {
     try {
       return await runRead()
     } catch (error) {
       throw isSystemError(error) ? error : new BrokenArchiveError(path, error)
     }
   }
-  const dataFiles = await guardRead(() => openFolderOrArchive(path))
-  async function* open(fileName: string): AsyncGenerator<Uint8Array> {
-    const chunkIterator = dataFiles.open(fileName)[Symbol.asyncIterator]()
+  const dataFiles = await readOrThrowBroken(() => openFolderOrArchive(path))
+  async function* open(dataFileName: string): AsyncGenerator<Uint8Array> {
+    const chunkIterator = dataFiles.open(dataFileName)[Symbol.asyncIterator]()
     try {
       for (;;) {
-        const nextChunk = await guardRead(() => chunkIterator.next())
-        if (nextChunk.done) return
-        yield nextChunk.value
+        const iteratorResult = await readOrThrowBroken(() => chunkIterator.next())
+        if (iteratorResult.done) return
+        yield iteratorResult.value
       }
     } finally {
       await chunkIterator.return?.()
@@ -53,18 +53,18 @@ export async function openFolderOrArchiveForInspect(path: string): Promise<Zooke
 }
 
 async function requireArchive(path: string): Promise<void> {
-  const stats = await stat(path).catch((error: unknown) => {
+  const pathStats = await stat(path).catch((error: unknown) => {
     if (!hasErrorCode(error, 'ENOENT', 'ENOTDIR')) throw error
     throw usageError(`There is no ${path}.`, 'name a folder, or a .tar, .tar.gz or .tar.zst')
   })
   if (path.endsWith('.age')) {
-    const decryptedName = basename(path, '.age')
+    const decryptedFileName = basename(path, '.age')
     throw usageError(
       `${path} is encrypted.`,
-      `age --decrypt --identity KEYFILE --output ${shellQuoteIfNeeded(decryptedName)} ${shellQuoteIfNeeded(path)}`,
+      `age --decrypt --identity KEYFILE --output ${shellQuoteIfNeeded(decryptedFileName)} ${shellQuoteIfNeeded(path)}`,
     )
   }
-  if (!stats.isDirectory() && !archive.test(path)) {
+  if (!pathStats.isDirectory() && !archive.test(path)) {
     throw usageError(
       `${path} is neither a folder nor a .tar, .tar.gz or .tar.zst.`,
       'to see one snapshot or log, name the folder that it is in',
@@ -89,8 +89,8 @@ export async function readArchiveManifestInfo(archivePath: string): Promise<Arch
   if (!manifestBytes) return nothingRecorded
   try {
     const objectName = relative(backupFolder, resolve(archivePath))
-    const archiveObject = parseManifest(manifestBytes).objects.find(listedObject => listedObject.name === objectName)
-    return archiveObject ? recordedOf(archiveObject, archivePath, (await stat(archivePath)).size) : nothingRecorded
+    const manifestEntry = parseManifest(manifestBytes).objects.find(listedObject => listedObject.name === objectName)
+    return manifestEntry ? recordedOf(manifestEntry, archivePath, (await stat(archivePath)).size) : nothingRecorded
   } catch (error) {
     if (!(error instanceof ManifestError)) throw error
     return noted({ file: manifestFileName, offset: 0, expected: 'the manifest as it was written', saw: error.message })

@@ -7,13 +7,13 @@ import type { OverlaySummary } from '../../formats/replicated-log/overlay.ts'
 import type { RegistrySummary } from '../../formats/replicated-log/registry.ts'
 import { alignColumns } from './columns.ts'
 
-export const formatReplicatedLogReport = (verdicts: readonly ReplicatedLogCheckResult[]): string =>
-  verdicts.map(formatOneLog).join('\n\n')
+export const formatReplicatedLogReport = (logCheckResults: readonly ReplicatedLogCheckResult[]): string =>
+  logCheckResults.map(formatOneLog).join('\n\n')
 
-function formatOneLog(verdict: ReplicatedLogCheckResult): string {
-  if (!verdict.sound)
-    return `${verdict.log}: the data can't be verified\nbecause ${toPrintableLine(formatLogDamage(verdict))}`
-  const { log, replica, description, concerns } = verdict
+function formatOneLog(checkResult: ReplicatedLogCheckResult): string {
+  if (!checkResult.sound)
+    return `${checkResult.log}: the data can't be verified\nbecause ${toPrintableLine(formatLogDamage(checkResult))}`
+  const { log, replica, description, concerns } = checkResult
   const { status, begin, end, holes, unlearned, variables } = description
   const tornTailNotes = replica.tornTails.map(
     tornTail => `a write was under way when it was copied: ${tornTail.file}, byte ${tornTail.offset}`,
@@ -21,9 +21,9 @@ function formatOneLog(verdict: ReplicatedLogCheckResult): string {
   return [
     `${log}: ${status}, positions ${begin} to ${end}, ${holes.length} holes, ${unlearned.length} unlearned`,
     ...[...concerns, ...tornTailNotes].map(note => `  note: ${toPrintableLine(note)}`),
-    ...Object.entries(variables).flatMap(([variableName, variableSummary]) => [
+    ...Object.entries(variables).flatMap(([logVariableName, variableSummary]) => [
       '',
-      `${toPrintableLine(variableName)}: ${formatBytes(variableSummary.bytes)}, version ${variableSummary.uuid}`,
+      `${toPrintableLine(logVariableName)}: ${formatBytes(variableSummary.bytes)}, version ${variableSummary.uuid}`,
       ...('minimumCapabilities' in variableSummary
         ? registryLines(variableSummary)
         : 'overlays' in variableSummary
@@ -43,7 +43,7 @@ export const formatLogDamage = ({
 function registryLines({ agents, unreachable, gone, quotas, weights, minimumCapabilities }: RegistrySummary): string[] {
   const formatAmounts = (amountByResource: Readonly<Record<string, number>>) =>
     Object.entries(amountByResource)
-      .map(([resourceName, amount]) => `${resourceName} ${amount}`)
+      .map(([resourceName, resourceAmount]) => `${resourceName} ${resourceAmount}`)
       .join(', ') || 'none'
   return [
     `  ${agents.length} agents, ${unreachable.length} unreachable, ${gone.length} gone; needs ${minimumCapabilities.join(', ') || 'no capability'}`,

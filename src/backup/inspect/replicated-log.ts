@@ -29,33 +29,33 @@ interface Inspected {
  * @throws DcosctlError USAGE if `path` can't be inspected; CHECK_FAILED if no log can be read
  */
 export async function inspectReplicatedLog(
-  path: string,
-  chosenLog: ReplicatedLogName | undefined,
+  folderOrArchivePath: string,
+  chosenLogName: ReplicatedLogName | undefined,
   isJsonOutput: boolean,
 ): Promise<Inspected> {
-  const allVerdicts = await checkReplicatedLogsAtPath(path, chosenLog).catch((error: unknown) => {
+  const allVerdicts = await checkReplicatedLogsAtPath(folderOrArchivePath, chosenLogName).catch((error: unknown) => {
     if (!(error instanceof BrokenArchiveError)) throw error
-    const failureText = `The data in ${path} can't be verified: ${errorMessage(error)}.`
+    const failureText = `The data in ${folderOrArchivePath} can't be verified: ${errorMessage(error)}.`
     throw new DcosctlError('CHECK_FAILED', { what: failureText, state: 'Nothing was changed.', cause: error })
   })
   const verdicts = isJsonOutput ? allVerdicts.slice(0, 1) : allVerdicts
-  const [firstVerdict] = verdicts
-  const error = logError(path, verdicts)
-  if (isJsonOutput && error && !firstVerdict?.sound) throw error
-  return { text: formatReplicatedLogReport(verdicts), json: firstVerdict?.sound ? firstVerdict.description : {}, error }
+  const [firstResult] = verdicts
+  const error = logError(folderOrArchivePath, verdicts)
+  if (isJsonOutput && error && !firstResult?.sound) throw error
+  return { text: formatReplicatedLogReport(verdicts), json: firstResult?.sound ? firstResult.description : {}, error }
 }
 
-function logError(path: string, verdicts: readonly ReplicatedLogCheckResult[]): DcosctlError | undefined {
-  const damagedLogs = verdicts.filter(verdict => !verdict.sound)
+function logError(path: string, logCheckResults: readonly ReplicatedLogCheckResult[]): DcosctlError | undefined {
+  const damagedLogResults = logCheckResults.filter(logCheckResult => !logCheckResult.sound)
   const suggestion = 'look at the log of another master, or at an older backup'
-  if (damagedLogs.length > 0) {
-    const damageMessages = damagedLogs.map(
-      verdict => `The data in ${verdict.log} of ${path} can't be verified: ${formatLogDamage(verdict)}.`,
+  if (damagedLogResults.length > 0) {
+    const damageMessages = damagedLogResults.map(
+      damagedLog => `The data in ${damagedLog.log} of ${path} can't be verified: ${formatLogDamage(damagedLog)}.`,
     )
     return checkFailedError(damageMessages.join(' '), suggestion)
   }
-  const concerns = verdicts.flatMap(verdict =>
-    verdict.sound ? verdict.concerns.map(concern => `${verdict.log}: ${concern}`) : [],
+  const concerns = logCheckResults.flatMap(logCheckResult =>
+    logCheckResult.sound ? logCheckResult.concerns.map(concernText => `${logCheckResult.log}: ${concernText}`) : [],
   )
   if (concerns.length === 0) return undefined
   return checkFailedError(`${path} is intact, but don't restore a cluster from it: ${concerns.join('; ')}.`, suggestion)
@@ -75,26 +75,26 @@ type Files = ReadonlyMap<string, Uint8Array>
  */
 async function checkReplicatedLogsAtPath(
   path: string,
-  chosenLog: ReplicatedLogName | undefined,
+  chosenLogName: ReplicatedLogName | undefined,
 ): Promise<readonly ReplicatedLogCheckResult[]> {
   const dataFiles = await openFolderOrArchiveForInspect(path)
   const levelDbFolders = [...new Set(dataFiles.names.filter(isLevelDbMarker).map(folderOf))]
   const filesByLog = new Map<ReplicatedLogName, Files>()
-  for (const folder of levelDbFolders) {
-    const logFiles = await filesIn(dataFiles, folder, path)
-    const log = identifyLog(basename(folder === '' ? resolve(path) : folder), logFiles)
-    if (chosenLog !== undefined && log !== chosenLog) continue
+  for (const levelDbFolder of levelDbFolders) {
+    const logContentByFileName = await filesIn(dataFiles, levelDbFolder, path)
+    const log = identifyLog(basename(levelDbFolder === '' ? resolve(path) : levelDbFolder), logContentByFileName)
+    if (chosenLogName !== undefined && log !== chosenLogName) continue
     if (filesByLog.has(log))
       throw checkFailedError(`There are several logs of the kind ${log} in ${path}.`, 'name the folder of one master')
-    filesByLog.set(log, logFiles)
+    filesByLog.set(log, logContentByFileName)
   }
-  const verdicts = logNames.flatMap(logName => {
-    const logFiles = filesByLog.get(logName)
-    return logFiles ? [checkReplicatedLog(logName, logFiles)] : []
+  const logCheckResults = logNames.flatMap(logName => {
+    const logContentByFileName = filesByLog.get(logName)
+    return logContentByFileName ? [checkReplicatedLog(logName, logContentByFileName)] : []
   })
-  if (verdicts.length > 0) return verdicts
+  if (logCheckResults.length > 0) return logCheckResults
   throw checkFailedError(
-    `There is no ${chosenLog ?? 'replicated log'} in ${path}: ${levelDbFolders.length === 0 ? 'no folder with a CURRENT or a MANIFEST' : 'only the other one'}.`,
+    `There is no ${chosenLogName ?? 'replicated log'} in ${path}: ${levelDbFolders.length === 0 ? 'no folder with a CURRENT or a MANIFEST' : 'only the other one'}.`,
     `on a master they are ${defaultMesosMasterDataLocation.root}/replicated_log and overlay_replicated_log`,
   )
 }
@@ -110,10 +110,10 @@ const isLevelDbMarker = (filePath: string): boolean => /(^|\/)(CURRENT|MANIFEST-
 
 const folderOf = (filePath: string): string => filePath.slice(0, Math.max(filePath.lastIndexOf('/'), 0))
 
-async function filesIn(dataFiles: ZookeeperDataFiles, folder: string, path: string): Promise<Files> {
+async function filesIn(dataFiles: ZookeeperDataFiles, levelDbFolder: string, path: string): Promise<Files> {
   const contentByFileName = new Map<string, Uint8Array>()
   let totalBytes = 0
-  for (const filePath of dataFiles.names.filter(fileName => folderOf(fileName) === folder)) {
+  for (const filePath of dataFiles.names.filter(candidatePath => folderOf(candidatePath) === levelDbFolder)) {
     const fileChunks: Uint8Array[] = []
     for await (const chunk of dataFiles.open(filePath)) {
       totalBytes += chunk.length
@@ -128,8 +128,8 @@ async function filesIn(dataFiles: ZookeeperDataFiles, folder: string, path: stri
 
 /** Returns which replicated log a folder holds: by the folder's name or, if it was renamed, by its content. */
 function identifyLog(folderName: string, logFiles: Files): ReplicatedLogName {
-  const logName = logNames.find(knownName => knownName === folderName)
-  if (logName) return logName
+  const logNameFromFolder = logNames.find(knownLogName => knownLogName === folderName)
+  if (logNameFromFolder) return logNameFromFolder
   try {
     return readReplica(logFiles).variables.has(overlayVariableName) ? 'overlay_replicated_log' : 'replicated_log'
   } catch (error) {

@@ -37,21 +37,21 @@ export async function computeZnodeStats(
   const isInSubtree = subtreeMatcher(rootPath)
   const histogramBySubtree = new Map<string, SizeHistogram>()
   const totalHistogram = new SizeHistogram()
-  const foreignRoots = new Set<string>()
+  const nonDcosTopLevelPaths = new Set<string>()
   const countZnode = ([znodeKey, znode]: readonly [key: string, znode: Znode]) => {
-    const topKey = truncatePath(znodeKey, '', 1)
-    if (topKey !== '' && !isDcosSystemZnode(topKey)) foreignRoots.add(znodeKeyToPath(topKey))
+    const topLevelKey = truncatePath(znodeKey, '', 1)
+    if (topLevelKey !== '' && !isDcosSystemZnode(topLevelKey)) nonDcosTopLevelPaths.add(znodeKeyToPath(topLevelKey))
     if (!isInSubtree(znodeKey)) return
     const subtreeKey = truncatePath(znodeKey, rootKey, groupingDepth)
-    const histogram = histogramBySubtree.get(subtreeKey) ?? new SizeHistogram()
-    histogramBySubtree.set(subtreeKey, histogram)
-    histogram.add(znode)
+    const subtreeHistogram = histogramBySubtree.get(subtreeKey) ?? new SizeHistogram()
+    histogramBySubtree.set(subtreeKey, subtreeHistogram)
+    subtreeHistogram.add(znode)
     totalHistogram.add(znode)
   }
   for await (const batch of znodeBatches) for (const znodeEntry of batch) countZnode(znodeEntry)
-  const subtrees = [...histogramBySubtree].map(([key, count]) => ({ path: znodeKeyToPath(key), ...count.sizes() }))
-  subtrees.sort((a, b) => (a.path < b.path ? -1 : 1))
-  return { whole: totalHistogram.sizes(), subtrees, foreign: [...foreignRoots].sort() }
+  const subtreeStats = [...histogramBySubtree].map(([key, count]) => ({ path: znodeKeyToPath(key), ...count.sizes() }))
+  subtreeStats.sort((a, b) => (a.path < b.path ? -1 : 1))
+  return { whole: totalHistogram.sizes(), subtrees: subtreeStats, foreign: [...nonDcosTopLevelPaths].sort() }
 }
 
 /** Cuts `znodeKey` after the first `depth` path segments below `rootKey`. */
@@ -80,25 +80,25 @@ class SizeHistogram {
   }
 
   sizes(): ZnodeSizeStats {
-    const sortedSizeCounts = [...this.#countBySize].sort(([a], [b]) => a - b)
-    const mean = this.#znodes === 0 ? 0 : this.#totalBytes / this.#znodes
+    const sizeAndCountPairs = [...this.#countBySize].sort(([a], [b]) => a - b)
+    const meanDataBytes = this.#znodes === 0 ? 0 : this.#totalBytes / this.#znodes
     return {
       znodes: this.#znodes,
       bytes: this.#totalBytes,
-      min: sortedSizeCounts.at(0)?.[0] ?? 0,
-      mean: Math.round(mean * 10) / 10,
-      p99: atRank(sortedSizeCounts, Math.ceil(0.99 * this.#znodes)),
-      max: sortedSizeCounts.at(-1)?.[0] ?? 0,
+      min: sizeAndCountPairs.at(0)?.[0] ?? 0,
+      mean: Math.round(meanDataBytes * 10) / 10,
+      p99: atRank(sizeAndCountPairs, Math.ceil(0.99 * this.#znodes)),
+      max: sizeAndCountPairs.at(-1)?.[0] ?? 0,
       withoutAcl: this.#openAclCount,
     }
   }
 }
 
-function atRank(sortedSizeCounts: readonly (readonly [size: number, times: number])[], rank: number): number {
-  let seenCount = 0
-  for (const [size, occurrences] of sortedSizeCounts) {
-    seenCount += occurrences
-    if (seenCount >= rank) return size
+function atRank(sortedSizeCounts: readonly (readonly [size: number, times: number])[], znodeRank: number): number {
+  let cumulativeCount = 0
+  for (const [dataSizeBytes, occurrences] of sortedSizeCounts) {
+    cumulativeCount += occurrences
+    if (cumulativeCount >= znodeRank) return dataSizeBytes
   }
   return 0
 }

@@ -38,22 +38,22 @@ export async function openStoredZookeeperFiles(
   const clusterFile = await loadConfig({ config })
   const signingKeys = openAccountSigningKeys(clusterFile, process.env)
   const mainCtx = { file: clusterFile, signing: signingKeys, store: () => openStore(clusterFile) }
-  const backupLocation = await findStoreThatHasBackup(mainCtx, backupName)
-  const ctx = getContextForStore(mainCtx, backupLocation.store)
+  const backupAndStoreNames = await findStoreThatHasBackup(mainCtx, backupName)
+  const ctx = getContextForStore(mainCtx, backupAndStoreNames.store)
   const store = await ctx.store()
-  const manifest = await loadBackupManifest(ctx, backupLocation.backup)
+  const manifest = await loadBackupManifest(ctx, backupAndStoreNames.backup)
   const backupRef = { store, cluster: clusterFile.cluster.name, backup: manifest.backup }
   const signature = await checkBackupSignature(store, backupRef.cluster, manifest, await signingKeys.trusted())
   if (signature.by !== 'trusted') writeStderr(`Warning: ${backupRef.backup} is ${formatSignatureStatus(signature)}.\n`)
-  const objectKind = manifest.objects.some(backupObject => hasObjectKind(backupObject, 'zookeeper-znodes'))
+  const zookeeperObjectKind = manifest.objects.some(backupObject => hasObjectKind(backupObject, 'zookeeper-znodes'))
     ? 'zookeeper-znodes'
     : 'zookeeper-files'
-  const { source, object } = pinFirstBackupObjectOfKind(store.where, manifest, objectKind, { identity })
+  const { source, object } = pinFirstBackupObjectOfKind(store.where, manifest, zookeeperObjectKind, { identity })
   const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
-  const readObject = () => readBackupObject(backupRef, object, decrypt)
+  const readZkObject = () => readBackupObject(backupRef, object, decrypt)
   const commonFields = { backup: backupRef.backup, clusterKind: getClusterKindAdapter({ file: clusterFile }) }
   if (hasObjectKind(object, 'zookeeper-files'))
-    return { ...commonFields, fuzzEnd: BigInt(object.content.fuzzEnd), open: () => openZookeeperArchive(readObject) }
-  const { files, zxid, claim } = await convertApiCopyToFiles(readObject())
+    return { ...commonFields, fuzzEnd: BigInt(object.content.fuzzEnd), open: () => openZookeeperArchive(readZkObject) }
+  const { files, zxid, claim } = await convertApiCopyToFiles(readZkObject())
   return { ...commonFields, fuzzEnd: zxid, apiCopy: { isExact: claim === 'exact' }, open: async () => files }
 }

@@ -4,13 +4,13 @@
 export const pathToZnodeKey = (path: string): string => Buffer.from(path.replace(/\/+$/, ''), 'utf8').toString('latin1')
 
 /** Returns a predicate that matches the keys at and below `path`. */
-export function subtreeMatcher(path: string): (znodeKey: string) => boolean {
-  const rootKey = pathToZnodeKey(path)
+export function subtreeMatcher(subtreeRootPath: string): (znodeKey: string) => boolean {
+  const rootKey = pathToZnodeKey(subtreeRootPath)
   return znodeKey => znodeKey === rootKey || znodeKey.startsWith(`${rootKey}/`)
 }
 
 /** Returns a predicate that matches the keys of the direct children of `parentPath`. */
 export function childMatcher(parentPath: string): (znodeKey: string) => boolean {
-  const prefix = `${pathToZnodeKey(parentPath)}/`
-  return key => key.startsWith(prefix) && key.length > prefix.length && !key.includes('/', prefix.length)
+  const childPrefix = `${pathToZnodeKey(parentPath)}/`
+  return key => key.startsWith(childPrefix) && key.length > childPrefix.length && !key.includes('/', childPrefix.length)
 }

@@ -26,12 +26,12 @@ export async function formatZnodeDetails(
   { state }: InspectedZookeeperState,
   path: string,
 ): Promise<string | undefined> {
-  const wantedKey = pathToZnodeKey(path)
+  const wantedZnodeKey = pathToZnodeKey(path)
   const isChildKey = childMatcher(path)
   const children: Child[] = []
   let foundZnode: Znode | undefined
   for await (const [znodeKey, znode] of state.znodes()) {
-    if (znodeKey === wantedKey) foundZnode = { ...znode, data: znode.data && Buffer.from(znode.data) }
+    if (znodeKey === wantedZnodeKey) foundZnode = { ...znode, data: znode.data && Buffer.from(znode.data) }
     else if (isChildKey(znodeKey)) children.push({ znodeKey, children: znode.children, bytes: znode.data?.length ?? 0 })
   }
   return foundZnode && formatZnode(path, foundZnode, children, state.rules)
@@ -39,15 +39,15 @@ export async function formatZnodeDetails(
 
 function formatZnode(path: string, znode: Znode, children: readonly Child[], replayRules: ReplayRulesVersion): string {
   const { czxid, mzxid, pzxid, ctime, mtime, version, aversion } = znode
-  const cversion = (2 * znode.cversion - znode.children) | 0
+  const clientVisibleCversion = (2 * znode.cversion - znode.children) | 0
   const statRows = [
     ['created', `${formatHex(czxid)}  ${formatTimestamp(ctime)}`],
     ['data set', `${formatHex(mzxid)}  ${formatTimestamp(mtime)}  version ${version}`],
-    ['children', `${formatHex(pzxid)}  ${znode.children} now  cversion ${cversion}`],
+    ['children', `${formatHex(pzxid)}  ${znode.children} now  cversion ${clientVisibleCversion}`],
     ['lives', lifetime(znode, replayRules)],
-    ...(znode.acl ?? []).map((aclEntry, index) => [
-      index === 0 ? 'ACL' : '',
-      index === 0 ? `${formatAclEntry(aclEntry)}  aversion ${aversion}` : formatAclEntry(aclEntry),
+    ...(znode.acl ?? []).map((aclEntry, aclIndex) => [
+      aclIndex === 0 ? 'ACL' : '',
+      aclIndex === 0 ? `${formatAclEntry(aclEntry)}  aversion ${aversion}` : formatAclEntry(aclEntry),
     ]),
   ]
   return [
@@ -64,12 +64,12 @@ const formatTimestamp = (epochMs: number): string => {
   return Number.isNaN(date.getTime()) ? `${epochMs} ms` : date.toISOString()
 }
 
-function lifetime({ ephemeralOwner: owner }: Znode, replayRules: ReplayRulesVersion): string {
-  if (owner === 0n) return 'until it is deleted'
-  if (getClientVisibleOwner(owner, replayRules) !== 0n) return `as long as session ${formatHex(owner)} (ephemeral)`
-  return owner === CONTAINER_OWNER
+function lifetime({ ephemeralOwner: ownerId }: Znode, replayRules: ReplayRulesVersion): string {
+  if (ownerId === 0n) return 'until it is deleted'
+  if (getClientVisibleOwner(ownerId, replayRules) !== 0n) return `as long as session ${formatHex(ownerId)} (ephemeral)`
+  return ownerId === CONTAINER_OWNER
     ? 'until its last child is deleted (container)'
-    : `${owner & 0xff_ffff_ffffn} ms after its last change (TTL)`
+    : `${ownerId & 0xff_ffff_ffffn} ms after its last change (TTL)`
 }
 
 /** Formats an ACL entry the way zkCli.sh does. */
@@ -81,19 +81,19 @@ function formatAclEntry({ perms, scheme, id }: Acl): string {
     [2, 'w'],
     [16, 'a'],
   ] as const
-  const permissions = bitLetterPairs.map(([bit, letter]) => (perms & bit ? letter : '')).join('')
-  return toPrintableLine(`${decodeZookeeperText(scheme)}:${decodeZookeeperText(id)}:${permissions || '(nothing)'}`)
+  const permLetters = bitLetterPairs.map(([permissionBit, letter]) => (perms & permissionBit ? letter : '')).join('')
+  return toPrintableLine(`${decodeZookeeperText(scheme)}:${decodeZookeeperText(id)}:${permLetters || '(nothing)'}`)
 }
 
-function dataLines(data: Buffer | null): readonly string[] {
-  if (data === null) return ['Data: none (null)']
-  if (data.length === 0) return ['Data: empty']
-  const heading = `Data, ${formatBytes(data.length)}:`
-  const printableText = printable(data)
+function dataLines(znodeData: Buffer | null): readonly string[] {
+  if (znodeData === null) return ['Data: none (null)']
+  if (znodeData.length === 0) return ['Data: empty']
+  const heading = `Data, ${formatBytes(znodeData.length)}:`
+  const printableText = printable(znodeData)
   if (printableText !== undefined) {
-    return [heading, ...printableText.split('\n').map(line => `  ${line}`), ...cut(data.length, maxTextBytes)]
+    return [heading, ...printableText.split('\n').map(line => `  ${line}`), ...cut(znodeData.length, maxTextBytes)]
   }
-  return [heading, ...hexLines(data.subarray(0, maxDumpedBytes)), ...cut(data.length, maxDumpedBytes)]
+  return [heading, ...hexLines(znodeData.subarray(0, maxDumpedBytes)), ...cut(znodeData.length, maxDumpedBytes)]
 }
 
 const cut = (totalBytes: number, shown: number): readonly string[] =>
@@ -102,9 +102,9 @@ const cut = (totalBytes: number, shown: number): readonly string[] =>
 /**
  * Returns the data as text, truncated if it is long. Returns undefined unless it is UTF-8 without control characters.
  */
-function printable(data: Buffer): string | undefined {
+function printable(znodeData: Buffer): string | undefined {
   try {
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(data.subarray(0, maxTextBytes), { stream: true })
+    const text = new TextDecoder('utf-8', { fatal: true }).decode(znodeData.subarray(0, maxTextBytes), { stream: true })
     return /^[^\p{Cc}\p{Cf}\u2028\u2029]*$/u.test(text.replaceAll(/[\n\t]/g, '')) ? text : undefined
   } catch {
     return undefined // Not UTF-8: shown as bytes.
@@ -120,10 +120,10 @@ function hexLines(bytes: Buffer): readonly string[] {
   })
 }
 
-function childLines(children: readonly Child[]): readonly string[] {
-  if (children.length === 0) return ['', 'No children.']
-  const rows = children
+function childLines(childZnodeSummaries: readonly Child[]): readonly string[] {
+  if (childZnodeSummaries.length === 0) return ['', 'No children.']
+  const childTableRows = childZnodeSummaries
     .toSorted((a, b) => (a.znodeKey < b.znodeKey ? -1 : 1))
     .map(child => [String(child.children), formatBytes(child.bytes), toPrintableLine(znodeKeyToPath(child.znodeKey))])
-  return ['', ...alignColumns([['children', 'data', 'child'], ...rows], 2)]
+  return ['', ...alignColumns([['children', 'data', 'child'], ...childTableRows], 2)]
 }

@@ -18,8 +18,8 @@ import { pathToZnodeKey } from './subtree.ts'
 const formatInspectionNote = ({ file, offset, expected, saw }: DamageNote): string =>
   toPrintableLine(`${file}, byte ${offset}: expected ${expected}, saw ${saw}`)
 
-function noteLines(notes: readonly DamageNote[]): readonly string[] {
-  return notes.length === 0 ? [] : ['', 'Noted:', ...notes.map(note => `  ${formatInspectionNote(note)}`)]
+function noteLines(damageNotes: readonly DamageNote[]): readonly string[] {
+  return damageNotes.length === 0 ? [] : ['', 'Noted:', ...damageNotes.map(note => `  ${formatInspectionNote(note)}`)]
 }
 
 export function formatInspectionHeader(path: string, inspection: ZookeeperInspection): readonly string[] {
@@ -34,14 +34,14 @@ export function formatInspectionHeader(path: string, inspection: ZookeeperInspec
     'up-to-damage': `complete only up to ${formatHex(zxid)}; what came later is lost`,
     unproven: `not exact; its newest change is ${formatHex(zxid)}`,
   }
-  const replayText =
+  const replayedTxnsText =
     firstTransaction === undefined
       ? 'no transaction behind it'
       : `${transactions} transactions from ${formatHex(firstTransaction)} on`
   return [
     `${path}: ${textByClaim[claim]}`,
     `${znodes} znodes (${ephemerals} ephemeral), ${formatBytes(dataBytes)} of data, ${formatCount(state.tree.sessions.size, 'session')}`,
-    `from ${base ?? 'the first transaction on, without a snapshot'} and ${replayText}`,
+    `from ${base ?? 'the first transaction on, without a snapshot'} and ${replayedTxnsText}`,
     ...noteLines(notes),
   ]
 }
@@ -62,7 +62,7 @@ export function formatZookeeperSummary(
 export function formatZnodeStats(
   inspectedPath: string,
   inspection: InspectedZookeeperState,
-  stats: ZnodeTreeStats,
+  treeStats: ZnodeTreeStats,
   describeForeignZnodes = describeNonDcosZnodes,
 ): string {
   const buildRow = (sizeStats: ZnodeSizeStats, rowLabel: string) => {
@@ -70,15 +70,15 @@ export function formatZnodeStats(
     return [...[znodes, bytes, min, mean, p99, max, withoutAcl].map(String), toPrintableLine(rowLabel)]
   }
   const columnTitles = ['znodes', 'bytes', 'min', 'mean', 'p99', 'max', 'no ACL', 'subtree']
-  const rows = [...stats.subtrees.map(subtree => buildRow(subtree, subtree.path)), buildRow(stats.whole, 'all')]
-  const { znodes, withoutAcl } = stats.whole
+  const rows = [...treeStats.subtrees.map(subtree => buildRow(subtree, subtree.path)), buildRow(treeStats.whole, 'all')]
+  const { znodes, withoutAcl } = treeStats.whole
   return [
     ...formatInspectionHeader(inspectedPath, inspection),
     '',
     ...alignColumns([columnTitles, ...rows], 7),
     '',
     `Without ACL (world:anyone:cdrwa): ${withoutAcl} of ${znodes} znodes.`,
-    ...describeForeignZnodes(stats.foreign),
+    ...describeForeignZnodes(treeStats.foreign),
   ].join('\n')
 }
 
@@ -108,8 +108,8 @@ export async function* formatTransactionLogLines(
 }
 
 export function loggedChangeToJson({ zxid, time, session, path, ...otherFields }: LoggedChange) {
-  const pathField = path === undefined ? {} : { path: znodeKeyToPath(path) }
-  return { zxid: formatHex(zxid), time, session: formatHex(session), ...otherFields, ...pathField }
+  const znodePathField = path === undefined ? {} : { path: znodeKeyToPath(path) }
+  return { zxid: formatHex(zxid), time, session: formatHex(session), ...otherFields, ...znodePathField }
 }
 
 function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sessionEnded }: LoggedChange): string {
@@ -131,8 +131,8 @@ function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sess
 }
 
 /** Formats only the first note, where the damage starts. The command's output lists all notes. */
-const formatFirstNote = (notes: readonly DamageNote[]): string => {
-  const [firstNote, ...more] = notes
+const formatFirstNote = (damageNotes: readonly DamageNote[]): string => {
+  const [firstNote, ...more] = damageNotes
   return firstNote ? ` ${formatInspectionNote(firstNote)}${more.length > 0 ? ` (and ${more.length} more)` : ''}.` : ''
 }
 
@@ -143,7 +143,7 @@ export function inexactZookeeperStateError(
   requestedZxid: bigint | undefined,
 ): DcosctlError | undefined {
   const { claim, notes } = inspection
-  const suggestion = 'look at another member of the ensemble, or at an older backup'
+  const tryElsewhereSuggestion = 'look at another member of the ensemble, or at an older backup'
   if (claim === 'exact') return undefined
   if (claim === 'none') {
     const needsFuzzEnd = notes.some(({ expected }) => expected.includes('--fuzz-end'))
@@ -156,7 +156,7 @@ export function inexactZookeeperStateError(
               suggest`if you know what srvr said once the snapshot was written:  dcosctl inspect zookeeper ${inspectedPath} --fuzz-end ZXID`,
             ]
           : []),
-        suggestion,
+        tryElsewhereSuggestion,
       ],
     })
   }
@@ -167,14 +167,14 @@ export function inexactZookeeperStateError(
       next: [suggest`see what is unproven:  dcosctl backup show ${inspectedPath}`],
     })
   const reachedZxid = formatHex(inspection.zxid)
-  const message =
+  const incompleteStateMessage =
     requestedZxid !== undefined && inspection.zxid < requestedZxid
       ? `${inspectedPath} reaches only to ${reachedZxid}, not to ${formatHex(requestedZxid)}.${formatFirstNote(notes)}`
       : `${inspectedPath} is complete only up to ${reachedZxid}.${formatFirstNote(notes)}`
   return new DcosctlError('CHECK_FAILED', {
-    what: message,
+    what: incompleteStateMessage,
     state: `What was printed is the state at ${reachedZxid}; later transactions are missing in these files. Nothing was changed.`,
-    next: [suggestion],
+    next: [tryElsewhereSuggestion],
   })
 }
 

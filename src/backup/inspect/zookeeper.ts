@@ -95,8 +95,8 @@ export async function inspectZookeeper(flags: InspectZookeeperFlags, output: Wri
     await writeLines([formatZnodeStats(files, inspection, stats, stored?.clusterKind.describeForeignZnodes)], output)
     return { error: error ?? missingZnodeError }
   }
-  const isThere = await (json ? writeJsonLines(inspection, path, output) : writePage(files, inspection, path, output))
-  return { error: error ?? (isThere ? undefined : noSuchZnodeError(files, path ?? '/', inspection)) }
+  const hasZnode = await (json ? writeJsonLines(inspection, path, output) : writePage(files, inspection, path, output))
+  return { error: error ?? (hasZnode ? undefined : noSuchZnodeError(files, path ?? '/', inspection)) }
 }
 
 /**
@@ -128,9 +128,9 @@ async function writeJsonLines(
   async function* lines() {
     yield formatJsonHeaderLine(inspection, znodeTotals, state.tree.sessions)
     // Read a small subtree in one pass, and a large one in ranges.
-    const isSmallTree = znodeTotals.dataBytes + znodeOverheadBytes * znodeTotals.znodes < smallTreeBytes
+    const fitsOnePass = znodeTotals.dataBytes + znodeOverheadBytes * znodeTotals.znodes < smallTreeBytes
     if (znodeTotals.znodes === 0) return
-    const lineBatches = formatZnodeLineBatches(state, isInSubtree, isSmallTree ? Number.POSITIVE_INFINITY : undefined)
+    const lineBatches = formatZnodeLineBatches(state, isInSubtree, fitsOnePass ? Number.POSITIVE_INFINITY : undefined)
     for await (const lineBatch of lineBatches) if (lineBatch.length > 0) yield lineBatch.join('\n')
   }
   await writeLines(lines(), outputStream)
@@ -138,16 +138,16 @@ async function writeJsonLines(
 }
 
 async function totalsWithin(dataTree: DataTree, isInSubtree: (znodeKey: string) => boolean): Promise<ZnodeTotals> {
-  const totals = { znodes: 0, dataBytes: 0, ephemerals: 0 }
+  const subtreeTotals = { znodes: 0, dataBytes: 0, ephemerals: 0 }
   for await (const znodeBatch of dataTree.parentsFirst()) {
     for (const [znodeKey, { data, ephemeralOwner }] of znodeBatch) {
       if (!isInSubtree(znodeKey)) continue
-      totals.znodes++
-      totals.dataBytes += data?.length ?? 0
-      if (getClientVisibleOwner(ephemeralOwner, dataTree.rules) !== 0n) totals.ephemerals++
+      subtreeTotals.znodes++
+      subtreeTotals.dataBytes += data?.length ?? 0
+      if (getClientVisibleOwner(ephemeralOwner, dataTree.rules) !== 0n) subtreeTotals.ephemerals++
     }
   }
-  return totals
+  return subtreeTotals
 }
 
 /** Writes the summary, or the details of the znode at `path`. Returns false if that znode does not exist. */
@@ -198,10 +198,10 @@ async function writeChanges(
  * Parses a zxid. The 0x prefix is required to avoid confusion: file names use hex without it, and mntr uses decimal.
  * @throws DcosctlError USAGE
  */
-function parseZxidFlag(flagName: string, flagValue: string | undefined): bigint | undefined {
-  if (flagValue === undefined) return undefined
-  if (/^0x[0-9a-f]{1,16}$/i.test(flagValue)) return BigInt(flagValue)
-  throw usageError(`--${flagName} ${flagValue} is not a zxid. Write it in hexadecimal, such as 0x20000028f.`)
+function parseZxidFlag(flagName: string, zxidText: string | undefined): bigint | undefined {
+  if (zxidText === undefined) return undefined
+  if (/^0x[0-9a-f]{1,16}$/i.test(zxidText)) return BigInt(zxidText)
+  throw usageError(`--${flagName} ${zxidText} is not a zxid. Write it in hexadecimal, such as 0x20000028f.`)
 }
 
 interface ReadZookeeperStateOptions {
@@ -229,9 +229,9 @@ export async function rebuildZookeeperStateFromFiles(
     }
   }
   try {
-    const files = await openFolderOrArchiveForInspect(inspectedPath)
+    const zkFiles = await openFolderOrArchiveForInspect(inspectedPath)
     const manifestInfo = await readArchiveManifestInfo(inspectedPath)
-    const inspection = await rebuildAndVerifyZookeeperTree(files, { upTo, fuzzEnd: fuzzEnd ?? manifestInfo.fuzzEnd })
+    const inspection = await rebuildAndVerifyZookeeperTree(zkFiles, { upTo, fuzzEnd: fuzzEnd ?? manifestInfo.fuzzEnd })
     return { ...inspection, notes: [...manifestInfo.notes, ...inspection.notes] }
   } catch (error) {
     if (!(error instanceof BrokenArchiveError)) throw error

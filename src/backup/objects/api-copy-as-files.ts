@@ -15,10 +15,10 @@ export interface ApiCopyAsFiles {
 }
 
 /** @throws DamagedZnodeDumpError */
-export async function convertApiCopyToFiles(dumpStream: AsyncIterable<Uint8Array>): Promise<ApiCopyAsFiles> {
+export async function convertApiCopyToFiles(apiDumpStream: AsyncIterable<Uint8Array>): Promise<ApiCopyAsFiles> {
   const snapshotBuilder = new SnapshotBuilder()
   let newestZxid = 0n
-  const dumpHeader = await parseZnodeApiDump(dumpStream, ({ path, data, acl, createdCount }, znodeStat) => {
+  const dumpHeader = await parseZnodeApiDump(apiDumpStream, ({ path, data, acl, createdCount }, znodeStat) => {
     const czxid = BigInt(znodeStat.czxid)
     const mzxid = BigInt(znodeStat.mzxid)
     const pzxid = BigInt(znodeStat.pzxid)
@@ -36,15 +36,15 @@ export async function convertApiCopyToFiles(dumpStream: AsyncIterable<Uint8Array
       cversion: createdCount,
     })
   })
-  const zxid = maxZxid(newestZxid, BigInt(dumpHeader.zxid ?? 0))
+  const snapshotZxid = maxZxid(newestZxid, BigInt(dumpHeader.zxid ?? 0))
   const snapshotChunks = [...snapshotBuilder.encode()]
-  const dataFiles = {
-    names: [`snapshot.${zxid.toString(16)}`],
+  const inMemorySnapshotFiles = {
+    names: [`snapshot.${snapshotZxid.toString(16)}`],
     async *open() {
       yield* snapshotChunks
     },
   }
-  return { files: dataFiles, zxid, znodes: dumpHeader.znodes, claim: dumpHeader.claim }
+  return { files: inMemorySnapshotFiles, zxid: snapshotZxid, znodes: dumpHeader.znodes, claim: dumpHeader.claim }
 }
 
 export const inexactApiCopyText = 'was copied through the API while it changed, and is not proven to be one state'

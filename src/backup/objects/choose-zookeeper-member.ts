@@ -68,14 +68,14 @@ export async function chooseZookeeperMemberToCopyFrom(
  * Warns once that ZooKeeper's members disagree, even in scheduled backups: the backup is good, but somebody has to
  * repair the member.
  */
-function warnOnce(ctx: ClusterContext, comparison: MemberComparisonResult): void {
+function warnOnce(ctx: ClusterContext, memberComparison: MemberComparisonResult): void {
   const { shownWarnings } = getEarlierTries(ctx)
-  const suggestion = suggestDisagreementFix(comparison, comparison.leader)
-  if (shownWarnings.has(String(suggestion))) return
-  shownWarnings.add(String(suggestion))
+  const repairSuggestion = suggestDisagreementFix(memberComparison, memberComparison.leader)
+  if (shownWarnings.has(String(repairSuggestion))) return
+  shownWarnings.add(String(repairSuggestion))
   const warningLines = wrapText(
-    `Warning: ZooKeeper's members disagree: ${formatDisagreement(comparison)}.`,
+    `Warning: ZooKeeper's members disagree: ${formatDisagreement(memberComparison)}.`,
     defaultWrapColumns,
   )
-  writeStderr(`${[...warningLines, ...formatBulletPoints([suggestion])].join('\n')}\n`)
+  writeStderr(`${[...warningLines, ...formatBulletPoints([repairSuggestion])].join('\n')}\n`)
 }

@@ -46,8 +46,8 @@ export const openKnownHostsSource: ObjectSourceOpener = async ({ file }) => {
   const sshRoutes = await Promise.all(
     file.masters.map(master => resolveSshRoute(getSshTarget(file, master), file.ssh, sshFileCache)),
   )
-  const matchedFilePaths = sshRoutes.flat().flatMap(({ known }) => known.map(({ where }) => where.replace(/:\d+$/, '')))
-  const paths = [...new Set([...file.ssh.knownHosts, ...matchedFilePaths])]
+  const knownHostsPaths = sshRoutes.flat().flatMap(({ known }) => known.map(({ where }) => where.replace(/:\d+$/, '')))
+  const paths = [...new Set([...file.ssh.knownHosts, ...knownHostsPaths])]
   const texts = await Promise.all(paths.map(async path => `# ${path}\n${await sshFileCache.text(expandTilde(path))}\n`))
   return {
     plain: bytesToStream(Buffer.from(texts.join(''))),

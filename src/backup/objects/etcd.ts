@@ -25,15 +25,15 @@ const maxV2KeysBytes = 64 * 1024 * 1024
 
 const script = readScript(import.meta, 'scripts/export-etcd.sh')
 
-export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
-  const host = await ctx.hosts.host(from)
-  const archiveStream = await host.stream(script, {
+export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, abortSignal) => {
+  const masterHost = await ctx.hosts.host(from)
+  const etcdArchiveStream = await masterHost.stream(script, {
     purpose: 'backing up etcd',
     runAs: 'root',
     variables: {
       v2KeysName,
       maxV2KeysBytes,
-      address: host.address,
+      address: masterHost.address,
       base: dcosctlDataDirOnNode,
       dcosShell,
       exportCommand: etcdBackupCommand,
@@ -43,9 +43,9 @@ export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, signal) 
       dnsLogsCommand: String(buildNodeLogsCommand('dns')),
     },
     idleTimeoutMs: exportIdleTimeoutMs,
-    signal,
+    signal: abortSignal,
   })
-  const { stream, result } = decodeWhileCopying(archiveStream, validateEtcdBackupArchive)
+  const { stream, result } = decodeWhileCopying(etcdArchiveStream, validateEtcdBackupArchive)
   return { plain: stream, content: () => ({ kind: 'etcd', from, ...result() }) }
 }
 
@@ -60,8 +60,8 @@ type EtcdBackup = Pick<ObjectContentOfKind<'etcd'>, 'snapshotBytes'>
  * Validates an etcd backup archive.
  * @throws Error if it is truncated, has no snapshot, or the snapshot's digest is wrong
  */
-export const validateEtcdBackupArchive = (archive: AsyncIterable<Uint8Array>): Promise<EtcdBackup> =>
-  withSnapshotEntry(archive, readSnapshot)
+export const validateEtcdBackupArchive = (gzippedTarStream: AsyncIterable<Uint8Array>): Promise<EtcdBackup> =>
+  withSnapshotEntry(gzippedTarStream, readSnapshot)
 
 /** etcd stops taking writes at 2 GiB, and DC/OS does not raise that quota. */
 export const maxEtcdSnapshotBytes = 3 * 1024 ** 3
@@ -70,8 +70,8 @@ export const maxEtcdSnapshotBytes = 3 * 1024 ** 3
  * Returns the snapshot in an etcd backup archive, in memory.
  * @throws Error if the archive is truncated, or has no snapshot of at most 3 GiB
  */
-export const readSnapshotFromEtcdArchive = (archive: AsyncIterable<Uint8Array>): Promise<Buffer> =>
-  withSnapshotEntry(archive, async (tarEntry, sizeBytes) => {
+export const readSnapshotFromEtcdArchive = (gzippedTarStream: AsyncIterable<Uint8Array>): Promise<Buffer> =>
+  withSnapshotEntry(gzippedTarStream, async (tarEntry, sizeBytes) => {
     if (sizeBytes > maxEtcdSnapshotBytes)
       throw new OperationError(
         `the snapshot of etcd has ${sizeBytes} bytes; at most ${maxEtcdSnapshotBytes} can be read`,
@@ -83,8 +83,8 @@ export const readSnapshotFromEtcdArchive = (archive: AsyncIterable<Uint8Array>):
   })
 
 /** @throws OperationError if the archive has such keys, but they can't be read */
-export async function readV2KeysFromEtcdArchive(archive: AsyncIterable<Uint8Array>): Promise<readonly EtcdV2Key[]> {
-  const file = await withEntry(archive, v2KeysName, entry => readStreamToBuffer(Readable.from(entry), maxV2KeysBytes))
+export async function readV2KeysFromEtcdArchive(tgzStream: AsyncIterable<Uint8Array>): Promise<readonly EtcdV2Key[]> {
+  const file = await withEntry(tgzStream, v2KeysName, entry => readStreamToBuffer(Readable.from(entry), maxV2KeysBytes))
   const v2Keys = file ? parseEtcdV2Keys(file.toString()) : []
   if (!v2Keys) throw new OperationError(`${v2KeysName} in the archive of etcd is no list of keys`)
   return v2Keys
@@ -92,42 +92,42 @@ export async function readV2KeysFromEtcdArchive(archive: AsyncIterable<Uint8Arra
 
 type EntryReader<T> = (entryStream: AsyncIterable<unknown>, sizeBytes: number) => Promise<T>
 
-async function withSnapshotEntry<T>(archive: AsyncIterable<Uint8Array>, readEntry: EntryReader<T>): Promise<T> {
-  const readResult = await withEntry(archive, snapshotName, readEntry)
-  if (!readResult) throw new OperationError(`the archive of etcd has no ${snapshotName}`)
-  return readResult
+async function withSnapshotEntry<T>(archiveStream: AsyncIterable<Uint8Array>, readEntry: EntryReader<T>): Promise<T> {
+  const readEntryResult = await withEntry(archiveStream, snapshotName, readEntry)
+  if (!readEntryResult) throw new OperationError(`the archive of etcd has no ${snapshotName}`)
+  return readEntryResult
 }
 
 async function withEntry<T>(
-  archive: AsyncIterable<Uint8Array>,
-  entryName: string,
+  gzippedTarStream: AsyncIterable<Uint8Array>,
+  wantedTarEntryName: string,
   readEntry: EntryReader<T>,
 ): Promise<T | undefined> {
-  let readResult: T | undefined
-  const tarStream = pipeline(archive, createGunzip(), () => {}) // Errors are ignored in this callback, because the code that reads `tarStream` receives them.
+  let readEntryResult: T | undefined
+  const tarStream = pipeline(gzippedTarStream, createGunzip(), () => {}) // Errors are ignored in this callback, because the code that reads `tarStream` receives them.
   for await (const tarEntry of readTarEntries(tarStream)) {
-    if (tarEntry.header.name !== entryName) tarEntry.resume()
-    else readResult = await readEntry(tarEntry, tarEntry.header.size ?? 0)
+    if (tarEntry.header.name !== wantedTarEntryName) tarEntry.resume()
+    else readEntryResult = await readEntry(tarEntry, tarEntry.header.size ?? 0)
   }
-  return readResult
+  return readEntryResult
 }
 
 /** Checks the SHA-256 digest that etcd appends to a snapshot. */
 async function readSnapshot(snapshotStream: AsyncIterable<unknown>): Promise<EtcdBackup> {
-  const hash = createHash('sha256')
-  let trailingBytes = Buffer.alloc(0)
+  const sha256Hasher = createHash('sha256')
+  let heldBackDigestBytes = Buffer.alloc(0)
   let byteCount = 0
   for await (const chunk of snapshotStream) {
     if (!Buffer.isBuffer(chunk)) continue
-    trailingBytes = Buffer.concat([trailingBytes, chunk])
+    heldBackDigestBytes = Buffer.concat([heldBackDigestBytes, chunk])
     byteCount += chunk.length
-    const bytesToHash = trailingBytes.subarray(0, Math.max(0, trailingBytes.length - digestBytes))
-    hash.update(bytesToHash)
-    trailingBytes = trailingBytes.subarray(bytesToHash.length)
+    const bytesToHash = heldBackDigestBytes.subarray(0, Math.max(0, heldBackDigestBytes.length - digestBytes))
+    sha256Hasher.update(bytesToHash)
+    heldBackDigestBytes = heldBackDigestBytes.subarray(bytesToHash.length)
   }
   if (byteCount === digestBytes || byteCount % sectorBytes !== digestBytes)
     throw new OperationError(`the snapshot of etcd has ${byteCount} bytes, which is not whole pages and a digest`)
-  if (!hash.digest().equals(trailingBytes))
+  if (!sha256Hasher.digest().equals(heldBackDigestBytes))
     throw new OperationError('the snapshot of etcd does not have the digest that it carries')
   return { snapshotBytes: byteCount - digestBytes }
 }

@@ -16,9 +16,9 @@ import {
 const script = readScript(import.meta, 'scripts/dump-iam.sh')
 
 /** Streams a dump of the IAM database through a master. */
-export async function openIamDump(ctx: ClusterContext, node: string, signal?: AbortSignal): Promise<Readable> {
-  const host = await ctx.hosts.host(node)
-  return host.stream(script, {
+export async function openIamDump(ctx: ClusterContext, masterName: string, signal?: AbortSignal): Promise<Readable> {
+  const masterHost = await ctx.hosts.host(masterName)
+  return masterHost.stream(script, {
     purpose: 'dumping the IAM database',
     runAs: 'root',
     variables: {
@@ -44,13 +44,13 @@ const maxKeptChars = 65_536
  * Validates a dump and counts its tables. A truncated dump can't be restored.
  * @throws Error unless it is complete SQL that creates a table
  */
-export async function validateSqlDump(stream: AsyncIterable<Uint8Array>): Promise<{ readonly tables: number }> {
-  let head = ''
+export async function validateSqlDump(sqlDumpStream: AsyncIterable<Uint8Array>): Promise<{ readonly tables: number }> {
+  let dumpHead = ''
   let partialLine = ''
   let tableCount = 0
-  const decoder = new TextDecoder('utf-8', { fatal: true })
+  const utf8Decoder = new TextDecoder('utf-8', { fatal: true })
   const consumeText = (chunkText: string) => {
-    if (head.length < maxKeptChars) head += chunkText.slice(0, maxKeptChars - head.length)
+    if (dumpHead.length < maxKeptChars) dumpHead += chunkText.slice(0, maxKeptChars - dumpHead.length)
     const completeLines = (partialLine + chunkText).split('\n')
     partialLine = (completeLines.pop() ?? '').slice(-maxKeptChars)
     for (const fullLine of completeLines) {
@@ -59,10 +59,10 @@ export async function validateSqlDump(stream: AsyncIterable<Uint8Array>): Promis
     }
   }
   let last = ''
-  for await (const chunk of stream) consumeText(decoder.decode(chunk, { stream: true }))
-  consumeText(`${decoder.decode()}\n`)
-  if (head.trim() === '') throw new OperationError('the dump of the IAM database is empty')
-  if (!dumpStartPattern.test(head)) throw new OperationError(`the dump of the IAM database does not begin like SQL`)
+  for await (const chunk of sqlDumpStream) consumeText(utf8Decoder.decode(chunk, { stream: true }))
+  consumeText(`${utf8Decoder.decode()}\n`)
+  if (dumpHead.trim() === '') throw new OperationError('the dump of the IAM database is empty')
+  if (!dumpStartPattern.test(dumpHead)) throw new OperationError(`the dump of the IAM database does not begin like SQL`)
   if (tableCount === 0) throw new OperationError('the dump of the IAM database creates no table')
   if (!last.trimEnd().endsWith(';')) throw new OperationError('the dump of the IAM database ends within a statement')
   return { tables: tableCount }

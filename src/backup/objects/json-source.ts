@@ -24,25 +24,25 @@ const jsonApiSource =
     serviceName: 'mesos' | 'marathon' | 'metronome',
     apiPath: string,
     responseSchema: z.ZodType<T>,
-    summarizeBody: (body: T) => ObjectContentFields,
-    confirmService: (serviceClient: HttpService) => Promise<void> = async () => {},
+    toManifestFields: (responseBody: T) => ObjectContentFields,
+    checkAfterFetch: (serviceClient: HttpService) => Promise<void> = async () => {},
   ): ObjectSourceOpener =>
   async (ctx, { what }) => {
     // Look up the leader again, because it may have changed since planning. Other masters know less, or nothing.
-    const leaderNode = await leaders[serviceName](ctx)
-    const serviceClient = createNodeServiceHttpClient(ctx, leaderNode, serviceName)
+    const leaderNodeName = await leaders[serviceName](ctx)
+    const serviceClient = createNodeServiceHttpClient(ctx, leaderNodeName, serviceName)
     const response = await serviceClient.request({ path: apiPath, isLarge: true })
-    const objectMetadata = objectContentSchema.parse({
+    const manifestContent = objectContentSchema.parse({
       kind: what,
-      from: leaderNode,
+      from: leaderNodeName,
       path: apiPath,
-      ...summarizeBody(parseJsonResponse(serviceClient, apiPath, response, responseSchema)),
+      ...toManifestFields(parseJsonResponse(serviceClient, apiPath, response, responseSchema)),
     })
-    await confirmService(serviceClient)
+    await checkAfterFetch(serviceClient)
     async function* plain() {
       yield response.body
     }
-    return { plain: plain(), content: () => objectMetadata }
+    return { plain: plain(), content: () => manifestContent }
   }
 
 const leaders = {

@@ -17,16 +17,16 @@ import { decodeWhileCopying, type ObjectSourceOpener, streamIdleTimeoutMs } from
 const packMasterFilesScript = readScript(import.meta, 'scripts/pack-master-files.sh')
 
 export const openMasterConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
-  const host = await ctx.hosts.host(from)
-  const tarStream = await host.stream(packMasterFilesScript, {
+  const masterHost = await ctx.hosts.host(from)
+  const tarStream = await masterHost.stream(packMasterFilesScript, {
     purpose: 'copying its settings',
     runAs: 'root',
     variables: { base: dcosctlDataDirOnNode, paths: masterConfigFiles.join(' ') },
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
-  const { stream, result } = decodeWhileCopying(tarStream, async streamCopy => {
-    const { files, clusterId, version } = await summarizeNodeFilesArchive(streamCopy)
+  const { stream, result } = decodeWhileCopying(tarStream, async tarStreamCopy => {
+    const { files, clusterId, version } = await summarizeNodeFilesArchive(tarStreamCopy)
     if (clusterId === ctx.file.cluster.id) return version === undefined ? { files } : { files, version }
     throw new OperationError(
       `the files of ${from} are of cluster ${clusterId ?? 'unknown'}, not of ${ctx.file.cluster.id}`,
@@ -51,20 +51,20 @@ const maxFactFileBytes = 65_536
  */
 export async function summarizeNodeFilesArchive(tarStream: AsyncIterable<unknown>): Promise<NodeFilesSummary> {
   let fileCount = 0
-  const textByFileName = new Map<string, string>()
+  const idAndVersionByPath = new Map<string, string>()
   for await (const tarEntry of readTarEntries(tarStream)) {
     const { name } = tarEntry.header
     // Hold only the cluster id file and the version file in memory: other files in the archive may have any size.
     if (name === `./${clusterIdFile}` || name === `./${dcosVersionFile}`)
-      textByFileName.set(name, (await readStreamToBuffer(tarEntry, maxFactFileBytes)).toString('utf8').trim())
+      idAndVersionByPath.set(name, (await readStreamToBuffer(tarEntry, maxFactFileBytes)).toString('utf8').trim())
     else for await (const _ of tarEntry);
     if (tarEntry.header.type === 'file') fileCount++
     if (tarEntry.header.type === 'symlink') throw new OperationError(`${name} is a link, not what it leads to`)
   }
   return {
     files: fileCount,
-    clusterId: textByFileName.get(`./${clusterIdFile}`),
-    version: parseDcosVersionFile(textByFileName.get(`./${dcosVersionFile}`)),
+    clusterId: idAndVersionByPath.get(`./${clusterIdFile}`),
+    version: parseDcosVersionFile(idAndVersionByPath.get(`./${dcosVersionFile}`)),
   }
 }
 
@@ -74,14 +74,14 @@ const extraConfigFiles = ['java.env', 'zookeeper-env.sh', 'environment', 'log4j.
 const packMemberFilesScript = readScript(import.meta, 'scripts/pack-member-files.sh')
 
 export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
-  const { unit = '', runAs: user } = getEnsembleMember(ctx, from)
+  const { unit = '', runAs: serviceUser } = getEnsembleMember(ctx, from)
   const { config, dynamicConfig, dataDir } = ctx.setupAtLogin?.get(from) ?? (await inspectMemberHost(ctx, from))
-  const extraFiles = extraConfigFiles.map(configFileName => `${dirname(config)}/${configFileName}`)
-  const args = [config, ...(dynamicConfig === undefined ? [] : [dynamicConfig]), `${dataDir}/myid`, ...extraFiles]
-  const host = await ctx.hosts.host(from)
-  const tarStream = await host.stream(packMemberFilesScript, {
+  const extraConfigPaths = extraConfigFiles.map(configFileName => `${dirname(config)}/${configFileName}`)
+  const args = [config, ...(dynamicConfig === undefined ? [] : [dynamicConfig]), `${dataDir}/myid`, ...extraConfigPaths]
+  const memberHost = await ctx.hosts.host(from)
+  const tarStream = await memberHost.stream(packMemberFilesScript, {
     purpose: 'copying its settings',
-    runAs: { user },
+    runAs: { user: serviceUser },
     variables: { unit },
     args,
     idleTimeoutMs: streamIdleTimeoutMs,
@@ -93,13 +93,13 @@ export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { fro
 
 /** Also keeps the facts of `from` and `orElse` as their last healthy records. Leaves out a node that can't be asked. */
 export const openNodeFactsSource: ObjectSourceOpener = async (ctx, { from, orElse = [] }) => {
-  const nodeFactPairs = await Promise.all(
-    [from, ...orElse].map(async node => [node, await recordNodeFacts(ctx, node)] as const),
+  const nodeNameFactsPairs = await Promise.all(
+    [from, ...orElse].map(async nodeName => [nodeName, await recordNodeFacts(ctx, nodeName)] as const),
   )
-  const availablePairs = nodeFactPairs.filter(([, nodeFacts]) => nodeFacts !== undefined)
+  const pairsWithFacts = nodeNameFactsPairs.filter(([, nodeFacts]) => nodeFacts !== undefined)
   return {
-    plain: bytesToStream(Buffer.from(`${JSON.stringify(Object.fromEntries(availablePairs), undefined, 1)}\n`)),
-    content: () => ({ kind: 'node-facts', nodes: availablePairs.map(([node]) => node) }),
+    plain: bytesToStream(Buffer.from(`${JSON.stringify(Object.fromEntries(pairsWithFacts), undefined, 1)}\n`)),
+    content: () => ({ kind: 'node-facts', nodes: pairsWithFacts.map(([nodeName]) => nodeName) }),
   }
 }
 
@@ -110,12 +110,12 @@ export const openGenconfSource: ObjectSourceOpener = async (ctx, { from }, signa
   const { bootstrap } = ctx.file
   if (!bootstrap) throw new OperationError('the cluster file names no bootstrap host any more')
   const { genconf, serve } = bootstrap
-  const host = await ctx.hosts.host(from)
-  const script = wrapScriptAsWriter(
+  const bootstrapHost = await ctx.hosts.host(from)
+  const packScript = wrapScriptAsWriter(
     genconf,
     withVariables(packGenconfScript, { folder: genconf, withServe: serve ? 'yes' : '' }),
   )
-  const tarStream = await host.stream(script, {
+  const tarStream = await bootstrapHost.stream(packScript, {
     purpose: 'copying genconf',
     runAs: 'root',
     idleTimeoutMs: streamIdleTimeoutMs,

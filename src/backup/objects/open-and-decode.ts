@@ -78,15 +78,15 @@ const maxTreeBytes = 64 * 1024 * 1024
 export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, content }, plainStream) => {
   switch (content.kind) {
     case 'zookeeper-files': {
-      const maxKeptBytes = serverVersionHasTreeDigest(content.serverVersion) ? maxTreeBytes : 0
+      const maxInMemoryBytes = serverVersionHasTreeDigest(content.serverVersion) ? maxTreeBytes : 0
       const { exactAt, notes } = await decodeArchiveAndCheckTreeDigest(plainStream, {
         fuzzEnd: BigInt(content.fuzzEnd),
-        maxKeptBytes,
+        maxKeptBytes: maxInMemoryBytes,
       })
-      const exactAtText = exactAt === undefined ? 'none' : formatHex(exactAt)
-      if (exactAtText === content.exactAt) return
+      const exactZxidHex = exactAt === undefined ? 'none' : formatHex(exactAt)
+      if (exactZxidHex === content.exactAt) return
       throw new OperationError(
-        `it is exact at ${exactAtText}, the manifest says ${content.exactAt}: ${notes.map(formatZookeeperDamageNote).join('; ')}`,
+        `it is exact at ${exactZxidHex}, the manifest says ${content.exactAt}: ${notes.map(formatZookeeperDamageNote).join('; ')}`,
       )
     }
     case 'zookeeper-znodes': {
@@ -112,10 +112,10 @@ export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, conte
       await validateGenconfArchive(plainStream)
       return
     case 'cluster-file': {
-      const parseResult = parseClusterFile(String(await readStreamToBuffer(plainStream, maxTextBytes)))
-      if ('file' in parseResult) return
+      const clusterFileParseResult = parseClusterFile(String(await readStreamToBuffer(plainStream, maxTextBytes)))
+      if ('file' in clusterFileParseResult) return
       throw new OperationError(
-        `it is no cluster file: ${parseResult.findings.map(({ path, says }) => `${path} ${says}`).join('; ')}`,
+        `it is no cluster file: ${clusterFileParseResult.findings.map(({ path, says }) => `${path} ${says}`).join('; ')}`,
       )
     }
     case 'known-hosts':

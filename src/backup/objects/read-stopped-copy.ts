@@ -26,11 +26,11 @@ export interface ServiceUnitAndCopyFolder extends ServiceDataLocation {
 
 export async function getServiceUnitAndCopyFolder(
   ctx: ClusterContext,
-  node: NodeName,
+  masterName: NodeName,
   service: ServiceStoppedForBackup,
   runId: string,
 ): Promise<ServiceUnitAndCopyFolder> {
-  const data = service === 'mesos-master' ? await findMesosMasterDataLocation(ctx, node) : zookeeperDataLocation
+  const data = service === 'mesos-master' ? await findMesosMasterDataLocation(ctx, masterName) : zookeeperDataLocation
   return { ...data, label: serviceLabels[service], copyFolder: `${data.root}/${stoppedCopyFolderPrefix}${runId}` }
 }
 
@@ -40,15 +40,15 @@ export async function getServiceUnitAndCopyFolder(
  */
 export async function streamCopyTakenWhileStopped(
   ctx: ClusterContext,
-  node: NodeName,
-  service: ServiceStoppedForBackup,
+  masterName: NodeName,
+  stoppedService: ServiceStoppedForBackup,
   runId: string,
   signal: AbortSignal,
 ): Promise<AsyncIterable<Uint8Array>> {
-  const host = await ctx.hosts.host(node)
-  const script = service === 'zookeeper' ? streamSavedZookeeperCopyScript : streamSavedLogsScript
-  const copyLocation = await getServiceUnitAndCopyFolder(ctx, node, service, runId)
-  return host.stream(script, {
+  const host = await ctx.hosts.host(masterName)
+  const streamCopyScript = stoppedService === 'zookeeper' ? streamSavedZookeeperCopyScript : streamSavedLogsScript
+  const copyLocation = await getServiceUnitAndCopyFolder(ctx, masterName, stoppedService, runId)
+  return host.stream(streamCopyScript, {
     purpose: 'reading the stopped copy',
     runAs: copyLocation,
     variables: { folder: copyLocation.copyFolder },

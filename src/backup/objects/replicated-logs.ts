@@ -57,20 +57,20 @@ export async function rememberLeaderRegistryBeforeStop(ctx: ClusterContext): Pro
  * copied while they run.
  */
 export const openStoppedReplicatedLogsSource: ObjectSourceOpener = async (ctx, { from }, signal, runId) => {
-  const otherMasters = listMasterNames(ctx).filter(masterName => masterName !== from)
+  const otherMasterNames = listMasterNames(ctx).filter(masterName => masterName !== from)
   const leaderRegistry = getBeforeStop(ctx).registry ?? (await fetchLeaderRegistry(ctx))
-  return copyNewestReplicatedLogs(ctx, leaderRegistry, [from, ...otherMasters], node =>
+  return copyNewestReplicatedLogs(ctx, leaderRegistry, [from, ...otherMasterNames], node =>
     node === from ? streamCopyTakenWhileStopped(ctx, node, 'mesos-master', runId, signal) : hotCopy(ctx, node, signal),
   )
 }
 
 async function hotCopy(ctx: ClusterContext, node: NodeName, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
-  const host = await ctx.hosts.host(node)
-  const dataLocation = await findMesosMasterDataLocation(ctx, node)
-  const script = buildLogCopyScript({ root: dataLocation.root, timeoutSeconds: copyTimeoutSeconds })
-  return host.stream(script, {
+  const masterHost = await ctx.hosts.host(node)
+  const mesosDataLocation = await findMesosMasterDataLocation(ctx, node)
+  const logCopyScript = buildLogCopyScript({ root: mesosDataLocation.root, timeoutSeconds: copyTimeoutSeconds })
+  return masterHost.stream(logCopyScript, {
     purpose: 'copying the replicated logs',
-    runAs: dataLocation,
+    runAs: mesosDataLocation,
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
@@ -97,26 +97,26 @@ type Compared = { readonly behind: string[] } | { readonly notCompared: string }
 async function copyNewestReplicatedLogs(
   ctx: ClusterContext,
   leaderRegistry: LeaderRegistryResult,
-  [firstNode, ...otherNodes]: readonly [NodeName, ...NodeName[]],
+  [preferredMaster, ...fallbackMasters]: readonly [NodeName, ...NodeName[]],
   streamLogsFrom: (node: NodeName) => Promise<AsyncIterable<Uint8Array>>,
 ): Promise<ObjectSource> {
-  const endPositions: number[] = []
+  const logEndsRead: number[] = []
   const incompleteCopies: { from: NodeName; why: string }[] = []
   const readCopyFrom = async (sourceNode: NodeName): Promise<Copy> => {
     const logCopy = await readCopy(ctx, sourceNode, await streamLogsFrom(sourceNode), leaderRegistry)
-    endPositions.push(logCopy.end)
+    logEndsRead.push(logCopy.end)
     if (!isWhole(logCopy)) incompleteCopies.push({ from: sourceNode, why: logCopy.concerns.join('; ') })
     return logCopy
   }
-  let bestCopy = await readCopyFrom(firstNode)
-  for (const otherNode of otherNodes) {
+  let bestCopy = await readCopyFrom(preferredMaster)
+  for (const fallbackMaster of fallbackMasters) {
     if (isCurrent(bestCopy)) break
-    const candidateCopy = await readCopyFrom(otherNode).catch(() => undefined)
+    const candidateCopy = await readCopyFrom(fallbackMaster).catch(() => undefined)
     if (candidateCopy && isBetter(candidateCopy, bestCopy)) bestCopy = candidateCopy
   }
   const { from, archive, manifestFields, end } = bestCopy
   // Every write is in the logs of a majority, so the longest log among a majority has all writes.
-  const isNewest = endPositions.length >= getQuorumSize(ctx.file.masters.length) && end === Math.max(...endPositions)
+  const isNewest = logEndsRead.length >= getQuorumSize(ctx.file.masters.length) && end === Math.max(...logEndsRead)
   const leaderComparison = 'notCompared' in bestCopy.comparison && isNewest ? { behind: [] } : bestCopy.comparison
   return {
     sourceNode: from,
@@ -145,16 +145,16 @@ async function readCopy(
   archiveStream: AsyncIterable<Uint8Array>,
   leaderRegistry: LeaderRegistryResult,
 ): Promise<Copy> {
-  const archive = await readStreamToBuffer(archiveStream, maxLogArchiveBytes)
-  const logVerdicts = await decodeLogArchive(Readable.from([archive]))
-  const manifestFields = replicatedLogsToManifestFields(sourceNode, logVerdicts)
-  const soundLogs = logVerdicts.filter(verdict => verdict.sound)
-  const replicaByLog = new Map(soundLogs.map(({ log, settledReplica }) => [log, settledReplica]))
+  const archiveBuffer = await readStreamToBuffer(archiveStream, maxLogArchiveBytes)
+  const logCheckResults = await decodeLogArchive(Readable.from([archiveBuffer]))
+  const manifestFields = replicatedLogsToManifestFields(sourceNode, logCheckResults)
+  const intactLogResults = logCheckResults.filter(logCheckResult => logCheckResult.sound)
+  const replicaByLog = new Map(intactLogResults.map(({ log, settledReplica }) => [log, settledReplica]))
   return {
     from: sourceNode,
-    archive,
+    archive: archiveBuffer,
     manifestFields,
-    concerns: soundLogs.flatMap(({ log, concerns }) => concerns.map(concern => `${log}: ${concern}`)),
+    concerns: intactLogResults.flatMap(({ log, concerns }) => concerns.map(concernText => `${log}: ${concernText}`)),
     end: replicaByLog.get('replicated_log')?.end ?? 0,
     comparison: await compare(ctx, replicaByLog, leaderRegistry),
   }
@@ -190,8 +190,8 @@ async function compare(
   try {
     const now = () => getMesosLeaderClient(ctx).then(fetchRegistry)
     const { missing, stale } = await findStaleRegistryEntries(summarizeRegistryVariable(registry), before.registry, now)
-    const lostSubnets = subnetsIn(before.subnets).filter(subnet => !copiedSubnets.has(subnet))
-    return { behind: formatRegistryDiff({ missing: [...missing, ...lostSubnets], stale }).map(withoutLineBreaks) }
+    const subnetsNotInCopy = subnetsIn(before.subnets).filter(subnet => !copiedSubnets.has(subnet))
+    return { behind: formatRegistryDiff({ missing: [...missing, ...subnetsNotInCopy], stale }).map(withoutLineBreaks) }
   } catch (error) {
     return { notCompared: withoutLineBreaks(errorMessage(error)) }
   }
@@ -203,10 +203,10 @@ const subnetsIn = (agents: readonly AgentSubnets[]): readonly string[] =>
 /** Returns the manifest fields for each log. @throws Error that names the log, file and byte if a log is damaged */
 export function replicatedLogsToManifestFields(
   node: string,
-  verdicts: readonly ReplicatedLogCheckResult[],
+  logCheckResults: readonly ReplicatedLogCheckResult[],
 ): ObjectContentFields {
   return Object.fromEntries(
-    verdicts.map(verdict => {
+    logCheckResults.map(verdict => {
       if (verdict.sound) return [verdict.log, describe(verdict)]
       const at = verdict.damageOffset === undefined ? '' : ` at byte ${verdict.damageOffset}`
       throw new OperationError(`the ${verdict.log} of ${node} is not sound: ${verdict.file}${at}: ${verdict.problem}`)
@@ -216,6 +216,6 @@ export function replicatedLogsToManifestFields(
 
 function describe({ description, concerns }: Extract<ReplicatedLogCheckResult, { sound: true }>): ObjectContentFields {
   const { status, begin, end, variables } = description
-  const variableEntries = Object.entries(variables).map(([name, { uuid, bytes }]) => [name, { uuid, bytes }])
+  const variableEntries = Object.entries(variables).map(([varName, { uuid, bytes }]) => [varName, { uuid, bytes }])
   return { status, begin, end, variables: Object.fromEntries(variableEntries), concerns: [...concerns] }
 }

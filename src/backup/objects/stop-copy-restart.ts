@@ -35,19 +35,19 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
     if ((await getNodeStepState(host, { run, part: partIdForAttempt(part, attempt) })).state === 'running')
       return 'under-way'
     const { unit, root, copyFolder } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
-    const probeOutput = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
+    const probeScriptStdout = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
       runAs: 'root',
       variables: { unit, root, folder: copyFolder },
       timeoutMs: requestTimeoutMs,
     })
-    return probeOutput.trim() === 'active copied' ? 'in-place' : 'absent'
+    return probeScriptStdout.trim() === 'active copied' ? 'in-place' : 'absent'
   },
 
   async perform({ node, service }, ctx, { run, part, attempt, token, signal, log }) {
     const getHost = () => ctx.hosts.host(node)
     const host = await getHost()
-    const copyLocation = await getServiceUnitAndCopyFolder(ctx, node, service, run)
-    const { unit, label } = copyLocation
+    const unitAndCopyFolder = await getServiceUnitAndCopyFolder(ctx, node, service, run)
+    const { unit, label } = unitAndCopyFolder
     if (service === 'mesos-master') await rememberLeaderRegistryBeforeStop(ctx)
     await armRestartTimer(host, {
       run,
@@ -56,17 +56,17 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
       delaySeconds: maxDowntimeSeconds,
     })
     const nodeStepId = { run, part: partIdForAttempt(part, attempt) }
-    await startNodeStep(host, { ...nodeStepId, script: buildCopyScript(service, copyLocation), token })
+    await startNodeStep(host, { ...nodeStepId, script: buildCopyScript(service, unitAndCopyFolder), token })
     const onUnreachable = (disconnectReason: string) =>
       log(`lost the connection to ${node}, which continues on its own: ${disconnectReason}`, 'warning')
-    let downSeconds = ''
+    let downtimeText = ''
     const onLine = (outputLine: string) => {
       const [, reportedDownSeconds] = /^down for (\d+) s$/.exec(outputLine) ?? []
       if (reportedDownSeconds === undefined) log(outputLine)
-      else downSeconds = reportedDownSeconds
+      else downtimeText = reportedDownSeconds
     }
     const outcome = await followNodeStep(getHost, nodeStepId, { onLine, signal, onUnreachable, giveUpAfterMs })
-    if (outcome.state === 'ended' && outcome.exit === 0) return `${label} on ${node} was stopped for ${downSeconds} s`
+    if (outcome.state === 'ended' && outcome.exit === 0) return `${label} on ${node} was stopped for ${downtimeText} s`
     const outputTailSuffix = outcome.tail.length > 0 ? `: ${outcome.tail.slice(-3).join(' / ')}` : ''
     throw new OperationError(`${describeScriptFailure(`copy on ${node}`, outcome)}${outputTailSuffix}`)
   },
@@ -86,8 +86,8 @@ export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
       variables: { unit },
       timeoutMs: requestTimeoutMs * 2,
     })
-    const timerOutcome = await disarmRestartTimer(host, { run, part: restartTimerName(service) })
-    return `${label} runs on ${node}${timerOutcome === 'fired' ? "; the node's own timer had started it" : ''}`
+    const restartTimerOutcome = await disarmRestartTimer(host, { run, part: restartTimerName(service) })
+    return `${label} runs on ${node}${restartTimerOutcome === 'fired' ? "; the node's own timer had started it" : ''}`
   },
 }
 
@@ -111,21 +111,21 @@ const startScript = readScript(import.meta, 'scripts/start-unit.sh')
 const stopAndCopyScript = readScript(import.meta, 'scripts/stop-and-copy.sh')
 
 function buildCopyScript(
-  service: ServiceStoppedForBackup,
+  serviceToStop: ServiceStoppedForBackup,
   { unit, root, copyFolder }: ServiceUnitAndCopyFolder,
 ): string {
-  const copyScript =
-    service === 'zookeeper'
+  const innerCopyScript =
+    serviceToStop === 'zookeeper'
       ? withVariables(zookeeperCopyScript, { root, keepIn: copyFolder })
       : buildLogCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, localCopyFolder: copyFolder })
-  const copyPathPrefix = `${root}/${stoppedCopyFolderPrefix}`
+  const earlierCopiesPrefix = `${root}/${stoppedCopyFolderPrefix}`
   return withVariables(stopAndCopyScript, {
-    service,
+    service: serviceToStop,
     unit,
     root,
     folder: copyFolder,
-    earlierCopies: copyPathPrefix,
-    copyScript,
+    earlierCopies: earlierCopiesPrefix,
+    copyScript: innerCopyScript,
     maxDowntimeSeconds,
     keepCopySeconds,
   })

@@ -31,15 +31,15 @@ const maxSecondCopyBytes = 256 * 1024 * 1024
  * @throws TreeDigestMismatchError
  */
 export async function decodeArchiveAndCheckTreeDigest(
-  archive: AsyncIterable<Uint8Array>,
+  archiveStream: AsyncIterable<Uint8Array>,
   { fuzzEnd, maxKeptBytes, copyAgain }: DigestOptions,
 ): Promise<ZookeeperArchiveSummary> {
   const keptChunks: Uint8Array[] = []
-  let sizeBytes = 0
+  let archiveBytes = 0
   async function* keep(): AsyncGenerator<Uint8Array> {
-    for await (const chunk of archive) {
-      sizeBytes += chunk.length
-      if (sizeBytes > maxKeptBytes) keptChunks.length = 0
+    for await (const chunk of archiveStream) {
+      archiveBytes += chunk.length
+      if (archiveBytes > maxKeptBytes) keptChunks.length = 0
       else keptChunks.push(Buffer.from(chunk))
       yield chunk
     }
@@ -47,17 +47,17 @@ export async function decodeArchiveAndCheckTreeDigest(
   const archiveSummary = await decodeZookeeperArchive(keep(), { fuzzEnd })
   const { exactAt, digestVerdict } = archiveSummary
   if (exactAt === undefined || digestVerdict === 'none' || digestVerdict === 'matches') return archiveSummary
-  const isKept = sizeBytes <= maxKeptBytes
-  const secondCopy = isKept ? Readable.from(keptChunks) : sizeBytes <= maxSecondCopyBytes && (await copyAgain?.())
-  if (!secondCopy) {
+  const isKept = archiveBytes <= maxKeptBytes
+  const rereadStream = isKept ? Readable.from(keptChunks) : archiveBytes <= maxSecondCopyBytes && (await copyAgain?.())
+  if (!rereadStream) {
     if (digestVerdict === 'differs' && copyAgain)
       throw new TreeDigestMismatchError("its snapshot has another tree digest than the leader's")
     return archiveSummary
   }
-  const dataFiles = await loadDataFilesInMemory(secondCopy, 2 * maxSecondCopyBytes)
-  const inspection = await rebuildAndVerifyZookeeperTree(dataFiles, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
-  if (inspection.claim === 'exact') return archiveSummary
+  const dataFiles = await loadDataFilesInMemory(rereadStream, 2 * maxSecondCopyBytes)
+  const rebuiltTree = await rebuildAndVerifyZookeeperTree(dataFiles, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
+  if (rebuiltTree.claim === 'exact') return archiveSummary
   throw new TreeDigestMismatchError(
-    `it makes a wrong tree: ${inspection.notes.map(formatZookeeperDamageNote).join('; ')}`,
+    `it makes a wrong tree: ${rebuiltTree.notes.map(formatZookeeperDamageNote).join('; ')}`,
   )
 }

@@ -36,12 +36,12 @@ export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, plannedO
   const chosenMember = await chooseZookeeperMemberToCopyFrom(ctx, plannedObject, signal)
   const { from } = chosenMember
   // A server logs before it applies, and logs are copied last: the copy must reach this zxid.
-  const { zxid: startZxid, version, znodes: servedZnodeCount } = await fetchZookeeperState(ctx, from)
+  const { zxid: zxidBefore, version, znodes: servedZnodeCount } = await fetchZookeeperState(ctx, from)
   // Versions after 3.4 write a snapshot when they start.
   const isVersion34 = version?.startsWith('3.4.') === true
   const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal, isVersion34)
   const { bytes, begun } = askOnFirstByte(await copyAgain(), () => fetchZookeeperState(ctx, from))
-  return decodeCopy(ctx, bytes, { ...chosenMember, fuzzEnd: startZxid, version, copyAgain }, async (exactAt, copy) => {
+  return decodeCopy(ctx, bytes, { ...chosenMember, fuzzEnd: zxidBefore, version, copyAgain }, async (exactAt, copy) => {
     if (isVersion34) requireFirstLog(from, copy, servedZnodeCount)
     await waitUntilCommitted(ctx, from, exactAt)
     const { zxid: zxidAtFirstByte, znodes } = await begun
@@ -147,14 +147,14 @@ function decodeCopy(
 ): ObjectSource {
   const maxKeptBytes = serverVersionHasTreeDigest(version) === false ? 0 : smallCopyBytes
   const { stream, result } = decodeWhileCopying(archiveStream, async streamCopy => {
-    const summary = await decodeArchiveAndCheckTreeDigest(streamCopy, { fuzzEnd, maxKeptBytes, copyAgain }).catch(
+    const copySummary = await decodeArchiveAndCheckTreeDigest(streamCopy, { fuzzEnd, maxKeptBytes, copyAgain }).catch(
       (error: unknown) => {
         if (!(error instanceof TreeDigestMismatchError)) throw error
         markMemberAsBadCopySource(ctx, from)
         throw new OperationError(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
       },
     )
-    const { exactAt, notes } = summary
+    const { exactAt, notes } = copySummary
     if (exactAt === undefined) {
       markMemberAsBadCopySource(ctx, from)
       throw new OperationError(
@@ -164,14 +164,14 @@ function decodeCopy(
     return {
       kind: 'zookeeper-files' as const,
       from,
-      snapshotZxid: formatHex(summary.snapshotStartZxid),
+      snapshotZxid: formatHex(copySummary.snapshotStartZxid),
       exactAt: formatHex(exactAt),
-      ...(await fetchServerFacts(exactAt, summary)),
-      ...(summary.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: summary.znodesInLogs }),
-      znodesInSnapshot: summary.znodesInSnapshot,
-      transactions: summary.transactionCount,
+      ...(await fetchServerFacts(exactAt, copySummary)),
+      ...(copySummary.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: copySummary.znodesInLogs }),
+      znodesInSnapshot: copySummary.znodesInSnapshot,
+      transactions: copySummary.transactionCount,
       notes: notes.map(formatZookeeperDamageNote),
-      largestZnode: largestZnodeToManifestField(summary.largestZnode),
+      largestZnode: largestZnodeToManifestField(copySummary.largestZnode),
       ...marks,
     }
   })
@@ -185,7 +185,7 @@ const commitTimeoutMs = 10_000
  * server's log may hold proposals that a new leader rolls back.
  */
 async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactZxid: bigint): Promise<void> {
-  const deadlineMs = performance.now() + commitTimeoutMs
+  const commitDeadlineMs = performance.now() + commitTimeoutMs
   for (;;) {
     const { zxid } = await fetchZookeeperState(ctx, node)
     if (zxid >> 32n !== exactZxid >> 32n) {
@@ -194,7 +194,7 @@ async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactZxid
       )
     }
     if (zxid >= exactZxid) return
-    if (performance.now() > deadlineMs)
+    if (performance.now() > commitDeadlineMs)
       throw new OperationError(`${node} has ${formatHex(exactZxid)} in its log but has applied only ${formatHex(zxid)}`)
     await wait(200)
   }

@@ -35,6 +35,6 @@ async function findStaleUploads(
   ctx: ClusterContext,
 ) {
   const store = await openStoreNamedInPlan(ctx, storeLocation)
-  const uploads = await Array.fromAsync(store.unfinished(`${ctx.file.cluster.name}/`))
-  return uploads.filter(({ key, since }) => keys.includes(key) && Date.now() - since.getTime() >= olderThan * 1000)
+  const openUploads = await Array.fromAsync(store.unfinished(`${ctx.file.cluster.name}/`))
+  return openUploads.filter(({ key, since }) => keys.includes(key) && Date.now() - since.getTime() >= olderThan * 1000)
 }

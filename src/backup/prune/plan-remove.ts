@@ -28,7 +28,7 @@ import { findProtectedRestorePoints, findUpgradeRestorePoints } from './restore-
 export async function planRemoveBackup(
   ctx: ClusterContext,
   backupName: string,
-  reason: string,
+  operatorReason: string,
 ): Promise<{ readonly plan: DcosPlan; readonly preview: string; readonly warning: string }> {
   const store = await ctx.store()
   const { cluster } = ctx.file
@@ -47,13 +47,13 @@ export async function planRemoveBackup(
     backup: resolvedName,
     manifest: manifestHash,
     user: whoami().user,
-    reason,
+    reason: operatorReason,
   })
   if (!('manifest' in result)) return { plan, preview: `${resolvedName} is damaged: ${result.problem}\n`, warning: '' }
   const { assessed } = await (await getBackupCatalog(ctx)).all()
-  const entry = assessed.find(listedBackup => listedBackup.backup === resolvedName)
-  const impactWarnings = entry
-    ? describeRemovalImpact(entry, assessed, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id], new Date())
+  const toRemove = assessed.find(listedBackup => listedBackup.backup === resolvedName)
+  const impactWarnings = toRemove
+    ? describeRemovalImpact(toRemove, assessed, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id], new Date())
     : []
   const warningLines =
     impactWarnings.length > 0
@@ -62,19 +62,19 @@ export async function planRemoveBackup(
           suggestInStore(getStoreName(ctx), suggest`See what is left:  dcosctl backup list`),
         ]
       : []
-  const warning = warningLines
+  const removalWarningText = warningLines
     .flatMap(wrapReportLine)
     .map(warningLine => `${warningLine}\n`)
     .join('')
-  return { plan, preview: `${entry ? formatBackupDetails(entry) : resolvedName}\n`, warning }
+  return { plan, preview: `${toRemove ? formatBackupDetails(toRemove) : resolvedName}\n`, warning: removalWarningText }
 }
 
-async function digestOf(ctx: ClusterContext, backup: string): Promise<string> {
+async function digestOf(ctx: ClusterContext, backupName: string): Promise<string> {
   const store = await ctx.store()
-  const manifestHash = await hashStoredManifestFile(store, ctx.file.cluster, backup)
+  const manifestHash = await hashStoredManifestFile(store, ctx.file.cluster, backupName)
   if (manifestHash !== undefined) return manifestHash
   throw new DcosctlError('CHECK_FAILED', {
-    what: `There is no backup ${backup} in ${store.where}.`,
+    what: `There is no backup ${backupName} in ${store.where}.`,
     state: 'Nothing was changed.',
     next: [suggest`see all:  dcosctl backup list`],
   })
@@ -94,20 +94,20 @@ function describeRemovalImpact(
   const goodBackups = backups.filter(listedBackup => !listedBackup.problem)
   const otherGoodBackups = goodBackups.filter(goodBackup => goodBackup !== target)
   if (!problem && otherGoodBackups.length === 0) return [`${backup} is the ONLY good backup in this store.`]
-  const newestNotes = goodBackups.at(-1) === target ? [`${backup} is the NEWEST good backup in this store.`] : []
-  const lastWayBackPrefix = `${newestNotes.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
+  const newestWarnings = goodBackups.at(-1) === target ? [`${backup} is the NEWEST good backup in this store.`] : []
+  const lastWayBackPrefix = `${newestWarnings.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
   const lostRestoreKinds = allRestoreKinds.filter(
     kind => mayBeRestorable(target, kind) && !otherGoodBackups.some(otherBackup => mayBeRestorable(otherBackup, kind)),
   )
   if (lostRestoreKinds.length > 0)
     return [
-      ...newestNotes,
+      ...newestWarnings,
       `${lastWayBackPrefix} no other good backup restores ${formatFullList(lostRestoreKinds.map(restoreKind => restoreTargetLabels[restoreKind]))}.`,
     ]
   // Find a protected restore point that depends on this backup. The newest backup is the best candidate for nearly
   // every one, so it counts only if it is the sole candidate.
   const way = [...findUpgradeRestorePoints(backups, now), ...findProtectedRestorePoints(goodBackups, shrinkLimit)].find(
-    ({ candidates }) => candidates[0] === target && (newestNotes.length === 0 || candidates.length === 1),
+    ({ candidates }) => candidates[0] === target && (newestWarnings.length === 0 || candidates.length === 1),
   )
-  return way ? [...newestNotes, `${lastWayBackPrefix} prune keeps it (${way.reason}).`] : newestNotes
+  return way ? [...newestWarnings, `${lastWayBackPrefix} prune keeps it (${way.reason}).`] : newestWarnings
 }

@@ -49,28 +49,28 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
   const leftoverGraceSeconds = parseDuration(retention.leftoversAfter) ?? 0
   const store = await ctx.store()
   const backupListing = await (await getBackupCatalog(ctx, { now })).all()
-  const rules = getPruneRules(ctx, retention)
-  const retentionResult = decideRetention(backupListing.assessed, rules, now)
+  const pruneRules = getPruneRules(ctx, retention)
+  const retentionResult = decideRetention(backupListing.assessed, pruneRules, now)
   const isPastGracePeriod = (writtenAt: Date) => now.getTime() - writtenAt.getTime() >= leftoverGraceSeconds * 1000
-  const formatWriteAge = (writtenAt: Date) => formatAge(writtenAt, now, 1)
+  const formatAgeOfWrite = (writtenAt: Date) => formatAge(writtenAt, now, 1)
   const { decisions, areLocksHidden } = await respectObjectLocks(ctx, store, retentionResult.decisions)
   const toDelete = decisions.filter(({ isKept }) => !isKept)
-  const keptByStoreTime = keptAtLastWrite(backupListing, rules, now)
-  const clockDependentBackups = toDelete.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
-  const oldLeftovers = backupListing.leftovers.filter(({ lastWrite }) => isPastGracePeriod(lastWrite))
+  const namesKeptAtLastWrite = keptAtLastWrite(backupListing, pruneRules, now)
+  const clockDependentNames = toDelete.map(({ backup }) => backup).filter(backup => namesKeptAtLastWrite.has(backup))
+  const oldIncompleteBackups = backupListing.leftovers.filter(({ lastWrite }) => isPastGracePeriod(lastWrite))
   const staleUploads = (await findUploadsOutsideIncompleteBackups(store, cluster, backupListing)).filter(({ since }) =>
     isPastGracePeriod(since),
   )
-  const removalCaveat = await store.staysAfterRemoval()
+  const versioningCaveat = await store.staysAfterRemoval()
   const plan = buildPruneBackupsPlan({
     cluster,
     store: store.where,
     rules: { keep, zone },
     leftoversAfterSeconds: leftoverGraceSeconds,
     remove: toDelete,
-    leftovers: oldLeftovers.map(({ backup, bytes, lastWrite }) => ({
+    leftovers: oldIncompleteBackups.map(({ backup, bytes, lastWrite }) => ({
       backupName: backup,
-      description: `${formatBytes(bytes)}, last write ${formatWriteAge(lastWrite)} ago`,
+      description: `${formatBytes(bytes)}, last write ${formatAgeOfWrite(lastWrite)} ago`,
     })),
     uploads: [...new Set(staleUploads.map(({ key }) => key))],
     notes: [
@@ -78,21 +78,21 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
         toDelete.length > 0 &&
           retentionResult.reliedOn.length > 0 &&
           `Before anything is deleted, dcosctl reads back ${formatShortList(retentionResult.reliedOn.map(({ backup }) => backup))}`,
-        clockDependentBackups.length > 0 &&
-          `The days for which ${formatShortList(clockDependentBackups)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
+        clockDependentNames.length > 0 &&
+          `The days for which ${formatShortList(clockDependentNames)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
       ),
       ...notesOnKept(backupListing),
       ...backupListing.leftovers
         .filter(({ lastWrite }) => !isPastGracePeriod(lastWrite))
         .map(
           ({ backup, lastWrite }) =>
-            `${backup} is incomplete: interrupted or still being written. Last write ${formatWriteAge(lastWrite)} ago, deleted after ${retention.leftoversAfter}`,
+            `${backup} is incomplete: interrupted or still being written. Last write ${formatAgeOfWrite(lastWrite)} ago, deleted after ${retention.leftoversAfter}`,
         ),
-      ...omitFalse(removalCaveat?.message ?? false, areLocksHidden && hiddenLocks),
+      ...omitFalse(versioningCaveat?.message ?? false, areLocksHidden && hiddenLocks),
     ],
   })
   const takenAt = new Map(backupListing.assessed.map(assessedBackup => [assessedBackup.backup, assessedBackup.takenAt]))
-  return { plan, decisions, takenAt, clockDependentBackups: new Set(clockDependentBackups) }
+  return { plan, decisions, takenAt, clockDependentBackups: new Set(clockDependentNames) }
 }
 
 /**
@@ -100,9 +100,9 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
  * write, and a listing shows only that its clock has passed that time.
  */
 function keptAtLastWrite({ assessed }: BackupListing, rules: PruneRules, now: Date): ReadonlySet<string> {
-  const lastWriteMs = assessed.reduce((latestMs, { written }) => Math.max(latestMs, written.getTime()), 0)
-  if (lastWriteMs >= now.getTime()) return new Set()
-  const { decisions } = decideRetention(assessed, rules, new Date(lastWriteMs))
+  const lastStoreWriteEpochMs = assessed.reduce((latestMs, { written }) => Math.max(latestMs, written.getTime()), 0)
+  if (lastStoreWriteEpochMs >= now.getTime()) return new Set()
+  const { decisions } = decideRetention(assessed, rules, new Date(lastStoreWriteEpochMs))
   return new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? backup : [])))
 }
 
@@ -113,39 +113,39 @@ const hiddenLocks =
 async function respectObjectLocks(
   { file }: ClusterContext,
   store: Store,
-  decisions: readonly RetentionDecision[],
+  retentionDecisions: readonly RetentionDecision[],
 ): Promise<{ readonly decisions: readonly RetentionDecision[]; readonly areLocksHidden: boolean }> {
-  const lockExpiries = await mapParallel(decisions, maxConcurrentStoreRequests, async ({ isKept, backup }) =>
+  const lockExpiries = await mapParallel(retentionDecisions, maxConcurrentStoreRequests, async ({ isKept, backup }) =>
     isKept ? undefined : store.keptUntil(getBackupFolder(file.cluster, backup) + manifestFileName),
   )
   return {
-    decisions: decisions.map((decision, index) => {
-      const lockReason = describeObjectLocks([lockExpiries[index]])
-      return lockReason === undefined ? decision : { ...decision, isKept: true, because: lockReason }
+    decisions: retentionDecisions.map((decision, decisionIndex) => {
+      const objectLockReason = describeObjectLocks([lockExpiries[decisionIndex]])
+      return objectLockReason === undefined ? decision : { ...decision, isKept: true, because: objectLockReason }
     }),
     areLocksHidden: lockExpiries.includes('unknown'),
   }
 }
 
 function notesOnKept({ assessed, damaged, foreign, archived }: BackupListing): readonly string[] {
-  const problemBackups = assessed.flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
+  const backupProblems = assessed.flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
   const newestGoodBackup = assessed.findLast(({ problem }) => !problem)
   // A flawed but restorable backup may be the best available until a newer good backup exists.
   const areFlawedSuperseded =
     newestGoodBackup &&
     assessed.every(backup => !isFlawedButRestorable(backup) || compareBackupsOldestFirst(newestGoodBackup, backup) > 0)
   return omitFalse(
-    ...problemBackups.map(
+    ...backupProblems.map(
       ({ backup, kind, why }) =>
         `${backup} is ${kind === 'damaged' ? 'damaged. It is ' : ''}kept, and the rules ignore it: ${why}`,
     ),
-    problemBackups.some(({ kind }) => kind === 'untrusted') &&
+    backupProblems.some(({ kind }) => kind === 'untrusted') &&
       "If one of them is yours, sign it (--all signs all that have no signature):  dcosctl backup sign NAME --reason '…'",
-    problemBackups.length > 0 &&
+    backupProblems.length > 0 &&
       (areFlawedSuperseded
         ? "When you no longer need one of them, delete it:  dcosctl backup remove NAME --reason '…'"
         : 'Delete none of them before you have a newer good backup:  dcosctl backup'),
-    problemBackups.some(({ kind }) => kind === 'dated-in-future') &&
+    backupProblems.some(({ kind }) => kind === 'dated-in-future') &&
       'Compare the clocks of this host and the store:  timedatectl',
     ...damaged.map(({ backup, why }) => `${backup} is kept: its manifest is damaged: ${why}`),
     ...archived.map(({ backup }) => `${backup} is kept: it is archived`),
@@ -154,20 +154,20 @@ function notesOnKept({ assessed, damaged, foreign, archived }: BackupListing): r
 }
 
 export function formatPruneTable({ plan, decisions, takenAt, clockDependentBackups }: PrunePlan, now: Date): string {
-  const rows = decisions.map(({ backup, isKept, because }) => [
+  const tableRows = decisions.map(({ backup, isKept, because }) => [
     isKept ? 'keep' : 'delete',
     backup,
     formatAge(takenAt.get(backup) ?? now, now, 1),
     clockDependentBackups.has(backup) ? `${because}; only if the store's clock agrees` : because,
   ])
-  const cleanupTitles = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
-  const footerLines = [...cleanupTitles, ...plan.notes.map(parseStoredSuggestion)].flatMap(footerNote =>
+  const leftoverTitles = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
+  const footerLines = [...leftoverTitles, ...plan.notes.map(parseStoredSuggestion)].flatMap(footerNote =>
     wrapReportLine(typeof footerNote === 'string' ? `${footerNote}.` : footerNote),
   )
-  const headline = `${plan.title}: ${clockDependentBackups.size > 0 ? 'up to ' : ''}${rows.filter(([keepOrDelete]) => keepOrDelete === 'delete').length} of ${rows.length} will be deleted.`
+  const headline = `${plan.title}: ${clockDependentBackups.size > 0 ? 'up to ' : ''}${tableRows.filter(([keepOrDelete]) => keepOrDelete === 'delete').length} of ${tableRows.length} will be deleted.`
   return [
     headline,
-    ...(rows.length === 0 ? [] : ['', formatTable(['', 'backup', 'age', 'reason'], rows, [6, 23, 9], false)]),
+    ...(tableRows.length === 0 ? [] : ['', formatTable(['', 'backup', 'age', 'reason'], tableRows, [6, 23, 9], false)]),
     ...(footerLines.length === 0 ? [] : ['', ...footerLines]),
   ].join('\n')
 }

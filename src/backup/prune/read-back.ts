@@ -52,26 +52,26 @@ export async function recheckReasonToKeepBackup(
   const { cache, readBacks } = pruneCache
   const listed = (await (await getBackupCatalog({ ...ctx, store: async () => store }, { cache })).all()).assessed
 
-  const decideRetentionAt = (now: Date, isUnreadable: (readResult: ReadBack | undefined) => boolean) => {
+  const decideRetentionAt = (asOfTime: Date, isUnreadable: (readBackResult: ReadBack | undefined) => boolean) => {
     const reassessedBackups = listed.map(listedBackup => {
-      const readResult = readBacks.get(listedBackup.backup)
-      return readResult?.kind === 'damaged' || readResult?.kind === 'gone'
-        ? { ...listedBackup, problem: createDamageProblem(readResult.reason) }
+      const readBackResult = readBacks.get(listedBackup.backup)
+      return readBackResult?.kind === 'damaged' || readBackResult?.kind === 'gone'
+        ? { ...listedBackup, problem: createDamageProblem(readBackResult.reason) }
         : listedBackup
     })
     const unreadable = new Set(listed.flatMap(entry => (isUnreadable(readBacks.get(entry.backup)) ? entry.backup : [])))
-    const { decisions, reliedOn } = decideRetention(reassessedBackups, getPruneRules(ctx, rules), now, unreadable)
+    const { decisions, reliedOn } = decideRetention(reassessedBackups, getPruneRules(ctx, rules), asOfTime, unreadable)
     const decision = decisions.find(backupDecision => backupDecision.backup === backup)
     const problemReason = reassessedBackups.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
     return { reliedOn, reason: decision ? (decision.isKept ? decision.because : undefined) : problemReason }
   }
-  const findReasonToKeep = async (now: Date): Promise<string | undefined> => {
+  const findReasonToKeep = async (asOfTime: Date): Promise<string | undefined> => {
     for (;;) {
-      const { reason, reliedOn } = decideRetentionAt(now, readResult => readResult?.kind === 'unreadable')
-      const unreadBackup = reliedOn.find(reliedOnBackup => !readBacks.has(reliedOnBackup.backup))
-      if (reason !== undefined || !unreadBackup) return reason
-      log(`reading back ${unreadBackup.backup}`)
-      readBacks.set(unreadBackup.backup, await readBack(ctx, store, unreadBackup))
+      const { reason, reliedOn } = decideRetentionAt(asOfTime, readBackResult => readBackResult?.kind === 'unreadable')
+      const nextBackupToReadBack = reliedOn.find(reliedOnBackup => !readBacks.has(reliedOnBackup.backup))
+      if (reason !== undefined || !nextBackupToReadBack) return reason
+      log(`reading back ${nextBackupToReadBack.backup}`)
+      readBacks.set(nextBackupToReadBack.backup, await readBack(ctx, store, nextBackupToReadBack))
     }
   }
 
@@ -81,8 +81,8 @@ export async function recheckReasonToKeepBackup(
   // time could keep the backup.
   if (decideRetentionAt(new Date(0), readResult => readResult?.kind !== 'intact').reason === undefined) return undefined
   pruneCache.storeTime ??= readStoreClock(store)
-  const storeClockReason = await findReasonToKeep((await pruneCache.storeTime) ?? new Date())
-  return storeClockReason && `${storeClockReason}, by the store's clock`
+  const keepReasonByStoreClock = await findReasonToKeep((await pruneCache.storeTime) ?? new Date())
+  return keepReasonByStoreClock && `${keepReasonByStoreClock}, by the store's clock`
 }
 
 /**
@@ -107,7 +107,7 @@ async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }:
 export const getBackupsThatFailedReadBack = (
   ctx: ClusterContext,
 ): readonly { readonly backup: string; readonly message: string }[] =>
-  [...getCache(ctx).readBacks].flatMap(([backup, readResult]) => {
-    if (readResult.kind === 'damaged') return { backup, message: `is damaged: ${readResult.reason}` }
-    return readResult.kind === 'unreadable' ? { backup, message: `can't be read back: ${readResult.reason}` } : []
+  [...getCache(ctx).readBacks].flatMap(([backup, readBackState]) => {
+    if (readBackState.kind === 'damaged') return { backup, message: `is damaged: ${readBackState.reason}` }
+    return readBackState.kind === 'unreadable' ? { backup, message: `can't be read back: ${readBackState.reason}` } : []
   })

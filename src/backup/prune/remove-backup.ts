@@ -30,13 +30,13 @@ export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
   async perform({ backup, rules, store: storeLocation }, ctx, { log }) {
     const store = await openStoreNamedInPlan(ctx, storeLocation)
     const { cluster } = ctx.file
-    const readResult = await readManifest(store, cluster.name, backup)
-    if ('manifest' in readResult) {
-      if (readResult.manifest.cluster.id !== cluster.id)
-        throw new OperationError(`${backup} is not deleted: it belongs to cluster ${readResult.manifest.cluster.id}`)
+    const manifestRead = await readManifest(store, cluster.name, backup)
+    if ('manifest' in manifestRead) {
+      if (manifestRead.manifest.cluster.id !== cluster.id)
+        throw new OperationError(`${backup} is not deleted: it belongs to cluster ${manifestRead.manifest.cluster.id}`)
       const reasonToKeep = await recheckReasonToKeepBackup(ctx, store, { backup, rules }, log)
       if (reasonToKeep !== undefined) return `not deleted after all: ${reasonToKeep}`
-    } else if (!readResult.missing) throw new OperationError(`${backup} is not deleted: ${readResult.problem}`)
+    } else if (!manifestRead.missing) throw new OperationError(`${backup} is not deleted: ${manifestRead.problem}`)
     // If the manifest is already gone, an earlier removal, here or on another host, was left unfinished.
     const removal = await removeBackupUnlessLocked(store, cluster, backup)
     return removal.kind === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(removal.bytes)}`
@@ -61,9 +61,9 @@ export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
 export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
   async probe({ backup, store: storeLocation }, ctx) {
     const store = await openStoreNamedInPlan(ctx, storeLocation)
-    const folder = getBackupFolder(ctx.file.cluster, backup)
-    for await (const _ of store.list(folder)) return 'absent'
-    for await (const _ of store.unfinished(folder)) return 'absent'
+    const backupFolderPrefix = getBackupFolder(ctx.file.cluster, backup)
+    for await (const _ of store.list(backupFolderPrefix)) return 'absent'
+    for await (const _ of store.unfinished(backupFolderPrefix)) return 'absent'
     return 'in-place'
   },
 
@@ -74,7 +74,7 @@ export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
     const manifestResult = await readManifest(store, cluster.name, backup)
     if ('manifest' in manifestResult || !manifestResult.missing) return 'not deleted: it is a complete backup'
     const leftover = (await listBackupFolders(store, cluster.name)).find(
-      listedFolder => listedFolder.backup === backup && !listedFolder.written,
+      listedBackupFolder => listedBackupFolder.backup === backup && !listedBackupFolder.written,
     )
     if (leftover === undefined) return 'gone'
     if (Date.now() - leftover.lastWrite.getTime() < olderThan * 1000)
@@ -90,11 +90,11 @@ type Removal =
   | { readonly kind: 'locked'; readonly reason: string }
 
 /** Removes the folder of a backup, unless the store itself protects it from deletion. */
-async function removeBackupUnlessLocked(store: Store, cluster: ClusterNameAndId, backup: string): Promise<Removal> {
-  const objects = await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))
+async function removeBackupUnlessLocked(store: Store, cluster: ClusterNameAndId, backupName: string): Promise<Removal> {
+  const objects = await Array.fromAsync(store.list(getBackupFolder(cluster, backupName)))
   const objectKeys = objects.map(({ key }) => key)
   const lockReason = await findObjectLockReason(store, objectKeys)
   if (lockReason !== undefined) return { kind: 'locked', reason: lockReason }
-  await deleteBackup(store, cluster, backup)
+  await deleteBackup(store, cluster, backupName)
   return { kind: 'removed', objects: objectKeys.length, bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0) }
 }

@@ -22,25 +22,25 @@ export function findProtectedRestorePoints(
   goodBackups: readonly AssessedBackup[],
   shrinkLimit: number | undefined,
 ): readonly ProtectedRestorePoint[] {
-  const newestFirst = goodBackups.toReversed()
+  const backupsNewestFirst = goodBackups.toReversed()
   return [
-    { reason: 'newest that is signed and verified', candidates: newestFirst },
-    ...forEachRestore(newestFirst),
-    ...forEachPart(newestFirst),
+    { reason: 'newest that is signed and verified', candidates: backupsNewestFirst },
+    ...forEachRestore(backupsNewestFirst),
+    ...forEachPart(backupsNewestFirst),
     ...beforeLosses(goodBackups, shrinkLimit),
-    withNewestState(newestFirst),
+    withNewestState(backupsNewestFirst),
   ]
 }
 
-const forEachRestore = (newestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] =>
+const forEachRestore = (backupsNewestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] =>
   allRestoreKinds.flatMap(restoreKind => {
-    const usableBackups = newestFirst.filter(backup => mayBeRestorable(backup, restoreKind))
-    const reason = `newest that restores ${restoreTargetLabels[restoreKind]}`
+    const restorableBackups = backupsNewestFirst.filter(backup => mayBeRestorable(backup, restoreKind))
+    const keepReason = `newest that restores ${restoreTargetLabels[restoreKind]}`
     return [
-      { reason, candidates: usableBackups },
+      { reason: keepReason, candidates: restorableBackups },
       {
-        reason: `${reason} without a doubt`,
-        candidates: usableBackups.filter(backup => getRestoreVerdict(backup, restoreKind).but === undefined),
+        reason: `${keepReason} without a doubt`,
+        candidates: restorableBackups.filter(backup => getRestoreVerdict(backup, restoreKind).but === undefined),
       },
     ]
   })
@@ -54,9 +54,9 @@ function forEachPart(newestFirst: readonly AssessedBackup[]): readonly Protected
     return isZookeeperObjectKind(object.content.kind) ? 'ZooKeeper' : object.content.kind
   }
   const parts = newestFirst.flatMap(one => [...new Set(one.manifest.objects.map(partOf))].map(part => ({ part, one })))
-  return [...Map.groupBy(parts, ({ part }) => part)].map(([partName, pairsOfPart]) => ({
+  return [...Map.groupBy(parts, ({ part }) => part)].map(([partName, partBackupPairs]) => ({
     reason: `newest that has ${partName}`,
-    candidates: pairsOfPart.map(({ one }) => one),
+    candidates: partBackupPairs.map(({ one }) => one),
   }))
 }
 
@@ -65,15 +65,15 @@ function beforeLosses(
   shrinkLimit: number | undefined,
 ): readonly ProtectedRestorePoint[] {
   const backupsByCountKind: Record<BackupCountKind, AssessedBackup[]> = { znodes: [], apps: [] }
-  return goodBackups.flatMap(laterBackup => {
-    const countKinds = [...getBackupZnodeAndAppCounts(laterBackup.manifest).keys()]
+  return goodBackups.flatMap(currentBackup => {
+    const countKinds = [...getBackupZnodeAndAppCounts(currentBackup.manifest).keys()]
     const restorePoints = countKinds.flatMap(figure => {
       const last = backupsByCountKind[figure].slice(-1).map(({ manifest }) => manifest)
-      const isLoss = findBackupShrinkage(laterBackup.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
-      const keepReason = `the last before ${laterBackup.backup}, which is much smaller`
+      const isLoss = findBackupShrinkage(currentBackup.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
+      const keepReason = `the last before ${currentBackup.backup}, which is much smaller`
       return isLoss ? { reason: keepReason, candidates: backupsByCountKind[figure].toReversed() } : []
     })
-    for (const countKind of countKinds) backupsByCountKind[countKind].push(laterBackup)
+    for (const countKind of countKinds) backupsByCountKind[countKind].push(currentBackup)
     return restorePoints
   })
 }
@@ -81,11 +81,11 @@ function beforeLosses(
 /**
  * Protects the backup with the highest zxid. If every clock was wrong, only the zxid shows which backup is the newest.
  */
-function withNewestState(newestFirst: readonly AssessedBackup[]): ProtectedRestorePoint {
+function withNewestState(backupsNewestFirst: readonly AssessedBackup[]): ProtectedRestorePoint {
   const getZxid = ({ manifest }: AssessedBackup) => getBackupZxid(manifest) ?? -1n
   return {
     reason: "has ZooKeeper's highest zxid",
-    candidates: newestFirst.toSorted((a, b) => Number(getZxid(b) - getZxid(a))),
+    candidates: backupsNewestFirst.toSorted((a, b) => Number(getZxid(b) - getZxid(a))),
   }
 }
 
@@ -111,10 +111,10 @@ export function findUpgradeRestorePoints(
   return [...new Set([...trusted.filter(isMarked), ...lastOfTheirVersion(trusted)])].flatMap(preUpgrade => {
     // An ensemble's backups don't record the version of each member.
     const lacksVersions = versionsOf(preUpgrade) === ''
-    const showsEnd = lacksVersions ? isComplete : showsOneVersion
+    const endsUpgrade = lacksVersions ? isComplete : showsOneVersion
     const upgradeEndText = lacksVersions ? 'the next complete backup' : 'all masters run one version'
-    const postUpgrade = trusted.find(backup => compareBackupsOldestFirst(backup, preUpgrade) > 0 && showsEnd(backup))
-    const keepUntil = postUpgrade && new Date(postUpgrade.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
+    const backupAfter = trusted.find(backup => compareBackupsOldestFirst(backup, preUpgrade) > 0 && endsUpgrade(backup))
+    const keepUntil = backupAfter && new Date(backupAfter.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
     if (keepUntil && keepUntil <= now) return []
     const untilText = keepUntil?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${upgradeEndText}`
     const rollbackCandidates = trusted.filter(
@@ -124,8 +124,8 @@ export function findUpgradeRestorePoints(
         versionsOf(backup) === versionsOf(preUpgrade) &&
         mayBeRestorable(backup, 'zookeeper'),
     )
-    const reason = `the way back from an upgrade: kept until ${untilText}`
-    return { reason, candidates: rollbackCandidates.toReversed(), postUpgradeBackup: postUpgrade?.backup }
+    const keepReason = `the way back from an upgrade: kept until ${untilText}`
+    return { reason: keepReason, candidates: rollbackCandidates.toReversed(), postUpgradeBackup: backupAfter?.backup }
   })
 }
 

@@ -24,7 +24,7 @@ export function decideRetention(
   backups: readonly AssessedBackup[],
   rules: PruneRules,
   now: Date,
-  unreadableNames: ReadonlySet<string> = new Set(),
+  unreadableBackups: ReadonlySet<string> = new Set(),
 ): RetentionResult {
   const sortedBackups = backups.toSorted(compareBackupsOldestFirst)
   const goodBackups = sortedBackups.filter(({ problem }) => !problem)
@@ -32,16 +32,16 @@ export function decideRetention(
   const reliedOn = new Set<AssessedBackup>()
 
   /** Marks a backup as kept. Returns true if it was not kept before. */
-  const keep = (backup: string, keepReason: string): boolean => {
-    const isNewlyKept = decisionByBackup.get(backup)?.isKept === false
-    if (isNewlyKept) decisionByBackup.set(backup, { backup, isKept: true, because: keepReason })
+  const keep = (backupName: string, keepReason: string): boolean => {
+    const isNewlyKept = decisionByBackup.get(backupName)?.isKept === false
+    if (isNewlyKept) decisionByBackup.set(backupName, { backup: backupName, isKept: true, because: keepReason })
     return isNewlyKept
   }
   const keepRestorePoint = ({ reason, candidates }: ProtectedRestorePoint): boolean => {
-    const holders = selectCandidatesToKeep(candidates, unreadableNames)
-    for (const kept of holders) if (!kept.hasArchivedObjects && !unreadableNames.has(kept.backup)) reliedOn.add(kept)
+    const holders = selectCandidatesToKeep(candidates, unreadableBackups)
+    for (const kept of holders) if (!kept.hasArchivedObjects && !unreadableBackups.has(kept.backup)) reliedOn.add(kept)
     const getKeepReason = (index: number) => (index === 0 ? reason : `${holders[index - 1]?.backup} can't be read back`)
-    return holders.map(({ backup }, index) => keep(backup, getKeepReason(index))).includes(true)
+    return holders.map(({ backup }, candidateIndex) => keep(backup, getKeepReason(candidateIndex))).includes(true)
   }
 
   for (const { postUpgradeBackup, ...restorePoint } of findUpgradeRestorePoints(sortedBackups, now))
@@ -61,13 +61,13 @@ export function decideRetention(
  */
 function selectCandidatesToKeep(
   candidates: readonly AssessedBackup[],
-  unreadableNames: ReadonlySet<string>,
+  unreadableBackupNames: ReadonlySet<string>,
 ): readonly AssessedBackup[] {
   const keptBackups: AssessedBackup[] = []
   for (const candidate of candidates) {
     const hasKeptArchivedBackup = keptBackups.some(({ hasArchivedObjects }) => hasArchivedObjects)
     keptBackups.push(candidate)
-    if (candidate.hasArchivedObjects ? hasKeptArchivedBackup : !unreadableNames.has(candidate.backup)) break
+    if (candidate.hasArchivedObjects ? hasKeptArchivedBackup : !unreadableBackupNames.has(candidate.backup)) break
   }
   return keptBackups
 }
@@ -88,16 +88,16 @@ export function applyRetention(
   backups: readonly DatedBackup[],
   { keep, zone }: RetentionRules,
 ): readonly RetentionDecision[] {
-  const newestFirst = backups.toSorted(compareBackupsOldestFirst).toReversed()
+  const backupsNewestFirst = backups.toSorted(compareBackupsOldestFirst).toReversed()
   const ruleEvaluators = [
     keepLastRule(keep.last),
     ...periods(zone).map(({ ruleName, getPeriod }) => keepPerPeriodRule(ruleName, keep[ruleName], getPeriod)),
   ]
-  return newestFirst
+  return backupsNewestFirst
     .map(({ backup, takenAt }, index) => {
       const ruleVerdicts = ruleEvaluators.map(applyRule => applyRule(takenAt))
       const keepReasons = [
-        ...ruleVerdicts.flatMap(({ keepReason: reason }) => reason ?? []),
+        ...ruleVerdicts.flatMap(({ keepReason: ruleKeepReason }) => ruleKeepReason ?? []),
         ...(index === 0 ? ['newest that is signed and verified'] : []),
       ]
       const decisionReasons = keepReasons.length > 0 ? keepReasons : ruleVerdicts.flatMap(({ not }) => not ?? [])
@@ -109,12 +109,12 @@ export function applyRetention(
 /** A rule is called once for each backup, newest first. It returns an empty object if it is not configured. */
 type RetentionRule = (takenAt: Date) => { readonly keepReason?: string; readonly not?: string }
 
-function keepLastRule(keepCount: number): RetentionRule {
-  let seenCount = 0
+function keepLastRule(backupsToKeepCount: number): RetentionRule {
+  let seenBackupCount = 0
   return () => {
-    seenCount++
-    if (seenCount <= keepCount) return { keepReason: `last ${keepCount}` }
-    return keepCount > 0 ? { not: `not among the last ${keepCount}` } : {}
+    seenBackupCount++
+    if (seenBackupCount <= backupsToKeepCount) return { keepReason: `last ${backupsToKeepCount}` }
+    return backupsToKeepCount > 0 ? { not: `not among the last ${backupsToKeepCount}` } : {}
   }
 }
 
@@ -153,9 +153,9 @@ const dayMs = 24 * 60 * 60 * 1000
 
 /** Returns the ISO 8601 week of a day. Weeks begin on Monday, and belong to the year that has their Thursday. */
 function weekOf(isoDate: string): string {
-  const midnight = new Date(`${isoDate}T00:00:00Z`)
-  const thursday = new Date(midnight.getTime() + (3 - ((midnight.getUTCDay() + 6) % 7)) * dayMs)
-  const year = thursday.getUTCFullYear()
-  const week = 1 + Math.floor((thursday.getTime() - Date.UTC(year, 0, 1)) / dayMs / 7)
-  return `${year}-W${String(week).padStart(2, '0')}`
+  const utcMidnight = new Date(`${isoDate}T00:00:00Z`)
+  const thursdayOfWeek = new Date(utcMidnight.getTime() + (3 - ((utcMidnight.getUTCDay() + 6) % 7)) * dayMs)
+  const isoWeekYear = thursdayOfWeek.getUTCFullYear()
+  const isoWeekNumber = 1 + Math.floor((thursdayOfWeek.getTime() - Date.UTC(isoWeekYear, 0, 1)) / dayMs / 7)
+  return `${isoWeekYear}-W${String(isoWeekNumber).padStart(2, '0')}`
 }

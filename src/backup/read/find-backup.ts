@@ -32,13 +32,13 @@ export async function resolveBackupName(
 /** Returns the name as given, unless `latest` holds an empty tree and an earlier backup does not. */
 export async function passOverEmptyBackups(ctx: BackupStoreContext, backupName: string): Promise<string> {
   if (backupName !== 'latest') return backupName
-  let newestName: string | undefined
+  let newestBackupName: string | undefined
   for await (const catalogEntry of (await getBackupCatalog(ctx)).newestFirst()) {
-    newestName ??= catalogEntry.backup
+    newestBackupName ??= catalogEntry.backup
     if (catalogEntry.kind === 'whole' && isBackupOfEmptyTree(catalogEntry.manifest)) continue
-    if (catalogEntry.backup !== newestName)
+    if (catalogEntry.backup !== newestBackupName)
       writeStderr(
-        `${wrapReportLine(`Using ${catalogEntry.backup}: the newest backup, ${newestName}, ${emptyTreeText}.`).join('\n')}\n`,
+        `${wrapReportLine(`Using ${catalogEntry.backup}: the newest backup, ${newestBackupName}, ${emptyTreeText}.`).join('\n')}\n`,
       )
     return catalogEntry.backup
   }
@@ -79,11 +79,11 @@ export async function loadBackupManifest(ctx: BackupStoreContext, backupName: st
 /** Returns a backup with everything that the store records about it. @throws the same errors as `loadBackupManifest` */
 export async function loadAssessedBackup(ctx: BackupStoreContext, name: string | undefined): Promise<AssessedBackup> {
   const catalog = await getBackupCatalog(ctx)
-  const resolvedName = await resolveBackupName(ctx, name, catalog)
-  const catalogEntry = await catalog.get(resolvedName)
+  const resolvedBackupName = await resolveBackupName(ctx, name, catalog)
+  const catalogEntry = await catalog.get(resolvedBackupName)
   if (catalogEntry?.kind === 'whole') return catalogEntry
-  await loadBackupManifest(ctx, resolvedName) // Called only to throw the specific error.
-  throw unusableBackupError(await ctx.store(), `${resolvedName}: the store does not list its manifest.`)
+  await loadBackupManifest(ctx, resolvedBackupName) // Called only to throw the specific error.
+  throw unusableBackupError(await ctx.store(), `${resolvedBackupName}: the store does not list its manifest.`)
 }
 
 const unusableBackupError = (store: Store, message: string, undeleteHint?: VersionedBucketUndeleteHint): DcosctlError =>

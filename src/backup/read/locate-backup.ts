@@ -28,18 +28,18 @@ export interface BackupNameAndStore {
  */
 export async function findStoreThatHasBackup(
   ctx: BackupStoreContext,
-  backup = 'latest',
+  backupNameOrLatest = 'latest',
   store?: string,
 ): Promise<BackupNameAndStore> {
-  if (store !== undefined || listCopyStoreNames(ctx).length === 0) return { backup, store }
-  const copy = backup === 'latest' ? await findLatest(ctx) : await findNamed(ctx, backup)
-  if (!copy) return { backup, store }
+  if (store !== undefined || listCopyStoreNames(ctx).length === 0) return { backup: backupNameOrLatest, store }
+  const copy = backupNameOrLatest === 'latest' ? await findLatest(ctx) : await findNamed(ctx, backupNameOrLatest)
+  if (!copy) return { backup: backupNameOrLatest, store }
   const reason = copy.mainStoreError === undefined ? 'lacks it' : `can't be read (${errorMessage(copy.mainStoreError)})`
   printNote(`Using ${copy.backup} from store ${copy.store}, as with --store ${copy.store}: ${mainStoreName} ${reason}.`)
   return { backup: copy.backup, store: copy.store, isMainDown: copy.mainStoreError !== undefined }
 }
 
-const printNote = (text: string): void => writeStderr(`${wrapReportLine(text).join('\n')}\n`)
+const printNote = (noteText: string): void => writeStderr(`${wrapReportLine(noteText).join('\n')}\n`)
 
 interface Elsewhere {
   readonly backup: string
@@ -48,7 +48,7 @@ interface Elsewhere {
 }
 
 async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefined> {
-  const [mainResult, ...newestPerCopyStore] = await Promise.all([
+  const [mainCatalogResult, ...newestPerCopyStore] = await Promise.all([
     attempt(getBackupCatalog(ctx).then(async catalog => ({ catalog, newest: await findNewestCatalogEntry(catalog) }))),
     ...listCopyStoreNames(ctx).map(async storeName => {
       const { value, error } = await attempt(
@@ -60,12 +60,12 @@ async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefine
     }),
   ])
   const isMissingInMain = async (copyBackup: DatedBackup) =>
-    !mainResult.value ||
-    ((!mainResult.value.newest || compareBackupsOldestFirst(copyBackup, mainResult.value.newest) > 0) &&
-      !(await mainResult.value.catalog.get(copyBackup.backup)) &&
+    !mainCatalogResult.value ||
+    ((!mainCatalogResult.value.newest || compareBackupsOldestFirst(copyBackup, mainCatalogResult.value.newest) > 0) &&
+      !(await mainCatalogResult.value.catalog.get(copyBackup.backup)) &&
       !(await isRemovedFromMain(ctx, copyBackup.backup)))
   for (const copyBackup of newestPerCopyStore.flat().toSorted((a, b) => compareBackupsOldestFirst(b, a)))
-    if (await isMissingInMain(copyBackup)) return { ...copyBackup, mainStoreError: mainResult.error }
+    if (await isMissingInMain(copyBackup)) return { ...copyBackup, mainStoreError: mainCatalogResult.error }
   return undefined
 }
 
@@ -73,18 +73,18 @@ async function findNamed(ctx: BackupStoreContext, backup: string): Promise<Elsew
   if (!isBackupId(backup)) return undefined
   const manifestKey = getBackupFolder(ctx.file.cluster, backup) + manifestFileName
   const isIn = async (name: string) => storeHasObject(await getContextForStore(ctx, name).store(), manifestKey)
-  const mainResult = await attempt(isIn(mainStoreName).then(isInMain => isInMain || isRemovedFromMain(ctx, backup)))
-  if (mainResult.value) return undefined
+  const mainLookup = await attempt(isIn(mainStoreName).then(isInMain => isInMain || isRemovedFromMain(ctx, backup)))
+  if (mainLookup.value) return undefined
   for (const storeName of listCopyStoreNames(ctx))
-    if ((await attempt(isIn(storeName))).value) return { backup, store: storeName, mainStoreError: mainResult.error }
+    if ((await attempt(isIn(storeName))).value) return { backup, store: storeName, mainStoreError: mainLookup.error }
   return undefined
 }
 
-const isRemovedFromMain = async (ctx: BackupStoreContext, backup: string): Promise<boolean> =>
-  wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, backup)
+const isRemovedFromMain = async (ctx: BackupStoreContext, backupName: string): Promise<boolean> =>
+  wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, backupName)
 
-const attempt = <T>(promise: Promise<T>): Promise<{ readonly value?: T; readonly error?: unknown }> =>
-  withStoreTimeLimit(promise).then(
+const attempt = <T>(storeRequest: Promise<T>): Promise<{ readonly value?: T; readonly error?: unknown }> =>
+  withStoreTimeLimit(storeRequest).then(
     value => ({ value }),
     (error: unknown) => ({ error }),
   )

@@ -28,20 +28,20 @@ export async function openBackupObjectPinnedByDigest(
   const sourceClusterCtx = pinned.cluster === undefined ? ctx : getContextForOtherCluster(ctx, pinned.cluster)
   const store = await openStoreNamedInPlan(sourceClusterCtx, pinned.store)
   const clusterName = pinned.cluster ?? ctx.file.cluster.name
-  const manifestResult = await readManifest(store, clusterName, pinned.backup)
-  if (!('manifest' in manifestResult))
-    throw new OperationError(`${pinned.backup} can't be read from ${store.where}: ${manifestResult.problem}`)
-  if (pinned.manifest !== undefined && manifestDigest(manifestResult.manifest) !== pinned.manifest)
+  const manifestReadResult = await readManifest(store, clusterName, pinned.backup)
+  if (!('manifest' in manifestReadResult))
+    throw new OperationError(`${pinned.backup} can't be read from ${store.where}: ${manifestReadResult.problem}`)
+  if (pinned.manifest !== undefined && manifestDigest(manifestReadResult.manifest) !== pinned.manifest)
     throw new OperationError(`${pinned.backup} no longer has the manifest of the plan (SHA-256 ${pinned.manifest})`)
-  const object = manifestResult.manifest.objects.find(({ name }) => name === pinned.object)
-  if (object?.sha256 !== pinned.sha256)
+  const backupObject = manifestReadResult.manifest.objects.find(({ name }) => name === pinned.object)
+  if (backupObject?.sha256 !== pinned.sha256)
     throw new OperationError(
       `${pinned.backup} no longer has the ${pinned.object} of the plan (SHA-256 ${pinned.sha256})`,
     )
   const decrypt = pinned.identity === null ? undefined : await loadAgeDecrypter(pinned.identity)
   return {
-    manifest: manifestResult.manifest,
-    object,
-    plain: () => readBackupObject({ store, cluster: clusterName, backup: pinned.backup }, object, decrypt),
+    manifest: manifestReadResult.manifest,
+    object: backupObject,
+    plain: () => readBackupObject({ store, cluster: clusterName, backup: pinned.backup }, backupObject, decrypt),
   }
 }

@@ -30,7 +30,7 @@ export interface DigestPinnedBackupObject<K extends ObjectContent['kind']> {
  * @throws DcosctlError REFUSED if there is none, USAGE if an identity is missing
  */
 export function pinBackupObjectsOfKind<K extends ObjectContent['kind']>(
-  store: string,
+  storeWhere: string,
   manifest: Manifest,
   kind: K,
   options: PinOptions,
@@ -38,7 +38,7 @@ export function pinBackupObjectsOfKind<K extends ObjectContent['kind']>(
   const { backup, objects } = manifest
   const pinnedObjects = objects
     .filter(object => hasObjectKind(object, kind))
-    .map((object): DigestPinnedBackupObject<K> => ({ source: sourceOf(store, manifest, object, options), object }))
+    .map((object): DigestPinnedBackupObject<K> => ({ source: sourceOf(storeWhere, manifest, object, options), object }))
   const [firstMatch, ...otherMatches] = pinnedObjects
   if (firstMatch) return [firstMatch, ...otherMatches]
   throw refusedError(`${backup} contains no ${kind}.`, suggest`see what it contains:  dcosctl backup show ${backup}`)
@@ -52,11 +52,11 @@ export function pinBackupObjectByName(
   storeLocation: string,
   manifest: Manifest,
   objectName: string,
-  options: PinOptions,
+  pinOptions: PinOptions,
 ): PinnedBackupObject {
   const { backup, objects, absent } = manifest
   const object = objects.find(entry => entry.name === `${objectName}.zst` || entry.name === `${objectName}.zst.age`)
-  if (object) return sourceOf(storeLocation, manifest, object, options)
+  if (object) return sourceOf(storeLocation, manifest, object, pinOptions)
   const absentComponentsText = absent.map(({ what, why: absenceReason }) => `${what}: ${absenceReason}`).join('; ')
   throw refusedError(
     `${backup} contains no ${objectName}${absentComponentsText ? ` (not included: ${absentComponentsText})` : ''}.`,
@@ -97,12 +97,12 @@ function identityFrom(objectName: string, { identity }: PinOptions): string | nu
 export const pinFirstBackupObjectOfKind = <K extends ObjectContent['kind']>(
   storeLocation: string,
   manifest: Manifest,
-  kind: K,
-  options: PinOptions,
-): DigestPinnedBackupObject<K> => pinBackupObjectsOfKind(storeLocation, manifest, kind, options)[0]
+  objectKind: K,
+  pinOptions: PinOptions,
+): DigestPinnedBackupObject<K> => pinBackupObjectsOfKind(storeLocation, manifest, objectKind, pinOptions)[0]
 
-export const missingAgeKeyError = (encryptedName: string): DcosctlError =>
+export const missingAgeKeyError = (backupOrObjectName: string): DcosctlError =>
   usageError(
-    `${encryptedName} is encrypted.`,
+    `${backupOrObjectName} is encrypted.`,
     suggest`name the file with its age key:  --age-identity FILE`,
   ).withMissingFlags({ name: 'age-identity', value: 'FILE', question: 'The file with the age key' })

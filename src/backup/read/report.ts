@@ -33,16 +33,16 @@ function latestVerification(backup: AssessedBackup): string | undefined {
   const { failed, signed } = verified
   // Signing a backup from version 0.1 does not sign its verification record.
   const untrustedSuffix = signed.by === 'nobody' ? ' (unsigned record)' : ", signed by somebody you don't trust"
-  const signerSuffix = signed.by === 'trusted' ? '' : untrustedSuffix
+  const recordSignerSuffix = signed.by === 'trusted' ? '' : untrustedSuffix
   if (verification?.failed && isFlawedButRestorable(backup)) return `data intact ${verification.failed.at.slice(0, 10)}`
-  if (failed) return `DAMAGED ${failed.at.slice(0, 10)} (${failed.level})${signerSuffix}`
+  if (failed) return `DAMAGED ${failed.at.slice(0, 10)} (${failed.level})${recordSignerSuffix}`
   const highestLevel = getHighestVerifiedLevel(verified)
-  return highestLevel && `${highestLevel.level} ${highestLevel.at.slice(0, 10)}${signerSuffix}`
+  return highestLevel && `${highestLevel.level} ${highestLevel.at.slice(0, 10)}${recordSignerSuffix}`
 }
 
 const twoDaysMs = 2 * 24 * 3600 * 1000
 
-const bytesOf = ({ objects }: Manifest): number => objects.reduce((sum, { bytes }) => sum + bytes, 0)
+const bytesOf = ({ objects }: Manifest): number => objects.reduce((totalBytes, { bytes }) => totalBytes + bytes, 0)
 
 /** Returns the JSON fields that describe a backup's assessment, identical in every command. */
 export const backupAssessmentToJson = ({ problem, damaged, restores, takenAt, misdated }: BackupAssessment) => ({
@@ -63,8 +63,8 @@ function formatProblems(entry: AssessedBackup): readonly string[] {
       ? [`Wrongly dated: ${backup}: a clock was wrong. The store received it at ${finished.slice(0, 16)}Z`]
       : []),
   ]
-  const stillRestores = isFlawedButRestorable(entry) ? '. It can be restored, but does not count as a good backup.' : ''
-  return problemLines.map((line, index) => (index === problemLines.length - 1 ? line + stillRestores : line))
+  const restoreSuffix = isFlawedButRestorable(entry) ? '. It can be restored, but does not count as a good backup.' : ''
+  return problemLines.map((line, lineIndex) => (lineIndex === problemLines.length - 1 ? line + restoreSuffix : line))
 }
 
 /**
@@ -81,14 +81,14 @@ const maxNamed = 3
 
 /** Returns one line per restore limitation, with the backups that it affects. */
 function limitLines(backups: readonly AssessedBackup[]): readonly string[] {
-  const limitNotes = backups.flatMap((backup, rowIndex) =>
+  const restoreLimitNotes = backups.flatMap((backup, rowIndex) =>
     explainRestoresColumn(backup).map(reason => ({ reason, row: rowIndex, name: backup.backup })),
   )
-  return [...Map.groupBy(limitNotes, ({ reason }) => reason)].map(([limitReason, sameReasonNotes]) => {
+  return [...Map.groupBy(restoreLimitNotes, ({ reason }) => reason)].map(([limitReason, sameReasonNotes]) => {
     const backupNames = sameReasonNotes.map(({ name }) => name)
     const areConsecutive = sameReasonNotes.every(({ row }, index) => row - index === sameReasonNotes[0]?.row)
-    const rangeText = `${backupNames.length} backups from ${backupNames[0]} to ${backupNames.at(-1)}`
-    return `${backupNames.length > maxNamed && areConsecutive ? rangeText : formatFullList(backupNames)}: ${limitReason}`
+    const backupRangeText = `${backupNames.length} backups from ${backupNames[0]} to ${backupNames.at(-1)}`
+    return `${backupNames.length > maxNamed && areConsecutive ? backupRangeText : formatFullList(backupNames)}: ${limitReason}`
   })
 }
 
@@ -96,7 +96,7 @@ export function formatBackupTable(
   { assessed, archived, damaged, foreign, leftovers }: BackupListing,
   now: Date,
 ): string {
-  const rows = assessed.map(backup => [
+  const tableRows = assessed.map(backup => [
     backup.backup,
     formatAge(backup.finished, now, 1),
     formatBytes(bytesOf(backup.manifest)),
@@ -108,46 +108,46 @@ export function formatBackupTable(
     ].join(', '),
   ])
   const tableText =
-    rows.length > 0
-      ? formatTable(['backup', 'age', 'size', 'restores', 'verified'], rows, [23, 12, 10, 8], false)
+    tableRows.length > 0
+      ? formatTable(['backup', 'age', 'size', 'restores', 'verified'], tableRows, [23, 12, 10, 8], false)
       : archived.length > 0
         ? 'No backup can be read.'
         : 'There are no backups.'
-  const lines: Suggestion[] = []
+  const footnotes: Suggestion[] = []
   const lastFinishedAt = assessed.at(-1)?.finished
   if (lastFinishedAt !== undefined && now.getTime() - Date.parse(lastFinishedAt) > twoDaysMs)
-    lines.push(suggest`No backup for ${formatAge(lastFinishedAt, now, 1)}. See why:  dcosctl backup schedule show`)
-  lines.push(...assessed.flatMap(({ manifest }) => describeBackupGaps(manifest)))
-  lines.push(...limitLines(assessed), ...signerLines(assessed))
-  for (const { backup } of archived) lines.push(`Archived: ${backup}, can't be read until you retrieve it`)
-  for (const { backup, why } of damaged) lines.push(`Damaged: ${backup}: ${why}`)
-  lines.push(...assessed.flatMap(formatProblems), ...formatStoreClockWarning(assessed.at(-1)))
-  for (const { backup, clusterId } of foreign) lines.push(`From another cluster: ${backup} (${clusterId})`)
+    footnotes.push(suggest`No backup for ${formatAge(lastFinishedAt, now, 1)}. See why:  dcosctl backup schedule show`)
+  footnotes.push(...assessed.flatMap(({ manifest }) => describeBackupGaps(manifest)))
+  footnotes.push(...limitLines(assessed), ...signerLines(assessed))
+  for (const { backup } of archived) footnotes.push(`Archived: ${backup}, can't be read until you retrieve it`)
+  for (const { backup, why } of damaged) footnotes.push(`Damaged: ${backup}: ${why}`)
+  footnotes.push(...assessed.flatMap(formatProblems), ...formatStoreClockWarning(assessed.at(-1)))
+  for (const { backup, clusterId } of foreign) footnotes.push(`From another cluster: ${backup} (${clusterId})`)
   for (const { backup, lastWrite, bytes } of leftovers) {
-    lines.push(
+    footnotes.push(
       `Incomplete: ${backup}, interrupted or still being written (${formatBytes(bytes)}, last write ${formatAge(lastWrite, now, 1)} ago)`,
     )
   }
-  return [tableText, ...lines.flatMap(wrapReportLine)].join('\n')
+  return [tableText, ...footnotes.flatMap(wrapReportLine)].join('\n')
 }
 
 /** Returns "encrypted for" and the age recipients. Older backups don't record their recipients. */
 function formatRecipients({ objects }: Manifest): string {
-  const keys = objects.flatMap(({ content }) => (content.kind === 'cluster-file' ? (content.recipients ?? []) : []))
-  return keys.length > 0 ? `encrypted for ${keys.join(', ')}` : 'encrypted with age'
+  const ageKeys = objects.flatMap(({ content }) => (content.kind === 'cluster-file' ? (content.recipients ?? []) : []))
+  return ageKeys.length > 0 ? `encrypted for ${ageKeys.join(', ')}` : 'encrypted with age'
 }
 
 /** Returns one line per signer. Lines for untrusted signers also name their backups. */
 function signerLines(allBackups: readonly AssessedBackup[]): readonly Suggestion[] {
-  const backupsByStatus = Map.groupBy(allBackups, ({ signed }) => formatSignatureStatus(signed))
-  return [...backupsByStatus].flatMap(([signatureText, backups]) => {
+  const backupsBySignatureText = Map.groupBy(allBackups, ({ signed }) => formatSignatureStatus(signed))
+  return [...backupsBySignatureText].flatMap(([signatureText, backups]) => {
     const isTrusted = backups.every(({ signed }) => signed.by === 'trusted')
-    const which = isTrusted ? formatCount(backups.length, 'backup') : backups.map(({ backup }) => backup).join(', ')
+    const namesText = isTrusted ? formatCount(backups.length, 'backup') : backups.map(({ backup }) => backup).join(', ')
     const isUnsigned = backups.some(({ signed }) => signed.by === 'nobody')
     const signingHints = isUnsigned
       ? [prefixSuggestion('  ', suggest`if they are yours, sign them:  dcosctl backup sign --all --reason '…'`)]
       : []
-    return [`${capitalize(signatureText)}: ${which}`, ...signingHints]
+    return [`${capitalize(signatureText)}: ${namesText}`, ...signingHints]
   })
 }
 
@@ -160,7 +160,7 @@ export function formatBackupDetails(assessedBackup: AssessedBackup): string {
     assessedBackup.damaged.includes(name) ? 'DAMAGED' : level,
     name,
   ])
-  const missingRows = absent.map(({ what, why }) => [what, why])
+  const absentRows = absent.map(({ what, why }) => [what, why])
   const summaryLines = [
     `Backup ${backup} of ${cluster.name} (${cluster.id})`,
     `taken ${started} to ${finished} by ${host}`,
@@ -181,7 +181,7 @@ export function formatBackupDetails(assessedBackup: AssessedBackup): string {
     ...summaryLines.flatMap(wrapReportLine),
     '',
     formatTable(['stored', 'original', 'verified', 'object'], objectRows, [11, 11, 8], false),
-    ...(missingRows.length > 0 ? ['', 'Not included:', formatTable(['what', 'why'], missingRows, [24], false)] : []),
+    ...(absentRows.length > 0 ? ['', 'Not included:', formatTable(['what', 'why'], absentRows, [24], false)] : []),
     '',
     'To get it back:',
     ...formatRestoreCommands(manifest),
@@ -198,11 +198,11 @@ function isCoveredByDamagedLine({ verification, signed, lost, manifest }: Assess
 function verifiedLines(assessedBackup: AssessedBackup): readonly string[] {
   const { verified } = assessedBackup
   if (!verified) return []
-  const levelTexts = Object.entries(verified.reached).map(([level, verifiedAt]) => `${level} ${verifiedAt}`)
+  const levelAndTimeTexts = Object.entries(verified.reached).map(([level, verifiedAt]) => `${level} ${verifiedAt}`)
   const { failed, signed } = verified
   return [
     ...(signed.by === 'trusted' ? [] : [`The verification below is ${formatSignatureStatus(signed)}:`]),
-    ...(levelTexts.length > 0 ? [`Verified: ${levelTexts.join(', ')}`] : []),
+    ...(levelAndTimeTexts.length > 0 ? [`Verified: ${levelAndTimeTexts.join(', ')}`] : []),
     ...(failed && !isCoveredByDamagedLine(assessedBackup)
       ? [`DAMAGED, found at ${failed.at} (${failed.level}): ${failed.why}`]
       : []),
@@ -210,27 +210,27 @@ function verifiedLines(assessedBackup: AssessedBackup): readonly string[] {
 }
 
 /** Returns the facts about an object that matter most in a restore. */
-function formatKeyFacts(content: ObjectContent): readonly string[] {
-  if (content.kind === 'zookeeper-files') {
-    const { from, exactAt, serverVersion, committed = 'yes' } = content
+function formatKeyFacts(objectMetadata: ObjectContent): readonly string[] {
+  if (objectMetadata.kind === 'zookeeper-files') {
+    const { from, exactAt, serverVersion, committed = 'yes' } = objectMetadata
     const committedSuffix = committed === 'yes' ? '' : `; committed: ${committed}`
     return [`ZooKeeper from ${from}: exact at zxid ${exactAt}, ZooKeeper version ${serverVersion}${committedSuffix}`]
   }
-  if (content.kind === 'zookeeper-znodes') {
-    const { claim, zxid, first, last, changed } = content
+  if (objectMetadata.kind === 'zookeeper-znodes') {
+    const { claim, zxid, first, last, changed } = objectMetadata
     const exactnessText =
       claim === 'fuzzy'
         ? `changing while it was copied, between zxid ${String(first)} and ${String(last)}`
         : `exact at zxid ${String(zxid)}${claim === 'except' ? `, except ${String(changed)} znodes that kept changing` : ''}`
     return [
-      `ZooKeeper from ${content.from}, through its API: ${exactnessText}, ZooKeeper version ${content.serverVersion}`,
-      ...describeUnprovenZnodes(content),
+      `ZooKeeper from ${objectMetadata.from}, through its API: ${exactnessText}, ZooKeeper version ${objectMetadata.serverVersion}`,
+      ...describeUnprovenZnodes(objectMetadata),
     ]
   }
-  if (content.kind === 'cluster-file' && content.connect !== undefined)
-    return [`Connection string: ${toPrintableLine(content.connect)}`]
-  if (content.kind === 'cluster-file' && content.members)
-    return [`Members: ${content.members.map(({ name, address }) => `${name} (${address})`).join(', ')}`]
-  if (content.kind === 'replicated-logs') return [`Replicated logs from ${content.from}`]
+  if (objectMetadata.kind === 'cluster-file' && objectMetadata.connect !== undefined)
+    return [`Connection string: ${toPrintableLine(objectMetadata.connect)}`]
+  if (objectMetadata.kind === 'cluster-file' && objectMetadata.members)
+    return [`Members: ${objectMetadata.members.map(({ name, address }) => `${name} (${address})`).join(', ')}`]
+  if (objectMetadata.kind === 'replicated-logs') return [`Replicated logs from ${objectMetadata.from}`]
   return []
 }

@@ -29,41 +29,41 @@ export const restoreTargetLabels: { readonly [W in RestoreKind]: string } = {
 }
 
 /** Returns one sentence for each reason why something can't be restored, or only under a condition. */
-export function describeWhatCannotBeRestored(verdicts: RestoreVerdicts): readonly string[] {
-  const targetLimitations = verdicts.flatMap(verdict =>
-    limitsOf(verdict).map(limitText => ({ limit: limitText, name: restoreTargetLabels[verdict.what] })),
+export function describeWhatCannotBeRestored(restoreVerdicts: RestoreVerdicts): readonly string[] {
+  const targetLimitations = restoreVerdicts.flatMap(verdict =>
+    limitsOf(verdict).map(limitationText => ({ limit: limitationText, name: restoreTargetLabels[verdict.what] })),
   )
   return [...Map.groupBy(targetLimitations, ({ limit }) => limit)].map(
     ([limit, group]) => `${capitalize(formatFullList(group.map(({ name }) => name)))} ${toPrintableLine(limit)}.`,
   )
 }
 
-const limitsOf = (verdict: RestoreVerdict): readonly string[] => [
-  ...limitOf(verdict),
-  ...(verdict.but === undefined ? [] : [`can be restored, but ${verdict.but}`]),
+const limitsOf = (restoreVerdict: RestoreVerdict): readonly string[] => [
+  ...limitOf(restoreVerdict),
+  ...(restoreVerdict.but === undefined ? [] : [`can be restored, but ${restoreVerdict.but}`]),
 ]
 
-function limitOf(verdict: RestoreVerdict): readonly string[] {
-  switch (verdict.can) {
+function limitOf(restoreVerdict: RestoreVerdict): readonly string[] {
+  switch (restoreVerdict.can) {
     case 'yes':
       return []
     case 'absent':
       return ["can't be restored: not in the backup"]
     case 'no':
-      return [`can't be restored now: the backup ${verdict.why}`]
+      return [`can't be restored now: the backup ${restoreVerdict.why}`]
     case 'depends':
-      return [`can be restored only into ${verdict.why}`]
+      return [`can be restored only into ${restoreVerdict.why}`]
   }
 }
 
 export function describeRestorability({ restores, problem }: BackupAssessment): readonly string[] {
-  const limitTexts = describeWhatCannotBeRestored(restores)
-  if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limitTexts
+  const limitations = describeWhatCannotBeRestored(restores)
+  if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limitations
   if (problem?.kind === 'untrusted')
-    return [...limitTexts, 'A restore refuses it until it has a signature that you trust, or you accept the risk.']
-  return limitTexts.length === 0
+    return [...limitations, 'A restore refuses it until it has a signature that you trust, or you accept the risk.']
+  return limitations.length === 0
     ? ['Everything in it can be restored now.']
-    : [...limitTexts, 'Everything else in it can be restored.']
+    : [...limitations, 'Everything else in it can be restored.']
 }
 
 /**
@@ -74,9 +74,9 @@ export function formatRestoresColumn(backup: BackupAssessment & ManifestWithInte
   if (restores.every(({ can }) => can === 'no' || can === 'absent')) return 'nothing'
   if (damaged.length > 0 || getRestorabilityRules(manifest).filterSeriousGaps(gaps).length > 0) return 'parts'
   // Ignore Metronome here, because not every DC/OS has it. If it is installed but not backed up, that is already a gap.
-  const neededRestores = restores.filter(({ what }) => what !== 'metronome')
-  if (neededRestores.some(({ can, but }) => can === 'no' || can === 'absent' || but !== undefined)) return 'parts'
-  return neededRestores.every(({ can }) => can === 'yes') ? 'all' : getBackupDcosVersions(manifest).join(', ') || '?'
+  const requiredVerdicts = restores.filter(({ what }) => what !== 'metronome')
+  if (requiredVerdicts.some(({ can, but }) => can === 'no' || can === 'absent' || but !== undefined)) return 'parts'
+  return requiredVerdicts.every(({ can }) => can === 'yes') ? 'all' : getBackupDcosVersions(manifest).join(', ') || '?'
 }
 
 /** Returns a line for each reason why the "restores" column is not `all`. Gaps are reported separately. */

@@ -27,8 +27,8 @@ const listCommands = (backupName: string): readonly RestoreCommand[] => [
 
 export function getRestoreCommand(manifest: Manifest, { content }: BackupObject): string {
   const supportedCommands = keepItemsSupportedByCluster(getClusterKindOfBackup(manifest), listCommands(manifest.backup))
-  const matchingCommand = supportedCommands.find(({ objectKinds }) => objectKinds.includes(content.kind))
-  return `dcosctl ${matchingCommand?.commandText ?? `backup extract ${manifest.backup} --to FOLDER`}`
+  const commandForObjectKind = supportedCommands.find(({ objectKinds }) => objectKinds.includes(content.kind))
+  return `dcosctl ${commandForObjectKind?.commandText ?? `backup extract ${manifest.backup} --to FOLDER`}`
 }
 
 /** Returns each command, and below it the objects that it is for. */

@@ -7,12 +7,12 @@ import type { ObjectContentOfKind } from '../../store/content.ts'
 export function describeUnprovenZnodes(objectMetadata: ObjectContentOfKind<'zookeeper-znodes'>): readonly string[] {
   const { claim, changed, changedFirst, method } = objectMetadata
   if (claim === 'exact') return []
-  const changedCount = Number(changed)
+  const changedZnodeCount = Number(changed)
   const listedPaths = Array.isArray(changedFirst) ? changedFirst.map(String) : []
-  const moreText = changedCount > listedPaths.length ? ` and ${changedCount - listedPaths.length} more` : ''
-  const pathsText = listedPaths.length > 0 ? `: ${listedPaths.join(', ')}${moreText}` : ''
+  const moreText = changedZnodeCount > listedPaths.length ? ` and ${changedZnodeCount - listedPaths.length} more` : ''
+  const changedPathsSuffix = listedPaths.length > 0 ? `: ${listedPaths.join(', ')}${moreText}` : ''
   return [
-    `Unproven: ${formatCount(changedCount, 'znode')} of the backup may be older, newer or missing${pathsText}.`,
+    `Unproven: ${formatCount(changedZnodeCount, 'znode')} of the backup may be older, newer or missing${changedPathsSuffix}.`,
     ...(method === 'watch'
       ? [
           'They changed faster than they could be read. A backup at a quieter time, or from nearer the servers, can be exact.',

@@ -17,19 +17,19 @@ export async function readBackupDcosVersions(
   manifest: Manifest,
   ageKeyPath: string | undefined,
 ): Promise<readonly string[]> {
-  const manifestVersions = getBackupDcosVersions(manifest)
-  const object = manifest.objects.find(({ content }) => content.kind === 'node-files')
-  if (manifestVersions.length > 0 || !object) return manifestVersions
-  const isEncrypted = object.name.endsWith('.age')
+  const dcosVersionsInManifest = getBackupDcosVersions(manifest)
+  const nodeFiles = manifest.objects.find(({ content }) => content.kind === 'node-files')
+  if (dcosVersionsInManifest.length > 0 || !nodeFiles) return dcosVersionsInManifest
+  const isEncrypted = nodeFiles.name.endsWith('.age')
   if (isEncrypted && ageKeyPath === undefined) return []
   const decrypt = isEncrypted && ageKeyPath !== undefined ? await loadAgeDecrypter(ageKeyPath) : undefined
   const backupRef = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
   try {
-    const { version } = await summarizeNodeFilesArchive(readBackupObject(backupRef, object, decrypt))
+    const { version } = await summarizeNodeFilesArchive(readBackupObject(backupRef, nodeFiles, decrypt))
     return version === undefined ? [] : [version]
   } catch (error) {
     // If only these files are damaged, the rest can still be restored: the version is just unknown.
-    if ((await findDamagedObjects(backupRef.store, backupRef.cluster, manifest, [object])).length === 0) throw error
+    if ((await findDamagedObjects(backupRef.store, backupRef.cluster, manifest, [nodeFiles])).length === 0) throw error
     return []
   }
 }

@@ -33,7 +33,7 @@ export async function planSignBackup(
   ctx: ClusterContext,
   backupName: string,
   { reason, identity }: { readonly reason: string; readonly identity: string | undefined },
-  notify: (notice: string) => void,
+  printNotice: (notice: string) => void,
 ): Promise<DcosPlan | undefined> {
   const store = await ctx.store()
   const { cluster } = ctx.file
@@ -41,13 +41,13 @@ export async function planSignBackup(
   const { backup } = manifest
   const signatureStatus = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
   if (signatureStatus.by === 'trusted') return undefined
-  await ensureSigningKey(ctx, notify)
+  await ensureSigningKey(ctx, printNotice)
   const line = createProgressLine(process.stderr)
   const request = { level: 'decoded', identity, drillNode: undefined, zookeeperHome: undefined, record: true } as const
   const verification = await verifyAndRecordBackup(ctx, store, backup, request, line.show).finally(() => line.close())
   const error = backupDamageError(store.where, [verification])
   if (error) throw error
-  notify(formatVerification(verification))
+  printNotice(formatVerification(verification))
   const digest = manifestDigest(manifest)
   if (verification.manifest === undefined || manifestDigest(verification.manifest) !== digest) {
     throw new DcosctlError('REFUSED', {
@@ -71,7 +71,7 @@ export interface SignAllBackupsOptions {
 export async function planSignAllBackups(
   ctx: ClusterContext,
   { reason, identity }: SignAllBackupsOptions,
-  notify: (notice: string) => void,
+  printNotice: (notice: string) => void,
 ): Promise<DcosPlan | undefined> {
   const store = await ctx.store()
   const { cluster } = ctx.file
@@ -80,7 +80,7 @@ export async function planSignAllBackups(
   const goodManifests = await withScratchFolder(0, async scratchFolder => {
     const describeDifferences = comparer(ctx, store, identity, scratchFolder, progressLine.show)
     const verifiedManifests: Manifest[] = []
-    for (const [index, { backup, manifest, signed }] of assessed.entries()) {
+    for (const [backupIndex, { backup, manifest, signed }] of assessed.entries()) {
       if (signed.by !== 'nobody') continue
       const verifyRequest = {
         level: 'decoded',
@@ -90,10 +90,10 @@ export async function planSignAllBackups(
         record: false,
       } as const
       const verification = await verifyAndRecordBackup(ctx, store, backup, verifyRequest, progressLine.show)
-      const nextTrusted = assessed.slice(index).find(laterBackup => laterBackup.signed.by === 'trusted')?.backup
+      const nextTrusted = assessed.slice(backupIndex).find(laterBackup => laterBackup.signed.by === 'trusted')?.backup
       const diffLines = verification.findings.length > 0 ? undefined : await describeDifferences(backup, nextTrusted)
       progressLine.close()
-      notify([formatVerification(verification), ...(diffLines ?? [])].join('\n'))
+      printNotice([formatVerification(verification), ...(diffLines ?? [])].join('\n'))
       if (diffLines) verifiedManifests.push(manifest)
     }
     return verifiedManifests
@@ -116,8 +116,8 @@ function comparer(
   ageKeyPath: string | undefined,
   scratchFolder: string,
   showProgress: (progressText: string) => void,
-): (backup: string, nextTrustedBackup: string | undefined) => Promise<readonly string[]> {
-  const sideByName = new Map<string, Promise<LoadedDiffSide>>()
+): (unsignedBackupName: string, nextTrustedBackupName: string | undefined) => Promise<readonly string[]> {
+  const baselineSideByLabel = new Map<string, Promise<LoadedDiffSide>>()
   const openSide = async (backupName: string | undefined) => {
     const diffSource = backupName
       ? await openBackupDiffSource(ctx, store, backupName, ageKeyPath)
@@ -126,18 +126,18 @@ function comparer(
     await mkdir(sideFolder, { mode: 0o700 })
     return loadDiffSide(diffSource, sideFolder, showProgress)
   }
-  return async (backup, nextTrustedBackup) => {
-    const baselineLabel = nextTrustedBackup ?? 'the cluster as it is now'
+  return async (unsignedBackupName, nextTrustedBackupName) => {
+    const baselineLabel = nextTrustedBackupName ?? 'the cluster as it is now'
     try {
-      const baselineSide = getOrCreate(sideByName, baselineLabel, () => openSide(nextTrustedBackup))
-      const diffLines = await differences(await baselineSide, await openSide(backup))
+      const baselineSidePromise = getOrCreate(baselineSideByLabel, baselineLabel, () => openSide(nextTrustedBackupName))
+      const diffLines = await differences(await baselineSidePromise, await openSide(unsignedBackupName))
       return diffLines.length === 0
         ? [`It has the same apps, jobs, agents and users as ${baselineLabel}.`]
         : [`Compared with ${baselineLabel} (+ is only in this backup):`, ...diffLines.map(diffLine => `  ${diffLine}`)]
     } catch (error) {
       return [`It could not be compared with ${baselineLabel}: ${errorMessage(error)}.`]
     } finally {
-      await rm(join(scratchFolder, backup), { recursive: true, force: true })
+      await rm(join(scratchFolder, unsignedBackupName), { recursive: true, force: true })
     }
   }
 }
@@ -145,10 +145,10 @@ function comparer(
 /** Lists the differences. `+` marks what exists only in the unsigned backup. */
 async function differences(baselineSide: LoadedDiffSide, candidate: LoadedDiffSide): Promise<readonly string[]> {
   const changes = diffResources(baselineSide.resources, candidate.resources).filter(({ kind }) => kind !== 'Versions')
-  const lines = [...formatResourceChanges(changes, Number.POSITIVE_INFINITY)]
-  if (!baselineSide.zookeeper || !candidate.zookeeper) return lines
+  const differenceLines = [...formatResourceChanges(changes, Number.POSITIVE_INFINITY)]
+  if (!baselineSide.zookeeper || !candidate.zookeeper) return differenceLines
   const userDiffs = diffDataTrees(baselineSide.zookeeper.state, candidate.zookeeper.state, subtreeMatcher(usersPath))
   for await (const { path, change } of userDiffs)
-    if (change !== 'stat') lines.push(`User ${path.slice(usersPath.length + 1)}: ${change}`)
-  return lines
+    if (change !== 'stat') differenceLines.push(`User ${path.slice(usersPath.length + 1)}: ${change}`)
+  return differenceLines
 }

@@ -13,8 +13,8 @@ import { checkBackupSignature, createBackupSignature } from '../../store/signed.
 export const signBackupHandler: ActionHandler<'sign-backup'> = {
   async probe(action, ctx) {
     const { store, manifest } = await loadConfirmedManifest(action, ctx)
-    const signature = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
-    return signature.by === 'trusted' ? 'in-place' : 'absent'
+    const signedStatus = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
+    return signedStatus.by === 'trusted' ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx) {
@@ -23,19 +23,19 @@ export const signBackupHandler: ActionHandler<'sign-backup'> = {
     if (ownKey.kind === 'unusable') throw new OperationError(`${ownKey.path}: ${ownKey.reason}`)
     const key = getBackupFolder(ctx.file.cluster, action.backup) + signatureFileName
     await store.put(key, bytesToStream(Buffer.from(createBackupSignature(serializeManifest(manifest), ownKey.key))))
-    const signature = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
-    if (signature.by !== 'trusted') throw new OperationError(`${key} does not read back as it was written`)
-    return `signed by ${signature.name}, ${signature.fingerprint}`
+    const signedStatus = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
+    if (signedStatus.by !== 'trusted') throw new OperationError(`${key} does not read back as it was written`)
+    return `signed by ${signedStatus.name}, ${signedStatus.fingerprint}`
   },
 }
 
 async function loadConfirmedManifest(
-  { store: storeLocation, backup, manifest: expectedDigest }: ActionOf<'sign-backup'>,
+  { store: storeLocation, backup, manifest: plannedManifestDigest }: ActionOf<'sign-backup'>,
   ctx: ClusterContext,
 ) {
   const store = await openStoreNamedInPlan(ctx, storeLocation)
   const manifestResult = await readManifest(store, ctx.file.cluster.name, backup)
   if (!('manifest' in manifestResult)) throw new OperationError(`${backup}: ${manifestResult.problem}`)
-  if (manifestDigest(manifestResult.manifest) !== expectedDigest) throw backupReplacedSincePlanningError(backup)
+  if (manifestDigest(manifestResult.manifest) !== plannedManifestDigest) throw backupReplacedSincePlanningError(backup)
   return { store, manifest: manifestResult.manifest }
 }

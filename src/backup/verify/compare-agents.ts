@@ -23,17 +23,17 @@ export interface RegistryAgentList {
 
 export function listAgentsInReplicatedLog(
   objectName: string,
-  logVerdicts: readonly ReplicatedLogCheckResult[],
+  logCheckResults: readonly ReplicatedLogCheckResult[],
 ): RegistryAgentList[] {
-  return logVerdicts.flatMap(verdict => {
-    const registryVariable = verdict.sound ? verdict.settledReplica.variables.get(registryVariableName) : undefined
+  return logCheckResults.flatMap(logCheck => {
+    const registryVariable = logCheck.sound ? logCheck.settledReplica.variables.get(registryVariableName) : undefined
     return registryVariable ? agentsOf(objectName, summarizeRegistryVariable(registryVariable)) : []
   })
 }
 
 /** Lists the agents in a response of `/registrar(1)/registry`. @throws ZodError if `body` is not such a response */
-export const listAgentsInRegistry = (objectName: string, body: unknown): RegistryAgentList =>
-  agentsOf(objectName, parseRegistry(body))
+export const listAgentsInRegistry = (objectName: string, registryResponseJson: unknown): RegistryAgentList =>
+  agentsOf(objectName, parseRegistry(registryResponseJson))
 
 const agentsOf = (objectName: string, registry: RegistrySummary): RegistryAgentList => ({
   object: objectName,
@@ -54,25 +54,25 @@ export const describeStaleRegistrySettingsInLog = (logAgents: RegistryAgentList,
  */
 export function compareAgentsInLogAndRegistry(
   log: RegistryAgentList,
-  registry: RegistryAgentList,
+  leaderList: RegistryAgentList,
 ): { remark?: string; finding?: DamagedObject } {
   const listAgentsOnlyIn = (agentList: RegistryAgentList, otherList: RegistryAgentList) =>
     [...agentList.agents].filter(([agentId]) => !otherList.agents.has(agentId))
-  const onlyInLog = listAgentsOnlyIn(log, registry)
-  const onlyInRegistry = listAgentsOnlyIn(registry, log)
+  const onlyInLog = listAgentsOnlyIn(log, leaderList)
+  const onlyInRegistry = listAgentsOnlyIn(leaderList, log)
   if (onlyInLog.length + onlyInRegistry.length === 0) return {}
-  const hasNoCommonAgent = onlyInLog.length === log.agents.size && onlyInRegistry.length === registry.agents.size
-  if (hasNoCommonAgent && log.agents.size > 0 && registry.agents.size > 0) {
-    const saw = `${log.agents.size} agents, none of them in ${registry.object}`
+  const hasNoCommonAgent = onlyInLog.length === log.agents.size && onlyInRegistry.length === leaderList.agents.size
+  if (hasNoCommonAgent && log.agents.size > 0 && leaderList.agents.size > 0) {
+    const saw = `${log.agents.size} agents, none of them in ${leaderList.object}`
     return {
-      finding: { object: log.object, fault: 'contradicts', saw, wanted: `the ${registry.agents.size} agents there` },
+      finding: { object: log.object, fault: 'contradicts', saw, wanted: `the ${leaderList.agents.size} agents there` },
     }
   }
   const formatHosts = (agentEntries: readonly (readonly [string, string])[]) =>
     formatShortList(agentEntries.map(([, hostname]) => hostname))
   const differenceTexts = [
     ...(onlyInLog.length > 0 ? [`${formatHosts(onlyInLog)} only in ${log.object}`] : []),
-    ...(onlyInRegistry.length > 0 ? [`${formatHosts(onlyInRegistry)} only in ${registry.object}`] : []),
+    ...(onlyInRegistry.length > 0 ? [`${formatHosts(onlyInRegistry)} only in ${leaderList.object}`] : []),
   ]
   return { remark: `Agents came or went between the two copies: ${differenceTexts.join('; ')}.` }
 }

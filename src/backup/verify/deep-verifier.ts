@@ -43,30 +43,30 @@ export interface BackupContentVerifier {
  * @param folder an empty, private folder for ZooKeeper's files, which the caller removes
  * @param clusterId undefined for an ensemble, whose data holds no cluster id
  */
-export function createBackupContentVerifier(folder: string, clusterId: string | undefined): BackupContentVerifier {
+export function createBackupContentVerifier(tempDir: string, clusterId: string | undefined): BackupContentVerifier {
   let zookeeperReplay: DeepVerificationFindings['zookeeperReplay']
   const agentListsFromLogs: RegistryAgentList[] = []
   let registryAgents: RegistryAgentList | undefined
-  const comparedLogNames = new Set<string>()
+  const logsComparedAtBackup = new Set<string>()
   const remarks: string[] = []
 
-  const decode: ObjectDecoder = async (object, plainStream) => {
-    const { name, content } = object
+  const decode: ObjectDecoder = async (backupObject, plainStream) => {
+    const { name, content } = backupObject
     switch (content.kind) {
       case 'zookeeper-files': {
-        const replayResult = await replayZookeeperBackup(plainStream, folder, content, clusterId)
+        const replayResult = await replayZookeeperBackup(plainStream, tempDir, content, clusterId)
         zookeeperReplay = { ...replayResult, object: name }
         return
       }
       case 'zookeeper-znodes':
-        zookeeperReplay = { ...(await replayZookeeperApiCopy(plainStream, folder, content, clusterId)), object: name }
+        zookeeperReplay = { ...(await replayZookeeperApiCopy(plainStream, tempDir, content, clusterId)), object: name }
         if (content.claim !== 'exact') remarks.push(`${name} ${inexactApiCopyText}.`)
         return
       case 'replicated-logs': {
-        const logVerdicts = await decodeLogArchive(plainStream)
-        assertMatchesManifest('logs', content.logs, replicatedLogsToManifestFields(name, logVerdicts))
-        agentListsFromLogs.push(...listAgentsInReplicatedLog(name, logVerdicts))
-        if (content.behind !== undefined || content.notCompared !== undefined) comparedLogNames.add(name)
+        const logCheckResults = await decodeLogArchive(plainStream)
+        assertMatchesManifest('logs', content.logs, replicatedLogsToManifestFields(name, logCheckResults))
+        agentListsFromLogs.push(...listAgentsInReplicatedLog(name, logCheckResults))
+        if (content.behind !== undefined || content.notCompared !== undefined) logsComparedAtBackup.add(name)
         return
       }
       case 'node-files': {
@@ -86,7 +86,7 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
         compareWithManifest(content, await parseJsonStream(plainStream))
         return
       default:
-        return decodeAndValidateBackupObject(object, plainStream)
+        return decodeAndValidateBackupObject(backupObject, plainStream)
     }
   }
 
@@ -95,7 +95,7 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
     result() {
       const leader = registryAgents
       const agentComparisons = leader ? agentListsFromLogs.map(log => compareAgentsInLogAndRegistry(log, leader)) : []
-      const uncomparedLogs = leader ? agentListsFromLogs.filter(({ object }) => !comparedLogNames.has(object)) : []
+      const uncomparedLogs = leader ? agentListsFromLogs.filter(({ object }) => !logsComparedAtBackup.has(object)) : []
       return {
         zookeeperReplay,
         remarks: [...remarks, ...agentComparisons.flatMap(({ remark }) => remark ?? [])],
@@ -108,12 +108,12 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
   }
 }
 
-function assertMatchesManifest(fieldName: string, claimedValue: unknown, actualValue: unknown): void {
+function assertMatchesManifest(fieldName: string, manifestValue: unknown, actualValue: unknown): void {
   // Round-trip the value through JSON, as the manifest's value was.
-  const actualJson: unknown = JSON.parse(JSON.stringify(actualValue ?? null))
-  if (isDeepStrictEqual(actualJson, claimedValue)) return
+  const actualAsJsonValue: unknown = JSON.parse(JSON.stringify(actualValue ?? null))
+  if (isDeepStrictEqual(actualAsJsonValue, manifestValue)) return
   throw new OperationError(
-    `its ${fieldName}: the manifest says ${JSON.stringify(claimedValue)}, in it is ${JSON.stringify(actualJson)}`,
+    `its ${fieldName}: the manifest says ${JSON.stringify(manifestValue)}, in it is ${JSON.stringify(actualAsJsonValue)}`,
   )
 }
 

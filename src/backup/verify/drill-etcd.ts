@@ -41,9 +41,9 @@ const runLocally: RunScript = async (script, variables, stdin) => {
 }
 
 const runOnMaster =
-  (ctx: ClusterContext, node: string): RunScript =>
+  (ctx: ClusterContext, masterName: string): RunScript =>
   async (script, variables, stdin) =>
-    (await ctx.hosts.host(node)).run(script, {
+    (await ctx.hosts.host(masterName)).run(script, {
       purpose: 'a drill of etcd',
       runAs: etcdDataLocation,
       variables: { ...variables, programs: dirname(etcdctlPath), temporary: '/var/tmp' },
@@ -60,8 +60,8 @@ interface EtcdDrillRequest {
 }
 
 /** Returns what a real etcd makes of the snapshot. @throws NodeError, StoreError */
-export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillRequest): Promise<EtcdDrillResult> {
-  const { node, snapshotBytes } = request
+export async function runEtcdDrill(ctx: ClusterContext, drillRequest: EtcdDrillRequest): Promise<EtcdDrillResult> {
+  const { node, snapshotBytes } = drillRequest
   const place = `on ${node ?? 'this host'}`
   const run = node === undefined ? runLocally : runOnMaster(ctx, node)
   const toSkipped = ({ stderr }: ScriptResult) => ({ place, is: 'skipped', why: formatOutputTail(stderr) }) as const
@@ -72,7 +72,7 @@ export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillReques
     memoryKib: 4 * snapshotKib + 600 * 1024,
   })
   if (hostCheck.exit !== 0) return toSkipped(hostCheck)
-  const snapshot = await request.readSnapshot()
+  const snapshot = await drillRequest.readSnapshot()
   let summary: EtcdSnapshotSummary
   try {
     summary = summarizeEtcdSnapshot(snapshot)
@@ -88,8 +88,8 @@ export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillReques
 
 /** `etcdctl get` prints each key and each value on a line, in the order of the keys' bytes. */
 function digestAsEtcdctlPrints({ keys }: EtcdSnapshotSummary): string {
-  const hash = createHash('sha256')
-  for (const [key, value] of [...keys].sort(([a], [b]) => (a < b ? -1 : 1)))
-    hash.update(`${key}\n`, 'latin1').update(value).update('\n')
-  return hash.digest('hex')
+  const sha256Hasher = createHash('sha256')
+  for (const [etcdKey, etcdValue] of [...keys].sort(([a], [b]) => (a < b ? -1 : 1)))
+    sha256Hasher.update(`${etcdKey}\n`, 'latin1').update(etcdValue).update('\n')
+  return sha256Hasher.digest('hex')
 }

@@ -63,43 +63,43 @@ export interface TrialRestoreHostOnMaster extends TrialRestoreHost {
  */
 export async function prepareTrialRestoreOnMaster(
   ctx: ClusterContext,
-  node: string,
+  masterName: string,
   files: UnpackedFiles,
   zookeeperHome: string | undefined,
-  progress: (chunkBytes: number) => void,
+  onUpload: (chunkBytes: number) => void,
 ): Promise<TrialRestoreHostOnMaster> {
-  const host = await ctx.hosts.host(node)
-  const memberInstall = zookeeperHome === undefined ? await serverOfMember(ctx, node) : undefined
-  const zookeeperInstall = memberInstall ?? (await findServerOn(host, zookeeperHome))
+  const host = await ctx.hosts.host(masterName)
+  const runningServerInstall = zookeeperHome === undefined ? await serverOfMember(ctx, masterName) : undefined
+  const zookeeperInstall = runningServerInstall ?? (await findServerOn(host, zookeeperHome))
   await assertEnoughDiskAndMemory(host, files)
-  const user = memberInstall?.user ?? (await unprivilegedUser(host, getZookeeperServerSettings(ctx, node)))
+  const user = runningServerInstall?.user ?? (await unprivilegedUser(host, getZookeeperServerSettings(ctx, masterName)))
   const drillId = randomBytes(4).toString('hex')
-  const timerId = { run: `verify-${drillId}`, part: 'drill' }
+  const cleanupTimer = { run: `verify-${drillId}`, part: 'drill' }
   const unit = `dcosctl-drill-${drillId}`
   const maxSeconds = 1800 + Math.ceil(files.bytes / 100_000)
   const folder = (await runStep(host, folderScript, { runAs: { user } })).trim()
   if (!/^\/var\/tmp\/dcosctl-drill\.\w+$/.test(folder))
     throw new OperationError(`${host.name} made no folder for the drill`)
   const stopAndCleanUp = async () => void (await runStep(host, stopScript, { variables: { unit, folder, user } }))
-  const close = async () => {
+  const tearDownDrill = async () => {
     await stopAndCleanUp()
-    await disarmRestartTimer(host, timerId)
-    await runStep(host, 'rm -rf -- "$folder"', { variables: { folder: `${dcosctlDataDirOnNode}/${timerId.run}` } })
+    await disarmRestartTimer(host, cleanupTimer)
+    await runStep(host, 'rm -rf -- "$folder"', { variables: { folder: `${dcosctlDataDirOnNode}/${cleanupTimer.run}` } })
   }
   try {
     const cleanupScript = withVariables(stopScript, { unit, folder, user })
-    await armRestartTimer(host, { ...timerId, script: cleanupScript, delaySeconds: maxSeconds + 60 })
+    await armRestartTimer(host, { ...cleanupTimer, script: cleanupScript, delaySeconds: maxSeconds + 60 })
     const uploadTarget = { host: async () => host, runAs: { user } }
     for (const file of files.names)
-      await uploadInChunks([{ ...uploadTarget, path: `${folder}/${file}` }], fileOf(join(files.folder, file), progress))
+      await uploadInChunks([{ ...uploadTarget, path: `${folder}/${file}` }], fileOf(join(files.folder, file), onUpload))
   } catch (error) {
-    await close()
+    await tearDownDrill()
     throw error
   }
   return {
     label: `on ${host.name}`,
     start: serverOptions => startOn(host, { ...zookeeperInstall, ...serverOptions, folder, unit, user, maxSeconds }),
-    close,
+    close: tearDownDrill,
   }
 }
 
@@ -109,15 +109,15 @@ export async function prepareTrialRestoreOnMaster(
  */
 async function serverOfMember(
   ctx: ClusterContext,
-  node: string,
+  memberName: string,
 ): Promise<(ZookeeperInstall & { readonly user: string }) | undefined> {
-  const serverProcess = await getClusterKindAdapter(ctx).findZookeeperProcess(ctx, node)
-  if (!serverProcess) return undefined
-  const { argv, cwd, user } = serverProcess
+  const zookeeperProcess = await getClusterKindAdapter(ctx).findZookeeperProcess(ctx, memberName)
+  if (!zookeeperProcess) return undefined
+  const { argv, cwd, user } = zookeeperProcess
   const [javaPath = 'java'] = argv
   // Keep only the jars. The class path's folders hold the logger's settings, which would write into the real server's
   // log.
-  const classPath = listClassPath(serverProcess)
+  const classPath = listClassPath(zookeeperProcess)
     .filter(classPathEntry => /(\.jar|\*)$/.test(classPathEntry))
     .map(jarPath => resolve(cwd, jarPath))
     .join(':')
@@ -140,36 +140,36 @@ async function findServerOn(host: Host, zookeeperHome: string | undefined): Prom
 }
 
 async function assertEnoughDiskAndMemory(host: Host, unpackedFiles: UnpackedFiles): Promise<void> {
-  const [freeDiskKib = '', freeMemoryMib = ''] = (await runStep(host, freeResourcesScript)).split('\n')
-  const refuse = (reason: string) =>
+  const [diskKibText = '', freeMemoryMibText = ''] = (await runStep(host, freeResourcesScript)).split('\n')
+  const refuse = (shortageText: string) =>
     new DcosctlError('REFUSED', {
-      what: `${host.name} has too little room for a drill: ${reason}.`,
+      what: `${host.name} has too little room for a drill: ${shortageText}.`,
       state: 'Nothing was written there.',
       next: [suggest`drill on this host:  dcosctl backup verify --drill`],
     })
   const neededDiskBytes = estimateScratchDiskBytes(unpackedFiles) + reservedDiskBytes
-  if (!(Number(freeDiskKib) * 1024 >= neededDiskBytes))
-    throw refuse(`${formatBytes(Number(freeDiskKib) * 1024)} free in /var/tmp, wanted ${formatBytes(neededDiskBytes)}`)
-  const heapMb = estimateScratchHeapMb(unpackedFiles.snapshotBytes)
-  if (!(Number(freeMemoryMib) >= heapMb + reservedMemoryMb))
-    throw refuse(`${freeMemoryMib} MiB of memory available, wanted ${heapMb + reservedMemoryMb} MiB`)
+  if (!(Number(diskKibText) * 1024 >= neededDiskBytes))
+    throw refuse(`${formatBytes(Number(diskKibText) * 1024)} free in /var/tmp, wanted ${formatBytes(neededDiskBytes)}`)
+  const scratchHeapMb = estimateScratchHeapMb(unpackedFiles.snapshotBytes)
+  if (!(Number(freeMemoryMibText) >= scratchHeapMb + reservedMemoryMb))
+    throw refuse(`${freeMemoryMibText} MiB of memory available, wanted ${scratchHeapMb + reservedMemoryMb} MiB`)
 }
 
 /**
  * Returns the login user, who can read everything with sudo anyway. If that is root, returns the user who runs
  * ZooKeeper.
  */
-async function unprivilegedUser(host: Host, server: ServiceDataLocation): Promise<string> {
+async function unprivilegedUser(host: Host, zkService: ServiceDataLocation): Promise<string> {
   const { stdout } = await host.run('id -un', { purpose: 'reading the login user', runAs: 'login', timeoutMs })
   if (stdout.trim() !== 'root') return stdout.trim()
-  const ownerText =
-    server.owner ?? (await runStep(host, 'systemctl show -p User "$unit"', { variables: { unit: server.unit } }))
-  const serviceUser = ownerText.trim().replace(/^User=/, '')
+  const serviceOwnerOutput =
+    zkService.owner ?? (await runStep(host, 'systemctl show -p User "$unit"', { variables: { unit: zkService.unit } }))
+  const serviceUser = serviceOwnerOutput.trim().replace(/^User=/, '')
   return serviceUser === '' || serviceUser === 'root' ? 'nobody' : serviceUser
 }
 
-async function* fileOf(path: string, onProgress: (chunkBytes: number) => void): AsyncGenerator<Uint8Array> {
-  for await (const chunk of createReadStream(path, { highWaterMark: uploadChunkBytes })) {
+async function* fileOf(localFilePath: string, onProgress: (chunkBytes: number) => void): AsyncGenerator<Uint8Array> {
+  for await (const chunk of createReadStream(localFilePath, { highWaterMark: uploadChunkBytes })) {
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a file is made of bytes')
     yield chunk
     onProgress(chunk.length)
@@ -188,13 +188,13 @@ async function startOn(host: Host, settings: ServerUnitOptions): Promise<Scratch
   await host.put(configPath, Buffer.from(buildScratchConfig(settings)), { runAs: { user }, mode: 0o600 })
   const javaCommand = [javaPath, ...buildScratchJavaOptions(settings), '-cp', classPath, zookeeperMainClass, configPath]
   const log = `${folder}/${scratchLogFileName}`
-  const args = [folder, String(maxSeconds), log, ...javaCommand]
-  await runStep(host, startScript, { variables: { unit, user, unitScript: serverUnitScript }, args })
+  const startScriptArgs = [folder, String(maxSeconds), log, ...javaCommand]
+  await runStep(host, startScript, { variables: { unit, user, unitScript: serverUnitScript }, args: startScriptArgs })
   return {
     dial: () => host.connect(port, { timeoutMs, loopback: true }),
     async hasEnded() {
-      const [unitState, ...lines] = (await runStep(host, endedScript, { variables: { unit, log, user } })).split('\n')
-      return unitState === 'ended' ? lines.join('\n') : undefined
+      const [unitState, ...logTail] = (await runStep(host, endedScript, { variables: { unit, log, user } })).split('\n')
+      return unitState === 'ended' ? logTail.join('\n') : undefined
     },
     // Stop only the unit. The folder is removed later, when the trial restore's host is closed.
     stop: async () =>
@@ -202,5 +202,5 @@ async function startOn(host: Host, settings: ServerUnitOptions): Promise<Scratch
   }
 }
 
-const runStep = (host: Host, script: string, options: Partial<RunScriptOptions> = {}): Promise<string> =>
-  runScriptOrThrow(host, 'a step of the drill', script, { runAs: 'root', timeoutMs, ...options })
+const runStep = (host: Host, script: string, runScriptOptions: Partial<RunScriptOptions> = {}): Promise<string> =>
+  runScriptOrThrow(host, 'a step of the drill', script, { runAs: 'root', timeoutMs, ...runScriptOptions })

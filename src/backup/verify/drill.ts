@@ -39,7 +39,7 @@ const maxPortAttempts = 3
 export async function runTrialRestore(
   replayedBackup: ReplayedZookeeperFiles,
   trialHost: TrialRestoreHost,
-  onProgress: (comparedCount: number) => void,
+  onProgress: (comparedZnodeCount: number) => void,
 ): Promise<TrialRestoreResult> {
   const emptyResult = {
     place: trialHost.label,
@@ -72,25 +72,25 @@ export async function runTrialRestore(
     const rebuildResult = await rebuildAndVerifyZookeeperTree(files, { rules, fuzzEnd, upTo: replayedBackup.zxid })
     if (rebuildResult.claim !== 'exact')
       throw new OperationError(`the files of the backup changed while they were looked at`)
-    const comparison = await compareScratchZookeeperWithBackup(await server.dial(), {
+    const znodeComparison = await compareScratchZookeeperWithBackup(await server.dial(), {
       expectedTree: rebuildResult.state,
       zxid,
       progress: onProgress,
     })
-    return { ...comparison, place: trialHost.label, version: serverVersion, zxid }
+    return { ...znodeComparison, place: trialHost.label, version: serverVersion, zxid }
   } finally {
     await server.stop()
   }
 }
 
 async function servingOn(host: TrialRestoreHost, { files }: ReplayedZookeeperFiles): Promise<RunningScratchServer> {
-  for (let triesLeft = maxPortAttempts; ; triesLeft--) {
+  for (let portAttemptsLeft = maxPortAttempts; ; portAttemptsLeft--) {
     const server = await host.start({ port: pickScratchPort(), heapMb: estimateScratchHeapMb(files.snapshotBytes) })
     try {
       return await waitUntilScratchServerServes(server, files.bytes)
     } catch (error) {
       await server.stop()
-      if (!(error instanceof ScratchServerExitedError && error.portWasTaken && triesLeft > 1)) throw error
+      if (!(error instanceof ScratchServerExitedError && error.portWasTaken && portAttemptsLeft > 1)) throw error
     }
   }
 }

@@ -32,22 +32,22 @@ export async function replayZookeeperBackup(
   manifestFields: ObjectContentOfKind<'zookeeper-files'>,
   clusterId: string | undefined,
 ): Promise<ReplayedZookeeperFiles> {
-  const files = await unpackZookeeperFiles(archiveStream, scratchFolder)
-  const fuzzEnd = BigInt(manifestFields.fuzzEnd)
-  const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd })
-  if (inspection.claim !== 'exact') {
+  const unpackedFiles = await unpackZookeeperFiles(archiveStream, scratchFolder)
+  const fuzzEndZxid = BigInt(manifestFields.fuzzEnd)
+  const rebuiltTree = await rebuildAndVerifyZookeeperTree(unpackedFiles, { fuzzEnd: fuzzEndZxid })
+  if (rebuiltTree.claim !== 'exact') {
     const inexactReason =
-      inspection.claim === 'none' ? inspection.reason : `it is complete only up to ${formatHex(inspection.zxid)}`
-    throw new OperationError([inexactReason, ...inspection.notes.map(formatZookeeperDamageNote)].join('; '))
+      rebuiltTree.claim === 'none' ? rebuiltTree.reason : `it is complete only up to ${formatHex(rebuiltTree.zxid)}`
+    throw new OperationError([inexactReason, ...rebuiltTree.notes.map(formatZookeeperDamageNote)].join('; '))
   }
-  const { zxid, transactions, base, state } = inspection
+  const { zxid, transactions, base, state } = rebuiltTree
   assertAsInManifest(manifestFields, {
     exactAt: formatHex(zxid),
     transactions,
-    ...(base === undefined ? {} : await snapshotFacts(files, base)),
+    ...(base === undefined ? {} : await snapshotFacts(unpackedFiles, base)),
   })
   if (clusterId !== undefined) await requireClusterZnodes(state, clusterId)
-  return { files, fuzzEnd, zxid, transactions, znodes: state.totals.znodes }
+  return { files: unpackedFiles, fuzzEnd: fuzzEndZxid, zxid, transactions, znodes: state.totals.znodes }
 }
 
 /**
@@ -62,11 +62,11 @@ export async function replayZookeeperApiCopy(
 ): Promise<ReplayedZookeeperFiles> {
   const { zxid, znodes, claim, ...convertedCopy } = await convertApiCopyToFiles(dumpStream)
   assertAsInManifest(manifestFields, { znodes, claim, ...(claim === 'exact' && { zxid: formatHex(zxid) }) })
-  const files = await saveZookeeperFiles(convertedCopy.files, scratchFolder)
-  const rebuildResult = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
+  const savedSnapshotFiles = await saveZookeeperFiles(convertedCopy.files, scratchFolder)
+  const rebuildResult = await rebuildAndVerifyZookeeperTree(savedSnapshotFiles, { fuzzEnd: zxid })
   if (rebuildResult.claim === 'none') throw new OperationError(rebuildResult.reason)
   if (clusterId !== undefined) await requireClusterZnodes(rebuildResult.state, clusterId)
-  return { files, fuzzEnd: zxid, zxid, transactions: 0, znodes }
+  return { files: savedSnapshotFiles, fuzzEnd: zxid, zxid, transactions: 0, znodes }
 }
 
 function assertAsInManifest(claimed: ObjectContentFields, replayedFields: Readonly<Record<string, unknown>>): void {
@@ -77,19 +77,19 @@ function assertAsInManifest(claimed: ObjectContentFields, replayedFields: Readon
 }
 
 async function snapshotFacts(files: UnpackedFiles, snapshotFileName: string): Promise<object> {
-  const [snapshotFile] = parseDataFileNames([snapshotFileName]).snapshots
-  if (!snapshotFile) return {}
-  const { seal } = await checkSnapshot(decompressSnapshot(files.open(snapshotFileName), snapshotFile.compression))
-  return { snapshotZxid: formatHex(snapshotFile.zxid), znodesInSnapshot: seal.znodes }
+  const [parsedSnapshotName] = parseDataFileNames([snapshotFileName]).snapshots
+  if (!parsedSnapshotName) return {}
+  const { seal } = await checkSnapshot(decompressSnapshot(files.open(snapshotFileName), parsedSnapshotName.compression))
+  return { snapshotZxid: formatHex(parsedSnapshotName.zxid), znodesInSnapshot: seal.znodes }
 }
 
-async function requireClusterZnodes(dataTree: DataTree, clusterId: string): Promise<void> {
-  const missingZnodes = new Set<string>(requiredZnodes)
+async function requireClusterZnodes(dataTree: DataTree, expectedClusterId: string): Promise<void> {
+  const missingZnodePaths = new Set<string>(requiredZnodes)
   for await (const [znodeKey, { data }] of dataTree.znodes()) {
-    if (!missingZnodes.delete(znodeKey) || znodeKey !== '/cluster-id') continue
-    const actualId = data?.toString('utf8').trim() ?? ''
-    if (actualId !== clusterId)
-      throw new OperationError(`/cluster-id in it is ${actualId}, the backup is of ${clusterId}`)
+    if (!missingZnodePaths.delete(znodeKey) || znodeKey !== '/cluster-id') continue
+    const clusterIdInZnode = data?.toString('utf8').trim() ?? ''
+    if (clusterIdInZnode !== expectedClusterId)
+      throw new OperationError(`/cluster-id in it is ${clusterIdInZnode}, the backup is of ${expectedClusterId}`)
   }
-  if (missingZnodes.size > 0) throw new OperationError(`there is no ${[...missingZnodes].join(', no ')} in it`)
+  if (missingZnodePaths.size > 0) throw new OperationError(`there is no ${[...missingZnodePaths].join(', no ')} in it`)
 }

@@ -8,9 +8,9 @@ import type { Store } from '../../store/store.ts'
  * trusts an unsigned record.
  * @throws StoreError
  */
-export async function verifyBackupToRecordDamage(ctx: ClusterContext, store: Store, backup: string): Promise<void> {
+export async function verifyBackupToRecordDamage(ctx: ClusterContext, store: Store, backupName: string): Promise<void> {
   if ((await ctx.signing.ownOrNewKey()).kind !== 'usable') return
   const { verifyAndRecordBackup } = await import('./verify-one.ts')
   const verifyRequest = { identity: undefined, drillNode: undefined, zookeeperHome: undefined, record: true }
-  await verifyAndRecordBackup(ctx, store, backup, { ...verifyRequest, level: 'stored' }, () => {})
+  await verifyAndRecordBackup(ctx, store, backupName, { ...verifyRequest, level: 'stored' }, () => {})
 }

@@ -61,7 +61,7 @@ interface TypedFlags extends Omit<VerifyFlags, 'drillNode' | 'zookeeperHome' | '
 }
 
 export function verifyBackupsInEveryStore(ctx: ClusterContext, backupName: string | undefined, rawFlags: TypedFlags) {
-  const flags = {
+  const verifyFlags = {
     ...rawFlags,
     drillNode: rawFlags['drill-on'],
     zookeeperHome: rawFlags['zookeeper-home'],
@@ -70,7 +70,7 @@ export function verifyBackupsInEveryStore(ctx: ClusterContext, backupName: strin
   return runInEveryStore(ctx, rawFlags.store, async storeCtx => {
     const isCopyStore = storeCtx !== ctx
     if (isCopyStore && backupName !== undefined && isBackupId(backupName)) await refuseIfNotCopied(storeCtx, backupName)
-    return verifyBackups(storeCtx, backupName, flags)
+    return verifyBackups(storeCtx, backupName, verifyFlags)
   })
 }
 
@@ -78,11 +78,11 @@ export function verifyBackupsInEveryStore(ctx: ClusterContext, backupName: strin
  * Reports a backup that was never copied to this store as missing, rather than as damaged.
  * @throws DcosctlError CHECK_FAILED
  */
-async function refuseIfNotCopied(ctx: ClusterContext, backup: string): Promise<void> {
+async function refuseIfNotCopied(ctx: ClusterContext, backupName: string): Promise<void> {
   const store = await ctx.store()
-  for await (const _ of store.list(getBackupFolder(ctx.file.cluster, backup))) return
+  for await (const _ of store.list(getBackupFolder(ctx.file.cluster, backupName))) return
   throw new DcosctlError('CHECK_FAILED', {
-    what: `There is no copy of ${backup}.`,
+    what: `There is no copy of ${backupName}.`,
     state: 'Nothing was verified.',
     next: [
       suggest`copy what your retention rules keep:  dcosctl backup copy`,
@@ -100,73 +100,73 @@ export async function verifyBackups(
   backupName: string | undefined,
   flags: VerifyFlags,
 ): Promise<Answer> {
-  const request: VerifyBackupRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
-  refuseConflictingFlags(ctx, backupName, flags, request.level)
-  if (request.drillNode !== undefined) await refuseDuringRun(ctx)
+  const verifyRequest: VerifyBackupRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
+  refuseConflictingFlags(ctx, backupName, flags, verifyRequest.level)
+  if (verifyRequest.drillNode !== undefined) await refuseDuringRun(ctx)
   const store = await ctx.store()
   const { cluster } = ctx.file
   const names = flags.all
-    ? orderBackupsToVerify(await (await getBackupCatalog(ctx)).all(), request.level)
+    ? orderBackupsToVerify(await (await getBackupCatalog(ctx)).all(), verifyRequest.level)
     : [await resolveBackupName(ctx, backupName)]
   if (names.length === 0) throw noBackupError(store, cluster) // Having nothing to verify must not count as success.
   const deadlineMs =
     performance.now() + 1000 * (flags.within === undefined ? Number.POSITIVE_INFINITY : secondsOf(flags.within))
   if (flags.record) await ensureSigningKey(ctx, keyNotice => writeStderr(`${keyNotice}\n`))
-  const runningVersions = fetchMasterDcosVersions(ctx.file)
-  const results: AssessedVerificationResult[] = []
+  const runningVersionsPromise = fetchMasterDcosVersions(ctx.file)
+  const verifyResults: AssessedVerificationResult[] = []
   const archivedNames: string[] = []
   const progressLine = createProgressLine(process.stderr)
   try {
-    for (const backup of names) {
+    for (const nameToVerify of names) {
       if (performance.now() >= deadlineMs) break
       const verifyAtLevel = (level: VerificationLevel) =>
-        verifyAndRecordBackup(ctx, store, backup, { ...request, level }, progressText =>
-          progressLine.show(flags.all ? `${backup}: ${progressText}` : progressText),
+        verifyAndRecordBackup(ctx, store, nameToVerify, { ...verifyRequest, level }, progressText =>
+          progressLine.show(flags.all ? `${nameToVerify}: ${progressText}` : progressText),
         )
-      const pendingResult = verifyAtLevel(request.level).catch((error: unknown) => {
-        if (error instanceof WrongIdentityError) error.backup = backup
+      const pendingResult = verifyAtLevel(verifyRequest.level).catch((error: unknown) => {
+        if (error instanceof WrongIdentityError) error.backup = nameToVerify
         if (!flags.all || !(error instanceof WrongIdentityError)) throw error
-        writeStderr(`Warning: ${backup} is encrypted for another key, so only its stored bytes are checked.\n`)
+        writeStderr(`Warning: ${nameToVerify} is encrypted for another key, so only its stored bytes are checked.\n`)
         return verifyAtLevel('stored')
       })
       const verifyResult = await ignoreMissing(pendingResult, error => flags.all && isObjectArchivedError(error))
       progressLine.show('')
       if (!verifyResult) {
-        archivedNames.push(backup)
+        archivedNames.push(nameToVerify)
         continue
       }
       const { manifest, signed, verification } = verifyResult
-      const backupVersions = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
-      const dcosVersions = { running: await runningVersions, backupVersions }
-      results.push({
+      const backupDcosVersions = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
+      const dcosVersions = { running: await runningVersionsPromise, backupVersions: backupDcosVersions }
+      verifyResults.push({
         ...verifyResult,
         assessment: manifest && signed && assessBackup({ manifest, signed, verification }, dcosVersions),
       })
       if (verifyResult.unrecorded !== undefined)
-        writeStderr(`Warning: the result for ${backup} could not be saved: ${verifyResult.unrecorded}\n`)
+        writeStderr(`Warning: the result for ${nameToVerify} could not be saved: ${verifyResult.unrecorded}\n`)
     }
   } finally {
     progressLine.close()
   }
   if (archivedNames.length === names.length) throw allArchivedError(store.where)
-  const leftCount = names.length - results.length - archivedNames.length
+  const leftCount = names.length - verifyResults.length - archivedNames.length
   const reportSections = [
-    ...results.map(result => {
+    ...verifyResults.map(result => {
       if (result.assessment && result.findings.length === 0)
         return [formatVerification(result), ...describeRestorability(result.assessment).flatMap(wrapReportLine)].join(
           '\n',
         )
       return flags.all ? `${result.backup}:\n${formatVerification(result)}` : formatVerification(result)
     }),
-    ...archivedNames.map(backup => `${backup} is archived, and was not verified.`),
+    ...archivedNames.map(archivedName => `${archivedName} is archived, and was not verified.`),
     ...(leftCount > 0 ? [`${leftCount} more were not started within ${flags.within}; they come first next time.`] : []),
   ]
-  const [firstResult] = results
+  const [firstResult] = verifyResults
   const json =
     flags.all || !firstResult
-      ? { store: store.where, backups: results.map(verificationToJson), left: leftCount, archived: archivedNames }
+      ? { store: store.where, backups: verifyResults.map(verificationToJson), left: leftCount, archived: archivedNames }
       : { store: store.where, ...verificationToJson(firstResult) }
-  return { text: reportSections.join('\n'), json, error: damagedOrUntrustedBackupsError(store.where, results) }
+  return { text: reportSections.join('\n'), json, error: damagedOrUntrustedBackupsError(store.where, verifyResults) }
 }
 
 const allArchivedError = (storeLocation: string): DcosctlError =>
@@ -184,13 +184,13 @@ function refuseConflictingFlags(
   ctx: ClusterContext,
   backupName: string | undefined,
   flags: VerifyFlags,
-  level: VerificationLevel,
+  verificationLevel: VerificationLevel,
 ): void {
   const { all, drillNode, zookeeperHome, drill } = flags
   if (all && backupName !== undefined) throw usageError(`Name one backup, or pass --all; not both.`)
   if (drill && drillNode !== undefined)
     throw usageError('--drill uses this host, --drill-on a master; pass only one of them.')
-  if (zookeeperHome !== undefined && level !== 'drilled')
+  if (zookeeperHome !== undefined && verificationLevel !== 'drilled')
     throw usageError('--zookeeper-home needs --drill or --drill-on.')
   if (drillNode !== undefined)
     assertClusterHasFeature(ctx.file, 'shell', '--drill-on', suggest`start it on this host:  --drill`)
@@ -201,10 +201,10 @@ function refuseConflictingFlags(
     )
 }
 
-function secondsOf(durationText: string): number {
-  const seconds = parseDuration(durationText)
-  if (seconds !== undefined && seconds > 0) return seconds
-  throw usageError(`--within ${durationText} is not a duration such as 90s, 30m or 2h.`)
+function secondsOf(withinFlagValue: string): number {
+  const timeLimitSeconds = parseDuration(withinFlagValue)
+  if (timeLimitSeconds !== undefined && timeLimitSeconds > 0) return timeLimitSeconds
+  throw usageError(`--within ${withinFlagValue} is not a duration such as 90s, 30m or 2h.`)
 }
 
 /**
@@ -232,10 +232,10 @@ async function refuseDuringRun(ctx: ClusterContext): Promise<void> {
  */
 function orderBackupsToVerify(
   { assessed, damaged, archived }: BackupListing,
-  level: VerificationLevel,
+  verificationLevel: VerificationLevel,
 ): readonly string[] {
   const stalestFirst = assessed
-    .map(({ backup, verification }) => ({ backup, at: verification?.reached[level] ?? '' }))
+    .map(({ backup, verification }) => ({ backup, at: verification?.reached[verificationLevel] ?? '' }))
     .sort((a, b) => Number(a.at > b.at) - Number(a.at < b.at))
   return [...damaged, ...stalestFirst, ...archived].map(({ backup }) => backup)
 }

@@ -71,28 +71,28 @@ export type ProgressCallback = (progressText: string) => void
 export async function verifyAndRecordBackup(
   ctx: ClusterContext,
   store: Store,
-  backup: string,
+  backupName: string,
   request: VerifyBackupRequest,
   showProgress: ProgressCallback,
 ): Promise<BackupVerificationResult> {
   const { cluster } = ctx.file
-  const manifestResult = await readManifest(store, cluster.name, backup)
+  const manifestResult = await readManifest(store, cluster.name, backupName)
   const manifest = 'manifest' in manifestResult ? manifestResult.manifest : undefined
   const isEncrypted = manifest !== undefined && manifest.encryption !== 'none'
-  const isDeep = request.level === 'opened' || request.level === 'drilled'
-  if (isEncrypted && request.identity === undefined && isDeep) {
-    throw missingAgeKeyError(backup)
+  const isOpenOrDrillLevel = request.level === 'opened' || request.level === 'drilled'
+  if (isEncrypted && request.identity === undefined && isOpenOrDrillLevel) {
+    throw missingAgeKeyError(backupName)
   }
   const decrypt = isEncrypted && request.identity !== undefined ? await loadAgeDecrypter(request.identity) : undefined
-  const verifyJob = { ctx, store, backup, request, decrypt, showProgress }
+  const verifyJob = { ctx, store, backup: backupName, request, decrypt, showProgress }
   const verifyOutcome =
-    isDeep && manifest
+    isOpenOrDrillLevel && manifest
       ? await withScratchFolder(estimateScratchBytes(manifest), folder => verifyDeep(verifyJob, manifest, folder))
       : await verifyFlat(verifyJob, isEncrypted)
-  const mergedRecord = await withEarlierResults(verifyJob, verifyOutcome)
-  const recordError = request.record && manifest ? await record(verifyJob, mergedRecord) : undefined
+  const verificationRecord = await withEarlierResults(verifyJob, verifyOutcome)
+  const recordSaveFailureText = request.record && manifest ? await record(verifyJob, verificationRecord) : undefined
   const signature = manifest && (await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted()))
-  return { ...verifyOutcome, signed: signature, unrecorded: recordError, verification: mergedRecord }
+  return { ...verifyOutcome, signed: signature, unrecorded: recordSaveFailureText, verification: verificationRecord }
 }
 
 type Outcome = Omit<BackupVerificationResult, 'unrecorded' | 'signed' | 'verification'>
@@ -108,8 +108,8 @@ interface VerifyJob {
 
 async function verifyFlat(job: VerifyJob, isEncrypted: boolean): Promise<Outcome> {
   const { ctx, store, backup, request, decrypt, showProgress } = job
-  const lacksKey = isEncrypted && decrypt === undefined && request.level === 'decoded'
-  const level = lacksKey ? 'stored' : request.level
+  const lacksAgeKey = isEncrypted && decrypt === undefined && request.level === 'decoded'
+  const level = lacksAgeKey ? 'stored' : request.level
   const integrityResult = await verifyBackupAgainstManifest(store, ctx.file.cluster.name, backup, {
     level: level === 'stored' ? level : { decode: decodeAndValidateBackupObject, ...(decrypt ? { decrypt } : {}) },
     onProgress: percent(showProgress),
@@ -117,15 +117,15 @@ async function verifyFlat(job: VerifyJob, isEncrypted: boolean): Promise<Outcome
   return {
     ...integrityResult,
     reached: reachedOf(integrityResult.findings, level),
-    short: lacksKey ? 'encrypted; use --age-identity FILE to check more' : undefined,
+    short: lacksAgeKey ? 'encrypted; use --age-identity FILE to check more' : undefined,
     zookeeper: undefined,
     remarks: [],
     drilled: undefined,
   }
 }
 
-async function verifyDeep(job: VerifyJob, manifest: Manifest, scratchFolder: string): Promise<Outcome> {
-  const { ctx, store, request, decrypt, showProgress } = job
+async function verifyDeep(verifyJob: VerifyJob, manifest: Manifest, scratchFolder: string): Promise<Outcome> {
+  const { ctx, store, request, decrypt, showProgress } = verifyJob
   const { cluster } = ctx.file
   const { backup } = manifest
   const { decode, result } = createBackupContentVerifier(scratchFolder, getExpectedClusterId(ctx))
@@ -134,23 +134,23 @@ async function verifyDeep(job: VerifyJob, manifest: Manifest, scratchFolder: str
     onProgress: percent(showProgress),
   })
   const { zookeeperReplay, remarks, findings: deepFindings, staleEntriesByObject } = result()
-  const findings = [...integrityResult.findings, ...deepFindings]
+  const allDamagedObjects = [...integrityResult.findings, ...deepFindings]
   const openedResult = {
     ...integrityResult,
-    findings,
+    findings: allDamagedObjects,
     zookeeper: zookeeperReplay,
     remarks,
     short: undefined,
     ...(integrityResult.manifest && { manifest: withBehind(integrityResult.manifest, staleEntriesByObject) }),
   }
-  if (request.level !== 'drilled' || findings.length > 0)
-    return { ...openedResult, reached: reachedOf(findings, 'opened'), drilled: undefined }
+  if (request.level !== 'drilled' || allDamagedObjects.length > 0)
+    return { ...openedResult, reached: reachedOf(allDamagedObjects, 'opened'), drilled: undefined }
   if (!zookeeperReplay) {
-    const stopReason = 'it has no data of ZooKeeper to start a server from'
-    return { ...openedResult, reached: 'opened', short: stopReason, drilled: undefined }
+    const noDrillReason = 'it has no data of ZooKeeper to start a server from'
+    return { ...openedResult, reached: 'opened', short: noDrillReason, drilled: undefined }
   }
-  const drilled = await runDrill(job, zookeeperReplay)
-  const etcd = await drillEtcd(job, manifest)
+  const drilled = await runDrill(verifyJob, zookeeperReplay)
+  const etcd = await drillEtcd(verifyJob, manifest)
   const drillFindings = [...differencesIn(zookeeperReplay.object, drilled), ...etcd.findings]
   return { ...openedResult, drilled, ...etcd, findings: drillFindings, reached: reachedOf(drillFindings, 'drilled') }
 }
@@ -177,10 +177,10 @@ async function drillEtcd(
  * Adds to an older manifest what each replicated log lacks compared with the leader (`gapsByObject`). Newer manifests record
  * that themselves.
  */
-const withBehind = (manifest: Manifest, gapsByObject: DeepVerificationFindings['staleEntriesByObject']): Manifest => ({
+const withBehind = (manifest: Manifest, staleByObject: DeepVerificationFindings['staleEntriesByObject']): Manifest => ({
   ...manifest,
   objects: manifest.objects.map(object => {
-    const staleEntries = gapsByObject.get(object.name)
+    const staleEntries = staleByObject.get(object.name)
     return staleEntries && hasObjectKind(object, 'replicated-logs')
       ? { ...object, content: { ...object.content, behind: staleEntries } }
       : object
@@ -228,7 +228,7 @@ const percent =
 const estimateScratchBytes = ({ objects }: Manifest): number => {
   const zookeeperBytes = objects
     .filter(({ content }) => isZookeeperObjectKind(content.kind))
-    .reduce((sum, { plainBytes }) => sum + plainBytes, 0)
+    .reduce((totalPlainBytes, { plainBytes }) => totalPlainBytes + plainBytes, 0)
   return estimateScratchDiskBytes({ bytes: zookeeperBytes, snapshotBytes: zookeeperBytes })
 }
 
@@ -262,15 +262,15 @@ async function withEarlierResults(
   const { cluster } = ctx.file
   const oldRecord = manifest && (await readVerificationRecord(store, cluster, backup, await ctx.signing.trusted()))
   const failedLevel = findLowestFailedLevel(findings, request.level)
-  const failure = failedLevel && { level: failedLevel, why: formatVerificationFindings(findings) }
+  const failureLevelAndReason = failedLevel && { level: failedLevel, why: formatVerificationFindings(findings) }
   // Our signature must not vouch for a record of somebody we don't trust.
-  const trustedRecord = oldRecord?.signed.by === 'trusted' ? oldRecord : undefined
-  return mergeVerificationResult(trustedRecord, {
+  const trustedOldRecord = oldRecord?.signed.by === 'trusted' ? oldRecord : undefined
+  return mergeVerificationResult(trustedOldRecord, {
     backup,
     clusterId: cluster.id,
     verifiedAt: new Date().toISOString(),
     reached,
-    failure,
+    failure: failureLevelAndReason,
   })
 }
 
@@ -278,14 +278,14 @@ async function withEarlierResults(
  * Saves the result. On failure it returns the reason instead of throwing, because a read-only store is not the backup's
  * fault.
  */
-async function record({ ctx, store }: VerifyJob, verification: VerificationRecord): Promise<string | undefined> {
+async function record({ ctx, store }: VerifyJob, verificationRecord: VerificationRecord): Promise<string | undefined> {
   try {
-    const ownKey = await ctx.signing.ownKey()
+    const signingKeyStatus = await ctx.signing.ownKey()
     await writeVerificationRecord(
       store,
       ctx.file.cluster.name,
-      verification,
-      ownKey.kind === 'usable' ? ownKey.key : 'nobody',
+      verificationRecord,
+      signingKeyStatus.kind === 'usable' ? signingKeyStatus.key : 'nobody',
     )
     return undefined
   } catch (error) {

@@ -12,14 +12,14 @@ import { formatSignatureStatus } from '../../store/signed.ts'
 import type { EtcdDrillResult } from './drill-etcd.ts'
 import type { BackupVerificationResult } from './verify-one.ts'
 
-export function formatVerification(result: BackupVerificationResult): string {
-  const { findings, objects, bytes, backup, reached, short, signed } = result
-  if (findings.length > 0) return findingsTable(result)
+export function formatVerification(verificationResult: BackupVerificationResult): string {
+  const { findings, objects, bytes, backup, reached, short, signed } = verificationResult
+  if (findings.length > 0) return findingsTable(verificationResult)
   const reachedLevelText = short === undefined ? reached : `${reached} (${short})`
   const verdictText = signed?.by === 'trusted' ? 'is intact' : 'matches its manifest'
   return [
     `Backup ${backup} ${verdictText}: ${objects} objects, ${formatBytes(bytes)}, ${reachedLevelText}.`,
-    ...detailsOf(result).flatMap(wrapReportLine),
+    ...detailsOf(verificationResult).flatMap(wrapReportLine),
     ...(signed ? [`${capitalize(formatSignatureStatus(signed))}.`] : []),
   ].join('\n')
 }
@@ -44,20 +44,20 @@ function detailsOf({ zookeeper, drilled, etcdDrill, remarks, manifest }: BackupV
   return [...lines, ...remarks]
 }
 
-const describeEtcdDrill = (drill: EtcdDrillResult): string =>
-  drill.is === 'loaded'
-    ? `A scratch etcd ${drill.version} ${drill.place} started from it: ${formatCount(drill.keys, 'key')} compared, no difference.`
-    : `The snapshot of etcd was not tested ${drill.place}: ${toPrintableLine(drill.why)}.`
+const describeEtcdDrill = (etcdDrillResult: EtcdDrillResult): string =>
+  etcdDrillResult.is === 'loaded'
+    ? `A scratch etcd ${etcdDrillResult.version} ${etcdDrillResult.place} started from it: ${formatCount(etcdDrillResult.keys, 'key')} compared, no difference.`
+    : `The snapshot of etcd was not tested ${etcdDrillResult.place}: ${toPrintableLine(etcdDrillResult.why)}.`
 
 function findingsTable({ findings, drilled }: BackupVerificationResult): string {
-  const rows = findings.map(({ object, fault, saw, wanted }) => [
+  const findingRows = findings.map(({ object, fault, saw, wanted }) => [
     object,
     fault,
     toPrintableLine(`${saw}; expected ${wanted}`),
   ])
-  const hiddenCount = (drilled?.differing ?? 0) - findings.length
-  const table = formatTable(['object', 'fault', 'seen'], rows, [30, 14], false)
-  return hiddenCount > 0 ? `${table}\nand ${hiddenCount} znodes more` : table
+  const hiddenZnodeCount = (drilled?.differing ?? 0) - findings.length
+  const tableText = formatTable(['object', 'fault', 'seen'], findingRows, [30, 14], false)
+  return hiddenZnodeCount > 0 ? `${tableText}\nand ${hiddenZnodeCount} znodes more` : tableText
 }
 
 /** Returns the error for damaged or untrusted backups, or undefined if all are intact and trusted. */
@@ -68,17 +68,17 @@ export const damagedOrUntrustedBackupsError = (
 
 export function backupDamageError(
   storeLocation: string,
-  results: readonly BackupVerificationResult[],
+  verificationResults: readonly BackupVerificationResult[],
 ): DcosctlError | undefined {
-  const damagedBackups = results.filter(({ findings }) => findings.length > 0)
-  if (damagedBackups.length === 0) return undefined
-  const messages = damagedBackups.map(({ backup, findings }) => {
+  const damagedBackupResults = verificationResults.filter(({ findings }) => findings.length > 0)
+  if (damagedBackupResults.length === 0) return undefined
+  const damageMessages = damagedBackupResults.map(({ backup, findings }) => {
     const objectNames = [...new Set(findings.map(({ object }) => object))]
     const isDrillFailure = findings.every(({ fault }) => fault === 'differs')
     return `Backup ${backup} is ${isDrillFailure ? 'not restored correctly' : 'damaged'}: ${objectNames.join(', ')}.`
   })
   return new DcosctlError('CHECK_FAILED', {
-    what: messages,
+    what: damageMessages,
     state: `The backup in ${storeLocation} was not changed.`,
     next: [suggest`take a new backup:  dcosctl backup`, suggest`see the others:  dcosctl backup list`],
   })
@@ -111,8 +111,8 @@ export interface AssessedVerificationResult extends BackupVerificationResult {
   readonly assessment: BackupAssessment | undefined
 }
 
-export function verificationToJson(result: AssessedVerificationResult) {
-  const { manifest: _, verification: __, assessment, zookeeper, drilled, ...otherFields } = result
+export function verificationToJson(verificationResult: AssessedVerificationResult) {
+  const { manifest: _, verification: __, assessment, zookeeper, drilled, ...otherFields } = verificationResult
   return {
     ...otherFields,
     restores: assessment?.restores ?? [],

@@ -9,17 +9,17 @@ import { hasErrorCode } from '../errors.ts'
  * Writes a temporary file and renames it. The temporary name starts with a dot and has no extension that cron, systemd
  * or a node exporter would pick up.
  */
-export async function writeFileAtomically(path: string, content: string | Uint8Array, mode: number): Promise<void> {
+export async function writeFileAtomically(path: string, content: string | Uint8Array, fileMode: number): Promise<void> {
   const parentFolder = dirname(path)
   const tempPath = join(parentFolder, `.${basename(path).replaceAll('.', '_')}.${randomBytes(6).toString('hex')}.new`)
   try {
-    const temporaryFile = await open(tempPath, 'wx', mode)
+    const tempFileHandle = await open(tempPath, 'wx', fileMode)
     try {
-      await temporaryFile.writeFile(content)
-      await temporaryFile.chmod(mode) // The umask may have removed bits from the mode, so set it again.
-      await temporaryFile.sync()
+      await tempFileHandle.writeFile(content)
+      await tempFileHandle.chmod(fileMode) // The umask may have removed bits from the mode, so set it again.
+      await tempFileHandle.sync()
     } finally {
-      await temporaryFile.close()
+      await tempFileHandle.close()
     }
     await rename(tempPath, path)
   } catch (error) {
@@ -31,11 +31,11 @@ export async function writeFileAtomically(path: string, content: string | Uint8A
 
 /** Makes renames and removals in this folder durable. */
 export async function fsyncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, 'r')
+  const folderHandle = await open(folder, 'r')
   try {
-    await fsyncFolderHandle(handle)
+    await fsyncFolderHandle(folderHandle)
   } finally {
-    await handle.close()
+    await folderHandle.close()
   }
 }
 

@@ -15,15 +15,15 @@ const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = constants
 const getLogPaths = (folder: string) => ({ older: join(folder, 'debug.log.1'), newer: join(folder, 'debug.log') })
 
 /** Starts writing `debug.log`, which is rotated to `debug.log.1` when full. Returns a function that stops logging. */
-export function startDebugLogFile(runFolder: string, maxBytes = defaultMaxBytes): () => void {
+export function startDebugLogFile(runFolder: string, rotateAtBytes = defaultMaxBytes): () => void {
   const { older, newer } = getLogPaths(runFolder)
   let pendingText = ''
 
-  const appendToLog = (text: string): void => {
+  const appendToLog = (logText: string): void => {
     const fd = openSync(newer, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK, 0o600)
     try {
-      appendFileSync(fd, text)
-      if (fstatSync(fd).size >= maxBytes) renameSync(newer, older)
+      appendFileSync(fd, logText)
+      if (fstatSync(fd).size >= rotateAtBytes) renameSync(newer, older)
     } catch (error) {
       // The disk is full: delete the logs to leave room for the journal.
       if (hasErrorCode(error, 'ENOSPC', 'EDQUOT')) for (const path of [older, newer]) rmSync(path, { force: true })
@@ -42,8 +42,8 @@ export function startDebugLogFile(runFolder: string, maxBytes = defaultMaxBytes)
 
   const flushTimer = setInterval(flushPendingText, flushEveryMs).unref()
   process.on('exit', flushPendingText)
-  const stopRecording = recordDebugLog(line => {
-    pendingText += line
+  const stopRecording = recordDebugLog(debugLogLine => {
+    pendingText += debugLogLine
     if (pendingText.length >= flushAtLength) flushPendingText()
   })
   return () => {

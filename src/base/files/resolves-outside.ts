@@ -4,9 +4,9 @@ import { relative } from 'node:path'
 import { hasErrorCode, ignoreMissing } from '../errors.ts'
 
 /** Returns true if the real path lies outside `folder`, and false if it is inside or does not exist. */
-export async function resolvesOutsideFolder(folder: string, path: string): Promise<boolean> {
-  const realPaths = await ignoreMissing(Promise.all([realpath(folder), realpath(path)]), error =>
+export async function resolvesOutsideFolder(folder: string, candidatePath: string): Promise<boolean> {
+  const realFolderAndPath = await ignoreMissing(Promise.all([realpath(folder), realpath(candidatePath)]), error =>
     hasErrorCode(error, 'ENOENT'),
   )
-  return realPaths !== undefined && /^\.\.(\/|$)/.test(relative(...realPaths))
+  return realFolderAndPath !== undefined && /^\.\.(\/|$)/.test(relative(...realFolderAndPath))
 }

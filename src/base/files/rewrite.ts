@@ -15,7 +15,7 @@ interface RewritableFile {
 /** @throws if the file could not be replaced, or is not UTF-8 */
 export async function openForRewrite(path: string): Promise<RewritableFile> {
   const realPath = await realpath(path)
-  await Promise.all([realPath, dirname(realPath)].map(checkedPath => access(checkedPath, constants.W_OK)))
+  await Promise.all([realPath, dirname(realPath)].map(fileOrParentPath => access(fileOrParentPath, constants.W_OK)))
   const fileBytes = await readFile(realPath)
   if (!isUtf8(fileBytes)) throw new OperationError('it is not plain UTF-8')
   return {

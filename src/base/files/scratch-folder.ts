@@ -31,11 +31,11 @@ export async function removeFolderAfter<T>(folder: string, work: (folder: string
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   })
-  const cleanupExit = once(cleanupProcess, 'exit')
+  const cleanupExitPromise = once(cleanupProcess, 'exit')
   try {
     return await work(folder)
   } finally {
     cleanupProcess.stdin.end()
-    await cleanupExit
+    await cleanupExitPromise
   }
 }

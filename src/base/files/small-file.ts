@@ -9,14 +9,14 @@ import { formatBytes } from '../text/format.ts'
  * @throws OperationError if the file is larger than `maxBytes`
  */
 export async function readWithSizeLimit(fileHandle: FileHandle, maxBytes: number): Promise<Buffer> {
-  const chunks: Buffer[] = []
+  const fileChunks: Buffer[] = []
   let bytesRead = 0
   for await (const chunk of fileHandle.createReadStream({ autoClose: false, highWaterMark: 65_536 })) {
-    chunks.push(chunk)
+    fileChunks.push(chunk)
     bytesRead += chunk.length
     if (bytesRead > maxBytes) throw new OperationError(`it is larger than ${formatBytes(maxBytes)}`)
   }
-  return Buffer.concat(chunks)
+  return Buffer.concat(fileChunks)
 }
 
 /**

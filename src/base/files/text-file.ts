@@ -30,19 +30,19 @@ export function encodeText(text: string, encoding: TextEncoding): Buffer {
 }
 
 function detectEncoding(bytes: Buffer): TextEncoding {
-  const hasMarkOf = (encoding: TextEncoding) => encodeText('', encoding).every((byte, index) => bytes[index] === byte)
-  return (['utf-8-bom', 'utf-16le', 'utf-16be'] as const).find(hasMarkOf) ?? 'utf-8'
+  const hasBomOf = (encoding: TextEncoding) => encodeText('', encoding).every((byte, index) => bytes[index] === byte)
+  return (['utf-8-bom', 'utf-16le', 'utf-16be'] as const).find(hasBomOf) ?? 'utf-8'
 }
 
-export function decodeText(bytes: Buffer): DecodedText {
-  const encoding = detectEncoding(bytes)
-  const text = new TextDecoder(encoding === 'utf-8-bom' ? 'utf-8' : encoding).decode(bytes)
-  return { text, encoding, problem: findEncodingProblem(bytes, text, encoding) }
+export function decodeText(fileBytes: Buffer): DecodedText {
+  const encoding = detectEncoding(fileBytes)
+  const decodedText = new TextDecoder(encoding === 'utf-8-bom' ? 'utf-8' : encoding).decode(fileBytes)
+  return { text: decodedText, encoding, problem: findEncodingProblem(fileBytes, decodedText, encoding) }
 }
 
 function findEncodingProblem(bytes: Buffer, text: string, encoding: TextEncoding): EncodingProblem | undefined {
-  const buildProblem = (precedingText: string, reason: string) => ({
-    line: countLines(precedingText),
+  const buildProblem = (textBeforeProblem: string, reason: string) => ({
+    line: countLines(textBeforeProblem),
     says: `${reason}; save the file as UTF-8`,
   })
   const nul = text.indexOf('\0')
@@ -60,7 +60,7 @@ function findEncodingProblem(bytes: Buffer, text: string, encoding: TextEncoding
 
 function countLines(text: string): number {
   let lineCount = 1
-  for (let offset = text.indexOf('\n'); offset >= 0; offset = text.indexOf('\n', offset + 1)) lineCount++
+  for (let newlineAt = text.indexOf('\n'); newlineAt >= 0; newlineAt = text.indexOf('\n', newlineAt + 1)) lineCount++
   return lineCount
 }
 

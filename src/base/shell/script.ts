@@ -9,7 +9,7 @@ export type ScriptVariables = Readonly<Record<string, string | number>>
  * Returns the script with its libraries in place of the lines that include them, each only once. The build replaces
  * every call with its result, so both arguments must be written as in `readScript(import.meta, 'name.sh')`.
  */
-export function readScript(importMeta: Pick<ImportMeta, 'dirname'>, fileName: string): string {
+export function readScript(importMeta: Pick<ImportMeta, 'dirname'>, scriptFileName: string): string {
   const includedPaths = new Set<string>()
   const expand = (path: string): string => {
     if (includedPaths.has(path)) return ''
@@ -17,11 +17,11 @@ export function readScript(importMeta: Pick<ImportMeta, 'dirname'>, fileName: st
     const text = readFileSync(path, 'utf8')
     return text.replaceAll(/^\. (\.\.?\/\S+\.sh)\n/gm, (_, library: string) => expand(resolve(dirname(path), library)))
   }
-  return expand(resolve(importMeta.dirname, fileName))
+  return expand(resolve(importMeta.dirname, scriptFileName))
 }
 
 /** Returns the script with an assignment for each variable before it. */
-export const withVariables = (script: string, variables: ScriptVariables = {}): string =>
+export const withVariables = (scriptText: string, variables: ScriptVariables = {}): string =>
   Object.entries(variables)
-    .map(([name, value]) => `${name}=${shellQuote(String(value))}\n`)
-    .join('') + script
+    .map(([variableName, variableValue]) => `${variableName}=${shellQuote(String(variableValue))}\n`)
+    .join('') + scriptText

@@ -11,20 +11,20 @@ export const formatCount = (count: number, noun: string): string => `${count} ${
 export const formatFullList = (items: readonly string[]): string =>
   items.length > 1 ? `${items.slice(0, -1).join(', ')} and ${items.at(-1)}` : items.join('')
 
-export function formatBytes(bytes: number): string {
-  if (bytes < 1024) return `${bytes} B`
-  const units = ['KiB', 'MiB', 'GiB', 'TiB']
-  let scaledSize = bytes / 1024
+export function formatBytes(byteCount: number): string {
+  if (byteCount < 1024) return `${byteCount} B`
+  const unitLabels = ['KiB', 'MiB', 'GiB', 'TiB']
+  let scaledSize = byteCount / 1024
   let unitIndex = 0
-  while (scaledSize >= 1024 && unitIndex < units.length - 1) {
+  while (scaledSize >= 1024 && unitIndex < unitLabels.length - 1) {
     scaledSize /= 1024
     unitIndex++
   }
-  return `${scaledSize.toFixed(1)} ${units[unitIndex]}`
+  return `${scaledSize.toFixed(1)} ${unitLabels[unitIndex]}`
 }
 
 /** Formats a time like `2026-11-20 02:10 UTC`. */
-export const formatUtcMinute = (time: string | number): string =>
-  Number.isNaN(new Date(time).getTime())
+export const formatUtcMinute = (isoTextOrEpochMs: string | number): string =>
+  Number.isNaN(new Date(isoTextOrEpochMs).getTime())
     ? 'an unknown time'
-    : `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`
+    : `${new Date(isoTextOrEpochMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`

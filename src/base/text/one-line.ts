@@ -8,4 +8,4 @@ const unprintable = /[\p{Cc}\p{Cf}\u2028\u2029]+/gu
 export const toPrintableLine = (text: string): string => stripVTControlCharacters(text).replace(unprintable, ' ').trim()
 
 /** Converts the first character to upper case. */
-export const capitalize = (text: string): string => text.replace(/^./, letter => letter.toUpperCase())
+export const capitalize = (text: string): string => text.replace(/^./, firstCharacter => firstCharacter.toUpperCase())

@@ -5,7 +5,7 @@ import { canRedrawTerminal } from './terminal.ts'
 import { hideWaitIndicator, isPromptOrProgressShown } from './waiting.ts'
 
 export interface ProgressLine {
-  show(text: string): void
+  show(progressText: string): void
   close(): void
 }
 
@@ -17,10 +17,10 @@ export function createProgressLine(stream: NodeJS.WriteStream): ProgressLine {
   let endDebugDiversion: (() => void) | undefined
   let shownText = ''
   return {
-    show(text) {
+    show(progressText) {
       restoreWaitIndicator ??= hideWaitIndicator()
       endDebugDiversion ??= divertDebugLines(debugLine => stream.write(clearLineCode + debugLine + shownText))
-      shownText = toPrintableLine(text).slice(0, (stream.columns || 80) - 1)
+      shownText = toPrintableLine(progressText).slice(0, (stream.columns || 80) - 1)
       stream.write(clearLineCode + shownText)
     },
     close() {

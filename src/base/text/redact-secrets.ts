@@ -77,19 +77,19 @@ const rules: readonly Rule[] = [
  * Replaces secrets with `***`.
  * @param knownSecrets secrets to redact wherever they appear
  */
-export function redactSecrets(input: string, knownSecrets: readonly string[]): RedactedText {
+export function redactSecrets(unredactedText: string, knownSecrets: readonly string[]): RedactedText {
   const countByKind = new Map<string, number>()
   const countRedaction = (secretKind: string) => countByKind.set(secretKind, (countByKind.get(secretKind) ?? 0) + 1)
-  let redactedText = input
+  let redactedText = unredactedText
   for (const knownSecret of knownSecrets) {
-    const pieces = redactedText.split(knownSecret)
-    for (const _ of pieces.slice(1)) countRedaction('secret of the cluster file')
-    redactedText = pieces.join('***')
+    const textBetweenSecrets = redactedText.split(knownSecret)
+    for (const _ of textBetweenSecrets.slice(1)) countRedaction('secret of the cluster file')
+    redactedText = textBetweenSecrets.join('***')
   }
   for (const { kind, pattern } of rules)
-    redactedText = redactedText.replace(pattern, (_: string, keptPrefix: unknown, suffix: unknown) => {
+    redactedText = redactedText.replace(pattern, (_: string, keptPrefix: unknown, secondCapture: unknown) => {
       countRedaction(kind)
-      return `${typeof keptPrefix === 'string' ? keptPrefix : ''}***${suffix === '@' ? suffix : ''}`
+      return `${typeof keptPrefix === 'string' ? keptPrefix : ''}***${secondCapture === '@' ? secondCapture : ''}`
     })
   return { text: redactedText, countByKind }
 }

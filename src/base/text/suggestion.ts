@@ -9,8 +9,8 @@ export class ShellCommand {
   /** The program and its arguments, each as it is typed: with its quotes, if it needs any. */
   readonly args: readonly string[]
 
-  constructor(args: readonly string[]) {
-    this.args = args
+  constructor(commandWords: readonly string[]) {
+    this.args = commandWords
   }
 
   toString(): string {
@@ -51,10 +51,10 @@ export const isSuggestion = (value: unknown): value is Suggestion =>
 /** A string or number is one argument, an array is several or none, and a command is inserted as it is. */
 export type CommandValue = string | number | ShellCommand | readonly CommandValue[]
 
-const formatValue = (value: CommandValue): string => {
-  if (value instanceof ShellCommand) return String(value)
-  if (typeof value !== 'object') return shellQuoteIfNeeded(String(value))
-  return value
+const formatValue = (commandValue: CommandValue): string => {
+  if (commandValue instanceof ShellCommand) return String(commandValue)
+  if (typeof commandValue !== 'object') return shellQuoteIfNeeded(String(commandValue))
+  return commandValue
     .map(formatValue)
     .filter(argumentText => argumentText !== '')
     .join(' ')
@@ -65,12 +65,12 @@ export const splitCommand = (commandLine: string): ShellCommand =>
   new ShellCommand(commandLine.match(/(?:'[^']*'|\\.|[^ ])+/gs) ?? [])
 
 /** Builds a command, and quotes its values: shell`dcosctl backup show ${name}`. */
-export const shell = (literals: readonly string[], ...values: readonly CommandValue[]): ShellCommand =>
-  splitCommand(literals.map((literal, index) => literal + formatValue(values[index] ?? [])).join(''))
+export const shell = (templateLiterals: readonly string[], ...templateValues: readonly CommandValue[]): ShellCommand =>
+  splitCommand(templateLiterals.map((literal, index) => literal + formatValue(templateValues[index] ?? [])).join(''))
 
 /** Builds the flags that have a value: `{ store: 'offsite', into: undefined }` becomes `--store offsite`. */
 export const toFlags = (valueByFlag: Readonly<Record<string, string | false | null | undefined>>): ShellCommand[] =>
-  Object.entries(valueByFlag).flatMap(([flagName, value]) => (value ? shell`--${flagName} ${value}` : []))
+  Object.entries(valueByFlag).flatMap(([flagName, flagValue]) => (flagValue ? shell`--${flagName} ${flagValue}` : []))
 
 /**
  * Builds a suggestion: suggest`see why:  dcosctl backup show ${name}`. Two spaces in the template, never in a value,
@@ -78,10 +78,10 @@ export const toFlags = (valueByFlag: Readonly<Record<string, string | false | nu
  */
 export function suggest(literals: readonly string[], ...values: readonly CommandValue[]): CommandSuggestion {
   const splitIndex = literals.findIndex(literal => literal.includes('  '))
-  const [leadInEnd = '', ...commandStartParts] = literals[splitIndex]?.split('  ') ?? []
+  const [leadInLastText = '', ...commandStartParts] = literals[splitIndex]?.split('  ') ?? []
   const leadInParts = literals.slice(0, splitIndex).map((literal, index) => `${literal}${values[index]}`)
   const command = shell([commandStartParts.join(' '), ...literals.slice(splitIndex + 1)], ...values.slice(splitIndex))
-  return new CommandSuggestion(leadInParts.join('') + leadInEnd, command)
+  return new CommandSuggestion(leadInParts.join('') + leadInLastText, command)
 }
 
 /** Reads a suggestion from a journal, a plan or a status file, which store it as one string. */
@@ -100,10 +100,10 @@ export const uniqueSuggestions = (suggestions: readonly Suggestion[]): Suggestio
 ]
 
 /** Puts words such as "then " or "or " in front of a suggestion. */
-export const prefixSuggestion = (prefix: string, suggestion: Suggestion): Suggestion =>
+export const prefixSuggestion = (prefixWords: string, suggestion: Suggestion): Suggestion =>
   typeof suggestion === 'string'
-    ? prefix + suggestion
-    : new CommandSuggestion(prefix + suggestion.text, suggestion.command, suggestion.abandonsRun)
+    ? prefixWords + suggestion
+    : new CommandSuggestion(prefixWords + suggestion.text, suggestion.command, suggestion.abandonsRun)
 
 /** Replaces line breaks, so that a name from outside can't fake a suggestion of ours. */
 export const toSingleLineSuggestion = (suggestion: Suggestion): Suggestion =>
@@ -161,13 +161,13 @@ let configPath: string | undefined
 let storeName: string | undefined
 
 /** Repeats the operator's `--config` in suggested commands. Without it they would fail, or act on another cluster. */
-export function setSuggestedConfig(path: string | undefined): void {
-  configPath = path
+export function setSuggestedConfig(clusterFilePath: string | undefined): void {
+  configPath = clusterFilePath
 }
 
 /** Adds `--store` to the suggestions that `work` turns into text. Only one such work may run at a time. */
-export async function whileSuggestingStore<T>(store: string | undefined, work: () => T | Promise<T>): Promise<T> {
-  storeName = store
+export async function whileSuggestingStore<T>(storeFlag: string | undefined, work: () => T | Promise<T>): Promise<T> {
+  storeName = storeFlag
   try {
     return await work()
   } finally {
@@ -191,12 +191,12 @@ export const commandsOnOneStore: readonly (readonly string[])[] = [
   ...['list', 'show', 'verify', 'prune', 'remove', 'sign', 'diff'].map(subcommand => ['backup', subcommand]),
 ]
 
-function withStore(args: readonly string[], store: string | undefined): readonly string[] {
-  const matchedCommand = commandsOnOneStore.find(words => words.every((word, index) => args[index] === word))
-  if (store === undefined || !matchedCommand || args.includes('--store')) return args
-  return args.toSpliced(matchedCommand.length, 0, ...shell`--store ${store}`.args)
+function withStore(args: readonly string[], storeFlagValue: string | undefined): readonly string[] {
+  const storeCommandWords = commandsOnOneStore.find(words => words.every((word, index) => args[index] === word))
+  if (storeFlagValue === undefined || !storeCommandWords || args.includes('--store')) return args
+  return args.toSpliced(storeCommandWords.length, 0, ...shell`--store ${storeFlagValue}`.args)
 }
 
 /** Adds `--store`, so that advice about a copy can't act on the main store, where the same backup may be good. */
-export const addStoreFlag = (store: string | undefined, suggestion: Suggestion): Suggestion =>
-  changeSuggestedCommand(suggestion, args => changeDcosctlArgs(args, ownArgs => withStore(ownArgs, store)))
+export const addStoreFlag = (storeFlagValue: string | undefined, suggestion: Suggestion): Suggestion =>
+  changeSuggestedCommand(suggestion, args => changeDcosctlArgs(args, ownArgs => withStore(ownArgs, storeFlagValue)))

@@ -7,8 +7,8 @@ import { randomInt } from 'node:crypto'
  */
 const ownColourMarker = Array.from({ length: 4 }, () => randomInt(1000, 9999)).join(';')
 
-const coloured = (onCode: number, offCode: number) => (text: string, hasColours: boolean) =>
-  hasColours ? `\u001b[${onCode};${ownColourMarker}m${text}\u001b[${offCode};${ownColourMarker}m` : text
+const coloured = (ansiOnCode: number, ansiOffCode: number) => (text: string, hasColours: boolean) =>
+  hasColours ? `\u001b[${ansiOnCode};${ownColourMarker}m${text}\u001b[${ansiOffCode};${ownColourMarker}m` : text
 
 /** Functions that colour text. `escapeControlCharacters` lets only these colours through. */
 export const colourize = { bold: coloured(1, 22), green: coloured(32, 39), red: coloured(31, 39) } as const
@@ -18,11 +18,11 @@ const controlSequencePattern = /[\p{Cc}\p{Cf}\u2028\u2029](?:\[([\d;]*)m)?/gu
 
 /** Escapes control characters as in JSON. Line breaks and tabs stay. */
 export const escapeControlCharacters = (text: string): string =>
-  text.replaceAll(controlSequencePattern, (controlSequence: string, colour: string | undefined) => {
-    if (colour?.endsWith(`;${ownColourMarker}`)) return `\u001b[${colour.slice(0, -ownColourMarker.length - 1)}m`
-    const colourSuffix = colour === undefined ? '' : `[${colour}m`
-    const character = controlSequence.slice(0, controlSequence.length - colourSuffix.length)
-    return `${character === '\n' || character === '\t' ? character : escapeCharacter(character)}${colourSuffix}`
+  text.replaceAll(controlSequencePattern, (controlSequence: string, sgrParams: string | undefined) => {
+    if (sgrParams?.endsWith(`;${ownColourMarker}`)) return `\u001b[${sgrParams.slice(0, -ownColourMarker.length - 1)}m`
+    const colourSuffix = sgrParams === undefined ? '' : `[${sgrParams}m`
+    const controlChar = controlSequence.slice(0, controlSequence.length - colourSuffix.length)
+    return `${controlChar === '\n' || controlChar === '\t' ? controlChar : escapeCharacter(controlChar)}${colourSuffix}`
   })
 
 /** Characters above U+FFFF become two escapes (a surrogate pair), as in JSON. */
@@ -33,8 +33,8 @@ const escapeCharacter = (character: string): string =>
     .join('')
 
 /** Returns true if the stream is a terminal that can erase and redraw lines. */
-export const canRedrawTerminal = (stream: { readonly isTTY?: boolean }): boolean =>
-  stream.isTTY === true && process.env.TERM !== 'dumb'
+export const canRedrawTerminal = (outputStream: { readonly isTTY?: boolean }): boolean =>
+  outputStream.isTTY === true && process.env.TERM !== 'dumb'
 
 let transientOutput = { text: '', rowCount: 0 }
 
@@ -46,18 +46,18 @@ export function showTransientLines(lines: readonly string[]): void {
   const { stderr } = process
   if (!canRedrawTerminal(stderr)) return
   const visibleLines: string[] = []
-  let rowCount = 0
-  for (const line of lines.map(rawLine => escapeControlCharacters(rawLine).replaceAll(/[\n\t]/g, ' '))) {
-    const neededRows = Math.max(1, Math.ceil(line.length / (stderr.columns || 80)))
-    if (rowCount + neededRows >= (stderr.rows || 24)) break
-    visibleLines.push(line)
-    rowCount += neededRows
+  let usedTerminalRows = 0
+  for (const escapedLine of lines.map(rawLine => escapeControlCharacters(rawLine).replaceAll(/[\n\t]/g, ' '))) {
+    const rowsForLine = Math.max(1, Math.ceil(escapedLine.length / (stderr.columns || 80)))
+    if (usedTerminalRows + rowsForLine >= (stderr.rows || 24)) break
+    visibleLines.push(escapedLine)
+    usedTerminalRows += rowsForLine
   }
-  const text = visibleLines.join('\n')
-  if (text === transientOutput.text) return
+  const visibleText = visibleLines.join('\n')
+  if (visibleText === transientOutput.text) return
   // Erase line by line, because tmux copies a fully erased screen into its history.
-  stderr.write(`\r\u001b[K${'\u001b[A\u001b[K'.repeat(Math.max(0, transientOutput.rowCount - 1))}${text}`)
-  transientOutput = { text, rowCount }
+  stderr.write(`\r\u001b[K${'\u001b[A\u001b[K'.repeat(Math.max(0, transientOutput.rowCount - 1))}${visibleText}`)
+  transientOutput = { text: visibleText, rowCount: usedTerminalRows }
 }
 
 export function writeStdout(text: string): void {

@@ -19,15 +19,15 @@ let hiders = 0
  * Shows a line such as "Waiting for the login to m2" until `work` resolves or rejects. There, `subject` is
  * `the login to` and `target` is `m2`.
  */
-export function withWaitIndicator<T>(subject: string, target: string, work: Promise<T>): Promise<T> {
-  if (!canRedrawTerminal(process.stderr)) return work
-  const waitEntry = { subject, target }
+export function withWaitIndicator<T>(waitPhrase: string, targetName: string, awaitedPromise: Promise<T>): Promise<T> {
+  if (!canRedrawTerminal(process.stderr)) return awaitedPromise
+  const waitEntry = { subject: waitPhrase, target: targetName }
   waits.add(waitEntry)
   if (!timer) {
     busySince = performance.now()
     timer = setInterval(draw, tickMs).unref()
   }
-  return work.finally(() => {
+  return awaitedPromise.finally(() => {
     waits.delete(waitEntry)
     if (waits.size === 0 && hiders === 0) showTransientLines([])
   })
@@ -36,10 +36,10 @@ export function withWaitIndicator<T>(subject: string, target: string, work: Prom
 /** Hides the indicator while other code draws or prompts on the terminal. Returns a function that undoes this. */
 export function hideWaitIndicator(): () => void {
   if (hiders++ === 0) showTransientLines([])
-  let isRestored = false
+  let isHideUndone = false
   return () => {
-    if (!isRestored) hiders--
-    isRestored = true
+    if (!isHideUndone) hiders--
+    isHideUndone = true
   }
 }
 
@@ -53,12 +53,12 @@ function draw(): void {
     clearInterval(timer)
     timer = undefined
   } else if (hiders === 0 && waitedMs >= showDelayMs) {
-    const waitTargets = [
+    const awaitedTargetNames = [
       ...new Set([...waits].filter(({ subject }) => subject === oldestWait.subject).map(({ target }) => target)),
     ]
-    const moreText = waitTargets.length > 3 ? ` and ${waitTargets.length - 3} more` : ''
+    const andMoreSuffix = awaitedTargetNames.length > 3 ? ` and ${awaitedTargetNames.length - 3} more` : ''
     showTransientLines([
-      `Waiting for ${oldestWait.subject} ${waitTargets.slice(0, 3).join(', ')}${moreText} (${Math.round(waitedMs / 1000)} s)`,
+      `Waiting for ${oldestWait.subject} ${awaitedTargetNames.slice(0, 3).join(', ')}${andMoreSuffix} (${Math.round(waitedMs / 1000)} s)`,
     ])
   }
 }

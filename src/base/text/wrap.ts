@@ -7,24 +7,24 @@ import { addOperatorFlags, prefixSuggestion, type Suggestion } from './suggestio
 export const defaultWrapColumns = 80
 
 /** Wraps text into lines, and indents all but the first. A word longer than the line stays whole. */
-export function wrapText(text: string, maxColumns: number, indent = ''): readonly string[] {
-  const lines: string[] = []
+export function wrapText(text: string, maxColumns: number, continuationIndent = ''): readonly string[] {
+  const finishedLines: string[] = []
   let currentLine = ''
   for (const word of withoutLineBreaks(text).split(/(?<=\S) /)) {
     if (currentLine !== '' && currentLine.length + 1 + word.length > maxColumns) {
-      lines.push(currentLine)
-      currentLine = indent + word
+      finishedLines.push(currentLine)
+      currentLine = continuationIndent + word
     } else {
       currentLine = currentLine === '' ? word : `${currentLine} ${word}`
     }
   }
-  return [...lines, currentLine]
+  return [...finishedLines, currentLine]
 }
 
 /** Wraps a long line. The command of a suggestion gets its own line, so that it can be copied. */
 export function wrapWithoutBreakingCommand(line: Suggestion, columns = defaultWrapColumns): readonly string[] {
-  const fullLine = withoutLineBreaks(String(line))
-  if (fullLine.length <= columns) return [fullLine]
+  const unwrappedLine = withoutLineBreaks(String(line))
+  if (unwrappedLine.length <= columns) return [unwrappedLine]
   if (typeof line === 'string') return wrapText(line, columns, '    ')
   return [...wrapText(line.text, columns, '    '), `      ${withoutLineBreaks(String(addOperatorFlags(line.command)))}`]
 }

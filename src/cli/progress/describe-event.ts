@@ -22,8 +22,8 @@ export function describeRunEvent(
     return { nodeOrStage: lane?.node ?? stage, text: formatText(title) }
   }
   const stripNode = (partId: PartId, message: string): string => {
-    const node = partLabels.get(partId)?.lane?.node
-    return node === undefined ? message : withoutNodePrefix(node, message)
+    const nodeName = partLabels.get(partId)?.lane?.node
+    return nodeName === undefined ? message : withoutNodePrefix(nodeName, message)
   }
 
   switch (event.event) {

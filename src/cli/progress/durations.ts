@@ -13,8 +13,8 @@ export function formatRoughDuration(seconds: number): string {
 
 /** Formats how long a step has been running, or how long a gate has until it times out. */
 export function formatPartTimer(partId: PartId, { startMsByStep, statuses }: ProgressTracker, nowMs: number): string {
-  const startMs = startMsByStep.get(partId)
-  if (startMs !== undefined) return ` (${formatRoughDuration((nowMs - startMs) / 1000)})`
+  const stepStartEpochMs = startMsByStep.get(partId)
+  if (stepStartEpochMs !== undefined) return ` (${formatRoughDuration((nowMs - stepStartEpochMs) / 1000)})`
   const partStatus = statuses.get(partId)
   if (partStatus?.secondsToTimeout === undefined) return ''
   return ` (gives up in ${formatRoughDuration(partStatus.secondsToTimeout - (nowMs - partStatus.reportedAtMs) / 1000)})`

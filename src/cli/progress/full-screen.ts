@@ -15,11 +15,11 @@ const enter = '\u001b[?1049h\u001b[?25l\u001b[?7l'
 const leave = '\u001b[?7h\u001b[?25h\u001b[?1049l'
 const empty = '\u001b[H\u001b[2J'
 
-export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDisplay {
-  const writeToTerminal = createWriterIgnoringStreamErrors(stream)
+export function openFullScreenDisplay(terminalStream: NodeJS.WriteStream): FullScreenDisplay {
+  const writeToTerminal = createWriterIgnoringStreamErrors(terminalStream)
   const restoreTerminal = () => writeToTerminal(leave)
   let shownLines: readonly string[] = []
-  let lastSizeKey = ''
+  let lastTerminalSize = ''
   const restoreWaitIndicator = hideWaitIndicator()
   const debugBuffer = bufferDebugLines()
   writeToTerminal(enter)
@@ -27,17 +27,17 @@ export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDis
 
   return {
     draw(lines) {
-      const isResized = lastSizeKey !== `${stream.columns} ${stream.rows}`
-      lastSizeKey = `${stream.columns} ${stream.rows}`
+      const isResized = lastTerminalSize !== `${terminalStream.columns} ${terminalStream.rows}`
+      lastTerminalSize = `${terminalStream.columns} ${terminalStream.rows}`
       if (isResized) shownLines = []
       const nextLines = lines
-        .slice(0, stream.rows)
-        .map(line => cut(escapeControlCharacters(line).replaceAll(/[\n\t]/g, ' '), stream.columns))
-      const rowUpdates = Array.from({ length: Math.max(nextLines.length, shownLines.length) }, (_, row) =>
+        .slice(0, terminalStream.rows)
+        .map(line => cut(escapeControlCharacters(line).replaceAll(/[\n\t]/g, ' '), terminalStream.columns))
+      const rowRedrawSequences = Array.from({ length: Math.max(nextLines.length, shownLines.length) }, (_, row) =>
         nextLines[row] === shownLines[row] ? '' : `\u001b[${row + 1}H\u001b[K${nextLines[row] ?? ''}`,
       )
       shownLines = nextLines
-      writeToTerminal((isResized ? empty : '') + rowUpdates.join(''))
+      writeToTerminal((isResized ? empty : '') + rowRedrawSequences.join(''))
     },
     close() {
       process.off('exit', restoreTerminal)

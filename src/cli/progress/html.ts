@@ -4,8 +4,8 @@ import { escapeControlCharacters } from '../../base/text/terminal.ts'
 /** Markup that is already escaped. Only the `html` template tag creates it. */
 class Html {
   readonly text: string
-  constructor(markup: string) {
-    this.text = markup
+  constructor(escapedMarkup: string) {
+    this.text = escapedMarkup
   }
 }
 
@@ -32,7 +32,7 @@ const toEscapedHtml = (value: Value): string => {
  * A template tag that escapes its values, also in quoted attributes. Never put a value in a tag name, a style or a URL.
  */
 export const html = (literals: TemplateStringsArray, ...values: readonly Value[]): Html =>
-  new Html(literals.map((literal, index) => literal + toEscapedHtml(values[index] ?? '')).join(''))
+  new Html(literals.map((templateLiteral, index) => templateLiteral + toEscapedHtml(values[index] ?? '')).join(''))
 
 const style = `
 :root { color-scheme: light dark; --back: #fff; --card: #f5f6f8; --text: #1c2128; --dim: #5b6470; --line: #d5d9df;
@@ -70,28 +70,28 @@ summary { cursor: pointer }
 }`
 
 /** Returns a self-contained page. Its Content-Security-Policy blocks all loads and scripts, even injected ones. */
-export const htmlPage = (title: string, body: Html, reloadsAfterSeconds?: number): string =>
+export const htmlPage = (pageTitle: string, bodyHtml: Html, reloadsAfterSeconds?: number): string =>
   html`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width, initial-scale=1">${reloadsAfterSeconds ? html`\n<meta http-equiv="refresh" content="${reloadsAfterSeconds}">` : ''}
-<title>${title}</title>
+<title>${pageTitle}</title>
 <style>${new Html(style)}
 </style>
 </head>
 <body>
-${body}
+${bodyHtml}
 </body>
 </html>
 `.text
 
 /** Returns a table. On a narrow screen the cells are stacked, each beside its column name. */
 export const htmlTable = (head: readonly string[], rows: readonly (readonly (string | Html)[])[]): Html => html`<table>
-<thead><tr>${head.map(heading => html`<th>${heading}</th>`)}</tr></thead>
+<thead><tr>${head.map(columnHeading => html`<th>${columnHeading}</th>`)}</tr></thead>
 <tbody>
-${rows.map(cells => html`<tr>${cells.map((cell, columnIndex) => html`<td data-name="${head[columnIndex] ?? ''}"><span>${cell}</span></td>`)}</tr>`)}
+${rows.map(rowCells => html`<tr>${rowCells.map((cell, columnIndex) => html`<td data-name="${head[columnIndex] ?? ''}"><span>${cell}</span></td>`)}</tr>`)}
 </tbody>
 </table>`
 

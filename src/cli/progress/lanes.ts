@@ -25,9 +25,9 @@ export function buildRollingProgressRow(
   ]
   if (statusMark === 'done' || statusMark === 'not-begun') return { mark: statusMark, lines: rowLines, rows: [] }
 
-  const waitStatus = tracker.statuses.get(part.id)
-  if (waitStatus && isRunInProgress(tracker.state))
-    rowLines.push(`${waitStatus.text} (${formatRoughDuration((nowMs - waitStatus.reportedAtMs) / 1000)})`)
+  const rollingWaitStatus = tracker.statuses.get(part.id)
+  if (rollingWaitStatus && isRunInProgress(tracker.state))
+    rowLines.push(`${rollingWaitStatus.text} (${formatRoughDuration((nowMs - rollingWaitStatus.reportedAtMs) / 1000)})`)
   return { mark: statusMark, lines: rowLines, rows: laneRows(part, rollingState, tracker, maxLaneLines, nowMs) }
 }
 
@@ -37,18 +37,18 @@ function formatLaneCounts(
   { state: { held, status } }: ProgressTracker,
 ): string {
   const counts = { waiting: 0, 'under-way': 0, finished: 0, stopped: 0, dropped: 0 }
-  let heldCount = 0
+  let heldLaneCount = 0
   for (const [node, { is }] of rollingState.lanes) {
     counts[is]++
-    if (is === 'waiting' && held.has(node)) heldCount++
+    if (is === 'waiting' && held.has(node)) heldLaneCount++
   }
   const isRunning = status.is === 'running'
   const countTexts = [`${counts.finished} of ${lanes.length} done`]
   if (counts['under-way'] > 0) countTexts.push(`${counts['under-way']} ${isRunning ? 'in progress' : 'started'}`)
   if (counts.stopped > 0) countTexts.push(`${counts.stopped} failed`)
   if (counts.dropped > 0) countTexts.push(`${counts.dropped} gone`)
-  if (heldCount > 0) countTexts.push(`${heldCount} on hold`)
-  if (!isRunning && counts.waiting > heldCount) countTexts.push(`${counts.waiting - heldCount} not started`)
+  if (heldLaneCount > 0) countTexts.push(`${heldLaneCount} on hold`)
+  if (!isRunning && counts.waiting > heldLaneCount) countTexts.push(`${counts.waiting - heldLaneCount} not started`)
   return countTexts.join(', ')
 }
 
@@ -68,13 +68,13 @@ function laneRows(
     else if (is === 'under-way') underWay.push(lane)
   }
   const hasRoomForDetails = (stoppedLanes.length + underWay.length) * 3 <= lines
-  const stoppedRows = Math.min(stoppedLanes.length, underWay.length === 0 ? lines : Math.max(1, Math.floor(lines / 2)))
+  const failedRowCap = Math.min(stoppedLanes.length, underWay.length === 0 ? lines : Math.max(1, Math.floor(lines / 2)))
   const width = nameWidth([...stoppedLanes, ...underWay])
   const buildRow = (lane: Lane): ScreenRow =>
     laneRow(lane, getPartOrThrow(state.lanes, lane.node), rollingPart.id, tracker, nowMs, { hasRoomForDetails, width })
   return [
-    ...limitRows(stoppedRows, stoppedLanes, buildRow, hiddenCount => `${hiddenCount} more failed`, 'stopped'),
-    ...limitRows(lines - stoppedRows, underWay, buildRow, count => `${count} more in progress`, 'under-way'),
+    ...limitRows(failedRowCap, stoppedLanes, buildRow, hiddenLaneCount => `${hiddenLaneCount} more failed`, 'stopped'),
+    ...limitRows(lines - failedRowCap, underWay, buildRow, moreCount => `${moreCount} more in progress`, 'under-way'),
   ]
 }
 
@@ -83,7 +83,7 @@ function limitRows(
   maxRows: number,
   lanes: readonly Lane[],
   buildRow: (lane: Lane) => ScreenRow,
-  formatOverflow: (hiddenCount: number) => string,
+  formatOverflow: (hiddenLaneCount: number) => string,
   mark: StatusMark,
 ): readonly ScreenRow[] {
   if (lanes.length <= maxRows) return lanes.map(buildRow)
@@ -106,45 +106,45 @@ function laneRow(
   nowMs: number,
   { hasRoomForDetails, width }: LaneSpace,
 ): ScreenRow {
-  const paddedNode = node.padEnd(width)
+  const paddedName = node.padEnd(width)
   if (lane.is === 'stopped') {
     // The error that is printed below the screen gives this node's reason.
     if (getPauseOrFailureReason(tracker.state)?.part === lane.stop.part)
-      return { mark: 'stopped', lines: [`${paddedNode}  has failed`], rows: [] }
+      return { mark: 'stopped', lines: [`${paddedName}  has failed`], rows: [] }
     const gateObservation = lane.stop.why === 'gate' ? tracker.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
     return {
       mark: 'stopped',
       lines: [
-        `${paddedNode}  ${withoutNodePrefix(node, gateObservation?.startsWith(`${node} `) ? gateObservation.slice(node.length + 1) : (gateObservation ?? lane.stop.reason))}`,
+        `${paddedName}  ${withoutNodePrefix(node, gateObservation?.startsWith(`${node} `) ? gateObservation.slice(node.length + 1) : (gateObservation ?? lane.stop.reason))}`,
       ],
       rows: [],
     }
   }
-  const startReason = lane.is === 'under-way' ? lane.because : ''
+  const laneStartReason = lane.is === 'under-way' ? lane.because : ''
   const mark = isRunInProgress(tracker.state) ? 'under-way' : 'stands'
   const currentPart = findCurrentPart(parts, tracker.lastPartByNode.get(rollingId)?.get(node), tracker)
-  if (!currentPart) return { mark, lines: [`${paddedNode}  starting: ${startReason}`], rows: [] }
+  if (!currentPart) return { mark, lines: [`${paddedName}  starting: ${laneStartReason}`], rows: [] }
 
   const title = tracker.labels.get(currentPart.id)?.title ?? currentPart.title
   if (mark === 'stands')
-    return { mark, lines: [`${paddedNode}  ${describeUnfinishedPart(currentPart.id, title, tracker.state)}`], rows: [] }
+    return { mark, lines: [`${paddedName}  ${describeUnfinishedPart(currentPart.id, title, tracker.state)}`], rows: [] }
 
-  const timedTitle = `${paddedNode}  ${title}${formatPartTimer(currentPart.id, tracker, nowMs)}`
+  const timedTitle = `${paddedName}  ${title}${formatPartTimer(currentPart.id, tracker, nowMs)}`
   const partStatus = tracker.statuses.get(currentPart.id)
   const seen = partStatus ? withoutNodePrefix(node, partStatus.text) : undefined
   if (!hasRoomForDetails) return { mark, lines: [seen === undefined ? timedTitle : `${timedTitle}: ${seen}`], rows: [] }
-  return { mark, lines: [timedTitle, ...(seen === undefined ? [] : [seen]), `why now: ${startReason}`], rows: [] }
+  return { mark, lines: [timedTitle, ...(seen === undefined ? [] : [seen]), `why now: ${laneStartReason}`], rows: [] }
 }
 
 /** Returns the part named by the lane's latest event, or the next unfinished part if that one is done. */
 function findCurrentPart(
   laneParts: Lane['parts'],
-  lastPartId: PartId | undefined,
+  lastReportedPartId: PartId | undefined,
   tracker: ProgressTracker,
 ): { readonly id: PartId; readonly title: string } | undefined {
-  if (lastPartId === undefined) return undefined
+  if (lastReportedPartId === undefined) return undefined
   const flattenedParts = laneParts.flatMap(flattenPart)
-  const lastPartIndex = flattenedParts.findIndex(({ id }) => id === lastPartId)
+  const lastPartIndex = flattenedParts.findIndex(({ id }) => id === lastReportedPartId)
   return flattenedParts.slice(lastPartIndex).find(({ id }) => !isDone(id, tracker)) ?? flattenedParts[lastPartIndex]
 }
 
@@ -154,4 +154,4 @@ const isDone = (partId: PartId, { state, statuses }: ProgressTracker): boolean =
   state.steps.get(partId)?.is === 'finished' || (state.gates.get(partId)?.is === 'passed' && !statuses.has(partId))
 
 const nameWidth = (lanes: readonly { readonly node: NodeName }[]): number =>
-  lanes.reduce((maxWidth, { node }) => Math.max(maxWidth, Math.min(node.length, 24)), 0)
+  lanes.reduce((widestSoFar, { node }) => Math.max(widestSoFar, Math.min(node.length, 24)), 0)

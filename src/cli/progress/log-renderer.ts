@@ -20,7 +20,7 @@ export function createLogRenderer(writeRaw: WriteText): RunRenderer {
   let partLabels: ReadonlyMap<PartId, PlanPartLabel> = new Map()
   let rollingPartById: ReadonlyMap<PartId, RollingPart> = new Map()
   const estimator = createTimeLeftEstimator()
-  let scopeWidth = 0
+  let labelWidth = 0
   let lastPrintedDay: string | undefined
 
   const trackEvent = (event: TimestampedRunEvent): void => {
@@ -30,24 +30,24 @@ export function createLogRenderer(writeRaw: WriteText): RunRenderer {
     const planParts = listTopLevelParts(event.plan)
     rollingPartById = new Map(planParts.flatMap(part => (part.kind === 'rolling' ? [[part.id, part]] : [])))
     const nameLengths = [...partLabels.values()].map(({ lane, stage }) => (lane?.node ?? stage).length)
-    scopeWidth = nameLengths.reduce((maxWidth, name) => Math.max(maxWidth, Math.min(name, maxColumnWidth)), scopeWidth)
+    labelWidth = nameLengths.reduce((maxWidth, name) => Math.max(maxWidth, Math.min(name, maxColumnWidth)), labelWidth)
   }
 
   return {
     replay: pastEvents => pastEvents.forEach(trackEvent),
     emit(event) {
       trackEvent(event)
-      const description = describeRunEvent(event, partLabels)
-      if (!description) return
+      const eventDescription = describeRunEvent(event, partLabels)
+      if (!eventDescription) return
       const eventDay = event.at.slice(0, 10)
       if (eventDay !== lastPrintedDay) writeEscaped(`${eventDay}, times are UTC\n`)
       lastPrintedDay = eventDay
       const rolling = event.event === 'lane-finished' ? rollingPartById.get(event.rolling) : undefined
-      const progress = rolling ? ` (${rolling.title}: ${estimator.formatProgress(rolling, Date.parse(event.at))})` : ''
-      const eventText = description.text.startsWith(' ')
-        ? `    ${toPrintableLine(description.text)}`
-        : toPrintableLine(description.text) + progress
-      writeEscaped(`${event.at.slice(11, 19)} ${description.nodeOrStage.padEnd(scopeWidth)} ${eventText}\n`)
+      const etaSuffix = rolling ? ` (${rolling.title}: ${estimator.formatProgress(rolling, Date.parse(event.at))})` : ''
+      const eventText = eventDescription.text.startsWith(' ')
+        ? `    ${toPrintableLine(eventDescription.text)}`
+        : toPrintableLine(eventDescription.text) + etaSuffix
+      writeEscaped(`${event.at.slice(11, 19)} ${eventDescription.nodeOrStage.padEnd(labelWidth)} ${eventText}\n`)
     },
     close: async () => undefined,
   }

@@ -64,11 +64,11 @@ export function createLongWaitWatcher(): LongWaitWatcher {
       // While nodes are at work, it is normal that the next one waits.
       const dueWaits = [...waits.values()].filter(({ node, noticeAt }) => noticeAt <= now && (node || waits.size === 1))
       for (const dueWait of dueWaits) dueWait.noticeAt = now + nextNoticeMs
-      return [...Map.groupBy(dueWaits, ({ label }) => label)].map(([waitText, waitsWithSameText]) => {
+      return [...Map.groupBy(dueWaits, ({ label }) => label)].map(([waitLabel, waitsWithSameText]) => {
         const nodesText = formatShortList(waitsWithSameText.flatMap(({ node }) => node ?? []))
         const elapsedText = formatRoughDuration((now - (waitsWithSameText[0]?.startMs ?? now)) / 1000)
         const detail = waitsWithSameText.length === 1 ? waitsWithSameText[0]?.latestStatus : undefined
-        return `. ${nodesText && `${nodesText}: `}${waitText} (${elapsedText} so far)${detail ? `: ${detail}` : ''}`
+        return `. ${nodesText && `${nodesText}: `}${waitLabel} (${elapsedText} so far)${detail ? `: ${detail}` : ''}`
       })
     },
   }

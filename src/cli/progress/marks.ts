@@ -27,7 +27,7 @@ export const getPauseOrFailureReason = ({ status }: RunState) =>
  */
 function getPartMark(part: PlanPart, tracker: ProgressTracker): StatusMark {
   const { state } = tracker
-  const startedMark: StatusMark = isRunInProgress(state) ? 'under-way' : 'stands'
+  const markIfStarted: StatusMark = isRunInProgress(state) ? 'under-way' : 'stands'
   const stop = getPauseOrFailureReason(state)
   const hasStoppedHere = stop?.part === part.id
   switch (part.kind) {
@@ -35,24 +35,24 @@ function getPartMark(part: PlanPart, tracker: ProgressTracker): StatusMark {
       const { is } = getPartOrThrow(state.steps, part.id)
       if (is === 'finished') return 'done'
       if (is === 'failed' || is === 'in-doubt') return 'stopped'
-      return is === 'started' || hasStoppedHere ? startedMark : 'not-begun'
+      return is === 'started' || hasStoppedHere ? markIfStarted : 'not-begun'
     }
     case 'gate': {
       const { is } = getPartOrThrow(state.gates, part.id)
       if (hasStoppedHere && stop.why === 'gate') return 'stopped'
-      if (is === 'unwell' || tracker.statuses.has(part.id) || hasStoppedHere) return startedMark
+      if (is === 'unwell' || tracker.statuses.has(part.id) || hasStoppedHere) return markIfStarted
       return is === 'passed' ? 'done' : 'not-begun'
     }
     case 'during': {
       if (getPartOrThrow(state.blocks, part.id) === 'finished') return 'done'
-      return combineMarks(getPartStatusMarks([part.open, ...part.parts, part.close], tracker, false), startedMark)
+      return combineMarks(getPartStatusMarks([part.open, ...part.parts, part.close], tracker, false), markIfStarted)
     }
     case 'rolling': {
       const { doneCount, dropped, lanes } = getPartOrThrow(state.rollings, part.id)
       if (doneCount + dropped === part.lanes.length) return 'done'
-      const hasLane = (laneStatus: string): boolean => [...lanes.values()].some(lane => lane.is === laneStatus)
+      const hasLane = (wantedStatus: string): boolean => [...lanes.values()].some(lane => lane.is === wantedStatus)
       if (!isRunInProgress(state) && (hasLane('stopped') || (hasStoppedHere && stop.why === 'gate'))) return 'stopped'
-      return doneCount > 0 || hasStoppedHere || hasLane('under-way') || hasLane('stopped') ? startedMark : 'not-begun'
+      return doneCount > 0 || hasStoppedHere || hasLane('under-way') || hasLane('stopped') ? markIfStarted : 'not-begun'
     }
   }
 }
@@ -66,24 +66,24 @@ export function getPartStatusMarks(
   tracker: ProgressTracker,
   isCurrent: boolean,
 ): readonly StatusMark[] {
-  const marks = parts.map(part => getPartMark(part, tracker))
+  const partMarks = parts.map(part => getPartMark(part, tracker))
   const current = isCurrent && isRunInProgress(tracker.state) ? parts.findIndex(part => !isPartOver(part, tracker)) : -1
-  return marks.map((mark, index) => (index === current ? 'under-way' : mark))
+  return partMarks.map((mark, index) => (index === current ? 'under-way' : mark))
 }
 
 export function getStageStatusMarks(stages: readonly Stage[], tracker: ProgressTracker): readonly StatusMark[] {
   const isRunning = isRunInProgress(tracker.state)
-  const marks = stages.map(({ parts }) =>
+  const stageMarks = stages.map(({ parts }) =>
     combineMarks(getPartStatusMarks(parts, tracker, false), isRunning ? 'under-way' : 'stands'),
   )
   const currentIndex = isRunning ? stages.findIndex(({ parts }) => !parts.every(part => isPartOver(part, tracker))) : -1
-  return marks.map((mark, index) => (index === currentIndex ? 'under-way' : mark))
+  return stageMarks.map((mark, index) => (index === currentIndex ? 'under-way' : mark))
 }
 
-function combineMarks(marks: readonly StatusMark[], startedMark: StatusMark): StatusMark {
+function combineMarks(marks: readonly StatusMark[], markIfPartlyDone: StatusMark): StatusMark {
   if (marks.every(mark => mark === 'done')) return 'done'
   for (const mark of ['stopped', 'under-way', 'stands'] as const) if (marks.includes(mark)) return mark
-  return marks.includes('done') ? startedMark : 'not-begun'
+  return marks.includes('done') ? markIfPartlyDone : 'not-begun'
 }
 
 /** Describes an unfinished part of a run that is no longer running. */

@@ -7,7 +7,7 @@ export const describeNodeProgress = ({ plan, rollings }: RunState): readonly str
   listRollingParts(plan).flatMap(({ id, title }) => {
     const laneEntries = [...(rollings.get(id)?.lanes ?? [])]
     const listNodes = (status: string) => laneEntries.flatMap(([node, lane]) => (lane.is === status ? [node] : []))
-    const statusTexts = Object.entries({
+    const notDoneClauses = Object.entries({
       stopped: 'failed',
       'under-way': 'in progress',
       waiting: 'not started',
@@ -18,5 +18,5 @@ export const describeNodeProgress = ({ plan, rollings }: RunState): readonly str
     })
     return laneEntries.length === 0
       ? []
-      : [`${title}: ${listNodes('finished').length} of ${laneEntries.length} done${statusTexts.join('')}.`]
+      : [`${title}: ${listNodes('finished').length} of ${laneEntries.length} done${notDoneClauses.join('')}.`]
   })

@@ -16,19 +16,19 @@ import { formatWarning } from './warnings.ts'
 
 const lookForLongWaitsMs = 5000
 
-export function createPlainRenderer(write: WriteText, maxColumns = Number.POSITIVE_INFINITY): RunRenderer {
-  let tracker: ProgressTracker | undefined
+export function createPlainRenderer(writeText: WriteText, maxColumns = Number.POSITIVE_INFINITY): RunRenderer {
+  let progressTracker: ProgressTracker | undefined
   let getOutlineLines: ReturnType<typeof createOutline> | undefined
   const waits = createLongWaitWatcher()
 
-  const printLine = (text: string, indent = ''): void =>
-    write(`${wrapText(toPrintableLine(text), maxColumns, indent).join('\n')}\n`)
-  const printAt = (timestamp: string, lines: readonly string[]): void => {
-    for (const line of lines) printLine(`${timestamp.slice(11, 19)} ${line}`, ' '.repeat(11))
+  const printLine = (text: string, wrapIndent = ''): void =>
+    writeText(`${wrapText(toPrintableLine(text), maxColumns, wrapIndent).join('\n')}\n`)
+  const printAt = (isoTimestamp: string, lines: readonly string[]): void => {
+    for (const line of lines) printLine(`${isoTimestamp.slice(11, 19)} ${line}`, ' '.repeat(11))
   }
   const trackEvent = (event: TimestampedRunEvent): void => {
-    if (event.event === 'run-started') tracker = createProgressTracker(event)
-    else tracker?.handleEvent(event)
+    if (event.event === 'run-started') progressTracker = createProgressTracker(event)
+    else progressTracker?.handleEvent(event)
   }
   const timer = setInterval(() => printAt(new Date().toISOString(), waits.takeNotices(Date.now())), lookForLongWaitsMs)
   timer.unref()
@@ -36,57 +36,57 @@ export function createPlainRenderer(write: WriteText, maxColumns = Number.POSITI
   return {
     replay: pastEvents => pastEvents.forEach(trackEvent),
     emit(event) {
-      const shownWarningCount = tracker?.warnings.length
+      const shownWarningCount = progressTracker?.warnings.length
       trackEvent(event)
-      if (!tracker) return
+      if (!progressTracker) return
       if (!getOutlineLines) {
-        printLine(tracker.state.plan.title)
-        printLine(`Run ${tracker.state.run}. Times are UTC, from ${event.at.slice(0, 10)} on.`)
-        getOutlineLines = createOutline(tracker, Date.parse(event.at))
+        printLine(progressTracker.state.plan.title)
+        printLine(`Run ${progressTracker.state.run}. Times are UTC, from ${event.at.slice(0, 10)} on.`)
+        getOutlineLines = createOutline(progressTracker, Date.parse(event.at))
       }
-      waits.handleEvent(event, tracker)
-      printAt(event.at, [...tracker.warnings.slice(shownWarningCount), ...getOutlineLines(event)])
+      waits.handleEvent(event, progressTracker)
+      printAt(event.at, [...progressTracker.warnings.slice(shownWarningCount), ...getOutlineLines(event)])
     },
     close: async () => clearInterval(timer),
   }
 }
 
 /** Returns a function that gives the lines for each event, after `tracker` has seen it. Most events have none. */
-function createOutline(tracker: ProgressTracker, startedAt: number): (event: TimestampedRunEvent) => readonly string[] {
+function createOutline(tracker: ProgressTracker, startedMs: number): (event: TimestampedRunEvent) => readonly string[] {
   const { state, labels, timeLeftEstimator } = tracker
   const { stages } = state.plan
   const isStageOver = ({ parts }: Stage): boolean => parts.every(part => isPartOver(part, tracker))
   const unfinishedStages = new Set(stages.filter(stage => !isStageOver(stage)))
   const findRolling = (partId: PartId) => listRollingParts(state.plan).find(({ id }) => id === partId)
-  const nodeStarts = new Map<NodeName, number>()
-  let stageStartMs = startedAt
+  const nodeStartMs = new Map<NodeName, number>()
+  let stageStartMs = startedMs
   let failedCount = 0
 
   function describeEndedStages(nowMs: number): readonly string[] {
     return [...unfinishedStages].filter(isStageOver).map(stage => {
-      const durationText = formatRoughDuration((nowMs - stageStartMs) / 1000)
+      const stageDurationText = formatRoughDuration((nowMs - stageStartMs) / 1000)
       unfinishedStages.delete(stage)
       stageStartMs = nowMs
       return getStageStatusMarks([stage], tracker)[0] === 'done'
-        ? `+ ${stage.title} (${durationText})`
-        : `! ${stage.title}: a step has failed, and the run goes on (${durationText})`
+        ? `+ ${stage.title} (${stageDurationText})`
+        : `! ${stage.title}: a step has failed, and the run goes on (${stageDurationText})`
     })
   }
 
   return event => {
     const eventMs = Date.parse(event.at)
-    const since = (startMs = startedAt): string => formatRoughDuration((eventMs - startMs) / 1000)
-    const node = 'part' in event ? labels.get(event.part)?.lane?.node : undefined
+    const since = (startMs = startedMs): string => formatRoughDuration((eventMs - startMs) / 1000)
+    const eventNodeName = 'part' in event ? labels.get(event.part)?.lane?.node : undefined
     switch (event.event) {
       case 'lane-started':
-        nodeStarts.set(event.node, eventMs)
+        nodeStartMs.set(event.node, eventMs)
         return []
       case 'lane-finished': {
         const rollingPart = findRolling(event.rolling)
         // Nodes that go all at once share the line of their stage.
         if (!rollingPart || rollingPart.order === 'any') return describeEndedStages(eventMs)
         const progress = `${rollingPart.title}: ${timeLeftEstimator.formatProgress(rollingPart, eventMs)}`
-        return [`+ ${event.node} (${since(nodeStarts.get(event.node))}). ${progress}`, ...describeEndedStages(eventMs)]
+        return [`+ ${event.node} (${since(nodeStartMs.get(event.node))}). ${progress}`, ...describeEndedStages(eventMs)]
       }
       case 'lane-stopped': {
         // If the run stops because of it, its error gives the reason.
@@ -99,7 +99,7 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
       case 'gate-passed':
       case 'step-finished':
       case 'step-failed':
-        return node === undefined ? describeEndedStages(eventMs) : []
+        return eventNodeName === undefined ? describeEndedStages(eventMs) : []
       case 'brought-back':
         return describeEndedStages(eventMs)
       case 'stopping':

@@ -39,60 +39,60 @@ export interface ProgressTracker {
 
 export function createProgressTracker(first: Extract<TimestampedRunEvent, { event: 'run-started' }>): ProgressTracker {
   const { state, applyEvent } = createRunStateTracker(createInitialRunState(first))
-  const labels = getPartLabels(first.plan)
+  const labelById = getPartLabels(first.plan)
   const startMsByStep = new Map<PartId, number>()
   const statusByPart = new Map<PartId, PartStatus>()
   const lastPartByNode = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
   const timeLeftEstimator = createTimeLeftEstimator()
   timeLeftEstimator.handleEvent(first)
-  const warnings: string[] = []
+  const warningLines: string[] = []
   const msByStage = new Map<string, number>()
   let lastEventMs = Date.parse(first.at)
-  let stopMessage: string | undefined
+  let stopRequestedMessage: string | undefined
 
-  const noteCurrentPart = (partId: PartId): void => {
-    const lane = labels.get(partId)?.lane
-    if (lane) lastPartByNode.get(lane.rolling)?.set(lane.node, partId)
+  const recordCurrentPart = (partId: PartId): void => {
+    const rollingIdAndNode = labelById.get(partId)?.lane
+    if (rollingIdAndNode) lastPartByNode.get(rollingIdAndNode.rolling)?.set(rollingIdAndNode.node, partId)
   }
-  const noteWarning = (event: TimestampedRunEvent): void => {
+  const recordWarning = (event: TimestampedRunEvent): void => {
     const text = findWarning(event)
-    const warningLine = text && formatWarning(text, 'part' in event ? labels.get(event.part)?.lane?.node : undefined)
-    if (warningLine && !warnings.includes(warningLine)) warnings.push(warningLine)
+    const warningLine = text && formatWarning(text, 'part' in event ? labelById.get(event.part)?.lane?.node : undefined)
+    if (warningLine && !warningLines.includes(warningLine)) warningLines.push(warningLine)
   }
   const endPart = (partId: PartId): void => {
-    noteCurrentPart(partId)
+    recordCurrentPart(partId)
     startMsByStep.delete(partId)
     statusByPart.delete(partId)
   }
 
   return {
     state,
-    labels,
+    labels: labelById,
     runStartMs: Date.parse(first.at),
     startMsByStep,
     statuses: statusByPart,
     lastPartByNode,
     timeLeftEstimator,
-    warnings,
+    warnings: warningLines,
     msByStage,
     get stopMessage() {
-      return stopMessage
+      return stopRequestedMessage
     },
     handleEvent(event) {
       const eventMs = Date.parse(event.at)
       timeLeftEstimator.handleEvent(event)
-      noteWarning(event)
-      const stageId = labels.get('part' in event ? event.part : 'rolling' in event ? event.rolling : '')?.stage
+      recordWarning(event)
+      const stageId = labelById.get('part' in event ? event.part : 'rolling' in event ? event.rolling : '')?.stage
       // An operator's decision comes after a pause.
       if (stageId && !('by' in event)) msByStage.set(stageId, (msByStage.get(stageId) ?? 0) + eventMs - lastEventMs)
       lastEventMs = eventMs
       switch (event.event) {
         case 'said':
-          noteCurrentPart(event.part)
+          recordCurrentPart(event.part)
           statusByPart.set(event.part, { text: event.text, reportedAtMs: eventMs })
           return
         case 'gate-asked': {
-          noteCurrentPart(event.part)
+          recordCurrentPart(event.part)
           const { well, saw } = event.verdict
           const statusText = well ? `healthy so far: ${saw}` : `waiting: ${describeFinding(event.verdict)}`
           statusByPart.set(event.part, { text: statusText, reportedAtMs: eventMs, secondsToTimeout: event.secondsLeft })
@@ -102,15 +102,15 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
           statusByPart.set(event.part, { text: event.text, reportedAtMs: eventMs })
           return
         case 'stopping':
-          stopMessage = event.text
+          stopRequestedMessage = event.text
           return
         case 'run-resumed':
-          stopMessage = undefined
+          stopRequestedMessage = undefined
           statusByPart.clear()
-          warnings.length = 0
+          warningLines.length = 0
           break
         case 'step-started':
-          noteCurrentPart(event.part)
+          recordCurrentPart(event.part)
           startMsByStep.set(event.part, eventMs)
           break
         case 'step-finished':

@@ -13,8 +13,8 @@ export interface RunRenderer {
 export type WriteText = (text: string) => void
 
 /** Prints each event as a line of JSON, for programs that watch a run. */
-export const createJsonRenderer = (write: WriteText): RunRenderer => ({
-  emit: event => write(escapeControlCharacters(`${JSON.stringify(event)}\n`)),
+export const createJsonRenderer = (writeText: WriteText): RunRenderer => ({
+  emit: event => writeText(escapeControlCharacters(`${JSON.stringify(event)}\n`)),
   replay: () => undefined,
   close: async () => undefined,
 })

@@ -32,18 +32,18 @@ const cutToOneLine = (line: string): string => (line.length > 78 ? `${line.slice
  */
 export function buildProgressScreenContent(
   tracker: ProgressTracker,
-  heightInLines: number,
+  screenHeightInLines: number,
   nowMs: number,
 ): ProgressScreenContent {
   const { state, runStartMs } = tracker
   const stageMarks = getStageStatusMarks(state.plan.stages, tracker)
-  const elapsedText = formatRoughDuration((nowMs - runStartMs) / 1000)
-  const header = [state.plan.title, `run ${state.run}, started ${elapsedText} ago`]
+  const runElapsedText = formatRoughDuration((nowMs - runStartMs) / 1000)
+  const header = [state.plan.title, `run ${state.run}, started ${runElapsedText} ago`]
   // The last frame has no limit, and so has room for all warnings.
-  const warnings = Number.isFinite(heightInLines) ? tracker.warnings.slice(-maxLiveWarnings) : tracker.warnings
+  const warnings = Number.isFinite(screenHeightInLines) ? tracker.warnings.slice(-maxLiveWarnings) : tracker.warnings
   const foot = [
-    ...warnings.map(warning => (Number.isFinite(heightInLines) ? cutToOneLine(warning) : warning)),
-    ...buildFooter(tracker, elapsedText),
+    ...warnings.map(warning => (Number.isFinite(screenHeightInLines) ? cutToOneLine(warning) : warning)),
+    ...buildFooter(tracker, runElapsedText),
   ]
 
   const shownParts = state.plan.stages.map(({ parts }, stageIndex) => {
@@ -54,16 +54,16 @@ export function buildProgressScreenContent(
   })
   const reservedLineCount = 3 // Lines reserved for the running part's state, the reason why the next node waits, and a two-line footer.
   const otherLineCount = header.length + foot.length + stageMarks.length + shownParts.flat().length + reservedLineCount
-  const laneLineLimit = Math.min(maxLaneLines, Math.max(2, heightInLines - otherLineCount - 1))
+  const maxLinesForLanes = Math.min(maxLaneLines, Math.max(2, screenHeightInLines - otherLineCount - 1))
 
   const rows = state.plan.stages.map(({ id, title }, stageIndex): ScreenRow => {
     const mark = stageMarks[stageIndex] ?? 'not-begun'
-    const stageParts = shownParts[stageIndex] ?? []
+    const shownStageParts = shownParts[stageIndex] ?? []
     const isCurrentStage = mark === 'under-way'
     return {
       mark,
       lines: [mark === 'done' ? `${title} (${formatRoughDuration((tracker.msByStage.get(id) ?? 0) / 1000)})` : title],
-      rows: partRows(stageParts, tracker, { isCurrent: isCurrentStage, maxLaneLines: laneLineLimit, nowMs }),
+      rows: partRows(shownStageParts, tracker, { isCurrent: isCurrentStage, maxLaneLines: maxLinesForLanes, nowMs }),
     }
   })
   if (isRunInProgress(state)) return { header, rows, foot }
@@ -75,10 +75,10 @@ export function buildProgressScreenContent(
 /** True for a part that may still be running, and for one with an unfinished node that the error is not about. */
 function addsToError(part: PlanPart, tracker: ProgressTracker): boolean {
   const laneStates = [...(tracker.state.rollings.get(part.id)?.lanes.values() ?? [])]
-  const unfinishedLanes = laneStates.filter(({ is }) => is === 'stopped' || is === 'under-way')
+  const unfinishedLaneStates = laneStates.filter(({ is }) => is === 'stopped' || is === 'under-way')
   const errorPartId = getPauseOrFailureReason(tracker.state)?.part
   return (
-    unfinishedLanes.some(lane => lane.is !== 'stopped' || lane.stop.part !== errorPartId) ||
+    unfinishedLaneStates.some(lane => lane.is !== 'stopped' || lane.stop.part !== errorPartId) ||
     getPartStatusMarks([part], tracker, false)[0] === 'stands'
   )
 }
@@ -91,20 +91,20 @@ interface RowLayout {
 }
 
 function partRows(parts: readonly PlanPart[], tracker: ProgressTracker, layout: RowLayout): readonly ScreenRow[] {
-  const marks = getPartStatusMarks(parts, tracker, layout.isCurrent)
-  return parts.map((part, index) => partRow(part, marks[index] ?? 'not-begun', tracker, layout))
+  const partMarks = getPartStatusMarks(parts, tracker, layout.isCurrent)
+  return parts.map((part, index) => partRow(part, partMarks[index] ?? 'not-begun', tracker, layout))
 }
 
-function partRow(part: PlanPart, mark: StatusMark, tracker: ProgressTracker, layout: RowLayout): ScreenRow {
+function partRow(part: PlanPart, statusMark: StatusMark, tracker: ProgressTracker, layout: RowLayout): ScreenRow {
   switch (part.kind) {
     case 'rolling':
-      return buildRollingProgressRow(part, mark, tracker, layout)
+      return buildRollingProgressRow(part, statusMark, tracker, layout)
     case 'during':
-      return duringRow(part, mark, tracker, layout)
+      return duringRow(part, statusMark, tracker, layout)
     case 'step':
-      return { mark, lines: stepLines(part, mark, tracker, layout.nowMs), rows: [] }
+      return { mark: statusMark, lines: stepLines(part, statusMark, tracker, layout.nowMs), rows: [] }
     case 'gate':
-      return { mark, lines: gateLines(part, mark, tracker, layout.nowMs), rows: [] }
+      return { mark: statusMark, lines: gateLines(part, statusMark, tracker, layout.nowMs), rows: [] }
   }
 }
 
@@ -136,12 +136,12 @@ function gateLines(gatePart: Gate, mark: StatusMark, tracker: ProgressTracker, n
 
 function linesUnderWay(
   { id, title }: Step | Gate,
-  mark: StatusMark,
+  statusMark: StatusMark,
   tracker: ProgressTracker,
   nowMs: number,
 ): readonly string[] {
-  if (mark === 'stands') return [describeUnfinishedPart(id, title, tracker.state)]
-  if (mark !== 'under-way') return [title]
+  if (statusMark === 'stands') return [describeUnfinishedPart(id, title, tracker.state)]
+  if (statusMark !== 'under-way') return [title]
   return [`${title}${formatPartTimer(id, tracker, nowMs)}`, ...getStatusLines(id, tracker)]
 }
 
@@ -151,17 +151,17 @@ const getStatusLines = (partId: PartId, { statuses }: ProgressTracker): readonly
 }
 
 /** Returns the footer, which says that the run is stopping or how it ended. */
-function buildFooter({ state, stopMessage }: ProgressTracker, elapsedText: string): readonly string[] {
+function buildFooter({ state, stopMessage }: ProgressTracker, runElapsedText: string): readonly string[] {
   const { status } = state
   switch (status.is) {
     case 'running':
       return stopMessage === undefined ? [] : [stopMessage]
     case 'paused':
-      return [`Paused ${elapsedText} after the start`]
+      return [`Paused ${runElapsedText} after the start`]
     case 'failed':
-      return [`Failed ${elapsedText} after the start`]
+      return [`Failed ${runElapsedText} after the start`]
     case 'finished':
-      return [`It took ${elapsedText}`]
+      return [`It took ${runElapsedText}`]
     case 'abandoned':
       return [`Abandoned by ${status.by}: ${status.reason}`]
   }

@@ -42,7 +42,7 @@ export interface RunTimeline {
   readonly firstTryPassCount: number
 }
 
-export function buildRunTimeline(startEvent: Started, events: readonly JournaledEvent[]): RunTimeline {
+export function buildRunTimeline(startEvent: Started, journalEvents: readonly JournaledEvent[]): RunTimeline {
   const partLabels = getPartLabels(startEvent.plan)
   const stageTitleById = new Map(startEvent.plan.stages.map(({ id, title }) => [id, title]))
   const spansByTrack = new Map<string, Span[]>()
@@ -68,10 +68,10 @@ export function buildRunTimeline(startEvent: Started, events: readonly Journaled
     startMsByStep.delete(partId)
   }
   const endGate = (partId: PartId, outcome: SlowCheck['outcome'], gateEndMs: number, observation?: string) => {
-    const openGate = openGates.get(partId)
-    if (openGate) addSpan(partId, outcome === 'passed' ? 'waiting' : 'failed', openGate.startMs, gateEndMs)
-    const waitSeconds = (gateEndMs - (openGate?.startMs ?? gateEndMs)) / 1000
-    slowChecks.push({ ...getLabel(partId), lastObservation: observation ?? openGate?.saw ?? '', waitSeconds, outcome })
+    const gateWait = openGates.get(partId)
+    if (gateWait) addSpan(partId, outcome === 'passed' ? 'waiting' : 'failed', gateWait.startMs, gateEndMs)
+    const waitSeconds = (gateEndMs - (gateWait?.startMs ?? gateEndMs)) / 1000
+    slowChecks.push({ ...getLabel(partId), lastObservation: observation ?? gateWait?.saw ?? '', waitSeconds, outcome })
     openGates.delete(partId)
   }
   const endOpenGates = (gateEndMs: number) => {
@@ -82,7 +82,7 @@ export function buildRunTimeline(startEvent: Started, events: readonly Journaled
     lastStop = undefined
   }
 
-  for (const event of events) {
+  for (const event of journalEvents) {
     const eventMs = Date.parse(event.at)
     switch (event.event) {
       case 'step-started':
@@ -136,8 +136,8 @@ export function buildRunTimeline(startEvent: Started, events: readonly Journaled
 
 /** Returns a scale that maps a time to a position from 0 to 1, leaving out the pauses. */
 export function createTimeScaleWithoutPauses({ from, to }: Period, pauses: readonly Period[]) {
-  const getActiveMs = (timeMs: number): number =>
-    timeMs - from - pauses.reduce((sum, pause) => sum + Math.max(0, Math.min(timeMs, pause.to) - pause.from), 0)
+  const getActiveMs = (epochMs: number): number =>
+    epochMs - from - pauses.reduce((sum, pause) => sum + Math.max(0, Math.min(epochMs, pause.to) - pause.from), 0)
   const totalMs = Math.max(1, getActiveMs(to))
   return { seconds: totalMs / 1000, place: (at: number): number => Math.min(1, Math.max(0, getActiveMs(at) / totalMs)) }
 }

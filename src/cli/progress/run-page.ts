@@ -27,11 +27,11 @@ export function renderRunReportHtml(events: readonly JournaledEvent[], state: Ru
   const [firstEvent] = events
   if (firstEvent?.event !== 'run-started') throw new Error('a journal begins with run-started')
   const { plan, drivers } = state
-  const startMs = Date.parse(firstEvent.at)
-  const endMs = Date.parse(events.at(-1)?.at ?? firstEvent.at)
+  const runStartEpochMs = Date.parse(firstEvent.at)
+  const lastEventEpochMs = Date.parse(events.at(-1)?.at ?? firstEvent.at)
   const runTimeline = buildRunTimeline(firstEvent, events)
-  const { seconds } = createTimeScaleWithoutPauses({ from: startMs, to: endMs }, runTimeline.pauses)
-  const operators = [...new Set(drivers.map(({ user, host }) => `${user} on ${host}`))]
+  const { seconds } = createTimeScaleWithoutPauses({ from: runStartEpochMs, to: lastEventEpochMs }, runTimeline.pauses)
+  const userOnHostTexts = [...new Set(drivers.map(({ user, host }) => `${user} on ${host}`))]
   return htmlPage(
     `${plan.title} (${statusWord})`,
     html`<h1>${plan.title}</h1>
@@ -41,13 +41,13 @@ ${stopBox(state)}
 ${htmlDefinitionList([
   ['Cluster', [`${plan.cluster.name} (${plan.cluster.id})`]],
   ['Run', [state.run]],
-  ['Run by', [operators.join(', ')]],
-  ['Started', [formatUtcTime(startMs)]],
-  ['Last event', [formatUtcTime(endMs)]],
+  ['Run by', [userOnHostTexts.join(', ')]],
+  ['Started', [formatUtcTime(runStartEpochMs)]],
+  ['Last event', [formatUtcTime(lastEventEpochMs)]],
   ['Took', [`${formatRoughDuration(seconds)}${runTimeline.pauses.length > 0 ? ', without pauses' : ''}`]],
 ])}
 <h2>Timeline</h2>
-${timeline(runTimeline, { from: startMs, to: endMs }, notStarted(state))}
+${timeline(runTimeline, { from: runStartEpochMs, to: lastEventEpochMs }, notStarted(state))}
 <h2>Pauses</h2>
 ${pauseTable(runTimeline.pauses)}
 <h2>Decisions</h2>
@@ -71,21 +71,21 @@ function stopBox({ status }: RunState): Html {
 
 const notStarted = ({ rollings }: RunState): readonly string[] =>
   [...rollings.values()].flatMap(({ lanes }) =>
-    [...lanes].flatMap(([node, { is }]) => (is === 'waiting' ? [node] : [])),
+    [...lanes].flatMap(([nodeName, { is }]) => (is === 'waiting' ? [nodeName] : [])),
   )
 
 function timeline(
   { spansByTrack, pauses }: RunTimeline,
   runPeriod: { readonly from: number; readonly to: number },
-  unstartedNodes: readonly string[],
+  unstartedNodeNames: readonly string[],
 ): Html {
   const { place, seconds } = createTimeScaleWithoutPauses(runPeriod, pauses)
   const formatPercent = (fraction: number): string => `${(fraction * 100).toFixed(2)}%`
   // Only numbers that we computed go into the style attribute.
-  const renderBar = (className: string, startMs: number, endMs: number, tooltip: string): Html =>
-    html`<i class="${className}" style="left:${formatPercent(place(startMs))};width:${formatPercent(place(endMs) - place(startMs))}" title="${tooltip}"></i>`
+  const renderBar = (barCssClass: string, startMs: number, endMs: number, tooltip: string): Html =>
+    html`<i class="${barCssClass}" style="left:${formatPercent(place(startMs))};width:${formatPercent(place(endMs) - place(startMs))}" title="${tooltip}"></i>`
   const pauseMarks = pauses.map(({ from }) => renderBar('pause', from, from, 'paused'))
-  const trackRows = [...spansByTrack].map(([trackName, spans]) => {
+  const trackHtmlRows = [...spansByTrack].map(([trackName, spans]) => {
     const bars = spans.map(({ kind, from, to, title }) =>
       renderBar(kind, from, to, `${title}: ${formatRoughDuration((to - from) / 1000)}, from ${formatUtcTime(from)}`),
     )
@@ -93,8 +93,8 @@ function timeline(
   })
   const ticks = [0, 0.25, 0.5, 0.75, 1].map(fraction => html`<span>${formatRoughDuration(fraction * seconds)}</span>`)
   return html`<p class="key dim"><span><i></i>working</span> <span><i class="waiting"></i>being checked</span> <span><i class="failed"></i>failed</span> <span><i class="pause"></i>paused, see below</span></p>
-${trackRows}
-${unstartedNodes.map(node => html`<div class="track dim"><span>${node}</span><span>not started</span></div>`)}
+${trackHtmlRows}
+${unstartedNodeNames.map(node => html`<div class="track dim"><span>${node}</span><span>not started</span></div>`)}
 <div class="track dim"><span></span><span class="ticks">${ticks}</span></div>`
 }
 
@@ -119,13 +119,13 @@ const resolutions = {
 } as const
 
 /** Returns a table of the decisions that operators made before and during the run. */
-function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): Html {
+function decisionTable(journalEvents: readonly JournaledEvent[], { plan }: RunState): Html {
   const partLabels = getPartLabels(plan)
   const getPartTitle = (partId: string): string => {
     const partLabel = partLabels.get(partId)
     return partLabel?.lane ? `${partLabel.lane.node}: ${partLabel.title}` : (partLabel?.title ?? partId)
   }
-  const operatorDecisionRows = events.flatMap((event): readonly (readonly string[])[] => {
+  const operatorDecisionRows = journalEvents.flatMap((event): readonly (readonly string[])[] => {
     const timeText = formatUtcTime(Date.parse(event.at))
     switch (event.event) {
       case 'overridden':
@@ -152,35 +152,35 @@ function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): H
     }
   })
   const riskRows = plan.accepted.map(({ what, by, reason }) => ['before the start', by, `accepted: ${what}`, reason])
-  const rows = [...riskRows, ...operatorDecisionRows]
-  return orNone(rows, htmlTable(['when', 'who', 'what', 'reason'], rows))
+  const decisionRows = [...riskRows, ...operatorDecisionRows]
+  return orNone(decisionRows, htmlTable(['when', 'who', 'what', 'reason'], decisionRows))
 }
 
 function checkTable({ slowChecks, firstTryPassCount }: RunTimeline): Html {
-  const rows = slowChecks.map(({ nodeOrStage, checkTitle, lastObservation, waitSeconds, outcome }) => [
+  const slowCheckRows = slowChecks.map(({ nodeOrStage, checkTitle, lastObservation, waitSeconds, outcome }) => [
     nodeOrStage,
     checkTitle,
     lastObservation,
     formatRoughDuration(waitSeconds),
     outcome,
   ])
-  const passedText = `${firstTryPassCount} passed at once.`
-  if (rows.length === 0) return html`<p>${passedText}</p>`
-  return html`<p>${passedText} ${rows.length} had to wait:</p>
-${htmlTable(['where', 'check', 'last seen', 'waited', 'ending'], rows)}`
+  const firstTryPassText = `${firstTryPassCount} passed at once.`
+  if (slowCheckRows.length === 0) return html`<p>${firstTryPassText}</p>`
+  return html`<p>${firstTryPassText} ${slowCheckRows.length} had to wait:</p>
+${htmlTable(['where', 'check', 'last seen', 'waited', 'ending'], slowCheckRows)}`
 }
 
-function log(events: readonly JournaledEvent[], { run, plan }: RunState): Html {
+function log(journalEvents: readonly JournaledEvent[], { run, plan }: RunState): Html {
   const partLabels = getPartLabels(plan)
-  const logLines = events.slice(-maxLogEvents).flatMap(event => {
+  const logLines = journalEvents.slice(-maxLogEvents).flatMap(event => {
     const answer = describeRunEvent(event, partLabels)
     return answer
       ? [`${event.at.slice(0, 19).replace('T', ' ')} ${answer.nodeOrStage.padEnd(16)} ${toPrintableLine(answer.text)}`]
       : []
   })
   const caption =
-    events.length > maxLogEvents
+    journalEvents.length > maxLogEvents
       ? `The last ${maxLogEvents} events. All of them: dcosctl run log ${run}`
       : 'Times are UTC.'
-  return html`<details open><summary>${events.length} events</summary><p class="dim">${caption}</p><pre>${logLines.join('\n')}</pre></details>`
+  return html`<details open><summary>${journalEvents.length} events</summary><p class="dim">${caption}</p><pre>${logLines.join('\n')}</pre></details>`
 }

@@ -26,33 +26,33 @@ const unlimitedHeight = Number.POSITIVE_INFINITY
  * event; if the terminal is gone, it stops writing. The run continues either way, and its journal is complete.
  */
 export function createScreenRenderer(
-  stream: NodeJS.WriteStream,
+  terminalStream: NodeJS.WriteStream,
   { now, envVariables }: ScreenEnvironment = realEnvironment,
 ): RunRenderer {
-  let startEvent: Extract<TimestampedRunEvent, { event: 'run-started' }> | undefined
+  let runStartedEvent: Extract<TimestampedRunEvent, { event: 'run-started' }> | undefined
   let tracker: ProgressTracker | undefined
   let liveRenderPromise: Promise<void> | undefined
   let displayMode: 'drawn' | 'lines' | 'gone' | 'closed' = 'drawn'
-  const write = createWriterIgnoringStreamErrors(stream)
-  const fallbackRenderer = createLogRenderer(write)
+  const write = createWriterIgnoringStreamErrors(terminalStream)
+  const fallbackLogRenderer = createLogRenderer(write)
 
-  const createScreen = (isFinal: boolean): ProgressScreen =>
+  const createScreen = (isFinalFrame: boolean): ProgressScreen =>
     new ProgressScreen(
-      stream,
+      terminalStream,
       {
-        hasColours: stream.hasColors(16, envVariables),
+        hasColours: terminalStream.hasColors(16, envVariables),
         getContent: () =>
           tracker
-            ? buildProgressScreenContent(tracker, isFinal ? unlimitedHeight : stream.rows, now().getTime())
+            ? buildProgressScreenContent(tracker, isFinalFrame ? unlimitedHeight : terminalStream.rows, now().getTime())
             : { header: [], rows: [], foot: [] },
         onError: drawLines,
       },
-      isFinal,
+      isFinalFrame,
     )
   const liveScreen = createScreen(false)
 
   const showCursor = (): void => write('\u001b[?25h')
-  stream.on('error', () => {
+  terminalStream.on('error', () => {
     if (displayMode === 'gone') return
     displayMode = 'gone'
     liveScreen.end()
@@ -63,12 +63,12 @@ export function createScreenRenderer(
     displayMode = 'lines'
     liveScreen.end()
     write(escapeControlCharacters(`The progress display failed; continuing with plain lines. ${errorMessage(error)}\n`))
-    if (startEvent) fallbackRenderer.replay([startEvent])
+    if (runStartedEvent) fallbackLogRenderer.replay([runStartedEvent])
   }
 
   function track(event: TimestampedRunEvent): void {
     if (event.event === 'run-started') {
-      startEvent = event
+      runStartedEvent = event
       tracker = createProgressTracker(event)
     } else tracker?.handleEvent(event)
   }
@@ -85,7 +85,7 @@ export function createScreenRenderer(
       draw()
     },
     emit(event) {
-      if (displayMode === 'lines') fallbackRenderer.emit(event)
+      if (displayMode === 'lines') fallbackLogRenderer.emit(event)
       if (displayMode !== 'drawn') return
       track(event)
       draw()

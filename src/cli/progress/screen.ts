@@ -24,8 +24,8 @@ import type { ProgressScreenContent } from './rows.ts'
 const frameIntervalMs = 200
 
 class SlowSpinner extends Spinner {
-  override start(draw?: () => void): void {
-    super.start(draw, frameIntervalMs)
+  override start(redrawFrame?: () => void): void {
+    super.start(redrawFrame, frameIntervalMs)
   }
 }
 
@@ -66,26 +66,26 @@ export class ProgressScreen extends DefaultRenderer {
    * If `isFinal` is true, the screen is drawn once and left on the terminal. Otherwise it is redrawn, cut to the width,
    * and erased at the end.
    */
-  constructor(stream: NodeJS.WriteStream, options: ProgressScreenOptions, isFinal: boolean) {
+  constructor(terminalStream: NodeJS.WriteStream, options: ProgressScreenOptions, isFinalFrame: boolean) {
     const listrTasks: ListrDefaultRendererTask[] = []
     super(
       listrTasks,
       {
-        formatOutput: isFinal ? 'wrap' : 'truncate',
-        lazy: isFinal,
-        clearOutput: !isFinal,
+        formatOutput: isFinalFrame ? 'wrap' : 'truncate',
+        lazy: isFinalFrame,
+        clearOutput: !isFinalFrame,
         spinner: new SlowSpinner(),
-        logger: new ListrLogger({ useIcons: true, processOutput: new Terminal(stream, stream) }),
+        logger: new ListrLogger({ useIcons: true, processOutput: new Terminal(terminalStream, terminalStream) }),
         icon: screenIcons,
         color: createIconColours(options.hasColours),
       },
       new ListrEventManager(),
     )
     this.#tasks = listrTasks
-    this.#stream = stream
+    this.#stream = terminalStream
     this.#options = options
-    this.#isFinal = isFinal
-    this.#lastColumnCount = stream.columns
+    this.#isFinal = isFinalFrame
+    this.#lastColumnCount = terminalStream.columns
   }
 
   override async render(): Promise<void> {
@@ -116,11 +116,11 @@ export class ProgressScreen extends DefaultRenderer {
    * Prints text above the live display. Uses listr2's private log-update instance, because only that knows how many
    * rows to erase.
    */
-  #printAbove(text: string): void {
-    if (text === '') return
-    const logUpdate: { clear(): void } = Reflect.get(this, 'updater')
-    logUpdate.clear()
-    this.#stream.write(text)
+  #printAbove(debugLinesText: string): void {
+    if (debugLinesText === '') return
+    const listrLogUpdater: { clear(): void } = Reflect.get(this, 'updater')
+    listrLogUpdater.clear()
+    this.#stream.write(debugLinesText)
   }
 
   override create(renderOptions?: Parameters<DefaultRenderer['create']>[0]): string {
@@ -153,9 +153,9 @@ const colours: { readonly [I in Icon]?: Colour } = {
 
 const createIconColours = (hasColours: boolean): NonNullable<ListrDefaultRendererOptions['color']> =>
   Object.fromEntries(
-    Object.values(Icon).map(icon => {
-      const colour = hasColours ? colours[icon] : undefined
-      return [icon, (text = '') => (colour ? styleText(colour, text, { validateStream: false }) : text)]
+    Object.values(Icon).map(iconKind => {
+      const colour = hasColours ? colours[iconKind] : undefined
+      return [iconKind, (text = '') => (colour ? styleText(colour, text, { validateStream: false }) : text)]
     }),
   )
 
@@ -169,14 +169,14 @@ const taskStateByMark: { readonly [M in StatusMark]: ListrTaskState } = {
 
 /** Turns rows into tasks that are only displayed, never run. `columns` shrinks by two per nesting level. */
 function updateListrTasksFromRows(
-  tasks: ListrDefaultRendererTask[],
+  listrTasks: ListrDefaultRendererTask[],
   rows: readonly ScreenRow[],
   maxColumns: number,
 ): void {
-  tasks.length = Math.min(tasks.length, rows.length)
-  rows.forEach(({ mark, lines, rows: childRows }, index) => {
-    const listrTask = tasks[index] ?? newTask()
-    tasks[index] = listrTask
+  listrTasks.length = Math.min(listrTasks.length, rows.length)
+  rows.forEach(({ mark, lines, rows: childRows }, rowIndex) => {
+    const listrTask = listrTasks[rowIndex] ?? newTask()
+    listrTasks[rowIndex] = listrTask
     listrTask.title = lines.flatMap(line => wrapText(toPrintableLine(line), maxColumns)).join('\n')
     listrTask.state = taskStateByMark[mark]
     listrTask.subtasks ??= []
@@ -189,8 +189,8 @@ function newTask(): ListrDefaultRendererTask {
     registerSignalListeners: false,
     exitOnError: false,
   })
-  const [task] = listr.tasks
-  if (!task) throw new Error('listr2 made no task')
-  task.isEnabled = () => true
-  return task
+  const [listrTask] = listr.tasks
+  if (!listrTask) throw new Error('listr2 made no task')
+  listrTask.isEnabled = () => true
+  return listrTask
 }

@@ -17,7 +17,7 @@ export function createWriterIgnoringStreamErrors(stream: NodeJS.WritableStream):
 
 /** Returns a signal that aborts when a write to the stream fails, so that a command that runs forever can stop. */
 export function watchForWriteFailure(stream: NodeJS.WritableStream): AbortSignal {
-  const controller = new AbortController()
-  stream.on('error', () => controller.abort())
-  return controller.signal
+  const abortController = new AbortController()
+  stream.on('error', () => abortController.abort())
+  return abortController.signal
 }

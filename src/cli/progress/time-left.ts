@@ -51,7 +51,7 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
 
   let plan: Pick<Plan, 'stages' | 'estimates'> = { stages: [] }
   let partLabels: ReturnType<typeof getPartLabels> = new Map()
-  const findEstimate = (rollingId: PartId) => plan.estimates?.find(({ of }) => of === rollingId)
+  const findPlanEstimate = (rollingId: PartId) => plan.estimates?.find(({ of }) => of === rollingId)
   const getAverageSeconds = (rollingId: PartId): number | undefined => {
     const times = timesByRollingId.get(rollingId)
     return times && times.timedCount > 0 ? times.totalMs / times.timedCount / 1000 : undefined
@@ -59,21 +59,21 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
 
   const formatTimeLeft = (rollingPart: RollingPart, nowMs: number): string | undefined => {
     const times = timesByRollingId.get(rollingPart.id)
-    const nodeSeconds = getAverageSeconds(rollingPart.id) ?? findEstimate(rollingPart.id)?.each
-    const seconds = times && nodeSeconds !== undefined ? secondsLeft(rollingPart, times, nodeSeconds, nowMs) : undefined
+    const secsPerNode = getAverageSeconds(rollingPart.id) ?? findPlanEstimate(rollingPart.id)?.each
+    const seconds = times && secsPerNode !== undefined ? secondsLeft(rollingPart, times, secsPerNode, nowMs) : undefined
     if (seconds === undefined) return undefined
-    const laterPartsSeconds = listRollingParts(plan).reduce((sum, otherPart) => {
-      const estimate = findEstimate(otherPart.id)
+    const laterRolloutsSeconds = listRollingParts(plan).reduce((sum, otherPart) => {
+      const estimate = findPlanEstimate(otherPart.id)
       return estimate && !timesByRollingId.has(otherPart.id) ? sum + estimateRollingSeconds(otherPart, estimate) : sum
     }, 0)
     const partTimeText = formatApproximateDuration(seconds)
-    const totalText = formatApproximateDuration(seconds + laterPartsSeconds)
-    return `${partTimeText} left${totalText === partTimeText ? '' : `, ${totalText.replace('about ', '')} in all`}`
+    const runTimeLeft = formatApproximateDuration(seconds + laterRolloutsSeconds)
+    return `${partTimeText} left${runTimeLeft === partTimeText ? '' : `, ${runTimeLeft.replace('about ', '')} in all`}`
   }
 
   return {
     formatTimeLeft,
-    getSlowestSeconds: id => (timesByRollingId.get(id)?.slowestMs ?? 0) / 1000 || (findEstimate(id)?.each ?? 0),
+    getSlowestSeconds: id => (timesByRollingId.get(id)?.slowestMs ?? 0) / 1000 || (findPlanEstimate(id)?.each ?? 0),
     getAverageSeconds,
     formatProgress(rollingPart, nowMs) {
       const doneText = `${timesByRollingId.get(rollingPart.id)?.doneNodeCount ?? 0} of ${rollingPart.lanes.length} done`
@@ -135,16 +135,16 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   }
 }
 
-function secondsLeft(part: RollingPart, times: RollingTimes, nodeSeconds: number, nowMs: number): number | undefined {
+function secondsLeft(part: RollingPart, times: RollingTimes, secsPerNode: number, nowMs: number): number | undefined {
   const { lanes, atMost, canaries, soak } = part
-  const remainingTimes = [...times.started.values()].map(startMs => Math.max(0, nodeSeconds - (nowMs - startMs) / 1000))
-  const waiting = lanes.length - times.doneNodeCount - times.failedNodes.size - remainingTimes.length
-  if (waiting + remainingTimes.length <= 0) return undefined
+  const activeSecsLeft = [...times.started.values()].map(startMs => Math.max(0, secsPerNode - (nowMs - startMs) / 1000))
+  const waitCount = lanes.length - times.doneNodeCount - times.failedNodes.size - activeSecsLeft.length
+  if (waitCount + activeSecsLeft.length <= 0) return undefined
 
-  const canariesLeft = Math.max(0, Math.min(canaries, lanes.length) - times.doneNodeCount)
-  const alone = Math.max(0, canariesLeft - remainingTimes.length)
+  const canariesLeftCount = Math.max(0, Math.min(canaries, lanes.length) - times.doneNodeCount)
+  const alone = Math.max(0, canariesLeftCount - activeSecsLeft.length)
   const soakSeconds = canaries === 0 || times.hasSoaked || lanes.length <= canaries ? 0 : soak
-  const soakedSeconds = canariesLeft > 0 ? 0 : (nowMs - times.lastFinishMs) / 1000
-  const sideBySide = ((waiting - alone) * nodeSeconds + remainingTimes.reduce((sum, left) => sum + left, 0)) / atMost
-  return alone * nodeSeconds + Math.max(0, soakSeconds - soakedSeconds) + Math.max(sideBySide, ...remainingTimes)
+  const elapsedSoakSeconds = canariesLeftCount > 0 ? 0 : (nowMs - times.lastFinishMs) / 1000
+  const sideBySide = ((waitCount - alone) * secsPerNode + activeSecsLeft.reduce((sum, left) => sum + left, 0)) / atMost
+  return alone * secsPerNode + Math.max(0, soakSeconds - elapsedSoakSeconds) + Math.max(sideBySide, ...activeSecsLeft)
 }

@@ -29,19 +29,19 @@ export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PlanPartLabel> {
 }
 
 /** Removes the node's name from the start or end of a title, because the display shows the name beside it. */
-function stripNodeName(node: NodeName, title: string): string {
-  if (title.startsWith(`${node} `)) return title.slice(node.length + 1)
-  return title.endsWith(` ${node}`) ? title.slice(0, -node.length - 1) : title
+function stripNodeName(nodeName: NodeName, title: string): string {
+  if (title.startsWith(`${nodeName} `)) return title.slice(nodeName.length + 1)
+  return title.endsWith(` ${nodeName}`) ? title.slice(0, -nodeName.length - 1) : title
 }
 
 /** Removes a leading `m1: `. Text that merely mentions m1 is unchanged. */
-export const withoutNodePrefix = (node: NodeName, text: string): string =>
-  text.startsWith(`${node}: `) ? text.slice(node.length + 2) : text
+export const withoutNodePrefix = (nodeName: NodeName, text: string): string =>
+  text.startsWith(`${nodeName}: `) ? text.slice(nodeName.length + 2) : text
 
 /** Appends the observed details to the title, except those that the title already contains. */
-export function appendDetailsToTitle(title: string, details: string): string {
-  if (details.toLowerCase().startsWith(title.toLowerCase())) return details
+export function appendDetailsToTitle(title: string, commaSeparatedDetails: string): string {
+  if (commaSeparatedDetails.toLowerCase().startsWith(title.toLowerCase())) return commaSeparatedDetails
   const isNewDetail = (detail: string) => !detail.includes(' ') || !title.toLowerCase().includes(detail.toLowerCase())
-  const newDetails = details.split(', ').filter(isNewDetail)
+  const newDetails = commaSeparatedDetails.split(', ').filter(isNewDetail)
   return newDetails.length === 0 ? title : `${title} (${newDetails.join(', ')})`
 }

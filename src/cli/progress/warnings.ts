@@ -3,8 +3,8 @@
 import type { TimestampedRunEvent } from '../../engine/events.ts'
 import type { NodeName } from '../../plan/types.ts'
 
-export const formatWarning = (text: string, node?: NodeName): string =>
-  `! ${node === undefined ? '' : `${node}: `}${text}`
+export const formatWarning = (warningText: string, nodeName?: NodeName): string =>
+  `! ${nodeName === undefined ? '' : `${nodeName}: `}${warningText}`
 
 export function findWarning(event: TimestampedRunEvent): string | undefined {
   switch (event.event) {

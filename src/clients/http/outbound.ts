@@ -26,8 +26,8 @@ export class OutboundConnectionError extends OperationError {
   /** The error code of the direct attempt. */
   readonly code: string
 
-  constructor(proxyRefusalText: string, directError: unknown) {
-    const code = errorCode(directError) ?? 'ETIMEDOUT'
+  constructor(proxyRefusalText: string, directConnectError: unknown) {
+    const code = errorCode(directConnectError) ?? 'ETIMEDOUT'
     super(`${proxyRefusalText}; without it: ${code}`)
     this.code = code
   }
@@ -68,15 +68,15 @@ export async function sendOutbound<T extends OutboundAnswer>(
   signal: AbortSignal,
   send: Send<T>,
 ): Promise<OutboundResult<T>> {
-  const proxySetting = findProxy(destination, proxyOptions.env)
-  if (proxySetting === undefined) return { answer: await send(undefined, signal) }
-  const routeKindByServer = workingRoutes.get(proxyOptions) ?? new Map<string, OutboundRoute['kind']>()
-  workingRoutes.set(proxyOptions, routeKindByServer)
-  const proxyUrl = parseProxy(proxySetting)
-  const workingRouteKind = routeKindByServer.get(serverKey(destination))
+  const proxyEnvValue = findProxy(destination, proxyOptions.env)
+  if (proxyEnvValue === undefined) return { answer: await send(undefined, signal) }
+  const workingRouteByServer = workingRoutes.get(proxyOptions) ?? new Map<string, OutboundRoute['kind']>()
+  workingRoutes.set(proxyOptions, workingRouteByServer)
+  const proxyUrl = parseProxy(proxyEnvValue)
+  const workingRouteKind = workingRouteByServer.get(serverKey(destination))
   let refusal = proxyUrl ? undefined : "the proxy's address is not an http or https URL"
   let possibleRefusalResponse: T | undefined
-  let directError: unknown
+  let directConnectError: unknown
   let isProxySilent = false
   for (const route of listRoutes(destination, proxyUrl, workingRouteKind)) {
     if (isProxySilent && route.kind !== 'direct') continue
@@ -84,18 +84,18 @@ export async function sendOutbound<T extends OutboundAnswer>(
     const silenceWatcher = isRouteUntried && route.kind === 'forward' ? watchForSilence(destination) : undefined
     try {
       const answer = await send(route, silenceWatcher ? AbortSignal.any([signal, silenceWatcher.signal]) : signal)
-      const proxyRefusal = route.kind === 'direct' ? undefined : findRefusal(answer, route, isRouteUntried)
-      if (proxyRefusal) {
+      const proxyRefusalInfo = route.kind === 'direct' ? undefined : findRefusal(answer, route, isRouteUntried)
+      if (proxyRefusalInfo) {
         // The first route decides: after its 503, a later route's 403 must not prevent a retry.
-        if (proxyRefusal.mayBeFinal && refusal === undefined) possibleRefusalResponse = answer
+        if (proxyRefusalInfo.mayBeFinal && refusal === undefined) possibleRefusalResponse = answer
         else answer.discard()
-        refusal ??= proxyRefusal.reason
+        refusal ??= proxyRefusalInfo.reason
         continue
       }
       possibleRefusalResponse?.discard()
       // The same refusal without the proxy was the server's own, and is no reason to avoid the proxy.
       if (route.kind === 'direct' && refusal && !answer.isFromServer && answer.status >= 300) return { answer }
-      routeKindByServer.set(serverKey(destination), route.kind)
+      workingRouteByServer.set(serverKey(destination), route.kind)
       if (route.kind === 'direct' && refusal)
         proxyOptions.warn(`Add ${destination.host} to NO_PROXY: it was reached directly, because ${refusal}.`)
       return { answer }
@@ -107,7 +107,7 @@ export async function sendOutbound<T extends OutboundAnswer>(
         throw error
       }
       isProxySilent ||= silenceWatcher?.signal.aborted === true
-      if (route.kind === 'direct') directError = error instanceof Error ? error.cause : undefined
+      if (route.kind === 'direct') directConnectError = error instanceof Error ? error.cause : undefined
       else if (error instanceof RouteClosedError) refusal ??= error.message
       else
         refusal ??= describeRouteFailure(route, isProxySilent ? 'no answer in time' : (errorCode(error) ?? 'no answer'))
@@ -115,7 +115,7 @@ export async function sendOutbound<T extends OutboundAnswer>(
       silenceWatcher?.stop()
     }
   }
-  const connectionError = new OutboundConnectionError(refusal ?? 'the proxy failed', directError)
+  const connectionError = new OutboundConnectionError(refusal ?? 'the proxy failed', directConnectError)
   if (possibleRefusalResponse) return { answer: possibleRefusalResponse, doubt: connectionError }
   throw connectionError
 }
@@ -125,13 +125,13 @@ export function findProxyInUse(
   destination: OutboundDestination,
   proxyOptions: ProxyEnvironmentOptions,
 ): string | undefined {
-  const proxySetting = findProxy(destination, proxyOptions.env)
-  const isBypassed = workingRoutes.get(proxyOptions)?.get(serverKey(destination)) === 'direct'
-  return proxySetting === undefined || isBypassed ? undefined : parseProxy(proxySetting)?.host
+  const proxyEnvValue = findProxy(destination, proxyOptions.env)
+  const isProxyBypassed = workingRoutes.get(proxyOptions)?.get(serverKey(destination)) === 'direct'
+  return proxyEnvValue === undefined || isProxyBypassed ? undefined : parseProxy(proxyEnvValue)?.host
 }
 
-function parseProxy(proxySetting: string): URL | undefined {
-  const proxyUrl = URL.parse(proxySetting.includes('://') ? proxySetting : `http://${proxySetting}`)
+function parseProxy(proxyEnvValue: string): URL | undefined {
+  const proxyUrl = URL.parse(proxyEnvValue.includes('://') ? proxyEnvValue : `http://${proxyEnvValue}`)
   return proxyUrl && /^https?:$/.test(proxyUrl.protocol) ? proxyUrl : undefined
 }
 
@@ -142,7 +142,7 @@ function listRoutes(
   preferredKind: OutboundRoute['kind'] | undefined,
 ): readonly OutboundRoute[] {
   const proxyRouteKinds = isTls ? (['tunnel'] as const) : (['forward', 'tunnel'] as const)
-  const routes = [...(proxyUrl ? proxyRouteKinds.map(kind => ({ kind, proxy: proxyUrl })) : []), direct]
+  const routes = [...(proxyUrl ? proxyRouteKinds.map(routeKind => ({ kind: routeKind, proxy: proxyUrl })) : []), direct]
   return routes.toSorted((a, b) => Number(b.kind === preferredKind) - Number(a.kind === preferredKind))
 }
 
@@ -156,12 +156,12 @@ const forwardingRefusals: ReadonlySet<number> = new Set([302, 303, 307, 400, 405
 function findRefusal(
   { status, headers, isFromServer }: OutboundAnswer,
   { proxy, kind }: Exclude<OutboundRoute, typeof direct>,
-  isUntried: boolean,
+  isNewRoute: boolean,
 ): { readonly reason: string; readonly mayBeFinal: boolean } | undefined {
   if (status === 407 || 'x-squid-error' in headers)
     return { reason: describeProxyStatus(proxy, status), mayBeFinal: false }
   // Some S3 servers send a bare 404 for each missing key, so that is suspect only on a new route.
-  const isForwardingRefused = kind === 'forward' && (forwardingRefusals.has(status) || (status === 404 && isUntried))
+  const isForwardingRefused = kind === 'forward' && (forwardingRefusals.has(status) || (status === 404 && isNewRoute))
   if (isFromServer || !(status === 403 || isForwardingRefused)) return undefined
   return { reason: `the proxy ${proxy.host}, or the server behind it, answered ${status}`, mayBeFinal: status < 502 }
 }
@@ -171,18 +171,18 @@ function findRefusal(
  * admit that it has no route.
  */
 function watchForSilence(destination: OutboundDestination): { readonly signal: AbortSignal; stop(): void } {
-  const controller = new AbortController()
+  const abortController = new AbortController()
   let isStopped = false
-  const probeTimer = setTimeout(async () => {
-    const probeSocket = await connectOnRoute(destination, direct).catch(() => undefined)
-    probeSocket?.destroy()
-    if (probeSocket && !isStopped) controller.abort()
+  const directProbeTimer = setTimeout(async () => {
+    const directProbeSocket = await connectOnRoute(destination, direct).catch(() => undefined)
+    directProbeSocket?.destroy()
+    if (directProbeSocket && !isStopped) abortController.abort()
   }, routeTimeoutMs)
   return {
-    signal: controller.signal,
+    signal: abortController.signal,
     stop() {
       isStopped = true
-      clearTimeout(probeTimer)
+      clearTimeout(directProbeTimer)
     },
   }
 }

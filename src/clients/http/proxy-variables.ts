@@ -18,7 +18,7 @@ const loopbackHosts = ['localhost', '127.0.0.0/8', '::1']
 
 /** Returns the proxy's address as written in the environment, or undefined for a direct connection. */
 export function findProxy(destination: OutboundDestination, environment: NodeJS.ProcessEnv): string | undefined {
-  const readEnv = (name: string) => environment[name] || environment[name.toUpperCase()] || undefined
+  const readEnv = (envVarName: string) => environment[envVarName] || environment[envVarName.toUpperCase()] || undefined
   const noProxyPatterns = [
     ...loopbackHosts,
     ...(readEnv('no_proxy')
@@ -40,12 +40,12 @@ function covers(noProxyPattern: string, { host, port }: OutboundDestination): bo
 }
 
 function isInNetwork(ipAddress: string, cidr: string): boolean {
-  const [family, addressBits] = isIP(ipAddress) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
-  const [, baseAddress = '', prefixLength = addressBits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(cidr) ?? []
-  if (isIP(baseAddress) !== isIP(ipAddress) || Number(prefixLength) > addressBits) return false
+  const [ipFamily, addressBits] = isIP(ipAddress) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
+  const [, networkAddress = '', prefixLength = addressBits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(cidr) ?? []
+  if (isIP(networkAddress) !== isIP(ipAddress) || Number(prefixLength) > addressBits) return false
   const subnetMatcher = new BlockList()
-  subnetMatcher.addSubnet(baseAddress, Number(prefixLength), family)
-  return subnetMatcher.check(ipAddress, family)
+  subnetMatcher.addSubnet(networkAddress, Number(prefixLength), ipFamily)
+  return subnetMatcher.check(ipAddress, ipFamily)
 }
 
 const withoutBrackets = (host: string): string => host.replace(/^\[(.*)\]$/, '$1')

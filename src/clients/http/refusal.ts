@@ -14,20 +14,20 @@ const errorBodySchema = z.object({
  * docs/docs/rest-api/public/api/traits.raml.
  */
 export function rejectedRequestError(
-  service: HttpService,
+  httpService: HttpService,
   requestPath: string,
   { status, body }: ServiceResponse,
 ): UnexpectedResponseError {
   if (status === 401 || status === 403)
-    return new UnexpectedResponseError(service, requestPath, status, `${status}: it requires a login`)
+    return new UnexpectedResponseError(httpService, requestPath, status, `${status}: it requires a login`)
   const parseResult = errorBodySchema.safeParse(tryParseJson(body.toString('utf8')))
-  if (!parseResult.success) return new UnexpectedResponseError(service, requestPath, status, String(status))
+  if (!parseResult.success) return new UnexpectedResponseError(httpService, requestPath, status, String(status))
   const { message, details, deployments } = parseResult.data
   const fieldErrorTexts = details.map(({ path: fieldPath, errors }) => `${fieldPath}: ${errors.join(', ')}`)
   const deploymentTexts = deployments.map(({ id }) => `deployment ${id}`)
   const detailText = [...fieldErrorTexts, ...deploymentTexts].join('; ')
   return new UnexpectedResponseError(
-    service,
+    httpService,
     requestPath,
     status,
     `${status} ${message}${detailText ? ` (${detailText})` : ''}`.slice(0, 400),

@@ -21,16 +21,16 @@ const handshakeTimeoutMs = 10_000
 /** Creates a keep-alive agent for `http.request` or `https.request`. Without a route, it is Node's own. */
 export function createRouteAgent(protocol: string, route: OutboundRoute | undefined): http.Agent {
   const isTls = protocol === 'https:'
-  const agent: http.Agent = new (isTls ? https : http).Agent({ keepAlive: true })
+  const httpAgent: http.Agent = new (isTls ? https : http).Agent({ keepAlive: true })
   if (route)
-    agent.createConnection = (connectOptions, callback) => {
+    httpAgent.createConnection = (connectOptions, onSocketReady) => {
       connectOnRoute({ host: connectOptions.host ?? '', port: Number(connectOptions.port), isTls }, route).then(
-        socket => callback?.(null, socket),
-        error => callback?.(error, new net.Socket()),
+        socket => onSocketReady?.(null, socket),
+        error => onSocketReady?.(error, new net.Socket()),
       )
       return undefined
     }
-  return agent
+  return httpAgent
 }
 
 /** Returns the path and the additional headers of a request. A proxy that forwards it needs the whole URL. */
@@ -56,8 +56,8 @@ export async function connectOnRoute(destination: OutboundDestination, route: Ou
   return destination.isTls ? startTls(socket, destination.host, handshakeTimeoutMs) : socket
 }
 
-export const describeRouteFailure = (route: OutboundRoute, reason: string): string =>
-  route.kind === 'direct' ? 'the direct connection failed' : `the proxy ${route.proxy.host} failed (${reason})`
+export const describeRouteFailure = (route: OutboundRoute, failureReason: string): string =>
+  route.kind === 'direct' ? 'the direct connection failed' : `the proxy ${route.proxy.host} failed (${failureReason})`
 
 export const describeProxyStatus = (proxyUrl: URL, statusCode: number | undefined): string =>
   `the proxy ${proxyUrl.host} answered ${statusCode}${statusCode === 407 ? ' (it wants a login)' : ''}`
@@ -96,8 +96,8 @@ export const basicAuthHeader = ({ username, password }: URL): string | undefined
     : undefined
 
 function proxyLoginHeader(proxyUrl: URL): Readonly<Record<string, string>> {
-  const authorization = basicAuthHeader(proxyUrl)
-  return authorization ? { 'proxy-authorization': authorization } : {}
+  const basicAuthValue = basicAuthHeader(proxyUrl)
+  return basicAuthValue ? { 'proxy-authorization': basicAuthValue } : {}
 }
 
 const startTls = (socket: Socket, host: string, timeoutMs: number): Promise<Socket> =>

@@ -29,16 +29,16 @@ export interface HttpService {
 
 export class UnexpectedResponseError extends OperationError {
   readonly status: number
-  constructor(service: HttpService, requestPath: string, statusCode: number, responseSummary: string) {
-    super(`${service.label} answered ${requestPath} with ${responseSummary}`)
+  constructor(httpService: HttpService, requestPath: string, statusCode: number, responseSummary: string) {
+    super(`${httpService.label} answered ${requestPath} with ${responseSummary}`)
     this.name = 'UnexpectedResponseError'
     this.status = statusCode
   }
 }
 
 /** Fetches and validates JSON. @throws UnexpectedResponseError unless the status is 200 and the body matches the schema */
-export async function fetchServiceJson<T>(service: HttpService, path: string, schema: z.ZodType<T>): Promise<T> {
-  return parseJsonResponse(service, path, await service.request({ path }), schema)
+export async function fetchServiceJson<T>(service: HttpService, urlPath: string, schema: z.ZodType<T>): Promise<T> {
+  return parseJsonResponse(service, urlPath, await service.request({ path: urlPath }), schema)
 }
 
 /** Like `fetchServiceJson`, with higher limits for responses that grow with the cluster. */
@@ -53,7 +53,7 @@ export function parseJsonResponse<T>(
   response: ServiceResponse,
   schema: z.ZodType<T>,
 ): T {
-  const buildError = (responseText: string) => new UnexpectedResponseError(service, path, response.status, responseText)
+  const buildError = (problemText: string) => new UnexpectedResponseError(service, path, response.status, problemText)
   if (response.status === 401 || response.status === 403) throw buildError(`${response.status}: it requires a login`)
   if (response.status !== 200) {
     const bodyText = response.body.toString('utf8')

@@ -6,9 +6,9 @@ import { z } from 'zod'
  * memory with all their fields. Fields that the schema does not name are skipped.
  * @throws SyntaxError if the input is not JSON
  */
-export const parseJsonSelectively = <T>(bytes: Buffer, schema: z.ZodType<T>): z.ZodSafeParseResult<T> => {
+export const parseJsonSelectively = <T>(jsonBytes: Buffer, schema: z.ZodType<T>): z.ZodSafeParseResult<T> => {
   const schemaFields = shapeOf(schema)
-  return schema.safeParse(schemaFields ? objectIn(bytes, schemaFields) : JSON.parse(bytes.toString('utf8')))
+  return schema.safeParse(schemaFields ? objectIn(jsonBytes, schemaFields) : JSON.parse(jsonBytes.toString('utf8')))
 }
 
 type Shape = Readonly<Record<string, unknown>>
@@ -23,8 +23,8 @@ const unwrapped = (schema: unknown): unknown =>
   schema instanceof z.ZodDefault || schema instanceof z.ZodOptional ? unwrapped(schema.def.innerType) : schema
 
 function elementShape(schema: unknown): Shape | undefined {
-  const innerSchema = unwrapped(schema)
-  return innerSchema instanceof z.ZodArray ? shapeOf(innerSchema.element) : undefined
+  const unwrappedSchema = unwrapped(schema)
+  return unwrappedSchema instanceof z.ZodArray ? shapeOf(unwrappedSchema.element) : undefined
 }
 
 const [quote, backslash, comma, colon] = [0x22, 0x5c, 0x2c, 0x3a]
@@ -49,19 +49,19 @@ function objectIn(bytes: Buffer, schemaFields: Shape): unknown {
     return arrayItems
   }
 
-  const keptFields: [string, unknown][] = []
+  const keptEntries: [string, unknown][] = []
   offset = skipWhitespace(bytes, offset + 1)
   while (bytes[offset] !== closeObject) {
-    const endOfKey = endOfValue(bytes, offset)
-    const fieldName = parseRange(offset, endOfKey)
-    offset = skipWhitespace(bytes, endOfKey)
+    const keyEndOffset = endOfValue(bytes, offset)
+    const fieldName = parseRange(offset, keyEndOffset)
+    offset = skipWhitespace(bytes, keyEndOffset)
     if (typeof fieldName !== 'string' || bytes[offset] !== colon) throw notJson(offset)
     offset = skipWhitespace(bytes, offset + 1)
     const itemShape = Object.hasOwn(schemaFields, fieldName) ? elementShape(schemaFields[fieldName]) : undefined
-    if (itemShape && bytes[offset] === openList) keptFields.push([fieldName, readArray(itemShape)])
+    if (itemShape && bytes[offset] === openList) keptEntries.push([fieldName, readArray(itemShape)])
     else {
       const valueEndOffset = endOfValue(bytes, offset)
-      if (Object.hasOwn(schemaFields, fieldName)) keptFields.push([fieldName, parseRange(offset, valueEndOffset)])
+      if (Object.hasOwn(schemaFields, fieldName)) keptEntries.push([fieldName, parseRange(offset, valueEndOffset)])
       offset = valueEndOffset
     }
     offset = skipWhitespace(bytes, offset)
@@ -69,7 +69,7 @@ function objectIn(bytes: Buffer, schemaFields: Shape): unknown {
     else if (bytes[offset] !== closeObject) throw notJson(offset)
   }
   if (skipWhitespace(bytes, offset + 1) < bytes.length) throw notJson(offset)
-  return Object.fromEntries(keptFields)
+  return Object.fromEntries(keptEntries)
 }
 
 const notJson = (offset: number) => new SyntaxError(`no JSON at byte ${offset}`)

@@ -27,20 +27,20 @@ export function sendSmallRequest(
   { method, jsonBody, timeoutMs, answerTimeoutMs, isFromServer }: SmallRequest,
   proxyOptions: ProxyEnvironmentOptions,
 ): Promise<OutboundResult<SmallAnswer>> {
-  const authorization = basicAuthHeader(url)
+  const basicAuthValue = basicAuthHeader(url)
   const baseHeaders = {
     'user-agent': 'dcosctl',
     accept: '*/*',
-    ...(authorization && { authorization }),
+    ...(basicAuthValue && { authorization: basicAuthValue }),
     ...(jsonBody && { 'content-type': 'application/json' }),
   }
   return sendOutbound(urlToDestination(url), proxyOptions, AbortSignal.timeout(timeoutMs), (route, signal) => {
     const { path, routeHeaders } = addressRequest(route, { method, host: url.host, path: url.pathname + url.search })
-    const agent = createRouteAgent(url.protocol, route)
+    const httpAgent = createRouteAgent(url.protocol, route)
     return new Promise<SmallAnswer>((resolve, reject) => {
       const httpModule = url.protocol === 'https:' ? https : http
-      const request = httpModule
-        .request(url.origin, { method, path, headers: { ...baseHeaders, ...routeHeaders }, agent, signal })
+      const clientRequest = httpModule
+        .request(url.origin, { method, path, headers: { ...baseHeaders, ...routeHeaders }, agent: httpAgent, signal })
         .on('error', reject)
         .on('response', response =>
           resolve({
@@ -54,10 +54,10 @@ export function sendSmallRequest(
         .end(jsonBody && JSON.stringify(jsonBody))
       if (answerTimeoutMs === undefined) return
       const answerTimer = setTimeout(
-        () => request.destroy(new OperationError(`no answer within ${answerTimeoutMs / 1000} s`)),
+        () => clientRequest.destroy(new OperationError(`no answer within ${answerTimeoutMs / 1000} s`)),
         answerTimeoutMs,
       )
-      for (const eventName of ['response', 'close']) request.once(eventName, () => clearTimeout(answerTimer))
+      for (const eventName of ['response', 'close']) clientRequest.once(eventName, () => clearTimeout(answerTimer))
     })
   })
 }

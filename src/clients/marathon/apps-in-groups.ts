@@ -32,8 +32,8 @@ export function flattenGroupTree(rootGroup: MarathonGroup): AppsAndGroups {
     enforceRole,
     dependencies: dependencies.map(dependencyId => toAbsoluteAppId(dependencyId, id)),
   }))
-  const toAppOrPod = (kind: AppOrPodKind, definition: AppDefinition) => ({
-    kind,
+  const toAppOrPod = (appOrPodKind: AppOrPodKind, definition: AppDefinition) => ({
+    kind: appOrPodKind,
     id: toAbsoluteAppId(definition.id),
     definition,
   })
@@ -56,14 +56,14 @@ const byId = <T extends { readonly id: string }>(items: readonly T[]): readonly 
  * wins.
  */
 export function addOwnAndInheritedDependencies<T extends { readonly id: string; readonly definition: unknown }>(
-  apps: readonly T[],
+  appsAndPods: readonly T[],
   groups: readonly GroupSettings[],
 ): readonly (T & Pick<AppOrPod, 'dependsOn'>)[] {
   const ofGroup = new Map(groups.flatMap(({ id, dependencies }) => (dependencies ? [[id, dependencies] as const] : [])))
-  return apps.map(app => {
+  return appsAndPods.map(app => {
     const inheritedDependencyIds = getAncestorGroupIds(app.id).flatMap(groupId => ofGroup.get(groupId) ?? [])
-    const ownDeps = getDeclaredDependencies(new DefinitionValueWithPath(app.definition), getParentGroupId(app.id))
-    return { ...app, dependsOn: [...inheritedDependencyIds.map(inheritedId => `${inheritedId}/`), ...ownDeps] }
+    const ownDependsOn = getDeclaredDependencies(new DefinitionValueWithPath(app.definition), getParentGroupId(app.id))
+    return { ...app, dependsOn: [...inheritedDependencyIds.map(inheritedId => `${inheritedId}/`), ...ownDependsOn] }
   })
 }
 
@@ -75,8 +75,8 @@ export function diffGroupSettings(group: GroupSettings, otherGroup: GroupSetting
   const toComparableText = (settingValue: boolean | readonly string[]) =>
     String(typeof settingValue === 'boolean' ? settingValue : [...new Set(settingValue)].toSorted())
   return (['dependencies', 'enforceRole'] as const).filter(settingName => {
-    const ownValue = group[settingName]
+    const firstGroupValue = group[settingName]
     const b = otherGroup[settingName]
-    return ownValue !== undefined && b !== undefined && toComparableText(ownValue) !== toComparableText(b)
+    return firstGroupValue !== undefined && b !== undefined && toComparableText(firstGroupValue) !== toComparableText(b)
   })
 }

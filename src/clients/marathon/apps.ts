@@ -18,16 +18,16 @@ const appResponseSchema = z.object({ app: appDefinitionSchema })
 
 /** Returns the definition of an app or pod, or undefined if it does not exist. @throws UnexpectedResponseError */
 export async function fetchCurrentDefinition(
-  marathon: HttpService,
-  kind: AppOrPodKind,
+  marathonClient: HttpService,
+  appOrPodKind: AppOrPodKind,
   appOrPodId: string,
 ): Promise<AppDefinition | undefined> {
-  const requestPath = pathOf(kind, appOrPodId)
-  const response = await marathon.request({ path: requestPath })
+  const requestPath = pathOf(appOrPodKind, appOrPodId)
+  const response = await marathonClient.request({ path: requestPath })
   if (response.status === 404) return undefined
-  return kind === 'app'
-    ? parseJsonResponse(marathon, requestPath, response, appResponseSchema).app
-    : parseJsonResponse(marathon, requestPath, response, appDefinitionSchema)
+  return appOrPodKind === 'app'
+    ? parseJsonResponse(marathonClient, requestPath, response, appResponseSchema).app
+    : parseJsonResponse(marathonClient, requestPath, response, appDefinitionSchema)
 }
 
 /**
@@ -47,10 +47,10 @@ export function createOrReplaceAppOrPod(
   if (wantedApp.executorResources) {
     // `partialUpdate=false` drops `executorResources`. A partial update that names every field also replaces the app,
     // and keeps them.
-    const fullDefinition = { ...emptyFields, ...normalizeDefinition(kind, wantedApp, marathonSettings) }
-    if (!liveApp) return beginDeployment(marathon, 'POST', folder.app, fullDefinition)
-    if (Object.keys(normalizeDefinition(kind, liveApp, marathonSettings)).every(name => name in fullDefinition))
-      return beginDeployment(marathon, 'PUT', path, fullDefinition)
+    const allFieldsDefinition = { ...emptyFields, ...normalizeDefinition(kind, wantedApp, marathonSettings) }
+    if (!liveApp) return beginDeployment(marathon, 'POST', folder.app, allFieldsDefinition)
+    if (Object.keys(normalizeDefinition(kind, liveApp, marathonSettings)).every(name => name in allFieldsDefinition))
+      return beginDeployment(marathon, 'PUT', path, allFieldsDefinition)
   }
   return beginDeployment(marathon, 'PUT', `${path}?partialUpdate=false`, wantedApp)
 }
@@ -80,16 +80,16 @@ export const setAppInstanceCount = (
   beginDeployment(marathon, 'PUT', pathOf('app', id), { instances: instanceCount, executorResources, resourceLimits })
 
 /** Switches an app to a stored version, and returns the deployment id. @throws UnexpectedResponseError like `createOrReplaceAppOrPod` */
-export const switchAppToStoredVersion = (marathon: HttpService, appId: string, version: string): Promise<string> =>
-  beginDeployment(marathon, 'PUT', pathOf('app', appId), { version })
+export const switchAppToStoredVersion = (marathon: HttpService, appId: string, appVersion: string): Promise<string> =>
+  beginDeployment(marathon, 'PUT', pathOf('app', appId), { version: appVersion })
 
 /** Returns a stored version of an app. Marathon keeps the last 50 (`--zk_max_versions`). @throws UnexpectedResponseError */
 export async function fetchDefinitionAtVersion(
   marathon: HttpService,
   appId: string,
-  version: string,
+  appVersionTimestamp: string,
 ): Promise<AppDefinition> {
-  const requestPath = `${pathOf('app', appId)}/versions/${encodeURIComponent(version)}`
+  const requestPath = `${pathOf('app', appId)}/versions/${encodeURIComponent(appVersionTimestamp)}`
   return parseJsonResponse(marathon, requestPath, await marathon.request({ path: requestPath }), appDefinitionSchema)
 }
 
@@ -116,11 +116,11 @@ interface RunningTask {
 }
 
 /** Returns an app's running tasks, or an empty list if the app does not exist. @throws UnexpectedResponseError */
-export async function fetchRunningTasks(marathon: HttpService, appId: string): Promise<readonly RunningTask[]> {
+export async function fetchRunningTasks(marathonClient: HttpService, appId: string): Promise<readonly RunningTask[]> {
   const requestPath = pathOf('app', appId)
-  const response = await marathon.request({ path: requestPath })
+  const response = await marathonClient.request({ path: requestPath })
   if (response.status === 404) return []
-  const { tasks } = parseJsonResponse(marathon, requestPath, response, appWithTasksSchema).app
+  const { tasks } = parseJsonResponse(marathonClient, requestPath, response, appWithTasksSchema).app
   return tasks
     .filter(({ state }) => state === 'TASK_RUNNING')
     .map(({ host, slaveId, ports }) => ({ host, ports, agent: slaveId ?? '' }))
@@ -131,8 +131,8 @@ export async function fetchRunningTasks(marathon: HttpService, appId: string): P
  * (AppsResource.delete).
  * @throws UnexpectedResponseError like `createOrReplaceAppOrPod`
  */
-export const deleteAppOrPod = (marathon: HttpService, kind: AppOrPodKind, appOrPodId: string): Promise<string> =>
-  beginDeployment(marathon, 'DELETE', `${pathOf(kind, appOrPodId)}?force=false`)
+export const deleteAppOrPod = (marathonClient: HttpService, kind: AppOrPodKind, appOrPodId: string): Promise<string> =>
+  beginDeployment(marathonClient, 'DELETE', `${pathOf(kind, appOrPodId)}?force=false`)
 
 /**
  * Cancels a deployment by starting a new one back to the previous state (mesosphere/marathon
@@ -154,12 +154,12 @@ export async function cancelDeploymentWithoutRollback(marathon: HttpService, dep
 
 /** Returns the ids of the active deployments that change this app or pod. */
 export async function findDeploymentsAffecting(
-  marathon: HttpService,
-  kind: AppOrPodKind,
-  appId: string,
+  marathonClient: HttpService,
+  appOrPodKind: AppOrPodKind,
+  appOrPodId: string,
 ): Promise<readonly string[]> {
-  const activeDeployments = await fetchDeployments(marathon)
+  const activeDeployments = await fetchDeployments(marathonClient)
   const affectsApp = ({ affectedApps, affectedPods }: (typeof activeDeployments)[number]) =>
-    (kind === 'app' ? affectedApps : affectedPods).includes(appId)
+    (appOrPodKind === 'app' ? affectedApps : affectedPods).includes(appOrPodId)
   return activeDeployments.filter(affectsApp).map(deployment => deployment.id)
 }

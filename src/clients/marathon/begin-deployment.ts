@@ -19,9 +19,9 @@ export async function beginDeployment(
   marathon: HttpService,
   method: 'POST' | 'PUT' | 'DELETE',
   path: string,
-  body?: object,
+  requestBody?: object,
 ): Promise<string> {
-  const response = await marathon.request({ path, method, ...(body && { body: JSON.stringify(body) }) })
+  const response = await marathon.request({ path, method, ...(requestBody && { body: JSON.stringify(requestBody) }) })
   if (response.status === 403 && response.body.includes('of running deployments'))
     throw new TooManyDeploymentsError('Marathon runs as many deployments as it allows')
   if (response.status < 200 || response.status > 202) throw rejectedRequestError(marathon, path, response)

@@ -11,8 +11,8 @@ export class DefinitionValueWithPath {
   readonly #parent: DefinitionValueWithPath | undefined
   readonly #keyInParent: Key
 
-  constructor(value: unknown, parent?: DefinitionValueWithPath, keyInParent: Key = '') {
-    this.value = value
+  constructor(definitionValue: unknown, parent?: DefinitionValueWithPath, keyInParent: Key = '') {
+    this.value = definitionValue
     this.#parent = parent
     this.#keyInParent = keyInParent
   }
@@ -45,5 +45,5 @@ export class DefinitionValueWithPath {
   }
 }
 
-const childOf = (value: unknown, key: Key): unknown =>
-  typeof value === 'object' && value !== null && Object.hasOwn(value, key) ? Reflect.get(value, key) : undefined
+const childOf = (parent: unknown, key: Key): unknown =>
+  typeof parent === 'object' && parent !== null && Object.hasOwn(parent, key) ? Reflect.get(parent, key) : undefined

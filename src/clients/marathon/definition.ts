@@ -13,7 +13,7 @@ import { hasPersistentVolumes } from './rules/volumes.ts'
 
 /** Strips the fields that Marathon adds, and the old fields that a PUT would reject. */
 export function toSubmittableDefinition(definition: AppDefinition): AppDefinition {
-  const isLeftOut = (fieldName: string): boolean => {
+  const isDropped = (fieldName: string): boolean => {
     // Marathon 1.4 returns `uris` and `ports` next to the fields that replace them.
     if (fieldName === 'uris') return !isNullOrEmpty(definition.fetch)
     if (fieldName === 'ports') return !isNullOrEmpty(definition.portDefinitions)
@@ -21,21 +21,21 @@ export function toSubmittableDefinition(definition: AppDefinition): AppDefinitio
     const fieldShape = fieldShapesByKind.app[fieldName]
     return fieldShape !== undefined && isFieldWrittenByMarathon(fieldShape)
   }
-  const keptEntries = Object.entries(definition).filter(([fieldName, value]) => value !== null && !isLeftOut(fieldName))
+  const keptEntries = Object.entries(definition).filter(([fieldName, value]) => value !== null && !isDropped(fieldName))
   return { ...Object.fromEntries(keptEntries), id: toAbsoluteAppId(definition.id) }
 }
 
 /** Returns the definition as Marathon will eventually report it. Without `settings`, an omitted role stays unset. */
 export function normalizeDefinition(
-  kind: AppOrPodKind,
+  appOrPodKind: AppOrPodKind,
   definition: AppDefinition,
-  settings?: MarathonSettings,
+  marathonSettings?: MarathonSettings,
 ): AppDefinition {
-  const { definition: normalizedDefinition } = validateAndNormalizeDefinition(kind, definition, {
-    settings: settings ?? defaultMarathonSettings,
+  const { definition: normalizedDefinition } = validateAndNormalizeDefinition(appOrPodKind, definition, {
+    settings: marathonSettings ?? defaultMarathonSettings,
     asAfterRestart: true,
   })
-  if (!settings && !definition.role) delete normalizedDefinition.role
+  if (!marathonSettings && !definition.role) delete normalizedDefinition.role
   return { ...normalizedDefinition, id: toAbsoluteAppId(definition.id) }
 }
 
@@ -56,15 +56,15 @@ export function withoutHaproxyStartedAtLabel(definition: AppDefinition): AppDefi
  * Without `settings`, an omitted role equals any other.
  */
 export function diffDefinitionFields(
-  kind: AppOrPodKind,
+  appOrPodKind: AppOrPodKind,
   definition: AppDefinition,
   otherDefinition: AppDefinition,
-  settings?: MarathonSettings,
+  marathonSettings?: MarathonSettings,
 ): readonly string[] {
-  const a = normalizeDefinition(kind, withoutHaproxyStartedAtLabel(definition), settings)
-  const b = normalizeDefinition(kind, withoutHaproxyStartedAtLabel(otherDefinition), settings)
-  keepServicePorts(a, b, settings ?? defaultMarathonSettings)
-  keepServicePorts(b, a, settings ?? defaultMarathonSettings)
+  const a = normalizeDefinition(appOrPodKind, withoutHaproxyStartedAtLabel(definition), marathonSettings)
+  const b = normalizeDefinition(appOrPodKind, withoutHaproxyStartedAtLabel(otherDefinition), marathonSettings)
+  keepServicePorts(a, b, marathonSettings ?? defaultMarathonSettings)
+  keepServicePorts(b, a, marathonSettings ?? defaultMarathonSettings)
   const isIgnored = (fieldName: string) => fieldName === 'id' || (fieldName === 'role' && !(a.role && b.role))
   return Object.keys({ ...a, ...b })
     .filter(name => !isIgnored(name) && a[name] !== b[name] && toCanonicalJson(a[name]) !== toCanonicalJson(b[name]))
@@ -76,25 +76,25 @@ export function diffDefinitionFields(
  * (AssignDynamicServiceLogic).
  */
 function keepServicePorts(
-  app: AppDefinition,
-  oldApp: AppDefinition,
-  { servicePortRange: [rangeStart, rangeEnd] }: MarathonSettings,
+  definitionToFill: AppDefinition,
+  previousDefinition: AppDefinition,
+  { servicePortRange: [servicePortRangeStart, servicePortRangeEnd] }: MarathonSettings,
 ): void {
-  const appServicePorts = getServicePorts(app)
-  const requestedPorts = new Set(appServicePorts.map(({ number }) => number))
-  const reusablePorts = getServicePorts(oldApp).flatMap(({ number = 0 }) =>
-    number >= rangeStart && number < rangeEnd && !requestedPorts.has(number) ? number : [],
+  const servicePortFields = getServicePorts(definitionToFill)
+  const requestedPortNumbers = new Set(servicePortFields.map(({ number }) => number))
+  const reusableOldPorts = getServicePorts(previousDefinition).flatMap(({ number = 0 }) =>
+    number >= servicePortRangeStart && number < servicePortRangeEnd && !requestedPortNumbers.has(number) ? number : [],
   )
-  for (const { path } of appServicePorts.filter(({ number }) => number === 0))
+  for (const { path } of servicePortFields.filter(({ number }) => number === 0))
     Reflect.set(
-      Object(new DefinitionValueWithPath(app).at(...path.slice(0, -1)).value),
+      Object(new DefinitionValueWithPath(definitionToFill).at(...path.slice(0, -1)).value),
       path.at(-1) ?? '',
-      reusablePorts.shift() ?? 0,
+      reusableOldPorts.shift() ?? 0,
     )
 }
 
-export function getInstanceCount(kind: AppOrPodKind, definition: AppDefinition): number {
-  if (kind === 'app') return typeof definition.instances === 'number' ? definition.instances : 1
+export function getInstanceCount(appOrPodKind: AppOrPodKind, definition: AppDefinition): number {
+  if (appOrPodKind === 'app') return typeof definition.instances === 'number' ? definition.instances : 1
   const { scaling } = definition
   return isObject(scaling) && typeof scaling.instances === 'number' ? scaling.instances : 1
 }
@@ -103,18 +103,18 @@ export function getInstanceCount(kind: AppOrPodKind, definition: AppDefinition):
 export function listAppPrerequisites(
   definition: AppDefinition,
   settings: MarathonSettings,
-  isNew: boolean,
+  isNewApp: boolean,
 ): readonly string[] {
   const definitionRoot = new DefinitionValueWithPath(definition)
-  const prerequisites: string[] = []
+  const prerequisiteTexts: string[] = []
   const secretPaths = definitionRoot.at('secrets').fields.flatMap(([, secret]) => secret.at('source').text ?? [])
-  if (secretPaths.length > 0) prerequisites.push(`the secret ${secretPaths.join(', ')} in the secret store`)
-  if (isNew && hasPersistentVolumes(definitionRoot))
-    prerequisites.push('its persistent volumes, whose data is in no backup: it starts with empty ones')
+  if (secretPaths.length > 0) prerequisiteTexts.push(`the secret ${secretPaths.join(', ')} in the secret store`)
+  if (isNewApp && hasPersistentVolumes(definitionRoot))
+    prerequisiteTexts.push('its persistent volumes, whose data is in no backup: it starts with empty ones')
   const acceptedRoles = definitionRoot.at('acceptedResourceRoles').items.flatMap(({ text }) => text ?? [])
   const { text: role = '*' } = definitionRoot.at('role')
   const roles = new Set([...acceptedRoles, ...(getAllowedRoles(definition.id, settings).includes(role) ? [] : [role])])
   const nonMarathonRoles = [...roles].filter(neededRole => neededRole !== '*' && neededRole !== settings.role)
-  if (nonMarathonRoles.length > 0) prerequisites.push(`resources of the role ${nonMarathonRoles.join(', ')}`)
-  return prerequisites
+  if (nonMarathonRoles.length > 0) prerequisiteTexts.push(`resources of the role ${nonMarathonRoles.join(', ')}`)
+  return prerequisiteTexts
 }

@@ -27,9 +27,9 @@ export interface TaskFailure {
 }
 
 /** @throws UnexpectedResponseError */
-export async function fetchLastTaskFailures(marathon: HttpService): Promise<readonly TaskFailure[]> {
+export async function fetchLastTaskFailures(marathonClient: HttpService): Promise<readonly TaskFailure[]> {
   const requestPath = '/v2/apps?embed=apps.counts&embed=apps.lastTaskFailure'
-  const { apps } = await fetchLargeServiceJson(marathon, requestPath, z.object({ apps: z.array(appSchema) }))
+  const { apps } = await fetchLargeServiceJson(marathonClient, requestPath, z.object({ apps: z.array(appSchema) }))
   return apps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy, lastTaskFailure: failure }) =>
     failure && (tasksRunning < instances || tasksUnhealthy > 0)
       ? [{ appId: id, agentId: failure.slaveId, host: failure.host, time: failure.timestamp, message: failure.message }]

@@ -1,9 +1,9 @@
 // Ids of apps, pods and groups (mesosphere/marathon state/PathId.scala).
 
 /** Resolves an id against a base group: `../db` in `/shop/eu` is `/shop/db`. */
-export function toAbsoluteAppId(id: string, baseGroupId = '/'): string {
+export function toAbsoluteAppId(pathId: string, baseGroupId = '/'): string {
   const idSegments: string[] = []
-  for (const segment of (id.startsWith('/') ? id : `${baseGroupId}/${id}`).split('/')) {
+  for (const segment of (pathId.startsWith('/') ? pathId : `${baseGroupId}/${pathId}`).split('/')) {
     if (segment === '..') idSegments.pop()
     else if (segment !== '.' && segment !== '') idSegments.push(segment)
   }
@@ -14,13 +14,13 @@ export function toAbsoluteAppId(id: string, baseGroupId = '/'): string {
  * True if the id is the group or lies below it: `/shop` contains itself, `/shop/web` and `/shop/eu/web`; `/` contains
  * all.
  */
-export const isWithinGroup = (id: string, groupId: string): boolean =>
-  groupId === '/' || id === groupId || id.startsWith(`${groupId}/`)
+export const isWithinGroup = (appOrGroupId: string, groupId: string): boolean =>
+  groupId === '/' || appOrGroupId === groupId || appOrGroupId.startsWith(`${groupId}/`)
 
-export const getParentGroupId = (id: string): string => id.slice(0, id.lastIndexOf('/')) || '/'
+export const getParentGroupId = (childId: string): string => childId.slice(0, childId.lastIndexOf('/')) || '/'
 
 /** Returns the ids of the enclosing groups from the top level down, without the root. */
-export const getAncestorGroupIds = (id: string): readonly string[] =>
-  [...id.matchAll(/(?<!^)\//g)].map(({ index }) => id.slice(0, index))
+export const getAncestorGroupIds = (appOrGroupId: string): readonly string[] =>
+  [...appOrGroupId.matchAll(/(?<!^)\//g)].map(({ index }) => appOrGroupId.slice(0, index))
 
-export const isTopLevelId = (id: string): boolean => id !== '/' && getParentGroupId(id) === '/'
+export const isTopLevelId = (pathId: string): boolean => pathId !== '/' && getParentGroupId(pathId) === '/'

@@ -48,14 +48,14 @@ export interface MarathonAppsGroupsAndSettings extends AppsAndGroups {
  * @throws UnexpectedResponseError
  */
 export async function fetchAppsGroupsAndSettings(marathon: HttpService): Promise<MarathonAppsGroupsAndSettings> {
-  const [rootGroup, baseSettings] = await Promise.all([fetchRootGroup(marathon), flagsOf(marathon)])
+  const [rootGroup, flagSettings] = await Promise.all([fetchRootGroup(marathon), flagsOf(marathon)])
   const appsAndGroups = flattenGroupTree(rootGroup)
-  return { ...appsAndGroups, settings: withEnforceRoleOfGroups(baseSettings, appsAndGroups.groups) }
+  return { ...appsAndGroups, settings: withEnforceRoleOfGroups(flagSettings, appsAndGroups.groups) }
 }
 
 /** Fetches only the settings needed to interpret one app or pod. @throws UnexpectedResponseError */
 export async function fetchMarathonSettingsForApp(marathon: HttpService, appId: string): Promise<MarathonSettings> {
   const [top] = getAncestorGroupIds(appId)
-  const [baseSettings, group] = await Promise.all([flagsOf(marathon), top && fetchGroup(marathon, top, 'without apps')])
-  return withEnforceRoleOfGroups(baseSettings, group ? [group] : [])
+  const [flagSettings, group] = await Promise.all([flagsOf(marathon), top && fetchGroup(marathon, top, 'without apps')])
+  return withEnforceRoleOfGroups(flagSettings, group ? [group] : [])
 }

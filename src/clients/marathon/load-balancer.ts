@@ -36,7 +36,7 @@ export async function fetchHaproxyServers(haproxyService: HttpService): Promise<
   const readOpenCount = createColumnReader('scur')
   const readStatus = createColumnReader('status')
   return csvLines
-    .map(csvLine => csvLine.split(','))
+    .map(statsLine => statsLine.split(','))
     .filter(cells => cells.length > 1 && !['FRONTEND', 'BACKEND'].includes(readServerName(cells)))
     .map(cells => {
       const connectionCount = Number(readQueuedCount(cells)) + Number(readOpenCount(cells))
@@ -46,8 +46,8 @@ export async function fetchHaproxyServers(haproxyService: HttpService): Promise<
 }
 
 /** Parses an HAProxy status such as `UP`, `UP 1/3`, `no check`, `MAINT` or `DOWN 1/2`. */
-const parseServerStatus = (status: string): HaproxyServer['state'] =>
-  /^(UP|no check|OPEN)/.test(status) ? 'up' : /^(MAINT|DRAIN)/.test(status) ? 'out' : 'down'
+const parseServerStatus = (haproxyStatus: string): HaproxyServer['state'] =>
+  /^(UP|no check|OPEN)/.test(haproxyStatus) ? 'up' : /^(MAINT|DRAIN)/.test(haproxyStatus) ? 'out' : 'down'
 
 const processesPath = '/_haproxy_getpids'
 
@@ -64,14 +64,14 @@ export async function hasOldHaproxyProcess(haproxy: HttpService): Promise<boolea
   return processIdsText.split(' ').length > 2
 }
 
-async function textOf(haproxyService: HttpService, path: string): Promise<string> {
-  const { status, body } = await haproxyService.request({ path })
-  if (status !== 200) throw new UnexpectedResponseError(haproxyService, path, status, String(status))
+async function textOf(haproxyService: HttpService, requestPath: string): Promise<string> {
+  const { status, body } = await haproxyService.request({ path: requestPath })
+  if (status !== 200) throw new UnexpectedResponseError(haproxyService, requestPath, status, String(status))
   return body.toString('utf8')
 }
 
-const unexpected = (haproxyService: HttpService, path: string, responseSummary: string) =>
-  new UnexpectedResponseError(haproxyService, path, 200, responseSummary)
+const unexpected = (haproxyService: HttpService, requestPath: string, responseSummary: string) =>
+  new UnexpectedResponseError(haproxyService, requestPath, 200, responseSummary)
 
 /** Whether this server is the task with this host and port (mesosphere/marathon-lb `config`). */
 export function isHaproxyServerForTask({ name }: HaproxyServer, taskHost: string, taskPort: number): boolean {

@@ -65,12 +65,12 @@ export interface MarathonAppStatus extends Omit<z.output<typeof appSchema>, 'con
  * @throws UnexpectedResponseError
  */
 export async function fetchAppStatuses(marathon: HttpService): Promise<readonly MarathonAppStatus[]> {
-  const [response, podStatuses] = await Promise.all([
+  const [appList, podStatuses] = await Promise.all([
     fetchLargeServiceJson(marathon, '/v2/apps?embed=apps.counts', z.object({ apps: z.array(appSchema) })),
     fetchPodStatuses(marathon),
   ])
   return [
-    ...response.apps.map(({ container, ...rest }) => ({ ...rest, images: [container?.docker?.image ?? []].flat() })),
+    ...appList.apps.map(({ container, ...rest }) => ({ ...rest, images: [container?.docker?.image ?? []].flat() })),
     ...podStatuses.map(({ id, desiredCount, runningCount, unhealthy, containerImages }) => ({
       id,
       instances: desiredCount,

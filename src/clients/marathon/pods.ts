@@ -36,14 +36,14 @@ export async function fetchPodStatuses(marathon: HttpService): Promise<readonly 
   const response = await marathon.request({ path, isLarge: true })
   if (response.status === 404) return []
   return parseJsonResponse(marathon, path, response, z.array(podSchema)).map(({ id, status, spec, instances }) => {
-    const count = (instanceStatus: string) => instances.filter(instance => instance.status === instanceStatus).length
+    const countOf = (instanceStatus: string) => instances.filter(instance => instance.status === instanceStatus).length
     // A running instance is STABLE unless a container is unhealthy (mesosphere/marathon PodStatusConversion.scala).
-    const unhealthyCount = count('DEGRADED')
+    const unhealthyCount = countOf('DEGRADED')
     return {
       id,
       status,
       desiredCount: spec.scaling?.instances ?? 1,
-      runningCount: count('STABLE') + unhealthyCount,
+      runningCount: countOf('STABLE') + unhealthyCount,
       unhealthy: unhealthyCount,
       containerImages: spec.containers.flatMap(({ image }) => image?.id ?? []),
     }

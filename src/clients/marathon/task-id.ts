@@ -14,6 +14,6 @@ const pattern = /^(.+?)\.((?:instance-|marathon-)?[0-9a-f]{8}(?:-[0-9a-f]{4}){3}
 
 /** Returns the app and instance in a task id, or undefined if Marathon did not start the task. */
 export function parseMarathonTaskId(taskId: string): AppInstanceId | undefined {
-  const [, encodedAppId, instanceId] = pattern.exec(taskId) ?? []
-  return encodedAppId && instanceId ? { app: `/${encodedAppId.replaceAll('_', '/')}`, instanceId } : undefined
+  const [, underscoredAppId, instanceId] = pattern.exec(taskId) ?? []
+  return underscoredAppId && instanceId ? { app: `/${underscoredAppId.replaceAll('_', '/')}`, instanceId } : undefined
 }

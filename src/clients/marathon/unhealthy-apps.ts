@@ -24,11 +24,11 @@ export async function describeUnhealthyApps(
   const podStatuses = idsToCheck.pods.length === 0 ? [] : await fetchPodStatuses(marathon)
   return [
     ...idsToCheck.apps.flatMap(appId => {
-      const appStatus = allApps.find(app => app.id === appId)
+      const appStatus = allApps.find(liveApp => liveApp.id === appId)
       return appStatus ? describeAppProblems(appStatus) : [`${appId} is not there`]
     }),
     ...idsToCheck.pods.flatMap(podId => {
-      const podStatus = podStatuses.find(pod => pod.id === podId)
+      const podStatus = podStatuses.find(livePod => livePod.id === podId)
       if (podStatus?.status === 'STABLE') return []
       return [`${podId} is ${podStatus?.status ?? 'not there'}`]
     }),
@@ -38,12 +38,12 @@ export async function describeUnhealthyApps(
 /** Describes how many instances are running, or returns undefined if the app or pod is not found. */
 export async function describeDeploymentProgress(
   marathon: HttpService,
-  kind: 'app' | 'pod',
-  appId: string,
+  appOrPodKind: 'app' | 'pod',
+  appOrPodId: string,
 ): Promise<string | undefined> {
-  if (kind === 'pod') return (await fetchPodStatuses(marathon)).find(pod => pod.id === appId)?.status
-  const status = (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps.find(app => app.id === appId)
-  return status && `${status.tasksRunning} running, ${status.tasksStaged} starting, ${status.instances} wanted`
+  if (appOrPodKind === 'pod') return (await fetchPodStatuses(marathon)).find(pod => pod.id === appOrPodId)?.status
+  const liveApp = (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps.find(app => app.id === appOrPodId)
+  return liveApp && `${liveApp.tasksRunning} running, ${liveApp.tasksStaged} starting, ${liveApp.instances} wanted`
 }
 
 const appsPath = '/v2/apps?embed=apps.counts&embed=apps.deployments'

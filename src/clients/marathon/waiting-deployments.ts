@@ -32,7 +32,7 @@ export async function findWaitingDeployments(
 ): Promise<readonly { readonly id: string; readonly waitReason: string }[]> {
   const queueEntryById = new Map((await fetchLaunchQueue(marathon).catch(() => [])).map(entry => [entry.appId, entry]))
   return deployments.flatMap(({ id, affectedApps, affectedPods }) => {
-    const [queueEntry] = [...affectedApps, ...affectedPods].flatMap(appId => queueEntryById.get(appId) ?? [])
+    const [queueEntry] = [...affectedApps, ...affectedPods].flatMap(affectedId => queueEntryById.get(affectedId) ?? [])
     return queueEntry ? [{ id, waitReason: describeQueueEntry(queueEntry) }] : []
   })
 }

@@ -32,7 +32,7 @@ export function stripDefinitionDefaults(
 }
 
 function shortFields(shapes: FieldShapes, fields: Readonly<Record<string, Json>>, minor: number): Record<string, Json> {
-  const keptFields = Object.entries(fields).flatMap(([name, rawValue]) => {
+  const keptFieldEntries = Object.entries(fields).flatMap(([name, rawValue]) => {
     const of = Object.hasOwn(shapes, name) ? shapes[name] : undefined
     if (!of || rawValue === null || isEmptyValueTreatedAsAbsent(of, rawValue) || name === 'ignoreHttp1xx') return []
     const strippedValue = short(of, rawValue, minor)
@@ -40,7 +40,7 @@ function shortFields(shapes: FieldShapes, fields: Readonly<Record<string, Json>>
       ? []
       : [[name, strippedValue] as const]
   })
-  return Object.fromEntries(keptFields.toSorted(([a], [b]) => (a < b ? -1 : 1)))
+  return Object.fromEntries(keptFieldEntries.toSorted(([a], [b]) => (a < b ? -1 : 1)))
 }
 
 function short(declaredShape: FieldShape, value: Json, minor: number): Json {

@@ -56,27 +56,27 @@ export interface MesosAgent {
  * @throws UnexpectedResponseError on a standby (307), or if no leader is known (503)
  */
 export async function fetchRegisteredAgents(master: HttpService): Promise<readonly MesosAgent[]> {
-  const { slaves, recovered_slaves: recoveredAgents } = await fetchLargeServiceJson(master, '/slaves', agentsSchema)
+  const { slaves, recovered_slaves: awaitedAgents } = await fetchLargeServiceJson(master, '/slaves', agentsSchema)
   // `/slaves` has little more than the name of an agent that has not re-registered, so read the registry too.
-  const { agents: registryAgents = [], gone = [] } = recoveredAgents.length > 0 ? await fetchRegistry(master) : {}
+  const { agents: registryAgents = [], gone = [] } = awaitedAgents.length > 0 ? await fetchRegistry(master) : {}
   // An agent that is marked gone stays in `recovered_slaves` until the next change of leader (MESOS-9739).
-  const goneIds = new Set(gone.map(({ id }) => id))
-  const deactivatedIds = new Set(registryAgents.flatMap(agent => (agent.deactivated ? [agent.id] : [])))
+  const goneAgentIds = new Set(gone.map(({ id }) => id))
+  const deactivatedAgentIds = new Set(registryAgents.flatMap(agent => (agent.deactivated ? [agent.id] : [])))
   return [
-    ...slaves.map(agent => ({
-      id: agent.id,
-      address: addressOfPid(agent.pid),
-      version: agent.version,
-      standing: standingOf(agent),
-      utilization: usedOf(agent),
+    ...slaves.map(listedAgent => ({
+      id: listedAgent.id,
+      address: addressOfPid(listedAgent.pid),
+      version: listedAgent.version,
+      standing: standingOf(listedAgent),
+      utilization: usedOf(listedAgent),
     })),
-    ...recoveredAgents
-      .filter(({ id }) => !goneIds.has(id))
+    ...awaitedAgents
+      .filter(({ id }) => !goneAgentIds.has(id))
       .map(({ id, hostname }) => ({
         id,
         address: hostname,
         utilization: null,
-        standing: deactivatedIds.has(id) ? ('deactivated' as const) : ('not active' as const),
+        standing: deactivatedAgentIds.has(id) ? ('deactivated' as const) : ('not active' as const),
       })),
   ]
 }

@@ -45,7 +45,7 @@ export async function fetchFrameworks(master: HttpService): Promise<readonly Mes
   )
   return [
     ...frameworks.map(entry => toFramework(entry, entry.connected && entry.active ? 'registered' : 'inactive')),
-    ...removedFrameworks.map(framework => toFramework(framework, 'removed')),
+    ...removedFrameworks.map(removedFramework => toFramework(removedFramework, 'removed')),
   ]
 }
 

@@ -68,11 +68,11 @@ export async function fetchMesosClusterName(master: HttpService): Promise<string
  * undefined if it knows none (503). A dead leader is reported until its ZooKeeper session expires.
  */
 export async function fetchReportedLeader(master: HttpService): Promise<string | undefined> {
-  const response: ServiceResponse = await master.request({ path: '/redirect' })
-  const locationHeader = response.headers.location
-  if (response.status === 307 && locationHeader) return /^(?:https?:)?\/\/([^/:]+)/.exec(locationHeader)?.[1]
-  if (response.status === 503) return undefined
-  parseJsonResponse(master, '/redirect', response, z.never())
+  const redirectResponse: ServiceResponse = await master.request({ path: '/redirect' })
+  const locationHeader = redirectResponse.headers.location
+  if (redirectResponse.status === 307 && locationHeader) return /^(?:https?:)?\/\/([^/:]+)/.exec(locationHeader)?.[1]
+  if (redirectResponse.status === 503) return undefined
+  parseJsonResponse(master, '/redirect', redirectResponse, z.never())
   return undefined
 }
 

@@ -12,8 +12,8 @@ const path = '/api/v1'
 export async function callOperatorApi(master: HttpService, callBody: object, expectedStatus: 200 | 202): Promise<void> {
   const { status, body: responseBody } = await master.request({ method: 'POST', path, body: JSON.stringify(callBody) })
   if (status === expectedStatus) return
-  const bodyText = JSON.stringify(responseBody.toString('utf8').trim().slice(0, 200))
-  throw new UnexpectedResponseError(master, path, status, `${status} ${bodyText}`)
+  const quotedResponseText = JSON.stringify(responseBody.toString('utf8').trim().slice(0, 200))
+  throw new UnexpectedResponseError(master, path, status, `${status} ${quotedResponseText}`)
 }
 
 /** The first Mesos version that supports this call (apache/mesos docs/operator-http-api.md, MARK_AGENT_GONE). */

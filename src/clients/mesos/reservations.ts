@@ -46,15 +46,15 @@ export interface ClusterReservations {
  * @throws UnexpectedResponseError
  */
 export async function fetchReservations(master: HttpService): Promise<ClusterReservations> {
-  const { slaves, recovered_slaves: recoveredAgents } = await fetchLargeServiceJson(master, '/slaves', responseSchema)
+  const { slaves, recovered_slaves: awaitedAgents } = await fetchLargeServiceJson(master, '/slaves', responseSchema)
   const agentReservations = slaves.map(({ id, hostname, reserved_resources_full: resourcesByRole }) => ({
     id,
     hostname,
-    resources: Object.entries(resourcesByRole).flatMap(([role, resources]) =>
-      resources.filter(isDynamic).map(resource => ({ role, resource: resource })),
+    resources: Object.entries(resourcesByRole).flatMap(([role, roleResources]) =>
+      roleResources.filter(isDynamic).map(resource => ({ role, resource: resource })),
     ),
   }))
-  return { agents: agentReservations, awaitedAgentCount: recoveredAgents.length }
+  return { agents: agentReservations, awaitedAgentCount: awaitedAgents.length }
 }
 
 /**

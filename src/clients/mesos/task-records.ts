@@ -18,8 +18,8 @@ const tasksSchema = z
 const frameworkFields = { id: z.string(), name: z.string(), checkpoint: z.boolean() }
 type ListedFramework = z.output<z.ZodObject<typeof frameworkFields>>
 
-const toRecords = ({ id, name, checkpoint }: ListedFramework, tasks: z.output<typeof tasksSchema>): TaskRecord[] =>
-  tasks.map(task => ({
+const toRecords = ({ id, name, checkpoint }: ListedFramework, mesosTasks: z.output<typeof tasksSchema>): TaskRecord[] =>
+  mesosTasks.map(task => ({
     id: task.id,
     agentId: task.slave_id,
     framework: { id, name, checkpoints: checkpoint },
@@ -29,8 +29,8 @@ const toRecords = ({ id, name, checkpoint }: ListedFramework, tasks: z.output<ty
   }))
 
 /** An agent that is shut down leaves tasks without a last state, and later reports them as completed (seen on 1.11). */
-const asEnded = (tasks: z.output<typeof tasksSchema>): z.output<typeof tasksSchema> =>
-  tasks.map(task => (getTaskOutcome(task) === 'running' ? { ...task, state: 'TASK_UNKNOWN' } : task))
+const asEnded = (completedTasks: z.output<typeof tasksSchema>): z.output<typeof tasksSchema> =>
+  completedTasks.map(task => (getTaskOutcome(task) === 'running' ? { ...task, state: 'TASK_UNKNOWN' } : task))
 
 const masterFrameworksSchema = z
   .array(
@@ -74,10 +74,10 @@ export interface TasksOfAgent {
 /** Returns the tasks that an agent knows, even while there is no master. @throws UnexpectedResponseError */
 export async function fetchTasksFromAgent(agentService: HttpService): Promise<TasksOfAgent> {
   const agentState = await fetchLargeServiceJson(agentService, '/state', agentSchema)
-  const listTasks = (executors: z.output<typeof executorsSchema>) =>
+  const getTasksOf = (executors: z.output<typeof executorsSchema>) =>
     executors.flatMap(executor => [...asEnded(executor.completed_tasks), ...executor.queued_tasks, ...executor.tasks])
   const taskRecords = [...agentState.completed_frameworks, ...agentState.frameworks].flatMap(framework =>
-    toRecords(framework, [...asEnded(listTasks(framework.completed_executors)), ...listTasks(framework.executors)]),
+    toRecords(framework, [...asEnded(getTasksOf(framework.completed_executors)), ...getTasksOf(framework.executors)]),
   )
   return { id: agentState.id || undefined, startedAtSeconds: agentState.start_time, tasks: taskRecords }
 }

@@ -23,8 +23,8 @@ export function getJobWithoutSchedulesAndRuns(job: MetronomeJob): Fields {
  */
 export function toSubmittableJob(job: MetronomeJob): Fields {
   const jobSpec = getJobWithoutSchedulesAndRuns(job)
-  const placement = isObject(jobSpec.run) && jobSpec.run.placement
-  const constraints = isObject(placement) && Array.isArray(placement.constraints) ? placement.constraints : []
+  const runPlacement = isObject(jobSpec.run) && jobSpec.run.placement
+  const constraints = isObject(runPlacement) && Array.isArray(runPlacement.constraints) ? runPlacement.constraints : []
   for (const constraint of constraints)
     if (isObject(constraint) && constraint.operator === 'IS') Reflect.set(constraint, 'operator', 'EQ')
   return jobSpec
@@ -79,20 +79,20 @@ export const isSameJobSchedule = (schedule: Fields | undefined, otherSchedule: F
 export function diffJobs(desiredJob: MetronomeJob, liveJob: MetronomeJob): readonly string[] {
   const desiredSpec = toSubmittableJob(desiredJob)
   const liveSpec = toSubmittableJob(liveJob)
-  const runSpecs = [desiredSpec.run, liveSpec.run].map(runSpec => (isObject(runSpec) ? runSpec : {}))
-  const [desiredRunSpec = {}, liveRun = {}] = runSpecs
-  const diffFields = (fieldsA: Fields, fieldsB: Fields) =>
-    [...new Set([...Object.keys(fieldsA), ...Object.keys(fieldsB)])].filter(
-      fieldName => !isSameJsonIgnoringDefaults(fieldsA[fieldName], fieldsB[fieldName], defaults, fieldName),
+  const desiredAndLiveRunSpecs = [desiredSpec.run, liveSpec.run].map(runSpec => (isObject(runSpec) ? runSpec : {}))
+  const [desiredRunSpec = {}, liveRun = {}] = desiredAndLiveRunSpecs
+  const changedKeysOf = (desiredFields: Fields, liveFields: Fields) =>
+    [...new Set([...Object.keys(desiredFields), ...Object.keys(liveFields)])].filter(
+      fieldName => !isSameJsonIgnoringDefaults(desiredFields[fieldName], liveFields[fieldName], defaults, fieldName),
     )
-  const changedTopFields = diffFields(desiredSpec, liveSpec).filter(fieldName => fieldName !== 'run')
+  const changedTopFields = changedKeysOf(desiredSpec, liveSpec).filter(fieldName => fieldName !== 'run')
   const desiredSchedules = getJobSchedules(desiredJob)
   const liveSchedules = getJobSchedules(liveJob)
   const changedScheduleIds = [...new Set([...desiredSchedules.keys(), ...liveSchedules.keys()])].filter(
     scheduleId => !isSameJobSchedule(desiredSchedules.get(scheduleId), liveSchedules.get(scheduleId)),
   )
   return [
-    ...[...changedTopFields, ...diffFields(desiredRunSpec, liveRun).map(fieldName => `run.${fieldName}`)].toSorted(),
+    ...[...changedTopFields, ...changedKeysOf(desiredRunSpec, liveRun).map(runField => `run.${runField}`)].toSorted(),
     ...changedScheduleIds.map(scheduleId => `schedule ${scheduleId}`),
   ]
 }
@@ -114,7 +114,7 @@ export function isEachJobPartOldOrRestored(
   wanted: MetronomeJob | undefined,
   oldHashes: readonly string[],
 ): boolean {
-  const isKnown = (jobPart: Fields) => oldHashes.includes(hashJson(jobPart))
+  const isKnown = (jobSpecOrSchedule: Fields) => oldHashes.includes(hashJson(jobSpecOrSchedule))
   const spec = isKnown(getJobWithoutSchedulesAndRuns(living)) || (wanted !== undefined && isSameJobSpec(living, wanted))
   const desiredSchedules = wanted ? getJobSchedules(wanted) : new Map<string, Fields>()
   return (

@@ -50,13 +50,13 @@ export async function fetchJob(metronome: HttpService, jobId: string): Promise<M
 export async function sendJobChange(
   metronome: HttpService,
   method: 'POST' | 'PUT' | 'DELETE',
-  path: string,
-  body?: object,
+  endpointPath: string,
+  jobOrScheduleBody?: object,
 ): Promise<void> {
   const response = await metronome.request({
-    path,
+    path: endpointPath,
     method,
-    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+    ...(jobOrScheduleBody === undefined ? {} : { body: JSON.stringify(jobOrScheduleBody) }),
   })
-  if (response.status < 200 || response.status > 204) throw rejectedRequestError(metronome, path, response)
+  if (response.status < 200 || response.status > 204) throw rejectedRequestError(metronome, endpointPath, response)
 }

@@ -10,7 +10,7 @@ const identitiesAnswer = 12
 const maxAnswerBytes = 256 * 1024
 
 /** Takes and returns public keys in SSH wire format, base64. */
-type ChooseKeys = (agentKeys: readonly string[]) => readonly string[]
+type ChooseKeys = (base64AgentKeys: readonly string[]) => readonly string[]
 
 export class SelectiveSshAgent extends ssh2.OpenSSHAgent {
   readonly #socketPath: string
@@ -28,7 +28,7 @@ export class SelectiveSshAgent extends ssh2.OpenSSHAgent {
       return parsedKey instanceof Error ? [] : [parsedKey]
     }
     listAgentKeys(this.#socketPath)
-      .then(agentKeys => this.#chooseKeys(agentKeys).flatMap(parseWireKey))
+      .then(base64AgentKeys => this.#chooseKeys(base64AgentKeys).flatMap(parseWireKey))
       .then(chosenKeys => onIdentities(null, chosenKeys), onIdentities)
   }
 }
@@ -43,11 +43,11 @@ async function listAgentKeys(socketPath: string): Promise<readonly string[]> {
     if (responseBytes.length > maxAnswerBytes + 4) break
     if (responseBytes.length < 5 || responseBytes.length < 4 + responseBytes.readUInt32BE()) continue
     if (responseBytes[4] !== identitiesAnswer) break
-    const reader = createSshWireReader(responseBytes.subarray(5))
+    const identitiesReader = createSshWireReader(responseBytes.subarray(5))
     const base64Keys: string[] = []
-    for (let remainingKeyCount = reader.number(); remainingKeyCount > 0; remainingKeyCount--) {
-      base64Keys.push(reader.string().toString('base64'))
-      reader.string() // The key's comment.
+    for (let remainingKeyCount = identitiesReader.number(); remainingKeyCount > 0; remainingKeyCount--) {
+      base64Keys.push(identitiesReader.string().toString('base64'))
+      identitiesReader.string() // The key's comment.
     }
     return base64Keys
   }

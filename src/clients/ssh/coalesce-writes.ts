@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 /** Makes the socket send all that is written in one turn of the event loop, promises included, in one system call. */
 export function coalesceWrites(socket: Duplex): Duplex {
   const originalWrite = socket.write.bind(socket)
-  const destroySocket = socket.destroy.bind(socket)
+  const originalDestroy = socket.destroy.bind(socket)
   const flush = () => socket.uncork()
   socket.write = ((...writeArgs: Parameters<typeof originalWrite>) => {
     if (socket.writableCorked === 0) {
@@ -16,7 +16,7 @@ export function coalesceWrites(socket: Duplex): Duplex {
   }) as Duplex['write']
   socket.destroy = error => {
     flush()
-    return destroySocket(error)
+    return originalDestroy(error)
   }
   return socket
 }

@@ -51,11 +51,11 @@ export class ConnectedHost implements Host {
   }
 
   async run(script: string, options: RunScriptOptions): Promise<ScriptResult> {
-    const loggedOperation = { kind: 'script', node: this.name, purpose: options.purpose } as const
+    const operationLogEntry = { kind: 'script', node: this.name, purpose: options.purpose } as const
     return withWaitIndicator(
       'a command on',
       this.name,
-      runAndLogOperation(loggedOperation, () => this.#collect(script, options), formatScriptExit),
+      runAndLogOperation(operationLogEntry, () => this.#collect(script, options), formatScriptExit),
     )
   }
 
@@ -64,19 +64,19 @@ export class ConnectedHost implements Host {
   }
 
   async converse(script: string, options: StreamScriptOptions): Promise<Duplex> {
-    const stdin = new PassThrough()
-    const stdout = await this.#stream(script, options, stdin)
-    const duplex = new Duplex({
-      read: () => void stdout.resume(),
-      write: (chunk: Buffer, _, onWritten) => void stdin.write(chunk, onWritten),
+    const scriptStdin = new PassThrough()
+    const scriptStdout = await this.#stream(script, options, scriptStdin)
+    const scriptIoStream = new Duplex({
+      read: () => void scriptStdout.resume(),
+      write: (chunk: Buffer, _, onWritten) => void scriptStdin.write(chunk, onWritten),
       destroy(error, onDestroyed) {
-        stdout.destroy()
+        scriptStdout.destroy()
         onDestroyed(error)
       },
     })
-    stdout.on('data', (chunk: Buffer) => duplex.push(chunk) || stdout.pause())
-    stdout.on('end', () => duplex.push(null)).on('error', error => duplex.destroy(error))
-    return duplex.on('error', () => {}) // Its user may not listen yet.
+    scriptStdout.on('data', (chunk: Buffer) => scriptIoStream.push(chunk) || scriptStdout.pause())
+    scriptStdout.on('end', () => scriptIoStream.push(null)).on('error', error => scriptIoStream.destroy(error))
+    return scriptIoStream.on('error', () => {}) // Its user may not listen yet.
   }
 
   async #stream(script: string, options: StreamScriptOptions, stdin: Readable | undefined): Promise<Readable> {
@@ -93,12 +93,12 @@ export class ConnectedHost implements Host {
     }
     const startMs = performance.now()
     const logOutcome = (outcome: string) => logOperation({ kind: 'script', node: this.name, purpose }, startMs, outcome)
-    const runningScript = startRemoteScript(this.#connection, invocation, { timeoutMs: idleTimeoutMs, signal })
-    runningScript
+    const scriptStartPromise = startRemoteScript(this.#connection, invocation, { timeoutMs: idleTimeoutMs, signal })
+    scriptStartPromise
       .then(({ ended }) => ended)
       .then(formatScriptExit, formatErrorForLog)
       .then(logOutcome)
-    const { stdout, cut } = await runningScript
+    const { stdout, cut } = await scriptStartPromise
     const abortStream = () => cut(this.#connection.abortError('a stream'))
     signal?.addEventListener('abort', abortStream, { once: true })
     if (signal?.aborted) abortStream()
@@ -125,9 +125,9 @@ export class ConnectedHost implements Host {
 
   http(httpRequest: HttpRequest): Promise<ServiceResponse> {
     const { method = 'GET', port, path } = httpRequest
-    const purpose = `${method} :${port}${path.replace(/[?#].*/s, '')}`
+    const requestLogLabel = `${method} :${port}${path.replace(/[?#].*/s, '')}`
     return runAndLogOperation(
-      { kind: 'http', node: this.name, purpose },
+      { kind: 'http', node: this.name, purpose: requestLogLabel },
       () => this.#exchange(httpRequest),
       ({ status }) => String(status),
     )
@@ -149,10 +149,10 @@ export class ConnectedHost implements Host {
     { runAs, mode }: { readonly runAs: RunAs; readonly mode: number },
   ): Promise<void> {
     const octal = mode.toString(8).padStart(4, '0')
-    const variables = { folder: dirname(remotePath), name: basename(remotePath), mode: octal, bytes: fileBytes.length }
+    const scriptVars = { folder: dirname(remotePath), name: basename(remotePath), mode: octal, bytes: fileBytes.length }
     await runScriptOrThrow(this, `writing ${remotePath}`, putScript, {
       runAs,
-      variables,
+      variables: scriptVars,
       stdin: fileBytes,
       timeoutMs: putTimeoutMs,
     })

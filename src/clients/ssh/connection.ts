@@ -66,12 +66,12 @@ export class SshConnection {
    * Undefined means that a script or service, not SSH, is to blame for any silence.
    */
   async troubleSince(sinceMs: number): Promise<NodeError | undefined> {
-    const pauseController = new AbortController()
+    const pingTimeoutController = new AbortController()
     const isPingLate = await Promise.race([
       this.heartbeat.roundTrip(),
-      pause(maxRoundTripMs, true, { ref: false, signal: pauseController.signal }),
+      pause(maxRoundTripMs, true, { ref: false, signal: pingTimeoutController.signal }),
     ])
-    pauseController.abort()
+    pingTimeoutController.abort()
     if (this.#dropError || !(isPingLate || this.heartbeat.hasLaggedSince(sinceMs))) return this.#dropError
     return new NodeUnreachableError(this.node, {
       what: `the SSH connection to ${this.node} stalls, so that no answer came in time`,
@@ -120,8 +120,8 @@ export class SshConnection {
     const releaseSession = await this.#session(waitLimits)
     try {
       for (;;) {
-        const channel = await this.#open(command, getLimitsLeft())
-        if (channel !== 'taken') return { channel: channel, release: releaseSession }
+        const sessionChannel = await this.#open(command, getLimitsLeft())
+        if (sessionChannel !== 'taken') return { channel: sessionChannel, release: releaseSession }
         await this.wait<void>('waiting for a session (see MaxSessions in sshd_config)', getLimitsLeft(), resolve => {
           setTimeout(resolve, sessionRetryDelayMs)
         })
@@ -141,8 +141,8 @@ export class SshConnection {
     if (this.#sessionCount >= maxSessions) return undefined
     const releaseSession = await this.#session(waitLimits)
     try {
-      const channel = await this.#open(command, waitLimits)
-      if (channel !== 'taken') return { channel: channel, release: releaseSession }
+      const sessionChannel = await this.#open(command, waitLimits)
+      if (sessionChannel !== 'taken') return { channel: sessionChannel, release: releaseSession }
       releaseSession()
       return undefined
     } catch (error) {
@@ -156,13 +156,13 @@ export class SshConnection {
    * (its serverloop.c).
    */
   #open(command: string, waitLimits: SshWaitOptions): Promise<ClientChannel | 'taken'> {
-    return this.wait<ClientChannel | 'taken'>('opening a session', waitLimits, (resolve, reject, isSettled) => {
+    return this.wait<ClientChannel | 'taken'>('opening a session', waitLimits, (resolve, reject, isWaitOver) => {
       this.#client.exec(command, { pty: false }, (error, channel) => {
         if (error && 'reason' in error && (error.reason === 2 || error.reason === 1)) resolve('taken')
         else if (error) {
           const failureMessage = `${this.node} opened no session: ${error.message}`
           reject(new NodeProtocolError(this.node, { what: failureMessage, cause: error }))
-        } else if (isSettled()) channel.close()
+        } else if (isWaitOver()) channel.close()
         else resolve(channel)
       })
     })
@@ -254,17 +254,17 @@ export class SshConnection {
   async #session(waitLimits: SshWaitOptions): Promise<() => void> {
     if (this.#sessionCount < maxSessions) this.#sessionCount += 1
     else
-      await this.wait<void>('waiting for other sessions', waitLimits, (resolve, _reject, isSettled) => {
-        this.#sessionWaiters.push({ resolve, isWaitOver: isSettled })
+      await this.wait<void>('waiting for other sessions', waitLimits, (resolve, _reject, hasWaitEnded) => {
+        this.#sessionWaiters.push({ resolve, isWaitOver: hasWaitEnded })
       })
-    let isReleased = false
+    let isSessionReleased = false
     return () => {
-      if (isReleased) return
-      isReleased = true
+      if (isSessionReleased) return
+      isSessionReleased = true
       this.#lastUsedMs = performance.now()
-      let nextWaiter = this.#sessionWaiters.shift()
-      while (nextWaiter?.isWaitOver()) nextWaiter = this.#sessionWaiters.shift()
-      if (nextWaiter) nextWaiter.resolve()
+      let nextSessionWaiter = this.#sessionWaiters.shift()
+      while (nextSessionWaiter?.isWaitOver()) nextSessionWaiter = this.#sessionWaiters.shift()
+      if (nextSessionWaiter) nextSessionWaiter.resolve()
       else this.#sessionCount -= 1
     }
   }
@@ -277,9 +277,9 @@ export class SshConnection {
   #refusal(error: Error, targetAddress: string, targetPort: number): NodeError {
     const reason = 'reason' in error ? error.reason : undefined
     const text = error.message.replace('(SSH) Channel open failure: ', '') || 'no reason given'
-    const details = { what: `${this.node} opened no connection to ${targetAddress}:${targetPort}: ${text}` }
+    const errorInfo = { what: `${this.node} opened no connection to ${targetAddress}:${targetPort}: ${text}` }
     if (reason === 2 && text === 'Connection refused') return nothingListensError(this.node, targetAddress, targetPort)
-    return this.#dropError ?? new (reason === 1 ? ForwardingRefusedError : NodeUnreachableError)(this.node, details)
+    return this.#dropError ?? new (reason === 1 ? ForwardingRefusedError : NodeUnreachableError)(this.node, errorInfo)
   }
 
   #drop(dropReason: string): void {

@@ -31,7 +31,7 @@ export function startExtendableDeadline(
   onExpire: (error?: NodeError) => void,
 ): ExtendableDeadline {
   let timerStartMs = performance.now()
-  let bytesMoved = 0
+  let bytesSinceExtension = 0
   let extensionCount = 0
   let isCleared = false
   const restartTimer = () => {
@@ -39,17 +39,17 @@ export function startExtendableDeadline(
     timer.refresh()
   }
   const timer = setTimeout(async () => {
-    const periodStartMs = timerStartMs
-    const connectionError = await connection.troubleSince(periodStartMs)
-    if (isCleared || timerStartMs !== periodStartMs) return
+    const expiredTimerStartMs = timerStartMs
+    const connectionError = await connection.troubleSince(expiredTimerStartMs)
+    if (isCleared || timerStartMs !== expiredTimerStartMs) return
     if (connectionError && extensionCount++ < maxExtensions) restartTimer()
     else onExpire(connectionError)
   }, timeoutMs)
   return {
     countMovedBytes(byteCount) {
-      bytesMoved += byteCount
-      if (bytesMoved < minBytesToExtendDeadline || isCleared) return
-      bytesMoved = 0
+      bytesSinceExtension += byteCount
+      if (bytesSinceExtension < minBytesToExtendDeadline || isCleared) return
+      bytesSinceExtension = 0
       extensionCount = 0
       restartTimer()
     },

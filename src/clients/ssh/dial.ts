@@ -77,21 +77,21 @@ export async function dialSsh(
  * Returns the error for a failed tunnel from a jump host. It is always NodeUnreachableError: a closed or silent SSH
  * port says nothing about the node's services.
  */
-function tunnelError(target: SshTarget, jumpHost: string, error: unknown): NodeUnreachableError {
-  const reason =
+function tunnelError(target: SshTarget, jumpName: string, error: unknown): NodeUnreachableError {
+  const tunnelFailureReason =
     error instanceof PortClosedError
       ? 'Connection refused'
       : error instanceof NodeTimeoutError
         ? 'no answer in time'
         : errorMessage(error).replace(/^.* opened no connection to \S+ /, '')
   // OpenSSH 7.4 also says "prohibited" where it has no route, or can't resolve the name (its serverloop.c).
-  const hint = `if ${jumpHost} forbids it, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config`
+  const hint = `if ${jumpName} forbids it, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config`
   return new NodeUnreachableError(target.name, {
-    what: `${describeTarget(target)} can't be reached by SSH from the jump host ${jumpHost}: ${reason}`,
+    what: `${describeTarget(target)} can't be reached by SSH from the jump host ${jumpName}: ${tunnelFailureReason}`,
     state: describeStateBeforeLogin(target, 'route'),
     next: [
       ...(error instanceof ForwardingRefusedError ? [hint] : []),
-      suggest`on ${jumpHost}, see why:  ${buildSshTestCommand(target)}`,
+      suggest`on ${jumpName}, see why:  ${buildSshTestCommand(target)}`,
     ],
   })
 }
@@ -99,17 +99,17 @@ function tunnelError(target: SshTarget, jumpHost: string, error: unknown): NodeU
 const afterPenalty = 'if logins just failed, wait a minute: OpenSSH 9.8 and newer then blocks your address'
 
 function unreachableError(target: SshTarget, socket: Duplex, reason: string, cause: unknown): NodeUnreachableError {
-  const message = `${describeTarget(target)} can't be reached by SSH`
+  const headline = `${describeTarget(target)} can't be reached by SSH`
   const state = describeStateBeforeLogin(target, 'route')
   const suggestions = [
     suggest`see why:  ${buildSshTestCommand(target)}`,
     ...(hasErrorCode(cause, 'ECONNRESET') ? [afterPenalty] : []),
   ]
   if (!(socket instanceof ProxyProcess))
-    return new NodeUnreachableError(target.name, { what: `${message}: ${reason}`, state, next: suggestions, cause })
-  const causeText = socket.exitDescription === undefined ? reason : `it ended with ${socket.exitDescription}`
+    return new NodeUnreachableError(target.name, { what: `${headline}: ${reason}`, state, next: suggestions, cause })
+  const proxyFailureReason = socket.exitDescription === undefined ? reason : `it ended with ${socket.exitDescription}`
   return new ProxyCommandFailedError(target.name, formatOutputTail(redactSecrets(socket.stderr, []).text), {
-    what: `${message} through the ProxyCommand in ${target.proxyCommand?.fileAndLine}: ${causeText}`,
+    what: `${headline} through the ProxyCommand in ${target.proxyCommand?.fileAndLine}: ${proxyFailureReason}`,
     state,
     next:
       socket.exitDescription === 'exit 127'
@@ -122,68 +122,68 @@ function logIn(
   target: SshTarget,
   timeouts: LoginTimeoutAndKeepalive,
   socket: Duplex,
-  jump: SshConnection | undefined,
+  jumpConn: SshConnection | undefined,
 ): Promise<SshConnection> {
   const client = new ssh2.Client()
   const { promise, resolve, reject } = Promise.withResolvers<SshConnection>()
-  const login = new SshLogin(target)
+  const loginAttempts = new SshLogin(target)
   let hostKeyError: NodeError | undefined
-  let isSettled = false
+  let isLoginSettled = false
   const failLogin = (error: NodeError) => {
-    if (isSettled) return
-    isSettled = true
-    clearTimeout(loginTimer)
+    if (isLoginSettled) return
+    isLoginSettled = true
+    clearTimeout(loginTimeoutTimer)
     client.destroy()
     socket.destroy()
     reject(error)
   }
   const failAsUnreachable = (reason: string, cause?: unknown) =>
     failLogin(hostKeyError ?? unreachableError(target, socket, reason, cause))
-  const onLoginRefused = () => failLogin(loginRefusedError(target, login.record))
-  const loginTimer = setTimeout(
+  const onLoginRefused = () => failLogin(loginRefusedError(target, loginAttempts.record))
+  const loginTimeoutTimer = setTimeout(
     () => failAsUnreachable(`no login within ${timeouts.connectTimeoutMs / 1000} s`),
     timeouts.connectTimeoutMs,
   )
 
   client.on('ready', () => {
-    if (isSettled) return client.destroy()
-    isSettled = true
-    clearTimeout(loginTimer)
+    if (isLoginSettled) return client.destroy()
+    isLoginSettled = true
+    clearTimeout(loginTimeoutTimer)
     resolve(
-      new SshConnection(target.name, target.user, client, new Heartbeat(client, socket, timeouts, jump?.heartbeat)),
+      new SshConnection(target.name, target.user, client, new Heartbeat(client, socket, timeouts, jumpConn?.heartbeat)),
     )
   })
   client.on('error', error => {
-    if (error.level === 'agent') login.record.attemptDescriptions.push(`the agent failed (${error.message})`)
+    if (error.level === 'agent') loginAttempts.record.attemptDescriptions.push(`the agent failed (${error.message})`)
     else if (error.level === 'client-authentication') onLoginRefused()
     else if (/too many authentication failures/i.test(error.message))
-      failLogin(loginRefusedError(target, login.record, true))
+      failLogin(loginRefusedError(target, loginAttempts.record, true))
     else if (/no matching host key/i.test(error.message) && target.known.length) failLogin(noSuchKeyTypeError(target))
     else failAsUnreachable(error.message, error)
   })
   const onHangUp = () => failAsUnreachable('the server closed the connection before the login')
   client.on('end', onHangUp).on('close', onHangUp)
 
-  const knownKeyTypes = target.known.filter(({ marker }) => marker === 'none').map(({ type }) => type)
-  const keyAlgorithms = hostKeyAlgorithms(knownKeyTypes)
-  const loginMethods = login.methods()
+  const knownHostKeyTypes = target.known.filter(({ marker }) => marker === 'none').map(({ type }) => type)
+  const hostKeyAlgos = hostKeyAlgorithms(knownHostKeyTypes)
+  const authMethodIterator = loginAttempts.methods()
   try {
     client.connect({
       sock: socket,
       username: target.user,
       readyTimeout: 0, // The timer above covers the login, and the TCP connect too.
-      algorithms: { cipher: ciphers, ...(keyAlgorithms.length ? { serverHostKey: keyAlgorithms } : {}) },
+      algorithms: { cipher: ciphers, ...(hostKeyAlgos.length ? { serverHostKey: hostKeyAlgos } : {}) },
       hostVerifier: (offeredHostKey: Buffer) => {
         hostKeyError = findHostKeyError(target, offeredHostKey)
         return hostKeyError === undefined
       },
-      authHandler: (_left, _partial, tryMethod) => {
-        const nextMethod = loginMethods.next()
-        if (nextMethod.done) onLoginRefused()
-        else tryMethod(nextMethod.value)
+      authHandler: (_left, _partial, tryAuthMethod) => {
+        const nextAuthMethod = authMethodIterator.next()
+        if (nextAuthMethod.done) onLoginRefused()
+        else tryAuthMethod(nextAuthMethod.value)
       },
     })
-    login.watchAnswers(client, onLoginRefused)
+    loginAttempts.watchAnswers(client, onLoginRefused)
   } catch (error) {
     failAsUnreachable(error instanceof Error ? error.message : String(error), error)
   }

@@ -9,10 +9,10 @@ import type { RunningStep } from './step-state.ts'
 /** The base class of errors about a node. `node` is its name, or its address if it has no name yet. */
 export class NodeError extends DcosctlError {
   readonly node: string
-  constructor(node: string, details: ErrorDetails) {
+  constructor(nodeNameOrAddress: string, details: ErrorDetails) {
     super('REFUSED', details)
     this.name = new.target.name
-    this.node = node
+    this.node = nodeNameOrAddress
   }
 }
 
@@ -32,8 +32,8 @@ export class NodeUnreachableError extends LoggableError {}
 /** A ProxyCommand opened no connection. What it printed is in the message, but not in the debug log. */
 export class ProxyCommandFailedError extends NodeUnreachableError {
   readonly #messageWithoutOutput: string
-  constructor(node: string, commandOutput: string, details: ErrorDetails & { readonly what: string }) {
-    super(node, { ...details, what: commandOutput ? `${details.what}: ${commandOutput}` : details.what })
+  constructor(nodeName: string, proxyStderrTail: string, details: ErrorDetails & { readonly what: string }) {
+    super(nodeName, { ...details, what: proxyStderrTail ? `${details.what}: ${proxyStderrTail}` : details.what })
     this.#messageWithoutOutput = details.what
   }
 
@@ -67,8 +67,8 @@ export interface OfferedHostKey {
 /** No key for this host in known_hosts. */
 export class HostKeyUnknownError extends NodeError {
   readonly offered: HostKeyToTrust
-  constructor(node: string, offeredKey: HostKeyToTrust, details: ErrorDetails) {
-    super(node, details)
+  constructor(nodeName: string, offeredKey: HostKeyToTrust, details: ErrorDetails) {
+    super(nodeName, details)
     this.offered = offeredKey
   }
 }
@@ -77,8 +77,8 @@ export class HostKeyUnknownError extends NodeError {
 export class HostKeyChangedError extends NodeError {
   /** The key that the host offered. Undefined if it is revoked, or its type differs from all known keys. */
   readonly offered: HostKeyToTrust | undefined
-  constructor(node: string, details: ErrorDetails, offeredKey?: HostKeyToTrust) {
-    super(node, details)
+  constructor(nodeName: string, details: ErrorDetails, offeredKey?: HostKeyToTrust) {
+    super(nodeName, details)
     this.offered = offeredKey
   }
 }
@@ -90,8 +90,8 @@ export interface HostKeyToTrust extends OfferedHostKey {
 }
 
 /** Returns the key that the node itself offered, and not a jump host before it, if that key is unknown or has changed. */
-export const getUntrustedHostKey = (node: string, error: unknown): HostKeyToTrust | undefined =>
-  (error instanceof HostKeyChangedError || error instanceof HostKeyUnknownError) && error.node === node
+export const getUntrustedHostKey = (nodeName: string, error: unknown): HostKeyToTrust | undefined =>
+  (error instanceof HostKeyChangedError || error instanceof HostKeyUnknownError) && error.node === nodeName
     ? error.offered
     : undefined
 
@@ -111,8 +111,8 @@ export class ForwardingRefusedError extends NodeError {}
 /** The node itself refused a connection to the port. */
 export class PortClosedError extends LoggableError {}
 
-export const nothingListensError = (node: string, address: string, port: number): PortClosedError =>
-  new PortClosedError(node, { what: `nothing listens on ${address}:${port} of ${node}` })
+export const nothingListensError = (nodeName: string, address: string, port: number): PortClosedError =>
+  new PortClosedError(nodeName, { what: `nothing listens on ${address}:${port} of ${nodeName}` })
 
 export class TooMuchOutputError extends NodeError {}
 
@@ -148,25 +148,25 @@ export class StaleFencingTokenError extends NodeError {}
 /** The node runs another step. Only one runs at a time. */
 export class AnotherStepRunningError extends NodeError {
   readonly atWork: RunningStep
-  constructor(node: string, runningStep: RunningStep, requestedStep: string) {
-    super(node, {
-      what: `${describeRunningStep(node, runningStep)}: ${requestedStep} was not started`,
+  constructor(nodeName: string, runningStep: RunningStep, requestedStepName: string) {
+    super(nodeName, {
+      what: `${describeRunningStep(nodeName, runningStep)}: ${requestedStepName} was not started`,
       state: 'Nothing was started.',
-      next: [`wait until ${runningStep.unit}.service has ended on ${node}`],
+      next: [`wait until ${runningStep.unit}.service has ended on ${nodeName}`],
     })
     this.atWork = runningStep
   }
 }
 
-export function describeRunningStep(node: string, { run, part, since }: RunningStep): string {
+export function describeRunningStep(nodeName: string, { run, part, since }: RunningStep): string {
   const sinceText = since === undefined ? '' : ` since ${new Date(since * 1000).toISOString().replace('.000Z', 'Z')}`
-  return `${part} of run ${run} is still running on ${node}${sinceText}`
+  return `${part} of run ${run} is still running on ${nodeName}${sinceText}`
 }
 
 /** Returns the end of a script's error output, short enough for a sentence. */
-export function formatOutputTail(output: string): string {
-  const joinedOutput = joinLines(output.trim(), '; ')
-  return joinedOutput.length > 400 ? `…${joinedOutput.slice(-400)}` : joinedOutput
+export function formatOutputTail(errorOutput: string): string {
+  const singleLineOutput = joinLines(errorOutput.trim(), '; ')
+  return singleLineOutput.length > 400 ? `…${singleLineOutput.slice(-400)}` : singleLineOutput
 }
 
 /** Returns the reason why a script failed, as a phrase to embed in a sentence. */

@@ -45,9 +45,9 @@ export function buildRemoteScriptRunnerCommand(markToken: string, sudoMode: Sudo
 }
 
 /** Builds the header and script that are sent once the node is ready. The script's own stdin follows them. */
-export function buildScriptPayload(markToken: string, script: string, args: readonly string[]): Buffer {
-  const scriptBytes = Buffer.from(`set -- ${args.map(shellQuote).join(' ')}\n${script}\n`)
-  return Buffer.concat([Buffer.from(`${markToken} ${scriptBytes.length}\n`), scriptBytes])
+export function buildScriptPayload(markToken: string, script: string, scriptArgs: readonly string[]): Buffer {
+  const scriptWithArgsBytes = Buffer.from(`set -- ${scriptArgs.map(shellQuote).join(' ')}\n${script}\n`)
+  return Buffer.concat([Buffer.from(`${markToken} ${scriptWithArgsBytes.length}\n`), scriptWithArgsBytes])
 }
 
 /** Extracts the script's output from the bytes on the SSH channel. */
@@ -70,49 +70,49 @@ const exitMarkLength = (markToken: string): number => markToken.length + 11
  * Creates a parser for stdout (with `hasExitMark`) or stderr (start mark only). Everything before the start mark is
  * dropped.
  */
-export function createScriptOutputParser(markToken: string, hasExitMark: boolean): ScriptOutputParser {
+export function createScriptOutputParser(markToken: string, expectsExitMark: boolean): ScriptOutputParser {
   const readyMark = Buffer.from(`\n${markToken} ready\n`)
   const exitMarkPrefix = Buffer.from(`\n${markToken} exit `)
-  let heldBytes: Buffer = nothing
+  let possibleMarkBytes: Buffer = nothing
   let hasSeenReadyMark = false
   let exitCode: number | undefined
 
-  const takeUntilExitMark = (bytes: Buffer): Buffer => {
-    if (!hasExitMark) return bytes
-    const exitMarkOffset = bytes.indexOf(exitMarkPrefix)
+  const takeUntilExitMark = (bytesAfterReadyMark: Buffer): Buffer => {
+    if (!expectsExitMark) return bytesAfterReadyMark
+    const exitMarkOffset = bytesAfterReadyMark.indexOf(exitMarkPrefix)
     if (exitMarkOffset >= 0) {
-      const newlineOffset = bytes.indexOf(0x0a, exitMarkOffset + exitMarkPrefix.length)
+      const newlineOffset = bytesAfterReadyMark.indexOf(0x0a, exitMarkOffset + exitMarkPrefix.length)
       if (newlineOffset >= 0) {
-        exitCode = Number(bytes.toString('latin1', exitMarkOffset + exitMarkPrefix.length, newlineOffset))
-        return bytes.subarray(0, exitMarkOffset)
+        exitCode = Number(bytesAfterReadyMark.toString('latin1', exitMarkOffset + exitMarkPrefix.length, newlineOffset))
+        return bytesAfterReadyMark.subarray(0, exitMarkOffset)
       }
       // A malicious node that knows the token could make us buffer without end.
-      if (bytes.length - exitMarkOffset > exitMarkLength(markToken)) return bytes
-      heldBytes = bytes.subarray(exitMarkOffset)
-      return bytes.subarray(0, exitMarkOffset)
+      if (bytesAfterReadyMark.length - exitMarkOffset > exitMarkLength(markToken)) return bytesAfterReadyMark
+      possibleMarkBytes = bytesAfterReadyMark.subarray(exitMarkOffset)
+      return bytesAfterReadyMark.subarray(0, exitMarkOffset)
     }
-    const holdOffset = possibleMark(bytes, exitMarkLength(markToken))
-    heldBytes = bytes.subarray(holdOffset)
-    return bytes.subarray(0, holdOffset)
+    const possibleMarkOffset = possibleMark(bytesAfterReadyMark, exitMarkLength(markToken))
+    possibleMarkBytes = bytesAfterReadyMark.subarray(possibleMarkOffset)
+    return bytesAfterReadyMark.subarray(0, possibleMarkOffset)
   }
 
   return {
     extractOutput(chunk) {
       if (exitCode !== undefined) return nothing
-      const bytes = heldBytes.length ? Buffer.concat([heldBytes, chunk]) : chunk
-      heldBytes = nothing
-      if (hasSeenReadyMark) return takeUntilExitMark(bytes)
-      const readyMarkOffset = bytes.indexOf(readyMark)
+      const heldAndNewBytes = possibleMarkBytes.length ? Buffer.concat([possibleMarkBytes, chunk]) : chunk
+      possibleMarkBytes = nothing
+      if (hasSeenReadyMark) return takeUntilExitMark(heldAndNewBytes)
+      const readyMarkOffset = heldAndNewBytes.indexOf(readyMark)
       if (readyMarkOffset >= 0) {
         hasSeenReadyMark = true
-        return takeUntilExitMark(bytes.subarray(readyMarkOffset + readyMark.length))
+        return takeUntilExitMark(heldAndNewBytes.subarray(readyMarkOffset + readyMark.length))
       }
-      heldBytes = bytes.subarray(Math.max(0, bytes.length - readyMark.length + 1))
+      possibleMarkBytes = heldAndNewBytes.subarray(Math.max(0, heldAndNewBytes.length - readyMark.length + 1))
       return nothing
     },
     rest() {
-      const heldOutput = hasSeenReadyMark && exitCode === undefined ? heldBytes : nothing
-      heldBytes = nothing
+      const heldOutput = hasSeenReadyMark && exitCode === undefined ? possibleMarkBytes : nothing
+      possibleMarkBytes = nothing
       return heldOutput
     },
     get isReady() {
@@ -126,7 +126,7 @@ export function createScriptOutputParser(markToken: string, hasExitMark: boolean
 
 /** Returns the offset at which an incomplete mark could begin: the first newline near the end, or else the end. */
 function possibleMark(bytes: Buffer, markLength: number): number {
-  const searchStart = Math.max(0, bytes.length - markLength)
-  const newlineOffset = bytes.indexOf(0x0a, searchStart)
+  const searchStartOffset = Math.max(0, bytes.length - markLength)
+  const newlineOffset = bytes.indexOf(0x0a, searchStartOffset)
   return newlineOffset < 0 ? bytes.length : newlineOffset
 }

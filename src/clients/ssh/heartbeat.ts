@@ -52,7 +52,7 @@ export class Heartbeat {
     })
   }
 
-  start(onSilence: (reason: string) => void): void {
+  start(onSilence: (silenceReason: string) => void): void {
     const { keepaliveIntervalMs, keepaliveMisses } = this.#keepalive
     const check = async () => {
       if (performance.now() - this.#lastByteMs >= keepaliveIntervalMs && (await this.#staysSilent()))
@@ -66,7 +66,7 @@ export class Heartbeat {
   stop(): void {
     this.#isStopped = true
     clearTimeout(this.#timer)
-    for (const onAnswer of this.#pendingPings) onAnswer()
+    for (const onPingAnswer of this.#pendingPings) onPingAnswer()
   }
 
   /** Resolves when the peer has received all that was sent before, or the connection is lost. */
@@ -74,15 +74,15 @@ export class Heartbeat {
     if (this.#isStopped) return Promise.resolve()
     const { promise, resolve } = Promise.withResolvers<void>()
     const pingSentMs = performance.now()
-    const onAnswer = () => {
-      this.#pendingPings.delete(onAnswer)
+    const onPingAnswer = () => {
+      this.#pendingPings.delete(onPingAnswer)
       if (performance.now() - pingSentMs > this.#keepalive.keepaliveIntervalMs * lagShare)
         this.#lastLagMs = performance.now()
       resolve()
     }
-    this.#pendingPings.add(onAnswer)
+    this.#pendingPings.add(onPingAnswer)
     try {
-      this.#client._callbacks?.push(onAnswer)
+      this.#client._callbacks?.push(onPingAnswer)
       this.#client._protocol?.ping()
     } catch {
       // The socket has ended; its `close` follows.
@@ -101,13 +101,13 @@ export class Heartbeat {
    * first.
    */
   async #staysSilent(): Promise<boolean> {
-    const lastHeardMs = this.#lastByteMs
-    const isSilent = () => this.#lastByteMs === lastHeardMs && !this.#isStopped
-    const pong = this.roundTrip()
+    const lastByteBeforePingMs = this.#lastByteMs
+    const isSilent = () => this.#lastByteMs === lastByteBeforePingMs && !this.#isStopped
+    const pingDone = this.roundTrip()
     await this.#jumpHeartbeat?.roundTrip()
     // Wait once per allowed miss, so that a pause of this process counts as only one miss.
     for (let missCount = 0; missCount < this.#keepalive.keepaliveMisses && isSilent(); missCount++)
-      await Promise.race([pong, new Promise(done => setTimeout(done, this.#keepalive.keepaliveIntervalMs).unref())])
+      await Promise.race([pingDone, new Promise(done => setTimeout(done, this.#keepalive.keepaliveIntervalMs).unref())])
     if (isSilent()) await this.#jumpHeartbeat?.roundTrip()
     // Node runs timers before it reads sockets, so let pending data arrive first.
     await new Promise(resolve => setImmediate(resolve))

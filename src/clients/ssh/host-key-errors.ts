@@ -14,38 +14,38 @@ import { formatKnownHostsName, getSshKeyType, type KnownHostKey, verifyHostKey }
 import { describeStateBeforeLogin, describeTarget, type SshTarget } from './target.ts'
 
 /** Returns the error for a key that known_hosts does not confirm, or undefined if it does. */
-export function findHostKeyError(target: SshTarget, hostKey: Buffer): NodeError | undefined {
-  const keyDescription = `${getSshKeyType(hostKey.toString('base64'))} ${sshKeyFingerprint(hostKey)}`
-  const verdict = verifyHostKey(target.known, hostKey)
+export function findHostKeyError(target: SshTarget, offeredKeyBytes: Buffer): NodeError | undefined {
+  const keyDescription = `${getSshKeyType(offeredKeyBytes.toString('base64'))} ${sshKeyFingerprint(offeredKeyBytes)}`
+  const hostKeyVerdict = verifyHostKey(target.known, offeredKeyBytes)
   const knownHostsName = formatKnownHostsName(target.host, target.port)
-  const stateDescription = describeStateBeforeLogin(target, 'host key')
-  switch (verdict.kind) {
+  const errorStateLines = describeStateBeforeLogin(target, 'host key')
+  switch (hostKeyVerdict.kind) {
     case 'known':
       return undefined
     case 'unknown': {
-      const offeredKey = { ...target.knownAs, key: hostKey, file: target.knownHostsFile, oldIn: [] }
-      const authorityEntry = target.known.find(({ marker }) => marker === 'cert-authority')
-      if (authorityEntry)
-        return new HostKeyUnknownError(target.name, offeredKey, {
-          what: `${authorityEntry.where} trusts ${describeTarget(target)} by @cert-authority, which dcosctl does not support; it shows ${keyDescription}`,
-          next: trustKey(target, hostKey),
+      const hostKeyToTrust = { ...target.knownAs, key: offeredKeyBytes, file: target.knownHostsFile, oldIn: [] }
+      const certAuthorityEntry = target.known.find(({ marker }) => marker === 'cert-authority')
+      if (certAuthorityEntry)
+        return new HostKeyUnknownError(target.name, hostKeyToTrust, {
+          what: `${certAuthorityEntry.where} trusts ${describeTarget(target)} by @cert-authority, which dcosctl does not support; it shows ${keyDescription}`,
+          next: trustKey(target, offeredKeyBytes),
         })
-      return new HostKeyUnknownError(target.name, offeredKey, {
+      return new HostKeyUnknownError(target.name, hostKeyToTrust, {
         what: `no key of ${describeTarget(target)} is in ${target.knownHostsFile}; it shows ${keyDescription}`,
-        state: stateDescription,
-        next: trustKey(target, hostKey),
+        state: errorStateLines,
+        next: trustKey(target, offeredKeyBytes),
       })
     }
     case 'changed':
       return hostKeyChangedError(
         target,
-        `it shows ${keyDescription}, known ${verdict.knownKeys.length === 1 ? 'is' : 'are'} ${listKeys(verdict.knownKeys)}`,
-        hostKey,
+        `it shows ${keyDescription}, known ${hostKeyVerdict.knownKeys.length === 1 ? 'is' : 'are'} ${listKeys(hostKeyVerdict.knownKeys)}`,
+        offeredKeyBytes,
       )
     case 'revoked':
       return new HostKeyChangedError(target.name, {
-        what: `${describeTarget(target)} shows ${keyDescription}, which ${verdict.revokingEntry.where} revokes`,
-        state: stateDescription,
+        what: `${describeTarget(target)} shows ${keyDescription}, which ${hostKeyVerdict.revokingEntry.where} revokes`,
+        state: errorStateLines,
         next: [`first find out which machine answers at ${knownHostsName}`],
       })
   }
@@ -55,7 +55,7 @@ export function noSuchKeyTypeError(target: SshTarget): HostKeyChangedError {
   return hostKeyChangedError(target, `it has no key of a type we know: ${listKeys(target.known)}`)
 }
 
-function hostKeyChangedError(target: SshTarget, changeText: string, offeredKey?: Buffer): HostKeyChangedError {
+function hostKeyChangedError(target: SshTarget, keyMismatchText: string, offeredKey?: Buffer): HostKeyChangedError {
   const { name } = target
   const { host, port } = target.knownAs
   const oldIn = [
@@ -64,7 +64,7 @@ function hostKeyChangedError(target: SshTarget, changeText: string, offeredKey?:
   const [file = target.knownHostsFile] = oldIn
   const [nothingRanText, ...configNotes] = describeStateBeforeLogin(target, 'host key')
   const errorDetails = {
-    what: `the host key of ${describeTarget(target)} changed: ${changeText}`,
+    what: `the host key of ${describeTarget(target)} changed: ${keyMismatchText}`,
     state: [`It may be another machine, a reinstalled one, or an attack. ${nothingRanText}`, ...configNotes],
     next: [
       ...(offeredKey
@@ -73,8 +73,8 @@ function hostKeyChangedError(target: SshTarget, changeText: string, offeredKey?:
       // `node trust` needs a node name, which a jump host never has, and no host has before `init`.
       ...(offeredKey && name !== target.host
         ? []
-        : suggestRemovingHostKey(name, { host, port, file }).map((suggestion, index) =>
-            offeredKey && index === 0 ? prefixSuggestion('or ', suggestion) : suggestion,
+        : suggestRemovingHostKey(name, { host, port, file }).map((suggestion, suggestionIndex) =>
+            offeredKey && suggestionIndex === 0 ? prefixSuggestion('or ', suggestion) : suggestion,
           )),
     ],
   }

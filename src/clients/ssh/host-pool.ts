@@ -102,14 +102,14 @@ class SharedHosts implements HostPool {
 
   /** Logs in, checks that this is the right node, and returns the connection and the sudo password. */
   async #login(node: NodeSshAddress, rootScriptCount = 0) {
-    const route = await resolveSshRoute(node, this.#options.ssh, this.#files)
-    const connection = await this.#dialAlong(route)
+    const sshHops = await resolveSshRoute(node, this.#options.ssh, this.#files)
+    const connection = await this.#dialAlong(sshHops)
     try {
-      const identityCheck = this.#options.afterLogin(
+      const afterLoginPromise = this.#options.afterLogin(
         new ConnectedHost(node.name, node.address, connection, undefined, { isSudoOff: this.#options.isSudoOff }),
       )
       if (!this.#options.sudoPassword && !this.#options.isSudoOff) openSshSessionsInAdvance(connection, rootScriptCount)
-      await identityCheck
+      await afterLoginPromise
       return { line: connection, password: await this.#options.sudoPassword?.() }
     } catch (error) {
       connection.close()
@@ -118,11 +118,11 @@ class SharedHosts implements HostPool {
   }
 
   async #dialAlong(route: readonly SshTarget[]): Promise<SshConnection> {
-    const [lastHop, ...reversedJumps] = route.toReversed()
+    const [lastHop, ...jumpHopsLastFirst] = route.toReversed()
     if (!lastHop) throw new Error('a way to a node has at least the node itself')
-    const [lastJump] = reversedJumps
-    if (!lastJump) return this.#dial(lastHop, undefined)
-    const jumpRoute = reversedJumps.toReversed()
+    const [lastJumpHop] = jumpHopsLastFirst
+    if (!lastJumpHop) return this.#dial(lastHop, undefined)
+    const jumpRoute = jumpHopsLastFirst.toReversed()
     const jumpRouteKey = jumpRoute
       .map(
         ({ alias, user, host, port, proxyCommand }) =>
@@ -141,8 +141,8 @@ class SharedHosts implements HostPool {
   async #dial(target: SshTarget, jumpConnection: SshConnection | undefined): Promise<SshConnection> {
     const { name, user, host, port, proxyCommand, configNotes } = target
     for (const { concern, text } of configNotes) if (concern === 'always') warnOnce(text)
-    const viaText = jumpConnection?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.fileAndLine}`)
-    const loginLabel = `${user}@${host}:${port}${viaText ? ` via ${viaText}` : ''}`
+    const jumpOrProxyLabel = jumpConnection?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.fileAndLine}`)
+    const loginLabel = `${user}@${host}:${port}${jumpOrProxyLabel ? ` via ${jumpOrProxyLabel}` : ''}`
     return this.#watched(
       await runAndLogOperation({ kind: 'login', node: name, purpose: loginLabel }, () =>
         dialSsh(target, this.#options.pulse, jumpConnection),
@@ -173,27 +173,27 @@ class SharedHosts implements HostPool {
    * cached is a refused login.
    */
   async #shared<T>(
-    cache: Map<string, Promise<T>>,
+    promiseByNodeOrRoute: Map<string, Promise<T>>,
     key: string,
-    createEntry: () => Promise<T>,
+    openNewConnection: () => Promise<T>,
     getConnection: (cachedValue: T) => SshConnection,
   ): Promise<T> {
     if (this.#isClosed) throw new UnsupportedSshSettingError(key, { what: 'the connections to the nodes were closed' })
-    const cachedEntry = cache.get(key)
-    if (cachedEntry) {
-      const cachedValue = await cachedEntry
+    const cachedPromise = promiseByNodeOrRoute.get(key)
+    if (cachedPromise) {
+      const cachedValue = await cachedPromise
       if (!getConnection(cachedValue).dropped) return cachedValue
-      if (cache.get(key) === cachedEntry) cache.delete(key)
-      return this.#shared(cache, key, createEntry, getConnection)
+      if (promiseByNodeOrRoute.get(key) === cachedPromise) promiseByNodeOrRoute.delete(key)
+      return this.#shared(promiseByNodeOrRoute, key, openNewConnection, getConnection)
     }
-    const newEntry = createEntry()
-    cache.set(key, newEntry)
+    const newPromise = openNewConnection()
+    promiseByNodeOrRoute.set(key, newPromise)
     try {
-      return await newEntry
+      return await newPromise
     } catch (error) {
-      const evictEntry = () => cache.get(key) === newEntry && cache.delete(key)
-      if (error instanceof LoginRefusedError) setTimeout(evictEntry, rememberRefusalMs).unref()
-      else evictEntry()
+      const evictFailedPromise = () => promiseByNodeOrRoute.get(key) === newPromise && promiseByNodeOrRoute.delete(key)
+      if (error instanceof LoginRefusedError) setTimeout(evictFailedPromise, rememberRefusalMs).unref()
+      else evictFailedPromise()
       throw error
     }
   }

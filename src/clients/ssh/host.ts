@@ -101,7 +101,7 @@ export interface Host {
   /** Sends an HTTP request through `connect`. Never follows redirects. */
   http(request: HttpRequest): Promise<ServiceResponse>
   /** Writes a file atomically. `mode` holds its permission bits, such as 0o600. */
-  put(remotePath: string, bytes: Uint8Array, options: { readonly runAs: RunAs; readonly mode: number }): Promise<void>
+  put(remotePath: string, content: Uint8Array, options: { readonly runAs: RunAs; readonly mode: number }): Promise<void>
 }
 
 /** A pool with one shared connection per node. After a connection drops, the next call reconnects. */

@@ -29,9 +29,9 @@ export function sendHttpOverTunnel(
   const { promise, resolve, reject } = Promise.withResolvers<ServiceResponse>()
   const maxResponseBytes = options.maxResponseBytes ?? defaultMaxBytes
   const requestLabel = describe(target, options)
-  const timeoutError = () =>
+  const makeTimeout = () =>
     new NodeTimeoutError(target.node, { what: `${requestLabel} was not answered within ${options.timeoutMs / 1000} s` })
-  const deadline = startExtendableDeadline(sshConnection, options.timeoutMs, error => reject(error ?? timeoutError()))
+  const deadline = startExtendableDeadline(sshConnection, options.timeoutMs, error => reject(error ?? makeTimeout()))
   // Fail if SSH drops. Otherwise a response without a length would look complete.
   const removeDropListener = sshConnection.onDrop(reject)
   const onError = (error: Error) => {
@@ -87,8 +87,8 @@ function joined(headers: Readonly<Record<string, string | readonly string[] | un
   )
 }
 
-function tooMuch(node: string, requestLabel: string, maxBytes: number): TooMuchOutputError {
-  return new TooMuchOutputError(node, { what: `${requestLabel} answered with more than ${maxBytes} bytes` })
+function tooMuch(nodeName: string, requestLabel: string, maxBytes: number): TooMuchOutputError {
+  return new TooMuchOutputError(nodeName, { what: `${requestLabel} answered with more than ${maxBytes} bytes` })
 }
 
 /** Describes the request for messages. The query is left out, because it may contain credentials. */

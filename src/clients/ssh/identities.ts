@@ -36,30 +36,30 @@ export function expandTilde(path: string): string {
 
 /** Reads an SSH key file. Does not throw for an encrypted or missing key, since the agent may have it. */
 export async function readSshIdentity(keyFile: string): Promise<SshIdentity> {
-  const expandedPath = expandTilde(keyFile)
-  const certificateFile = existsSync(`${expandedPath}-cert.pub`) ? `${keyFile}-cert.pub` : undefined
-  const baseIdentity = { file: keyFile, certificateFile, publicKey: await readPublicKey(`${expandedPath}.pub`) }
-  let keyBytes: Buffer
+  const keyFilePath = expandTilde(keyFile)
+  const certificateFile = existsSync(`${keyFilePath}-cert.pub`) ? `${keyFile}-cert.pub` : undefined
+  const commonFields = { file: keyFile, certificateFile, publicKey: await readPublicKey(`${keyFilePath}.pub`) }
+  let keyFileBytes: Buffer
   try {
-    keyBytes = await readFile(expandedPath)
+    keyFileBytes = await readFile(keyFilePath)
   } catch (error) {
-    return { ...baseIdentity, unusable: `${keyFile} cannot be read (${codeOf(error)})` }
+    return { ...commonFields, unusable: `${keyFile} cannot be read (${codeOf(error)})` }
   }
-  const keyText = keyBytes.toString()
-  if (isCertificateType(keyText.split(' ', 1)[0] ?? ''))
+  const keyFileText = keyFileBytes.toString()
+  if (isCertificateType(keyFileText.split(' ', 1)[0] ?? ''))
     return { file: keyFile, certificateFile: keyFile, unusable: `${keyFile} is not a key` }
-  const key: ParsedKey | Error = ssh2.utils.parseKey(convertPkcs8(keyText) ?? keyBytes)
+  const key: ParsedKey | Error = ssh2.utils.parseKey(convertPkcs8(keyFileText) ?? keyFileBytes)
   if (!(key instanceof Error)) {
     const publicKey = key.getPublicSSH().toString('base64')
-    if (key.isPrivateKey()) return { ...baseIdentity, key, publicKey }
-    return { ...baseIdentity, publicKey, unusable: `${keyFile} is a public key; its private half must be in the agent` }
+    if (key.isPrivateKey()) return { ...commonFields, key, publicKey }
+    return { ...commonFields, publicKey, unusable: `${keyFile} is a public key; its private half must be in the agent` }
   }
-  const publicKey = baseIdentity.publicKey ?? findPublicKeyInPrivateKeyFile(keyText)?.toString('base64')
-  const unusable = (reason: string): SshIdentity => ({ ...baseIdentity, publicKey, unusable: `${keyFile} ${reason}` })
-  const quoted = shellQuoteIfNeeded(expandedPath)
+  const publicKey = commonFields.publicKey ?? findPublicKeyInPrivateKeyFile(keyFileText)?.toString('base64')
+  const unusable = (reason: string): SshIdentity => ({ ...commonFields, publicKey, unusable: `${keyFile} ${reason}` })
+  const quoted = shellQuoteIfNeeded(keyFilePath)
   if (isSecurityKeyType(getSshKeyType(publicKey ?? '')))
     return unusable('is a FIDO security key, which dcosctl does not support')
-  if (/encrypted|passphrase/i.test(key.message) || keyText.includes('-----BEGIN ENCRYPTED PRIVATE KEY-----'))
+  if (/encrypted|passphrase/i.test(key.message) || keyFileText.includes('-----BEGIN ENCRYPTED PRIVATE KEY-----'))
     return { ...unusable(`is encrypted: load it into an agent with \`ssh-add ${quoted}\``), isEncrypted: true }
   return unusable(`cannot be parsed (${key.message}): if ssh reads it, convert it with \`ssh-keygen -p -f ${quoted}\``)
 }
@@ -68,15 +68,15 @@ export async function readSshIdentity(keyFile: string): Promise<SshIdentity> {
 function convertPkcs8(keyText: string): string | undefined {
   if (!keyText.includes('-----BEGIN PRIVATE KEY-----')) return undefined
   try {
-    const key = createPrivateKey(keyText)
-    return key.export({ type: key.asymmetricKeyType === 'rsa' ? 'pkcs1' : 'sec1', format: 'pem' }).toString()
+    const pkcs8Key = createPrivateKey(keyText)
+    return pkcs8Key.export({ type: pkcs8Key.asymmetricKeyType === 'rsa' ? 'pkcs1' : 'sec1', format: 'pem' }).toString()
   } catch {
     return undefined
   }
 }
 
-async function readPublicKey(path: string): Promise<string | undefined> {
-  const publicKeyLine = await ignoreMissing(readFile(path, 'utf8'), error => hasErrorCode(error, 'ENOENT', 'EACCES'))
+async function readPublicKey(pubPath: string): Promise<string | undefined> {
+  const publicKeyLine = await ignoreMissing(readFile(pubPath, 'utf8'), error => hasErrorCode(error, 'ENOENT', 'EACCES'))
   return publicKeyLine?.split(/\s+/)[1]
 }
 

@@ -25,8 +25,8 @@ export type HostKeyVerdict =
  * Parses a known_hosts file. Skips broken lines like ssh: at worst, their host is unknown and refused.
  * @throws Error for a broken `@revoked` line, since skipping it could let a stolen key pass
  */
-export function parseKnownHosts(text: string, knownHostsPath: string): readonly KnownHostKey[] {
-  return text.split('\n').flatMap((line, lineIndex) => {
+export function parseKnownHosts(knownHostsText: string, knownHostsPath: string): readonly KnownHostKey[] {
+  return knownHostsText.split('\n').flatMap((line, lineIndex) => {
     const fields = line.trim().split(/\s+/)
     if (fields[0] === '' || fields[0]?.startsWith('#')) return []
     const fileAndLine = `${knownHostsPath}:${lineIndex + 1}`
@@ -51,9 +51,9 @@ export function verifyHostKey(knownKeys: readonly KnownHostKey[], offeredKey: Bu
   const offeredBase64 = offeredKey.toString('base64')
   const revokedEntry = knownKeys.find(knownKey => knownKey.marker === 'revoked' && knownKey.key === offeredBase64)
   if (revokedEntry) return { kind: 'revoked', revokingEntry: revokedEntry }
-  const plainEntries = knownKeys.filter(({ marker }) => marker === 'none')
-  if (plainEntries.some(knownKey => knownKey.key === offeredBase64)) return { kind: 'known' }
-  return plainEntries.length ? { kind: 'changed', knownKeys: plainEntries } : { kind: 'unknown' }
+  const unmarkedEntries = knownKeys.filter(({ marker }) => marker === 'none')
+  if (unmarkedEntries.some(knownKey => knownKey.key === offeredBase64)) return { kind: 'known' }
+  return unmarkedEntries.length ? { kind: 'changed', knownKeys: unmarkedEntries } : { kind: 'unknown' }
 }
 
 /**
@@ -68,23 +68,23 @@ export function formatKnownHostsName(host: string, port: number): string {
  * Formats a known_hosts entry.
  * @throws Error if the name is a pattern, because the key would then match other hosts too
  */
-export function formatKnownHostsLine(host: string, port: number, hostKey: Buffer): string {
-  if (!/^[\w.:-]+$/.test(host)) throw new OperationError(`${JSON.stringify(host)} is not the name of a host`)
+export function formatKnownHostsLine(hostName: string, port: number, hostKey: Buffer): string {
+  if (!/^[\w.:-]+$/.test(hostName)) throw new OperationError(`${JSON.stringify(hostName)} is not the name of a host`)
   const base64Key = hostKey.toString('base64')
-  return `${formatKnownHostsName(host, port)} ${getSshKeyType(base64Key)} ${base64Key}\n`
+  return `${formatKnownHostsName(hostName, port)} ${getSshKeyType(base64Key)} ${base64Key}\n`
 }
 
 /** Returns the type stored in the key itself (RFC 4253, 6.6), or '' if it is not a key. */
 export function getSshKeyType(base64Key: string): string {
   const keyBytes = Buffer.from(base64Key, 'base64')
   if (keyBytes.length < 4) return ''
-  const typeLength = keyBytes.readUInt32BE(0)
-  return typeLength <= keyBytes.length - 4 ? keyBytes.toString('latin1', 4, 4 + typeLength) : ''
+  const keyTypeNameLength = keyBytes.readUInt32BE(0)
+  return keyTypeNameLength <= keyBytes.length - 4 ? keyBytes.toString('latin1', 4, 4 + keyTypeNameLength) : ''
 }
 
 /** Matches a hashed name, `|1|salt|hmac`: the HMAC-SHA1 of the name with the salt as key. */
 function hashedMatch(hashedName: string, knownHostsName: string): boolean {
-  const [, hashVersion, salt, hash] = hashedName.split('|')
-  if (hashVersion !== '1' || !salt || !hash) return false
-  return createHmac('sha1', Buffer.from(salt, 'base64')).update(knownHostsName).digest('base64') === hash
+  const [, hashVersion, saltBase64, hash] = hashedName.split('|')
+  if (hashVersion !== '1' || !saltBase64 || !hash) return false
+  return createHmac('sha1', Buffer.from(saltBase64, 'base64')).update(knownHostsName).digest('base64') === hash
 }

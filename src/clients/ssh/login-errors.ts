@@ -26,48 +26,48 @@ function explainOtherMethod(target: SshTarget, { isKeyAccepted, nextMethods }: L
   const { name, user } = target
   if (nextMethods.includes('publickey')) {
     if (!isKeyAccepted) return undefined
-    const suggestions = ['name both keys in ssh.identities, or load them into the agent']
-    return { reason: `accepts your key for ${user}, but also wants a second key`, next: suggestions }
+    const secondKeySuggestions = ['name both keys in ssh.identities, or load them into the agent']
+    return { reason: `accepts your key for ${user}, but also wants a second key`, next: secondKeySuggestions }
   }
   // The names come from the server, and the message goes into the debug log.
-  const methodsText =
+  const wantedAuthMethodsText =
     nextMethods
-      .filter(method => /^[\w@.-]{1,64}$/.test(method))
+      .filter(authMethodName => /^[\w@.-]{1,64}$/.test(authMethodName))
       .slice(0, 9)
       .join(' or ') || 'another method'
   const reasonPrefix = isKeyAccepted ? `accepts your key for ${user}, but also` : `takes no key for ${user}, but`
-  const pubkeySettingText = isKeyAccepted ? '' : '`PubkeyAuthentication yes` and '
+  const enablePubkeyHintPrefix = isKeyAccepted ? '' : '`PubkeyAuthentication yes` and '
   return {
-    reason: `${reasonPrefix} wants ${methodsText}, which dcosctl can't give`,
+    reason: `${reasonPrefix} wants ${wantedAuthMethodsText}, which dcosctl can't give`,
     next: [
-      `have a key alone allowed for one user on ${name}: ${pubkeySettingText}\`AuthenticationMethods publickey\` under \`Match User\` in its sshd_config`,
+      `have a key alone allowed for one user on ${name}: ${enablePubkeyHintPrefix}\`AuthenticationMethods publickey\` under \`Match User\` in its sshd_config`,
       ...suggestSharedSsh(target),
     ],
   }
 }
 
-function explainRefusedKeys(target: SshTarget, loginRecord: LoginRecord, hasHungUp: boolean): Explanation {
+function explainRefusedKeys(target: SshTarget, loginRecord: LoginRecord, hasServerHungUp: boolean): Explanation {
   const { name, user } = target
-  const certLocation = findCertificate(target, loginRecord)
-  const reasonsText = [
+  const certFileOrAgent = findCertificate(target, loginRecord)
+  const attemptsText = [
     ...loginRecord.attemptDescriptions,
-    ...(certLocation ? [`dcosctl does not support SSH certificates, such as the one in ${certLocation}`] : []),
+    ...(certFileOrAgent ? [`dcosctl does not support SSH certificates, such as the one in ${certFileOrAgent}`] : []),
   ].join('; ')
-  const findKeyHint = suggest`find a user and key that work, then set ssh.user and ssh.identities:  ${buildSshTestCommand(target)}`
+  const sshTestHint = suggest`find a user and key that work, then set ssh.user and ssh.identities:  ${buildSshTestCommand(target)}`
   // Adding the bare key to authorized_keys would bypass the site's certificate authority.
-  const plainKeyHints = [
+  const nonCertKeyHints = [
     `ask whoever runs ${name} to allow a plain key for dcosctl, and name it in ssh.identities`,
     ...suggestSharedSsh(target),
   ]
-  if (hasHungUp)
+  if (hasServerHungUp)
     return {
-      reason: `hung up after ${loginRecord.refusedKeyCount + 1} keys for ${user} (its MaxAuthTries): ${reasonsText}`,
-      next: [prefixSuggestion('offer the right key first: ', findKeyHint), ...(certLocation ? plainKeyHints : [])],
+      reason: `hung up after ${loginRecord.refusedKeyCount + 1} keys for ${user} (its MaxAuthTries): ${attemptsText}`,
+      next: [prefixSuggestion('offer the right key first: ', sshTestHint), ...(certFileOrAgent ? nonCertKeyHints : [])],
     }
-  const keySuggestions = certLocation ? plainKeyHints : suggestAuthorizedKey(target)
+  const keySuggestions = certFileOrAgent ? nonCertKeyHints : suggestAuthorizedKey(target)
   return {
-    reason: `accepts none of your keys for ${user}: ${reasonsText || 'there was no key to offer'}`,
-    next: [...keySuggestions, keySuggestions.length > 0 ? prefixSuggestion('or ', findKeyHint) : findKeyHint],
+    reason: `accepts none of your keys for ${user}: ${attemptsText || 'there was no key to offer'}`,
+    next: [...keySuggestions, keySuggestions.length > 0 ? prefixSuggestion('or ', sshTestHint) : sshTestHint],
   }
 }
 
@@ -81,18 +81,18 @@ function findCertificate({ identities, certificateFile }: SshTarget, loginRecord
 function suggestSharedSsh({ isJumpHost, alias, port, user }: SshTarget): readonly Suggestion[] {
   if (!isJumpHost) return []
   const controlSocketPath = shell`~/.ssh/jump.sock`
-  const quotedAlias = shell`${alias}`
+  const quotedJumpHostAlias = shell`${alias}`
   return [
-    suggest`or log in there with ssh:  ssh -fNM -S ${controlSocketPath} -p ${port} -l ${user} ${quotedAlias}`,
-    `and give the nodes this line in ~/.ssh/config, in place of their jump host: \`ProxyCommand ssh -S ${controlSocketPath} -W %h:%p ${quotedAlias}\``,
+    suggest`or log in there with ssh:  ssh -fNM -S ${controlSocketPath} -p ${port} -l ${user} ${quotedJumpHostAlias}`,
+    `and give the nodes this line in ~/.ssh/config, in place of their jump host: \`ProxyCommand ssh -S ${controlSocketPath} -W %h:%p ${quotedJumpHostAlias}\``,
   ]
 }
 
 /** Suggests a command that adds our key to authorized_keys, as ssh-copy-id would. */
 function suggestAuthorizedKey({ name, user, identities }: SshTarget): readonly Suggestion[] {
-  const base64Key = identities.find(({ key }) => key)?.publicKey
-  if (base64Key === undefined || !/^[a-z_][\w-]*$/i.test(user)) return []
+  const publicKeyBase64 = identities.find(({ key }) => key)?.publicKey
+  if (publicKeyBase64 === undefined || !/^[a-z_][\w-]*$/i.test(user)) return []
   return [
-    suggest`on ${name}, accept the key again:  echo ${`${getSshKeyType(base64Key)} ${base64Key}`} >>~${user}/.ssh/authorized_keys`,
+    suggest`on ${name}, accept the key again:  echo ${`${getSshKeyType(publicKeyBase64)} ${publicKeyBase64}`} >>~${user}/.ssh/authorized_keys`,
   ]
 }

@@ -40,15 +40,15 @@ export class SshLogin {
   }
 
   /** Call this after `client.connect`. `giveUp` is called once the server takes no more keys. */
-  watchAnswers({ _protocol: protocol }: AnsweredClient, onKeysRefused: () => void): void {
-    if (!protocol) return
-    const { USERAUTH_FAILURE: tryNextKey } = protocol._handlers
-    protocol._handlers.USERAUTH_FAILURE = (sender, allowedAuthMethods, isPartialSuccess) => {
+  watchAnswers({ _protocol: ssh2Protocol }: AnsweredClient, onNoMoreKeysAllowed: () => void): void {
+    if (!ssh2Protocol) return
+    const { USERAUTH_FAILURE: ssh2FailureHandler } = ssh2Protocol._handlers
+    ssh2Protocol._handlers.USERAUTH_FAILURE = (sender, allowedAuthMethods, isPartialSuccess) => {
       this.record.nextMethods = allowedAuthMethods.filter(Boolean)
       if (isPartialSuccess) this.record.isKeyAccepted = true
       else this.record.refusedKeyCount += 1
-      if (allowedAuthMethods.includes('publickey')) tryNextKey(sender, allowedAuthMethods, isPartialSuccess)
-      else onKeysRefused()
+      if (allowedAuthMethods.includes('publickey')) ssh2FailureHandler(sender, allowedAuthMethods, isPartialSuccess)
+      else onNoMoreKeysAllowed()
     }
   }
 
@@ -69,17 +69,17 @@ export class SshLogin {
   /** As in ssh, the keys that the configuration names come before the agent's others. */
   #chooseAgentKeys(keys: readonly string[]): readonly string[] {
     const { identities, identitiesOnly } = this.#target
-    const configured = identities.flatMap(({ publicKey }) => (publicKey && keys.includes(publicKey) ? publicKey : []))
-    const allowedKeys = [...new Set([...configured, ...(identitiesOnly ? [] : keys)])]
-    const keyTypes = allowedKeys.map(getSshKeyType)
-    this.record.hasAgentCertificate = keyTypes.some(isCertificateType)
-    if (keyTypes.some(isSecurityKeyType))
+    const identityKeys = identities.flatMap(({ publicKey }) => (publicKey && keys.includes(publicKey) ? publicKey : []))
+    const allowedAgentKeys = [...new Set([...identityKeys, ...(identitiesOnly ? [] : keys)])]
+    const agentKeyTypes = allowedAgentKeys.map(getSshKeyType)
+    this.record.hasAgentCertificate = agentKeyTypes.some(isCertificateType)
+    if (agentKeyTypes.some(isSecurityKeyType))
       this.record.attemptDescriptions.push('the agent holds a FIDO security key, which dcosctl does not support')
     this.record.attemptDescriptions.push(
-      identitiesOnly && allowedKeys.length === 0
+      identitiesOnly && allowedAgentKeys.length === 0
         ? 'the agent held none of the configured keys'
         : 'no key of the agent was accepted',
     )
-    return allowedKeys.filter(agentKey => !this.#offeredKeys.has(agentKey))
+    return allowedAgentKeys.filter(agentKey => !this.#offeredKeys.has(agentKey))
   }
 }

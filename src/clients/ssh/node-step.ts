@@ -56,15 +56,15 @@ export interface NodeStepRequest extends StepName {
 
 export interface FollowStepOptions {
   /** Called once for each line of output. */
-  onLine(line: string): void
+  onLine(outputLine: string): void
   /** Called with the reason each time the node can't be reached. */
-  onUnreachable?(reason: string): void
+  onUnreachable?(unreachableReason: string): void
   /**
    * Called each time the node has no new output. If it throws, `followNodeStep` ends with that error.
    * @param silentSeconds the time since the last output
    * @param followedSeconds the part of that time that this call has waited
    */
-  silent?(silentSeconds: number, followedSeconds: number): void
+  silent?(silentSeconds: number, silentSecondsObserved: number): void
   readonly signal?: AbortSignal
   /** How long to keep trying without contact to the node. A step that reboots needs minutes. */
   readonly giveUpAfterMs: number
@@ -163,9 +163,9 @@ export async function startNodeStep(
     scriptBytes,
   )
   if (higherTokenAndRun !== undefined) {
-    const [laterToken, laterRun] = higherTokenAndRun.split(' ')
+    const [higherFencingToken, higherTokenRunId] = higherTokenAndRun.split(' ')
     throw new StaleFencingTokenError(host.name, {
-      what: `${host.name} obeys run ${laterRun}, whose token ${laterToken} is higher than our ${token}`,
+      what: `${host.name} obeys run ${higherTokenRunId}, whose token ${higherFencingToken} is higher than our ${token}`,
       state: `${order.part} was not started.`,
       next: [
         suggest`see who holds the lock:  dcosctl status`,
@@ -191,15 +191,15 @@ export async function followNodeStep(
 ): Promise<EndedStep> {
   const { folder, unit } = getStepFoldersAndUnit(stepName)
   const { signal, giveUpAfterMs, retryDelayMs = 1_000 } = options
-  const lineSplitter = createLineSplitter(options.onLine)
-  let outputOffset = 0
+  const outputLineSplitter = createLineSplitter(options.onLine)
+  let outputByteOffset = 0
   let lastContactMs = performance.now()
   let lastOutputMs = lastContactMs
   let backoffMs = retryDelayMs
   for (;;) {
     try {
       const host = await getHost()
-      const scriptVariables = { folder, unit, offset: outputOffset, polls: maxPolls }
+      const scriptVariables = { folder, unit, offset: outputByteOffset, polls: maxPolls }
       const { step, restText } = await runStepScript(
         host,
         followStepScript,
@@ -211,16 +211,16 @@ export async function followNodeStep(
       lastContactMs = performance.now()
       backoffMs = retryDelayMs
       const outputChunk = Buffer.from(restText, 'base64')
-      outputOffset += outputChunk.length
-      lineSplitter.take(outputChunk)
+      outputByteOffset += outputChunk.length
+      outputLineSplitter.take(outputChunk)
       if (outputChunk.length > 0) lastOutputMs = lastContactMs
       else if (step.state === 'running') {
-        const followedSeconds = (lastContactMs - lastOutputMs) / 1000
-        options.silent?.(Math.max(followedSeconds, step.silentSeconds ?? 0), followedSeconds)
+        const silentSecondsObserved = (lastContactMs - lastOutputMs) / 1000
+        options.silent?.(Math.max(silentSecondsObserved, step.silentSeconds ?? 0), silentSecondsObserved)
       }
       if (step.state === 'running') continue
-      if ('outputBytes' in step && outputOffset < step.outputBytes && outputChunk.length) continue
-      return { ...step, tail: lineSplitter.end() }
+      if ('outputBytes' in step && outputByteOffset < step.outputBytes && outputChunk.length) continue
+      return { ...step, tail: outputLineSplitter.end() }
     } catch (error) {
       signal?.throwIfAborted()
       if (!isTransient(error) || performance.now() - lastContactMs > giveUpAfterMs) throw error
@@ -234,7 +234,7 @@ export async function followNodeStep(
 /** Whether to retry. A node that boots refuses logins for a while (pam_nologin). */
 function isTransient(error: unknown): boolean {
   return [SshConnectionLostError, NodeUnreachableError, NodeTimeoutError, LoginRefusedError, NodeProtocolError].some(
-    errorClass => error instanceof errorClass,
+    transientErrorClass => error instanceof transientErrorClass,
   )
 }
 
@@ -257,9 +257,9 @@ async function runAndParse<T>(
   signal?: AbortSignal,
 ): Promise<T> {
   const runOptions = { timeoutMs: requestTimeoutMs, ...(signal ? { signal } : {}), ...(stdin ? { stdin } : {}) }
-  const output = await runScriptOrThrow(host, purpose, script, { runAs: 'root', variables, ...runOptions })
+  const scriptStdout = await runScriptOrThrow(host, purpose, script, { runAs: 'root', variables, ...runOptions })
   try {
-    return parseOutput(output)
+    return parseOutput(scriptStdout)
   } catch (cause) {
     throw new NodeProtocolError(host.name, {
       what: `${purpose} on ${host.name} gave an answer that makes no sense`,
@@ -270,12 +270,12 @@ async function runAndParse<T>(
 
 function createLineSplitter(logLine: (line: string) => void): { take(chunk: Buffer): void; end(): readonly string[] } {
   const decoder = new StringDecoder('utf8')
-  const recentLines: string[] = []
+  const outputTailLines: string[] = []
   let partialLine = ''
   const emitLine = (line: string) => {
     logLine(line)
-    recentLines.push(line)
-    if (recentLines.length > tailLines) recentLines.shift()
+    outputTailLines.push(line)
+    if (outputTailLines.length > tailLines) outputTailLines.shift()
   }
   return {
     take(chunk) {
@@ -287,9 +287,9 @@ function createLineSplitter(logLine: (line: string) => void): { take(chunk: Buff
       partialLine = ''
     },
     end() {
-      const lastLine = partialLine + decoder.end()
-      if (lastLine) emitLine(lastLine)
-      return recentLines
+      const unterminatedLastLine = partialLine + decoder.end()
+      if (unterminatedLastLine) emitLine(unterminatedLastLine)
+      return outputTailLines
     },
   }
 }

@@ -15,17 +15,17 @@ export class ProxyProcess extends Duplex {
   constructor({ command }: ProxyCommand) {
     super()
     // A session of its own keeps Ctrl-C and a closed terminal from it: a run needs its connections to stop safely.
-    const child = spawn(findShell(), ['-c', `exec ${command}`], { detached: true })
-    this.#child = child
-    child.on('error', error => this.destroy(error))
-    child.stdin.on('error', () => {}) // The end of stdout follows.
-    child.stderr.setEncoding('utf8').on('data', (stderrChunk: string) => {
+    const proxyCommandProcess = spawn(findShell(), ['-c', `exec ${command}`], { detached: true })
+    this.#child = proxyCommandProcess
+    proxyCommandProcess.on('error', error => this.destroy(error))
+    proxyCommandProcess.stdin.on('error', () => {}) // The end of stdout follows.
+    proxyCommandProcess.stderr.setEncoding('utf8').on('data', (stderrChunk: string) => {
       this.#stderr = (this.#stderr + stderrChunk).slice(-maxStderrLength)
     })
-    child.stdout.on('data', stdoutChunk => this.push(stdoutChunk) || child.stdout.pause())
+    proxyCommandProcess.stdout.on('data', stdoutChunk => this.push(stdoutChunk) || proxyCommandProcess.stdout.pause())
     const endStream = () => this.push(null)
-    child.on('close', endStream)
-    child.stdout.on('close', () => setTimeout(endStream, exitGraceMs).unref())
+    proxyCommandProcess.on('close', endStream)
+    proxyCommandProcess.stdout.on('close', () => setTimeout(endStream, exitGraceMs).unref())
     this.on('end', () => this.destroy())
   }
 
@@ -55,7 +55,7 @@ export class ProxyProcess extends Duplex {
 
   override _destroy(error: Error | null, onDestroyed: (error: Error | null) => void): void {
     const { pid, stdin, stdout, stderr } = this.#child
-    for (const pipe of [stdin, stdout, stderr]) pipe.destroy()
+    for (const childStdioPipe of [stdin, stdout, stderr]) childStdioPipe.destroy()
     this.#child.unref()
     try {
       // ssh sends the same signal. After the exit, the id may be somebody else's.
@@ -69,6 +69,6 @@ export class ProxyProcess extends Duplex {
 
 /** The user's shell, as for ssh. The account of a nightly backup may have none. */
 function findShell(): string {
-  const { SHELL: shell } = process.env
-  return shell && !/\/(nologin|false)$/.test(shell) ? shell : '/bin/sh'
+  const { SHELL: userShellPath } = process.env
+  return userShellPath && !/\/(nologin|false)$/.test(userShellPath) ? userShellPath : '/bin/sh'
 }

@@ -44,7 +44,7 @@ export class TcpRelayPool {
    * @throws PortClosedError, ForwardingRefusedError, NodeUnreachableError, and any error from opening the SSH
    * connection
    */
-  async connect(node: string, address: string, port: number, { timeoutMs }: SshWaitOptions): Promise<Duplex> {
+  async connect(nodeName: string, address: string, port: number, { timeoutMs }: SshWaitOptions): Promise<Duplex> {
     const connectStartMs = performance.now()
     const getLimitsLeft = () => ({ timeoutMs: Math.max(1, timeoutMs - (performance.now() - connectStartMs)) })
     const markToken = randomBytes(16).toString('hex')
@@ -54,14 +54,14 @@ export class TcpRelayPool {
         throw convertTimeoutToUnreachableError(error)
       },
     )
-    const readyPromise = waitUntilConnected(channel, markToken, stderr => refusal(node, address, port, stderr))
-    readyPromise.catch(() => {}) // Avoids an unhandled rejection: `wait` never awaits this promise if the connection is already lost.
+    const relayConnected = waitUntilConnected(channel, markToken, stderr => refusal(nodeName, address, port, stderr))
+    relayConnected.catch(() => {}) // Avoids an unhandled rejection: `wait` never awaits this promise if the connection is already lost.
     try {
       const operationLabel = `connecting to ${address}:${port}`
       return rememberTunnelSshConnection(
         connection,
         await connection.wait<Duplex>(operationLabel, getLimitsLeft(), (resolve, reject) =>
-          readyPromise.then(resolve, reject),
+          relayConnected.then(resolve, reject),
         ),
       )
     } catch (error) {
@@ -73,16 +73,16 @@ export class TcpRelayPool {
 
   /** Runs work one call at a time, so that concurrent callers share a new SSH connection. */
   #inTurn<T>(runTask: () => Promise<T>): Promise<T> {
-    const pendingResult = this.#queueTail.then(runTask)
-    this.#queueTail = pendingResult.catch(() => {})
-    return pendingResult
+    const queuedTaskPromise = this.#queueTail.then(runTask)
+    this.#queueTail = queuedTaskPromise.catch(() => {})
+    return queuedTaskPromise
   }
 
   async #session(relayCommand: string, waitLimits: SshWaitOptions) {
     this.#connections = this.#connections.filter(({ dropped }) => !dropped)
     for (const connection of this.#connections) {
-      const session = await connection.execIfFree(relayCommand, waitLimits)
-      if (session) return held(connection, session)
+      const relaySession = await connection.execIfFree(relayCommand, waitLimits)
+      if (relaySession) return held(connection, relaySession)
     }
     const newConnection = await this.#dialConnection()
     this.#connections = [...this.#connections, newConnection]
@@ -99,18 +99,18 @@ function held(connection: SshConnection, { channel, release }: Awaited<ReturnTyp
 function waitUntilConnected(
   channel: ClientChannel,
   markToken: string,
-  toError: (stderr: string) => Error,
+  stderrToError: (stderr: string) => Error,
 ): Promise<Duplex> {
   const { promise, resolve, reject } = Promise.withResolvers<Duplex>()
   const outputParser = createScriptOutputParser(markToken, false)
   let stderrTail = ''
-  const onStderr = (chunk: Buffer) => {
-    stderrTail = (stderrTail + chunk.toString()).slice(-4096)
+  const onStderr = (stderrChunk: Buffer) => {
+    stderrTail = (stderrTail + stderrChunk.toString()).slice(-4096)
   }
-  const onClose = () => reject(toError(stderrTail))
+  const onClose = () => reject(stderrToError(stderrTail))
   const onReadable = () => {
-    for (let chunk: Buffer | null = channel.read(); chunk !== null; chunk = channel.read()) {
-      const relayedBytes = outputParser.extractOutput(chunk)
+    for (let stdoutChunk: Buffer | null = channel.read(); stdoutChunk !== null; stdoutChunk = channel.read()) {
+      const relayedBytes = outputParser.extractOutput(stdoutChunk)
       if (!outputParser.isReady) continue
       channel.off('readable', onReadable).off('close', onClose)
       channel.stderr.off('data', onStderr).resume()
@@ -124,13 +124,13 @@ function waitUntilConnected(
   return promise
 }
 
-function refusal(node: string, address: string, port: number, stderr: string): Error {
-  const [, errorText] = /\/dev\/tcp\/\S+: (.+)/.exec(stderr) ?? []
-  if (errorText === 'Connection refused') return nothingListensError(node, address, port)
-  if (errorText !== undefined && !errorText.startsWith('No such file'))
-    return new NodeUnreachableError(node, { what: `${node} opened no connection to ${address}:${port}: ${errorText}` })
+function refusal(node: string, address: string, port: number, relayStderr: string): Error {
+  const [, bashError] = /\/dev\/tcp\/\S+: (.+)/.exec(relayStderr) ?? []
+  if (bashError === 'Connection refused') return nothingListensError(node, address, port)
+  if (bashError !== undefined && !bashError.startsWith('No such file'))
+    return new NodeUnreachableError(node, { what: `${node} opened no connection to ${address}:${port}: ${bashError}` })
   return new ForwardingRefusedError(node, {
-    what: `sshd on ${node} does not forward to ${address}:${port}, and bash can't connect there: ${formatOutputTail(stderr)}`,
+    what: `sshd on ${node} does not forward to ${address}:${port}, and bash can't connect there: ${formatOutputTail(relayStderr)}`,
     next: [`on ${node}, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config, or install bash`],
   })
 }

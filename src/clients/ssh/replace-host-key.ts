@@ -12,26 +12,26 @@ import { findKnownHostKeys, formatKnownHostsLine, formatKnownHostsName, parseKno
  * @throws OperationError
  */
 export async function replaceHostKey({ host, port, key, file, oldIn }: HostKeyToTrust): Promise<void> {
-  const hostName = formatKnownHostsName(host, port)
+  const hostPattern = formatKnownHostsName(host, port)
   const newLine = formatKnownHostsLine(host, port, key)
-  const removeHostFromLine = (line: string, path: string): readonly string[] => {
-    const [oldEntry] = findKnownHostKeys(parseKnownHosts(line, path), host, port)
+  const removeHostFromLine = (line: string, knownHostsPath: string): readonly string[] => {
+    const [oldEntry] = findKnownHostKeys(parseKnownHosts(line, knownHostsPath), host, port)
     if (oldEntry?.marker !== 'none') return [line]
     const hostPatterns = oldEntry.hosts.split(',')
-    const otherNames = hostPatterns.filter(pattern => pattern.toLowerCase() !== hostName && !pattern.startsWith('|'))
+    const otherNames = hostPatterns.filter(pattern => pattern.toLowerCase() !== hostPattern && !pattern.startsWith('|'))
     if (otherNames.length === 0) return []
     // A wildcard pattern must stay for other hosts, so exclude this host with `!`.
-    const keptNames = otherNames.some(pattern => /[*?]/.test(pattern)) ? [...otherNames, `!${hostName}`] : otherNames
+    const keptNames = otherNames.some(pattern => /[*?]/.test(pattern)) ? [...otherNames, `!${hostPattern}`] : otherNames
     return [line.replace(oldEntry.hosts, () => keptNames.join(','))]
   }
   try {
-    for (const oldFile of oldIn) {
-      const oldFilePath = await realpath(expandTilde(oldFile))
-      const lines = (await readFile(oldFilePath, 'utf8')).split('\n')
+    for (const knownHostsWithOldKey of oldIn) {
+      const knownHostsRealPath = await realpath(expandTilde(knownHostsWithOldKey))
+      const knownHostsLines = (await readFile(knownHostsRealPath, 'utf8')).split('\n')
       await writeFileAtomically(
-        oldFilePath,
-        lines.flatMap(line => removeHostFromLine(line, oldFilePath)).join('\n'),
-        (await stat(oldFilePath)).mode & 0o777,
+        knownHostsRealPath,
+        knownHostsLines.flatMap(line => removeHostFromLine(line, knownHostsRealPath)).join('\n'),
+        (await stat(knownHostsRealPath)).mode & 0o777,
       )
     }
     const before = await readFile(expandTilde(file), 'utf8').catch(() => '')

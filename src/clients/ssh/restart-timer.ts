@@ -45,8 +45,8 @@ export async function disarmRestartTimer(host: Host, stepName: StepName): Promis
     variables: { folder, unit },
     timeoutMs: requestTimeoutMs,
   })
-  const outcome = stdout.trim()
-  if (outcome === 'disarmed' || outcome === 'fired' || outcome === 'absent') return outcome
+  const timerOutcome = stdout.trim()
+  if (timerOutcome === 'disarmed' || timerOutcome === 'fired' || timerOutcome === 'absent') return timerOutcome
   throw new NodeProtocolError(host.name, {
     what: `${host.name} did not say what became of the restart timer of ${stepName.part}`,
   })

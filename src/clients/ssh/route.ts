@@ -52,7 +52,7 @@ export async function resolveSshRoute(node: NodeSshAddress, ssh: SshSettings, fi
   try {
     const hops = await findHops(node, ssh, files)
     return await Promise.all(
-      hops.map((hop, index) => createTarget(index === hops.length - 1 ? node.name : undefined, hop, ssh, files)),
+      hops.map((hop, hopIndex) => createTarget(hopIndex === hops.length - 1 ? node.name : undefined, hop, ssh, files)),
     )
   } catch (error) {
     throw noRouteError(node.name, error)
@@ -61,26 +61,26 @@ export async function resolveSshRoute(node: NodeSshAddress, ssh: SshSettings, fi
 
 /** Works from the node outwards. As in ssh, only the first of several jump hosts is reached by its own settings. */
 async function findHops(node: NodeSshAddress, ssh: SshSettings, fileCache: SshFileCache): Promise<SshHostSettings[]> {
-  const hops: SshHostSettings[] = []
-  let destination: SshDestination = { host: node.host, user: node.user ?? ssh.user, port: node.port }
+  const innerHopSettings: SshHostSettings[] = []
+  let hopDestination: SshDestination = { host: node.host, user: node.user ?? ssh.user, port: node.port }
   let explicitJumpHosts = splitJumpHosts(node.jumpHosts ?? ssh.jump)
   let jumpLine: SshHostSettings['proxyJump']
   for (;;) {
     const hasJumpHosts = Boolean(explicitJumpHosts?.length)
-    const hop = await resolveSshHostSettings(expandTilde(ssh.config), { ...destination, hasJumpHosts }, fileCache)
+    const hop = await resolveSshHostSettings(expandTilde(ssh.config), { ...hopDestination, hasJumpHosts }, fileCache)
     if (explicitJumpHosts === undefined) jumpLine = hop.proxyJump
     const jumpHosts = explicitJumpHosts ?? jumpLine?.jumpHosts ?? []
-    const lastJump = jumpHosts.at(-1)
-    if (lastJump === undefined) return [hop, ...hops]
+    const lastJumpHostText = jumpHosts.at(-1)
+    if (lastJumpHostText === undefined) return [hop, ...innerHopSettings]
     const loop = `${hop.hostAlias} is reached through itself`
-    if (jumpLine && explicitJumpHosts === undefined && hops.length >= maxJumpHosts)
+    if (jumpLine && explicitJumpHosts === undefined && innerHopSettings.length >= maxJumpHosts)
       throw new SshConfigLineError(jumpLine, loop, `add !${hop.hostAlias} to the Host line above that ProxyJump`)
-    destination = parseJumpHost(lastJump)
+    hopDestination = parseJumpHost(lastJumpHostText)
     explicitJumpHosts = jumpHosts.length > 1 ? jumpHosts.slice(0, -1) : undefined
-    const { host, port = 22, user = hop.user } = destination
+    const { host, port = 22, user = hop.user } = hopDestination
     const isOwnJumpHost = host === hop.host && port === hop.port && user === hop.user
     const note = jumpLine && ({ concern: 'always', text: `${jumpLine.location}: ${loop}, which ssh refuses.` } as const)
-    hops.unshift(note && isOwnJumpHost ? { ...hop, notes: [...hop.notes, note] } : hop)
+    innerHopSettings.unshift(note && isOwnJumpHost ? { ...hop, notes: [...hop.notes, note] } : hop)
   }
 }
 
@@ -95,8 +95,8 @@ async function createTarget(
   const identityPaths = [...new Set([...ssh.identities, ...(identityFiles ?? [])])]
   // As with `ssh -i KEY -J HOST`, the nodes' key does not replace the default keys for a jump host.
   const defaultKeyFiles = identityFiles || (node !== undefined && ssh.identities.length > 0) ? [] : defaultIdentityFiles
-  const exists = (identity: SshIdentity) => !identity.unusable?.includes('ENOENT') || identity.publicKey !== undefined
-  const knownHosts = [
+  const hasFile = (identity: SshIdentity) => !identity.unusable?.includes('ENOENT') || identity.publicKey !== undefined
+  const hostKeyFiles = [
     ...ssh.knownHosts,
     ...keepRealFiles(hostSettings.userKnownHostsFiles, ['~/.ssh/known_hosts', '~/.ssh/known_hosts2']),
     ...keepRealFiles(hostSettings.globalKnownHostsFiles, ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2']),
@@ -113,14 +113,14 @@ async function createTarget(
     proxyCommand: hostSettings.proxyCommand,
     identities: [
       ...(await Promise.all(identityPaths.map(files.readIdentity))),
-      ...(await Promise.all(defaultKeyFiles.map(files.readIdentity))).filter(exists),
+      ...(await Promise.all(defaultKeyFiles.map(files.readIdentity))).filter(hasFile),
     ],
     identitiesOnly: hostSettings.identitiesOnly,
     certificateFile: hostSettings.certificateFile,
     agent: resolveAgentSocket(hostSettings.identityAgent ?? 'SSH_AUTH_SOCK', ssh.agent) || undefined,
     knownAs,
-    known: findKnownHostKeys((await Promise.all(knownHosts.map(files.knownKeys))).flat(), knownAs.host, knownAs.port),
-    knownHostsFile: knownHosts[0] ?? '~/.ssh/known_hosts',
+    known: findKnownHostKeys((await Promise.all(hostKeyFiles.map(files.knownKeys))).flat(), knownAs.host, knownAs.port),
+    knownHostsFile: hostKeyFiles[0] ?? '~/.ssh/known_hosts',
     configFile: ssh.config,
     configNotes: hostSettings.notes,
   }
@@ -128,14 +128,14 @@ async function createTarget(
 
 /** Host keys are always checked, so they need a place even with `UserKnownHostsFile /dev/null`. */
 function keepRealFiles(configuredFiles: readonly string[] | undefined, defaults: readonly string[]): readonly string[] {
-  const realFiles = configuredFiles?.filter(file => file !== '/dev/null' && file.toLowerCase() !== 'none')
-  return realFiles?.length ? realFiles : defaults
+  const realKnownHostsFiles = configuredFiles?.filter(file => file !== '/dev/null' && file.toLowerCase() !== 'none')
+  return realKnownHostsFiles?.length ? realKnownHostsFiles : defaults
 }
 
 /** Resolves the value of IdentityAgent (ssh_config(5)) to a socket path. */
-function resolveAgentSocket(identityAgent: string, defaultSocket: string | undefined): string | undefined {
+function resolveAgentSocket(identityAgent: string, sshAuthSockPath: string | undefined): string | undefined {
   if (identityAgent === 'none') return undefined
-  if (/^\$?SSH_AUTH_SOCK$/.test(identityAgent)) return defaultSocket
+  if (/^\$?SSH_AUTH_SOCK$/.test(identityAgent)) return sshAuthSockPath
   return identityAgent.startsWith('$') ? process.env[identityAgent.slice(1)] : expandTilde(identityAgent)
 }
 
@@ -146,9 +146,9 @@ export function loadSshHostSettings(host: string, ssh: SshSettings): Promise<Ssh
   )
 }
 
-const noRouteError = (node: string, error: unknown): UnsupportedSshSettingError =>
-  new UnsupportedSshSettingError(node, {
-    what: `can't find a way to reach ${node}: ${errorMessage(error)}`,
+const noRouteError = (nodeOrHostName: string, error: unknown): UnsupportedSshSettingError =>
+  new UnsupportedSshSettingError(nodeOrHostName, {
+    what: `can't find a way to reach ${nodeOrHostName}: ${errorMessage(error)}`,
     next: error instanceof SshConfigLineError ? [error.remedy] : [],
     cause: error,
   })

@@ -39,7 +39,7 @@ export interface RunningScript {
   readonly ended: Promise<Omit<ScriptResult, 'stdout'>>
   cut(error: NodeError): void
   /** Registers a listener that is called with the number of further stdin bytes that have arrived. */
-  onSent(sentListener: (byteCount: number) => void): void
+  onSent(stdinSentListener: (byteCount: number) => void): void
 }
 
 /**
@@ -57,16 +57,16 @@ export async function startRemoteScript(
   const stdoutParser = createScriptOutputParser(token, !(stdin instanceof Readable))
   const stderrParser = createScriptOutputParser(token, false)
   let loginStderr = Buffer.alloc(0)
-  let stderr: Buffer = Buffer.alloc(0)
+  let stderrTail: Buffer = Buffer.alloc(0)
   let isFinished = false
   let idleDeadline: ExtendableDeadline | undefined
   let notifyStdinSent = (_bytes: number): void => {}
   const readiness = Promise.withResolvers<void>()
-  const scriptCompletion = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
+  const scriptExitResolvers = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
   readiness.promise.catch(() => {}) // Awaited below. A failure after the deadline has already been reported.
-  scriptCompletion.promise.catch(() => {}) // stdout reports the same error, and callers may read only that.
+  scriptExitResolvers.promise.catch(() => {}) // stdout reports the same error, and callers may read only that.
 
-  const stdout = new Readable({
+  const stdoutStream = new Readable({
     read() {
       restartIdleDeadline()
       channel.resume()
@@ -77,7 +77,7 @@ export async function startRemoteScript(
     },
   })
 
-  stdout.on('error', () => {}) // Later readers still get the error.
+  stdoutStream.on('error', () => {}) // Later readers still get the error.
 
   const restartIdleDeadline = () => {
     if (request.idleTimeoutMs === undefined || isFinished) return
@@ -104,33 +104,33 @@ export async function startRemoteScript(
         failure ??
         new NodeProtocolError(connection.node, { what: `a script on ${connection.node} ended without an exit` })
       readiness.reject(error)
-      scriptCompletion.reject(error)
-      stdout.destroy(error)
+      scriptExitResolvers.reject(error)
+      stdoutStream.destroy(error)
       return
     }
-    scriptCompletion.resolve({ exit: exitCode, stderr: stderr.toString() })
+    scriptExitResolvers.resolve({ exit: exitCode, stderr: stderrTail.toString() })
     if (request.failsOnNonZeroExit && exitCode !== 0)
-      stdout.destroy(new ScriptFailedError(connection.node, exitCode, stderr.toString(), request.purpose))
-    else stdout.push(null)
+      stdoutStream.destroy(new ScriptFailedError(connection.node, exitCode, stderrTail.toString(), request.purpose))
+    else stdoutStream.push(null)
   }
   const removeDropListener = connection.onDrop(finish)
 
   channel.on('data', (stdoutChunk: Buffer) => {
-    const wasReady = stdoutParser.isReady
-    const stdoutBytes = stdoutParser.extractOutput(stdoutChunk)
-    if (!wasReady && stdoutParser.isReady) {
-      const script = typeof request.as === 'string' ? request.script : wrapScriptAsUser(request.as, request.script)
+    const hadSeenReadyMark = stdoutParser.isReady
+    const scriptOutputBytes = stdoutParser.extractOutput(stdoutChunk)
+    if (!hadSeenReadyMark && stdoutParser.isReady) {
+      const finalScript = typeof request.as === 'string' ? request.script : wrapScriptAsUser(request.as, request.script)
       if (stdin instanceof Readable) {
-        channel.write(buildScriptPayload(token, `trap 'kill -9 $$' EXIT\n(\n${script}\n)`, request.args))
+        channel.write(buildScriptPayload(token, `trap 'kill -9 $$' EXIT\n(\n${finalScript}\n)`, request.args))
         stdin.pipe(channel)
       } else {
-        channel.write(buildScriptPayload(token, script, request.args))
-        void sendThrottledStdin(connection, channel, stdin, byteCount => notifyStdinSent(byteCount))
+        channel.write(buildScriptPayload(token, finalScript, request.args))
+        void sendThrottledStdin(connection, channel, stdin, sentByteCount => notifyStdinSent(sentByteCount))
       }
       readiness.resolve()
     }
     restartIdleDeadline()
-    if (stdoutBytes.length && !isFinished && !stdout.push(stdoutBytes)) {
+    if (scriptOutputBytes.length && !isFinished && !stdoutStream.push(scriptOutputBytes)) {
       channel.pause()
       clearIdleDeadline()
     }
@@ -138,13 +138,13 @@ export async function startRemoteScript(
   })
   channel.stderr.on('data', (stderrChunk: Buffer) => {
     if (!stderrParser.isReady) loginStderr = Buffer.concat([loginStderr, stderrChunk]).subarray(-maxStderrBytes)
-    stderr = Buffer.concat([stderr, stderrParser.extractOutput(stderrChunk)]).subarray(-maxStderrBytes)
+    stderrTail = Buffer.concat([stderrTail, stderrParser.extractOutput(stderrChunk)]).subarray(-maxStderrBytes)
     // Close stdin, or sudo would wait for another password.
     if (!stderrParser.isReady && hasSudoPromptedTwice(loginStderr.toString())) channel.end()
   })
   let killSignal: string | undefined
-  channel.on('exit', (_code: number | null, signal?: string) => {
-    killSignal = signal
+  channel.on('exit', (_code: number | null, exitSignalName?: string) => {
+    killSignal = exitSignalName
   })
   channel.on('error', (error: Error) =>
     finish(new NodeProtocolError(connection.node, { what: `a channel of ${connection.node} broke`, cause: error })),
@@ -168,10 +168,10 @@ export async function startRemoteScript(
 
   if (sudoMode === 'with-password') channel.write(`${request.sudoSettings.password?.reveal()}\n`)
   channel.resume()
-  const onSent = (sentListener: typeof notifyStdinSent) => {
-    notifyStdinSent = sentListener
+  const onSent = (stdinSentListener: typeof notifyStdinSent) => {
+    notifyStdinSent = stdinSentListener
   }
-  const runningScript = { stdout, ended: scriptCompletion.promise, cut: finish, onSent }
+  const runningScript = { stdout: stdoutStream, ended: scriptExitResolvers.promise, cut: finish, onSent }
   try {
     await connection.wait<void>('the login shell', limits, (resolve, reject) => readiness.promise.then(resolve, reject))
   } catch (error) {
@@ -181,14 +181,14 @@ export async function startRemoteScript(
   return runningScript
 }
 
-function noShell(node: string, loginStderr: string): NoShellError {
-  const outputText = loginStderr.trim() ? `: ${formatOutputTail(loginStderr)}` : ', without a message'
-  return new NoShellError(node, {
-    what: `the login on ${node} ended before dcosctl's script began${outputText}`,
+function noShell(nodeName: string, loginStderr: string): NoShellError {
+  const stderrSuffixText = loginStderr.trim() ? `: ${formatOutputTail(loginStderr)}` : ', without a message'
+  return new NoShellError(nodeName, {
+    what: `the login on ${nodeName} ended before dcosctl's script began${stderrSuffixText}`,
     next: [
       /password has expired|change your password|account has expired/i.test(loginStderr)
         ? suggest`renew the password of that user there, or as root let it never expire:  chage -M -1 -E -1 USER`
-        : suggest`see whether a login shell such as nologin or a forced command is in the way:  ssh ${node} true`,
+        : suggest`see whether a login shell such as nologin or a forced command is in the way:  ssh ${nodeName} true`,
     ],
   })
 }
@@ -208,21 +208,21 @@ async function sendThrottledStdin(
   connection: SshConnection,
   channel: Writable,
   stdinBytes: Uint8Array,
-  onSent: (byteCount: number) => void,
+  onSent: (sentByteCount: number) => void,
 ): Promise<void> {
-  let unsentBytes = stdinBytes
-  while (unsentBytes.length > minBytesToExtendDeadline && channel.writable) {
-    const sliceBytes = sliceBytesOf.get(connection) ?? firstSliceBytes
-    const sliceData = unsentBytes.subarray(0, sliceBytes)
+  let unsentStdinData = stdinBytes
+  while (unsentStdinData.length > minBytesToExtendDeadline && channel.writable) {
+    const sliceSize = sliceBytesOf.get(connection) ?? firstSliceBytes
+    const sliceData = unsentStdinData.subarray(0, sliceSize)
     const sliceStartMs = performance.now()
     await new Promise(resolve => channel.write(sliceData, resolve))
     await connection.heartbeat.roundTrip()
     const fitting = Math.round((sliceData.length * sliceMs) / (performance.now() - sliceStartMs))
     // A short last slice measures the latency, not the rate.
-    if (sliceData.length === sliceBytes || fitting > sliceBytes || performance.now() - sliceStartMs > sliceMs)
-      sliceBytesOf.set(connection, Math.max(minBytesToExtendDeadline, Math.min(fitting, sliceBytes * 4, maxSliceBytes)))
+    if (sliceData.length === sliceSize || fitting > sliceSize || performance.now() - sliceStartMs > sliceMs)
+      sliceBytesOf.set(connection, Math.max(minBytesToExtendDeadline, Math.min(fitting, sliceSize * 4, maxSliceBytes)))
     onSent(sliceData.length)
-    unsentBytes = unsentBytes.subarray(sliceData.length)
+    unsentStdinData = unsentStdinData.subarray(sliceData.length)
   }
-  if (channel.writable) channel.end(unsentBytes.length > 0 ? unsentBytes : undefined)
+  if (channel.writable) channel.end(unsentStdinData.length > 0 ? unsentStdinData : undefined)
 }

@@ -24,12 +24,12 @@ export function openSshSessionsInAdvance(connection: SshConnection, sessionCount
     })
     if (!newSession) return
     const spareSession = { ...newSession, token }
-    const dropSession = () => spareSessions.delete(spareSession) && spareSession.release()
+    const dropSpareSession = () => spareSessions.delete(spareSession) && spareSession.release()
     spareSessions.add(spareSession)
-    spareSession.channel.on('error', dropSession).on('exit', dropSession).on('close', dropSession)
+    spareSession.channel.on('error', dropSpareSession).on('exit', dropSpareSession).on('close', dropSpareSession)
   }
   // Ignore errors: the script that would have used the session reports the problem.
-  for (let sessionsLeft = sessionCount; sessionsLeft > 0; sessionsLeft--) openSpare(newToken()).catch(() => {})
+  for (let sessionsToOpen = sessionCount; sessionsToOpen > 0; sessionsToOpen--) openSpare(newToken()).catch(() => {})
 }
 
 /**

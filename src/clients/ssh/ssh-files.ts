@@ -14,31 +14,31 @@ export interface SshFileCache {
   knownKeys(knownHostsFile: string): Promise<readonly KnownHostKey[]>
   readIdentity(keyFile: string): Promise<SshIdentity>
   readConfig(configPath: string): Promise<SshConfigFile>
-  glob(pattern: string): Promise<readonly string[]>
+  glob(globPattern: string): Promise<readonly string[]>
   /** Returns our own user name from the password database. */
   localUser(): string
 }
 
 export function createSshFileCache(): SshFileCache {
-  let localUser: string | undefined
+  let cachedLocalUserName: string | undefined
   return {
     text: memoize(readIfThere),
-    knownKeys: memoize(async file => parseKnownHosts(await readIfThere(expandTilde(file)), file)),
+    knownKeys: memoize(async knownHosts => parseKnownHosts(await readIfThere(expandTilde(knownHosts)), knownHosts)),
     readIdentity: memoize(readSshIdentity),
     readConfig: memoize(readSshConfigFile),
     glob: memoize(globPaths),
-    localUser: () => (localUser ??= userInfo().username),
+    localUser: () => (cachedLocalUserName ??= userInfo().username),
   }
 }
 
 function memoize<T>(readUncached: (path: string) => Promise<T>): (path: string) => Promise<T> {
-  const cache = new Map<string, Promise<T>>()
+  const readPromiseByPath = new Map<string, Promise<T>>()
   return path => {
-    const cachedRead = cache.get(path)
+    const cachedRead = readPromiseByPath.get(path)
     if (cachedRead) return cachedRead
     const pendingRead = readUncached(path)
-    cache.set(path, pendingRead)
-    pendingRead.catch(() => cache.delete(path))
+    readPromiseByPath.set(path, pendingRead)
+    pendingRead.catch(() => readPromiseByPath.delete(path))
     return pendingRead
   }
 }

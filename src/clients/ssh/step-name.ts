@@ -27,11 +27,11 @@ export function escapeUnitName(unescapedName: string): string {
 
 /** Reverses `escapeUnitName`. @throws Error if the text is not a valid result of it */
 export function unescapeUnitName(escapedName: string): string {
-  const bytes = Buffer.from(
+  const unescapedBytes = Buffer.from(
     escapedName.replaceAll(/_([0-9a-f]{2})/g, (_all, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
     'latin1',
   )
-  const unescapedName = bytes.toString('utf8')
+  const unescapedName = unescapedBytes.toString('utf8')
   if (escapeUnitName(unescapedName) !== escapedName) throw new OperationError(`'${escapedName}' is no escaped name`)
   return unescapedName
 }

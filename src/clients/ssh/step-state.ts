@@ -55,25 +55,25 @@ export function parseStepScriptOutput(stdout: string): StepScriptOutput {
     stdout
       .slice(0, end)
       .split('\n')
-      .map(line => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
+      .map(reportLine => [reportLine.slice(0, reportLine.indexOf('=')), reportLine.slice(reportLine.indexOf('=') + 1)]),
   )
-  const startOutcome = reportFields.get('start')
+  const begunOrFound = reportFields.get('start')
   return {
     step: stateOf(reportFields),
     restText: stdout.slice(end + 'end=look\n'.length),
-    ...(startOutcome === 'begun' || startOutcome === 'found' ? { start: startOutcome } : {}),
+    ...(begunOrFound === 'begun' || begunOrFound === 'found' ? { start: begunOrFound } : {}),
   }
 }
 
 /** Parses a `busy=` line. Returns undefined if there is none. @throws Error if it names a step that is not ours */
 export function parseRunningStep(stdout: string): RunningStep | undefined {
   if (!stdout.startsWith('busy=')) return undefined
-  const busyFields =
+  const busyLineGroups =
     /^busy=(?<unit>dcosctl-[\w.-]+) (?<run>[^\s/]+)\/(?<part>[^\s/]+) (?<since>\d{0,11})(?: (?<now>\d{1,11}) (?<printedAt>\d{0,11}))?\n$/.exec(
       stdout,
     )?.groups
-  if (!busyFields) throw new OperationError(`the step at work reads ${JSON.stringify(stdout)}, which names none`)
-  const { unit = '', run = '', part = '', since = '', now, printedAt } = busyFields
+  if (!busyLineGroups) throw new OperationError(`the step at work reads ${JSON.stringify(stdout)}, which names none`)
+  const { unit = '', run = '', part = '', since = '', now, printedAt } = busyLineGroups
   const secondsSince = (unixSeconds: string) => Math.max(0, Number(now) - Number(unixSeconds))
   return {
     unit,
@@ -91,8 +91,8 @@ function stateOf(reportFields: ReadonlyMap<string, string>): NodeStepState {
   if (exitCode !== undefined) return { state: 'ended', exit: exitCode, outputBytes }
 
   const isUnitActive = ['active', 'activating', 'reloading'].includes(reportFields.get('ActiveState') ?? '')
-  const startRecord = reportFields.get('started')
-  if (startRecord === undefined) {
+  const startedFileText = reportFields.get('started')
+  if (startedFileText === undefined) {
     if (isUnitActive) {
       if (reportFields.get('SubState') === 'exited')
         return { state: 'lost', reason: 'its unit ended without a result', outputBytes }
@@ -101,23 +101,23 @@ function stateOf(reportFields: ReadonlyMap<string, string>): NodeStepState {
     return { state: reportFields.has('folder') ? 'claimed' : 'absent' }
   }
 
-  const toLostState = (reason: string): NodeStepState => ({ state: 'lost', reason, outputBytes })
-  const [startBootId, invocationId, , startSecondsText] = startRecord.split(' ')
+  const toLostState = (lostReason: string): NodeStepState => ({ state: 'lost', reason: lostReason, outputBytes })
+  const [startBootId, startInvocationId, , startUnixSeconds] = startedFileText.split(' ')
   if (startBootId !== reportFields.get('boot')) return toLostState('the node restarted while the step was running')
   if (!isUnitActive) return toLostState(`its unit is ${reportFields.get('ActiveState') ?? 'unknown'} and left no exit`)
   if (reportFields.get('SubState') === 'exited') return toLostState('its unit ended without leaving an exit')
   const liveInvocationId = reportFields.get('InvocationID')
-  if (liveInvocationId && invocationId !== 'none' && liveInvocationId !== invocationId)
+  if (liveInvocationId && startInvocationId !== 'none' && liveInvocationId !== startInvocationId)
     return toLostState('its unit was started a second time by somebody else')
   // The time since the step's last output. It is negative if the node's clock was set back.
   const silentSeconds = Number(reportFields.get('silent'))
-  return { state: 'running', since: Number(startSecondsText), outputBytes, ...(silentSeconds > 0 && { silentSeconds }) }
+  return { state: 'running', since: Number(startUnixSeconds), outputBytes, ...(silentSeconds > 0 && { silentSeconds }) }
 }
 
-function number(reportFields: ReadonlyMap<string, string>, fieldName: string): number | undefined {
-  const fieldText = reportFields.get(fieldName)
-  if (fieldText === undefined) return undefined
-  if (!/^\s*\d+\s*$/.test(fieldText))
-    throw new OperationError(`a step's ${fieldName} reads ${JSON.stringify(fieldText)}, which is no number`)
-  return Number(fieldText)
+function number(reportFields: ReadonlyMap<string, string>, reportFieldName: string): number | undefined {
+  const reportFieldText = reportFields.get(reportFieldName)
+  if (reportFieldText === undefined) return undefined
+  if (!/^\s*\d+\s*$/.test(reportFieldText))
+    throw new OperationError(`a step's ${reportFieldName} reads ${JSON.stringify(reportFieldText)}, which is no number`)
+  return Number(reportFieldText)
 }

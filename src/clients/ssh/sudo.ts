@@ -22,8 +22,8 @@ export function chooseSudoMode(
 ): SudoMode {
   if (runAs === 'login' || user === 'root') return 'none'
   if (!isSudoOff) return password ? 'with-password' : 'without-password'
-  const targetUser = typeof runAs === 'string' ? 'root' : 'user' in runAs ? runAs.user : runAs.owner
-  if (runAs === 'root-if-allowed' || targetUser === user) return 'none'
+  const runAsUserName = typeof runAs === 'string' ? 'root' : 'user' in runAs ? runAs.user : runAs.owner
+  if (runAs === 'root-if-allowed' || runAsUserName === user) return 'none'
   throw new SudoRefusedError(node, {
     what: `this needs sudo on ${node}, and the cluster file has \`sudo: false\``,
     state: 'Nothing was run there.',
@@ -36,40 +36,40 @@ export function chooseSudoMode(
  * not the cause.
  */
 export function detectSudoError(
-  node: string,
+  nodeName: string,
   loginUser: string,
   sudoMode: SudoMode,
-  stderr: string,
+  loginStderr: string,
 ): SudoRefusedError | undefined {
   if (sudoMode === 'none') return undefined
-  const buildRefusal = (message: string, ...suggestions: Suggestion[]) =>
-    new SudoRefusedError(node, { what: message, state: 'Nothing was run there.', next: suggestions })
+  const buildRefusedError = (message: string, ...suggestions: Suggestion[]) =>
+    new SudoRefusedError(nodeName, { what: message, state: 'Nothing was run there.', next: suggestions })
   // sudo reads these files in alphabetical order and the last matching line wins, hence the `zz-` prefix.
   const suggestSudoers = (sudoersLine: string) =>
-    suggest`on ${node}, as root, allow it:  echo ${sudoersLine} >>/etc/sudoers.d/zz-dcosctl`
-  const allowSuggestion = suggestSudoers(`${loginUser} ALL=(ALL) NOPASSWD: ALL`)
-  if (/not in the sudoers file|may not run sudo|is not allowed to (execute|run)/i.test(stderr))
-    return buildRefusal(`${loginUser} may not use sudo on ${node}`, allowSuggestion)
-  if (/must have a tty/i.test(stderr))
-    return buildRefusal(
-      `sudo on ${node} requires a terminal for ${loginUser} (requiretty), which dcosctl never opens`,
+    suggest`on ${nodeName}, as root, allow it:  echo ${sudoersLine} >>/etc/sudoers.d/zz-dcosctl`
+  const nopasswdSuggestion = suggestSudoers(`${loginUser} ALL=(ALL) NOPASSWD: ALL`)
+  if (/not in the sudoers file|may not run sudo|is not allowed to (execute|run)/i.test(loginStderr))
+    return buildRefusedError(`${loginUser} may not use sudo on ${nodeName}`, nopasswdSuggestion)
+  if (/must have a tty/i.test(loginStderr))
+    return buildRefusedError(
+      `sudo on ${nodeName} requires a terminal for ${loginUser} (requiretty), which dcosctl never opens`,
       suggestSudoers(`Defaults:${loginUser} !requiretty`),
     )
   if (
     sudoMode === 'with-password' &&
-    (hasSudoPromptedTwice(stderr) || /incorrect password|no password was provided/i.test(stderr))
+    (hasSudoPromptedTwice(loginStderr) || /incorrect password|no password was provided/i.test(loginStderr))
   )
-    return buildRefusal(
-      `sudo on ${node} does not take the password given for ${loginUser}`,
+    return buildRefusedError(
+      `sudo on ${nodeName} does not take the password given for ${loginUser}`,
       'correct what `ssh.sudoPassword` in the cluster file points to',
     )
-  if (/password is required|terminal is required|askpass/i.test(stderr))
-    return buildRefusal(
-      `sudo on ${node} requires a password for ${loginUser}`,
-      allowSuggestion,
+  if (/password is required|terminal is required|askpass/i.test(loginStderr))
+    return buildRefusedError(
+      `sudo on ${nodeName} requires a password for ${loginUser}`,
+      nopasswdSuggestion,
       'or set `ssh.sudoPassword` in the cluster file',
     )
-  if (/sudo['’:]*\s.*(no such file|not found)/i.test(stderr))
-    return buildRefusal(`there is no sudo on ${node}`, 'install it there, or log in as root')
+  if (/sudo['’:]*\s.*(no such file|not found)/i.test(loginStderr))
+    return buildRefusedError(`there is no sudo on ${nodeName}`, 'install it there, or log in as root')
   return undefined
 }

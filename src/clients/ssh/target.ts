@@ -43,8 +43,8 @@ export function describeTarget({ name, host, port }: SshTarget): string {
 
 /** Returns a command that tries the same server with ssh. With a ProxyCommand, ssh must find the same Host block. */
 export function buildSshTestCommand({ alias, host, port, user, proxyCommand, configFile }: SshTarget): ShellCommand {
-  const configArgs = proxyCommand && configFile !== '~/.ssh/config' ? ['-F', expandTilde(configFile)] : []
-  return shell`ssh ${configArgs} -p ${port} ${`${user}@${proxyCommand ? alias : host}`} true`
+  const configFileArgs = proxyCommand && configFile !== '~/.ssh/config' ? ['-F', expandTilde(configFile)] : []
+  return shell`ssh ${configFileArgs} -p ${port} ${`${user}@${proxyCommand ? alias : host}`} true`
 }
 
 /** Returns the `state` of an error before the login, with the lines of ~/.ssh/config that may explain it. */

@@ -17,10 +17,10 @@ export const getTunnelSshConnection = (tunnel: Duplex): SshConnection | undefine
  * @throws SshConnectionLostError or NodeUnreachableError in that case, otherwise whatever `pendingRequest` throws
  */
 export async function withSshFailureDetection<T>(tunnel: Duplex, pendingRequest: Promise<T>): Promise<T> {
-  const startMs = performance.now()
+  const requestStartMs = performance.now()
   try {
     return await pendingRequest
   } catch (error) {
-    throw (await getTunnelSshConnection(tunnel)?.troubleSince(startMs)) ?? error
+    throw (await getTunnelSshConnection(tunnel)?.troubleSince(requestStartMs)) ?? error
   }
 }

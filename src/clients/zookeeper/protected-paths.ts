@@ -16,9 +16,9 @@ export const mesosLogReplicaZnodePaths: readonly ByteString[] = ['/mesos/log_rep
 /** `path` is relative to `chroot`, where the lock is too. Below a chroot, `/zookeeper` is an ordinary znode. */
 export function isRestorablePath(path: ByteString, chroot = ''): boolean {
   if (isAtOrBelow(path, dcosctlZnodePath)) return false
-  const serverPath = chroot + path
-  if (isAtOrBelow(serverPath, zookeeperSystemPath)) return serverPath.startsWith(quotas)
-  return !mesosLogReplicaZnodePaths.some(replicaRoot => path !== replicaRoot && isAtOrBelow(path, replicaRoot))
+  const pathWithChroot = chroot + path
+  if (isAtOrBelow(pathWithChroot, zookeeperSystemPath)) return pathWithChroot.startsWith(quotas)
+  return !mesosLogReplicaZnodePaths.some(mesosLogPath => path !== mesosLogPath && isAtOrBelow(path, mesosLogPath))
 }
 
 export const belongsToQuota = (path: ByteString, chroot = ''): boolean => (chroot + path).startsWith(quotas)

@@ -12,8 +12,8 @@ const mark: Acl = { perms: 1, scheme: 'digest', id: 'dcosctl:restoring' }
  * Returns the temporary ACL. A session with credentials keeps others out in the meantime ('auth' stands for its own
  * users).
  */
-export const buildAclForUnfinishedRestore = (hasCredentials: boolean): readonly Acl[] => [
-  hasCredentials ? { perms: 31, scheme: 'auth', id: '' } : { perms: 31, scheme: 'world', id: 'anyone' },
+export const buildAclForUnfinishedRestore = (sessionHasCredentials: boolean): readonly Acl[] => [
+  sessionHasCredentials ? { perms: 31, scheme: 'auth', id: '' } : { perms: 31, scheme: 'world', id: 'anyone' },
   mark,
 ]
 

@@ -14,12 +14,12 @@ const keyBytesByPrefix: ReadonlyMap<string, number> = new Map([
 /** Returns why backups can't be encrypted for this recipient, or undefined if they can. */
 export function findRecipientProblem(ageRecipient: string): string | undefined {
   const typoMessage = 'has a typo; copy it again from:  age-keygen -y KEY-FILE'
-  const decodedKey = bech32.decodeUnsafe(ageRecipient, false)
-  if (!decodedKey) return typoMessage
-  const expectedBytes = keyBytesByPrefix.get(decodedKey.prefix)
-  if (expectedBytes === undefined) return "needs a plugin of age, which dcosctl can't run; use a key from age-keygen"
-  const keyBytes = bech32.fromWordsUnsafe(decodedKey.words)
-  return keyBytes && keyBytes.length === expectedBytes ? undefined : typoMessage
+  const bech32Decoded = bech32.decodeUnsafe(ageRecipient, false)
+  if (!bech32Decoded) return typoMessage
+  const expectedKeySize = keyBytesByPrefix.get(bech32Decoded.prefix)
+  if (expectedKeySize === undefined) return "needs a plugin of age, which dcosctl can't run; use a key from age-keygen"
+  const keyBytes = bech32.fromWordsUnsafe(bech32Decoded.words)
+  return keyBytes && keyBytes.length === expectedKeySize ? undefined : typoMessage
 }
 
 /**
@@ -27,9 +27,9 @@ export function findRecipientProblem(ageRecipient: string): string | undefined {
  * @throws DcosctlError USAGE if one is invalid
  */
 export function assertValidRecipients({ encryption }: Pick<ClusterFile, 'encryption'>): void {
-  const errorLines = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
-    const problem = findRecipientProblem(recipient)
-    return problem === undefined ? [] : `  encryption[${index}] ${problem}`
+  const errorLines = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, recipientIndex) => {
+    const recipientProblemText = findRecipientProblem(recipient)
+    return recipientProblemText === undefined ? [] : `  encryption[${recipientIndex}] ${recipientProblemText}`
   })
   if (errorLines.length === 0) return
   throw usageError(

@@ -37,12 +37,12 @@ const namings: readonly ((server: ZookeeperAddress) => string)[] = [
 
 /** Names all servers in the first way that tells them apart. */
 export function nameServers(servers: readonly ZookeeperAddress[]): NamedServer[] {
-  const uniqueNames = namings
+  const uniqueServerNames = namings
     .map(namingFunction => servers.map(server => toNodeName(namingFunction(server))))
     .find(candidateNames => new Set(candidateNames).size === servers.length && !candidateNames.includes(''))
-  return servers.map((server, index) => ({
+  return servers.map((server, serverIndex) => ({
     ...server,
-    name: uniqueNames?.[index] ?? `server-${index + 1}`,
+    name: uniqueServerNames?.[serverIndex] ?? `server-${serverIndex + 1}`,
     address: formatZookeeperAddress(server),
   }))
 }

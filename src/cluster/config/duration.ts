@@ -8,9 +8,9 @@ export const maxWaitDurationText = '24d'
 
 /** Returns the duration in seconds, or undefined if the text is not a duration. */
 export function parseDuration(text: string): number | undefined {
-  const match = /^(?:(\d+(?:\.\d+)?)d)?(?:(\d+(?:\.\d+)?)h)?(?:(\d+(?:\.\d+)?)m)?(?:(\d+(?:\.\d+)?)s)?$/.exec(text)
-  if (!match || text === '') return undefined
-  const [, days, hours, minutes, seconds] = match
+  const unitMatch = /^(?:(\d+(?:\.\d+)?)d)?(?:(\d+(?:\.\d+)?)h)?(?:(\d+(?:\.\d+)?)m)?(?:(\d+(?:\.\d+)?)s)?$/.exec(text)
+  if (!unitMatch || text === '') return undefined
+  const [, days, hours, minutes, seconds] = unitMatch
   return (
     Number(days ?? 0) * units.d +
     Number(hours ?? 0) * units.h +
@@ -32,13 +32,13 @@ export function formatDuration(seconds: number): string {
 }
 
 /** Formats the time since `time` in its largest units: `3 d 2 h`, `1 h 5 min`. */
-export function formatAge(pastTime: string | Date, now: Date, maxUnits = 2): string {
+export function formatAge(pastTime: string | Date, now: Date, maxUnitCount = 2): string {
   const ageSeconds = Math.max(0, (now.getTime() - new Date(pastTime).getTime()) / 1000)
-  const days = Math.floor(ageSeconds / units.d)
+  const wholeDays = Math.floor(ageSeconds / units.d)
   const hours = Math.floor((ageSeconds % units.d) / units.h)
-  const ageText = days === 0 ? formatDuration(ageSeconds) : `${days} d${hours > 0 ? ` ${hours} h` : ''}`
+  const ageText = wholeDays === 0 ? formatDuration(ageSeconds) : `${wholeDays} d${hours > 0 ? ` ${hours} h` : ''}`
   return ageText
     .split(' ')
-    .slice(0, 2 * maxUnits)
+    .slice(0, 2 * maxUnitCount)
     .join(' ')
 }

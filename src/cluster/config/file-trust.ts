@@ -16,10 +16,10 @@ const groupWriteBit = 0o020
 const worldWriteBit = 0o002
 
 export function getCurrentUser(environment: NodeJS.ProcessEnv): CurrentUser {
-  const uid = process.geteuid?.() ?? 0
+  const effectiveUid = process.geteuid?.() ?? 0
   const sudoUid = /^\d{1,10}$/.test(environment.SUDO_UID ?? '') ? Number(environment.SUDO_UID) : undefined
   // Only root's SUDO_UID can be trusted: anybody else can set it to any number.
-  return { uid, sudoUid: uid === 0 ? sudoUid : undefined }
+  return { uid: effectiveUid, sudoUid: effectiveUid === 0 ? sudoUid : undefined }
 }
 
 export const hasTrustedOwner = ({ uid }: Pick<FileFacts, 'uid'>, currentUser: CurrentUser): boolean =>

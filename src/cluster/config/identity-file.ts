@@ -19,15 +19,15 @@ export async function loadAgeDecrypter(path: string): Promise<DecryptStream> {
   const { text } = await readTextFile(path, maxFileBytes).catch((error: unknown) => {
     throw buildRefusal(errorMessage(error))
   })
-  const lines = text.split('\n').map(line => line.trim())
-  const secretKeys = lines.filter(line => line.startsWith('AGE-SECRET-KEY-')).map(line => new Secret(line))
+  const identityFileLines = text.split('\n').map(line => line.trim())
+  const secretKeys = identityFileLines.filter(line => line.startsWith('AGE-SECRET-KEY-')).map(line => new Secret(line))
   // Skip invalid keys, so that one damaged line doesn't keep the others from decrypting a backup.
   const validKeys = secretKeys.filter(isValidAgeIdentity)
   if (validKeys.length > 0) return createAgeDecrypter(...validKeys)
   if (secretKeys.length > 0) throw buildRefusal('its key has a typo or is incomplete')
   if (/^(age-encryption\.org\/|-----BEGIN AGE ENCRYPTED FILE)/.test(text))
     throw buildRefusal('it is encrypted itself', suggest`decrypt it first:  (umask 077; age -d -o plain.key ${path})`)
-  if (lines.some(line => line.startsWith('AGE-PLUGIN-')))
+  if (identityFileLines.some(line => line.startsWith('AGE-PLUGIN-')))
     throw buildRefusal(
       "its key needs a plugin of age, which dcosctl can't run",
       suggest`see for which other keys the backup is encrypted:  dcosctl backup show NAME`,

@@ -44,29 +44,29 @@ export function parseClusterFile(fileText: string): ParseResult {
   if (sizeProblem !== undefined) return { findings: [{ line: 1, path: '', says: sizeProblem }] }
   const yamlDoc = parseYamlWithLocations(fileText)
   if ('problems' in yamlDoc) {
-    const mistakes = yamlDoc.problems.map(syntaxError => ({ path: '', ...syntaxError }))
-    return { findings: truncateProblemList(mistakes, count => ({ line: 1, path: '', says: `and ${count} more` })) }
+    const yamlProblems = yamlDoc.problems.map(syntaxError => ({ path: '', ...syntaxError }))
+    return { findings: truncateProblemList(yamlProblems, count => ({ line: 1, path: '', says: `and ${count} more` })) }
   }
   if (yamlDoc.value === null) return { findings: [{ line: 1, path: '', says: 'the file is empty' }] }
-  const toProblem = (valuePath: ValuePath, message: string): ConfigProblem => ({
+  const toLocatedProblem = (valuePath: ValuePath, message: string): ConfigProblem => ({
     line: yamlDoc.lineOf(valuePath),
     path: formatValuePath(valuePath),
     says: message,
   })
   const masterCountProblem = findTooManyMastersProblem(yamlDoc.value)
-  if (masterCountProblem !== undefined) return { findings: [toProblem(['masters'], masterCountProblem)] }
-  const parseResult = chooseSchema(yamlDoc.value).safeParse(yamlDoc.value)
+  if (masterCountProblem !== undefined) return { findings: [toLocatedProblem(['masters'], masterCountProblem)] }
+  const zodResult = chooseSchema(yamlDoc.value).safeParse(yamlDoc.value)
   const locateProblems = (valueProblems: readonly ValueProblem[]) =>
-    byLine(truncateProblemList(valueProblems, andMore).map(({ path, text }) => toProblem(path, text)))
-  if (!parseResult.success) {
-    const mistakes = withUnicodeSpaceErrors(fileText, locateProblems(parseResult.error.issues.flatMap(issueToProblems)))
+    byLine(truncateProblemList(valueProblems, andMore).map(({ path, text }) => toLocatedProblem(path, text)))
+  if (!zodResult.success) {
+    const mistakes = withUnicodeSpaceErrors(fileText, locateProblems(zodResult.error.issues.flatMap(issueToProblems)))
     return { findings: mistakes.map(problem => ({ path: '', ...problem })) }
   }
-  const violations = findClusterFileRuleViolations(parseResult.data)
-  const fatalViolations = violations.filter(({ isWarning }) => !isWarning)
+  const ruleViolations = findClusterFileRuleViolations(zodResult.data)
+  const fatalViolations = ruleViolations.filter(({ isWarning }) => !isWarning)
   if (fatalViolations.length > 0) return { findings: locateProblems(fatalViolations) }
-  const valueWarnings = [...findClampedDurations(yamlDoc.value, parseResult.data), ...findGarbledValues(yamlDoc.value)]
-  return { file: parseResult.data, warnings: locateProblems([...violations, ...valueWarnings]) }
+  const valueWarnings = [...findClampedDurations(yamlDoc.value, zodResult.data), ...findGarbledValues(yamlDoc.value)]
+  return { file: zodResult.data, warnings: locateProblems([...ruleViolations, ...valueWarnings]) }
 }
 
 function chooseSchema(file: unknown) {
@@ -92,7 +92,7 @@ function findGarbledValues(value: unknown, path: ValuePath = []): ValueProblem[]
     return value.includes('\uFFFD') ? [{ path, text: 'has a character that is not UTF-8, and is read as U+FFFD' }] : []
   if (typeof value !== 'object' || value === null) return []
   const childEntries = Array.isArray(value) ? [...value.entries()] : Object.entries(value)
-  return childEntries.flatMap(([key, child]) => findGarbledValues(child, [...path, key]))
+  return childEntries.flatMap(([keyOrIndex, child]) => findGarbledValues(child, [...path, keyOrIndex]))
 }
 
 const andMore = (omittedCount: number) => ({ path: [], text: `and ${omittedCount} more` })
@@ -139,18 +139,18 @@ export async function loadClusterFile(
 ): Promise<{ readonly path: string; readonly file: ClusterFile; readonly warnings: readonly string[] }> {
   for (const location of locations) {
     const { path } = location
-    const decodedFile = await readIfExists(location, currentUser)
-    if (decodedFile === undefined) continue
-    const { text, problem } = decodedFile
+    const decodedConfigText = await readIfExists(location, currentUser)
+    if (decodedConfigText === undefined) continue
+    const { text, problem } = decodedConfigText
     const parseResult = parseClusterFile(text)
     if ('file' in parseResult) {
       sources.set(parseResult.file, { path, text })
-      const warnings = parseResult.warnings.map(warning => `Warning: ${path}, ${formatProblem(warning)}.`)
-      return { path, file: parseResult.file, warnings }
+      const warningMessages = parseResult.warnings.map(warning => `Warning: ${path}, ${formatProblem(warning)}.`)
+      return { path, file: parseResult.file, warnings: warningMessages }
     }
     // In a file that is no text at all, the parser's findings are noise.
-    const shownProblems = problem && text.includes('\0') ? [] : parseResult.findings
-    const problemLines = [...(problem ? [{ path: '', ...problem }] : []), ...shownProblems].map(
+    const reportedFindings = problem && text.includes('\0') ? [] : parseResult.findings
+    const problemLines = [...(problem ? [{ path: '', ...problem }] : []), ...reportedFindings].map(
       shownProblem => `  ${formatProblem(shownProblem)}`,
     )
     throw usageError(
@@ -176,12 +176,12 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
     const fileHandle = await open(path, isFound ? constants.O_RDONLY | constants.O_NONBLOCK : constants.O_RDONLY)
     try {
       const fileStats = await fileHandle.stat()
-      const linkStats = isFound ? await lstat(path) : fileStats
-      const reason = isFound
+      const symlinkStats = isFound ? await lstat(path) : fileStats
+      const whyUntrusted = isFound
         ? (findWhyAutoFoundConfigIsUntrusted(fileStats, account) ??
-          (hasTrustedOwner(linkStats, account) ? undefined : 'it is a link made by somebody else'))
+          (hasTrustedOwner(symlinkStats, account) ? undefined : 'it is a link made by somebody else'))
         : findWhyNamedConfigIsUntrusted(fileStats)
-      if (reason !== undefined) throw unsafeFileError(path, reason, isFound, (fileStats.mode & 0o022) !== 0)
+      if (whyUntrusted !== undefined) throw unsafeFileError(path, whyUntrusted, isFound, (fileStats.mode & 0o022) !== 0)
       return decodeText(await readWithSizeLimit(fileHandle, maxBytes))
     } finally {
       await fileHandle.close()
@@ -197,22 +197,22 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
  * Creates the error for a cluster file that can't be trusted. The path is quoted in the hints, because someone else may
  * have put shell code in the folder's name.
  */
-const unsafeFileError = (path: string, reason: string, isFound: boolean, isWritableByOthers: boolean): DcosctlError =>
+const unsafeFileError = (path: string, reason: string, isInCwd: boolean, isWritableByOthers: boolean): DcosctlError =>
   usageError(
     `The cluster file ${path} is not used: ${reason}. It can name commands that dcosctl runs as you.`,
     ...(isWritableByOthers ? [suggest`read it, then keep others from writing it:  chmod go-w ${path}`] : []),
-    ...(isFound ? [suggest`read it, then name it:  --config ${path}`, 'or go to another folder'] : []),
+    ...(isInCwd ? [suggest`read it, then name it:  --config ${path}`, 'or go to another folder'] : []),
   )
 
 /** Converts a zod issue to messages. A union reports errors for every variant, so only the closest match is used. */
 function issueToProblems(issue: z.core.$ZodIssue): ValueProblem[] {
   if (issue.code === 'unrecognized_keys') {
-    return issue.keys.map(key => ({ path: [...issue.path, key], text: 'is not a key that dcosctl knows' }))
+    return issue.keys.map(extraKey => ({ path: [...issue.path, extraKey], text: 'is not a key that dcosctl knows' }))
   }
   if (issue.code === 'invalid_union') {
-    const closestIssues = issue.errors.toSorted((a, b) => deepest(b) - deepest(a))[0]
-    if (closestIssues && deepest(closestIssues) > 0) {
-      return closestIssues.flatMap(inner => issueToProblems({ ...inner, path: [...issue.path, ...inner.path] }))
+    const closestVariantIssues = issue.errors.toSorted((a, b) => deepest(b) - deepest(a))[0]
+    if (closestVariantIssues && deepest(closestVariantIssues) > 0) {
+      return closestVariantIssues.flatMap(inner => issueToProblems({ ...inner, path: [...issue.path, ...inner.path] }))
     }
   }
   return [
@@ -235,8 +235,8 @@ const wrongType = ({ expected, message }: z.core.$ZodIssueInvalidType): string =
 
 const deepest = (issues: readonly z.core.$ZodIssue[]): number => Math.max(0, ...issues.map(issue => issue.path.length))
 
-const rewordZodMessage = (message: string): string =>
-  message.replace(/^Invalid input: /, '').replace(/^Invalid /, 'is not a valid ')
+const rewordZodMessage = (zodMessage: string): string =>
+  zodMessage.replace(/^Invalid input: /, '').replace(/^Invalid /, 'is not a valid ')
 
 const byLine = (problems: readonly ConfigProblem[]): readonly ConfigProblem[] =>
   problems.toSorted((a, b) => a.line - b.line)
@@ -263,10 +263,10 @@ function findConfigTooLargeProblem(text: string): string | undefined {
 const maxTokens = 5 * maxEntries
 
 /** Keeps the first problems and counts the rest, because finding the line of each one is slow. */
-function truncateProblemList<T>(problems: readonly T[], describeRest: (omittedCount: number) => T): readonly T[] {
+function truncateProblemList<T>(problems: readonly T[], makeOmittedNote: (omittedCount: number) => T): readonly T[] {
   return problems.length <= maxProblems
     ? problems
-    : [...problems.slice(0, maxProblems), describeRest(problems.length - maxProblems)]
+    : [...problems.slice(0, maxProblems), makeOmittedNote(problems.length - maxProblems)]
 }
 
 const maxProblems = 100

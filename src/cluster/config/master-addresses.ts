@@ -27,16 +27,16 @@ export async function changeMasterAddresses(
   { path, file }: { readonly path: string; readonly file: ClusterFile },
   newAddressFlags: readonly string[],
 ): Promise<EditedClusterFile | undefined> {
-  const addressByName = parseNewAddresses(newAddressFlags, file)
-  const addressChanges = file.masters.flatMap(({ name, address: oldAddress }, index) => {
-    const newAddress = addressByName.get(name) ?? oldAddress
-    return newAddress === oldAddress ? [] : [{ name, index, from: oldAddress, to: newAddress }]
+  const newAddressByMaster = parseNewAddresses(newAddressFlags, file)
+  const addressChanges = file.masters.flatMap(({ name, address: oldAddress }, masterIndex) => {
+    const newAddress = newAddressByMaster.get(name) ?? oldAddress
+    return newAddress === oldAddress ? [] : [{ name, index: masterIndex, from: oldAddress, to: newAddress }]
   })
   if (addressChanges.length === 0) return undefined
-  const oldText = getClusterFileText(file)
+  const oldFileText = getClusterFileText(file)
   const openIfUnchanged = async () => {
     const writableFile = await openForRewrite(path)
-    if (writableFile.text !== oldText) throw new OperationError('it has just changed, or is not plain UTF-8')
+    if (writableFile.text !== oldFileText) throw new OperationError('it has just changed, or is not plain UTF-8')
     return writableFile
   }
   const refuse = (error: unknown): never => {
@@ -47,30 +47,30 @@ export async function changeMasterAddresses(
   }
   await openIfUnchanged().catch(refuse)
 
-  const yamlDocument = parseDocument(oldText)
-  const newText = addressChanges.reduceRight((editedText, { name, index, to }) => {
-    const yamlNode = yamlDocument.getIn(['masters', index, 'address'], true)
-    if (!isScalar(yamlNode) || !yamlNode.range) return refuse(new OperationError(`the address of ${name} is an alias`))
-    const quoteChar = /^['"]?/.exec(oldText.slice(yamlNode.range[0]))?.[0]
-    return editedText.slice(0, yamlNode.range[0]) + quoteChar + to + quoteChar + editedText.slice(yamlNode.range[1])
-  }, oldText)
-  const parseResult = parseClusterFile(newText)
-  if ('findings' in parseResult)
+  const yamlDocument = parseDocument(oldFileText)
+  const newFileText = addressChanges.reduceRight((editedText, { name, index, to }) => {
+    const addrNode = yamlDocument.getIn(['masters', index, 'address'], true)
+    if (!isScalar(addrNode) || !addrNode.range) return refuse(new OperationError(`the address of ${name} is an alias`))
+    const quoteChar = /^['"]?/.exec(oldFileText.slice(addrNode.range[0]))?.[0]
+    return editedText.slice(0, addrNode.range[0]) + quoteChar + to + quoteChar + editedText.slice(addrNode.range[1])
+  }, oldFileText)
+  const newFileParseResult = parseClusterFile(newFileText)
+  if ('findings' in newFileParseResult)
     throw usageError(
-      `With --new-address, the cluster file is wrong: ${parseResult.findings.map(problem => `${problem.path} ${problem.says}`).join('; ')}.`,
+      `With --new-address, the cluster file is wrong: ${newFileParseResult.findings.map(problem => `${problem.path} ${problem.says}`).join('; ')}.`,
     )
   const oldAddresses = addressChanges.map(({ from }) => from)
-  const { masters, ...otherSettings } = parseResult.file
-  const addressWords = JSON.stringify([otherSettings, masters.map(({ host, jump }) => [host, jump])]).split(/[^\d.]/)
-  const leftover = oldAddresses.find(oldAddress => addressWords.includes(oldAddress))
-  if (leftover) refuse(new OperationError(`it has ${leftover} in another place too, such as \`host\` or \`jump\``))
+  const { masters, ...otherSettings } = newFileParseResult.file
+  const otherAddresses = JSON.stringify([otherSettings, masters.map(({ host, jump }) => [host, jump])]).split(/[^\d.]/)
+  const staleIp = oldAddresses.find(oldAddress => otherAddresses.includes(oldAddress))
+  if (staleIp) refuse(new OperationError(`it has ${staleIp} in another place too, such as \`host\` or \`jump\``))
   return {
-    file: parseResult.file,
+    file: newFileParseResult.file,
     oldAddresses,
     planNote: `In ${path}, ${formatFullList(addressChanges.map(({ name, from, to }) => `${name} moves from ${from} to ${to}`))}. Change any other copy of that file yourself.`,
     async save() {
       await openIfUnchanged()
-        .then(({ save }) => save(newText))
+        .then(({ save }) => save(newFileText))
         .catch(refuse)
     },
   }
@@ -78,16 +78,16 @@ export async function changeMasterAddresses(
 
 function parseNewAddresses(flagValues: readonly string[], { masters }: ClusterFile): ReadonlyMap<NodeName, string> {
   const masterNames = masters.map(({ name }) => name)
-  const addressByName = new Map<NodeName, string>()
-  for (const assignment of flagValues.flatMap(flagValue => flagValue.split(','))) {
-    const [masterName = '', newAddress = '', ...extraParts] = assignment.trim().split('=')
+  const newAddressByMaster = new Map<NodeName, string>()
+  for (const nameEqualsAddress of flagValues.flatMap(flagValue => flagValue.split(','))) {
+    const [masterName = '', newAddress = '', ...extraParts] = nameEqualsAddress.trim().split('=')
     if (!masterNames.includes(masterName) || !isIPv4(newAddress) || extraParts.length > 0)
       throw usageError(
-        `--new-address ${assignment} is not a master's name and an IPv4 address. The masters are ${formatFullList(masterNames)}.`,
+        `--new-address ${nameEqualsAddress} is not a master's name and an IPv4 address. The masters are ${formatFullList(masterNames)}.`,
         suggest`for example:  --new-address ${masterNames[0] ?? 'MASTER'}=10.0.5.11`,
       )
-    if (addressByName.has(masterName)) throw usageError(`--new-address names ${masterName} twice.`)
-    addressByName.set(masterName, newAddress)
+    if (newAddressByMaster.has(masterName)) throw usageError(`--new-address names ${masterName} twice.`)
+    newAddressByMaster.set(masterName, newAddress)
   }
-  return addressByName
+  return newAddressByMaster
 }

@@ -13,7 +13,7 @@ interface BrokenRule {
   /** True if breaking the rule only gives a warning, because an earlier release accepted such files. */
   readonly isWarning?: true
 }
-type Rule = (file: ClusterFile) => readonly BrokenRule[]
+type Rule = (clusterFile: ClusterFile) => readonly BrokenRule[]
 
 /** The most masters in a cluster file. The DC/OS documentation goes up to 9: each master slows down every write. */
 const maxMasters = 9
@@ -40,23 +40,23 @@ export function findTooManyMastersProblem(rawFile: unknown): string | undefined 
  */
 function uniqueNamesAndAddresses(
   { masters, nodes, bootstrap }: ClusterFile,
-  listKey: 'masters' | 'members',
+  mastersOrMembersKey: 'masters' | 'members',
 ): readonly BrokenRule[] {
   const violations: BrokenRule[] = []
-  const firstPathByValue = new Map<string, string>()
+  const firstUseByNameOrIp = new Map<string, string>()
   const requireUnique = (nameOrAddress: string, valuePath: readonly (string | number)[]) => {
-    const firstUsePath = firstPathByValue.get(nameOrAddress)
+    const firstUsePath = firstUseByNameOrIp.get(nameOrAddress)
     if (firstUsePath) violations.push({ path: valuePath, text: `${nameOrAddress} is already used at ${firstUsePath}` })
-    else firstPathByValue.set(nameOrAddress, valuePath.join('.'))
+    else firstUseByNameOrIp.set(nameOrAddress, valuePath.join('.'))
   }
   const checkName = (nodeName: string, valuePath: readonly (string | number)[]) => {
     if (isIpv4Address(nodeName))
       violations.push({ path: valuePath, text: `${nodeName} looks like the address of another node`, isWarning: true })
     requireUnique(nodeName, valuePath)
   }
-  masters.forEach((master, index) => {
-    if (master.name !== master.address) checkName(master.name, [listKey, index, 'name'])
-    requireUnique(master.address, [listKey, index, 'address'])
+  masters.forEach((master, masterIndex) => {
+    if (master.name !== master.address) checkName(master.name, [mastersOrMembersKey, masterIndex, 'name'])
+    requireUnique(master.address, [mastersOrMembersKey, masterIndex, 'address'])
   })
   if (bootstrap) requireUnique('bootstrap', ['bootstrap'])
   for (const [address, nodeSettings] of Object.entries(nodes)) {
@@ -76,9 +76,9 @@ const storeHasEncryptionSetting: Rule = ({ store, encryption }) =>
  * (`assertValidRecipients`).
  */
 const recipientsAreValid: Rule = ({ encryption }) =>
-  (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
+  (Array.isArray(encryption) ? encryption : []).flatMap((recipient, recipientIndex) => {
     const problem = findRecipientProblem(recipient)
-    return problem === undefined ? [] : [{ path: ['encryption', index], text: problem, isWarning: true }]
+    return problem === undefined ? [] : [{ path: ['encryption', recipientIndex], text: problem, isWarning: true }]
   })
 
 const listStores = ({ store, copies = {} }: ClusterFile) => [
@@ -86,15 +86,15 @@ const listStores = ({ store, copies = {} }: ClusterFile) => [
   ...Object.entries(copies).map(([storeName, copyStore]) => ({ path: ['copies', storeName], store: copyStore })),
 ]
 
-const copiesAreElsewhere: Rule = file => {
-  if (!file.copies) return []
-  if (!file.store) return [{ path: ['copies'], text: 'needs `store:` beside it' }]
-  if (mainStoreName in file.copies)
+const copiesAreElsewhere: Rule = clusterFile => {
+  if (!clusterFile.copies) return []
+  if (!clusterFile.store) return [{ path: ['copies'], text: 'needs `store:` beside it' }]
+  if (mainStoreName in clusterFile.copies)
     return [{ path: ['copies', mainStoreName], text: 'is the name of `store`: choose another' }]
-  const storesByPlace = Map.groupBy(listStores(file), ({ store }) =>
+  const storesByLocation = Map.groupBy(listStores(clusterFile), ({ store }) =>
     's3' in store ? `${store.s3.endpoint} ${store.s3.bucket} ${store.s3.prefix}` : resolve(store.directory),
   )
-  return [...storesByPlace.values()].flatMap(([firstStore, ...duplicateStores]) =>
+  return [...storesByLocation.values()].flatMap(([firstStore, ...duplicateStores]) =>
     duplicateStores.map(({ path }) => ({ path, text: `is the same place as ${firstStore?.path.join('.')}` })),
   )
 }
@@ -103,8 +103,8 @@ const copiesAreElsewhere: Rule = file => {
  * Warns about an archive storage class, from which backups can't be read back. Applies only to Amazon S3, since other
  * servers define their own classes. It is not an error, so that older backups stay accessible.
  */
-const storageClassIsReadable: Rule = file =>
-  listStores(file)
+const storageClassIsReadable: Rule = clusterFile =>
+  listStores(clusterFile)
     .filter(({ store }) => 's3' in store && !store.s3.endpoint && isArchiveStorageClass(store.s3.storageClass))
     .map(({ path }) => ({
       path: [...path, 's3', 'storageClass'],
@@ -125,12 +125,12 @@ const tlsKeyDependencies = [
 
 const tlsKeysAreComplete: Rule = ({ zookeeper: { tls = {} } }) =>
   tlsKeyDependencies
-    .filter(([tlsSetting, requiredKey]) => tls[tlsSetting] !== undefined && tls[requiredKey] === undefined)
+    .filter(([dependentKey, requiredKey]) => tls[dependentKey] !== undefined && tls[requiredKey] === undefined)
     .map(([key, requiredKey]) => ({ path: ['zookeeper', 'tls', key], text: `needs \`${requiredKey}:\` beside it` }))
 
 const nodeRules: RecordByClusterKind<readonly Rule[]> = {
-  dcos: [numberOfMasters, file => uniqueNamesAndAddresses(file, 'masters')],
-  zookeeper: [file => uniqueNamesAndAddresses(file, 'members')],
+  dcos: [numberOfMasters, clusterFile => uniqueNamesAndAddresses(clusterFile, 'masters')],
+  zookeeper: [clusterFile => uniqueNamesAndAddresses(clusterFile, 'members')],
   'connection-string': [],
 }
 
@@ -143,5 +143,5 @@ const rules: readonly Rule[] = [
   tlsKeysAreComplete,
 ]
 
-export const findClusterFileRuleViolations = (file: ClusterFile): readonly BrokenRule[] =>
-  [...selectByClusterKind(file, nodeRules), ...rules].flatMap(rule => rule(file))
+export const findClusterFileRuleViolations = (clusterFile: ClusterFile): readonly BrokenRule[] =>
+  [...selectByClusterKind(clusterFile, nodeRules), ...rules].flatMap(rule => rule(clusterFile))

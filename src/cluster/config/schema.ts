@@ -16,15 +16,15 @@ z.config({ jitless: true })
 const isDuration = (text: string): boolean => parseDuration(text) !== undefined
 const invalidDurationMessage = 'is not a duration such as 90s, 10m or 1h30m'
 
-const ageSchema = (defaultValue: string) => z.string().refine(isDuration, invalidDurationMessage).default(defaultValue)
+const ageSchema = (defaultAge: string) => z.string().refine(isDuration, invalidDurationMessage).default(defaultAge)
 
 /** A duration to wait. One over the maximum is clamped, not rejected, so that files written for 0.1.0 stay valid. */
 const waitSchema = z
   .string()
   .refine(isDuration, invalidDurationMessage)
-  .overwrite(text => ((parseDuration(text) ?? 0) > maxWaitSeconds ? maxWaitDurationText : text))
+  .overwrite(durationText => ((parseDuration(durationText) ?? 0) > maxWaitSeconds ? maxWaitDurationText : durationText))
 
-const durationSchema = (defaultValue: string) => waitSchema.default(defaultValue)
+const durationSchema = (defaultDurationText: string) => waitSchema.default(defaultDurationText)
 
 const name = z.string().regex(nodeNamePattern, 'is not a name: letters, digits, dots and dashes')
 const port = z.int().min(1).max(65535)
@@ -84,10 +84,10 @@ function isTimeZone(zoneName: string): boolean {
   }
 }
 
-const timeoutsSchema = (within: string, every: string, steady: string) =>
+const timeoutsSchema = (withinText: string, every: string, steady: string) =>
   z
-    .strictObject({ within: durationSchema(within), every: durationSchema(every), steady: durationSchema(steady) })
-    .default({ within, every, steady })
+    .strictObject({ within: durationSchema(withinText), every: durationSchema(every), steady: durationSchema(steady) })
+    .default({ within: withinText, every, steady })
 
 /** The name that refers to the cluster file's `store`, as opposed to the named stores under `copies`. */
 export const mainStoreName = 'main'
@@ -314,13 +314,13 @@ export const ensembleFileSchema = clusterFileSchema
     members: z.array(ensembleMemberSchema).min(1).max(255),
     upgrade: ensembleUpgradeSchema.optional(),
   })
-  .transform(file => {
-    const dcosDefaults = clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({})
+  .transform(parsedEnsembleFile => {
+    const dcosOnlyKeyDefaults = clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({})
     return {
-      ...dcosDefaults,
-      ...file,
-      masters: file.members,
-      upgrade: { ...dcosDefaults.upgrade, ...file.upgrade },
+      ...dcosOnlyKeyDefaults,
+      ...parsedEnsembleFile,
+      masters: parsedEnsembleFile.members,
+      upgrade: { ...dcosOnlyKeyDefaults.upgrade, ...parsedEnsembleFile.upgrade },
     }
   })
 
@@ -332,11 +332,11 @@ export const connectionStringFileSchema = clusterFileSchema
     kind: z.literal('zookeeper', 'must be zookeeper in a file with connect'),
     connect: connectionStringSchema,
   })
-  .transform(file => ({
+  .transform(parsedFile => ({
     ...clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({}),
-    ...file,
+    ...parsedFile,
     kind: 'connection-string' as const,
-    masters: nameServers(file.connect.servers),
+    masters: nameServers(parsedFile.connect.servers),
   }))
 
 /**

@@ -32,17 +32,17 @@ export interface SigningKeys {
  * @param signerLines the `signerLines` lines of the cluster file, already validated
  */
 export function openSigningKeys(path: string, keyComment: string, signerLines: readonly string[]): SigningKeys {
-  let cachedKey: Extract<OwnKey, { kind: 'usable' }> | undefined
+  let cachedUsableKey: Extract<OwnKey, { kind: 'usable' }> | undefined
   const loadOwnKey = async (): Promise<OwnKey> => {
-    const loadedKey = cachedKey ?? (await readKey(path))
-    if (loadedKey.kind === 'usable') cachedKey = loadedKey
+    const loadedKey = cachedUsableKey ?? (await readKey(path))
+    if (loadedKey.kind === 'usable') cachedUsableKey = loadedKey
     return loadedKey
   }
   return {
     ownKey: loadOwnKey,
     async ownOrNewKey() {
-      const existingKey = await loadOwnKey()
-      if (existingKey.kind !== 'missing') return existingKey
+      const ownKeyLookup = await loadOwnKey()
+      if (ownKeyLookup.kind !== 'missing') return ownKeyLookup
       try {
         await createKey(path, keyComment)
       } catch (error) {
@@ -60,13 +60,13 @@ export function openSigningKeys(path: string, keyComment: string, signerLines: r
  * read, because that is how Kubernetes mounts a secret.
  */
 export function openGivenSigningKey(keyPath: string, signerLines: readonly string[]): SigningKeys {
-  let pendingKey: Promise<OwnKey> | undefined
+  let keyReadPromise: Promise<OwnKey> | undefined
   const ownKey = async (): Promise<Exclude<OwnKey, { kind: 'missing' }>> => {
-    pendingKey ??= readKey(keyPath, async () => (await stat(keyPath)).mode & 0o007)
-    const providedKey = await pendingKey
-    return providedKey.kind === 'missing'
+    keyReadPromise ??= readKey(keyPath, async () => (await stat(keyPath)).mode & 0o007)
+    const keyReadResult = await keyReadPromise
+    return keyReadResult.kind === 'missing'
       ? { kind: 'unusable', path: keyPath, reason: 'DCOSCTL_SIGNING_KEY names it, but it does not exist' }
-      : providedKey
+      : keyReadResult
   }
   return { ownKey, ownOrNewKey: ownKey, trusted: async () => listTrustedSigners(await ownKey(), signerLines) }
 }

@@ -34,8 +34,8 @@ const passwordError = (tlsFile: TlsFile): DcosctlError =>
   unusableError(tlsFile, 'its password is missing or wrong', `set ${fileKeys[tlsFile.key].password}`)
 
 /** Names the new file after the old one, so that it replaces no ca.pem or client.pem. */
-const suggestConversion = ({ path }: Pick<TlsFile, 'path'>, opensslArgs: ShellCommand): Suggestion =>
-  suggest`convert it, and name the new file:  openssl ${opensslArgs} -in ${path} -out ${`${path}.pem`}`
+const suggestConversion = ({ path }: Pick<TlsFile, 'path'>, opensslSubcommandArgs: ShellCommand): Suggestion =>
+  suggest`convert it, and name the new file:  openssl ${opensslSubcommandArgs} -in ${path} -out ${`${path}.pem`}`
 
 const suggestPkcs12Conversion = (tlsFile: TlsFile): Suggestion =>
   suggestConversion(tlsFile, shell`pkcs12 -legacy ${tlsFile.key === 'ca' ? '-nokeys' : '-aes256'}`)
@@ -58,9 +58,9 @@ const damagedError = (tlsFile: TlsFile): DcosctlError =>
   )
 
 /** `keytool -exportcert` and Windows write DER unless they are told otherwise. */
-function convertDerCertificate(bytes: Buffer): string | undefined {
+function convertDerCertificate(derBytes: Buffer): string | undefined {
   try {
-    return new X509Certificate(bytes).toString()
+    return new X509Certificate(derBytes).toString()
   } catch {
     return undefined
   }
@@ -72,31 +72,31 @@ const javaStoreTypes = new Map([
   ['cececece', 'JCEKS'],
 ])
 
-async function readTlsFile(settingName: TlsFile['key'], path: string): Promise<TlsFile> {
+async function readTlsFile(tlsSettingKey: TlsFile['key'], path: string): Promise<TlsFile> {
   const bytes = await readSmallFileBytes(expandTilde(path), maxFileBytes).catch((error: unknown) => {
-    throw unusableError({ key: settingName, path }, errorMessage(error))
+    throw unusableError({ key: tlsSettingKey, path }, errorMessage(error))
   })
   const javaStoreType = javaStoreTypes.get(bytes.subarray(0, 4).toString('hex'))
   if (javaStoreType) {
-    const convertedPath = `${path.replace(/\.(jks|jceks)$/i, '')}.p12`
+    const suggestedPkcs12Path = `${path.replace(/\.(jks|jceks)$/i, '')}.p12`
     throw unusableError(
-      { key: settingName, path },
+      { key: tlsSettingKey, path },
       `it is a ${javaStoreType} file, and dcosctl reads PEM and PKCS #12`,
-      suggest`convert it:  keytool -importkeystore -srckeystore ${path} -srcstoretype ${javaStoreType} -destkeystore ${convertedPath} -deststoretype PKCS12`,
+      suggest`convert it:  keytool -importkeystore -srckeystore ${path} -srcstoretype ${javaStoreType} -destkeystore ${suggestedPkcs12Path} -deststoretype PKCS12`,
     )
   }
   const { text } = decodeText(bytes)
-  if (text.includes('-----BEGIN ')) return { key: settingName, path, bytes, pemText: text }
-  if (bytes[0] === 0x30) return { key: settingName, path, bytes, pemText: convertDerCertificate(bytes) }
-  throw unusableError({ key: settingName, path }, 'it is neither PEM nor PKCS #12')
+  if (text.includes('-----BEGIN ')) return { key: tlsSettingKey, path, bytes, pemText: text }
+  if (bytes[0] === 0x30) return { key: tlsSettingKey, path, bytes, pemText: convertDerCertificate(bytes) }
+  throw unusableError({ key: tlsSettingKey, path }, 'it is neither PEM nor PKCS #12')
 }
 
-function listCertificates(file: TlsFile, password: string | undefined): readonly string[] {
+function listCertificates(file: TlsFile, pkcs12Password: string | undefined): readonly string[] {
   let certificatePems: readonly string[]
   try {
     certificatePems =
       file.pemText === undefined
-        ? readPkcs12Certificates(file.bytes, password ?? '')
+        ? readPkcs12Certificates(file.bytes, pkcs12Password ?? '')
         : (file.pemText.match(/-----BEGIN CERTIFICATE-----[\w\s+/=]*-----END CERTIFICATE-----/g) ?? []).map(pemBlock =>
             new X509Certificate(pemBlock).toString(),
           )
@@ -115,17 +115,17 @@ function listCertificates(file: TlsFile, password: string | undefined): readonly
 }
 
 /** Returns the chain, with the certificate of the key first. OpenSSL itself overlooks a key of another type. */
-function listClientChain(certFile: TlsFile, keyFile: TlsFile, passphrase: string): readonly string[] {
+function listClientChain(certFile: TlsFile, keyFile: TlsFile, keyPassphrase: string): readonly string[] {
   const certificatePems = listCertificates(certFile, undefined)
   let privateKey: KeyObject
   try {
-    privateKey = createPrivateKey({ key: keyFile.pemText ?? '', passphrase })
+    privateKey = createPrivateKey({ key: keyFile.pemText ?? '', passphrase: keyPassphrase })
   } catch (error) {
     throw explainKeyFailure(error, keyFile)
   }
-  const clientCert = certificatePems.find(pem => new X509Certificate(pem).checkPrivateKey(privateKey))
-  if (clientCert === undefined) throw unusableError(keyFile, 'its key does not belong to the certificate')
-  return [clientCert, ...certificatePems.filter(pem => pem !== clientCert)]
+  const certPemMatchingKey = certificatePems.find(certPem => new X509Certificate(certPem).checkPrivateKey(privateKey))
+  if (certPemMatchingKey === undefined) throw unusableError(keyFile, 'its key does not belong to the certificate')
+  return [certPemMatchingKey, ...certificatePems.filter(chainCertPem => chainCertPem !== certPemMatchingKey)]
 }
 
 function explainKeyFailure(error: unknown, file: TlsFile): DcosctlError {
@@ -155,29 +155,29 @@ const suggestKey = (keyFile: TlsFile): readonly Suggestion[] =>
 
 async function createContext(settings: ZookeeperTlsSettings, environment: NodeJS.ProcessEnv): Promise<SecureContext> {
   const { createSecureContext } = await import('node:tls')
-  const readPassword = async (settingName: string, secretSource: SecretSource | undefined) =>
-    secretSource && (await readSecret(`zookeeper.tls.${settingName}`, secretSource, environment)).reveal()
-  const contextOptions: SecureContextOptions = { minVersion: 'TLSv1.2' }
+  const readPassword = async (passwordSettingName: string, secretSource: SecretSource | undefined) =>
+    secretSource && (await readSecret(`zookeeper.tls.${passwordSettingName}`, secretSource, environment)).reveal()
+  const secureContextOptions: SecureContextOptions = { minVersion: 'TLSv1.2' }
   if (settings.ca !== undefined) {
     const caPassword = await readPassword('caPassword', settings.caPassword)
-    contextOptions.ca = [...listCertificates(await readTlsFile('ca', settings.ca), caPassword)]
+    secureContextOptions.ca = [...listCertificates(await readTlsFile('ca', settings.ca), caPassword)]
     // As in Java, an intermediate CA or the server's own certificate is enough.
-    contextOptions.allowPartialTrustChain = true
+    secureContextOptions.allowPartialTrustChain = true
   }
-  if (settings.cert === undefined) return createSecureContext(contextOptions)
+  if (settings.cert === undefined) return createSecureContext(secureContextOptions)
   const certFile = await readTlsFile('cert', settings.cert)
   const keyFile = settings.key === undefined ? certFile : await readTlsFile('key', settings.key)
   if (keyFile !== certFile && certFile.pemText === undefined)
     throw unusableError(keyFile, `${certFile.path} is a PKCS #12 file, which has its own key`, 'leave it out')
   if (certFile.pemText !== undefined && !keyFile.pemText?.includes('PRIVATE KEY-----'))
     throw unusableError(keyFile, 'it has no private key in PEM', ...suggestKey(keyFile))
-  const passphrase = (await readPassword('keyPassword', settings.keyPassword)) ?? ''
+  const keyPassphrase = (await readPassword('keyPassword', settings.keyPassword)) ?? ''
   const clientCertOptions =
     keyFile.pemText === undefined
       ? { pfx: certFile.bytes }
-      : { cert: listClientChain(certFile, keyFile, passphrase).join(''), key: keyFile.pemText }
+      : { cert: listClientChain(certFile, keyFile, keyPassphrase).join(''), key: keyFile.pemText }
   try {
-    return createSecureContext({ ...contextOptions, ...clientCertOptions, passphrase })
+    return createSecureContext({ ...secureContextOptions, ...clientCertOptions, passphrase: keyPassphrase })
   } catch (error) {
     throw explainKeyFailure(error, keyFile)
   }
@@ -193,7 +193,7 @@ export function loadZookeeperTlsContext(
   tlsSettings: ZookeeperTlsSettings,
   environment: NodeJS.ProcessEnv,
 ): Promise<SecureContext> {
-  const pendingContext = contexts.get(tlsSettings) ?? createContext(tlsSettings, environment)
-  contexts.set(tlsSettings, pendingContext)
-  return pendingContext
+  const secureContextPromise = contexts.get(tlsSettings) ?? createContext(tlsSettings, environment)
+  contexts.set(tlsSettings, secureContextPromise)
+  return secureContextPromise
 }

@@ -22,8 +22,8 @@ export function oncePerContext<T, C extends ContextWithCache = ContextWithCache>
 /** Like `getOrCreate`, but forgets a failure, so that the next caller tries again. */
 export function getOrFetch<K, V>(cache: Map<K, Promise<V>>, key: K, fetchValue: () => Promise<V>): Promise<V> {
   return getOrCreate(cache, key, () => {
-    const pendingValue = fetchValue()
-    pendingValue.catch(() => cache.delete(key))
-    return pendingValue
+    const fetchPromise = fetchValue()
+    fetchPromise.catch(() => cache.delete(key))
+    return fetchPromise
   })
 }

@@ -12,23 +12,23 @@ import type { ContextWithSshHosts, ZookeeperClientPort } from './cluster-kind.ts
 /** @param extraHostNames more names of the node than the cluster file's `masters` have */
 export function createTunnelledClientPort(
   { file, hosts }: ContextWithSshHosts,
-  node: NodeName,
+  nodeName: NodeName,
   { port, loopback = false }: ZookeeperServerSettings,
   extraHostNames: readonly string[] = [],
 ): ZookeeperClientPort {
-  const { host, address } = file.masters.find(({ name }) => name === node) ?? {}
+  const { host, address } = file.masters.find(({ name }) => name === nodeName) ?? {}
   return {
     port,
-    hostNames: [...new Set([...extraHostNames, host, node, address])].filter(hostName => hostName !== undefined),
-    connect: async timeoutMs => (await hosts.host(node)).connect(port, { timeoutMs, loopback }),
-    connectOtherWay: async timeoutMs => (await hosts.host(node)).connect(port, { timeoutMs, loopback: !loopback }),
+    hostNames: [...new Set([...extraHostNames, host, nodeName, address])].filter(hostName => hostName !== undefined),
+    connect: async timeoutMs => (await hosts.host(nodeName)).connect(port, { timeoutMs, loopback }),
+    connectOtherWay: async timeoutMs => (await hosts.host(nodeName)).connect(port, { timeoutMs, loopback: !loopback }),
   }
 }
 
-export const createDirectClientPort = (node: NodeName, serverAddress: ZookeeperAddress): ZookeeperClientPort => ({
+export const createDirectClientPort = (serverName: NodeName, serverAddress: ZookeeperAddress): ZookeeperClientPort => ({
   port: serverAddress.port,
   hostNames: [serverAddress.host],
-  connect: timeoutMs => connectDirectly(node, serverAddress, timeoutMs),
+  connect: timeoutMs => connectDirectly(serverName, serverAddress, timeoutMs),
 })
 
 async function connectDirectly(node: NodeName, serverAddress: ZookeeperAddress, timeoutMs: number): Promise<Socket> {
@@ -39,22 +39,22 @@ async function connectDirectly(node: NodeName, serverAddress: ZookeeperAddress, 
   } catch (error) {
     socket.on('error', () => {}).destroy()
     // A name with several addresses has an error for each.
-    const connectErrors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
+    const errorPerAddress: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
     const hostAndPort = formatZookeeperAddress(serverAddress)
     if (
-      connectErrors.some(connectError => hasErrorCode(connectError, 'ECONNREFUSED')) &&
-      !connectErrors.some(connectError => hasErrorCode(connectError, 'ETIMEDOUT'))
+      errorPerAddress.some(connectError => hasErrorCode(connectError, 'ECONNREFUSED')) &&
+      !errorPerAddress.some(connectError => hasErrorCode(connectError, 'ETIMEDOUT'))
     )
       throw new PortClosedError(node, { what: `nothing listens on ${hostAndPort}` })
     throw new NodeUnreachableError(node, {
-      what: `${hostAndPort} can't be reached: ${describeConnectError(connectErrors[0], timeoutMs)}`,
+      what: `${hostAndPort} can't be reached: ${describeConnectError(errorPerAddress[0], timeoutMs)}`,
       next: ['check the connection string, and that this host may reach the servers'],
     })
   }
 }
 
-function describeConnectError(error: unknown, timeoutMs: number): string {
+function describeConnectError(error: unknown, connectTimeoutMs: number): string {
   if (hasErrorCode(error, 'ENOTFOUND', 'EAI_AGAIN')) return 'its name does not resolve'
-  if (hasErrorCode(error, 'ABORT_ERR', 'ETIMEDOUT')) return `no answer within ${Math.ceil(timeoutMs / 1000)} s`
+  if (hasErrorCode(error, 'ABORT_ERR', 'ETIMEDOUT')) return `no answer within ${Math.ceil(connectTimeoutMs / 1000)} s`
   return hasErrorCode(error, 'EHOSTUNREACH', 'ENETUNREACH') ? 'there is no route to it' : errorMessage(error)
 }

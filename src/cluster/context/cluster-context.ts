@@ -128,29 +128,29 @@ export const serviceNotRunningError = (label: string, node: NodeName, ...ports: 
  */
 export function createNodeServiceHttpClient(
   { hosts }: Pick<ClusterContext, 'hosts'>,
-  node: NodeName,
+  nodeName: NodeName,
   service: keyof typeof services | ServiceEndpoint,
 ): HttpService {
   const { ports, label, ...endpoint }: ServiceEndpoint = typeof service === 'string' ? services[service] : service
   return {
-    label: `${label} on ${node}`,
+    label: `${label} on ${nodeName}`,
     async request({ isLarge = false, ...request }) {
-      const host = await hosts.host(node)
-      const headers =
+      const sshHost = await hosts.host(nodeName)
+      const jsonHeader =
         request.body === undefined ? {} : { headers: { 'content-type': 'application/json', ...request.headers } }
-      const options = { ...request, ...endpoint, ...headers, ...(isLarge ? largeRequestLimits : smallRequestLimits) }
+      const options = { ...request, ...endpoint, ...jsonHeader, ...(isLarge ? largeRequestLimits : smallRequestLimits) }
       for (const port of ports) {
         try {
-          return await withWaitIndicator(`${label} on`, node, host.http({ ...options, port }))
+          return await withWaitIndicator(`${label} on`, nodeName, sshHost.http({ ...options, port }))
         } catch (error) {
           if (error instanceof PortClosedError) continue
           const mayNeedTls = service === 'exhibitor' && isLikelyTlsPortError(error)
-          const tlsResponse = mayNeedTls && (await queryExhibitorOverTls(host, request.path, options.timeoutMs))
+          const tlsResponse = mayNeedTls && (await queryExhibitorOverTls(sshHost, request.path, options.timeoutMs))
           if (!tlsResponse) throw error
           return tlsResponse
         }
       }
-      throw serviceNotRunningError(label, node, ...ports)
+      throw serviceNotRunningError(label, nodeName, ...ports)
     },
   }
 }
@@ -170,12 +170,12 @@ const isLikelyTlsPortError = (error: unknown): boolean =>
  * @throws NodeProtocolError if the certificate is not accepted
  */
 async function queryExhibitorOverTls(
-  host: Host,
-  path: string,
+  masterHost: Host,
+  requestPath: string,
   timeoutMs: number,
 ): Promise<ServiceResponse | undefined> {
-  const scriptVariables = { address: host.address, path, seconds: timeoutMs / 1000 }
-  const result = await host.run(exhibitorTlsRequestScript, {
+  const scriptVariables = { address: masterHost.address, path: requestPath, seconds: timeoutMs / 1000 }
+  const result = await masterHost.run(exhibitorTlsRequestScript, {
     purpose: 'asking Exhibitor over TLS',
     runAs: 'root',
     variables: scriptVariables,
@@ -183,8 +183,8 @@ async function queryExhibitorOverTls(
   })
   if (result.exit === noClientCertificateExitCode) return undefined
   if (result.exit !== 0)
-    throw new NodeProtocolError(host.name, {
-      what: `Exhibitor on ${host.name} does not answer over TLS with the certificate that lies there: ${formatScriptFailureReason(result)}`,
+    throw new NodeProtocolError(masterHost.name, {
+      what: `Exhibitor on ${masterHost.name} does not answer over TLS with the certificate that lies there: ${formatScriptFailureReason(result)}`,
     })
   const end = result.stdout.lastIndexOf('\n')
   return { status: Number(result.stdout.slice(end + 1)), headers: {}, body: Buffer.from(result.stdout.slice(0, end)) }

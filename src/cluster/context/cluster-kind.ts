@@ -45,11 +45,11 @@ export interface ClusterKindAdapter {
   /** Returns the masters on which dcosctl can run scripts. */
   listMastersWithShell(ctx: ContextWithClusterFile): readonly NodeName[]
   /** Waits for the login that the way to the node's client port needs, if any. @throws NodeError */
-  logIn(ctx: ContextWithSshHosts, node: NodeName): Promise<unknown>
-  getClientPort(ctx: ContextWithSshHosts, node: NodeName): ZookeeperClientPort
+  logIn(ctx: ContextWithSshHosts, nodeName: NodeName): Promise<unknown>
+  getClientPort(ctx: ContextWithSshHosts, nodeName: NodeName): ZookeeperClientPort
   /** Returns how these nodes are reached, and the identity check that follows each login; undefined without SSH. */
   getLogins(
-    file: ClusterFile,
+    clusterFile: ClusterFile,
     nodes: readonly ClusterNode[],
     loginRecords: LoginRecords,
   ): Pick<HostPoolOptions, 'nodes' | 'afterLogin'> | undefined
@@ -63,26 +63,26 @@ export interface ClusterKindAdapter {
    */
   assertDiscoverable(ctx: ContextWithClusterFile, nodeName: string): void
   noNodesChosenError(): DcosctlError
-  getZookeeperServer(ctx: ContextWithClusterFile, node: NodeName): ZookeeperServerSettings
+  getZookeeperServer(ctx: ContextWithClusterFile, nodeName: NodeName): ZookeeperServerSettings
   /** Returns the voters as this node's settings name them, itself included. Call it after the login. */
-  listZookeeperPeers(ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>, node: NodeName): readonly ZookeeperPeer[]
+  listZookeeperPeers(ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>, nodeName: NodeName): readonly ZookeeperPeer[]
   /** Returns the beginning of a script that names the node's services and data folders. */
-  getServiceLayout(ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>, node: NodeName): ScriptVariables
+  getServiceLayout(ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>, nodeName: NodeName): ScriptVariables
   /** Returns true if the node is a ZooKeeper observer, which has all the data but no vote. */
-  isObserver(ctx: ContextWithClusterFile, node: NodeName): boolean
+  isObserver(ctx: ContextWithClusterFile, nodeName: NodeName): boolean
   /**
    * Returns the running ZooKeeper process, for clusters where only its command line shows where ZooKeeper is installed.
    */
-  findZookeeperProcess(ctx: ContextWithSshHosts, node: NodeName): Promise<ZookeeperProcess | undefined>
+  findZookeeperProcess(ctx: ContextWithSshHosts, nodeName: NodeName): Promise<ZookeeperProcess | undefined>
   /** Returns the command that shows ZooKeeper's log on these nodes, or on all. */
-  buildZookeeperLogsCommand(ctx: ContextWithClusterFile, nodes: readonly NodeName[]): ShellCommand
+  buildZookeeperLogsCommand(ctx: ContextWithClusterFile, nodeNames: readonly NodeName[]): ShellCommand
   /** Advice for a follower that lags behind. */
   readonly lagSuggestion: Suggestion
   /** Returns advice for servers that are out of the quorum. It never suggests restarting one that only waits. */
   suggestZookeeperFix(
     ctx: ContextWithSshHosts,
-    absentMembers: readonly NodeName[],
-    isMemberWaiting: (node: NodeName) => Promise<boolean>,
+    membersOutOfQuorum: readonly NodeName[],
+    isAwaitingQuorum: (node: NodeName) => Promise<boolean>,
   ): Promise<Suggestion>
   /** Returns the lines of a report about top-level znodes that DC/OS did not create. */
   describeForeignZnodes(foreignZnodePaths: readonly string[]): readonly string[]

@@ -16,10 +16,10 @@ export const connectionStringAdapter: ClusterKindAdapter = {
   lagSuggestion: 'look at the load and the disks',
   listMastersWithShell: () => [],
   logIn: async () => {},
-  getClientPort({ file }, node) {
-    const { host, port } = file.masters.find(({ name }) => name === node) ?? {}
-    if (host !== undefined && port !== undefined) return createDirectClientPort(node, { host, port })
-    throw refusedError(`There is no server ${node} in the connection string of ${file.cluster.name}.`)
+  getClientPort({ file }, serverName) {
+    const { host, port } = file.masters.find(({ name }) => name === serverName) ?? {}
+    if (host !== undefined && port !== undefined) return createDirectClientPort(serverName, { host, port })
+    throw refusedError(`There is no server ${serverName} in the connection string of ${file.cluster.name}.`)
   },
   getLogins: () => undefined,
   getExpectedClusterId: () => undefined,
@@ -32,11 +32,11 @@ export const connectionStringAdapter: ClusterKindAdapter = {
   isObserver: () => false,
   findZookeeperProcess: async () => undefined,
   buildZookeeperLogsCommand: () => shell`dcosctl status`,
-  async suggestZookeeperFix({ file }, absentMembers, isMemberWaiting) {
-    if (absentMembers.length === 0)
+  async suggestZookeeperFix({ file }, membersOutOfQuorum, isAwaitingQuorum) {
+    if (membersOutOfQuorum.length === 0)
       return 'name the servers of one ensemble alone in the connection string, and check their zoo.cfg'
-    const isWaitingByIndex = await Promise.all(absentMembers.map(isMemberWaiting))
-    const downMembers = absentMembers.filter((_, index) => !isWaitingByIndex[index])
+    const isAwaitingQuorumFlags = await Promise.all(membersOutOfQuorum.map(isAwaitingQuorum))
+    const downMembers = membersOutOfQuorum.filter((_, absentMemberIndex) => !isAwaitingQuorumFlags[absentMemberIndex])
     const mayNeedTls = !file.zookeeper.tls && downMembers.length === file.masters.length
     return downMembers.length === 0
       ? 'ZooKeeper runs; make sure that most of its servers do, and that they reach each other'

@@ -28,15 +28,15 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
   knowsAllServers: () => true,
   lagSuggestion: suggest`look at the load and the disks:  dcosctl node exec --masters -- vmstat 1 3`,
   listMastersWithShell: listMasterNames,
-  logIn: ({ hosts }, node) => hosts.host(node),
-  getClientPort: (ctx, node) => createTunnelledClientPort(ctx, node, dcosZookeeperServerSettings),
+  logIn: ({ hosts }, nodeName) => hosts.host(nodeName),
+  getClientPort: (ctx, nodeName) => createTunnelledClientPort(ctx, nodeName, dcosZookeeperServerSettings),
   getLogins: (file, nodes, { statusAtLogin, acceptedEmptyNodes, temporaryClusterIds }) => ({
     nodes: nodes.map(node => getSshTarget(file, node)),
-    async afterLogin(host) {
-      const node = nodes.find(({ name }) => name === host.name)
+    async afterLogin(sshHost) {
+      const node = nodes.find(({ name }) => name === sshHost.name)
       const nodeStatus =
-        node && (await verifyNodeIdentity(host, file, node, acceptedEmptyNodes.has(node.name), temporaryClusterIds))
-      if (nodeStatus) statusAtLogin.set(host.name, { status: nodeStatus, timeMs: performance.now() })
+        node && (await verifyNodeIdentity(sshHost, file, node, acceptedEmptyNodes.has(node.name), temporaryClusterIds))
+      if (nodeStatus) statusAtLogin.set(sshHost.name, { status: nodeStatus, timeMs: performance.now() })
     },
   }),
   getExpectedClusterId: ({ file }) => file.cluster.id,
@@ -52,18 +52,18 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
   getServiceLayout: () => dcosServiceLayout,
   isObserver: () => false,
   findZookeeperProcess: async () => undefined,
-  buildZookeeperLogsCommand: (_, nodes) => buildNodeLogsCommand('zookeeper', ...nodes),
-  async suggestZookeeperFix(ctx, absentMembers, isMemberWaiting) {
-    const absentServers = await Promise.all(
-      absentMembers.map(async node => {
-        const [hostFixSuggestion, waits] = await Promise.all([suggestDiskOrClockFix(ctx, node), isMemberWaiting(node)])
-        return { node, hostFix: hostFixSuggestion, waits }
+  buildZookeeperLogsCommand: (_, nodeNames) => buildNodeLogsCommand('zookeeper', ...nodeNames),
+  async suggestZookeeperFix(ctx, mastersOutOfQuorum, isAwaitingQuorum) {
+    const absentMasterDiagnoses = await Promise.all(
+      mastersOutOfQuorum.map(async node => {
+        const [diskOrClockFix, waits] = await Promise.all([suggestDiskOrClockFix(ctx, node), isAwaitingQuorum(node)])
+        return { node, hostFix: diskOrClockFix, waits }
       }),
     )
-    const downServer = absentServers.find(({ waits }) => !waits)
-    if (downServer) return downServer.hostFix ?? suggestUnitRestart(downServer.node, 'zookeeper')
-    const logsSuggestion = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...absentMembers)}`
-    return absentServers.find(({ hostFix }) => hostFix)?.hostFix ?? logsSuggestion
+    const downDiagnosis = absentMasterDiagnoses.find(({ waits }) => !waits)
+    if (downDiagnosis) return downDiagnosis.hostFix ?? suggestUnitRestart(downDiagnosis.node, 'zookeeper')
+    const logsSuggestion = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...mastersOutOfQuorum)}`
+    return absentMasterDiagnoses.find(({ hostFix }) => hostFix)?.hostFix ?? logsSuggestion
   },
   describeForeignZnodes: describeNonDcosZnodes,
 }
@@ -106,10 +106,10 @@ export async function verifyNodeIdentity(
   if (nodeStatus.detectIpHangs) throw new NodeTimeoutError(node.name, describeHangingDetectIp(node.name))
   const { clusterId = cluster.id } = nodeStatus
   const expected = { ...node, clusterId: temporaryClusterIds?.has(clusterId) ? clusterId : cluster.id, mayBeEmpty }
-  const problems = findIdentityProblems(nodeStatus, expected)
-  if (problems.length === 0) return exit === 0 && !ssh.sudoPassword ? nodeStatus : undefined
+  const mismatches = findIdentityProblems(nodeStatus, expected)
+  if (mismatches.length === 0) return exit === 0 && !ssh.sudoPassword ? nodeStatus : undefined
   const details = {
-    what: `The machine that answers as ${node.name} is not the one in the cluster file: ${problems.join('; ')}.`,
+    what: `The machine that answers as ${node.name} is not the one in the cluster file: ${mismatches.join('; ')}.`,
     state: 'Nothing was changed on it.',
     next: [
       nodeStatus.detectIp === undefined || isIPv4(nodeStatus.detectIp)
@@ -124,9 +124,9 @@ export async function verifyNodeIdentity(
       ...details,
       next: [...details.next, ...(node.role === 'master' ? [recoverSuggestion] : [])],
     })
-  const suggestion = suggest`if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
-  const suggestions = [suggestion, ...details.next]
+  const reinstallHint = suggest`if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
+  const suggestions = [reinstallHint, ...details.next]
   if (node.role !== 'master') throw new MachineLacksRoleOrClusterIdError(node.name, { ...details, next: suggestions })
-  const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${problems.join('; ')}`
-  throw new EmptyMasterError(node.name, { ...details, what, next: [suggestion, recoverSuggestion, ...details.next] })
+  const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${mismatches.join('; ')}`
+  throw new EmptyMasterError(node.name, { ...details, what, next: [reinstallHint, recoverSuggestion, ...details.next] })
 }

@@ -41,10 +41,10 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
     [...(setupAtLogin?.values() ?? [])].every(setup => describeSettingsDifference(setup, members) === undefined),
   lagSuggestion: suggest`look at the load and the disks:  dcosctl node exec --members -- vmstat 1 3`,
   listMastersWithShell: listMasterNames,
-  logIn: ({ hosts }, node) => hosts.host(node),
-  getClientPort(ctx, node) {
-    const member = getEnsembleMember(ctx, node)
-    return createTunnelledClientPort(ctx, node, getMemberServerSettings(member), member.knownAs)
+  logIn: ({ hosts }, nodeName) => hosts.host(nodeName),
+  getClientPort(ctx, memberName) {
+    const member = getEnsembleMember(ctx, memberName)
+    return createTunnelledClientPort(ctx, memberName, getMemberServerSettings(member), member.knownAs)
   },
   getLogins(file, nodes, loginRecords) {
     const { members = [], ssh } = file
@@ -52,11 +52,11 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
     const getMember = ({ name }: { readonly name: NodeName }) => getEnsembleMember({ file, ...loginRecords }, name)
     return {
       nodes: nodes.map(node => getSshTarget({ ...file, masters: [getMember(node)] }, node)),
-      async afterLogin(host) {
-        const memberSetup = loginRecords.changingMembers?.has(host.name)
-          ? await verifyAddressOfChangingMember(host, getMember(host), inspectionRunAs)
-          : await verifyMemberIdentity(host, getMember(host), members, inspectionRunAs)
-        if (memberSetup) loginRecords.setupAtLogin.set(host.name, memberSetup)
+      async afterLogin(memberHost) {
+        const memberSetup = loginRecords.changingMembers?.has(memberHost.name)
+          ? await verifyAddressOfChangingMember(memberHost, getMember(memberHost), inspectionRunAs)
+          : await verifyMemberIdentity(memberHost, getMember(memberHost), members, inspectionRunAs)
+        if (memberSetup) loginRecords.setupAtLogin.set(memberHost.name, memberSetup)
       },
     }
   },
@@ -65,9 +65,9 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   listDcosMasters: () => [],
   assertDiscoverable: (ctx, memberName) => void getEnsembleMember(ctx, memberName),
   noNodesChosenError: () => usageError('Name the members, or say --members.', suggest`see them:  dcosctl status`),
-  getZookeeperServer: (ctx, node) => getMemberServerSettings(getEnsembleMember(ctx, node)),
-  listZookeeperPeers: ({ file: { members = [] }, setupAtLogin }, node) =>
-    (setupAtLogin?.get(node)?.servers ?? []).flatMap(server =>
+  getZookeeperServer: (ctx, memberName) => getMemberServerSettings(getEnsembleMember(ctx, memberName)),
+  listZookeeperPeers: ({ file: { members = [] }, setupAtLogin }, memberName) =>
+    (setupAtLogin?.get(memberName)?.servers ?? []).flatMap(server =>
       members.filter(({ id }) => id === server.id && !server.isObserver).map(({ name }) => ({ ...server, name })),
     ),
   getServiceLayout: (ctx, node) =>
@@ -79,12 +79,12 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
     const first = nodes[0] ?? listMasterNames(ctx).find(name => !zookeeperEnsembleAdapter.isObserver(ctx, name)) ?? ''
     return shell`dcosctl node logs ${nodes.length > 0 ? nodes : '--members'} --unit ${zookeeperEnsembleAdapter.getZookeeperServer(ctx, first).unit}`
   },
-  async suggestZookeeperFix(ctx, absentMembers, isMemberWaiting) {
-    const isWaitingByIndex = await Promise.all(absentMembers.map(isMemberWaiting))
-    const downMember = absentMembers.find((_, index) => !isWaitingByIndex[index])
-    return downMember === undefined
+  async suggestZookeeperFix(ctx, membersOutOfQuorum, isAwaitingQuorum) {
+    const isAwaitingQuorumFlags = await Promise.all(membersOutOfQuorum.map(isAwaitingQuorum))
+    const downMemberName = membersOutOfQuorum.find((_, absentMemberIndex) => !isAwaitingQuorumFlags[absentMemberIndex])
+    return downMemberName === undefined
       ? 'ZooKeeper runs; make sure that the members reach each other on the ports of their server lines'
-      : suggestMemberFix(getEnsembleMember(ctx, downMember))
+      : suggestMemberFix(getEnsembleMember(ctx, downMemberName))
   },
   describeForeignZnodes: () => [],
 }

@@ -15,10 +15,10 @@ export class MeasurementHistoryFile<T extends { /** The time of the sample, in I
   readonly #maxFileBytes: number
 
   /** `maxBytes` limits the size of the file. */
-  constructor(fileName: string, sampleSchema: z.ZodType<T>, maxBytes: number) {
+  constructor(fileName: string, sampleSchema: z.ZodType<T>, maxFileBytes: number) {
     this.#fileName = fileName
     this.#sampleSchema = sampleSchema
-    this.#maxFileBytes = maxBytes
+    this.#maxFileBytes = maxFileBytes
   }
 
   /** Returns the samples, oldest first, skipping unreadable lines. The list is empty if nothing was ever recorded. */
@@ -31,13 +31,13 @@ export class MeasurementHistoryFile<T extends { /** The time of the sample, in I
    * Appends a sample, and drops the oldest ones once the file is full.
    * @throws ZodError if the sample does not match the schema
    */
-  async record(environment: StateFolderEnvironment, clusterName: string, measurement: T): Promise<void> {
+  async record(environment: StateFolderEnvironment, clusterName: string, newSample: T): Promise<void> {
     const historyPath = this.#path(environment, clusterName)
-    const sampleLines = [...(await this.#lines(historyPath)), JSON.stringify(this.#sampleSchema.parse(measurement))]
-    let totalBytes = sampleLines.reduce((bytesSoFar, line) => bytesSoFar + Buffer.byteLength(line) + 1, 0)
+    const sampleLines = [...(await this.#lines(historyPath)), JSON.stringify(this.#sampleSchema.parse(newSample))]
+    let keptLinesBytes = sampleLines.reduce((bytesSoFar, line) => bytesSoFar + Buffer.byteLength(line) + 1, 0)
     const firstKeptIndex = sampleLines.findIndex(line => {
-      if (totalBytes <= this.#maxFileBytes) return true
-      totalBytes -= Buffer.byteLength(line) + 1
+      if (keptLinesBytes <= this.#maxFileBytes) return true
+      keptLinesBytes -= Buffer.byteLength(line) + 1
       return false
     })
     await mkdir(dirname(historyPath), { recursive: true, mode: 0o700 })
@@ -48,8 +48,8 @@ export class MeasurementHistoryFile<T extends { /** The time of the sample, in I
     return join(dirname(getRunsFolder(environment, clusterName)), this.#fileName)
   }
 
-  async #lines(path: string): Promise<readonly string[]> {
-    const fileText = (await ignoreMissing(readSmallFile(path, 2 * this.#maxFileBytes))) ?? ''
+  async #lines(historyFilePath: string): Promise<readonly string[]> {
+    const fileText = (await ignoreMissing(readSmallFile(historyFilePath, 2 * this.#maxFileBytes))) ?? ''
     return fileText.split('\n').filter(line => line !== '')
   }
 

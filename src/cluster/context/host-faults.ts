@@ -17,19 +17,19 @@ export const detectFullDiskOrUnsyncedClockScript = withVariables(readScript(impo
 /** Returns a suggestion if the host itself is at fault, in which case neither a restart nor a rebuild helps. */
 export async function suggestDiskOrClockFix(
   { hosts }: ContextWithSshHosts,
-  node: NodeName,
+  masterName: NodeName,
 ): Promise<Suggestion | undefined> {
   try {
-    const host = await hosts.host(node)
+    const masterHost = await hosts.host(masterName)
     const scriptOptions = { purpose: 'looking for causes', runAs: 'root', timeoutMs: 10_000 } as const
-    const { stdout } = await host.run(detectFullDiskOrUnsyncedClockScript, scriptOptions)
+    const { stdout } = await masterHost.run(detectFullDiskOrUnsyncedClockScript, scriptOptions)
     const { value } = parseKeyValues(stdout)
     const fullDiskPath = value('full')
     if (fullDiskPath?.startsWith('/'))
-      return suggest`free space on ${node}, since ${shellQuoteIfNeeded(fullDiskPath)} is full; what fills it:  dcosctl disk ${node}`
+      return suggest`free space on ${masterName}, since ${shellQuoteIfNeeded(fullDiskPath)} is full; what fills it:  dcosctl disk ${masterName}`
     return (
       value('clock') &&
-      suggest`synchronize the clock of ${node}, and ZooKeeper starts by itself:  ${buildSudoExecCommand([node], shell`timedatectl set-ntp true`)}`
+      suggest`synchronize the clock of ${masterName}, and ZooKeeper starts by itself:  ${buildSudoExecCommand([masterName], shell`timedatectl set-ntp true`)}`
     )
   } catch {
     return undefined // Other checks report why the node can't be reached.

@@ -27,21 +27,21 @@ export const listMastersWithShell = (ctx: ContextWithClusterFile): readonly Node
 export const getMasterOrMemberNoun = ({ file }: ContextWithClusterFile): 'master' | 'member' =>
   getClusterKindLabelsAndFeatures(file).nodeNoun
 
-export const getZookeeperServerSettings = (ctx: ContextWithClusterFile, node: NodeName): ZookeeperServerSettings =>
-  getClusterKindAdapter(ctx).getZookeeperServer(ctx, node)
+export const getZookeeperServerSettings = (ctx: ContextWithClusterFile, nodeName: NodeName): ZookeeperServerSettings =>
+  getClusterKindAdapter(ctx).getZookeeperServer(ctx, nodeName)
 
-export const isObserver = (ctx: ContextWithClusterFile, node: NodeName): boolean =>
-  getClusterKindAdapter(ctx).isObserver(ctx, node)
+export const isObserver = (ctx: ContextWithClusterFile, nodeName: NodeName): boolean =>
+  getClusterKindAdapter(ctx).isObserver(ctx, nodeName)
 
 /** Groups and weights are known from the first login to any member on. */
 export function listZookeeperVoters(ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>): readonly Voter[] {
   const { masters, members = [] } = ctx.file
-  const [servers = []] = masters.flatMap(({ name }) => ctx.setupAtLogin?.get(name) ?? []).map(setup => setup.servers)
+  const [cfgServers = []] = masters.flatMap(({ name }) => ctx.setupAtLogin?.get(name) ?? []).map(setup => setup.servers)
   return masters
     .filter(({ name }) => !isObserver(ctx, name))
     .map(({ name }) => {
       const serverId = members.find(member => member.name === name)?.id
-      const { group = 0, weight = 1 } = servers.find(server => server.id === serverId) ?? {}
+      const { group = 0, weight = 1 } = cfgServers.find(zooCfgServer => zooCfgServer.id === serverId) ?? {}
       return { name, group, weight }
     })
 }

@@ -34,14 +34,14 @@ const giveUpAfterMs = 5 * 60_000
  */
 export const getNodeStepName = (
   { file }: ClusterContext,
-  node: NodeName,
+  nodeName: NodeName,
   { run, part, attempt }: StepContext,
 ): StepName => ({
   run,
   part: partIdForAttempt(part, attempt),
   // Several clusters may share a bootstrap host, and each has its own sequence of fencing tokens.
   ...(file.bootstrap &&
-    node === bootstrapHostName && { base: `${dcosctlDataDirOnNode}/cluster-${escapeUnitName(file.cluster.id)}` }),
+    nodeName === bootstrapHostName && { base: `${dcosctlDataDirOnNode}/cluster-${escapeUnitName(file.cluster.id)}` }),
 })
 
 /**
@@ -65,10 +65,10 @@ export async function probeNodeScriptState(
  */
 export async function hasScriptStarted(
   ctx: ClusterContext,
-  node: NodeName,
+  nodeName: NodeName,
   stepContext: StepContext,
 ): Promise<boolean> {
-  const stepState = await probeNodeScriptState(ctx, node, stepContext)
+  const stepState = await probeNodeScriptState(ctx, nodeName, stepContext)
   if (stepState.state === 'unclear') throw new StepInDoubtError(stepState.unclear, { stillRuns: stepState.stillRuns })
   return hasStarted(stepState)
 }
@@ -103,9 +103,9 @@ export async function runOrReattachNodeScript(
         ? 'the script is running'
         : `the script ${step.state === 'running' ? 'is still running' : 'has ended meanwhile'}`,
     )
-    const onUnreachable = (lossReason: string) =>
+    const onUnreachable = (connectionLossReason: string) =>
       log(
-        `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${lossReason}`,
+        `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${connectionLossReason}`,
         'warning',
       )
     const onSilence = watchSilence(ctx, node, label, name, log)
@@ -157,16 +157,16 @@ function watchSilence(
   log: StepContext['log'],
 ) {
   const maxSilentSeconds = durationToSeconds(file.patience.silence)
-  let reportedMinutes = 0
-  return (silentSeconds: number, followedSeconds: number): void => {
+  let lastLoggedSilentMins = 0
+  return (silentSeconds: number, silentSecondsObserved: number): void => {
     const silenceText = `has printed nothing for ${formatRoughDuration(silentSeconds)}`
-    if (followedSeconds >= maxSilentSeconds) {
+    if (silentSecondsObserved >= maxSilentSeconds) {
       const suggestions = suggestForRunningStep({ ...stepName, node })
       throw new StepStillRunningError(`the ${label} on ${node} ${silenceText}. dcosctl has not ended it`, suggestions)
     }
     const silentMinutes = Math.floor(silentSeconds / 60)
-    if (silentMinutes > 0 && silentMinutes !== reportedMinutes) log(`the ${label} ${silenceText}`)
-    reportedMinutes = silentMinutes
+    if (silentMinutes > 0 && silentMinutes !== lastLoggedSilentMins) log(`the ${label} ${silenceText}`)
+    lastLoggedSilentMins = silentMinutes
   }
 }
 
@@ -176,18 +176,18 @@ const hasStarted = ({ state }: NodeStepState): boolean => state !== 'absent' && 
  * Describes another script that is still running: an earlier attempt that we lost contact with, or one from an
  * abandoned run.
  */
-const describeConflictingStep = (node: NodeName, ownStep: StepName, otherStep: RunningStep) => ({
+const describeConflictingStep = (nodeName: NodeName, ownStep: StepName, conflictingStep: RunningStep) => ({
   unclear:
-    `${describeRunningStep(node, otherStep)}. No second script was started. ` +
-    `Wait until ${otherStep.unit}.service has finished on ${node}, then run \`dcosctl run resume\``,
-  stillRuns: suggestForRunningStep({ ...ownStep, ...otherStep, node }),
+    `${describeRunningStep(nodeName, conflictingStep)}. No second script was started. ` +
+    `Wait until ${conflictingStep.unit}.service has finished on ${nodeName}, then run \`dcosctl run resume\``,
+  stillRuns: suggestForRunningStep({ ...ownStep, ...conflictingStep, node: nodeName }),
 })
 
 /** Describes how a failed script ended. */
 export function describeScriptFailure(scriptLabel: string, endedStep: EndedStep): string {
-  const endingText =
+  const exitDescription =
     endedStep.state === 'ended' ? `ended with exit ${endedStep.exit}` : `did not end normally (${endedStep.state})`
-  return `the ${scriptLabel} ${endingText}`
+  return `the ${scriptLabel} ${exitDescription}`
 }
 
 export const formatLastScriptOutput = ({ tail }: EndedStep): string =>

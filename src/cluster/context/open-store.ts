@@ -61,11 +61,11 @@ export async function openStore({ store }: Pick<ClusterFile, 'store'>, configKey
   }
   const { createS3Store } = await import('../../store/s3.ts')
   const { serverSide, ...s3Options } = store.s3
-  const pendingStore = createS3Store(
+  const s3StorePromise = createS3Store(
     { ...s3Options, configKey, ...(serverSide ? { serverSide: toServerSideEncryption(serverSide) } : {}) },
     () => new Date(),
   )
-  return addWaitIndicator(await withWaitIndicator('the bucket', s3Options.bucket, pendingStore))
+  return addWaitIndicator(await withWaitIndicator('the bucket', s3Options.bucket, s3StorePromise))
 }
 
 /** Shows the wait indicator for reads. Writes need none: only runs write, and they show their own progress. */
@@ -73,18 +73,18 @@ const addWaitIndicator = (store: Store): Store => ({
   ...store,
   get: (objectKey, byteRange) => withWaitIndicator('the store', store.where, store.get(objectKey, byteRange)),
   async *list(keyPrefix) {
-    const listingDone = Promise.withResolvers<void>()
-    void withWaitIndicator('the store', store.where, listingDone.promise)
+    const listingEndResolvers = Promise.withResolvers<void>()
+    void withWaitIndicator('the store', store.where, listingEndResolvers.promise)
     try {
       yield* store.list(keyPrefix)
     } finally {
-      listingDone.resolve()
+      listingEndResolvers.resolve()
     }
   },
 })
 
-const toServerSideEncryption = (setting: 'AES256' | { readonly kmsKey: string }) =>
-  setting === 'AES256' ? ({ kind: 'AES256' } as const) : ({ kind: 'aws:kms', keyId: setting.kmsKey } as const)
+const toServerSideEncryption = (sseSetting: 'AES256' | { readonly kmsKey: string }) =>
+  sseSetting === 'AES256' ? ({ kind: 'AES256' } as const) : ({ kind: 'aws:kms', keyId: sseSetting.kmsKey } as const)
 
 export const storeSetupSuggestions: readonly Suggestion[] = [
   suggest`add to the cluster file where backups go:  store: { directory: /srv/backups } or store: { s3: { bucket: NAME } }`,

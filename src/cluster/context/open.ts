@@ -35,14 +35,14 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
     const loginRecords = { statusAtLogin, setupAtLogin, acceptedEmptyNodes, temporaryClusterIds, changingMembers }
     const loginOptions = getClusterKindAdapter({ file: clusterFile }).getLogins(clusterFile, newNodes, loginRecords)
     if (!loginOptions) return
-    const hostPool = createHostPool({ ...loginOptions, ...getLoginOptions(clusterFile, environment) })
-    for (const { name } of newNodes) poolsByNode.set(name, hostPool)
+    const newNodesHostPool = createHostPool({ ...loginOptions, ...getLoginOptions(clusterFile, environment) })
+    for (const { name } of newNodes) poolsByNode.set(name, newNodesHostPool)
   }
   addNodes(clusterFile.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
   if (clusterFile.bootstrap) {
     const { host, port, user, jump } = clusterFile.bootstrap
-    const bootstrapTarget = { name: bootstrapHostName, address: host, host, port, user, jumpHosts: jump }
-    poolsByNode.set(bootstrapHostName, openOtherHost(clusterFile, bootstrapTarget, environment))
+    const bootstrapSshAddress = { name: bootstrapHostName, address: host, host, port, user, jumpHosts: jump }
+    poolsByNode.set(bootstrapHostName, openOtherHost(clusterFile, bootstrapSshAddress, environment))
   }
   return {
     file: clusterFile,
@@ -52,9 +52,9 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
     mayBeEmpty: acceptedEmptyNodes,
     temporaryClusterIds,
     changingMembers,
-    setChangingMember(member) {
-      changingMembers.set(member.name, member)
-      addNodes([{ name: member.name, address: member.address, role: 'master' }])
+    setChangingMember(changingMember) {
+      changingMembers.set(changingMember.name, changingMember)
+      addNodes([{ name: changingMember.name, address: changingMember.address, role: 'master' }])
     },
     plannedNames: new Map(),
     cache: new Map(),
@@ -81,11 +81,11 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
  * Rejects two nodes with the same name, because a step could then reach the wrong one.
  * @throws DcosctlError REFUSED
  */
-function refuseDuplicateName(nodeName: NodeName, address: string, knownAddress: string): void {
-  if (address === knownAddress) return
+function refuseDuplicateName(nodeName: NodeName, newAddress: string, knownAddress: string): void {
+  if (newAddress === knownAddress) return
   throw refusedError(
-    `Two nodes are called ${nodeName}: ${knownAddress} and ${address}.`,
-    suggest`give one of them another name in the cluster file:  nodes: { ${address}: { name: … } }`,
+    `Two nodes are called ${nodeName}: ${knownAddress} and ${newAddress}.`,
+    suggest`give one of them another name in the cluster file:  nodes: { ${newAddress}: { name: … } }`,
   )
 }
 
@@ -93,12 +93,12 @@ function getLoginOptions(
   { ssh }: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Pick<HostPoolOptions, 'ssh' | 'pulse' | 'sudoPassword' | 'isSudoOff'> {
-  const passwordSource = ssh.sudoPassword
+  const sudoSecretSource = ssh.sudoPassword
   return {
     ssh: { ...ssh, agent: environment.SSH_AUTH_SOCK },
     pulse: { ...defaultLoginTimeoutAndKeepalive, connectTimeoutMs: durationToSeconds(ssh.connectWithin) * 1000 },
     isSudoOff: ssh.sudo === false,
-    ...(passwordSource ? { sudoPassword: () => readSecret('The sudo password', passwordSource, environment) } : {}),
+    ...(sudoSecretSource ? { sudoPassword: () => readSecret('The sudo password', sudoSecretSource, environment) } : {}),
   }
 }
 

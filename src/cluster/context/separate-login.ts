@@ -15,13 +15,13 @@ export async function withSeparateSshConnection<T>(
   nodeName: NodeName,
   useHost: (host: Host) => Promise<T>,
 ): Promise<T> {
-  const separateCtx = createClusterContext(ctx.file, process.env)
+  const separateClusterContext = createClusterContext(ctx.file, process.env)
   const clusterNode = ctx.nodes.get(nodeName)
-  if (clusterNode?.role === 'agent') separateCtx.addAgents([clusterNode])
+  if (clusterNode?.role === 'agent') separateClusterContext.addAgents([clusterNode])
   try {
-    return await useHost(await separateCtx.hosts.host(nodeName))
+    return await useHost(await separateClusterContext.hosts.host(nodeName))
   } finally {
-    await separateCtx.close()
+    await separateClusterContext.close()
   }
 }
 
@@ -30,9 +30,9 @@ export async function withAnyHost<T>(ctx: ClusterContext, name: string, work: (h
   const { file } = ctx
   const master = file.masters.find(listedMaster => listedMaster.name === name || listedMaster.address === name)
   if (master && listMastersWithShell(ctx).includes(master.name)) return work(await ctx.hosts.host(master.name))
-  const address = Object.keys(file.nodes).find(nodeAddress => file.nodes[nodeAddress]?.name === name) ?? name
-  const { host = address, port, user, jump } = file.nodes[address] ?? {}
-  const hostPool = openOtherHost(file, { name, address, host, port, user, jumpHosts: jump }, process.env)
+  const hostAddress = Object.keys(file.nodes).find(nodeAddress => file.nodes[nodeAddress]?.name === name) ?? name
+  const { host = hostAddress, port, user, jump } = file.nodes[hostAddress] ?? {}
+  const hostPool = openOtherHost(file, { name, address: hostAddress, host, port, user, jumpHosts: jump }, process.env)
   try {
     return await work(await hostPool.host(name))
   } catch (error) {

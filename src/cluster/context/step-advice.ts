@@ -10,13 +10,13 @@ import { bootstrapHostName } from './cluster-context.ts'
 export function suggestForRunningStep(runningStep: StepName & { readonly node: NodeName }): readonly Suggestion[] {
   const { node } = runningStep
   const { folder, unit } = getStepFoldersAndUnit(runningStep)
-  const toNodeCommand = (command: ShellCommand) =>
-    node === bootstrapHostName ? shell`sudo ${command}` : buildSudoExecCommand([node], command)
+  const toNodeCommand = (remoteCommand: ShellCommand) =>
+    node === bootstrapHostName ? shell`sudo ${remoteCommand}` : buildSudoExecCommand([node], remoteCommand)
   const bootstrapHostSuffix = node === bootstrapHostName ? ', on the bootstrap host' : ''
-  const damageText = describeDamage(runningStep)
+  const harmOfStoppingText = describeDamage(runningStep)
   return [
     suggest`wait until it ends; see what it does${bootstrapHostSuffix}:  ${toNodeCommand(shell`tail ${`${folder}/output`}`)}`,
-    suggest`or end it${bootstrapHostSuffix}; ${damageText}:  ${toNodeCommand(shell`systemctl stop ${unit}.service`)}`,
+    suggest`or end it${bootstrapHostSuffix}; ${harmOfStoppingText}:  ${toNodeCommand(shell`systemctl stop ${unit}.service`)}`,
   ]
 }
 

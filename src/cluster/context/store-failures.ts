@@ -21,7 +21,7 @@ export function trackStoreErrors(ctx: ClusterContext): {
   failure(): StoreError | undefined
 } {
   let firstError: StoreError | undefined
-  const noteError = (error: unknown): never => {
+  const noteAndThrow = (error: unknown): never => {
     if (error instanceof StoreError && !isObjectNotFoundError(error)) firstError ??= error
     throw error
   }
@@ -29,21 +29,21 @@ export function trackStoreErrors(ctx: ClusterContext): {
     try {
       yield* storeStream
     } catch (error) {
-      noteError(error)
+      noteAndThrow(error)
     }
   }
   const trackStore = (store: Store): Store => ({
     ...store,
-    put: (objectKey, objectBody) => store.put(objectKey, objectBody).catch(noteError),
-    createExclusive: (objectKey, objectBytes) => store.createExclusive(objectKey, objectBytes).catch(noteError),
-    get: (objectKey, byteRange) => store.get(objectKey, byteRange).then(noting, noteError),
+    put: (objectKey, objectBody) => store.put(objectKey, objectBody).catch(noteAndThrow),
+    createExclusive: (objectKey, objectBytes) => store.createExclusive(objectKey, objectBytes).catch(noteAndThrow),
+    get: (objectKey, byteRange) => store.get(objectKey, byteRange).then(noting, noteAndThrow),
     list: keyPrefix => noting(store.list(keyPrefix)),
-    delete: objectKeys => store.delete(objectKeys).catch(noteError),
+    delete: objectKeys => store.delete(objectKeys).catch(noteAndThrow),
     async check() {
-      const missingGuarantees = await store.check().catch(noteError)
+      const missingGuarantees = await store.check().catch(noteAndThrow)
       firstError = undefined
       return missingGuarantees
     },
   })
-  return { trackedCtx: { ...ctx, store: () => ctx.store().then(trackStore, noteError) }, failure: () => firstError }
+  return { trackedCtx: { ...ctx, store: () => ctx.store().then(trackStore, noteAndThrow) }, failure: () => firstError }
 }

@@ -63,10 +63,10 @@ export function assertStoreExists(ctx: Pick<ClusterContext, 'file'>, name: strin
 const storeTimeoutMs = 30_000
 
 /** Limits the time for a query to one store, so that an unresponsive store does not hold up the others. */
-export const withStoreTimeLimit = <T>(promise: Promise<T>, timeoutMs = storeTimeoutMs): Promise<T> =>
+export const withStoreTimeLimit = <T>(storeCallPromise: Promise<T>, timeoutMs = storeTimeoutMs): Promise<T> =>
   withTimeLimit(
     timeoutMs,
-    trackPendingStoreCall('network', () => promise),
+    trackPendingStoreCall('network', () => storeCallPromise),
     () => new OperationError(`no answer within ${timeoutMs / 1000} s`),
   )
 
@@ -79,24 +79,24 @@ type WithCopies<Json> = Json & { readonly copies?: readonly ({ readonly name: st
  */
 export async function runInEveryStore<Json extends object>(
   ctx: ClusterContext,
-  storeName: string | undefined,
+  onlyStoreName: string | undefined,
   runInStore: (ctx: ClusterContext) => Promise<CommandReport<Json>>,
   { changesStores = false }: { readonly changesStores?: boolean } = {},
 ): Promise<CommandReport<WithCopies<Json>>> {
-  if (listCopyStoreNames(ctx).length === 0) return runInStore(getContextForStore(ctx, storeName))
-  const firstAttempt = await attempt(getContextForStore(ctx, storeName), storeName ?? mainStoreName, runInStore)
+  if (listCopyStoreNames(ctx).length === 0) return runInStore(getContextForStore(ctx, onlyStoreName))
+  const firstAttempt = await attempt(getContextForStore(ctx, onlyStoreName), onlyStoreName ?? mainStoreName, runInStore)
   const storeAttempts = [firstAttempt]
-  for (const copyStoreName of storeName === undefined ? listCopyStoreNames(ctx) : []) {
+  for (const copyStoreName of onlyStoreName === undefined ? listCopyStoreNames(ctx) : []) {
     if (storeAttempts.some(({ error }) => error?.code === 'USAGE' || error?.code === 'INTERRUPTED')) break
     storeAttempts.push(await attempt(getContextForStore(ctx, copyStoreName), copyStoreName, runInStore))
   }
   const combinedError = combineStoreErrors(storeAttempts, changesStores)
   if (!firstAttempt.report) throw combinedError
-  const copyResults = storeAttempts.slice(1).map(({ name, resultJson }) => ({ name, ...resultJson }))
+  const copyStoreResultJsons = storeAttempts.slice(1).map(({ name, resultJson }) => ({ name, ...resultJson }))
   const reportText = storeAttempts
     .flatMap(({ name, report }) => (report?.text ? `Store ${name}\n${report.text}` : []))
     .join('\n\n')
-  return { text: reportText, json: { ...firstAttempt.report.json, copies: copyResults }, error: combinedError }
+  return { text: reportText, json: { ...firstAttempt.report.json, copies: copyStoreResultJsons }, error: combinedError }
 }
 
 interface Attempt<Json> {
@@ -112,8 +112,8 @@ async function attempt<Json>(
   runInStore: (ctx: ClusterContext) => Promise<CommandReport<Json>>,
 ): Promise<Attempt<Json>> {
   try {
-    const report = await whileSuggestingStore(toStoreFlag(storeName), () => runInStore(ctx))
-    return { name: storeName, report, resultJson: report.json, error: report.error }
+    const storeReport = await whileSuggestingStore(toStoreFlag(storeName), () => runInStore(ctx))
+    return { name: storeName, report: storeReport, resultJson: storeReport.json, error: storeReport.error }
   } catch (error) {
     const userFacingError = toUserFacingError(error)
     if (!(userFacingError instanceof DcosctlError)) throw error
@@ -127,8 +127,8 @@ function combineStoreErrors(attempts: readonly Attempt<unknown>[], changesStores
   if (!firstError || firstError.code === 'USAGE') return firstError
   const toStoreLines = (storeName: string, message: string) => `Store ${storeName}: ${message}`.split('\n')
   // REFUSED promises that nothing was changed in any store, so use FAILED once work has begun.
-  const hasChangeBegun = changesStores && attempts.some(({ error }) => error?.code !== 'REFUSED')
-  return new DcosctlError(firstError.code === 'REFUSED' && hasChangeBegun ? 'FAILED' : firstError.code, {
+  const mayHaveChangedAnyStore = changesStores && attempts.some(({ error }) => error?.code !== 'REFUSED')
+  return new DcosctlError(firstError.code === 'REFUSED' && mayHaveChangedAnyStore ? 'FAILED' : firstError.code, {
     what: failures.flatMap(({ name, error }) => toStoreLines(name, error.message)),
     state: attempts.flatMap(({ name, error }) => toStoreLines(name, error ? (error.state ?? 'Failed.') : 'Succeeded.')),
     next: uniqueSuggestions(failures.flatMap(({ name, error }) => error.next.map(line => suggestInStore(name, line)))),

@@ -30,13 +30,13 @@ export async function uploadInChunks(
   signal?: AbortSignal | undefined,
 ): Promise<SizeAndDigest> {
   const { stream, getSizeAndDigest } = createMeasuredStream(sourceStream)
-  let uploadedBytes = 0
+  let uploadedByteCount = 0
   const sendChunk = async (chunk: Buffer) => {
-    await Promise.all(remoteFiles.map(remoteFile => uploadChunk(remoteFile, chunk, uploadedBytes, signal)))
-    uploadedBytes += chunk.length
+    await Promise.all(remoteFiles.map(remoteFile => uploadChunk(remoteFile, chunk, uploadedByteCount, signal)))
+    uploadedByteCount += chunk.length
   }
   for await (const chunk of splitIntoChunks(stream, uploadChunkBytes)) await sendChunk(chunk)
-  if (uploadedBytes === 0) await sendChunk(Buffer.alloc(0))
+  if (uploadedByteCount === 0) await sendChunk(Buffer.alloc(0))
   return getSizeAndDigest()
 }
 
@@ -56,11 +56,11 @@ async function uploadChunk(
       await runScriptOrThrow(host, `writing ${path}`, appendChunkScript, scriptOptions)
       return
     } catch (error) {
-      const isTransient =
+      const isRetryableError =
         error instanceof SshConnectionLostError ||
         error instanceof NodeUnreachableError ||
         error instanceof NodeTimeoutError
-      if (!isTransient || attemptsLeft === 1) throw error
+      if (!isRetryableError || attemptsLeft === 1) throw error
       await wait(retryDelayMs, undefined, { signal })
     }
   }

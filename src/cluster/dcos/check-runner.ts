@@ -6,7 +6,7 @@ import { readScript } from '../../base/shell/script.ts'
 export const runDcosChecksScript = readScript(import.meta, 'scripts/run-checks.sh')
 
 /** Returns true if the node has DC/OS' own check runner. */
-export const hasDcosCheckRunner = (scriptOutput: string): boolean => !/^runner=none$/m.test(scriptOutput)
+export const hasDcosCheckRunner = (runChecksStdout: string): boolean => !/^runner=none$/m.test(runChecksStdout)
 
 const runnerOutputSchema = z.object({
   error: z.string().optional(),
@@ -26,8 +26,8 @@ const runnerOutputSchema = z.object({
 export function parseFailedDcosChecks(scriptOutput: string): readonly string[] {
   if (!hasDcosCheckRunner(scriptOutput)) return []
   return (['node-poststart', 'cluster'] as const).flatMap(checkKind => {
-    const reportLine = scriptOutput.split('\n').find(outputLine => outputLine.startsWith(`${checkKind}=`))
-    return parseFailures(checkKind, reportLine?.slice(checkKind.length + 1).trim() ?? '')
+    const checkKindJsonLine = scriptOutput.split('\n').find(outputLine => outputLine.startsWith(`${checkKind}=`))
+    return parseFailures(checkKind, checkKindJsonLine?.slice(checkKind.length + 1).trim() ?? '')
   })
 }
 
@@ -40,7 +40,7 @@ function parseFailures(checkKind: 'node-poststart' | 'cluster', reportJson: stri
   }
   if (runnerReport.error !== undefined) return [`the ${checkKind} checks were not run: ${runnerReport.error}`]
   const checks = runnerReport.checks && !Array.isArray(runnerReport.checks) ? runnerReport.checks : {}
-  const failedChecks = Object.entries(checks).filter(([, check]) => check.status !== 0)
+  const failedChecks = Object.entries(checks).filter(([, checkResult]) => checkResult.status !== 0)
   if (failedChecks.length > 0)
     return failedChecks.map(([checkName, check]) => `check ${checkName} says ${check.status}: ${check.output.trim()}`)
   if (runnerReport.status !== 0) return [`the ${checkKind} checks ended with status ${runnerReport.status}`]
@@ -52,10 +52,10 @@ function parseFailures(checkKind: 'node-poststart' | 'cluster', reportJson: stri
 /** Returns the result of the named check, or undefined if there is no such check or it timed out. */
 export function parseDcosCheckResult(
   checkName: string,
-  reportJson: string,
+  checkRunnerJson: string,
 ): { readonly hasPassed: boolean; readonly text: string } | undefined {
   try {
-    const { checks } = runnerOutputSchema.parse(JSON.parse(reportJson))
+    const { checks } = runnerOutputSchema.parse(JSON.parse(checkRunnerJson))
     const check = checks && !Array.isArray(checks) ? checks[checkName] : undefined
     return check && check.status <= 2 ? { hasPassed: check.status === 0, text: check.output.trim() } : undefined
   } catch {

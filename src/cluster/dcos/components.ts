@@ -18,21 +18,21 @@ export interface OptionalMasterComponents {
  * @throws OperationError if the output is incomplete
  */
 export function parseMasterComponents(scriptOutput: string): OptionalMasterComponents {
-  const isPresent = (key: string): boolean => {
+  const isReportedAsYes = (key: string): boolean => {
     const yesOrNo = new RegExp(`^${key}=(yes|no)$`, 'm').exec(scriptOutput)?.[1]
     if (yesOrNo === undefined) throw new OperationError(`the script that looks what a master has did not say ${key}`)
     return yesOrNo === 'yes'
   }
-  const checkCopyable = (component: 'iam' | 'etcd', backupProgram: string): true | string => {
-    if (isPresent(`${component}-program`)) return true
-    return isPresent(`${component}-data`)
-      ? `its data is on the masters, but there is no ${backupProgram} to copy it`
-      : `${componentNotInstalledReason} (there is no ${backupProgram})`
+  const trueOrWhyNotCopyable = (component: 'iam' | 'etcd', backupProgramName: string): true | string => {
+    if (isReportedAsYes(`${component}-program`)) return true
+    return isReportedAsYes(`${component}-data`)
+      ? `its data is on the masters, but there is no ${backupProgramName} to copy it`
+      : `${componentNotInstalledReason} (there is no ${backupProgramName})`
   }
   return {
-    metronome: isPresent('metronome'),
-    iam: checkCopyable('iam', 'iam-database-backup'),
-    etcd: checkCopyable('etcd', 'dcos-etcdctl'),
+    metronome: isReportedAsYes('metronome'),
+    iam: trueOrWhyNotCopyable('iam', 'iam-database-backup'),
+    etcd: trueOrWhyNotCopyable('etcd', 'dcos-etcdctl'),
   }
 }
 

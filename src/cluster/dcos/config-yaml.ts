@@ -15,10 +15,10 @@ const defaults: DcosSettings = new Map<string, unknown>([
   ['dcos_overlay_enable', true],
 ])
 
-function getComparableSetting(settings: DcosSettings, key: string): unknown {
-  const value = settings.get(key) ?? defaults.get(key)
+function getComparableSetting(settings: DcosSettings, settingName: string): unknown {
+  const valueOrDefault = settings.get(settingName) ?? defaults.get(settingName)
   // The order is irrelevant: the installer sorts the masters before it numbers the ZooKeeper servers.
-  return key === 'master_list' && Array.isArray(value) ? new Set(value) : value
+  return settingName === 'master_list' && Array.isArray(valueOrDefault) ? new Set(valueOrDefault) : valueOrDefault
 }
 
 /** The names of the settings that were added, removed or changed. */
@@ -42,5 +42,5 @@ const unsafeChanges: readonly (readonly [keys: RegExp, why: string])[] = [
 ]
 
 /** Returns why this setting must not change on a running cluster, or undefined if we know no reason. */
-export const explainUnsafeSettingChange = (key: string): string | undefined =>
-  unsafeChanges.find(([keyPattern]) => keyPattern.test(key))?.[1]
+export const explainUnsafeSettingChange = (settingName: string): string | undefined =>
+  unsafeChanges.find(([keyPattern]) => keyPattern.test(settingName))?.[1]

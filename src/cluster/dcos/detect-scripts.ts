@@ -39,14 +39,14 @@ const kinds = [
  */
 export const listDetectScripts = (settings: DcosSettings): readonly GenconfDetectScript[] =>
   kinds.flatMap(({ key, program, defaultSource, detectedProperty }) => {
-    const sourcePath = String(settings.get(`${key}_filename`) ?? defaultSource)
-    if (sourcePath === '' || settings.has(`${key}_contents`)) return []
+    const configuredScriptPath = String(settings.get(`${key}_filename`) ?? defaultSource)
+    if (configuredScriptPath === '' || settings.has(`${key}_contents`)) return []
     // The installer runs in `/` of its container, with genconf mounted there.
-    const relativePath = posix.resolve('/', sourcePath).slice(1)
+    const normalizedGenconfPath = posix.resolve('/', configuredScriptPath).slice(1)
     return [
       {
         installedPath: `/opt/mesosphere/bin/${program}`,
-        genconfPath: relativePath,
+        genconfPath: normalizedGenconfPath,
         detectedProperty,
         isOptional: key === 'fault_domain_detect',
       },

@@ -36,12 +36,12 @@ const configStateSchema = z.object({ config: z.object({ rollInProgress: z.boolea
  * undefined if exhibitor_admin_password is set: only the status is then readable without it (recorded in
  * test/fixtures/exhibitor).
  */
-export async function isExhibitorRollInProgress(service: HttpService): Promise<boolean | undefined> {
-  const path = '/exhibitor/v1/config/get-state'
-  const answer = await service.request({ path })
-  return answer.status === 401
+export async function isExhibitorRollInProgress(exhibitorService: HttpService): Promise<boolean | undefined> {
+  const configStatePath = '/exhibitor/v1/config/get-state'
+  const configStateResponse = await exhibitorService.request({ path: configStatePath })
+  return configStateResponse.status === 401
     ? undefined
-    : parseJsonResponse(service, path, answer, configStateSchema).config.rollInProgress
+    : parseJsonResponse(exhibitorService, configStatePath, configStateResponse, configStateSchema).config.rollInProgress
 }
 
 export const exhibitorTlsRequestScript = readScript(import.meta, 'scripts/exhibitor-tls-request.sh')

@@ -16,13 +16,13 @@ const minFreeGb = 5
 /** Returns the problems that would make the upgrade of this node fail. */
 export function findHostUpgradeBlockers(
   host: HostFacts,
-  requirements: { readonly version: string; readonly ipv6: boolean; readonly needsFreeSpace: boolean },
+  upgradeTarget: { readonly version: string; readonly ipv6: boolean; readonly needsFreeSpace: boolean },
 ): readonly string[] {
   const isFull = host.disks.some(({ folder, freeKib }) => folder === '/opt/mesosphere' && freeKib < minFreeGb * 2 ** 20)
   return omitFalse(
-    ...listMissingHostRequirements(host, requirements.version),
-    requirements.ipv6 && host.hasIpv6 === false && 'IPv6 is off in the kernel, but not in config.yaml (enable_ipv6)',
-    requirements.needsFreeSpace && isFull && `less than ${minFreeGb} GB free in /opt/mesosphere`,
+    ...listMissingHostRequirements(host, upgradeTarget.version),
+    upgradeTarget.ipv6 && host.hasIpv6 === false && 'IPv6 is off in the kernel, but not in config.yaml (enable_ipv6)',
+    upgradeTarget.needsFreeSpace && isFull && `less than ${minFreeGb} GB free in /opt/mesosphere`,
     host.isDockerResponsive === false && 'Docker does not answer',
   )
 }
@@ -35,7 +35,7 @@ export function findHostUpgradeWarnings(
   { osReleaseId = 'an unknown Linux', docker, kernel = '' }: HostFacts,
   targetVersion: string,
 ): readonly string[] {
-  const testedSystems = [
+  const testedOsIds = [
     'centos',
     'rhel',
     ...(isAtLeastVersion(targetVersion, '2.1') ? ['flatcar'] : ['ubuntu']),
@@ -44,7 +44,7 @@ export function findHostUpgradeWarnings(
   // These EL7 kernels can leak memory with Docker (Red Hat's bug 1507149, RHSA-2019:3055).
   const leaks = kernel.includes('.el7') && !isAtLeastVersion(kernel.replace(/\.el7.*/, ''), '3.10.0-1062.4.1')
   return omitFalse(
-    !testedSystems.includes(osReleaseId) && `the support matrix of DC/OS does not list ${osReleaseId} for this version`,
+    !testedOsIds.includes(osReleaseId) && `the support matrix of DC/OS does not list ${osReleaseId} for this version`,
     docker === undefined && 'Docker was not found',
     (docker && isAtLeastVersion(targetVersion, '1.13') && findUnsupportedDocker(docker, targetVersion)) || false,
     leaks && isAtLeastVersion(docker ?? '0', '17.06') && `kernel ${kernel} can leak memory with Docker 17.06 and newer`,

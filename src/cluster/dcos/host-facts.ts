@@ -104,84 +104,84 @@ export interface HostFacts {
 }
 
 /** Parses the output of the host facts scripts. */
-export function parseHostFacts(output: string): HostFacts {
-  const keyValues = parseKeyValues(output)
+export function parseHostFacts(hostFactsStdout: string): HostFacts {
+  const keyValues = parseKeyValues(hostFactsStdout)
   const { said, all, value, words } = keyValues
-  const hasValue = (key: string, expected: string) => (value(key) === undefined ? undefined : value(key) === expected)
-  const readInteger = (key: string) => parseInteger(all.get(key))
-  const entriesUnder = (key: string) =>
+  const valueIs = (key: string, expected: string) => (value(key) === undefined ? undefined : value(key) === expected)
+  const readInteger = (factKey: string) => parseInteger(all.get(factKey))
+  const withPrefix = (key: string) =>
     said.flatMap(([name, value]) => (name.startsWith(`${key} `) ? [[name.slice(key.length + 1), value] as const] : []))
-  const [slowFsyncs, lenErrorCount] = parseCounts(all.get('zookeeper-journal'))
-  const [oomKillCount, hungTasks, kernelAllocFailures] = parseCounts(all.get('kernel-journal'))
+  const [slowFsyncCount, lenErrorCount] = parseCounts(all.get('zookeeper-journal'))
+  const [oomKillCount, hungTaskCount, kernelAllocFailCount] = parseCounts(all.get('kernel-journal'))
   const iam = value('iam')
   return {
     interruptedPackageSwap: all.get('swap'),
     scheduledReboots: parseScheduledReboots(keyValues),
     version: parseDcosVersionFile(all.get('version')),
     systemd: parseInteger(/\d+/.exec(all.get('systemd') ?? '')?.[0]),
-    clock: getClockStatus(hasValue('clock', 'yes'), parseDcosCheckResult('clock_sync', all.get('clock-check') ?? '')),
+    clock: getClockStatus(valueIs('clock', 'yes'), parseDcosCheckResult('clock_sync', all.get('clock-check') ?? '')),
     osReleaseId: value('os'),
     kernel: value('kernel'),
     memoryKib: readInteger('memory'),
     swappedKib: readInteger('swapped'),
-    disks: entriesUnder('disk').flatMap(([folder, diskText]) => {
-      const [, totalKib, freeKib, mount] = /^(\d+) (\d+) (.+)$/.exec(diskText) ?? []
-      return mount === undefined ? [] : [{ folder, totalKib: Number(totalKib), freeKib: Number(freeKib), mount }]
+    disks: withPrefix('disk').flatMap(([folder, totalFreeMountText]) => {
+      const [, totalKibText, freeKib, mount] = /^(\d+) (\d+) (.+)$/.exec(totalFreeMountText) ?? []
+      return mount === undefined ? [] : [{ folder, totalKib: Number(totalKibText), freeKib: Number(freeKib), mount }]
     }),
     noexec: words('noexec'),
     hasIpset: value('ipset') !== undefined,
-    hasIpv6: hasValue('ipv6', 'on'),
-    lacksNeededIpv6: hasValue('ipv6', 'missing'),
+    hasIpv6: valueIs('ipv6', 'on'),
+    lacksNeededIpv6: valueIs('ipv6', 'missing'),
     mesosStarts: readInteger('mesos-starts'),
-    slowFsyncs,
+    slowFsyncs: slowFsyncCount,
     lenErrorCount,
     oomKillCount,
-    hungTasks,
-    kernelAllocFailures,
+    hungTasks: hungTaskCount,
+    kernelAllocFailures: kernelAllocFailCount,
     caCertificates: parseCertificateBundle(all.get('ca') ?? ''),
     mode: value('mode'),
-    hasDefaultPassword: hasValue('password', 'usual'),
+    hasDefaultPassword: valueIs('password', 'usual'),
     autoUpdaters: words('updates'),
     unwantedUnits: words('unwanted'),
     docker: words('docker')[0],
-    isDockerHeld: hasValue('docker-held', 'yes'),
-    isDockerResponsive: hasValue('docker-answers', 'yes'),
+    isDockerHeld: valueIs('docker-held', 'yes'),
+    isDockerResponsive: valueIs('docker-answers', 'yes'),
     readable: words('readable'),
     iamRanges:
       iam === undefined || iam === 'no-majority' || iam === 'no-copies' ? iam : (parseInteger(iam) ?? 'silent'),
     rttMsByMaster: Object.fromEntries(
-      entriesUnder('trip').flatMap(([address, rttMs]) => (/^[\d.]+$/.test(rttMs) ? [[address, Number(rttMs)]] : [])),
+      withPrefix('trip').flatMap(([address, rttMs]) => (/^[\d.]+$/.test(rttMs) ? [[address, Number(rttMs)]] : [])),
     ),
-    starts: Object.fromEntries(entriesUnder('unit').flatMap(([unit, properties]) => parseUnitStarts(unit, properties))),
+    starts: Object.fromEntries(withPrefix('unit').flatMap(([unit, unitProps]) => parseUnitStarts(unit, unitProps))),
   }
 }
 
 /** Prefers DC/OS' own check to the kernel's flag, because the check also fails at an offset over 100 ms. */
 function getClockStatus(
-  isSynchronized: boolean | undefined,
+  isSyncedPerKernel: boolean | undefined,
   check: ReturnType<typeof parseDcosCheckResult>,
 ): HostFacts['clock'] {
-  const isInSync = check?.hasPassed ?? isSynchronized
+  const isInSync = check?.hasPassed ?? isSyncedPerKernel
   return isInSync === undefined ? undefined : { isInSync, text: check?.text || (isInSync ? 'in sync' : 'not in sync') }
 }
 
 /** Parses counts like `3 0 ended 0`. A count of zero is trusted only if the journal was read to its end. */
-function parseCounts(text = ''): readonly (number | undefined)[] {
-  const [, countsText, exitCode] = /^((?:\d+ )+)ended (\d+)$/.exec(text) ?? []
+function parseCounts(countsAndExitText = ''): readonly (number | undefined)[] {
+  const [, countsText, journalctlExitText] = /^((?:\d+ )+)ended (\d+)$/.exec(countsAndExitText) ?? []
   return (countsText ?? '')
     .trim()
     .split(' ')
-    .map(countText => (exitCode === '0' || Number(countText) > 0 ? parseInteger(countText) : undefined))
+    .map(countText => (journalctlExitText === '0' || Number(countText) > 0 ? parseInteger(countText) : undefined))
 }
 
 const parseInteger = (text: string | undefined): number | undefined =>
   /^\d{1,15}$/.test(text ?? '') ? Number(text) : undefined
 
-function parseUnitStarts(unit: string, propertiesText: string): readonly (readonly [string, UnitStarts])[] {
-  if (!watchedUnits.includes(unit)) return []
-  const lastStartMicros = parseInteger(/ExecMainStartTimestampMonotonic=(\d+)/.exec(propertiesText)?.[1])
-  const restartCount = parseInteger(/NRestarts=(\d+)/.exec(propertiesText)?.[1])
-  return lastStartMicros ? [[unit, { last: lastStartMicros, restarts: restartCount }]] : []
+function parseUnitStarts(unitName: string, systemctlShowText: string): readonly (readonly [string, UnitStarts])[] {
+  if (!watchedUnits.includes(unitName)) return []
+  const lastStartMicros = parseInteger(/ExecMainStartTimestampMonotonic=(\d+)/.exec(systemctlShowText)?.[1])
+  const restartCount = parseInteger(/NRestarts=(\d+)/.exec(systemctlShowText)?.[1])
+  return lastStartMicros ? [[unitName, { last: lastStartMicros, restarts: restartCount }]] : []
 }
 
 /** Parses a PEM bundle whose line breaks have become spaces. Skips anything that is not a valid certificate. */

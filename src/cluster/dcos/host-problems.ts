@@ -48,8 +48,8 @@ export const minSystemdVersion = 218
 const noexecTmpSince: Readonly<Record<string, string>> = { '1.11': '1.11.11', '1.12': '1.12.4', '1.13': '1.13.1' }
 
 function supportsNoexecTmp(dcosVersion: string): boolean {
-  const releaseSeries = dcosVersion.split('.', 2).join('.')
-  return compareNamesNaturally(dcosVersion, noexecTmpSince[releaseSeries] ?? '2.0') >= 0
+  const majorMinorVersion = dcosVersion.split('.', 2).join('.')
+  return compareNamesNaturally(dcosVersion, noexecTmpSince[majorMinorVersion] ?? '2.0') >= 0
 }
 
 /**

@@ -7,9 +7,9 @@ export const dcosInstallDir = '/opt/mesosphere'
 export const oldInstallDir = `${dcosInstallDir}.old`
 
 /** Returns the commit of DC/OS that a dcos_install.sh installs, or undefined for any other text. */
-export function parseInstallScriptCommit(text: string): string | undefined {
+export function parseInstallScriptCommit(script: string): string | undefined {
   // A node upgrade script has the same commit line, so also look for an install-only flag.
-  return text.includes('--disable-preflight') ? /^# {3}dcos image commit: (\w+)$/m.exec(text)?.[1] : undefined
+  return script.includes('--disable-preflight') ? /^# {3}dcos image commit: (\w+)$/m.exec(script)?.[1] : undefined
 }
 
 export const installDcosScript = readScript(import.meta, 'scripts/install-dcos.sh')

@@ -22,7 +22,7 @@ export interface InstalledDcos {
 /** The files that `parseInstalledDcos` reads. */
 export const installedDcosFiles: readonly string[] = [dcosVersionFile, expandedConfigFile, configYamlFile]
 
-const jsonText = <T>(schema: z.ZodType<T>) =>
+const jsonText = <T>(parsedJsonSchema: z.ZodType<T>) =>
   z
     .string()
     .transform((text, zodContext) => {
@@ -33,7 +33,7 @@ const jsonText = <T>(schema: z.ZodType<T>) =>
         return z.NEVER
       }
     })
-    .pipe(schema)
+    .pipe(parsedJsonSchema)
 
 const versionFileSchema = jsonText(z.object({ version: versionSchema, 'dcos-image-commit': z.string().optional() }))
 
@@ -53,16 +53,16 @@ const configFileSchema = jsonText(
  * @param textByPath the texts of `installedDcosFiles`, by path
  */
 export function parseInstalledDcos(textByPath: ReadonlyMap<string, string>): InstalledDcos | undefined {
-  const versionInfo = versionFileSchema.safeParse(textByPath.get(dcosVersionFile)).data
+  const versionFileJson = versionFileSchema.safeParse(textByPath.get(dcosVersionFile)).data
   const expandedConfig = configFileSchema.safeParse(textByPath.get(expandedConfigFile)).data
   return (
-    versionInfo && {
-      version: versionInfo.version,
-      commit: versionInfo['dcos-image-commit'],
+    versionFileJson && {
+      version: versionFileJson.version,
+      commit: versionFileJson['dcos-image-commit'],
       packages: expandedConfig?.cluster_packages && hashPackageIds(expandedConfig.cluster_packages),
       bootstrapUrl: expandedConfig?.bootstrap_url,
       // resolv.conf supports only port 53.
-      resolvers: (expandedConfig?.resolvers ?? []).map(resolver => resolver.replace(/:53$/, '')).filter(isIPv4),
+      resolvers: (expandedConfig?.resolvers ?? []).map(dnsResolver => dnsResolver.replace(/:53$/, '')).filter(isIPv4),
       masterList: expandedConfig?.master_discovery === 'static' ? expandedConfig.master_list : undefined,
       settings: parseInstalledSettings(textByPath),
     }
@@ -75,9 +75,9 @@ export function parseInstalledDcos(textByPath: ReadonlyMap<string, string>): Ins
  */
 export function parseInstalledSettings(files: ReadonlyMap<string, string>): DcosSettings | undefined {
   const expandedConfig = jsonText(z.record(z.string(), z.unknown())).safeParse(files.get(expandedConfigFile)).data ?? {}
-  const contentsEntries = Object.entries(expandedConfig).filter(([key]) => key.endsWith('_contents'))
+  const fileContentsSettings = Object.entries(expandedConfig).filter(([key]) => key.endsWith('_contents'))
   try {
-    return new Map([...contentsEntries, ...parseDcosSettings(Buffer.from(files.get(configYamlFile) ?? ''))])
+    return new Map([...fileContentsSettings, ...parseDcosSettings(Buffer.from(files.get(configYamlFile) ?? ''))])
   } catch {
     return undefined
   }

@@ -16,18 +16,18 @@ const readFromPackageScript = 'curl -fsSL --max-time 50 "$1" | tar -xJOf - "./$2
  * @throws OperationError
  */
 export async function fetchInstallerSettings(
-  host: ScriptRunner,
+  downloadingNode: ScriptRunner,
   { ids, repoUrl }: InstallerPackages,
 ): Promise<DcosSettings> {
   const configPackageId = ids.find(packageId => packageId.startsWith('dcos-config--'))
   if (configPackageId === undefined) throw new OperationError('it has no package dcos-config')
   const packageUrl = `${repoUrl}/packages/dcos-config/${configPackageId}.tar.xz`
-  const read = async (path: string) => {
-    const args = [packageUrl, path.replace('opt/mesosphere/', '')]
-    const options = { purpose: "reading the installer's settings", runAs: 'login', args, timeoutMs: 60_000 } as const
-    const { exit, stdout, stderr } = await host.run(readFromPackageScript, options)
+  const read = async (settingsFilePath: string) => {
+    const args = [packageUrl, settingsFilePath.replace('opt/mesosphere/', '')]
+    const runOptions = { purpose: "reading the installer's settings", runAs: 'login', args, timeoutMs: 60_000 } as const
+    const { exit, stdout, stderr } = await downloadingNode.run(readFromPackageScript, runOptions)
     if (exit !== 0) throw new OperationError(`${redactUrl(packageUrl)} can't be read: ${stderr.trim().split('\n')[0]}`)
-    return [path, stdout] as const
+    return [settingsFilePath, stdout] as const
   }
   const settings = parseInstalledSettings(new Map(await Promise.all([configYamlFile, expandedConfigFile].map(read))))
   if (!settings) throw new OperationError(`${redactUrl(packageUrl)} has no readable settings`)

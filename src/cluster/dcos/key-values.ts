@@ -3,8 +3,8 @@
 export type KeyValues = ReturnType<typeof parseKeyValues>
 
 /** Parses the `name=value` lines of a script's output, and ignores other lines. */
-export function parseKeyValues(output: string) {
-  const entries = output.split('\n').flatMap(line => {
+export function parseKeyValues(scriptStdout: string) {
+  const entries = scriptStdout.split('\n').flatMap(line => {
     const equalsIndex = line.indexOf('=')
     return equalsIndex > 0 ? [[line.slice(0, equalsIndex), line.slice(equalsIndex + 1).trim()] as const] : []
   })

@@ -42,14 +42,14 @@ export function findZnodeInUseWarnings(target: ByteString, below: Iterable<ByteS
   )
 
   const serviceNames = new Set<string>()
-  for (const path of [target, ...below]) {
-    const serviceName = serviceZnodePattern.exec(path)?.[1]
+  for (const restoredPath of [target, ...below]) {
+    const serviceName = serviceZnodePattern.exec(restoredPath)?.[1]
     if (serviceName) serviceNames.add(serviceName)
   }
   for (const serviceName of [...serviceNames].sort()) {
-    const path = `${serviceZnodePrefix}${serviceName}`
+    const serviceZnodePath = `${serviceZnodePrefix}${serviceName}`
     warnings.push({
-      path,
+      path: serviceZnodePath,
       contents: `the state of the service ${serviceName}`,
       first: `stop the scheduler of ${serviceName} in Marathon`,
     })

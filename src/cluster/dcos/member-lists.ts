@@ -12,17 +12,17 @@ export interface MemberList {
 
 export async function readMemberLists(dataTree: Pick<DataTree, 'parentsFirst'>): Promise<readonly MemberList[]> {
   const lists: MemberList[] = []
-  for await (const batch of dataTree.parentsFirst())
-    for (const [path, { data }] of batch) if (memberListPaths.includes(path)) lists.push(parseMemberList(path, data))
+  for await (const znodes of dataTree.parentsFirst())
+    for (const [path, { data }] of znodes) if (memberListPaths.includes(path)) lists.push(parseMemberList(path, data))
   return lists
 }
 
 export const findMemberLists = (znodes: ReadonlyMap<string, { readonly data: Buffer | null }>): readonly MemberList[] =>
-  memberListPaths.map(path => parseMemberList(path, znodes.get(path)?.data))
+  memberListPaths.map(memberListPath => parseMemberList(memberListPath, znodes.get(memberListPath)?.data))
 
-const parseMemberList = (path: string, data: Buffer | null | undefined): MemberList => ({
-  path,
-  addresses: data?.toString().match(/\d+(\.\d+){3}/g) ?? [],
+const parseMemberList = (znodePath: string, znodeData: Buffer | null | undefined): MemberList => ({
+  path: znodePath,
+  addresses: znodeData?.toString().match(/\d+(\.\d+){3}/g) ?? [],
 })
 
 /** Adds an edit for each list that names another address than those of `masterAddresses`. */
@@ -32,7 +32,7 @@ export function withCurrentMembers(
   masterAddresses: readonly string[],
 ): ZnodeEdits | undefined {
   const setEdits = memberLists
-    .filter(({ addresses }) => addresses.some(address => !masterAddresses.includes(address)))
+    .filter(({ addresses }) => addresses.some(listedAddress => !masterAddresses.includes(listedAddress)))
     .map(({ path }) => ({ path, data: JSON.stringify({ nodes: masterAddresses }) }))
   return setEdits.length === 0 ? edits : { leaveOut: [], keep: [], ...edits, set: [...(edits?.set ?? []), ...setEdits] }
 }

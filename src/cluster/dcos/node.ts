@@ -23,8 +23,8 @@ export const detectIpTimeoutSeconds = 20
  * Describes bad output of detect_ip. Many guides take the last word of `ip route get`, which is `0` since iproute2
  * appends "uid 0".
  */
-export const describeBadDetectIpOutput = (output: string | undefined): string =>
-  output === undefined ? 'nothing' : `${JSON.stringify(output.slice(0, 60))}, not an IPv4 address`
+export const describeBadDetectIpOutput = (detectIpStdout: string | undefined): string =>
+  detectIpStdout === undefined ? 'nothing' : `${JSON.stringify(detectIpStdout.slice(0, 60))}, not an IPv4 address`
 
 export const nodeStatusScript = withVariables(readScript(import.meta, 'scripts/node-status.sh'), {
   base: dcosctlDataDirOnNode,
@@ -67,10 +67,10 @@ const roleNames: readonly string[] = ['master', 'slave', 'slave_public']
 const versionFileSchema = z.object({ version: versionSchema })
 
 /** Parses the output of `nodeStatusScript`, and ignores unknown lines. */
-export function parseNodeStatus(output: string): NodeStatus {
-  const keyValues = parseKeyValues(output)
+export function parseNodeStatus(nodeStatusStdout: string): NodeStatus {
+  const keyValues = parseKeyValues(nodeStatusStdout)
   const { value, words } = keyValues
-  const reboots = parseScheduledReboots(keyValues)
+  const scheduledReboots = parseScheduledReboots(keyValues)
   return {
     detectIp: value('detect_ip'),
     ...(value('detect_ip_hangs') !== undefined && { detectIpHangs: true }),
@@ -85,23 +85,23 @@ export function parseNodeStatus(output: string): NodeStatus {
     ...(value('step') === 'open' && { hasOpenStep: true }),
     ...(value('held') !== undefined && { isHeld: true }),
     ...(value('full') !== undefined && { hasFullDisk: true }),
-    ...(reboots.length > 0 && { reboots }),
+    ...(scheduledReboots.length > 0 && { reboots: scheduledReboots }),
   }
 }
 
 /**
  * Describes a detect_ip that hangs. DC/OS runs it when its services start, so nothing may be restarted on such a node.
  */
-export const describeHangingDetectIp = (node: string): ErrorDetails => ({
-  what: `${detectIpFile} on ${node} did not end within ${detectIpTimeoutSeconds} s`,
-  next: [suggest`log in to ${node} and see what it waits for:  sh -x ${detectIpFile}`],
+export const describeHangingDetectIp = (nodeName: string): ErrorDetails => ({
+  what: `${detectIpFile} on ${nodeName} did not end within ${detectIpTimeoutSeconds} s`,
+  next: [suggest`log in to ${nodeName} and see what it waits for:  sh -x ${detectIpFile}`],
 })
 
 /** Returns the version from the text of dcos-version.json, or undefined if the text is not valid. */
-export function parseDcosVersionFile(text: string | undefined): string | undefined {
-  if (text === undefined) return undefined
+export function parseDcosVersionFile(versionFileJson: string | undefined): string | undefined {
+  if (versionFileJson === undefined) return undefined
   try {
-    return versionFileSchema.parse(JSON.parse(text)).version
+    return versionFileSchema.parse(JSON.parse(versionFileJson)).version
   } catch {
     return undefined
   }
@@ -128,13 +128,13 @@ export function findIdentityProblems(node: NodeStatus, expected: ExpectedNodeIde
     problems.push(`its ${detectIpFile} prints ${describeBadDetectIpOutput(node.detectIp)}`)
   else if (!hasExpectedAddress)
     problems.push(`its address is ${node.detectIp ?? (node.addresses.join(' ') || 'unknown')}, not ${expected.address}`)
-  const allowedRoles = expected.role === 'master' ? ['master'] : ['slave', 'slave_public']
+  const allowedRoleNames = expected.role === 'master' ? ['master'] : ['slave', 'slave_public']
   const [firstRole, ...otherRoles] = node.roles
-  if (firstRole === undefined ? !expected.mayBeEmpty : otherRoles.length > 0 || !allowedRoles.includes(firstRole)) {
+  if (firstRole === undefined ? !expected.mayBeEmpty : otherRoles.length > 0 || !allowedRoleNames.includes(firstRole)) {
     problems.push(`its DC/OS role is ${node.roles.join(' and ') || 'none'}, not ${expected.role}`)
   }
-  const mayLackId = (expected.role === 'agent' || expected.mayBeEmpty) && node.clusterId === undefined
-  if (node.clusterId !== expected.clusterId && !mayLackId) {
+  const hasAllowedMissingId = (expected.role === 'agent' || expected.mayBeEmpty) && node.clusterId === undefined
+  if (node.clusterId !== expected.clusterId && !hasAllowedMissingId) {
     problems.push(`its cluster id is ${node.clusterId ?? 'missing'}, not ${expected.clusterId}`)
   }
   return problems

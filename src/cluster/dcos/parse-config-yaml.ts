@@ -12,9 +12,9 @@ import { type YamlScalar, yamlDate } from '../../formats/pyyaml/scalar-types.ts'
 export type DcosSettings = ReadonlyMap<string, unknown>
 
 /** @throws OperationError with the line and the cause, without quoting the text, which holds secrets */
-export function parseDcosSettings(bytes: Buffer): DcosSettings {
+export function parseDcosSettings(configYamlBytes: Buffer): DcosSettings {
   try {
-    const { text, encoding, problem } = decodeText(bytes)
+    const { text, encoding, problem } = decodeText(configYamlBytes)
     if (encoding.startsWith('utf-16'))
       throw new OperationError("it is UTF-16, which the installer can't read; save the file as UTF-8")
     if (problem) throw new YamlSyntaxError(problem.line, problem.says)
@@ -35,17 +35,17 @@ function toSetting(yamlValue: LoadedYaml): unknown {
   return typeof value === 'string' ? fromStoredText(value) : toJsonValue(yamlValue)
 }
 
-function fromStoredText(text: string): unknown {
-  if (text === 'true' || text === 'false') return text === 'true'
+function fromStoredText(settingText: string): unknown {
+  if (settingText === 'true' || settingText === 'false') return settingText === 'true'
   try {
-    return /^\s*[[{]/.test(text) ? JSON.parse(text, keepIntegersExact) : text
+    return /^\s*[[{]/.test(settingText) ? JSON.parse(settingText, keepIntegersExact) : settingText
   } catch {
-    return text
+    return settingText
   }
 }
 
-const keepIntegersExact = (_key: string, value: unknown, { source = '' }: { source?: string } = {}): unknown =>
-  /^-?\d+$/.test(source) ? BigInt(source) : value
+const keepIntegersExact = (_key: string, parsedValue: unknown, { source = '' }: { source?: string } = {}): unknown =>
+  /^-?\d+$/.test(source) ? BigInt(source) : parsedValue
 
 function toJsonValue({ line, value }: LoadedYaml): unknown {
   if (value === yamlDate) throw new YamlSyntaxError(line, 'the installer refuses a date; put it in quotes')
@@ -56,7 +56,7 @@ function toJsonValue({ line, value }: LoadedYaml): unknown {
   return Object.fromEntries([...value].map(([key, entry]) => [toJsonKey(key, entry.line), toJsonValue(entry)]))
 }
 
-function toJsonKey(key: YamlScalar, lineNumber: number): string {
-  if (key !== yamlDate && typeof key !== 'number') return String(key)
+function toJsonKey(yamlKey: YamlScalar, lineNumber: number): string {
+  if (yamlKey !== yamlDate && typeof yamlKey !== 'number') return String(yamlKey)
   throw new YamlSyntaxError(lineNumber, 'a key is a date or a number with a decimal point; put it in quotes')
 }

@@ -8,5 +8,5 @@ export const recoverSuggestion = suggest`if most or all masters are lost:  dcosc
 
 const holdFileName = 'dcosctl-recover.conf'
 
-export const getHoldFile = (service: HeldService): string =>
-  `/etc/systemd/system/${dcosUnits[service]}.service.d/${holdFileName}`
+export const getHoldFile = (heldService: HeldService): string =>
+  `/etc/systemd/system/${dcosUnits[heldService]}.service.d/${holdFileName}`

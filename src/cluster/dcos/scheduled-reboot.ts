@@ -8,11 +8,11 @@ import type { KeyValues } from './key-values.ts'
  * dry run. systemd 252 does not, so there it counts as a real shutdown.
  */
 export function parseScheduledReboots({ value }: KeyValues): readonly ScheduledReboot[] {
-  const dueMicroseconds = value('shutdown USEC') ?? ''
-  const isScheduled = /^\d{1,17}$/.test(dueMicroseconds) && value('shutdown DRY_RUN') !== '1'
+  const dueEpochMicrosText = value('shutdown USEC') ?? ''
+  const isScheduled = /^\d{1,17}$/.test(dueEpochMicrosText) && value('shutdown DRY_RUN') !== '1'
   const kind = ['reboot', 'kexec'].includes(value('shutdown MODE') ?? '') ? 'reboot' : 'shutdown'
   return [
-    ...(isScheduled ? [{ kind, dueAt: new Date(Number(dueMicroseconds) / 1000).toISOString() } as const] : []),
+    ...(isScheduled ? [{ kind, dueAt: new Date(Number(dueEpochMicrosText) / 1000).toISOString() } as const] : []),
     ...(value('locksmithd') === 'pending' ? [{ kind: 'update' } as const] : []),
   ]
 }

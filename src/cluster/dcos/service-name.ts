@@ -5,7 +5,7 @@
  * Returns one spelling for the forms that people, Mesos and ZooKeeper use: `/data/kafka` and `data/kafka` become
  * `data__kafka`.
  */
-export const normalizeServiceName = (name: string): string => name.replace(/^\/+/, '').replaceAll('/', '__')
+export const normalizeServiceName = (rawName: string): string => rawName.replace(/^\/+/, '').replaceAll('/', '__')
 
 /** A service's znode is this prefix followed by its normalized name. */
 export const serviceZnodePrefix = '/dcos-service-'
@@ -16,7 +16,7 @@ const roleSuffix = '-role'
  * Returns `data__kafka` for `data__kafka-role` or `slave_public/data__kafka-role`, and undefined for other kinds of
  * roles.
  */
-export function getServiceNameFromRole(role: string): string | undefined {
-  const leafRole = role.slice(role.lastIndexOf('/') + 1)
+export function getServiceNameFromRole(mesosRole: string): string | undefined {
+  const leafRole = mesosRole.slice(mesosRole.lastIndexOf('/') + 1)
   return leafRole.endsWith(roleSuffix) && leafRole !== roleSuffix ? leafRole.slice(0, -roleSuffix.length) : undefined
 }

@@ -22,24 +22,24 @@ export const dcosUnits = {
 type Unit = keyof typeof dcosUnits
 
 /** Returns the command that shows a unit's log, for someone logged in to the node. */
-export const buildJournalctlCommand = (unit: Unit): ShellCommand => shell`journalctl -u ${dcosUnits[unit]}`
+export const buildJournalctlCommand = (unitKey: Unit): ShellCommand => shell`journalctl -u ${dcosUnits[unitKey]}`
 
 /** Returns the dcosctl command that shows a unit's log on these nodes, or on all masters. */
-export const buildNodeLogsCommand = (unit: Unit, ...nodes: readonly string[]): ShellCommand =>
-  shell`dcosctl node logs ${nodes.length > 0 ? nodes : '--masters'} --unit ${dcosUnits[unit]}`
+export const buildNodeLogsCommand = (unitKey: Unit, ...nodeNames: readonly string[]): ShellCommand =>
+  shell`dcosctl node logs ${nodeNames.length > 0 ? nodeNames : '--masters'} --unit ${dcosUnits[unitKey]}`
 
 /**
  * Returns a hint with a command that restarts a unit. The command prints the log first, because a restart often helps
  * but would bury the cause in new log lines.
  */
-export const suggestUnitRestart = (node: string, unit: Unit): Suggestion =>
-  suggest`see why ${dcosUnits[unit]} is down on ${node}, and restart it:  ${buildSudoExecCommand([node], shell`'${buildJournalctlCommand(unit)} -n 20; systemctl restart --no-block ${dcosUnits[unit]}'`)}`
+export const suggestUnitRestart = (nodeName: string, unitKey: Unit): Suggestion =>
+  suggest`see why ${dcosUnits[unitKey]} is down on ${nodeName}, and restart it:  ${buildSudoExecCommand([nodeName], shell`'${buildJournalctlCommand(unitKey)} -n 20; systemctl restart --no-block ${dcosUnits[unitKey]}'`)}`
 
 export const marathonLogsSuggestion = suggest`see why Marathon does not start:  ${buildNodeLogsCommand('marathon')}`
 
 /** Returns the dcosctl command that runs `command` as root on these nodes. */
-export const buildSudoExecCommand = (nodes: readonly string[], command: ShellCommand): ShellCommand =>
-  shell`dcosctl node exec ${nodes} --sudo -- ${command}`
+export const buildSudoExecCommand = (nodeNames: readonly string[], command: ShellCommand): ShellCommand =>
+  shell`dcosctl node exec ${nodeNames} --sudo -- ${command}`
 
 /** The units of an agent that read the cluster id when they start (dcos/dcos dcos_internal_utils/cli.py). */
 export const agentUnitsThatReadClusterId: readonly string[] = [

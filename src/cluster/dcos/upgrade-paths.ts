@@ -46,14 +46,14 @@ export function classifyUpgradePath(from: string, to: string): UpgradePathVerdic
   const parsedFrom = parse(from)
   const b = parse(to)
   if (!parsedFrom || !b) return { path: 'refused', reason: `${parsedFrom ? to : from} is not a DC/OS version` }
-  const releaseDefect = from === to ? undefined : badReleases[to]
-  if (releaseDefect) return { path: 'refused', reason: `DC/OS ${to} must not be installed: ${releaseDefect}` }
-  const order = parsedFrom.major - b.major || parsedFrom.minor - b.minor || parsedFrom.patch - b.patch
-  if (order > 0) return { path: 'refused', reason: `${from} to ${to} is a downgrade, which DC/OS does not support` }
+  const targetDefect = from === to ? undefined : badReleases[to]
+  if (targetDefect) return { path: 'refused', reason: `DC/OS ${to} must not be installed: ${targetDefect}` }
+  const fromVsTo = parsedFrom.major - b.major || parsedFrom.minor - b.minor || parsedFrom.patch - b.patch
+  if (fromVsTo > 0) return { path: 'refused', reason: `${from} to ${to} is a downgrade, which DC/OS does not support` }
   // Any patch upgrade is allowed, even one that skips releases: 1.13.8 and 2.0.3 must be skipped.
   if (parsedFrom.major === b.major && parsedFrom.minor === b.minor) return { path: 'documented' }
   const isDocumented = documentedPaths.some(
-    ([sourceRange, targets]) => isInRange(parsedFrom, sourceRange) && targets.some(target => isInRange(b, target)),
+    ([sourceRange, toRanges]) => isInRange(parsedFrom, sourceRange) && toRanges.some(toRange => isInRange(b, toRange)),
   )
   return isDocumented
     ? { path: 'documented' }
@@ -93,13 +93,13 @@ function parse(versionText: string): Version | undefined {
 }
 
 /** Returns true if the version is in a range such as `1.10.1-5`, which means patches 1 to 5 of 1.10. */
-function isInRange(version: Version, range: string): boolean {
-  const match = /^(\d+)\.(\d+)\.(\d+)(?:-(\d+))?$/.exec(range)
-  if (!match) return false
-  const [, major, minor, firstPatch, lastPatch = firstPatch] = match
+function isInRange(version: Version, patchRangeText: string): boolean {
+  const rangeMatch = /^(\d+)\.(\d+)\.(\d+)(?:-(\d+))?$/.exec(patchRangeText)
+  if (!rangeMatch) return false
+  const [, rangeMajor, rangeMinor, firstPatch, lastPatch = firstPatch] = rangeMatch
   return (
-    version.major === Number(major) &&
-    version.minor === Number(minor) &&
+    version.major === Number(rangeMajor) &&
+    version.minor === Number(rangeMinor) &&
     version.patch >= Number(firstPatch) &&
     version.patch <= Number(lastPatch)
   )
@@ -109,8 +109,8 @@ function isInRange(version: Version, range: string): boolean {
 const releases: readonly string[] = [
   ...new Set(
     documentedPaths.flatMap(([sourceRange, targetRanges]) =>
-      [sourceRange, ...targetRanges].flatMap(range => {
-        const [, series = '', first = '', lastPatch = first] = /^(\d+\.\d+)\.(\d+)(?:-(\d+))?$/.exec(range) ?? []
+      [sourceRange, ...targetRanges].flatMap(patchRange => {
+        const [, series = '', first = '', lastPatch = first] = /^(\d+\.\d+)\.(\d+)(?:-(\d+))?$/.exec(patchRange) ?? []
         return Array.from({ length: Number(lastPatch) - Number(first) + 1 }, (_, i) => `${series}.${Number(first) + i}`)
       }),
     ),

@@ -9,10 +9,10 @@ const systemZnodePattern =
   /^\/(zookeeper|mesos|marathon|metronome|cosmos|cluster|cluster-id|dcos|cockroach|etcd|dcosctl|dcos-service-.+)$/
 
 /** Returns true if a top-level znode belongs to the cluster itself. */
-export const isDcosSystemZnode = (path: string): boolean => systemZnodePattern.test(path)
+export const isDcosSystemZnode = (topLevelZnodePath: string): boolean => systemZnodePattern.test(topLevelZnodePath)
 
-export const describeNonDcosZnodes = (paths: readonly string[]): readonly string[] => [
-  paths.length === 0
+export const describeNonDcosZnodes = (foreignZnodePaths: readonly string[]): readonly string[] => [
+  foreignZnodePaths.length === 0
     ? 'Foreign top-level znodes: none.'
-    : `Foreign top-level znodes (not made by DC/OS): ${paths.map(toPrintableLine).join(', ')}`,
+    : `Foreign top-level znodes (not made by DC/OS): ${foreignZnodePaths.map(toPrintableLine).join(', ')}`,
 ]

@@ -46,14 +46,14 @@ export const getSkewCorrectedBackupTime = async (ctx: ClusterContext): Promise<D
 export async function describeClockSkew(ctx: ClusterContext): Promise<Suggestion | undefined> {
   const offsetMs = await getClockOffsetMs(ctx)
   if (offsetMs === 0) return undefined
-  const skewText = `${formatAge(new Date(0), new Date(Math.round(Math.abs(offsetMs) / 60_000) * 60_000))} ${offsetMs > 0 ? 'behind' : 'ahead of'}`
-  return suggest`This host's clock is ${skewText} that of the servers, so the backup is dated by theirs. Set the clock that is wrong; see:  timedatectl`
+  const skewAndDirectionText = `${formatAge(new Date(0), new Date(Math.round(Math.abs(offsetMs) / 60_000) * 60_000))} ${offsetMs > 0 ? 'behind' : 'ahead of'}`
+  return suggest`This host's clock is ${skewAndDirectionText} that of the servers, so the backup is dated by theirs. Set the clock that is wrong; see:  timedatectl`
 }
 
 async function findOffsetMs(ctx: ClusterContext): Promise<number> {
   const mastersOffsetMs = await readMastersOffsetMs(ctx)
   if (mastersOffsetMs === undefined || clocksAgree(0, mastersOffsetMs)) return 0
-  const [storeTime, backupSearch] = await Promise.all([
+  const [storeTime, newestBackupLookup] = await Promise.all([
     ctx.store().then(readStoreClock, () => undefined),
     findNewestBackup(ctx).catch(() => undefined),
   ])
@@ -62,7 +62,7 @@ async function findOffsetMs(ctx: ClusterContext): Promise<number> {
     mastersOffsetMs,
     storeMs: toOffsetMs(storeTime),
     isS3Store: ctx.file.store !== undefined && 's3' in ctx.file.store,
-    newestBackupMs: toOffsetMs(backupSearch?.newest?.takenAt),
+    newestBackupMs: toOffsetMs(newestBackupLookup?.newest?.takenAt),
   })
 }
 
@@ -72,16 +72,16 @@ async function findOffsetMs(ctx: ClusterContext): Promise<number> {
  */
 async function readMastersOffsetMs(ctx: ClusterContext): Promise<number | undefined> {
   const { file, hosts, atLogin, setupAtLogin } = ctx
-  const reachedMasters = file.masters.filter(({ name }) => atLogin?.has(name) || setupAtLogin?.has(name))
+  const loggedInMasters = file.masters.filter(({ name }) => atLogin?.has(name) || setupAtLogin?.has(name))
   const settledOffsets = await Promise.allSettled(
-    reachedMasters.map(async ({ name }) => {
+    loggedInMasters.map(async ({ name }) => {
       const host = await hosts.host(name)
       const { stdout } = await host.run('date +%s', { purpose: 'reading its clock', runAs: 'login', timeoutMs: 5000 })
       return Number(/^\d{1,11}$/m.exec(stdout)?.[0]) * 1000 - Date.now()
     }),
   )
   const offsetsMs = settledOffsets
-    .flatMap(result => (result.status === 'fulfilled' && Number.isFinite(result.value) ? result.value : []))
+    .flatMap(settled => (settled.status === 'fulfilled' && Number.isFinite(settled.value) ? settled.value : []))
     .toSorted((a, b) => a - b)
   // With two middle values, take the one closer to this host's clock.
   const middleOffsets = offsetsMs.slice(Math.floor((offsetsMs.length - 1) / 2), Math.floor(offsetsMs.length / 2) + 1)

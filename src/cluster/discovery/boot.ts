@@ -8,17 +8,17 @@ import { type BootFacts, inspectBootScript, parseBootFacts } from '../host/boot-
 import { runAsRootOnNode } from './node.ts'
 
 /** @throws OperationError, and connection errors */
-export async function fetchBootFacts(ctx: ClusterContext, node: NodeName): Promise<BootFacts> {
-  await ctx.hosts.host(node)
-  const output = await runAsRootOnNode(ctx, node, inspectBootScript, {
+export async function fetchBootFacts(ctx: ClusterContext, nodeName: NodeName): Promise<BootFacts> {
+  await ctx.hosts.host(nodeName)
+  const inspectBootStdout = await runAsRootOnNode(ctx, nodeName, inspectBootScript, {
     purpose: 'inspecting its next boot',
     runAs: 'root-if-allowed',
-    variables: getClusterKindAdapter(ctx).getServiceLayout(ctx, node),
+    variables: getClusterKindAdapter(ctx).getServiceLayout(ctx, nodeName),
     timeoutMs: 57_000,
   })
-  const facts = parseBootFacts(output)
-  if (!facts) throw new OperationError(`${node} did not say all about its next boot`)
-  return facts
+  const bootFacts = parseBootFacts(inspectBootStdout)
+  if (!bootFacts) throw new OperationError(`${nodeName} did not say all about its next boot`)
+  return bootFacts
 }
 
 export const survivesRebootTexts = {

@@ -40,18 +40,18 @@ export async function findNodesRunningSteps(
   const busyNodeCache = getBusyNodeCache(ctx)
   busyNodeCache.unanswered ??= await listNodesToQuery(ctx)
   const { stepByNode: known, unanswered } = busyNodeCache
-  for (const node of agentGroups.recheckNodes) unanswered.set(node, true)
-  const busyNodes = [...known.keys()]
-  const queriedNodes = [...new Set([...unanswered.keys(), ...busyNodes])].filter(
+  for (const recheckNodeName of agentGroups.recheckNodes) unanswered.set(recheckNodeName, true)
+  const busyBefore = [...known.keys()]
+  const queriedNodes = [...new Set([...unanswered.keys(), ...busyBefore])].filter(
     node => masters.includes(node) || (agentGroups.liveNodes.has(node) && ctx.nodes.has(node)),
   )
   const { steps, unknown } = await findRunningSteps(ctx, queriedNodes)
-  for (const node of queriedNodes.filter(node => !unknown.some(unknownNode => unknownNode.node === node))) {
-    known.delete(node)
-    unanswered.delete(node)
+  for (const answeredNode of queriedNodes.filter(node => !unknown.some(unknownNode => unknownNode.node === node))) {
+    known.delete(answeredNode)
+    unanswered.delete(answeredNode)
   }
-  for (const step of steps) known.set(step.node, step)
-  const newBusyAgents = steps.flatMap(({ node }) => (masters.includes(node) || busyNodes.includes(node) ? [] : [node]))
+  for (const runningStep of steps) known.set(runningStep.node, runningStep)
+  const newBusyAgents = steps.flatMap(({ node }) => (masters.includes(node) || busyBefore.includes(node) ? [] : [node]))
   if (newBusyAgents.length > 0) await updateAgentsNeedingAttention(ctx, { add: newBusyAgents })
   return { steps: [...known.values()], unknown: queriedNodes.filter(node => unanswered.get(node) && !known.has(node)) }
 }

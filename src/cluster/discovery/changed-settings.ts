@@ -16,23 +16,23 @@ export interface ChangedSettings {
 /** Compares the members that were logged in to. Other kinds of clusters have none. */
 export function findChangedSettings(ctx: ClusterContext): ChangedSettings | undefined {
   const { members = [] } = ctx.file
-  const changes = members.flatMap(member => {
-    const setup = ctx.setupAtLogin?.get(member.name)
-    const differenceText = setup && describeSettingsDifference(setup, members)
-    return differenceText === undefined ? [] : [{ member, difference: differenceText, setup }]
+  const changedMembers = members.flatMap(member => {
+    const setupOnDisk = ctx.setupAtLogin?.get(member.name)
+    const differenceText = setupOnDisk && describeSettingsDifference(setupOnDisk, members)
+    return differenceText === undefined ? [] : [{ member, difference: differenceText, setup: setupOnDisk }]
   })
-  const [firstChange] = changes
-  if (!firstChange) return undefined
-  const summary = [...Map.groupBy(changes, ({ difference }) => difference)]
+  const [firstChangedMember] = changedMembers
+  if (!firstChangedMember) return undefined
+  const summary = [...Map.groupBy(changedMembers, ({ difference }) => difference)]
     .map(([differenceText, group]) => `${formatFullList(group.map(({ member }) => member.name))}: ${differenceText}`)
     .join('; ')
-  const applySuggestion = suggest`finish the run that changes the members, or see whether a restart can apply it:  dcosctl node restart --members --plan`
+  const applyByRestartHint = suggest`finish the run that changes the members, or see whether a restart can apply it:  dcosctl node restart --members --plan`
   const renewHint = prefixSuggestion(
-    `if the change is meant, ${firstChange.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
-    suggestRenewingMembers(firstChange.member),
+    `if the change is meant, ${firstChangedMember.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
+    suggestRenewingMembers(firstChangedMember.member),
   )
-  const undoHint = `or undo the edit of ${firstChange.setup?.config}`
-  if (!firstChange.setup?.pendingEdit) return { summary, suggestions: [applySuggestion, renewHint, undoHint] }
+  const undoHint = `or undo the edit of ${firstChangedMember.setup?.config}`
+  if (!firstChangedMember.setup?.pendingEdit) return { summary, suggestions: [applyByRestartHint, renewHint, undoHint] }
   return { summary, suggestions: [renewHint, `${undoHint}; \`dcosctl node configure\` can move the data for you`] }
 }
 

@@ -49,13 +49,13 @@ export async function compareMemberZnodeCounts(
   const sampleRounds: ZnodeCountRound[] = []
   const silentMembers: UncomparedMember[] = []
   for (let queriedNames = memberNames; ; ) {
-    const sampleResults = await Promise.all(queriedNames.map(name => sampleCount(ctx, name)))
-    const roundSamples = sampleResults.flatMap(answer => ('reason' in answer ? [] : [answer]))
-    silentMembers.push(...sampleResults.filter(answer => 'reason' in answer))
+    const samplesOrFailures = await Promise.all(queriedNames.map(memberName => sampleCount(ctx, memberName)))
+    const roundSamples = samplesOrFailures.flatMap(answer => ('reason' in answer ? [] : [answer]))
+    silentMembers.push(...samplesOrFailures.filter(sampleOrReason => 'reason' in sampleOrReason))
     queriedNames = roundSamples.map(({ name }) => name)
     sampleRounds.push(roundSamples)
-    const servingRounds = sampleRounds.map(samples => samples.filter(({ name }) => queriedNames.includes(name)))
-    const { hasAnyGap, ...comparison } = compareZnodeCounts(servingRounds, listZookeeperVoters(ctx))
+    const roundsOfLiveMembers = sampleRounds.map(samples => samples.filter(({ name }) => queriedNames.includes(name)))
+    const { hasAnyGap, ...comparison } = compareZnodeCounts(roundsOfLiveMembers, listZookeeperVoters(ctx))
     if (comparison.notCompared.length === 0 || sampleRounds.length >= (hasAnyGap ? maxRoundsIfSuspicious : maxRounds)) {
       const notCompared = [...silentMembers, ...comparison.notCompared]
       const leader = roundSamples.find(({ isLeader }) => isLeader)?.name
@@ -90,13 +90,13 @@ export async function compareMemberCountsAndDigests(
 ): Promise<MemberComparisonResult> {
   const counts = await compareMemberZnodeCounts(ctx, memberNames)
   if (hasDivergedMembers(counts) || counts.liveMembers.length < 2) return counts
-  const digestMembers = counts.liveMembers.filter(({ version }) => serverVersionHasTreeDigest(version))
-  const digestSuspects = (await Promise.all(digestMembers.map(({ name }) => findDigestDoubt(ctx, name)))).flat()
+  const membersWithTreeDigest = counts.liveMembers.filter(({ version }) => serverVersionHasTreeDigest(version))
+  const digestSuspects = (await Promise.all(membersWithTreeDigest.map(({ name }) => findDigestDoubt(ctx, name)))).flat()
   if (digestSuspects.length === 0) return counts
   if (counts.isWithoutShell) return { ...counts, notCompared: [...counts.notCompared, ...digestSuspects] }
   const treeComparison = await addTreeComparison(ctx, counts, AbortSignal.timeout(copyTimeoutMs))
   const uncomparedMembers = treeComparison.notCompared.map(({ name, reason }) => {
-    const digestSuspect = digestSuspects.find(candidate => candidate.name === name)
+    const digestSuspect = digestSuspects.find(suspectMember => suspectMember.name === name)
     return { name, reason: digestSuspect ? `${digestSuspect.reason}, and ${reason}` : reason }
   })
   return { ...treeComparison, notCompared: uncomparedMembers }
@@ -146,19 +146,19 @@ async function addTreeComparison(
  * the files need sudo.
  */
 async function findDigestDoubt(ctx: ZookeeperQueryContext, memberName: NodeName): Promise<readonly UncomparedMember[]> {
-  const checkCounters = async () =>
+  const findMntrDigestMismatch = async () =>
     Number((await fetchZookeeperMntrCounters(ctx, memberName)).get('zk_digest_mismatches_count')) > 0
       ? 'it reports digest mismatches'
       : undefined
-  const checkFiles = async () => {
+  const findDivergenceInFiles = async () => {
     const serverSettings = getZookeeperServerSettings(ctx, memberName)
-    const options = { runAs: serverSettings, variables: getDataFolderVariables(serverSettings), timeoutMs: 15_000 }
+    const runOptions = { runAs: serverSettings, variables: getDataFolderVariables(serverSettings), timeoutMs: 15_000 }
     const host = await ctx.hosts.host(memberName)
-    const output = await runScriptOrThrow(host, 'reading its tree digest', printDataFileHeadsAndTailsScript, options)
+    const output = await runScriptOrThrow(host, 'reading its tree digest', printDataFileHeadsAndTailsScript, runOptions)
     return findSignsOfDivergenceFromLeader(output)
   }
-  const settledChecks = await Promise.allSettled([checkCounters(), checkFiles()])
-  return settledChecks.flatMap(result =>
+  const settledDoubtReasons = await Promise.allSettled([findMntrDigestMismatch(), findDivergenceInFiles()])
+  return settledDoubtReasons.flatMap(result =>
     result.status === 'fulfilled' && result.value !== undefined ? [{ name: memberName, reason: result.value }] : [],
   )
 }

@@ -32,12 +32,12 @@ const scriptTimeoutMs = 60_000
 export async function discoverComponentsToBackUp(
   ctx: ClusterContext,
   leadsByNode: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
-  noBootstrapReason?: string,
+  bootstrapDownReason?: string,
 ): Promise<OptionalComponentSources> {
   const rankedMasters = sortLeadersLast([...leadsByNode].map(([name, ledServices]) => ({ name, leads: ledServices })))
-  const standbyMaster = rankedMasters[0]?.name ?? ''
-  const mesosLeader = rankedMasters.find(master => master.leads.includes('mesos'))?.name ?? standbyMaster
-  const nodeByComponent: { [W in OptionalComponent]?: NodeName } = {}
+  const leastLeadingMaster = rankedMasters[0]?.name ?? ''
+  const mesosLeader = rankedMasters.find(master => master.leads.includes('mesos'))?.name ?? leastLeadingMaster
+  const sourceNodeByComponent: { [W in OptionalComponent]?: NodeName } = {}
   const omissions: ComponentAbsentFromBackup[] = []
   const markAbsent = (componentLabel: string, reason: string) => omissions.push({ what: componentLabel, why: reason })
 
@@ -45,14 +45,14 @@ export async function discoverComponentsToBackUp(
   const { metronome, iam, etcd } = parseMasterComponents(
     await runScriptAsRoot(ctx, mesosLeader, detectOptionalMasterComponentsScript),
   )
-  if (metronome) nodeByComponent.metronome = await findMetronomeNode(ctx, standbyMaster)
+  if (metronome) sourceNodeByComponent.metronome = await findMetronomeNode(ctx, leastLeadingMaster)
   else markAbsent('Metronome jobs', `${componentNotInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
-  if (iam === true) nodeByComponent.iam = standbyMaster
+  if (iam === true) sourceNodeByComponent.iam = leastLeadingMaster
   else markAbsent('IAM database', iam)
   // The documentation says to back up etcd on the leading Mesos master.
-  if (etcd === true) nodeByComponent.etcd = mesosLeader
+  if (etcd === true) sourceNodeByComponent.etcd = mesosLeader
   else markAbsent('etcd', etcd)
-  if (await hasOverlay(ctx, mesosLeader)) nodeByComponent.overlay = mesosLeader
+  if (await hasOverlay(ctx, mesosLeader)) sourceNodeByComponent.overlay = mesosLeader
   else
     markAbsent(
       'overlay state',
@@ -61,28 +61,28 @@ export async function discoverComponentsToBackUp(
 
   const { bootstrap } = ctx.file
   if (!bootstrap) markAbsent('bootstrap genconf', noBootstrapHostReason)
-  else if (noBootstrapReason !== undefined) markAbsent('bootstrap genconf', noBootstrapReason)
+  else if (bootstrapDownReason !== undefined) markAbsent('bootstrap genconf', bootstrapDownReason)
   else {
     const genconfInfo = parseGenconfInfo(
       await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, { folder: bootstrap.genconf }),
     )
     if (!genconfInfo.isGenconfFolder) throw missingGenconfError(bootstrap.genconf)
-    nodeByComponent.genconf = bootstrapHostName
+    sourceNodeByComponent.genconf = bootstrapHostName
     if (!bootstrap.serve && genconfInfo.serveFolderBytes > 0) {
       const serveAbsentReason = `${formatBytes(genconfInfo.serveFolderBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
       markAbsent(genconfServeLabel, serveAbsentReason)
     }
   }
-  return { from: nodeByComponent, absent: omissions }
+  return { from: sourceNodeByComponent, absent: omissions }
 }
 
 async function runScriptAsRoot(
   ctx: ClusterContext,
-  node: NodeName,
+  nodeName: NodeName,
   script: string,
   variables: ScriptVariables = {},
 ): Promise<string> {
-  const host = await ctx.hosts.host(node)
+  const host = await ctx.hosts.host(nodeName)
   const scriptResult = await host.run(script, {
     purpose: 'listing what it holds',
     runAs: 'root',
@@ -90,7 +90,7 @@ async function runScriptAsRoot(
     timeoutMs: scriptTimeoutMs,
   })
   if (scriptResult.exit === 0) return scriptResult.stdout
-  throw refusedError(`Can't find out what ${node} has: ${formatScriptFailureReason(scriptResult)}.`)
+  throw refusedError(`Can't find out what ${nodeName} has: ${formatScriptFailureReason(scriptResult)}.`)
 }
 
 /**

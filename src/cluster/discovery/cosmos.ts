@@ -17,9 +17,9 @@ import { queryNodesUntilOneAnswers } from './first-that-answers.ts'
  */
 export const createCosmosClient = (ctx: ClusterContext): HttpService => ({
   label: 'Cosmos',
-  request: request =>
-    queryNodesUntilOneAnswers(listMasterNames(ctx), node =>
-      createNodeServiceHttpClient(ctx, node, 'cosmos').request(request),
+  request: httpRequest =>
+    queryNodesUntilOneAnswers(listMasterNames(ctx), masterName =>
+      createNodeServiceHttpClient(ctx, masterName, 'cosmos').request(httpRequest),
     ).catch(error => {
       throw refusedError(`Cosmos can't be asked: ${errorMessage(error)}.`, suggest`see what is wrong:  dcosctl check`)
     }),
@@ -54,7 +54,7 @@ export async function fetchPackageVersions(
   const requestBody = JSON.stringify({ packageName, includePackageVersions: true })
   const responseSchema = z.object({ results: z.record(z.string(), z.string()) })
   const { results } = await call(cosmos, 'package/list-versions', requestBody, responseSchema)
-  return new Map(Object.entries(results).map(([version, releaseNumber]) => [version, Number(releaseNumber)]))
+  return new Map(Object.entries(results).map(([version, releaseNumberText]) => [version, Number(releaseNumberText)]))
 }
 
 export async function fetchPackageRelease(
@@ -86,20 +86,20 @@ export async function renderPackageApp(
  */
 async function call<T>(
   cosmos: HttpService,
-  endpoint: string,
-  body: string,
-  schema: z.ZodType<T>,
-  responseVersion = 1,
+  endpointName: string,
+  requestJson: string,
+  responseSchema: z.ZodType<T>,
+  responseMediaVersion = 1,
 ): Promise<T> {
-  const path = `/${endpoint}`
-  const mediaTypePrefix = `application/vnd.dcos.${endpoint.replace('/', '.')}`
+  const path = `/${endpointName}`
+  const mediaTypePrefix = `application/vnd.dcos.${endpointName.replace('/', '.')}`
   const headers = {
     'content-type': `${mediaTypePrefix}-request+json;charset=utf-8;version=v1`,
-    accept: `${mediaTypePrefix}-response+json;charset=utf-8;version=v${responseVersion}`,
+    accept: `${mediaTypePrefix}-response+json;charset=utf-8;version=v${responseMediaVersion}`,
   }
   // Allow a long timeout: Cosmos may download all its repositories first.
-  const response = await cosmos.request({ method: 'POST', path, headers, body, isLarge: true })
-  if ([200, 401, 403].includes(response.status)) return parseJsonResponse(cosmos, path, response, schema)
+  const response = await cosmos.request({ method: 'POST', path, headers, body: requestJson, isLarge: true })
+  if ([200, 401, 403].includes(response.status)) return parseJsonResponse(cosmos, path, response, responseSchema)
   throw cosmosError(
     failureSchema.parse(tryParseJson(response.body.toString())),
     `Cosmos answered ${path} with ${response.status}`,
@@ -122,7 +122,7 @@ const mismatchesSchema = z
   .transform(rawMismatches =>
     rawMismatches.filter(({ level }) => level !== 'warning').map(entry => mismatchSchema.safeParse(entry).data),
   )
-  .transform(mismatches => mismatches.filter(mismatch => mismatch !== undefined))
+  .transform(parsedMismatches => parsedMismatches.filter(mismatch => mismatch !== undefined))
 const repository = z.object({ name: z.string() }).optional()
 const failureSchema = z
   .object({
@@ -135,7 +135,7 @@ const failureSchema = z
  * Turns a Cosmos failure into an error for the operator. Leaves out Cosmos' own messages, because they quote options
  * and URLs with passwords.
  */
-function cosmosError({ type, data }: z.output<typeof failureSchema>, fallbackText: string): DcosctlError {
+function cosmosError({ type, data }: z.output<typeof failureSchema>, httpStatusMessage: string): DcosctlError {
   const brokenRepo = data.repository ?? data.packageRepository
   if (brokenRepo)
     return refusedError(
@@ -147,13 +147,13 @@ function cosmosError({ type, data }: z.output<typeof failureSchema>, fallbackTex
       `No repository of the cluster has this ${type === 'PackageNotFound' ? 'package' : 'version'}.`,
       suggest`add one that does:  dcos package repo add NAME URL`,
     )
-  if (!data.errors?.length) return refusedError(`${fallbackText} (${type}).`)
-  const mismatchTexts = data.errors.map(
+  if (!data.errors?.length) return refusedError(`${httpStatusMessage} (${type}).`)
+  const optionViolationTexts = data.errors.map(
     ({ instance, keyword, missing, unwanted }) =>
       `${instance.pointer || '/'} (${[keyword, ...missing, ...unwanted].join(' ')})`,
   )
   return refusedError(
-    `The options don't fit this version of the package: ${formatShortList(mismatchTexts)}.`,
+    `The options don't fit this version of the package: ${formatShortList(optionViolationTexts)}.`,
     suggest`write all your options into a JSON file, and add:  --options FILE`,
   )
 }

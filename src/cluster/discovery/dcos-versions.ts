@@ -15,16 +15,16 @@ const timeoutMs = 5_000
 export async function fetchDcosVersionsOfMasters(
   ctx: Pick<ClusterContext, 'file' | 'hosts'>,
 ): Promise<readonly string[]> {
-  const versions = new Set<string>()
-  const requests = getClusterKindAdapter(ctx)
+  const dcosVersions = new Set<string>()
+  const versionQueryPromises = getClusterKindAdapter(ctx)
     .listDcosMasters(ctx)
     .map(async masterName => {
       const host = await ctx.hosts.host(masterName)
       const { version } = parseNodeStatus(
         (await host.run(nodeStatusScript, { purpose: 'reading its version', runAs: 'login', timeoutMs })).stdout,
       )
-      if (version !== undefined) versions.add(version)
+      if (version !== undefined) dcosVersions.add(version)
     })
-  await Promise.race([Promise.allSettled(requests), pause(timeoutMs, undefined, { ref: false })])
-  return [...versions].toSorted()
+  await Promise.race([Promise.allSettled(versionQueryPromises), pause(timeoutMs, undefined, { ref: false })])
+  return [...dcosVersions].toSorted()
 }

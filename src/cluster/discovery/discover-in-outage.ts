@@ -23,7 +23,7 @@ import { isConnectionFailure, isTransientOutage, NoLeaderError } from './outage.
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
 /** Called with a description of what we are waiting for, and the seconds until we give up. */
-export type WaitingCallback = (waitingFor: string, secondsLeft: number) => void
+export type WaitingCallback = (waitingForText: string, secondsLeft: number) => void
 
 /** Retries discovery until all masters are healthy, which they must be before one is stopped. */
 export async function discoverWhenHealthy(
@@ -31,21 +31,21 @@ export async function discoverWhenHealthy(
   timeoutSeconds: number,
   onWaiting: WaitingCallback,
 ): Promise<ClusterFactsWithoutAgents> {
-  const outcome = await pollUntil(
+  const factsOrOutage = await pollUntil(
     timeoutSeconds,
     () => catchTransientOutage(discoverCluster(ctx)),
-    attempt => 'value' in attempt,
+    factsOrOutage => 'value' in factsOrOutage,
     (_, secondsLeft) => onWaiting('all masters to be healthy', secondsLeft),
   )
-  if ('value' in outcome) return outcome.value
+  if ('value' in factsOrOutage) return factsOrOutage.value
   throw new DcosctlError('REFUSED', {
-    what: `--way stopped needs all masters to be healthy, and they are not: ${errorMessage(outcome.outageError).replace(/\.$/, '')}.`,
+    what: `--way stopped needs all masters to be healthy, and they are not: ${errorMessage(factsOrOutage.outageError).replace(/\.$/, '')}.`,
     state: 'Nothing was changed.',
     next: [
       suggest`find out more:  dcosctl check`,
       suggest`or take a backup without stopping anything:  dcosctl backup`,
     ],
-    cause: outcome.outageError,
+    cause: factsOrOutage.outageError,
   })
 }
 
@@ -54,10 +54,10 @@ export async function discoverWhenHealthy(
  * @throws any other error
  */
 export async function catchTransientOutage<T>(
-  promise: Promise<T>,
+  clusterQueryPromise: Promise<T>,
 ): Promise<{ readonly value: T } | { readonly outageError: unknown }> {
   try {
-    return { value: await promise }
+    return { value: await clusterQueryPromise }
   } catch (error) {
     if (isTransientOutage(error)) return { outageError: error }
     throw error
@@ -82,21 +82,21 @@ async function findMasterOutage(
   name: NodeName,
   neededServices: 'both' | 'zookeeper',
 ): Promise<UnavailableMaster | undefined> {
-  const hostOutage = await describeOutage(fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs))
-  if (hostOutage) return { name, reason: hostOutage, isReached: false, isInQuorum: false }
+  const hostOutageReason = await describeOutage(fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs))
+  if (hostOutageReason) return { name, reason: hostOutageReason, isReached: false, isInQuorum: false }
   const pendingZookeeperState = fetchZookeeperState(ctx, name)
-  const [zookeeperOutage, mesosOutage, isCutOff] = await Promise.all([
+  const [zkOutageReason, mesosOutageReason, isCutOff] = await Promise.all([
     describeOutage(pendingZookeeperState),
     neededServices === 'both' ? describeOutage(getMasterHealth(ctx, name)) : undefined,
     pendingZookeeperState.then(() => false, isConnectionFailure),
   ])
-  const why = [zookeeperOutage, mesosOutage].filter(reason => reason !== undefined).join('; ')
-  return why === '' ? undefined : { name, reason: why, isReached: !isCutOff, isInQuorum: zookeeperOutage === undefined }
+  const why = [zkOutageReason, mesosOutageReason].filter(reason => reason !== undefined).join('; ')
+  return why === '' ? undefined : { name, reason: why, isReached: !isCutOff, isInQuorum: zkOutageReason === undefined }
 }
 
-async function describeOutage(promise: Promise<unknown>): Promise<string | undefined> {
-  const outcome = await catchTransientOutage(promise)
-  return 'outageError' in outcome ? errorMessage(outcome.outageError) : undefined
+async function describeOutage(clusterQueryPromise: Promise<unknown>): Promise<string | undefined> {
+  const valueOrOutage = await catchTransientOutage(clusterQueryPromise)
+  return 'outageError' in valueOrOutage ? errorMessage(valueOrOutage.outageError) : undefined
 }
 
 export const isLoginRequiredError = (error: unknown): boolean =>
@@ -109,14 +109,14 @@ export const isLoginRequiredError = (error: unknown): boolean =>
  * working ZooKeeper.
  * @throws DcosctlError REFUSED if one of them can't answer
  */
-export async function discoverDespiteMissingLeaders(fullCtx: ClusterContext) {
-  const { ctx, unavailable } = await excludeUnavailableMasters(fullCtx, 'zookeeper')
+export async function discoverDespiteMissingLeaders(ctxWithAllMasters: ClusterContext) {
+  const { ctx, unavailable } = await excludeUnavailableMasters(ctxWithAllMasters, 'zookeeper')
   const servicesBehindLogin: ('marathon' | 'metronome')[] = []
-  const buildOutageCheck = (service: (typeof servicesBehindLogin)[number]) => (error: unknown) => {
+  const makeIsOutageOrLogin = (service: (typeof servicesBehindLogin)[number]) => (error: unknown) => {
     if (isLoginRequiredError(error)) servicesBehindLogin.push(service)
     return isLoginRequiredError(error) || isTransientOutage(error)
   }
-  const marathonLeader = await ignoreMissing(findMarathonLeader(ctx), buildOutageCheck('marathon'))
+  const marathonLeader = await ignoreMissing(findMarathonLeader(ctx), makeIsOutageOrLogin('marathon'))
   const masters = await Promise.all(
     listMasterNames(ctx).map(async (name): Promise<MasterFacts> => {
       const [{ version }, { mode }] = await Promise.all([fetchNodeStatus(ctx, name), fetchZookeeperState(ctx, name)])
@@ -129,7 +129,7 @@ export async function discoverDespiteMissingLeaders(fullCtx: ClusterContext) {
   const { holds, hasMetronome } =
     listMasterNames(ctx).length === 0
       ? noComponents
-      : await discoverAvailableComponents(ctx, leadsByNode, hasLeader('mesos'), buildOutageCheck('metronome'))
+      : await discoverAvailableComponents(ctx, leadsByNode, hasLeader('mesos'), makeIsOutageOrLogin('metronome'))
   const leaderlessServices = [
     ...(['mesos', 'marathon'] as const).filter(service => !hasLeader(service)),
     ...(hasMetronome ? [] : ['metronome' as const]),
@@ -149,9 +149,9 @@ async function discoverAvailableComponents(
   hasMesosLeader: boolean,
   isOutageError: (error: unknown) => boolean,
 ) {
-  const noBootstrapReason =
+  const bootstrapDownReason =
     ctx.file.bootstrap && (await ctx.hosts.host(bootstrapHostName).then(() => undefined, errorMessage))
-  const { from, absent } = await discoverComponentsToBackUp(ctx, leadsByNode, noBootstrapReason)
+  const { from, absent } = await discoverComponentsToBackUp(ctx, leadsByNode, bootstrapDownReason)
   const { overlay, metronome, ...otherSources } = from
   const metronomeLeader = metronome && (await ignoreMissing(findMetronomeLeader(ctx), isOutageError))
   const componentSources: OptionalComponentSources = {

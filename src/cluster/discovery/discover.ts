@@ -31,12 +31,12 @@ export async function discoverCluster(ctx: ClusterContext): Promise<ClusterFacts
   if (![...leadsByNode.values()].some(ledServices => ledServices.includes('mesos'))) {
     throw new NoLeaderError('No Mesos master leads with a recovered registry.', suggest`find out more:  dcosctl check`)
   }
-  const [masters, marathonFacts, componentSources] = await Promise.all([
+  const [masterFacts, marathonFacts, componentSources] = await Promise.all([
     discoverMasters(ctx, leadsByNode),
     discoverMarathon(ctx),
     discoverComponentsToBackUp(ctx, leadsByNode),
   ])
-  return { cluster: ctx.file.cluster, masters, marathon: marathonFacts, holds: componentSources }
+  return { cluster: ctx.file.cluster, masters: masterFacts, marathon: marathonFacts, holds: componentSources }
 }
 
 /** Like `discoverCluster`, but also logs in to every agent to read its version. */
@@ -50,17 +50,17 @@ const discoverMasters = (
   leadsByNode: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
 ): Promise<readonly MasterFacts[]> =>
   Promise.all(
-    listMasterNames(ctx).map(async name => {
-      const { version, reboots } = await fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs)
-      return { name, version, leads: leadsByNode.get(name) ?? [], ...(reboots && { reboots }) }
+    listMasterNames(ctx).map(async masterName => {
+      const { version, reboots } = await fetchNodeStatus(ctx, masterName, maxNodeStatusAgeForPlanningMs)
+      return { name: masterName, version, leads: leadsByNode.get(masterName) ?? [], ...(reboots && { reboots }) }
     }),
   )
 
 async function discoverAgentFacts(ctx: ClusterContext): Promise<readonly AgentFacts[]> {
   const namedAgents = await discoverAgents(ctx)
   const agentFacts = await mapParallel(namedAgents, maxParallelNodes, async ({ name, address, id, standing }) => {
-    const version = await fetchNodeVersion(ctx, name) // The check `one-version` reports agents whose version is unknown.
-    return { name, address, id, standing, version }
+    const agentDcosVersion = await fetchNodeVersion(ctx, name) // The check `one-version` reports agents whose version is unknown.
+    return { name, address, id, standing, version: agentDcosVersion }
   })
   return agentFacts.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
 }

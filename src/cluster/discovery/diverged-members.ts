@@ -13,8 +13,8 @@ export const isKnownDiverged = (ctx: ContextWithCache, member: NodeName): boolea
  */
 export function rememberDivergedMembers<C extends MemberComparison>(ctx: ContextWithCache, comparison: C): C {
   const divergedNames = getDivergedMembers(ctx)
-  const [mainGroup = [], ...otherGroups] = comparison.groups
-  if (comparison.hasMajority) for (const agreeingMember of mainGroup) divergedNames.delete(agreeingMember)
-  for (const divergedMember of otherGroups.flat()) divergedNames.add(divergedMember)
+  const [bestMemberGroup = [], ...divergedGroups] = comparison.groups
+  if (comparison.hasMajority) for (const agreeingMember of bestMemberGroup) divergedNames.delete(agreeingMember)
+  for (const divergedMember of divergedGroups.flat()) divergedNames.add(divergedMember)
   return comparison
 }

@@ -53,11 +53,11 @@ export async function findElectionProblems(
 ): Promise<readonly ElectionProblem[]> {
   const staying = (service: ElectedService) =>
     survey.masters.filter(({ name }) => name !== scope.restarting && listRunning(survey, scope, service).includes(name))
-  const ofListeners = await Promise.all(staying('zookeeper').map(master => findListenerProblems(ctx, survey, master)))
+  const portProblems = await Promise.all(staying('zookeeper').map(master => findListenerProblems(ctx, survey, master)))
   return [
     ...findWrongNames(survey, scope),
     ...findBlockedConnections(survey, scope),
-    ...ofListeners.flat(),
+    ...portProblems.flat(),
     ...scope.services.flatMap(service => findFolderProblems(survey, service, listRunning(survey, scope, service))),
     ...staying('mesos').flatMap(master => findFlagProblems(survey, master)),
   ]
@@ -66,24 +66,24 @@ export async function findElectionProblems(
 /** Returns notes on what the survey could not find out about these masters and the agents. */
 export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): readonly string[] {
   const { agents, connections, reports, errors, note: surveyNote } = survey
-  const formatGapNote = (notePrefix: string, nodes: readonly NodeName[]) =>
-    nodes.length > 0 ? [`${notePrefix} ${formatShortList([...new Set(nodes)])}`] : []
-  const untriedLinks = connections.filter(link => reports.get(link.source)?.network.getOutcome(link) === undefined)
-  const untriedSources = untriedLinks.map(({ source }) => source).filter(node => reports.has(node))
-  const silentNodes = [...scope.masters, ...agents].filter(node => errors.has(node))
-  const queriedNodes = scope.masters.filter(node => reports.has(node))
+  const formatGapNote = (notePrefix: string, affectedNodeNames: readonly NodeName[]) =>
+    affectedNodeNames.length > 0 ? [`${notePrefix} ${formatShortList([...new Set(affectedNodeNames)])}`] : []
+  const unprobedLinks = connections.filter(link => reports.get(link.source)?.network.getOutcome(link) === undefined)
+  const unprobedSourceNodes = unprobedLinks.map(({ source }) => source).filter(node => reports.has(node))
+  const nodesWithErrors = [...scope.masters, ...agents].filter(node => errors.has(node))
+  const mastersWithReport = scope.masters.filter(node => reports.has(node))
   const mastersWithoutFlags = survey.masters.flatMap(({ name, flagsError }) =>
-    flagsError && queriedNodes.includes(name) && isRunning(survey, name, 'mesos') ? [name] : [],
+    flagsError && mastersWithReport.includes(name) && isRunning(survey, name, 'mesos') ? [name] : [],
   )
   return [
-    ...formatGapNote('no answer from', silentNodes),
-    ...formatGapNote('ports not tried from', untriedSources),
+    ...formatGapNote('no answer from', nodesWithErrors),
+    ...formatGapNote('ports not tried from', unprobedSourceNodes),
     ...scope.services.flatMap(service => {
-      const runningNodes = queriedNodes.filter(node => isRunning(survey, node, service))
-      const downNodes = queriedNodes.filter(node => !runningNodes.includes(node))
-      const uncheckedNodes = runningNodes.filter(node => inspectFolders(survey, node, service).includes('unknown'))
+      const mastersRunningIt = mastersWithReport.filter(node => isRunning(survey, node, service))
+      const mastersWithServiceDown = mastersWithReport.filter(node => !mastersRunningIt.includes(node))
+      const uncheckedNodes = mastersRunningIt.filter(node => inspectFolders(survey, node, service).includes('unknown'))
       return [
-        ...formatGapNote(`${serviceNames[service]} is down on`, downNodes),
+        ...formatGapNote(`${serviceNames[service]} is down on`, mastersWithServiceDown),
         ...formatGapNote(`folders of ${serviceNames[service]} not checked on`, uncheckedNodes),
       ]
     }),
@@ -99,9 +99,9 @@ const listRunning = (survey: ElectionSurvey, { masters, services }: ElectionScop
 function findWrongNames(survey: ElectionSurvey, scope: ElectionScope): readonly ElectionProblem[] {
   const running = listRunning(survey, scope, 'zookeeper')
   const misresolvedLinks = survey.connections.flatMap(connection => {
-    const nameProblem =
+    const hostNameProblemText =
       [connection.source, connection.to].every(node => running.includes(node)) && describeWrongName(survey, connection)
-    return nameProblem ? [{ ...connection, how: nameProblem }] : []
+    return hostNameProblemText ? [{ ...connection, how: hostNameProblemText }] : []
   })
   return groupBy(misresolvedLinks, ({ host, how }) => [host, how]).map(({ first: { host, how }, items }) => {
     const sourceNodes = [...new Set(items.map(({ source }) => source))]
@@ -118,15 +118,15 @@ function describeWrongName({ reports }: ElectionSurvey, connection: NeededConnec
   const sourceReport = reports.get(source)
   if (!sourceReport || service !== 'zookeeper' || isIP(host)) return undefined
   const resolvedAddresses = sourceReport.lines.getValues(`address of ${host}`)
-  const [firstAddress] = resolvedAddresses
-  if (firstAddress === undefined)
+  const [firstResolvedIp] = resolvedAddresses
+  if (firstResolvedIp === undefined)
     return sourceReport.network.getOutcome(connection) === 'unknown name or no route' ? 'does not resolve' : undefined
   const owners = [...reports].flatMap(([node, { network, lines }]) =>
     [network.address, ...lines.words('own')].some(ownAddress => resolvedAddresses.includes(ownAddress)) ? [node] : [],
   )
   const isUnused = resolvedAddresses.every(address => sourceReport.lines.getValues('unused').includes(address))
-  if (owners.includes(to) || !(owners.length > 0 || isUnused || /^(127\.|::1$)/.test(firstAddress))) return undefined
-  return `resolves to ${firstAddress}, which is not ${to}'s address`
+  if (owners.includes(to) || !(owners.length > 0 || isUnused || /^(127\.|::1$)/.test(firstResolvedIp))) return undefined
+  return `resolves to ${firstResolvedIp}, which is not ${to}'s address`
 }
 
 /** Makes one problem of all connections that fail in the same way. */
@@ -137,23 +137,23 @@ function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): r
     const { source, to, service, host, port } = connection
     if (!nodes.has(source) || !nodes.has(to) || !services.includes(service === 'agent' ? 'mesos' : service)) return []
     const failure = findConnectionFailure(survey, connection)
-    const isHostAlias = host !== survey.reports.get(to)?.network.address
-    const portLabel = `port ${port} (${serviceNames[service]}${isHostAlias && host !== to ? `, as ${host}` : ''})`
-    const isByFlag = isHostAlias && service === 'mesos'
+    const isNotNodeAddress = host !== survey.reports.get(to)?.network.address
+    const portLabel = `port ${port} (${serviceNames[service]}${isNotNodeAddress && host !== to ? `, as ${host}` : ''})`
+    const isByFlag = isNotNodeAddress && service === 'mesos'
     return failure && !(isByFlag && to === restarting) ? [{ from: source, to, isByFlag, what: portLabel, failure }] : []
   })
-  const portGroups = groupBy(blockedLinks, ({ to, what, failure }) => [to, what, failure]).map(({ first, items }) => ({
+  const linkGroups = groupBy(blockedLinks, ({ to, what, failure }) => [to, what, failure]).map(({ first, items }) => ({
     ...first,
     sources: items.map(({ from }) => from),
   }))
-  return groupBy(portGroups, ({ sources, what, failure }) => [sources, what, failure]).map(({ first, items }) => {
+  return groupBy(linkGroups, ({ sources, what, failure }) => [sources, what, failure]).map(({ first, items }) => {
     const { sources, to, isByFlag, what, failure } = first
-    const suspectNodes = sources.length === 1 ? [...sources, to] : [to]
+    const firewallSuspectNodes = sources.length === 1 ? [...sources, to] : [to]
     return {
       message: `${formatShortList(sources)} can't connect to ${what} of ${formatShortList(items.map(({ to }) => to))}: ${failure}`,
       suggestion: isByFlag
         ? suggestCorrectingFlags(to, 'MESOS_HOSTNAME or MESOS_ADVERTISE_IP')
-        : suggest`allow new connections to that port; see the firewall's rules:  ${buildSudoExecCommand(suspectNodes, shell`iptables-save`)}`,
+        : suggest`allow new connections to that port; see the firewall's rules:  ${buildSudoExecCommand(firewallSuspectNodes, shell`iptables-save`)}`,
     }
   })
 }
@@ -166,8 +166,8 @@ function findConnectionFailure(survey: ElectionSurvey, connection: NeededConnect
     return undefined
   if (service === 'zookeeper' && port !== getServicePort(survey, to, service))
     return findFailureAtOccasionalPort(sourceNetwork, destinationNetwork, connection)
-  const probeOutcome = sourceNetwork.getOutcome(connection)
-  return probeOutcome === 'open' ? undefined : probeOutcome
+  const portProbeOutcome = sourceNetwork.getOutcome(connection)
+  return portProbeOutcome === 'open' ? undefined : portProbeOutcome
 }
 
 /**
@@ -177,55 +177,55 @@ function findConnectionFailure(survey: ElectionSurvey, connection: NeededConnect
 async function findListenerProblems(
   ctx: ClusterContext,
   survey: ElectionSurvey,
-  { name: node, zookeeperPeers }: ElectionCandidate,
+  { name: nodeName, zookeeperPeers }: ElectionCandidate,
 ): Promise<readonly ElectionProblem[]> {
-  const { electionPort, quorumPort } = zookeeperPeers.find(({ name }) => name === node) ?? {}
-  const report = survey.reports.get(node)
+  const { electionPort, quorumPort } = zookeeperPeers.find(({ name }) => name === nodeName) ?? {}
+  const report = survey.reports.get(nodeName)
   if (!electionPort || !report || zookeeperPeers.length === 1) return []
-  const getMode = async () => (await fetchZookeeperState(ctx, node).catch(() => undefined))?.mode ?? ''
-  if (!report.network.openPorts.has(electionPort) && ['leader', 'follower'].includes(await getMode()))
+  const getZkMode = async () => (await fetchZookeeperState(ctx, nodeName).catch(() => undefined))?.mode ?? ''
+  if (!report.network.openPorts.has(electionPort) && ['leader', 'follower'].includes(await getZkMode()))
     return [
       {
-        message: `ZooKeeper on ${node} serves, but does not listen on its election port ${electionPort}`,
-        suggestion: suggest`restart it:  dcosctl node restart ${node} --reason '…'`,
+        message: `ZooKeeper on ${nodeName} serves, but does not listen on its election port ${electionPort}`,
+        suggestion: suggest`restart it:  dcosctl node restart ${nodeName} --reason '…'`,
       },
     ]
   // A proxy in front of the server, such as Docker's, always has both ports.
   const [program, electionProgram] = [quorumPort, electionPort].map(port => report.lines.value(`program on ${port}`))
   const isReached = survey.connections.some(
     connection =>
-      connection.to === node &&
+      connection.to === nodeName &&
       connection.port === quorumPort &&
       survey.reports.get(connection.source)?.network.getOutcome(connection) === 'open',
   )
-  if (program === undefined || electionProgram !== 'java' || !isReached || (await getMode()) !== 'follower') return []
+  if (program === undefined || electionProgram !== 'java' || !isReached || (await getZkMode()) !== 'follower') return []
   return [
     {
-      message: `ZooKeeper on ${node} needs port ${quorumPort} to lead, but ${program} listens there`,
-      suggestion: suggest`stop that program; find it:  ${buildSudoExecCommand([node], shell`ss -ltnp`)}`,
+      message: `ZooKeeper on ${nodeName} needs port ${quorumPort} to lead, but ${program} listens there`,
+      suggestion: suggest`stop that program; find it:  ${buildSudoExecCommand([nodeName], shell`ss -ltnp`)}`,
     },
   ]
 }
 
-const inspectFolders = ({ reports }: ElectionSurvey, node: NodeName, service: ElectedService) =>
-  inspectedFolders[service].map(folderName => {
-    const nodeReport = reports.get(node)
-    return nodeReport ? findFolderProblem(nodeReport.lines, folderName, inspectedFolders[service]) : 'unknown'
+const inspectFolders = ({ reports }: ElectionSurvey, nodeName: NodeName, service: ElectedService) =>
+  inspectedFolders[service].map(folderLabel => {
+    const nodeReport = reports.get(nodeName)
+    return nodeReport ? findFolderProblem(nodeReport.lines, folderLabel, inspectedFolders[service]) : 'unknown'
   })
 
-function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nodes: readonly NodeName[]) {
-  const problems = nodes.flatMap(node =>
-    inspectFolders(survey, node, service).flatMap(problem =>
-      problem === undefined || problem === 'unknown' ? [] : [{ ...problem, node }],
+function findFolderProblems(survey: ElectionSurvey, service: ElectedService, runningMasters: readonly NodeName[]) {
+  const folderProblems = runningMasters.flatMap(node =>
+    inspectFolders(survey, node, service).flatMap(folderProblem =>
+      folderProblem === undefined || folderProblem === 'unknown' ? [] : [{ ...folderProblem, node }],
     ),
   )
-  const listNodes = (problemSubset: typeof problems) => [...new Set(problemSubset.map(({ node }) => node))]
-  return groupBy(problems, ({ message, fix }) => [message, fix]).map(({ first: { message, fix }, items }) => {
+  const listNodes = (problemSubset: typeof folderProblems) => [...new Set(problemSubset.map(({ node }) => node))]
+  return groupBy(folderProblems, ({ message, fix }) => [message, fix]).map(({ first: { message, fix }, items }) => {
     const affectedNodes = listNodes(items)
     return {
       message: `${serviceNames[service]} on ${formatShortList(affectedNodes)} ${message}`,
       suggestion: fix
-        ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(problems.filter(otherProblem => String(otherProblem.fix?.[1]) === String(fix[1]))), fix[1])}`
+        ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(folderProblems.filter(otherProblem => String(otherProblem.fix?.[1]) === String(fix[1]))), fix[1])}`
         : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${affectedNodes}` : shell`node exec ${affectedNodes} -- df -h`}`,
     }
   })
@@ -234,31 +234,31 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nod
 /** A standby uses its quorum only once it is elected, and looks up ZooKeeper's servers again for each new session. */
 function findFlagProblems({ masters, reports }: ElectionSurvey, master: ElectionCandidate): readonly ElectionProblem[] {
   const { name, flags } = master
-  const buildProblem = (envVarName: string, message: string) => ({
-    message: `Mesos on ${name} ${message}`,
+  const buildProblem = (envVarName: string, problemPhrase: string) => ({
+    message: `Mesos on ${name} ${problemPhrase}`,
     suggestion: suggestCorrectingFlags(name, envVarName),
   })
   const configuredQuorum = Number(flags.quorum)
   const expectedQuorum = getQuorumSize(masters.length)
   const zkServers = listZookeeperServers(master)
   const only = masters.find(({ address }) => zkServers.length > 0 && zkServers.every(({ host }) => host === address))
-  const unresolvedHosts = zkServers
+  const unresolvedZkHosts = zkServers
     .filter(each => !isIPv4(each.host) && reports.get(name)?.network.getOutcome(each) === 'unknown name or no route')
     .map(({ host }) => host)
   const problems: ElectionProblem[] = []
   if (configuredQuorum > 0 && configuredQuorum !== expectedQuorum)
     problems.push(buildProblem('MESOS_QUORUM', `has a quorum of ${configuredQuorum}, not ${expectedQuorum}`))
   if (only && only.name !== name) problems.push(buildProblem('MESOS_ZK', `knows only the ZooKeeper of ${only.name}`))
-  if (unresolvedHosts.length > 0)
+  if (unresolvedZkHosts.length > 0)
     problems.push({
-      message: `Mesos on ${name} can't resolve ${formatShortList(unresolvedHosts)}, where it looks for ZooKeeper`,
+      message: `Mesos on ${name} can't resolve ${formatShortList(unresolvedZkHosts)}, where it looks for ZooKeeper`,
       suggestion: suggest`see whether DNS works there:  dcosctl node logs ${name} --unit ${dcosUnits.dns} --since 5m`,
     })
   return problems
 }
 
-const suggestCorrectingFlags = (node: NodeName, envVarName: string): Suggestion =>
-  suggest`correct ${envVarName} on ${node}, then restart it:  dcosctl node restart ${node} --reason '…'`
+const suggestCorrectingFlags = (nodeName: NodeName, envVarName: string): Suggestion =>
+  suggest`correct ${envVarName} on ${nodeName}, then restart it:  dcosctl node restart ${nodeName} --reason '…'`
 
 const groupBy = <T>(items: readonly T[], getKey: (item: T) => unknown) =>
   [...Map.groupBy(items, item => JSON.stringify(getKey(item))).values()].flatMap(group =>

@@ -75,19 +75,19 @@ export async function surveyElection(
   const hasMesos = listElectedServices(ctx).includes('mesos')
   const errors = new Map<NodeName, unknown>()
   async function fetchCandidate({ name, address }: Node): Promise<ElectionCandidate> {
-    const adapter = getClusterKindAdapter(ctx)
-    const mesosFlagsResult = await (hasMesos
+    const clusterKindAdapter = getClusterKindAdapter(ctx)
+    const mesosFlagsOrError = await (hasMesos
       ? fetchMesosFlags(createNodeServiceHttpClient(ctx, name, 'mesos')).then(
-          flags => ({ flags }),
+          mesosFlags => ({ flags: mesosFlags }),
           (flagsError: unknown) => ({ flagsError }),
         )
-      : adapter.logIn(ctx, name).then(
+      : clusterKindAdapter.logIn(ctx, name).then(
           () => ({}),
           (error: unknown) => void errors.set(name, error),
         ))
-    const zookeeperSettings = adapter.getZookeeperServer(ctx, name)
-    const zookeeperPeers = adapter.listZookeeperPeers(ctx, name)
-    return { name, address, zookeeper: zookeeperSettings, zookeeperPeers, flags: {}, ...mesosFlagsResult }
+    const zookeeperSettings = clusterKindAdapter.getZookeeperServer(ctx, name)
+    const zookeeperPeers = clusterKindAdapter.listZookeeperPeers(ctx, name)
+    return { name, address, zookeeper: zookeeperSettings, zookeeperPeers, flags: {}, ...mesosFlagsOrError }
   }
   const [sample, masters] = await Promise.all([
     hasMesos
@@ -95,8 +95,8 @@ export async function surveyElection(
       : { agents: [], rest: ctx.file.ssh.sudo === false ? 'firewall rules not read, as only root may' : undefined },
     Promise.all(ctx.file.masters.map(fetchCandidate)),
   ])
-  const active = sample.agents.filter(({ standing, address }) => standing === 'active' && isIPv4(address))
-  const agents = active.filter((_, index) => index % Math.max(1, Math.ceil(active.length / maxAgents)) === 0)
+  const liveAgents = sample.agents.filter(({ standing, address }) => standing === 'active' && isIPv4(address))
+  const agents = liveAgents.filter((_, index) => index % Math.max(1, Math.ceil(liveAgents.length / maxAgents)) === 0)
   const connections = masters.flatMap(master => [
     ...(hasMesos ? listMesosConnections(master, masters, agents) : []),
     ...listPeerConnections(master, masters),
@@ -104,25 +104,25 @@ export async function surveyElection(
   const reports = new Map<NodeName, NodeReport>()
   await mapParallel([...masters, ...agents], maxParallelNodes, async ({ name, address }) => {
     if (errors.has(name)) return
-    const master = masters.find(listedMaster => listedMaster.name === name)
+    const masterCandidate = masters.find(listedMaster => listedMaster.name === name)
     const probeTargets = [
       ...connections.filter(({ source }) => source === name),
-      ...(master ? listZookeeperServers(master).filter(({ host }) => !isIPv4(host)) : []),
+      ...(masterCandidate ? listZookeeperServers(masterCandidate).filter(({ host }) => !isIPv4(host)) : []),
     ]
-    const [script, variables] = chooseScript(master, hasMesos)
+    const [electionProbeScript, scriptVariables] = chooseScript(masterCandidate, hasMesos)
     try {
-      const output = await runAsRootOnNode(ctx, name, script, {
+      const probeStdout = await runAsRootOnNode(ctx, name, electionProbeScript, {
         purpose: 'trying what an election needs',
         runAs: 'root-if-allowed',
-        variables,
+        variables: scriptVariables,
         args: [...new Set(probeTargets.map(toProbeArgument))],
         timeoutMs: 40_000,
       })
       // A server with private mounts has other folders than we see.
       const keyValues = parseKeyValues(
-        ctx.setupAtLogin?.get(name)?.privatePath ? output.replaceAll(/^\w+ path=.*$/gm, '') : output,
+        ctx.setupAtLogin?.get(name)?.privatePath ? probeStdout.replaceAll(/^\w+ path=.*$/gm, '') : probeStdout,
       )
-      reports.set(name, { lines: keyValues, network: parseHostNetwork(address, output) })
+      reports.set(name, { lines: keyValues, network: parseHostNetwork(address, probeStdout) })
     } catch (error) {
       errors.set(name, error)
     }
@@ -141,13 +141,13 @@ function chooseScript(master: ElectionCandidate | undefined, hasMesos: boolean):
 
 /** Returns the connections of the other ZooKeeper servers to this one. */
 const listPeerConnections = ({ name: to }: Node, masters: readonly ElectionCandidate[]): readonly NeededConnection[] =>
-  masters.flatMap(({ name: source, zookeeperPeers }) =>
+  masters.flatMap(({ name: sourceNodeName, zookeeperPeers }) =>
     zookeeperPeers
-      .filter(({ name }) => name === to && name !== source)
+      .filter(({ name }) => name === to && name !== sourceNodeName)
       .flatMap(({ host, quorumPort, electionPort }) =>
-        [quorumPort, electionPort].flatMap(port => toTarget(host, `${port}`)),
+        [quorumPort, electionPort].flatMap(peerPort => toTarget(host, `${peerPort}`)),
       )
-      .map(target => ({ ...target, source, to, service: 'zookeeper' })),
+      .map(probeTarget => ({ ...probeTarget, source: sourceNodeName, to, service: 'zookeeper' })),
   )
 
 /** Without it, ZooKeeper warns of a client that has gone away. */
@@ -161,21 +161,21 @@ function listMesosConnections(
 ): readonly NeededConnection[] {
   const { name: masterName, address, flags, zookeeper } = master
   const otherMasters = masters.filter(({ name }) => name !== masterName)
-  const connect = (sources: readonly Node[], service: NeededConnection['service'], targets: readonly ProbeTarget[]) =>
+  const linksFrom = (sources: readonly Node[], service: NeededConnection['service'], targets: readonly ProbeTarget[]) =>
     sources.flatMap(({ name: source }) => targets.map(target => ({ ...target, source, to: masterName, service })))
   // Replicas and agents connect to the advertised address. Clients of the HTTP API are redirected to the host name
   // (apache/mesos master/main.cpp, master/http.cpp).
   const advertisedPort = flags.advertise_port ?? String(mesosMasterPort)
   const advertisedIp = flags.advertise_ip ?? address
-  const hostnameTargets = flags.hostname === advertisedIp ? [] : toTarget(flags.hostname, advertisedPort)
+  const hostnameProbeTargets = flags.hostname === advertisedIp ? [] : toTarget(flags.hostname, advertisedPort)
   return [
-    ...connect([...otherMasters, ...agents], 'mesos', toTarget(advertisedIp, advertisedPort)),
-    ...connect(otherMasters, 'mesos', hostnameTargets),
-    ...connect([...otherMasters, ...agents], 'zookeeper', [{ host: address, port: zookeeper.port, greeting }]),
-    ...agents.map(({ name, address: host }) => ({
+    ...linksFrom([...otherMasters, ...agents], 'mesos', toTarget(advertisedIp, advertisedPort)),
+    ...linksFrom(otherMasters, 'mesos', hostnameProbeTargets),
+    ...linksFrom([...otherMasters, ...agents], 'zookeeper', [{ host: address, port: zookeeper.port, greeting }]),
+    ...agents.map(({ name, address: agentAddress }) => ({
       source: masterName,
       to: name,
-      host,
+      host: agentAddress,
       port: agentPort,
       service: 'agent' as const,
     })),
@@ -186,8 +186,8 @@ function listMesosConnections(
 export function listZookeeperServers({ flags }: ElectionCandidate): readonly ProbeTarget[] {
   const { servers = [] } = parseZookeeperUrl(flags.zk?.slice(0, 2000) ?? '') ?? {}
   return servers.flatMap(hostAndPort => {
-    const [host, port] = hostAndPort.split(':')
-    return toTarget(host, port).map(target => ({ ...target, greeting }))
+    const [host, portText] = hostAndPort.split(':')
+    return toTarget(host, portText).map(probeTarget => ({ ...probeTarget, greeting }))
   })
 }
 

@@ -15,31 +15,31 @@ import { fetchNextStart } from './next-start.ts'
 /** @param tasks those that run on the agent. List them first, since a later task may lack its checkpoint here. */
 export async function findEndingTasks(
   ctx: Pick<ClusterContext, 'hosts' | 'cache'>,
-  node: NodeName,
-  tasks: readonly TaskRecord[],
+  agentName: NodeName,
+  tasksOnAgent: readonly TaskRecord[],
   isReinstall: boolean,
 ): Promise<readonly EndingTask[]> {
-  const agentNextStart = tasks.some(({ framework }) => framework.checkpoints)
-    ? await fetchNextStart(ctx, node, isReinstall)
+  const nextStartFacts = tasksOnAgent.some(({ framework }) => framework.checkpoints)
+    ? await fetchNextStart(ctx, agentName, isReinstall)
     : undefined
-  return listEndingTasks(node, tasks, agentNextStart && (await readRestartFacts(agentNextStart)))
+  return listEndingTasks(agentName, tasksOnAgent, nextStartFacts && (await readRestartFacts(nextStartFacts)))
 }
 
 export const listEndingTasks = (
-  node: NodeName,
+  agentName: NodeName,
   tasks: readonly TaskRecord[],
   restartFacts: AgentRestartFacts | undefined,
 ): readonly EndingTask[] =>
   tasks.flatMap(task => {
-    const reason = findWhyRestartEndsTask(task, restartFacts)
-    return reason === undefined ? [] : [{ task, node, reason }]
+    const whyRestartEndsTask = findWhyRestartEndsTask(task, restartFacts)
+    return whyRestartEndsTask === undefined ? [] : [{ task, node: agentName, reason: whyRestartEndsTask }]
   })
 
 /** Returns undefined if the agent would not recover at all, which its own gate reports. */
 async function readRestartFacts({ mesos, bootId, reinstalls }: NextStart): Promise<AgentRestartFacts | undefined> {
   const { flags, running = flags, unit } = mesos
-  const checkpoints = await mesos.readCheckpoints()
-  if (!checkpoints.info || checkpoints.damagedFiles.length > 0) return undefined
+  const agentCheckpoints = await mesos.readCheckpoints()
+  if (!agentCheckpoints.info || agentCheckpoints.damagedFiles.length > 0) return undefined
   const unitKillsCgroup = ['control-group', 'mixed'].includes(unit.get('KillMode'))
   return {
     reinstalls,
@@ -47,10 +47,10 @@ async function readRestartFacts({ mesos, bootId, reinstalls }: NextStart): Promi
     recoveryTimeoutSeconds: parseMesosDuration(running.get('recovery_timeout') ?? '15mins'),
     reregistrationTimeoutSeconds: parseMesosDuration(flags.get('executor_reregistration_timeout') ?? '2secs'),
     containerizers: listContainerizers(mesos),
-    seemsRebooted: bootId !== '' && (checkpoints.bootId ?? bootId) !== bootId,
+    seemsRebooted: bootId !== '' && (agentCheckpoints.bootId ?? bootId) !== bootId,
     findExecutor({ id, framework }) {
-      const executor = checkpoints.findExecutor(framework.id, id)
-      return executor && { ...executor, stopsWithAgent: unitKillsCgroup && unit.pids.has(executor.pid) }
+      const savedExecutor = agentCheckpoints.findExecutor(framework.id, id)
+      return savedExecutor && { ...savedExecutor, stopsWithAgent: unitKillsCgroup && unit.pids.has(savedExecutor.pid) }
     },
   }
 }

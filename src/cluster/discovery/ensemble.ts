@@ -12,8 +12,8 @@ import { describePrivatePath } from '../ensemble/private-mounts.ts'
 import { NoLeaderError, provesServiceDown } from './outage.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
-export const inspectMemberHost = async (ctx: ClusterContext, node: NodeName): Promise<InspectedMemberHost> =>
-  inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node))
+export const inspectMemberHost = async (ctx: ClusterContext, memberName: NodeName): Promise<InspectedMemberHost> =>
+  inspectMember(await ctx.hosts.host(memberName), getEnsembleMember(ctx, memberName))
 
 /**
  * The ZooKeeper modes to take a backup from, best first. The leader is the busiest, and an observer with
@@ -26,19 +26,19 @@ const preferredSourceModes = ['follower', 'leader', 'standalone', 'observer']
  * @throws NoLeaderError if no member serves; DcosctlError REFUSED if none has files that can be copied
  */
 export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 'api'): Promise<EnsembleBackupSources> {
-  const probes = await Promise.all(listMasterNames(ctx).map(name => probeMember(ctx, name)))
-  const sources = preferredSourceModes.flatMap(preferredMode => probes.filter(({ mode }) => mode === preferredMode))
+  const probes = await Promise.all(listMasterNames(ctx).map(memberName => probeMember(ctx, memberName)))
+  const candidates = preferredSourceModes.flatMap(preferredMode => probes.filter(({ mode }) => mode === preferredMode))
   const unavailableMembers = probes
-    .filter(probe => !sources.includes(probe))
+    .filter(memberProbe => !candidates.includes(memberProbe))
     .map(({ name, reason, isReached }) => ({ name, reason, isReached, isInQuorum: false }))
   const privatePathOf = (name: NodeName) => (way === 'files' ? ctx.setupAtLogin?.get(name)?.privatePath : undefined)
-  const [source, ...orElse] = sources.flatMap(({ name, takesNoClients }) =>
+  const [source, ...orElse] = candidates.flatMap(({ name, takesNoClients }) =>
     takesNoClients || privatePathOf(name) !== undefined ? [] : [name],
   )
-  const [firstSource] = sources
-  if (source === undefined && firstSource)
+  const [bestServingMember] = candidates
+  if (source === undefined && bestServingMember)
     throw refusedError(
-      `The files of ZooKeeper on ${firstSource.name} can't be copied: ${describePrivatePath(privatePathOf(firstSource.name) ?? '')}.`,
+      `The files of ZooKeeper on ${bestServingMember.name} can't be copied: ${describePrivatePath(privatePathOf(bestServingMember.name) ?? '')}.`,
       suggest`until its data is in a folder that is not private, read it through its port:  dcosctl backup --way api`,
     )
   if (source === undefined)
@@ -46,7 +46,7 @@ export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 
       `No member serves: ${formatNodeProblems(unavailableMembers.map(({ name, reason }) => ({ node: name, message: reason })))}.`,
       suggest`find out more:  dcosctl check`,
     )
-  const uncopyableMembers = sources.map(({ name }) => name).filter(name => name !== source && !orElse.includes(name))
+  const uncopyableMembers = candidates.map(({ name }) => name).filter(name => name !== source && !orElse.includes(name))
   return { cluster: ctx.file.cluster, from: source, orElse, uncopyableMembers, unavailable: unavailableMembers }
 }
 

@@ -15,12 +15,12 @@ export async function addTimeEstimates(
   finishedNodes: ReadonlySet<NodeName> = new Set(),
   runsFolder = getRunsFolder(process.env, plan.cluster.name),
 ): Promise<DcosPlan> {
-  const timesByPart = await readMeasuredTimes(runsFolder, plan)
+  const measuredTimeByPartId = await readMeasuredTimes(runsFolder, plan)
   const estimates = listRollingParts(plan).map(
     (rollingPart): RollingTimeEstimate => ({
       of: rollingPart.id,
       nodes: rollingPart.lanes.filter(({ node }) => !finishedNodes.has(node)).length,
-      ...(timesByPart.get(rollingPart.id) ?? { each: guessSecondsPerNode(rollingPart, plan) }),
+      ...(measuredTimeByPartId.get(rollingPart.id) ?? { each: guessSecondsPerNode(rollingPart, plan) }),
     }),
   )
   return { ...plan, estimates }
@@ -39,8 +39,8 @@ function guessSecondsPerNode({ lanes: [firstLane] }: RollingPart, plan: DcosPlan
 /** One maintenance takes seconds for a node and the next half an hour, so only the same steps compare. */
 function describeWork(plan: Pick<Plan, 'stages'>, rollingPartId: PartId): string {
   const laneParts = listRollingParts(plan).find(({ id }) => id === rollingPartId)?.lanes[0]?.parts ?? []
-  const actions = laneParts.flatMap(part => (part.kind === 'step' ? part.action : []))
-  return JSON.stringify(actions, ['do', 'command', 'onlyIfNeeded'])
+  const firstLaneActions = laneParts.flatMap(part => (part.kind === 'step' ? part.action : []))
+  return JSON.stringify(firstLaneActions, ['do', 'command', 'onlyIfNeeded'])
 }
 
 type Measured = Pick<RollingTimeEstimate, 'each' | 'run'>
@@ -58,11 +58,11 @@ async function readMeasuredTimes(runsFolder: string, plan: DcosPlan): Promise<Re
     const firstEvent = journalRecords[0]?.event
     if (firstEvent?.event !== 'run-started') continue
     if (firstEvent.plan.runbook !== plan.runbook || firstEvent.plan.cluster.id !== plan.cluster.id) continue
-    const estimator = createTimeLeftEstimator()
-    for (const { at, event } of journalRecords) estimator.handleEvent({ ...event, at })
+    const timeLeftEstimator = createTimeLeftEstimator()
+    for (const { at, event } of journalRecords) timeLeftEstimator.handleEvent({ ...event, at })
     for (const { id } of rollingParts) {
       if (getRunbookTraits(plan).patchesHosts && describeWork(firstEvent.plan, id) !== describeWork(plan, id)) continue
-      const each = estimator.getAverageSeconds(id)
+      const each = timeLeftEstimator.getAverageSeconds(id)
       if (each !== undefined && !timesByPart.has(id)) timesByPart.set(id, { each: Math.max(0, Math.round(each)), run })
     }
   }

@@ -11,8 +11,8 @@ import { queryNodesUntilOneAnswers } from './first-that-answers.ts'
  * @throws if none answers, as in DC/OS Enterprise, which secures etcd with TLS
  */
 export const findMasterWithUnhealthyEtcd = (ctx: ClusterContext): Promise<NodeName | undefined> =>
-  queryNodesUntilOneAnswers(listMasterNames(ctx), async node => {
-    const etcd = createNodeServiceHttpClient(ctx, node, { ports: [2379], label: 'etcd', loopback: true })
+  queryNodesUntilOneAnswers(listMasterNames(ctx), async masterName => {
+    const etcd = createNodeServiceHttpClient(ctx, masterName, { ports: [2379], label: 'etcd', loopback: true })
     const response = await ignoreMissing(etcd.request({ path: '/health' }), error => error instanceof PortClosedError)
-    return /"health": ?"false"/.test(response?.body.toString() ?? '') ? node : undefined
+    return /"health": ?"false"/.test(response?.body.toString() ?? '') ? masterName : undefined
   })

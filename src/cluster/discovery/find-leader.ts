@@ -38,19 +38,19 @@ export async function findLeader<T>(
   if (early && isLeader(early)) return early
 
   const queries = masterNames.map(name => ({ name, pendingAnswer: (name === lastLeader && ofLast) || queryNode(name) }))
-  const leaderChecks = queries.map(async ({ name, pendingAnswer }) => {
-    const response = await pendingAnswer
-    if (!isLeader(response)) throw new OperationError('it does not lead')
+  const leaderAnswerPromises = queries.map(async ({ name, pendingAnswer }) => {
+    const masterAnswer = await pendingAnswer
+    if (!isLeader(masterAnswer)) throw new OperationError('it does not lead')
     lastLeaderByService.set(label, name)
-    return response
+    return masterAnswer
   })
   try {
-    return await Promise.any(leaderChecks)
+    return await Promise.any(leaderAnswerPromises)
   } catch {
     const settledAnswers = await Promise.allSettled(queries.map(({ pendingAnswer }) => pendingAnswer))
-    const queryErrors = settledAnswers.flatMap(result => (result.status === 'rejected' ? [result.reason] : []))
+    const queryErrors = settledAnswers.flatMap(settled => (settled.status === 'rejected' ? [settled.reason] : []))
     const leadsVerb = queryErrors.every(provesServiceDown) ? 'leads' : 'is known to lead'
-    const reasonSuffixes = [...new Set(queryErrors.map(errorMessage))].map(reason => `; ${reason}`)
+    const reasonSuffixes = [...new Set(queryErrors.map(errorMessage))].map(errorText => `; ${errorText}`)
     throw new NoLeaderError(`no ${label} ${leadsVerb}${qualifier}${reasonSuffixes.join('')}`, suggestion, queryErrors)
   }
 }

@@ -19,12 +19,12 @@ export async function queryNodesUntilOneAnswers<T>(
   const pendingAnswers: Promise<T>[] = []
   for (const node of nodes) {
     pendingAnswers.push(queryNode(node))
-    const anyAnswer = Promise.any(pendingAnswers).then(
+    const anyAnswerPromise = Promise.any(pendingAnswers).then(
       answer => ({ answer }),
       () => undefined,
     )
-    const firstSuccess = await Promise.race([anyAnswer, pause(headStartMs, undefined, { ref: false })])
-    if (firstSuccess) return firstSuccess.answer
+    const wrappedFirstAnswer = await Promise.race([anyAnswerPromise, pause(headStartMs, undefined, { ref: false })])
+    if (wrappedFirstAnswer) return wrappedFirstAnswer.answer
   }
   try {
     return await Promise.any(pendingAnswers)

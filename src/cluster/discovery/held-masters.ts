@@ -13,12 +13,12 @@ import { fetchNodeStatus } from './node.ts'
  * @throws DcosctlError REFUSED
  */
 export async function refuseWhileRecoveryIsUnfinished(ctx: ClusterContext): Promise<void> {
-  const masters = getClusterKindAdapter(ctx).listDcosMasters(ctx)
+  const masterNames = getClusterKindAdapter(ctx).listDcosMasters(ctx)
   // The answer from the login costs nothing. Only a hold is asked again, because it may have ended since.
   const isMasterHeld = async (name: string) =>
     (await fetchNodeStatus(ctx, name, Number.POSITIVE_INFINITY)).isHeld && (await fetchNodeStatus(ctx, name)).isHeld
-  const isHeldByIndex = await Promise.all(masters.map(masterName => isMasterHeld(masterName).catch(() => false)))
-  const heldMasters = masters.filter((_, index) => isHeldByIndex[index])
+  const isHeldPerMaster = await Promise.all(masterNames.map(masterName => isMasterHeld(masterName).catch(() => false)))
+  const heldMasters = masterNames.filter((_, masterIndex) => isHeldPerMaster[masterIndex])
   if (heldMasters.length === 0) return
   throw refusedError(
     `A recovery has not finished on ${formatFullList(heldMasters)}, so the cluster's data may not be back yet.`,

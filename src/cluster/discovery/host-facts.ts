@@ -18,8 +18,8 @@ export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>
   const { masters } = ctx.file
   // Measure latency only between masters. An agent's distance from them does not matter.
   const isMaster = masters.some(master => master.name === node)
-  const peerAddresses = isMaster ? masters.flatMap(master => (master.name === node ? [] : [master.address])) : []
-  return parseHostFacts(await runAsRootOnNode(ctx, node, allHostFactsScript, { ...scriptOptions, args: peerAddresses }))
+  const peerMasterIps = isMaster ? masters.flatMap(master => (master.name === node ? [] : [master.address])) : []
+  return parseHostFacts(await runAsRootOnNode(ctx, node, allHostFactsScript, { ...scriptOptions, args: peerMasterIps }))
 }
 
 /**
@@ -35,10 +35,10 @@ export const fetchBasicHostFacts = async (ctx: Pick<ClusterContext, 'hosts'>, no
  */
 export async function findWhyNodeCannotRunSteps(
   { hosts }: Pick<ClusterContext, 'hosts'>,
-  node: NodeName,
+  nodeName: NodeName,
 ): Promise<string | undefined> {
   try {
-    await assertNodeCanRunSteps(await hosts.host(node))
+    await assertNodeCanRunSteps(await hosts.host(nodeName))
     return undefined
   } catch (error) {
     if (error instanceof ScriptFailedError) return formatScriptFailureReason(error)

@@ -20,19 +20,19 @@ export async function findLeadersByMaster(
   ctx: ClusterContext,
 ): Promise<ReadonlyMap<NodeName, readonly ServiceWithLeader[]>> {
   const masterNames = listMasterNames(ctx)
-  const pendingMarathonAddress = tryFetchMarathonLeaderAddress(ctx)
-  const leadsEntries = await Promise.all(
+  const marathonLeaderPromise = tryFetchMarathonLeaderAddress(ctx)
+  const ledServicesPerMaster = await Promise.all(
     masterNames.map(async (masterName): Promise<readonly [NodeName, readonly ServiceWithLeader[]]> => {
-      const [zookeeperState, mesosHealth, marathonAddress] = await Promise.all([
+      const [zookeeperState, mesosHealth, marathonLeaderAddress] = await Promise.all([
         fetchZookeeperState(ctx, masterName),
         getMasterHealth(ctx, masterName),
-        pendingMarathonAddress,
+        marathonLeaderPromise,
       ])
-      const isMarathonLeader = marathonAddress === ctx.nodes.get(masterName)?.address
+      const isMarathonLeader = marathonLeaderAddress === ctx.nodes.get(masterName)?.address
       return [masterName, listServicesLedByMaster(zookeeperState.mode, mesosHealth.standing, isMarathonLeader)]
     }),
   )
-  return new Map(leadsEntries)
+  return new Map(ledServicesPerMaster)
 }
 
 /**
@@ -41,13 +41,13 @@ export async function findLeadersByMaster(
  */
 export function listServicesLedByMaster(
   zookeeperMode: ZookeeperServerState['mode'] | undefined,
-  mesosStanding: MasterHealth['standing'] | undefined,
+  mesosLeadershipState: MasterHealth['standing'] | undefined,
   isMarathonLeader: boolean,
 ): readonly ServiceWithLeader[] {
   const ledServices: ServiceWithLeader[] = []
   if (isLeaderMode(zookeeperMode)) ledServices.push('zookeeper')
   if (isMarathonLeader) ledServices.push('marathon')
-  if (mesosStanding === 'leading') ledServices.push('mesos')
+  if (mesosLeadershipState === 'leading') ledServices.push('mesos')
   return ledServices
 }
 
@@ -63,9 +63,9 @@ export const tryFetchMarathonLeaderAddress = (ctx: ClusterContext): Promise<stri
  * @throws Error if none does
  */
 export const fetchMarathonLeaderAddress = (ctx: ClusterContext): Promise<string> =>
-  queryNodesUntilOneAnswers(listMasterNames(ctx), async node => {
-    const { leader } = await fetchMarathonInfoFromNode(ctx, node)
-    const address = getLeaderHost(leader)
-    if (address === undefined) throw new OperationError(`Marathon on ${node} knows no leader`)
-    return address
+  queryNodesUntilOneAnswers(listMasterNames(ctx), async masterName => {
+    const { leader } = await fetchMarathonInfoFromNode(ctx, masterName)
+    const leaderAddress = getLeaderHost(leader)
+    if (leaderAddress === undefined) throw new OperationError(`Marathon on ${masterName} knows no leader`)
+    return leaderAddress
   })

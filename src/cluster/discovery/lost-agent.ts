@@ -37,12 +37,12 @@ export async function assessWhetherLostAgentCanReturn(
   const idReadings = await mapParallel(host ? [host] : await listInactiveHosts(ctx), maxParallelNodes, candidateHost =>
     readAgentIdFromDisk(ctx, candidateHost),
   )
-  const matchingReading = idReadings.find(idReading => 'id' in idReading && idReading.id === id)
-  if (matchingReading) return { kind: 'alive', why: `${matchingReading.node} still has this id on its disk` }
-  const [hostReading] = idReadings
-  if (!host || !hostReading) return { kind: 'unclear', why: 'its host is not known' }
-  if ('why' in hostReading) return { kind: 'unclear', why: `${host.node} can't be checked: ${hostReading.why}` }
-  if (hostReading.id !== '') return { kind: 'replaced' }
+  const hostWithLostId = idReadings.find(diskIdReading => 'id' in diskIdReading && diskIdReading.id === id)
+  if (hostWithLostId) return { kind: 'alive', why: `${hostWithLostId.node} still has this id on its disk` }
+  const [ownHostDiskId] = idReadings
+  if (!host || !ownHostDiskId) return { kind: 'unclear', why: 'its host is not known' }
+  if ('why' in ownHostDiskId) return { kind: 'unclear', why: `${host.node} can't be checked: ${ownHostDiskId.why}` }
+  if (ownHostDiskId.id !== '') return { kind: 'replaced' }
   return { kind: 'unclear', why: `${host.node} has no agent id on its disk, which may not be mounted` }
 }
 
@@ -51,7 +51,7 @@ async function listInactiveHosts(ctx: ClusterContext): Promise<readonly AgentHos
   const { agents } = await fetchAgents(ctx)
   const activeAddresses = new Set(agents.filter(({ standing }) => standing === 'active').map(({ address }) => address))
   return Object.keys(ctx.file.nodes)
-    .filter(address => !activeAddresses.has(address))
+    .filter(agentIp => !activeAddresses.has(agentIp))
     .map(address => ({ address, node: getAgentName(ctx, { address, id: address }) }))
 }
 
@@ -59,8 +59,8 @@ async function listInactiveHosts(ctx: ClusterContext): Promise<readonly AgentHos
 async function readAgentIdFromDisk(ctx: ClusterContext, { node, address }: AgentHost) {
   try {
     ctx.addAgents([{ name: node, address }])
-    const host = await ctx.hosts.host(node)
-    const { stdout } = await host.run(agentIdScript, {
+    const agentSshHost = await ctx.hosts.host(node)
+    const { stdout } = await agentSshHost.run(agentIdScript, {
       purpose: "reading the agent's id",
       runAs: 'root',
       timeoutMs: 15_000,

@@ -21,19 +21,19 @@ const recoveryTimeoutSeconds = 10
  * master is assumed to still have its log.
  */
 export async function findMastersWithLostReplicatedLogs(ctx: ClusterContext): Promise<readonly NodeName[]> {
-  const masters = listMasterNames(ctx)
-  const emptyLogMasters = await Promise.all(
-    masters.map(async masterName => {
+  const masterNames = listMasterNames(ctx)
+  const stuckMasterLists = await Promise.all(
+    masterNames.map(async masterName => {
       const health = await getMasterHealth(ctx, masterName).catch(() => undefined)
       return health && !health.recovered && health.uptimeSeconds >= recoveryTimeoutSeconds ? [masterName] : []
     }),
   )
-  const lostMasters = emptyLogMasters.flat()
-  return canRecoverEmptyReplicatedLogs(masters.length - lostMasters.length, masters.length) ? [] : lostMasters
+  const lostMasters = stuckMasterLists.flat()
+  return canRecoverEmptyReplicatedLogs(masterNames.length - lostMasters.length, masterNames.length) ? [] : lostMasters
 }
 
-export const describeLostReplicatedLogs = (masters: readonly NodeName[]): string =>
-  `${masters.join(' and ')} ${masters.length === 1 ? 'has' : 'have'} no replicated log to recover from`
+export const describeLostReplicatedLogs = (mastersWithLostLogs: readonly NodeName[]): string =>
+  `${mastersWithLostLogs.join(' and ')} ${mastersWithLostLogs.length === 1 ? 'has' : 'have'} no replicated log to recover from`
 
 const restoreCommand = shell`dcosctl restore latest --only replicated-log`
 export const restoreReplicatedLogsSuggestion = suggest`restore the logs of all masters:  ${restoreCommand}`

@@ -18,15 +18,15 @@ export interface AgentInMaintenance {
 
 export async function findAgentsInMaintenance(ctx: ClusterContext): Promise<readonly AgentInMaintenance[]> {
   const mesosLeader = await findLeadingMaster(ctx)
-  const machines = await fetchMachinesInMaintenance(createNodeServiceHttpClient(ctx, mesosLeader, 'mesos'))
+  const downMachines = await fetchMachinesInMaintenance(createNodeServiceHttpClient(ctx, mesosLeader, 'mesos'))
   const machineUpUrl = `http://${ctx.nodes.get(mesosLeader)?.address}:${mesosMasterPort}/machine/up`
-  return machines.map(({ hostname, ip }) => {
-    const address = ip ?? hostname ?? ''
-    const node = getAgentName(ctx, { address, id: address })
+  return downMachines.map(({ hostname, ip }) => {
+    const machineAddress = ip ?? hostname ?? ''
+    const node = getAgentName(ctx, { address: machineAddress, id: machineAddress })
     const body = JSON.stringify([{ hostname: hostname && sanitizeName(hostname), ip: ip && sanitizeName(ip) }])
     // `node exec` passes its words to a shell on the node.
     const command = shell`dcosctl node exec ${mesosLeader} -- ${`curl -sS ${machineUpUrl} -d ${JSON.stringify(body)}`}`
-    return { node, address, remedy: suggest`when ${node} is ready, end its maintenance:  ${command}` }
+    return { node, address: machineAddress, remedy: suggest`when ${node} is ready, end its maintenance:  ${command}` }
   })
 }
 

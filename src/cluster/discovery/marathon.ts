@@ -9,12 +9,12 @@ import { findLeader } from './find-leader.ts'
 import { sharePendingRequest } from './request-cache.ts'
 
 /** Pings this master's own Marathon: unlike other requests, a ping is not forwarded to the leader. */
-export const pingMarathonOnNode = sharePendingRequest((ctx: NodeQueryContext, node: NodeName) =>
-  pingMarathon(createNodeServiceHttpClient(ctx, node, 'marathon')),
+export const pingMarathonOnNode = sharePendingRequest((ctx: NodeQueryContext, masterName: NodeName) =>
+  pingMarathon(createNodeServiceHttpClient(ctx, masterName, 'marathon')),
 )
 
-export const fetchMarathonInfoFromNode = sharePendingRequest((ctx: NodeQueryContext, node: NodeName) =>
-  fetchMarathonInfo(createNodeServiceHttpClient(ctx, node, 'marathon')),
+export const fetchMarathonInfoFromNode = sharePendingRequest((ctx: NodeQueryContext, masterName: NodeName) =>
+  fetchMarathonInfo(createNodeServiceHttpClient(ctx, masterName, 'marathon')),
 )
 
 /**
@@ -23,9 +23,9 @@ export const fetchMarathonInfoFromNode = sharePendingRequest((ctx: NodeQueryCont
  */
 export const findMarathonLeader = (ctx: ClusterContext) =>
   findLeader(ctx, {
-    async queryNode(node) {
-      const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
-      return { node, marathon, info: await fetchMarathonInfoFromNode(ctx, node) }
+    async queryNode(masterName) {
+      const marathonHttpClient = createNodeServiceHttpClient(ctx, masterName, 'marathon')
+      return { node: masterName, marathon: marathonHttpClient, info: await fetchMarathonInfoFromNode(ctx, masterName) }
     },
     // Compare addresses, because standbys proxy requests to the leader and so give the same answer (mesosphere/marathon
     // LeaderProxyFilter).

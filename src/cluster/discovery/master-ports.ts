@@ -19,19 +19,19 @@ const tlsTimeoutMs = 10_000
  */
 export async function readAdminRouterCertExpiry(
   { hosts }: Pick<ClusterContext, 'hosts'>,
-  node: NodeName,
+  masterName: NodeName,
 ): Promise<Date | string> {
-  const host = await hosts.host(node)
+  const masterSshHost = await hosts.host(masterName)
   const socket = await ignoreMissing(
-    host.connect(httpsPort, { timeoutMs: tlsTimeoutMs }),
+    masterSshHost.connect(httpsPort, { timeoutMs: tlsTimeoutMs }),
     error => error instanceof PortClosedError,
   )
   if (!socket) return `nothing listens on port ${httpsPort}`
   const secured = connect({ socket, rejectUnauthorized: false })
   try {
     await withSshFailureDetection(socket, once(secured, 'secureConnect', { signal: AbortSignal.timeout(tlsTimeoutMs) }))
-    const { valid_to: validTo } = secured.getPeerCertificate()
-    return new Date(validTo)
+    const { valid_to: certExpiryText } = secured.getPeerCertificate()
+    return new Date(certExpiryText)
   } catch (error) {
     if (error instanceof NodeError) throw error
     return `port ${httpsPort} speaks no TLS: ${errorMessage(error)}`
@@ -46,17 +46,17 @@ const openPortTimeoutMs = 3_000
 /** Sends a harmless GET, and returns true on status 200. Also returns false if a firewall drops the request. */
 export async function isPortOpenWithoutLogin(
   { nodes }: Pick<ClusterContext, 'nodes'>,
-  master: NodeName,
+  masterName: NodeName,
   port: number,
-  path: string,
+  httpPath: string,
 ): Promise<boolean> {
-  const address = nodes.get(master)?.address
-  if (address === undefined) return false
+  const masterAddress = nodes.get(masterName)?.address
+  if (masterAddress === undefined) return false
   const { promise, resolve } = Promise.withResolvers<boolean>()
   const probeRequest = request({
-    host: address,
+    host: masterAddress,
     port,
-    path,
+    path: httpPath,
     timeout: openPortTimeoutMs,
     signal: AbortSignal.timeout(openPortTimeoutMs),
   })
@@ -64,9 +64,9 @@ export async function isPortOpenWithoutLogin(
   probeRequest.on('timeout', () => resolve(false))
   probeRequest.on('error', () => resolve(false))
   probeRequest.end()
-  const loggedOperation = { kind: 'http', node: master, purpose: `GET :${port}${path} without SSH` } as const
+  const operationLogEntry = { kind: 'http', node: masterName, purpose: `GET :${port}${httpPath} without SSH` } as const
   return runAndLogOperation(
-    loggedOperation,
+    operationLogEntry,
     () => promise,
     isOpen => (isOpen ? 'open' : 'closed'),
   ).finally(() => probeRequest.destroy())

@@ -38,33 +38,33 @@ export async function compareMemberTrees(
   signal?: AbortSignal,
 ): Promise<TreeComparison> {
   let hasRetriedFuzzy = false
-  for (let attempt = 1; ; attempt++) {
+  for (let attemptNumber = 1; ; attemptNumber++) {
     const { comparison, isRace, zxid } = await compareOnce(ctx, memberNames, signal)
     // A snapshot that was finished after `zxid` was read may silently include later changes, so retry once.
     const mayBeFuzzySnapshot: boolean =
       comparison.groups.length > 1 && !hasRetriedFuzzy && (await queryServers(ctx, memberNames)).zxid !== zxid
-    if (attempt === maxTries || !(isRace || mayBeFuzzySnapshot)) return comparison
+    if (attemptNumber === maxTries || !(isRace || mayBeFuzzySnapshot)) return comparison
     hasRetriedFuzzy ||= mayBeFuzzySnapshot
   }
 }
 
 async function queryServers(ctx: ZookeeperQueryContext, memberNames: readonly NodeName[]) {
   const answers = await Promise.all(
-    memberNames.map(name =>
-      fetchZookeeperState(ctx, name).then(
-        serverState => ({ name, ...serverState }),
-        (error: unknown) => ({ name, reason: errorMessage(error) }),
+    memberNames.map(memberName =>
+      fetchZookeeperState(ctx, memberName).then(
+        serverState => ({ name: memberName, ...serverState }),
+        (error: unknown) => ({ name: memberName, reason: errorMessage(error) }),
       ),
     ),
   )
-  const liveServers = answers.flatMap(answer => ('reason' in answer ? [] : [answer]))
+  const liveServers = answers.flatMap(stateOrReason => ('reason' in stateOrReason ? [] : [stateOrReason]))
   const silentMembers: readonly UncomparedMember[] = answers.flatMap(answer => ('reason' in answer ? [answer] : []))
   return { serving: liveServers, silent: silentMembers, zxid: liveServers.map(({ zxid }) => zxid).reduce(maxZxid, 0n) }
 }
 
 async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
   const { serving, silent, zxid } = await queryServers(ctx, names)
-  const memberCopies = await Promise.all(
+  const memberTreeResults = await Promise.all(
     serving.map(async ({ name, version }) => {
       const fetchTree = async (): Promise<LoadTreeResult> => {
         const tarStream = await streamZookeeperHotCopy(ctx, name, signal, version?.startsWith('3.4.'))
@@ -74,26 +74,26 @@ async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[
       return { name, version, ...loadResult }
     }),
   )
-  const failedCopies = memberCopies.flatMap(copy => ('why' in copy ? [copy] : []))
-  const groups: (MembersWithSameTree & { readonly members: NodeName[] })[] = []
-  for (const copy of memberCopies) {
-    if ('why' in copy) continue
-    const { name, state, version } = copy
-    const matchingGroup = await findSame(groups, state)
-    if (matchingGroup) matchingGroup.members.push(name)
-    else groups.push({ members: [name], znodes: state.totals.znodes, dataTree: state, serverVersion: version })
+  const failedTreeLoads = memberTreeResults.flatMap(treeResult => ('why' in treeResult ? [treeResult] : []))
+  const sameTreeGroups: (MembersWithSameTree & { readonly members: NodeName[] })[] = []
+  for (const memberTreeResult of memberTreeResults) {
+    if ('why' in memberTreeResult) continue
+    const { name, state, version } = memberTreeResult
+    const groupWithSameTree = await findSame(sameTreeGroups, state)
+    if (groupWithSameTree) groupWithSameTree.members.push(name)
+    else sameTreeGroups.push({ members: [name], znodes: state.totals.znodes, dataTree: state, serverVersion: version })
   }
   const voters = listZookeeperVoters(ctx)
-  const sortedGroups = sortMemberGroups(groups, voters)
+  const sortedGroups = sortMemberGroups(sameTreeGroups, voters)
   const [mainGroup, ...otherGroups] = sortedGroups
   const comparison: TreeComparison = {
     trees: sortedGroups,
     groups: sortedGroups.map(({ members }) => members),
     hasMajority: isMajorityGroup(mainGroup, voters),
     differenceTexts: mainGroup ? await Promise.all(otherGroups.map(group => formatDifferences(group, mainGroup))) : [],
-    notCompared: [...silent, ...failedCopies.map(({ name, why }) => ({ name, reason: why }))],
+    notCompared: [...silent, ...failedTreeLoads.map(({ name, why }) => ({ name, reason: why }))],
   }
-  return { comparison, zxid, isRace: failedCopies.some(({ isRace }) => isRace) }
+  return { comparison, zxid, isRace: failedTreeLoads.some(({ isRace }) => isRace) }
 }
 
 async function findSame<G extends MembersWithSameTree>(groups: readonly G[], tree: DataTree): Promise<G | undefined> {
@@ -122,13 +122,13 @@ async function formatDifferences(divergedGroup: MembersWithSameTree, mainGroup: 
   const tallyByKind = new Map<string, { count: number; readonly example: string }>()
   for await (const { change, path } of listDifferences(mainGroup.dataTree, divergedGroup.dataTree)) {
     const differenceKind = change === 'deleted' ? 'missing' : change === 'created' ? 'extra' : 'changed'
-    const tally = tallyByKind.get(differenceKind) ?? { count: 0, example: path }
-    tally.count++
-    tallyByKind.set(differenceKind, tally)
+    const countAndExamplePath = tallyByKind.get(differenceKind) ?? { count: 0, example: path }
+    countAndExamplePath.count++
+    tallyByKind.set(differenceKind, countAndExamplePath)
   }
-  const tallyTexts = [...tallyByKind].map(
+  const differenceCountTexts = [...tallyByKind].map(
     ([kind, { count, example }]) => `${formatCount(count, `${kind} znode`)} (${example}${count > 1 ? ', …' : ''})`,
   )
-  const verb = divergedGroup.members.length === 1 ? 'differs' : 'differ'
-  return `${formatFullList(divergedGroup.members)} ${verb} from ${formatFullList(mainGroup.members)}: ${tallyTexts.join(', ')}`
+  const differsOrDiffer = divergedGroup.members.length === 1 ? 'differs' : 'differ'
+  return `${formatFullList(divergedGroup.members)} ${differsOrDiffer} from ${formatFullList(mainGroup.members)}: ${differenceCountTexts.join(', ')}`
 }

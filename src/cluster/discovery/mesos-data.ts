@@ -18,15 +18,15 @@ const getLocations = oncePerContext(() => new Map<NodeName, Promise<ServiceDataL
  * Returns the unit and work directory of the Mesos master on a node.
  * @throws OperationError if the path has unusual characters, because it is used in scripts and units
  */
-export function findMesosMasterDataLocation(ctx: NodeQueryContext, node: NodeName): Promise<ServiceDataLocation> {
-  return getOrFetch(getLocations(ctx), node, () => fetchLocation(ctx, node))
+export function findMesosMasterDataLocation(ctx: NodeQueryContext, masterName: NodeName): Promise<ServiceDataLocation> {
+  return getOrFetch(getLocations(ctx), masterName, () => fetchLocation(ctx, masterName))
 }
 
-async function fetchLocation(ctx: NodeQueryContext, node: NodeName): Promise<ServiceDataLocation> {
+async function fetchLocation(ctx: NodeQueryContext, masterName: NodeName): Promise<ServiceDataLocation> {
   const workDir = (
-    await runAsRootOnNode(ctx, node, masterWorkDirScript, { purpose: "finding Mesos' data", timeoutMs: 15_000 })
+    await runAsRootOnNode(ctx, masterName, masterWorkDirScript, { purpose: "finding Mesos' data", timeoutMs: 15_000 })
   ).trim()
   if (/^(\/[\w.+@-]+)+$/.test(workDir) && !workDir.split('/').includes('..'))
     return { ...defaultMesosMasterDataLocation, root: workDir }
-  throw new OperationError(`the work directory of Mesos on ${node} has a name that dcosctl can't use: ${workDir}`)
+  throw new OperationError(`the work directory of Mesos on ${masterName} has a name that dcosctl can't use: ${workDir}`)
 }

@@ -47,12 +47,12 @@ const findLeaderWithHealth = (ctx: ClusterContext): Promise<{ name: NodeName; he
  * @throws as `findLeadingMaster`
  */
 export async function fetchAgentStatus(ctx: ClusterContext, agentId: string) {
-  const listAgents = async (mesos: HttpService) => ({ mesos, agents: await fetchRegisteredAgents(mesos) })
+  const fetchClientAndAgents = async (mesos: HttpService) => ({ mesos, agents: await fetchRegisteredAgents(mesos) })
   const { mesos, agents } = await findLeader(ctx, {
-    queryNode: masterName => listAgents(createNodeServiceHttpClient(ctx, masterName, 'mesos')),
-    isLeader: listing => listing.agents.length > 0,
+    queryNode: masterName => fetchClientAndAgents(createNodeServiceHttpClient(ctx, masterName, 'mesos')),
+    isLeader: masterAgentListing => masterAgentListing.agents.length > 0,
     ...leaderTexts,
-  }).catch(async () => listAgents(await getMesosLeaderClient(ctx)))
+  }).catch(async () => fetchClientAndAgents(await getMesosLeaderClient(ctx)))
   return { mesos, agentStatus: agents.find(({ id }) => id === agentId)?.standing }
 }
 
@@ -77,7 +77,7 @@ export interface NamedAgent extends MesosAgent {
 /** Returns the registered agents with their names, and adds them to the context so that they can be reached. */
 export async function discoverAgents(ctx: ClusterContext): Promise<readonly NamedAgent[]> {
   const { agents } = await fetchAgents(ctx)
-  const namedAgents = agents.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
+  const namedAgents = agents.map(registeredAgent => ({ ...registeredAgent, name: getAgentName(ctx, registeredAgent) }))
   ctx.addAgents(namedAgents.filter(({ address }) => isIpv4Address(address)))
   return namedAgents
 }

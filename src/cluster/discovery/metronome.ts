@@ -12,9 +12,9 @@ import { findLeader } from './find-leader.ts'
  */
 export const findMetronomeLeader = (ctx: ClusterContext) =>
   findLeader(ctx, {
-    async queryNode(node) {
-      const metronome = createNodeServiceHttpClient(ctx, node, 'metronome')
-      return { node, metronome, isLeader: await isMetronomeLeader(metronome) }
+    async queryNode(masterName) {
+      const metronomeClient = createNodeServiceHttpClient(ctx, masterName, 'metronome')
+      return { node: masterName, metronome: metronomeClient, isLeader: await isMetronomeLeader(metronomeClient) }
     },
     isLeader: ({ isLeader }) => isLeader,
     label: 'Metronome',

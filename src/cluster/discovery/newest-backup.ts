@@ -30,15 +30,15 @@ export function getBackupCatalog(
  */
 export const findNewestBackup = async (
   ctx: ClusterContext,
-  isWanted?: (backup: AssessedBackup) => boolean,
+  isWanted?: (goodBackup: AssessedBackup) => boolean,
 ): Promise<NewestGoodBackupResult> => findNewestGoodBackup(await getBackupCatalog(ctx), isWanted)
 
 /**
  * Returns the last good backup that finished before `timestamp` (ISO 8601). Used only for hints, so a slow or failing store
  * gives undefined.
  */
-export async function findLastBackupBefore(ctx: ClusterContext, timestamp: string): Promise<string | undefined> {
-  const search = findNewestBackup(ctx, ({ finished }) => Date.parse(finished) < Date.parse(timestamp))
+export async function findLastBackupBefore(ctx: ClusterContext, cutoffIsoTime: string): Promise<string | undefined> {
+  const search = findNewestBackup(ctx, ({ finished }) => Date.parse(finished) < Date.parse(cutoffIsoTime))
   return (await withTimeLimit(10_000, search, () => new OperationError('no answer')).catch(() => undefined))?.newest
     ?.backup
 }

@@ -24,8 +24,8 @@ const compare = (node: NodeName, record: NodeRecord, baseline: NodeRecord, peer:
   }),
 })
 
-const hasUnexpectedChange = (comparison: NodeComparison | undefined): boolean =>
-  comparison?.changes.some(({ isExpected }) => !isExpected) ?? false
+const hasUnexpectedChange = (nodeComparison: NodeComparison | undefined): boolean =>
+  nodeComparison?.changes.some(({ isExpected }) => !isExpected) ?? false
 
 /**
  * Compares the node with its last healthy record. If that shows nothing, the fault may be older than the record, and
@@ -37,13 +37,13 @@ const hasUnexpectedChange = (comparison: NodeComparison | undefined): boolean =>
 export async function findNodeChanges(
   ctx: ClusterContext,
   node: NodeName,
-  mayBePeer: (peer: NodeName) => boolean = () => true,
+  mayBePeer: (candidatePeer: NodeName) => boolean = () => true,
 ): Promise<NodeComparison | undefined> {
   const [currentRecord, storedRecords] = await Promise.all([fetchNodeRecord(ctx, node), readNodeRecords(ctx, node)])
-  const [vsLatest, vsEarlier] = storedRecords.map(storedRecord => compare(node, currentRecord, storedRecord, null))
-  if (hasUnexpectedChange(vsLatest)) return vsLatest
+  const [diffToLatest, vsEarlier] = storedRecords.map(storedRecord => compare(node, currentRecord, storedRecord, null))
+  if (hasUnexpectedChange(diffToLatest)) return diffToLatest
   const peerComparison = await compareWithHealthyPeer(ctx, node, currentRecord, mayBePeer)
-  return [peerComparison, vsEarlier].find(hasUnexpectedChange) ?? vsLatest ?? peerComparison
+  return [peerComparison, vsEarlier].find(hasUnexpectedChange) ?? diffToLatest ?? peerComparison
 }
 
 const maxPeersToQuery = 3
@@ -52,16 +52,16 @@ async function compareWithHealthyPeer(
   ctx: ClusterContext,
   node: NodeName,
   ownRecord: NodeRecord,
-  mayBePeer: (peer: NodeName) => boolean,
+  mayBePeer: (candidatePeer: NodeName) => boolean,
 ): Promise<NodeComparison | undefined> {
-  const masters = listMasterNames(ctx)
-  const candidatePeers = masters.includes(node)
-    ? masters
+  const masterNames = listMasterNames(ctx)
+  const candidatePeers = masterNames.includes(node)
+    ? masterNames
     : (await discoverAgents(ctx).catch(() => [])).flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const peerQueries = candidatePeers
-    .filter(candidate => candidate !== node && mayBePeer(candidate))
+    .filter(candidateName => candidateName !== node && mayBePeer(candidateName))
     .slice(0, maxPeersToQuery)
-    .map(peer => ({ peer, pendingRecord: fetchNodeRecord(ctx, peer).catch(() => undefined) }))
+    .map(peerName => ({ peer: peerName, pendingRecord: fetchNodeRecord(ctx, peerName).catch(() => undefined) }))
   for (const { peer, pendingRecord } of peerQueries) {
     const record = await pendingRecord
     if (record?.isHealthy && record.services === ownRecord.services) return compare(node, ownRecord, record, peer)

@@ -42,19 +42,19 @@ const readKey = async (stateFolder: string): Promise<string | undefined> =>
  */
 export async function fetchNodeRecord(ctx: ClusterContext, node: NodeName): Promise<NodeRecord> {
   const hmacKey = (ctx.stateFolder === undefined ? undefined : await readKey(ctx.stateFolder)) ?? temporaryKey
-  const hashSecret = (secret: string) => createHmac('sha256', hmacKey).update(secret).digest('hex').slice(0, 32)
+  const hashSecret = (plainText: string) => createHmac('sha256', hmacKey).update(plainText).digest('hex').slice(0, 32)
   await ctx.hosts.host(node)
-  const script = buildNodeFactsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node))
-  const output = await runAsRootOnNode(ctx, node, script, {
+  const nodeFactsScript = buildNodeFactsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node))
+  const factsScriptOutput = await runAsRootOnNode(ctx, node, nodeFactsScript, {
     purpose: 'reading its settings',
     runAs: 'root-if-allowed',
     timeoutMs,
     maxOutputBytes: maxBytes,
   })
-  const address = ctx.nodes.get(node)?.address ?? node
-  const facts = parseNodeFacts(output, address, hashSecret)
+  const nodeAddress = ctx.nodes.get(node)?.address ?? node
+  const facts = parseNodeFacts(factsScriptOutput, nodeAddress, hashSecret)
   if (!facts) throw new OperationError(`${node} did not report all its settings`)
-  return { at: new Date().toISOString(), address, keyId: hashSecret('key id'), ...facts }
+  return { at: new Date().toISOString(), address: nodeAddress, keyId: hashSecret('key id'), ...facts }
 }
 
 const getRecordFile = (stateFolder: string, node: NodeName): string =>
@@ -68,8 +68,8 @@ export async function readNodeRecords(
   if (stateFolder === undefined) return []
   try {
     const recordsJson = await readSmallFile(getRecordFile(stateFolder, node), 4 * maxBytes)
-    const records = z.array(nodeRecordSchema).parse(JSON.parse(recordsJson))
-    return records.filter(({ address }) => address === nodes.get(node)?.address)
+    const storedRecords = z.array(nodeRecordSchema).parse(JSON.parse(recordsJson))
+    return storedRecords.filter(({ address }) => address === nodes.get(node)?.address)
   } catch {
     return []
   }
@@ -83,14 +83,14 @@ export async function recordNodeFacts(ctx: ClusterContext, node: NodeName): Prom
   const { stateFolder } = ctx
   if (stateFolder !== undefined) await ensureKey(stateFolder).catch(() => {})
   const buildTimeoutError = () => new OperationError(`${node} did not answer`)
-  const record = await withTimeLimit(timeoutMs, fetchNodeRecord(ctx, node), buildTimeoutError).catch(() => undefined)
-  if (record?.isHealthy && stateFolder !== undefined) {
+  const newRecord = await withTimeLimit(timeoutMs, fetchNodeRecord(ctx, node), buildTimeoutError).catch(() => undefined)
+  if (newRecord?.isHealthy && stateFolder !== undefined) {
     const digest = ({ facts }: NodeRecord) => hashJson(facts.map(({ name, value }) => `${name}=${value}`).toSorted())
-    const earlierRecord = (await readNodeRecords(ctx, node)).find(candidate => digest(candidate) !== digest(record))
-    const recordsJson = JSON.stringify(earlierRecord ? [record, earlierRecord] : [record], undefined, 1)
+    const earlierRecord = (await readNodeRecords(ctx, node)).find(candidate => digest(candidate) !== digest(newRecord))
+    const recordsJson = JSON.stringify(earlierRecord ? [newRecord, earlierRecord] : [newRecord], undefined, 1)
     await writeFileAtomically(getRecordFile(stateFolder, node), `${recordsJson}\n`, 0o600).catch(() => {})
   }
-  return record
+  return newRecord
 }
 
 /** The nodes of one command are recorded at the same time, and must share one new key. */

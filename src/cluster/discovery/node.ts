@@ -41,18 +41,18 @@ export async function fetchNodeStatus(
   node: NodeName,
   maxAgeMs = isLongerResponseCachingEnabled(ctx) ? maxLoginAnswerAgeMs : 0,
 ): Promise<NodeStatus> {
-  const host = await ctx.hosts.host(node)
+  const nodeHost = await ctx.hosts.host(node)
   const statusAtLogin = ctx.atLogin?.get(node)
   if (statusAtLogin && performance.now() - statusAtLogin.timeMs < maxAgeMs) return statusAtLogin.status
-  const ran = await host.run(nodeStatusScript, {
+  const ran = await nodeHost.run(nodeStatusScript, {
     purpose: 'reading its state',
     runAs: 'root',
     timeoutMs: scriptTimeoutMs,
   })
   if (ran.exit !== 0) throw refusedError(`Can't find out the state of ${node}: ${formatScriptFailureReason(ran)}.`)
-  const status = parseNodeStatus(ran.stdout)
-  if (status.hasOpenStep) getNodesWithOpenStep(ctx).add(node)
-  return status
+  const freshNodeStatus = parseNodeStatus(ran.stdout)
+  if (freshNodeStatus.hasOpenStep) getNodesWithOpenStep(ctx).add(node)
+  return freshNodeStatus
 }
 
 const getNodesWithOpenStep = oncePerContext(() => new Set<NodeName>())

@@ -37,34 +37,34 @@ export async function findRefusedAgents(
   ctx: ClusterContext,
   inactiveAgentNames: readonly NodeName[],
 ): Promise<readonly RefusedAgent[]> {
-  const agentsWithAddress = inactiveAgentNames.flatMap(name => {
-    const address = ctx.nodes.get(name)?.address ?? findAddress(ctx.file, name)
-    return address === undefined ? [] : [{ name, address }]
+  const agentsWithAddress = inactiveAgentNames.flatMap(agentName => {
+    const agentAddress = ctx.nodes.get(agentName)?.address ?? findAddress(ctx.file, agentName)
+    return agentAddress === undefined ? [] : [{ name: agentName, address: agentAddress }]
   })
   if (agentsWithAddress.length === 0) return []
   ctx.addAgents(agentsWithAddress)
-  const queriedNames = agentsWithAddress.slice(0, maxAgentsToQuery).map(({ name }) => name)
+  const agentNamesToQuery = agentsWithAddress.slice(0, maxAgentsToQuery).map(({ name }) => name)
   const { gone } = await fetchRegistry(await getMesosLeaderClient(ctx))
-  const diagnoses = await mapParallel(queriedNames, maxParallelNodes, async node => {
+  const agentDiagnoses = await mapParallel(agentNamesToQuery, maxParallelNodes, async node => {
     const pendingDiagnosis = runAsRootOnNode(ctx, node, diagnoseRejectedAgentScript, {
       purpose: 'asking why the agent is refused',
       timeoutMs: requestTimeoutMs,
     }).then(parseRejectedAgentDiagnosis)
-    const timeoutError = () => new OperationError(`${node} did not answer`)
-    return { node, disk: await withTimeLimit(requestTimeoutMs, pendingDiagnosis, timeoutError).catch(() => undefined) }
+    const buildTimeout = () => new OperationError(`${node} did not answer`)
+    return { node, disk: await withTimeLimit(requestTimeoutMs, pendingDiagnosis, buildTimeout).catch(() => undefined) }
   })
-  return diagnoses.flatMap(({ node, disk }): readonly RefusedAgent[] => {
+  return agentDiagnoses.flatMap(({ node, disk }): readonly RefusedAgent[] => {
     const goneAgent = gone.find(({ id }) => id === disk?.id)
     if (disk && goneAgent) {
-      const reason = `Mesos refuses ${node}: its id ${sanitizeName(goneAgent.id)} was marked gone at ${goneAgent.since.slice(0, 16)}Z`
+      const markedGoneReason = `Mesos refuses ${node}: its id ${sanitizeName(goneAgent.id)} was marked gone at ${goneAgent.since.slice(0, 16)}Z`
       const remedy = suggest`let it join with a new id:  ${buildSudoExecCommand([node], shell`rm ${disk.latestLink}`)}`
-      return [{ node, why: reason, remedy }]
+      return [{ node, why: markedGoneReason, remedy }]
     }
     if (disk?.refusal === undefined) return []
-    const mayBeResources = /resource/i.test(disk.refusal) || disk.refusal.startsWith('Incompatible')
-    const files = omitFalse<string>(agentSettingsFiles.attributes, mayBeResources && agentSettingsFiles.resources)
-    const suggestion = suggest`on ${node}, undo that change:  sudo vi ${files}`
-    return [{ node, why: `${node} does not start: "${disk.refusal}"`, remedy: suggestion }]
+    const mayBeResourceChange = /resource/i.test(disk.refusal) || disk.refusal.startsWith('Incompatible')
+    const files = omitFalse<string>(agentSettingsFiles.attributes, mayBeResourceChange && agentSettingsFiles.resources)
+    const undoChangeSuggestion = suggest`on ${node}, undo that change:  sudo vi ${files}`
+    return [{ node, why: `${node} does not start: "${disk.refusal}"`, remedy: undoChangeSuggestion }]
   })
 }
 
@@ -72,5 +72,5 @@ const findAddress = ({ nodes }: ClusterContext['file'], nodeName: NodeName): str
   isIpv4Address(nodeName) ? nodeName : Object.keys(nodes).find(address => nodes[address]?.name === nodeName)
 
 /** Returns the agents that the cluster file names but Mesos does not list. */
-export const listUnregisteredAgents = (ctx: ClusterContext, listedAgents: readonly NodeName[]): readonly NodeName[] =>
-  Object.values(ctx.file.nodes).flatMap(({ name }) => (name === undefined || listedAgents.includes(name) ? [] : [name]))
+export const listUnregisteredAgents = (ctx: ClusterContext, namesInMesos: readonly NodeName[]): readonly NodeName[] =>
+  Object.values(ctx.file.nodes).flatMap(({ name }) => (name === undefined || namesInMesos.includes(name) ? [] : [name]))

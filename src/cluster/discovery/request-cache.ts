@@ -48,15 +48,15 @@ export function createNodeCache<T>(queryNode: (ctx: NodeQueryContext, node: Node
     if (last && last.askedAt > invalidatedAt && getCacheAgeMs(last, nowMs, reusesLonger) < maxAgeMs) return last.answer
     // A rollout asks thousands of nodes, each only for a moment.
     for (const [otherNode, { answeredAt = nowMs }] of cache) if (nowMs - answeredAt >= maxAgeMs) cache.delete(otherNode)
-    const response = queryNode(ctx, node)
-    const request: CachedRequest<T> = { askedAt: nowMs, answer: response }
-    cache.set(node, request)
+    const pendingResponse = queryNode(ctx, node)
+    const cachedRequest: CachedRequest<T> = { askedAt: nowMs, answer: pendingResponse }
+    cache.set(node, cachedRequest)
     const markAnswered = () => {
-      request.answeredAt = performance.now()
+      cachedRequest.answeredAt = performance.now()
     }
     // Don't cache a failure, so that the next caller asks again.
-    response.then(markAnswered, () => cache.get(node) === request && cache.delete(node))
-    return response
+    pendingResponse.then(markAnswered, () => cache.get(node) === cachedRequest && cache.delete(node))
+    return pendingResponse
   }
 }
 

@@ -26,15 +26,15 @@ export async function findRunningSteps(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],
 ): Promise<RunningStepSearchResult> {
-  const nodeResults = await mapParallel(nodes, maxParallelNodes, async node => {
+  const stepsPerNode = await mapParallel(nodes, maxParallelNodes, async node => {
     try {
-      const step = await findRunningStep(await hosts.host(node))
-      return { steps: step ? [{ ...step, node }] : [], unknown: [] }
+      const runningStep = await findRunningStep(await hosts.host(node))
+      return { steps: runningStep ? [{ ...runningStep, node }] : [], unknown: [] }
     } catch (error) {
       return { steps: [], unknown: [{ node, reason: errorMessage(error) }] }
     }
   })
-  return { steps: nodeResults.flatMap(({ steps }) => steps), unknown: nodeResults.flatMap(({ unknown }) => unknown) }
+  return { steps: stepsPerNode.flatMap(({ steps }) => steps), unknown: stepsPerNode.flatMap(({ unknown }) => unknown) }
 }
 
 /** Returns the members of an ensemble on which a step can run, and be looked for. Both need a shell and sudo. */
@@ -64,7 +64,7 @@ export function formatRunningStep({ node, run, part, ageSeconds, silentSeconds =
 export async function checkNoRunningSteps(
   ctx: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],
-  outcomeIfUnknown: 'fail' | 'pass',
+  outcomeIfUnreachable: 'fail' | 'pass',
 ): Promise<CheckVerdict | undefined> {
   const { steps, unknown } = await findRunningSteps(ctx, nodes)
   const expectedText = 'no step that still runs'
@@ -72,10 +72,10 @@ export async function checkNoRunningSteps(
     const observedText = formatShortList(steps.map(formatRunningStep), '; ')
     return { well: false, saw: observedText, wanted: expectedText, remedy: runningStepsSuggestion }
   }
-  if (unknown.length === 0 || outcomeIfUnknown === 'pass') return undefined
-  const nodeProblems = unknown.map(({ node, reason }) => ({
+  if (unknown.length === 0 || outcomeIfUnreachable === 'pass') return undefined
+  const unaskedNodeProblems = unknown.map(({ node, reason }) => ({
     node,
     message: `can't tell whether a step runs on ${node}: ${reason}`,
   }))
-  return { well: false, unknown: true, saw: formatNodeProblems(nodeProblems), wanted: expectedText }
+  return { well: false, unknown: true, saw: formatNodeProblems(unaskedNodeProblems), wanted: expectedText }
 }

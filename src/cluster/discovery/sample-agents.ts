@@ -34,12 +34,12 @@ export async function sampleAgents(ctx: ClusterContext) {
  * their list. Each login also prepares the session for the script that tries the masters' ports.
  */
 export function startAgentLoginsInBackground(ctx: ClusterContext): void {
-  const agents = Object.keys(ctx.file.nodes).map(address => ({
+  const clusterFileAgents = Object.keys(ctx.file.nodes).map(address => ({
     address,
     name: getAgentName(ctx, { address, id: address }),
   }))
-  if (agents.length > maxSampledAgents) return
-  ctx.addAgents(agents)
+  if (clusterFileAgents.length > maxSampledAgents) return
+  ctx.addAgents(clusterFileAgents)
   // Ignore a failed login here: the check that needs the agent reports it.
-  for (const { name } of agents) ctx.hosts.host(name, 1).catch(() => {})
+  for (const { name } of clusterFileAgents) ctx.hosts.host(name, 1).catch(() => {})
 }

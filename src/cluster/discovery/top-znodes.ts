@@ -10,12 +10,12 @@ import { withZookeeperSession } from './zookeeper-session.ts'
 
 /** Returns the paths directly below `/` that belong to neither ZooKeeper nor dcosctl, or undefined if the chroot is missing. */
 export async function listTopLevelZnodes(ctx: ClusterContext): Promise<readonly string[] | undefined> {
-  const childNames = await withZookeeperSession(ctx, async session => {
+  const rootChildNames = await withZookeeperSession(ctx, async session => {
     await session.sync()
     return (await session.exists('/')) && session.children('/')
   })
   const systemNames = getChroot(ctx.file) === '' ? ['dcosctl', 'zookeeper'] : ['dcosctl']
-  return childNames?.flatMap(childName => (systemNames.includes(childName) ? [] : [`/${childName}`])).toSorted()
+  return rootChildNames?.flatMap(childName => (systemNames.includes(childName) ? [] : [`/${childName}`])).toSorted()
 }
 
 const withSessionAtRoot: typeof withZookeeperSession = (ctx, work) => withZookeeperSession(ctx, work, { chroot: '' })
@@ -27,10 +27,10 @@ export async function createChrootIfMissing(ctx: ClusterContext): Promise<void> 
   const chroot = getChroot(ctx.file)
   if (chroot === '') return
   await withSessionAtRoot(ctx, async session => {
-    for (const znodePath of [...listAncestors(chroot), chroot]) {
-      if (await session.exists(znodePath)) continue
+    for (const chrootOrAncestorPath of [...listAncestors(chroot), chroot]) {
+      if (await session.exists(chrootOrAncestorPath)) continue
       await ignoreMissing(
-        session.create(znodePath, Buffer.alloc(0), 'persistent'),
+        session.create(chrootOrAncestorPath, Buffer.alloc(0), 'persistent'),
         error => error instanceof NodeExistsError,
       )
     }
@@ -43,5 +43,5 @@ export const readServerLines = (ctx: ClusterContext): Promise<readonly string[]>
     const configZnode = (await session.exists('/zookeeper/config')) && (await session.get('/zookeeper/config'))
     return String(configZnode?.data ?? '')
       .split('\n')
-      .filter(line => line.startsWith('server.'))
+      .filter(configLine => configLine.startsWith('server.'))
   })

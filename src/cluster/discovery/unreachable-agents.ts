@@ -36,13 +36,13 @@ export interface UnreachableAgent extends UnreachableOrGoneAgent {
  */
 export async function findUnreachableAgents(
   ctx: ClusterContext,
-  ageIdentity?: string,
+  ageIdentityFile?: string,
 ): Promise<readonly UnreachableAgent[]> {
   const { unreachable } = await fetchRegistry(await getMesosLeaderClient(ctx))
   if (unreachable.length === 0) return []
   const [{ agents }, { addressById, storeError }] = await Promise.all([
     fetchAgents(ctx),
-    lookUpHostsCached(ctx, unreachable, ageIdentity),
+    lookUpHostsCached(ctx, unreachable, ageIdentityFile),
   ])
   return unreachable.map(lostAgent => {
     const hostAddress = addressById.get(lostAgent.id)
@@ -50,11 +50,11 @@ export async function findUnreachableAgents(
       const unknownHostReason = storeError ?? 'no upgrade from this host and no signed backup names it'
       return { ...lostAgent, host: { unknown: unknownHostReason }, newId: undefined }
     }
-    const node = getAgentName(ctx, { id: lostAgent.id, address: hostAddress })
+    const lostAgentName = getAgentName(ctx, { id: lostAgent.id, address: hostAddress })
     return {
       ...lostAgent,
-      host: { node, address: hostAddress },
-      newId: agents.find(agent => agent.standing === 'active' && agent.address === hostAddress)?.id,
+      host: { node: lostAgentName, address: hostAddress },
+      newId: agents.find(knownAgent => knownAgent.standing === 'active' && knownAgent.address === hostAddress)?.id,
     }
   })
 }
@@ -69,7 +69,7 @@ export const findUndrainedUnreachableAgents = async (
 ): Promise<readonly { readonly node: NodeName; readonly id: string }[]> =>
   (await findUnreachableAgents(ctx))
     .filter(({ deactivated }) => !deactivated)
-    .map(agent => ({ node: getLostAgentName(agent), id: agent.id }))
+    .map(unreachableAgent => ({ node: getLostAgentName(unreachableAgent), id: unreachableAgent.id }))
 
 interface HostLookup {
   readonly addressById: ReadonlyMap<string, string>
@@ -83,25 +83,25 @@ const getHostLookups = oncePerContext(() => new Map<string, Promise<HostLookup>>
 function lookUpHostsCached(
   ctx: ClusterContext,
   lostAgents: readonly UnreachableOrGoneAgent[],
-  ageIdentity: string | undefined,
+  ageIdentityFile: string | undefined,
 ): Promise<HostLookup> {
-  const cacheKey = [ageIdentity, ...lostAgents.map(({ id }) => id)].join()
-  return getOrCreate(getHostLookups(ctx), cacheKey, () => lookUpHosts(ctx, lostAgents, ageIdentity))
+  const cacheKey = [ageIdentityFile, ...lostAgents.map(({ id }) => id)].join()
+  return getOrCreate(getHostLookups(ctx), cacheKey, () => lookUpHosts(ctx, lostAgents, ageIdentityFile))
 }
 
 async function lookUpHosts(
   ctx: ClusterContext,
   lostAgents: readonly UnreachableOrGoneAgent[],
-  identity: string | undefined,
+  keyFile: string | undefined,
 ): Promise<HostLookup> {
-  const addressById = await findAgentHostsInJournals(ctx)
-  const others = lostAgents.filter(({ id }) => !addressById.has(id))
-  if (others.length === 0) return { addressById }
+  const addressByAgentId = await findAgentHostsInJournals(ctx)
+  const others = lostAgents.filter(({ id }) => !addressByAgentId.has(id))
+  if (others.length === 0) return { addressById: addressByAgentId }
   try {
-    const more = await withTimeLimit(storeTimeoutMs, findAgentHostsInBackups(ctx, others, identity), storeTimeoutError)
-    return { addressById: new Map([...addressById, ...more]) }
+    const more = await withTimeLimit(storeTimeoutMs, findAgentHostsInBackups(ctx, others, keyFile), storeTimeoutError)
+    return { addressById: new Map([...addressByAgentId, ...more]) }
   } catch (error) {
-    return { addressById, storeError: errorMessage(error) }
+    return { addressById: addressByAgentId, storeError: errorMessage(error) }
   }
 }
 
@@ -140,10 +140,10 @@ const plannedAgents = z.object({
 
 /** Returns agent addresses by id, from the journals of upgrades, restarts and drains that ran on this workstation. */
 async function findAgentHostsInJournals({ file }: ClusterContext): Promise<AddressesById> {
-  const runs = await listRuns(getRunsFolder(process.env, file.cluster.name))
-  const plannedChecks = runs.flatMap(run => ('state' in run ? listChecks(run.state.plan) : []))
-  const plannedAgentList = plannedChecks.flatMap(check => {
-    const baselineCheck = plannedAgents.safeParse(check).data
+  const journaledRuns = await listRuns(getRunsFolder(process.env, file.cluster.name))
+  const plannedChecks = journaledRuns.flatMap(run => ('state' in run ? listChecks(run.state.plan) : []))
+  const plannedAgentList = plannedChecks.flatMap(plannedCheck => {
+    const baselineCheck = plannedAgents.safeParse(plannedCheck).data
     return baselineCheck ? [...baselineCheck.baseline.agents, ...baselineCheck.baseline.otherAgents] : []
   })
   return new Map(plannedAgentList.map(({ id, address }) => [id, address]))
@@ -159,25 +159,25 @@ async function findAgentHostsInBackups(
   lostAgents: readonly UnreachableOrGoneAgent[],
   ageIdentity: string | undefined,
 ): Promise<AddressesById> {
-  const addressesById = new Map<string, string>()
-  let unknownAgents = lostAgents
+  const hostByAgentId = new Map<string, string>()
+  let agentsWithoutHost = lostAgents
   for await (const catalogEntry of (await getBackupCatalog(ctx)).newestFirst()) {
-    if (unknownAgents.length === 0) break
+    if (agentsWithoutHost.length === 0) break
     if (catalogEntry.kind !== 'whole' || catalogEntry.signed.by !== 'trusted') continue
     const { manifest } = catalogEntry
-    const agentsLostLater = unknownAgents.filter(({ since }) => manifest.started < since)
-    if (agentsLostLater.length === 0) continue
-    for (const { id, hostname } of await readAgentsInBackup(ctx, manifest, ageIdentity)) addressesById.set(id, hostname)
-    unknownAgents = unknownAgents.filter(agent => !agentsLostLater.includes(agent))
+    const agentsLostAfterBackup = agentsWithoutHost.filter(({ since }) => manifest.started < since)
+    if (agentsLostAfterBackup.length === 0) continue
+    for (const { id, hostname } of await readAgentsInBackup(ctx, manifest, ageIdentity)) hostByAgentId.set(id, hostname)
+    agentsWithoutHost = agentsWithoutHost.filter(agentWithoutHost => !agentsLostAfterBackup.includes(agentWithoutHost))
   }
-  return addressesById
+  return hostByAgentId
 }
 
-async function readAgentsInBackup(ctx: ClusterContext, manifest: Manifest, ageIdentity: string | undefined) {
+async function readAgentsInBackup(ctx: ClusterContext, manifest: Manifest, ageIdentityFile: string | undefined) {
   const registryObject = manifest.objects.find(({ content }) => content.kind === 'mesos-registry')
-  if (!registryObject || (registryObject.name.endsWith('.age') && ageIdentity === undefined)) return []
+  if (!registryObject || (registryObject.name.endsWith('.age') && ageIdentityFile === undefined)) return []
   const backupRef = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
-  const decrypt = ageIdentity === undefined ? undefined : await loadAgeDecrypter(ageIdentity)
+  const decrypt = ageIdentityFile === undefined ? undefined : await loadAgeDecrypter(ageIdentityFile)
   const registryBytes = await readStreamToBuffer(readBackupObject(backupRef, registryObject, decrypt), maxResponseBytes)
   return parseRegistry(JSON.parse(registryBytes.toString('utf8'))).agents
 }

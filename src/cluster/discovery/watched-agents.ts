@@ -30,11 +30,11 @@ export async function updateAgentsNeedingAttention(
   { add, remove = [] }: { readonly add: readonly NodeName[]; readonly remove?: readonly NodeName[] },
 ): Promise<void> {
   try {
-    const oldAgents = await readAgentsNeedingAttention(ctx)
+    const previousAgentNames = await readAgentsNeedingAttention(ctx)
     const removedNames = new Set(remove)
-    const newAgents = [...new Set([...oldAgents.filter(agentName => !removedNames.has(agentName)), ...add])]
-    if (newAgents.join() === oldAgents.join()) return
-    await watched.record(process.env, ctx.file.cluster.name, { at: new Date().toISOString(), agents: newAgents })
+    const updatedNames = [...new Set([...previousAgentNames.filter(agentName => !removedNames.has(agentName)), ...add])]
+    if (updatedNames.join() === previousAgentNames.join()) return
+    await watched.record(process.env, ctx.file.cluster.name, { at: new Date().toISOString(), agents: updatedNames })
   } catch (error) {
     process.emitWarning(`\`dcosctl status\` may not name all agents that need attention: ${errorMessage(error)}`)
   }

@@ -42,12 +42,12 @@ export async function loadDataFilesInMemory(
   tarStream: AsyncIterable<Uint8Array>,
   maxBytes: number,
 ): Promise<ZookeeperDataFiles> {
-  const chunks: Uint8Array[] = []
+  const tarChunks: Uint8Array[] = []
   let totalBytes = 0
-  for await (const chunk of tarStream) {
-    totalBytes += chunk.length
+  for await (const tarChunk of tarStream) {
+    totalBytes += tarChunk.length
     if (totalBytes > maxBytes) throw new OperationError(`its files have more than ${formatBytes(maxBytes)}`)
-    chunks.push(chunk)
+    tarChunks.push(tarChunk)
   }
-  return openZookeeperArchive(() => Readable.from(chunks))
+  return openZookeeperArchive(() => Readable.from(tarChunks))
 }

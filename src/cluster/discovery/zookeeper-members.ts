@@ -21,18 +21,18 @@ export async function fetchZookeeperMembers(
   ctx: ZookeeperQueryContext,
   memberNames: readonly NodeName[],
 ): Promise<readonly ZookeeperMemberStatus[]> {
-  const probes = await Promise.all(memberNames.map(async name => ({ name, probe: await probeServer(ctx, name) })))
-  const leaderState = probes.map(({ probe }) => probe).find(state => 'mode' in state && isLeaderMode(state.mode))
+  const firstProbes = await Promise.all(memberNames.map(async name => ({ name, probe: await probeServer(ctx, name) })))
+  const leaderState = firstProbes.map(({ probe }) => probe).find(state => 'mode' in state && isLeaderMode(state.mode))
   const leaderZxid = leaderState && 'zxid' in leaderState ? leaderState.zxid : 0n
   return Promise.all(
-    probes.map(async ({ name, probe }): Promise<ZookeeperMemberStatus> => {
+    firstProbes.map(async ({ name, probe }): Promise<ZookeeperMemberStatus> => {
       if ('mode' in probe && isLeaderMode(probe.mode)) return { name, state: 'leads' }
-      const currentState = 'reason' in probe ? probe : await probeServer(ctx, name)
-      if ('reason' in currentState) return { name, ...currentState }
-      const mayBeObserver = currentState.mode === 'observer' && !getClusterKindAdapter(ctx).knowsAllServers(ctx)
-      if (currentState.mode !== (isObserver(ctx, name) ? 'observer' : 'follower') && !mayBeObserver)
-        return { name, state: 'out', reason: currentState.mode }
-      return { name, state: hasFollowerCaughtUp(currentState.zxid, leaderZxid) ? 'in-sync' : 'behind' }
+      const latestProbe = 'reason' in probe ? probe : await probeServer(ctx, name)
+      if ('reason' in latestProbe) return { name, ...latestProbe }
+      const mayBeUnlistedObserver = latestProbe.mode === 'observer' && !getClusterKindAdapter(ctx).knowsAllServers(ctx)
+      if (latestProbe.mode !== (isObserver(ctx, name) ? 'observer' : 'follower') && !mayBeUnlistedObserver)
+        return { name, state: 'out', reason: latestProbe.mode }
+      return { name, state: hasFollowerCaughtUp(latestProbe.zxid, leaderZxid) ? 'in-sync' : 'behind' }
     }),
   )
 }

@@ -33,14 +33,14 @@ export async function readMemberZxidsFromDisk(
   ctx: Pick<ClusterContext, 'hosts' | 'file' | 'setupAtLogin'>,
 ): Promise<readonly MemberZxidOnDisk[]> {
   const memberZxids = await Promise.all(
-    listMasterNames(ctx).map(async (name): Promise<MemberZxidOnDisk> => {
+    listMasterNames(ctx).map(async (memberName): Promise<MemberZxidOnDisk> => {
       try {
-        const host = await ctx.hosts.host(name)
-        const privatePath = ctx.setupAtLogin?.get(name)?.privatePath
-        if (privatePath !== undefined) return { name, why: describePrivatePath(privatePath) }
-        return { name, ...(await readMemberFromDisk(host, getZookeeperServerSettings(ctx, name))) }
+        const host = await ctx.hosts.host(memberName)
+        const inaccessiblePath = ctx.setupAtLogin?.get(memberName)?.privatePath
+        if (inaccessiblePath !== undefined) return { name: memberName, why: describePrivatePath(inaccessiblePath) }
+        return { name: memberName, ...(await readMemberFromDisk(host, getZookeeperServerSettings(ctx, memberName))) }
       } catch (error) {
-        return { name, why: errorMessage(error) }
+        return { name: memberName, why: errorMessage(error) }
       }
     }),
   )
@@ -71,7 +71,7 @@ export async function probeQuorumAndReadOnlyMode(
     return { quorum: 'serves', isReadOnly: false }
   } catch (error) {
     const probeErrors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
-    const maybeUpNodes = listMasterNames(ctx).filter((_, index) => !provesServiceDown(probeErrors[index]))
+    const maybeUpNodes = listMasterNames(ctx).filter((_, masterIndex) => !provesServiceDown(probeErrors[masterIndex]))
     const inconclusiveErrors = probeErrors.filter(probeError => !provesServiceDown(probeError))
     return {
       quorum: containsQuorum(listZookeeperVoters(ctx), maybeUpNodes) ? { errors: inconclusiveErrors } : 'none',
@@ -97,14 +97,14 @@ async function readMemberFromDisk(
   const outputLines = stdout.split('\n')
   if (result.exit !== 0 || !outputLines.includes('end'))
     throw new OperationError(`ZooKeeper's files of ${host.name} can't be read: ${formatScriptFailureReason(result)}`)
-  const getValues = (linePrefix: string) =>
+  const getValuesWithPrefix = (linePrefix: string) =>
     outputLines.flatMap(line => (line.startsWith(`${linePrefix} `) ? [line.slice(linePrefix.length + 1)] : []))
-  const { snapshots, logs } = parseDataFileNames([...getValues('snapshot'), ...getValues('log')])
-  const newest = snapshots.at(-1)
-  if (!newest && logs.length === 0) throw new OperationError(`${host.name} has no ZooKeeper data in ${settings.root}`)
-  const loggedZxid = await findLastLoggedZxid(host, settings, logs)
-  const lastZxid = maxZxid(loggedZxid ?? 0n, newest?.zxid ?? 0n)
-  return { epoch: Number(getValues('currentEpoch')[0] ?? lastZxid >> 32n), lastZxid }
+  const { snapshots, logs } = parseDataFileNames([...getValuesWithPrefix('snapshot'), ...getValuesWithPrefix('log')])
+  const snapshot = snapshots.at(-1)
+  if (!snapshot && logs.length === 0) throw new OperationError(`${host.name} has no ZooKeeper data in ${settings.root}`)
+  const lastLoggedZxid = await findLastLoggedZxid(host, settings, logs)
+  const lastZxid = maxZxid(lastLoggedZxid ?? 0n, snapshot?.zxid ?? 0n)
+  return { epoch: Number(getValuesWithPrefix('currentEpoch')[0] ?? lastZxid >> 32n), lastZxid }
 }
 
 /** Returns the last zxid in the logs. The newest log may be empty, and then the one before it is read. */
@@ -134,11 +134,11 @@ export async function describeWhetherZxidWasCommitted(ctx: ZookeeperQueryContext
   const voters = listZookeeperVoters(ctx)
   const voterCount = voters.length
   const voterZxids = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => !isObserver(ctx, name))
-  const membersWithZxid = voterZxids.filter(
+  const votersWithZxid = voterZxids.filter(
     member => hasReadableMemberDisk(member) && member.lastZxid >> 32n === zxid >> 32n && member.lastZxid >= zxid,
   )
-  const holdersText = `in the logs of ${membersWithZxid.length} of ${voterCount} ${getMasterOrMemberNoun(ctx)}s`
-  const holderNames = membersWithZxid.map(({ name }) => name)
+  const inLogsOfText = `in the logs of ${votersWithZxid.length} of ${voterCount} ${getMasterOrMemberNoun(ctx)}s`
+  const voterNamesWithZxid = votersWithZxid.map(({ name }) => name)
   const needed = isPlainMajority(voters) ? `and ${getQuorumSize(voterCount)} make a majority` : 'which are no quorum'
-  return containsQuorum(voters, holderNames) ? `yes, ${holdersText}` : `not known: ${holdersText}, ${needed}`
+  return containsQuorum(voters, voterNamesWithZxid) ? `yes, ${inLogsOfText}` : `not known: ${inLogsOfText}, ${needed}`
 }

@@ -48,8 +48,8 @@ export class ZookeeperUnaskableError extends NodeError {}
 export async function fetchZookeeperState(ctx: ZookeeperQueryContext, node: NodeName): Promise<ZookeeperServerState> {
   const serverState = await fetchZookeeperStateEvenIfReadOnly(ctx, node)
   if (serverState.mode !== 'read-only') return serverState
-  const message = `ZooKeeper on ${node} is read-only, because it has no quorum`
-  throw new ReadOnlyModeError(node, { what: message, next: [quorumSuggestion] })
+  const readOnlyMessage = `ZooKeeper on ${node} is read-only, because it has no quorum`
+  throw new ReadOnlyModeError(node, { what: readOnlyMessage, next: [quorumSuggestion] })
 }
 
 /** For tables that show a server's mode. To decide anything, use `fetchZookeeperState`. */
@@ -85,7 +85,7 @@ export const fetchZookeeperMntrCounters = (
 async function sendFourLetterWord<T>(
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
   node: NodeName,
-  query: (socket: Duplex, timeLimitMs: number) => Promise<T>,
+  sendWord: (socket: Duplex, timeLimitMs: number) => Promise<T>,
 ): Promise<T> {
   const socket = await openZookeeperSocket(ctx, node, timeoutMs).catch((error: unknown) => {
     if (error instanceof OperationError) throw toNodeError(node, error)
@@ -93,7 +93,7 @@ async function sendFourLetterWord<T>(
     throw serviceNotRunningError('ZooKeeper', node, getClusterKindAdapter(ctx).getClientPort(ctx, node).port)
   })
   try {
-    return await withWaitIndicator('ZooKeeper on', node, withSshFailureDetection(socket, query(socket, timeoutMs)))
+    return await withWaitIndicator('ZooKeeper on', node, withSshFailureDetection(socket, sendWord(socket, timeoutMs)))
   } catch (error) {
     throw toNodeError(node, error)
   }
@@ -122,7 +122,7 @@ function toNodeError(node: NodeName, error: unknown): NodeError {
 
 /** Returns the oldest version among the servers that answer. Features that it lacks can't be used. */
 export async function findOldestZookeeperVersion(ctx: ClusterContext): Promise<string | undefined> {
-  const stateResults = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
+  const stateResults = await Promise.allSettled(listMasterNames(ctx).map(master => fetchZookeeperState(ctx, master)))
   const versions = stateResults.flatMap(result => (result.status === 'fulfilled' ? (result.value.version ?? []) : []))
   return versions.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }))[0]
 }
@@ -138,23 +138,23 @@ async function findHiddenLeaderState(
   ctx: ZookeeperQueryContext,
   node: NodeName,
 ): Promise<ZookeeperServerState | undefined> {
-  const setup = ctx.setupAtLogin?.get(node)
-  const quorumPort = setup?.servers.find(({ id }) => id === setup.myid)?.quorumPort
-  if (!setup || quorumPort === undefined || getZookeeperProperty(setup, 'leaderServes') !== 'no') return undefined
-  const scriptOptions = {
+  const ownSetup = ctx.setupAtLogin?.get(node)
+  const quorumPort = ownSetup?.servers.find(({ id }) => id === ownSetup.myid)?.quorumPort
+  if (!ownSetup || quorumPort === undefined || getZookeeperProperty(ownSetup, 'leaderServes') !== 'no') return undefined
+  const portCheckOptions = {
     purpose: 'checking whether it leads',
     runAs: 'login',
     variables: { port: quorumPort },
     timeoutMs: 10_000,
   } as const
-  if ((await (await ctx.hosts.host(node)).run(listensScript, scriptOptions)).exit !== 0) return undefined
+  if ((await (await ctx.hosts.host(node)).run(listensScript, portCheckOptions)).exit !== 0) return undefined
   const peerResults = await Promise.allSettled(
-    listMasterNames(ctx).flatMap(peer => (peer === node ? [] : [sendSrvr(ctx, peer)])),
+    listMasterNames(ctx).flatMap(otherMaster => (otherMaster === node ? [] : [sendSrvr(ctx, otherMaster)])),
   )
   const peerStates = peerResults.flatMap(peerResult => (peerResult.status === 'fulfilled' ? [peerResult.value] : []))
-  const [newest] = peerStates.filter(({ mode }) => mode === 'follower').toSorted((a, b) => Number(b.zxid - a.zxid))
-  if (!newest || peerStates.some(({ mode }) => mode === 'leader')) return undefined
-  return { mode: 'leader', zxid: newest.zxid, version: undefined, takesNoClients: true }
+  const [topFollower] = peerStates.filter(({ mode }) => mode === 'follower').toSorted((a, b) => Number(b.zxid - a.zxid))
+  if (!topFollower || peerStates.some(({ mode }) => mode === 'leader')) return undefined
+  return { mode: 'leader', zxid: topFollower.zxid, version: undefined, takesNoClients: true }
 }
 
 /** Tells a script where a ZooKeeper server keeps its data. */

@@ -61,10 +61,10 @@ export async function buildZookeeperConnectionOptions(ctx: ClusterContext, maste
   // Try diverged members last: they may lack the lock, or the znodes that a restore compares with.
   const sortedMasters = masters.toSorted((a, b) => Number(isKnownDiverged(ctx, a)) - Number(isKnownDiverged(ctx, b)))
   return {
-    endpoints: sortedMasters.map(name => ({
-      name,
+    endpoints: sortedMasters.map(masterName => ({
+      name: masterName,
       async connect(timeoutMs: number) {
-        const socket = await openZookeeperSocket(ctx, name, timeoutMs)
+        const socket = await openZookeeperSocket(ctx, masterName, timeoutMs)
         return login ? withSaslLogin(socket, login) : socket
       },
     })),
@@ -96,15 +96,15 @@ export async function openSessionOrReportTunnelFailure<T>(
   ctx: ClusterContext,
   openSession: (options: SessionOptions) => Promise<T>,
 ): Promise<T> {
-  const options = await buildZookeeperSessionOptions(ctx)
+  const sessionOptions = await buildZookeeperSessionOptions(ctx)
   try {
-    return await openSession(options)
+    return await openSession(sessionOptions)
   } catch (error) {
     if (!(error instanceof NoZookeeperServerError)) throw error
     const portProbes = await Promise.all(listMasterNames(ctx).map(masterName => probeZookeeperPort(ctx, masterName)))
     const failedProbes = portProbes.filter(portProbe => portProbe !== 'works')
-    const tunnelFailure = failedProbes.find(failure => failure !== 'no-login')
-    const failedMasters = listMasterNames(ctx).filter((_, index) => portProbes[index] !== 'works')
+    const tunnelFailure = failedProbes.find(failedProbe => failedProbe !== 'no-login')
+    const failedMasters = listMasterNames(ctx).filter((_, masterIndex) => portProbes[masterIndex] !== 'works')
     if (tunnelFailure && containsQuorum(listZookeeperVoters(ctx), failedMasters)) throw tunnelFailure.error
     if (failedProbes.length === portProbes.length) await loginToAnyMaster(ctx, listMasterNames(ctx))
     throw error
@@ -115,9 +115,9 @@ export async function openSessionOrReportTunnelFailure<T>(
 export async function withZookeeperSession<T>(
   ctx: ClusterContext,
   useSession: (session: ZookeeperSession) => Promise<T>,
-  options: Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>> = {},
+  sessionOverrides: Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>> = {},
 ): Promise<T> {
-  const session = await openNewSession(ctx, options)
+  const session = await openNewSession(ctx, sessionOverrides)
   try {
     return await useSession(session)
   } finally {
@@ -129,7 +129,7 @@ export const openNewSession = (ctx: ClusterContext, extra: Partial<SessionOption
   withWaitIndicator(
     'a session in',
     'ZooKeeper',
-    openSessionOrReportTunnelFailure(ctx, options => openZookeeperSession({ ...options, ...extra })),
+    openSessionOrReportTunnelFailure(ctx, baseOptions => openZookeeperSession({ ...baseOptions, ...extra })),
   )
 
 async function probeZookeeperPort(
@@ -137,13 +137,13 @@ async function probeZookeeperPort(
   node: NodeName,
 ): Promise<'works' | 'no-login' | { readonly error: unknown }> {
   // The session has just tried every master, so don't wait again for a login that has not succeeded.
-  const loginSucceeded = getClusterKindAdapter(ctx)
+  const pendingLoginSuccess = getClusterKindAdapter(ctx)
     .logIn(ctx, node)
     .then(
       () => true,
       () => false,
     )
-  if (!(await Promise.race([loginSucceeded, pause(1000, false, { ref: false })]))) return 'no-login'
+  if (!(await Promise.race([pendingLoginSuccess, pause(1000, false, { ref: false })]))) return 'no-login'
   try {
     // A server without a quorum hangs up on sessions too, but answers this.
     await sendSrvrCommand(await openZookeeperSocket(ctx, node, portTimeoutMs), hangUpTimeoutMs)

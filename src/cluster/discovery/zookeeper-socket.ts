@@ -33,17 +33,17 @@ export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, ti
   const clientEndpoint = getClusterKindAdapter(ctx).getClientPort(ctx, node)
   const { port, hostNames, connect, connectOtherWay } = clientEndpoint
   const { tls } = ctx.file.zookeeper
-  const hangUpError = () => hangsUpError(node, clientEndpoint)
+  const buildHangUp = () => hangsUpError(node, clientEndpoint)
   async function open(connectSocket: typeof connect, timeLimitMs: number): Promise<Duplex> {
     const plainSocket = await connectSocket(timeLimitMs).catch((error: unknown) =>
-      Promise.reject(wasResetAtOnce(error) ? hangUpError() : error),
+      Promise.reject(wasResetAtOnce(error) ? buildHangUp() : error),
     )
     try {
       assertPortFitsTlsSetting(ctx, node, port)
       return tls ? await wrapInTls(plainSocket, tls, hostNames, timeLimitMs) : plainSocket
     } catch (error) {
       plainSocket.on('error', () => {}).destroy()
-      throw error instanceof TlsHangUpError ? hangUpError() : error
+      throw error instanceof TlsHangUpError ? buildHangUp() : error
     }
   }
   const openDefault = () => open(connect, timeoutMs)
@@ -59,7 +59,7 @@ export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, ti
     throw error
   })
   const ssh = getTunnelSshConnection(firstSocket)
-  const socket = withSecondTry(firstSocket, () => (ssh?.dropped ? Promise.reject(ssh.dropped) : reopen()), hangUpError)
+  const socket = withSecondTry(firstSocket, () => (ssh?.dropped ? Promise.reject(ssh.dropped) : reopen()), buildHangUp)
   return ssh ? rememberTunnelSshConnection(ssh, socket) : socket
 }
 
@@ -68,13 +68,13 @@ const wasResetAtOnce = (error: unknown): boolean =>
   error instanceof NodeUnreachableError &&
   /(: Broken pipe|: Connection reset by peer|ECONNRESET.*)$/.test(error.message)
 
-function hangsUpError(node: NodeName, { port, connectOtherWay: isOnNode }: ZookeeperClientPort): ZookeeperHangsUpError {
+function hangsUpError(node: NodeName, { port, connectOtherWay: viaSsh }: ZookeeperClientPort): ZookeeperHangsUpError {
   const listSocketsCommand = shell`ss -tnp dport = :${port}`
-  const causesText = `at maxClientCnxns${isOnNode ? '' : ', or if only one side uses TLS'}`
+  const causesText = `at maxClientCnxns${viaSsh ? '' : ', or if only one side uses TLS'}`
   return new ZookeeperHangsUpError(node, {
     what: `ZooKeeper on ${node} can't be asked: it closes connections without an answer, as it does ${causesText}`,
     next: [
-      suggest`see which program holds the connections, and restart that:  ${isOnNode ? shell`dcosctl node exec ${node} --sudo -- ${listSocketsCommand}` : listSocketsCommand}`,
+      suggest`see which program holds the connections, and restart that:  ${viaSsh ? shell`dcosctl node exec ${node} --sudo -- ${listSocketsCommand}` : listSocketsCommand}`,
     ],
   })
 }
@@ -98,26 +98,26 @@ async function wrapInTls(
 }
 
 /** A server just hangs up on the wrong protocol, as if it were down. Its zoo.cfg tells the difference. */
-function assertPortFitsTlsSetting(ctx: SocketContext, node: NodeName, port: number): void {
-  const setup = ctx.setupAtLogin?.get(node)
-  if (!setup) return
+function assertPortFitsTlsSetting(ctx: SocketContext, node: NodeName, clientPort: number): void {
+  const zookeeperSetup = ctx.setupAtLogin?.get(node)
+  if (!zookeeperSetup) return
   const { tls } = ctx.file.zookeeper
-  if (!tls && port === setup.secureClientPort)
+  if (!tls && clientPort === zookeeperSetup.secureClientPort)
     throw new ZookeeperTlsError(
-      `port ${port} takes only TLS`,
+      `port ${clientPort} takes only TLS`,
       suggest`add to the cluster file:  zookeeper: { tls: { ca: FILE, cert: FILE, key: FILE } }`,
     )
   // A stopped server has no properties, and one of them may turn TLS on.
   if (
     tls &&
-    port === setup.clientPort &&
-    setup.properties &&
-    getZookeeperProperty(setup, 'client.portUnification') !== 'true'
+    clientPort === zookeeperSetup.clientPort &&
+    zookeeperSetup.properties &&
+    getZookeeperProperty(zookeeperSetup, 'client.portUnification') !== 'true'
   )
     throw new ZookeeperTlsError(
-      `port ${port} takes no TLS`,
-      setup.secureClientPort === undefined
+      `port ${clientPort} takes no TLS`,
+      zookeeperSetup.secureClientPort === undefined
         ? 'remove zookeeper.tls from the cluster file'
-        : suggest`set for ${node} in the cluster file:  clientPort: ${setup.secureClientPort}`,
+        : suggest`set for ${node} in the cluster file:  clientPort: ${zookeeperSetup.secureClientPort}`,
     )
 }

@@ -9,13 +9,13 @@ const listBoundUnitsScript = readScript(import.meta, 'scripts/list-bound-units.s
  * Returns which units a stop of `unit` would leave stopped, or undefined if none. dcosctl does not restart them, since
  * it can't tell when a broker is ready for the next one to stop.
  */
-export async function findBoundUnitsProblem(host: Host, unit: string): Promise<string | undefined> {
-  const output = await runScriptOrThrow(host, 'listing the units that depend on ZooKeeper', listBoundUnitsScript, {
+export async function findBoundUnitsProblem(host: Host, zookeeperUnit: string): Promise<string | undefined> {
+  const unitListing = await runScriptOrThrow(host, 'listing the units that depend on ZooKeeper', listBoundUnitsScript, {
     runAs: 'root',
-    variables: { unit },
+    variables: { unit: zookeeperUnit },
     timeoutMs: 15_000,
   })
-  const boundUnits = output.split('\n').filter(Boolean)
-  if (boundUnits.length === 0) return undefined
-  return `${boundUnits.join(', ')} would stop with ${unit}, and stay down; stop that first, or change its BindsTo= to Requires= and run systemctl daemon-reload`
+  const boundUnitNames = unitListing.split('\n').filter(Boolean)
+  if (boundUnitNames.length === 0) return undefined
+  return `${boundUnitNames.join(', ')} would stop with ${zookeeperUnit}, and stay down; stop that first, or change its BindsTo= to Requires= and run systemctl daemon-reload`
 }

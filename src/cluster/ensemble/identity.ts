@@ -23,12 +23,12 @@ import { runsAsBeforeEdit } from './running-server.ts'
 /** Returns the `server.N` lines that name a member of the cluster file. */
 export const listKnownServers = (
   { myid, servers }: ZookeeperSetup,
-  members: readonly EnsembleMember[],
+  clusterFileMembers: readonly EnsembleMember[],
 ): readonly ZooCfgServer[] =>
   servers.filter(
     ({ id, host }) =>
       (id === myid && (isWildcardAddress(host) || isLoopbackHost(host))) ||
-      members.some(
+      clusterFileMembers.some(
         member =>
           member.id === id && [member.address, ...(member.knownAs ?? [])].some(name => normalizeHost(name) === host),
       ),
@@ -44,8 +44,8 @@ export function describeSettingsDifference(
   const listed = members.filter(({ id }) => id !== undefined)
   if (servers.length === listed.length && listKnownServers(setup, members).length === listed.length) return undefined
   const actualServersText = servers.map(({ id, host }) => `${id}=${host}`).join(' ') || 'none'
-  const ours = listed.map(({ id, address, knownAs = [] }) => `${id}=${knownAs[0] ?? address}`).join(' ') || 'none'
-  return `its members are ${actualServersText}, not ${ours}`
+  const listedText = listed.map(({ id, address, knownAs = [] }) => `${id}=${knownAs[0] ?? address}`).join(' ') || 'none'
+  return `its members are ${actualServersText}, not ${listedText}`
 }
 
 export const suggestRenewingMembers = ({ host, address }: EnsembleMember): Suggestion =>
@@ -59,27 +59,27 @@ export const suggestRenewingMembers = ({ host, address }: EnsembleMember): Sugge
 export async function verifyMemberIdentity(
   host: Host,
   expectedMember: EnsembleMember,
-  members: readonly EnsembleMember[],
+  clusterFileMembers: readonly EnsembleMember[],
   inspectionUser: InspectionUser,
 ): Promise<InspectedMemberHost> {
-  const buildRefusal = (message: string, ...suggestions: readonly (Suggestion | false)[]) =>
+  const buildRefusalError = (message: string, ...suggestions: readonly (Suggestion | false)[]) =>
     new DcosctlError('REFUSED', { what: message, state: 'Nothing was changed on it.', next: omitFalse(...suggestions) })
   const renewSuggestion = prefixSuggestion('if the ensemble has changed, ', suggestRenewingMembers(expectedMember))
-  const scriptOptions: RunScriptOptions = {
+  const linkScriptOptions: RunScriptOptions = {
     purpose: "following the links to ZooKeeper's files",
     runAs: inspectionUser === 'root' ? { user: expectedMember.runAs } : inspectionUser,
     timeoutMs: 30_000,
   }
   const inspection = await inspectMember(host, expectedMember, inspectionUser).catch(async (error: unknown) => {
     if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
-    const repairCommand = error.path && (await findPendingLinkCommand(host, error.path, scriptOptions))
-    if (repairCommand)
-      throw buildRefusal(
+    const pendingLinkCommand = error.path && (await findPendingLinkCommand(host, error.path, linkScriptOptions))
+    if (pendingLinkCommand)
+      throw buildRefusalError(
         `A switch of versions was cut off on ${expectedMember.name} while it moved files: ${error.message}.`,
-        suggest`put the link to them in place, as root on ${expectedMember.name}:  ${repairCommand}`,
+        suggest`put the link to them in place, as root on ${expectedMember.name}:  ${pendingLinkCommand}`,
         'then repeat this command',
       )
-    throw buildRefusal(
+    throw buildRefusalError(
       `The machine that answers as ${expectedMember.name} can't be identified: ${error.message}.`,
       inspectionUser === 'login' &&
         'let the login user read zoo.cfg and myid: the sudo password is sent only to the right machine',
@@ -91,13 +91,13 @@ export async function verifyMemberIdentity(
     )
   })
   const { addresses, process, pendingEdit } = inspection
-  const settingsDifference = describeSettingsDifference(inspection, members)
+  const settingsDifference = describeSettingsDifference(inspection, clusterFileMembers)
   const isSameEnsemble = async () =>
     pendingEdit !== undefined ||
-    (addresses.length > 0 && listKnownServers(inspection, members).length > members.length / 2) ||
+    (addresses.length > 0 && listKnownServers(inspection, clusterFileMembers).length > clusterFileMembers.length / 2) ||
     (process !== undefined && runsAsBeforeEdit(host, inspectionUser, process, expectedMember, inspection))
   const activeSetup = pendingEdit ? { ...inspection, clientPort: expectedMember.clientPort } : inspection
-  const mismatches = omitFalse(
+  const mismatchMessages = omitFalse(
     ...(await compareWithMember(host, inspectionUser, expectedMember, activeSetup)),
     settingsDifference !== undefined && !(await isSameEnsemble()) && settingsDifference,
     // Compare the addresses too: staging and production may both name their members zk1, zk2 and zk3.
@@ -105,9 +105,9 @@ export async function verifyMemberIdentity(
       !addresses.includes(expectedMember.address) &&
       `its address is ${addresses.join(' ')}, not ${expectedMember.address}`,
   )
-  if (mismatches.length === 0) return inspection
-  throw buildRefusal(
-    `The machine that answers as ${expectedMember.name} is not the one in the cluster file: ${mismatches.join('; ')}.`,
+  if (mismatchMessages.length === 0) return inspection
+  throw buildRefusalError(
+    `The machine that answers as ${expectedMember.name} is not the one in the cluster file: ${mismatchMessages.join('; ')}.`,
     renewSuggestion,
   )
 }
@@ -118,13 +118,13 @@ export async function verifyMemberIdentity(
  */
 export async function verifyAddressOfChangingMember(
   host: Host,
-  member: EnsembleMember,
+  changingMember: EnsembleMember,
   inspectionUser: InspectionUser,
 ): Promise<InspectedMemberHost | undefined> {
   const { addresses } = await listZookeeperProcesses(host, inspectionUser)
-  if (addresses.length > 0 && !addresses.includes(member.address))
+  if (addresses.length > 0 && !addresses.includes(changingMember.address))
     throw refusedError(
-      `The machine that answers as ${member.name} has the address ${addresses.join(' ')}, not ${member.address}.`,
+      `The machine that answers as ${changingMember.name} has the address ${addresses.join(' ')}, not ${changingMember.address}.`,
     )
-  return inspectMember(host, member, inspectionUser).catch(ignoreUnreadable)
+  return inspectMember(host, changingMember, inspectionUser).catch(ignoreUnreadable)
 }

@@ -58,8 +58,8 @@ export interface ZookeeperSetup {
 }
 
 /** Returns a setting that zoo.cfg hands on as a system property, where it replaces a `-Dzookeeper.NAME`. */
-export const getZookeeperProperty = ({ settings, properties }: ZookeeperSetup, name: string): string | undefined =>
-  settings.get(name) ?? properties?.get(`zookeeper.${name}`)
+export const getZookeeperProperty = ({ settings, properties }: ZookeeperSetup, shortName: string): string | undefined =>
+  settings.get(shortName) ?? properties?.get(`zookeeper.${shortName}`)
 
 /** Returns the largest request that the server takes, or undefined if that is not known. zoo.cfg can't set it. */
 export const getMaxBufferBytes = ({ properties }: ZookeeperSetup): number | undefined =>
@@ -73,9 +73,9 @@ export class UnreadableZookeeperSettingsError extends OperationError {
   /** The file that could not be opened, if that is the reason. */
   readonly path: string | undefined
 
-  constructor(message: string, path?: string) {
+  constructor(message: string, unreadableFilePath?: string) {
     super(message)
-    this.path = path
+    this.path = unreadableFilePath
   }
 }
 
@@ -98,7 +98,7 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
   readonly process?: ZookeeperProcess
   readonly unit: string | undefined
   /** Makes a path from the settings absolute. */
-  resolvePath(settingName: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', path: string): string
+  resolvePath(settingName: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', configuredPath: string): string
   /** Set if the process is known to run as this member, whatever its settings say now. */
   readonly knownMember?: EnsembleMember | undefined
 }
@@ -117,7 +117,7 @@ async function readInstallation(
     runAs: inspectAs === 'root' ? { user } : inspectAs,
     timeoutMs,
   }
-  const readFile = async (filePath: string): Promise<string> => {
+  const readOnHost = async (filePath: string): Promise<string> => {
     const { exit, stdout, stderr } = await host.run('exec timeout 10 head -c 1048576 <"$1"', {
       ...options,
       args: [filePath],
@@ -129,32 +129,32 @@ async function readInstallation(
     )
   }
   const readSettings = async (configPath: string) =>
-    parseZooCfg((await (knownMember ? readFile(configPath).catch(ignoreUnreadable) : readFile(configPath))) ?? '')
-  const settings = await readSettings(config)
+    parseZooCfg((await (knownMember ? readOnHost(configPath).catch(ignoreUnreadable) : readOnHost(configPath))) ?? '')
+  const zooCfg = await readSettings(config)
   const getPath = (settingName: Parameters<typeof resolvePath>[0]) => {
-    const configuredPath = settings.get(settingName)
+    const configuredPath = zooCfg.get(settingName)
     return configuredPath ? resolvePath(settingName, configuredPath) : undefined
   }
   const { dataDir, dataLogDir } = knownMember ?? { dataDir: getPath('dataDir'), dataLogDir: getPath('dataLogDir') }
-  const dynamicConfig = getPath('dynamicConfigFile')
+  const dynamicCfgPath = getPath('dynamicConfigFile')
   if (dataDir === undefined) throw new UnreadableZookeeperSettingsError(`${config} names no dataDir`)
   const dataFolders = [dataDir, dataLogDir ?? dataDir]
-  const dataPaths = [...dataFolders, ...dataFolders.map(folder => `${folder}/version-2`)]
-  const privatePath = await findPrivatePath(host, { process, unit }, dataPaths, options)
+  const dataAndVersion2Paths = [...dataFolders, ...dataFolders.map(dataFolder => `${dataFolder}/version-2`)]
+  const privatePath = await findPrivatePath(host, { process, unit }, dataAndVersion2Paths, options)
   const readMyid = () =>
-    readFile(`${dataDir}/myid`).catch((error: unknown) => {
+    readOnHost(`${dataDir}/myid`).catch((error: unknown) => {
       throw privatePath === undefined ? error : new UnreadableZookeeperSettingsError(describePrivatePath(privatePath))
     })
-  const readDynamic = (configPath: string) =>
-    readSettings(configPath).catch((error: unknown) => {
+  const readDynamicCfg = (dynamicConfigPath: string) =>
+    readSettings(dynamicConfigPath).catch((error: unknown) => {
       throw error instanceof UnreadableZookeeperSettingsError
-        ? new UnreadableDynamicConfigError(error.message, configPath)
+        ? new UnreadableDynamicConfigError(error.message, dynamicConfigPath)
         : error
     })
-  const listedServers = parseZooCfgServers(dynamicConfig === undefined ? settings : await readDynamic(dynamicConfig))
+  const zooCfgServers = parseZooCfgServers(dynamicCfgPath === undefined ? zooCfg : await readDynamicCfg(dynamicCfgPath))
   const isStandalone = knownMember
     ? knownMember.id === undefined
-    : listedServers.length <= 1 && settings.get('standaloneEnabled') !== 'false'
+    : zooCfgServers.length <= 1 && zooCfg.get('standaloneEnabled') !== 'false'
   const myid = isStandalone ? undefined : Number.parseInt(await readMyid(), 10)
   if (Number.isNaN(myid)) throw new UnreadableZookeeperSettingsError(`${dataDir}/myid holds no number`)
   const isLogFolderUnwritable = async () => {
@@ -163,24 +163,24 @@ async function readInstallation(
   }
   const endsAtNextWrite =
     process?.hasNoLog === true && inspectAs === 'root' && privatePath === undefined && (await isLogFolderUnwritable())
-  const ownServer = listedServers.find(({ id }) => isStandalone || id === myid)
-  const clientHost = ownServer?.clientHost ?? normalizeHost(settings.get('clientPortAddress') ?? '')
-  const secureClientHost = normalizeHost(settings.get('secureClientPortAddress') ?? '')
+  const ownServerLine = zooCfgServers.find(({ id }) => isStandalone || id === myid)
+  const clientHost = ownServerLine?.clientHost ?? normalizeHost(zooCfg.get('clientPortAddress') ?? '')
+  const secureClientHost = normalizeHost(zooCfg.get('secureClientPortAddress') ?? '')
   return {
     config,
-    dynamicConfig,
-    settings,
-    servers: isStandalone ? [] : listedServers,
+    dynamicConfig: dynamicCfgPath,
+    settings: zooCfg,
+    servers: isStandalone ? [] : zooCfgServers,
     myid,
     dataDir,
     dataLogDir: dataLogDir ?? dataDir,
-    clientPort: ownServer?.clientPort ?? (Number(settings.get('clientPort')) || undefined),
+    clientPort: ownServerLine?.clientPort ?? (Number(zooCfg.get('clientPort')) || undefined),
     clientHost: clientHost && !isWildcardAddress(clientHost) ? clientHost : undefined,
-    secureClientPort: Number(settings.get('secureClientPort')) || undefined,
+    secureClientPort: Number(zooCfg.get('secureClientPort')) || undefined,
     secureClientHost: secureClientHost && !isWildcardAddress(secureClientHost) ? secureClientHost : undefined,
     properties:
       process &&
-      (await readJvmSystemProperties(process, path => readFile(resolve(process.cwd, path))).catch(ignoreUnreadable)),
+      (await readJvmSystemProperties(process, path => readOnHost(resolve(process.cwd, path))).catch(ignoreUnreadable)),
     privatePath,
     endsAtNextWrite,
   }
@@ -223,22 +223,22 @@ export async function inspectMember(
 ): Promise<InspectedMemberHost> {
   const { addresses, processes } = await listZookeeperProcesses(host, inspectionUser)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
-  const knownPaths = { dataDir, dataLogDir, dynamicConfigFile: undefined }
+  const clusterFilePaths = { dataDir, dataLogDir, dynamicConfigFile: undefined }
   const resolvePath: Source['resolvePath'] = (settingName, configuredPath) =>
-    (!configuredPath.startsWith('/') && knownPaths[settingName]) || resolve(config, '..', configuredPath)
-  const unmatched: { process: ZookeeperProcess; setup: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
+    (!configuredPath.startsWith('/') && clusterFilePaths[settingName]) || resolve(config, '..', configuredPath)
+  const unmatchedServers: { process: ZookeeperProcess; setup: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
   for (const process of processes.filter(serverProcess => serverProcess.user === user)) {
     const setup = await readSetupOfProcess(host, inspectionUser, process).catch(keepUnreadable)
-    if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) unmatched.push({ process, setup })
+    if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) unmatchedServers.push({ process, setup })
     else return { ...((await followEdit(host, inspectionUser, member, process, setup)) ?? setup), addresses, process }
   }
-  for (const { process, setup } of unmatched) {
+  for (const { process, setup } of unmatchedServers) {
     const runningSetup = await followEdit(host, inspectionUser, member, process, setup)
     if (runningSetup) return { ...runningSetup, addresses, process }
   }
-  const otherUser = processes.find(server => server.user !== user && server.config === config)?.user
+  const otherServerUser = processes.find(server => server.user !== user && server.config === config)?.user
   const diskSetup = await readInstallation(host, inspectionUser, { user, config, unit: member.unit, resolvePath })
-  return { ...diskSetup, addresses, process: undefined, otherUser }
+  return { ...diskSetup, addresses, process: undefined, otherUser: otherServerUser }
 }
 
 /** Returns the setup of a process that runs as this member, although its settings on the disk say otherwise. */
@@ -260,12 +260,12 @@ async function followEdit(
 export async function compareWithMember(
   host: Host,
   inspectionUser: InspectionUser,
-  { id, runAs: user, clientPort, dataDir, dataLogDir = dataDir }: EnsembleMember,
+  { id, runAs: serverUser, clientPort, dataDir, dataLogDir = dataDir }: EnsembleMember,
   setup: ZookeeperSetup,
 ): Promise<readonly string[]> {
   const options = {
     purpose: "following the links to ZooKeeper's files",
-    runAs: inspectionUser === 'root' ? { user } : inspectionUser,
+    runAs: inspectionUser === 'root' ? { user: serverUser } : inspectionUser,
     timeoutMs,
   }
   const findFolderMismatch = async (key: 'dataDir' | 'dataLogDir', ours: string) =>

@@ -17,7 +17,7 @@ export async function findPendingLinkCommand(
 ): Promise<ShellCommand | undefined> {
   const { stdout: gap } = await host.run(findGapScript, { ...options, variables: { path, pending: pendingLinkName } })
   if (!gap.startsWith('/')) return undefined
-  const linkPath = `${gap.slice(0, gap.lastIndexOf('/'))}/${pendingLinkName}`
+  const pendingLinkPath = `${gap.slice(0, gap.lastIndexOf('/'))}/${pendingLinkName}`
   // zkServer.sh may have made an empty dataDir in the gap since.
-  return shell`mv -T --backup=numbered ${linkPath} ${gap}`
+  return shell`mv -T --backup=numbered ${pendingLinkPath} ${gap}`
 }

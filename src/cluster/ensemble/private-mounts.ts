@@ -4,8 +4,8 @@ import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
 import type { ZookeeperProcess } from './processes.ts'
 
-export const describePrivatePath = (path: string): string =>
-  `the server has private mounts (PrivateTmp or BindPaths in its unit), so its ${path} is not the one that others see`
+export const describePrivatePath = (privatePath: string): string =>
+  `the server has private mounts (PrivateTmp or BindPaths in its unit), so its ${privatePath} is not the one that others see`
 
 const compareWithProcessScript = readScript(import.meta, 'scripts/compare-mounts.sh')
 export const showUnitMountsScript = readScript(import.meta, 'scripts/show-unit-mounts.sh')
@@ -17,8 +17,8 @@ export async function findPrivatePath(
   paths: readonly string[],
   scriptOptions: RunScriptOptions,
 ): Promise<string | undefined> {
-  const run = async (script: string, variables: ScriptVariables) =>
-    (await host.run(script, { ...scriptOptions, variables, args: paths })).stdout
+  const run = async (script: string, scriptVariables: ScriptVariables) =>
+    (await host.run(script, { ...scriptOptions, variables: scriptVariables, args: paths })).stdout
   if (process)
     return process.hasOwnMounts
       ? paths[Number.parseInt(await run(compareWithProcessScript, { pid: process.pid }), 10)]
@@ -29,7 +29,7 @@ export async function findPrivatePath(
 /** Returns the position of the first path, or -1. Of the mounts above a path, the deepest decides. */
 export function findPathBelowPrivateMount(mountsOutput: string): number {
   const { value, getValues } = parseKeyValues(mountsOutput)
-  const resolveLinks = (path: string) => value(`real ${path}`) ?? path
+  const resolveLinks = (unresolvedPath: string) => value(`real ${unresolvedPath}`) ?? unresolvedPath
   const bindMounts = [...getValues('BindPaths'), ...getValues('BindReadOnlyPaths')]
     .flatMap(bindPathsText => bindPathsText.split(' ').filter(Boolean))
     .map(bindSpec => {
@@ -41,6 +41,6 @@ export function findPathBelowPrivateMount(mountsOutput: string): number {
     (a, b) => b.target.length - a.target.length,
   )
   return getValues('path').findIndex(
-    path => sortedMounts.find(({ target }) => `${path}/`.startsWith(`${target}/`))?.isPrivate,
+    candidatePath => sortedMounts.find(({ target }) => `${candidatePath}/`.startsWith(`${target}/`))?.isPrivate,
   )
 }

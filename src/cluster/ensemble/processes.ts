@@ -5,7 +5,7 @@ import { readScript, withVariables } from '../../base/shell/script.ts'
 import { type JvmStart, jvmOptionVariables } from '../../formats/java/jvm-options.ts'
 
 /** Returns the name of the systemd unit that dcosctl creates for a server that has none. */
-export const getStandInUnitName = (port: number): string => `dcosctl-zookeeper-${port}.service`
+export const getStandInUnitName = (clientPort: number): string => `dcosctl-zookeeper-${clientPort}.service`
 
 export const zookeeperProcessesScript = withVariables(readScript(import.meta, 'scripts/list-processes.sh'), {
   optionVariables: jvmOptionVariables.join('|'),
@@ -33,9 +33,9 @@ export interface ZookeeperProcessesOnHost {
   readonly processes: readonly ZookeeperProcess[]
 }
 
-export function parseZookeeperProcesses(output: string): ZookeeperProcessesOnHost {
-  const [addressLine = '', ...processLines] = output.split('\n')
-  return { addresses: addressLine.split(' ').filter(Boolean), processes: processLines.flatMap(parseProcess) }
+export function parseZookeeperProcesses(processListing: string): ZookeeperProcessesOnHost {
+  const [hostAddressesLine = '', ...processLines] = processListing.split('\n')
+  return { addresses: hostAddressesLine.split(' ').filter(Boolean), processes: processLines.flatMap(parseProcess) }
 }
 
 /** From 3.10 on, zkServer.sh passes the class path in the environment. */
@@ -43,30 +43,30 @@ export function listClassPath({
   argv,
   classPathVariable,
 }: Pick<ZookeeperProcess, 'argv' | 'classPathVariable'>): readonly string[] {
-  const given = argv.findLast((_, index) => ['-cp', '-classpath', '--class-path'].includes(argv[index - 1] ?? ''))
-  return (given ?? classPathVariable)?.split(':') ?? []
+  const cpArgument = argv.findLast((_, index) => ['-cp', '-classpath', '--class-path'].includes(argv[index - 1] ?? ''))
+  return (cpArgument ?? classPathVariable)?.split(':') ?? []
 }
 
 const launchers = /^(systemd|init|tini|(ba|da|z|k)?sh|su|sudo|runuser|.*\.sh|)$/
 /** Units that run arbitrary programs, and so don't count as the server's own. */
 const sharedUnits = /^(rc-local\.|cloud-|user@|dcosctl-)/
 
-function parseProcess(line: string): readonly ZookeeperProcess[] {
-  const [pid = '', parentPid, ...fields] = line.split(' ')
-  const [user, commandLine, cwd, starter = '', unit = '', shown = '', environ = '', traits = ''] = fields.map(field =>
+function parseProcess(processLine: string): readonly ZookeeperProcess[] {
+  const [pid = '', parentPid, ...fields] = processLine.split(' ')
+  const [user, commandLine, cwd, parentCmd = '', unit = '', shown = '', environ = '', traits = ''] = fields.map(field =>
     Buffer.from(field, 'base64').toString().trim(),
   )
   if (!/^\d+$/.test(pid) || !user || !commandLine || unit.startsWith('dcosctl-drill-')) return []
   const argv = commandLine.replace(/\0$/, '').split('\0')
   const mainPid = /^MainPID=(\d+)/m.exec(shown)?.[1]
-  const hasLauncherParent = parentPid === '1' || launchers.test(starter)
+  const hasLauncherParent = parentPid === '1' || launchers.test(parentCmd)
   // Match the unit's name too, since systemd knows no main pid for an init script. A transient unit doesn't count: it
   // is gone once stopped.
   const unitRunsServer = mainPid === pid || (mainPid === parentPid && hasLauncherParent) || /zookeeper|zk/i.test(unit)
   const hasOwnUnit = unitRunsServer && !sharedUnits.test(unit) && !shown.includes('Transient=yes')
   const workingDir = cwd || '/'
   const { CLASSPATH: classPathVariable, ...environment } = Object.fromEntries(
-    environ.split('\0').map(variable => variable.split(/=(.*)/s, 2)),
+    environ.split('\0').map(envAssignment => envAssignment.split(/=(.*)/s, 2)),
   )
   return [
     {
@@ -81,7 +81,7 @@ function parseProcess(line: string): readonly ZookeeperProcess[] {
       cwd: workingDir,
       config: resolve(workingDir, argv.at(-1) ?? ''),
       unit: hasOwnUnit ? unit : undefined,
-      supervisor: hasOwnUnit || hasLauncherParent ? undefined : starter,
+      supervisor: hasOwnUnit || hasLauncherParent ? undefined : parentCmd,
     },
   ]
 }

@@ -47,28 +47,28 @@ const listBugs = (version: string): readonly KnownBug[] =>
   knownBugs.filter(({ ranges }) => ranges.some(([since, fixed]) => !isOlder(version, since) && isOlder(version, fixed)))
 
 function describeBug(version: string, bug: KnownBug | undefined): string | undefined {
-  const fixedIn = lastReleases.find(release => isOlder(version, release) && bug && !listBugs(release).includes(bug))
-  return bug && `${version} ${bug.effect} (ZOOKEEPER-${bug.issueId}); go to ${fixedIn}`
+  const goodRelease = lastReleases.find(release => isOlder(version, release) && bug && !listBugs(release).includes(bug))
+  return bug && `${version} ${bug.effect} (ZOOKEEPER-${bug.issueId}); go to ${goodRelease}`
 }
 
 /** Describes a known data-loss bug of this version, or returns undefined if there is none. */
-export const describeKnownDataLossBug = (version: string): string | undefined =>
-  describeBug(version, listBugs(version)[0])
+export const describeKnownDataLossBug = (zookeeperVersion: string): string | undefined =>
+  describeBug(zookeeperVersion, listBugs(zookeeperVersion)[0])
 
 /** Describes a known data-loss bug that an upgrade would bring, unless its series has no better release. */
 export function describeNewDataLossBug(fromVersion: string, toVersion: string): string | undefined {
   if (lastReleases.includes(toVersion)) return undefined
-  const newBug = listBugs(toVersion).find(bug => !listBugs(fromVersion).includes(bug))
+  const newBug = listBugs(toVersion).find(targetVersionBug => !listBugs(fromVersion).includes(targetVersionBug))
   return describeBug(toVersion, newBug)
 }
 
 /** Other releases skip a logged multi with such a create, and say so only at DEBUG (ZOOKEEPER-4026). */
-export const knowsCreate2InMulti = (version: string): boolean =>
-  !isOlder(version, '3.8.2') || (!isOlder(version, '3.7.2') && isOlder(version, '3.8.0'))
+export const knowsCreate2InMulti = (zookeeperVersion: string): boolean =>
+  !isOlder(zookeeperVersion, '3.8.2') || (!isOlder(zookeeperVersion, '3.7.2') && isOlder(zookeeperVersion, '3.8.0'))
 
 /** Its leader counts the acknowledgement of a follower that is not in its list (QuorumMaj.containsQuorum). */
-export const countsUnlistedFollowers = (version: string): boolean => isOlder(version, '3.5.0')
+export const countsUnlistedFollowers = (zookeeperVersion: string): boolean => isOlder(zookeeperVersion, '3.5.0')
 
 /** Early releases of 3.5 and 3.6 end up with a leader that can't commit (ZOOKEEPER-3829). */
-export const canChangeListByRestarts = (version: string): boolean =>
-  ['3.4.14', '3.5.9', '3.5.10'].includes(version) || !isOlder(version, '3.6.2')
+export const canChangeListByRestarts = (zookeeperVersion: string): boolean =>
+  ['3.4.14', '3.5.9', '3.5.10'].includes(zookeeperVersion) || !isOlder(zookeeperVersion, '3.6.2')

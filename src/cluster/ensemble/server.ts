@@ -6,8 +6,8 @@ import { getStandInUnitName, type ZookeeperProcess } from './processes.ts'
 
 export function getMemberServerSettings(member: EnsembleMember): ZookeeperServerSettings {
   const { clientPort: port, runAs, dataDir, dataLogDir = dataDir, loopback = false } = member
-  const unit = member.unit ?? getStandInUnitName(port)
-  return { unit, owner: runAs, port, loopback, dataDir, dataLogDir, root: dataDir, logDataFolder: dataLogDir }
+  const unitName = member.unit ?? getStandInUnitName(port)
+  return { unit: unitName, owner: runAs, port, loopback, dataDir, dataLogDir, root: dataDir, logDataFolder: dataLogDir }
 }
 
 /** Returns why a restore can't stop this process the way the cluster file says, or undefined if it can. */

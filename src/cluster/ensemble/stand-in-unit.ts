@@ -23,8 +23,8 @@ const installUnitScript = readScript(import.meta, 'scripts/install-unit.sh')
 export async function installUnitForHandStartedServer(
   host: Host,
   member: EnsembleMember,
-  configPath: string,
-  pid: number | undefined,
+  zooCfgPath: string,
+  runningServerPid: number | undefined,
 ): Promise<void> {
   const { clientPort, runAs, dataDir, start = '' } = member
   const scriptVariables = {
@@ -32,8 +32,8 @@ export async function installUnitForHandStartedServer(
     user: runAs,
     dataDir,
     file: getMemberStartScriptPath(member),
-    beginning: withVariables(waitOrStartScript, { config: configPath, dataDir }),
-    pid: pid ?? '',
+    beginning: withVariables(waitOrStartScript, { config: zooCfgPath, dataDir }),
+    pid: runningServerPid ?? '',
     start,
   }
   await runScriptOrThrow(host, 'writing a unit for ZooKeeper', installUnitScript, {

@@ -35,23 +35,23 @@ export async function measureMemberDiskAndClock(
   { runAs, dataDir, dataLogDir = dataDir }: EnsembleMember,
 ): Promise<MemberDiskAndClock> {
   const queryStartMs = Date.now()
-  const output = await runScriptOrThrow(host, 'looking at its disks', diskAndClockScript, {
+  const scriptOutput = await runScriptOrThrow(host, 'looking at its disks', diskAndClockScript, {
     runAs: 'root-if-allowed',
     variables: { user: runAs, dataDir, dataLogDir },
     timeoutMs: 30_000,
   })
-  const memberTimeMs = Number(/^time (\d+)$/m.exec(output)?.[1])
-  const [, snapshotCount, snapshotBytes] = /^snapshots (\d+) (\d+)$/m.exec(output) ?? []
+  const memberClockMs = Number(/^time (\d+)$/m.exec(scriptOutput)?.[1])
+  const [, snapshotCount, newestSnapshotBytes] = /^snapshots (\d+) (\d+)$/m.exec(scriptOutput) ?? []
   return {
-    disks: [...output.matchAll(/^disk (\d+) (\d+) (.+)$/gm)].map(([, totalKib, freeKib, mountPoint = '']) => ({
+    disks: [...scriptOutput.matchAll(/^disk (\d+) (\d+) (.+)$/gm)].map(([, totalKib, freeKib, mountPoint = '']) => ({
       mountPoint,
       kib: Number(totalKib),
       freeKib: Number(freeKib),
     })),
     snapshotCount: Number(snapshotCount),
-    snapshotBytes: Number(snapshotBytes),
-    badFolder: /^bad (.+)$/m.exec(output)?.[1],
-    isPurgedByCron: /^cron$/m.test(output),
-    clockSkewMs: { min: memberTimeMs - Date.now(), max: memberTimeMs - queryStartMs },
+    snapshotBytes: Number(newestSnapshotBytes),
+    badFolder: /^bad (.+)$/m.exec(scriptOutput)?.[1],
+    isPurgedByCron: /^cron$/m.test(scriptOutput),
+    clockSkewMs: { min: memberClockMs - Date.now(), max: memberClockMs - queryStartMs },
   }
 }

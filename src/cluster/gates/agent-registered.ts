@@ -18,8 +18,8 @@ import { describeAgentAbsence, resetAgentUnreachableTimer } from './agent-absenc
 import type { GateCheck } from './checker.ts'
 
 /** An agent answers 503 until it has recovered. */
-export const doesAgentAnswer = (ctx: ClusterContext, node: NodeName): Promise<boolean> =>
-  createNodeServiceHttpClient(ctx, node, 'agent')
+export const doesAgentAnswer = (ctx: ClusterContext, agentName: NodeName): Promise<boolean> =>
+  createNodeServiceHttpClient(ctx, agentName, 'agent')
     .request({ path: '/state' })
     .then(
       ({ status }) => status !== 503,
@@ -30,17 +30,17 @@ export const doesAgentAnswer = (ctx: ClusterContext, node: NodeName): Promise<bo
 export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id, asksAgent }, ctx) => {
   const expectedText = 'active in Mesos with its old id'
   const { agents } = await fetchAgents(ctx)
-  const listedAgent = agents.find(agent => getAgentName(ctx, agent) === node)
-  if (!listedAgent || listedAgent.standing === 'not active') {
+  const registeredAgent = agents.find(candidateAgent => getAgentName(ctx, candidateAgent) === node)
+  if (!registeredAgent || registeredAgent.standing === 'not active') {
     return {
       well: false,
-      saw: `${node} is ${listedAgent ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
+      saw: `${node} is ${registeredAgent ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
       wanted: expectedText,
       remedy: suggestUnitRestart(node, 'agent'),
     }
   }
   // Mesos doesn't say whether a drained agent is running.
-  if ((asksAgent || isAgentDeactivated(listedAgent)) && !(await doesAgentAnswer(ctx, node)))
+  if ((asksAgent || isAgentDeactivated(registeredAgent)) && !(await doesAgentAnswer(ctx, node)))
     return {
       well: false,
       saw: `Mesos lists ${node}, but its agent does not answer`,
@@ -48,10 +48,10 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
       remedy: suggestUnitRestart(node, 'agent'),
     }
   resetAgentUnreachableTimer(ctx, node)
-  if (listedAgent.id === id) return { well: true, saw: `${listedAgent.standing}, ${id}`, wanted: expectedText }
+  if (registeredAgent.id === id) return { well: true, saw: `${registeredAgent.standing}, ${id}`, wanted: expectedText }
   return {
     well: false,
-    saw: `${node} is ${listedAgent.standing}, but with the new id ${listedAgent.id}: its tasks are lost`,
+    saw: `${node} is ${registeredAgent.standing}, but with the new id ${registeredAgent.id}: its tasks are lost`,
     wanted: expectedText,
     remedy: suggest`to accept that:  ${gateOverrideCommandTemplate}`,
   }
@@ -60,17 +60,17 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
 /** Passes once Mesos lists a reinstalled agent by the id on its disk, and by no other. */
 export const reinstalledAgentJoinedCheck: GateCheck<'agent-joined'> = async ({ node }, ctx) => {
   const wanted = 'registered with the id on its disk'
-  const idOnDisk = (
+  const agentIdOnDisk = (
     await runAsRootOnNode(ctx, node, agentIdScript, { purpose: "reading the agent's id", timeoutMs: 15_000 })
   ).trim()
-  const nodeAgents = (await fetchAgents(ctx)).agents.filter(agent => getAgentName(ctx, agent) === node)
-  const agentStanding = nodeAgents.find(agent => agent.id === idOnDisk)?.standing ?? 'not registered'
+  const registrationsOfNode = (await fetchAgents(ctx)).agents.filter(agent => getAgentName(ctx, agent) === node)
+  const agentStanding = registrationsOfNode.find(agent => agent.id === agentIdOnDisk)?.standing ?? 'not registered'
   if (agentStanding === 'not registered' || agentStanding === 'not active')
     return { well: false, saw: `${node} is ${agentStanding}`, wanted, remedy: suggest`find the cause:  dcosctl status` }
-  const oldAgent = nodeAgents.find(agent => agent.id !== idOnDisk)
-  if (!oldAgent) return { well: true, saw: `${agentStanding}, ${idOnDisk}`, wanted }
+  const oldIdAgent = registrationsOfNode.find(registration => registration.id !== agentIdOnDisk)
+  if (!oldIdAgent) return { well: true, saw: `${agentStanding}, ${agentIdOnDisk}`, wanted }
   const remedy = 'wait: Mesos gives up on it within ten minutes'
-  return { well: false, saw: `${node} is back, but Mesos still waits for its old id ${oldAgent.id}`, wanted, remedy }
+  return { well: false, saw: `${node} is back, but Mesos still waits for its old id ${oldIdAgent.id}`, wanted, remedy }
 }
 
 /**
@@ -80,7 +80,7 @@ export const reinstalledAgentJoinedCheck: GateCheck<'agent-joined'> = async ({ n
 export const agentNotAwaitingReregistrationCheck: GateCheck<'agent-not-awaited'> = async ({ id }, ctx) => {
   const expectedText = 'unreachable, ten minutes after the change of leader'
   const { agents } = await fetchAgents(ctx)
-  return agents.some(agent => agent.id === id && isAwaitingReregistration(agent))
+  return agents.some(listedAgent => listedAgent.id === id && isAwaitingReregistration(listedAgent))
     ? { well: false, saw: 'the new leader still waits for it', wanted: expectedText }
     : { well: true, saw: 'it does not', wanted: expectedText }
 }
@@ -93,9 +93,9 @@ export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, 
     return { well: false, wanted: expectedState, ...describeRemainingDrain(node, agentTasks) }
   }
   const saw = `${node} is ${agentStatus ?? 'not registered'}`
-  const isDown = agentStatus === undefined || agentStatus === 'not active'
+  const isAbsent = agentStatus === undefined || agentStatus === 'not active'
   const abandonHint = suggest`if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'`
-  return { well: false, saw, wanted: expectedState, remedy: isDown ? suggestUnitRestart(node, 'agent') : abandonHint }
+  return { well: false, saw, wanted: expectedState, remedy: isAbsent ? suggestUnitRestart(node, 'agent') : abandonHint }
 }
 
 /**
@@ -104,17 +104,17 @@ export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, 
  */
 function describeRemainingDrain(
   node: NodeName,
-  tasks: readonly MesosTask[],
+  agentTasks: readonly MesosTask[],
 ): { readonly saw: string; readonly remedy: Suggestion } {
   const formatTaskOwners = (taskList: readonly MesosTask[]) =>
     formatShortList([...new Set(taskList.map(({ id, framework }) => parseMarathonTaskId(id)?.app ?? framework.name))])
-  const runningTasks = tasks.filter(({ hasEnded }) => !hasEnded)
+  const runningTasks = agentTasks.filter(({ hasEnded }) => !hasEnded)
   if (runningTasks.length > 0)
     return {
       saw: `${formatCount(runningTasks.length, 'task')} still running on ${node}: ${formatTaskOwners(runningTasks)}`,
       remedy: suggest`see why they don't end:  ${buildNodeLogsCommand('agent', node)} --since 30m`,
     }
-  const orphanedTasks = tasks.filter(({ framework }) => !framework.connected)
+  const orphanedTasks = agentTasks.filter(({ framework }) => !framework.connected)
   if (orphanedTasks.length > 0) {
     const schedulers = formatShortList([...new Set(orphanedTasks.map(({ framework }) => sanitizeName(framework.name)))])
     return {

@@ -29,56 +29,56 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   ctx,
   _signal,
   _again,
-  runInfo,
+  activeRunInfo,
 ) => {
   const isAgentExcused = (agentName: NodeName | undefined) =>
-    agentName !== undefined && (runInfo?.dropped.has(agentName) || runInfo?.held.has(agentName))
+    agentName !== undefined && (activeRunInfo?.dropped.has(agentName) || activeRunInfo?.held.has(agentName))
   const { agents, unreachable } = await fetchAgents(ctx)
   const unreachableAgents = unreachable > 0 ? await findUnreachableAgents(ctx) : []
   // A drained agent may have been switched off on purpose, and Mesos then lists it as unreachable.
   const drainedAgents = unreachableAgents.filter(({ deactivated }) => deactivated)
-  const lost = unreachableAgents.filter(agent => !agent.deactivated && !isAgentExcused(getNodeName(agent)))
-  const agentStandings = [
-    ...agents.map(agent => ({ name: getAgentName(ctx, agent), standing: agent.standing })),
-    ...drainedAgents.map(agent => ({ name: getNodeName(agent) ?? agent.id, standing: 'deactivated' as const })),
+  const lost = unreachableAgents.filter(lostAgent => !lostAgent.deactivated && !isAgentExcused(getNodeName(lostAgent)))
+  const namesAndStates = [
+    ...agents.map(listedAgent => ({ name: getAgentName(ctx, listedAgent), standing: listedAgent.standing })),
+    ...drainedAgents.map(drained => ({ name: getNodeName(drained) ?? drained.id, standing: 'deactivated' as const })),
   ]
-  const active = new Set(agentStandings.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])))
-  const deactivatedNames = new Set(agentStandings.filter(isAgentDeactivated).map(({ name }) => name))
+  const active = new Set(namesAndStates.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])))
+  const deactivatedNames = new Set(namesAndStates.filter(isAgentDeactivated).map(({ name }) => name))
   const allNames: readonly NodeName[] =
     wantedAgents === 'all-known'
-      ? [...new Set([...listConfiguredAgents(ctx), ...agentStandings.map(({ name }) => name)])]
+      ? [...new Set([...listConfiguredAgents(ctx), ...namesAndStates.map(({ name }) => name)])]
       : wantedAgents
   const expectedNames = allNames.filter(agentName => !deactivatedNames.has(agentName) && !isAgentExcused(agentName))
   const machines = expectedNames.every(agentName => active.has(agentName)) ? [] : await findAgentsInMaintenance(ctx)
   const maintenanceNames = expectedNames.filter(name => !active.has(name) && machines.some(({ node }) => node === name))
-  const requiredNames = expectedNames.filter(agentName => !maintenanceNames.includes(agentName))
-  const missingNames = requiredNames.filter(agentName => !active.has(agentName))
-  const expectedText = `${requiredNames.length} active`
-  const unidentifiedCount = unreachable - unreachableAgents.length
-  const isNoneLost = lost.length === 0 && unidentifiedCount <= 0
-  if (missingNames.length === 0 && isNoneLost)
+  const requiredAgentNames = expectedNames.filter(agentName => !maintenanceNames.includes(agentName))
+  const inactiveNames = requiredAgentNames.filter(requiredAgentName => !active.has(requiredAgentName))
+  const expectedActiveText = `${requiredAgentNames.length} active`
+  const unlistedLostCount = unreachable - unreachableAgents.length
+  const isNoneLost = lost.length === 0 && unlistedLostCount <= 0
+  if (inactiveNames.length === 0 && isNoneLost)
     return {
       well: true,
-      saw: [`${active.size} active`, describeDeactivatedAgents(agentStandings), describeMaintenance(maintenanceNames)]
+      saw: [`${active.size} active`, describeDeactivatedAgents(namesAndStates), describeMaintenance(maintenanceNames)]
         .filter(Boolean)
         .join('; '),
-      wanted: expectedText,
+      wanted: expectedActiveText,
     }
-  const [refused, leftDown] = await Promise.all([findRefusedAgents(ctx, missingNames), suggestLostAgentFix(ctx, lost)])
+  const [refused, lostFix] = await Promise.all([findRefusedAgents(ctx, inactiveNames), suggestLostAgentFix(ctx, lost)])
   const isAbsenceExplained = (agentName: NodeName) =>
-    refused.some(({ node }) => node === agentName) || lost.some(agent => getNodeName(agent) === agentName)
-  const others = missingNames.filter(agentName => !isAbsenceExplained(agentName))
-  const problems = refused.map(({ why }) => why)
-  if (others.length > 0) problems.push(`${formatShortList(others)} not active`)
-  if (lost.length > 0) problems.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
-  else if (unidentifiedCount > 0) problems.push(`${unidentifiedCount} unreachable`)
-  const [first] = [...missingNames, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
-  const isOnlyInFile = wantedAgents === 'all-known' && isNoneLost && !agentStandings.some(({ name }) => name === first)
-  const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
-  const check = first === undefined ? undefined : prefixSuggestion(ifRetired, suggestUnitRestart(first, 'agent'))
-  const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
-  const fullExpectedText = unreachable > 0 ? `${expectedText}, none unreachable` : expectedText
-  return { well: false, saw: problems.join('; '), wanted: fullExpectedText, ...(remedy && { remedy }) }
+    refused.some(({ node }) => node === agentName) || lost.some(lostAgent => getNodeName(lostAgent) === agentName)
+  const others = inactiveNames.filter(agentName => !isAbsenceExplained(agentName))
+  const problemMessages = refused.map(({ why }) => why)
+  if (others.length > 0) problemMessages.push(`${formatShortList(others)} not active`)
+  if (lost.length > 0) problemMessages.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
+  else if (unlistedLostCount > 0) problemMessages.push(`${unlistedLostCount} unreachable`)
+  const [first] = [...inactiveNames, ...lost.flatMap(lostAgent => getNodeName(lostAgent) ?? [])]
+  const isOnlyInFile = wantedAgents === 'all-known' && isNoneLost && !namesAndStates.some(({ name }) => name === first)
+  const retiredHint = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
+  const check = first === undefined ? undefined : prefixSuggestion(retiredHint, suggestUnitRestart(first, 'agent'))
+  const remedy = refused[0]?.remedy ?? lostFix ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
+  const fullExpectedText = unreachable > 0 ? `${expectedActiveText}, none unreachable` : expectedActiveText
+  return { well: false, saw: problemMessages.join('; '), wanted: fullExpectedText, ...(remedy && { remedy }) }
 }
 
 /** Returns the agent's node, or undefined if its host is unknown. */
@@ -105,12 +105,12 @@ async function suggestLostAgentFix(
   lostAgents: readonly UnreachableAgent[],
 ): Promise<Suggestion | undefined> {
   const hosts = lostAgents.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxQueried)
-  const suggestions = await Promise.all(
-    hosts.map(host =>
-      withTimeLimit(timeoutMs, suggestFix(ctx, host), () => new OperationError('no answer')).catch(() => undefined),
+  const suggestionPerHost = await Promise.all(
+    hosts.map(lostHost =>
+      withTimeLimit(timeoutMs, suggestFix(ctx, lostHost), () => new OperationError('no answer')).catch(() => undefined),
     ),
   )
-  return suggestions.find(suggestion => suggestion !== undefined)
+  return suggestionPerHost.find(suggestion => suggestion !== undefined)
 }
 
 async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Promise<Suggestion | undefined> {

@@ -17,7 +17,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   ctx,
   _signal,
   _again,
-  runInfo,
+  activeRunInfo,
 ) => {
   const expectedText = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
@@ -26,16 +26,16 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   const deletedAppIds: string[] = []
   // An agent that was drained in the meantime does not count as lost.
   const connectedAgents = agents.filter(({ standing }) => standing !== 'not active')
-  const agentIdByNode = new Map(connectedAgents.map(agent => [getAgentName(ctx, agent), agent.id]))
-  const plannedAgents = baseline.agents.filter(({ node }) => !runInfo?.dropped.has(node))
-  for (const { node, id } of plannedAgents) {
-    if (!agentIdByNode.has(node)) worse.push(`agent ${node} is gone`)
-    else if (agentIdByNode.get(node) !== id) worse.push(`agent ${node} has a new id`)
+  const currentAgentIdByNode = new Map(connectedAgents.map(agent => [getAgentName(ctx, agent), agent.id]))
+  const baselineAgents = baseline.agents.filter(({ node }) => !activeRunInfo?.dropped.has(node))
+  for (const { node, id } of baselineAgents) {
+    if (!currentAgentIdByNode.has(node)) worse.push(`agent ${node} is gone`)
+    else if (currentAgentIdByNode.get(node) !== id) worse.push(`agent ${node} has a new id`)
   }
   if (baseline.frameworkId !== info.frameworkId) worse.push(`Marathon's framework id is ${info.frameworkId ?? 'none'}`)
-  const appsById = new Map(currentApps.map(app => [app.id, app]))
+  const currentAppsById = new Map(currentApps.map(currentApp => [currentApp.id, currentApp]))
   for (const baselineApp of baseline.apps) {
-    const currentApp = appsById.get(baselineApp.id)
+    const currentApp = currentAppsById.get(baselineApp.id)
     if (!currentApp) deletedAppIds.push(baselineApp.id)
     else if (currentApp.tasksRunning < baselineApp.running)
       worse.push(`app ${baselineApp.id} runs ${currentApp.tasksRunning} of ${baselineApp.running}`)
@@ -43,10 +43,10 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
       worse.push(`app ${baselineApp.id} has ${currentApp.tasksUnhealthy} unhealthy tasks`)
   }
   if (worse.length + deletedAppIds.length === 0)
-    return { well: true, saw: `agents: ${plannedAgents.length}, apps: ${baseline.apps.length}`, wanted: expectedText }
+    return { well: true, saw: `agents: ${baselineAgents.length}, apps: ${baseline.apps.length}`, wanted: expectedText }
   // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
   const remedy = worse.length === 0 ? continueWithoutDeletedSuggestion : suggest`see the whole cluster:  dcosctl status`
-  const saw = formatShortList([...worse, ...deletedAppIds.map(appId => `app ${appId} is gone`)], '; ')
+  const saw = formatShortList([...worse, ...deletedAppIds.map(deletedAppId => `app ${deletedAppId} is gone`)], '; ')
   return { well: false, saw, wanted: expectedText, remedy, ...(deletedAppIds.length > 0 && { deleted: deletedAppIds }) }
 }
 
@@ -58,17 +58,17 @@ const getCachedApps = createCachedRequest(fetchAppStatuses, 2000, 'marathon')
 export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, baseline }, ctx) => {
   const expectedText = 'no app lacks more tasks than before'
   const { agents } = await fetchAgents(ctx)
-  const agent = agents.find(listedAgent => getAgentName(ctx, listedAgent) === node)
+  const agentOfNode = agents.find(listedAgent => getAgentName(ctx, listedAgent) === node)
   // Apps may be missing the tasks of this agent. The following steps bring it back, so don't block them.
-  if (!agent || agent.standing === 'not active')
+  if (!agentOfNode || agentOfNode.standing === 'not active')
     return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted: expectedText }
-  const { node: marathonLeader } = await findMarathonLeader(ctx)
-  const currentApps = toAppBaselines(await getCachedApps(ctx, marathonLeader))
-  const regressions = describeDegradedApps(currentApps, baseline)
-  if (regressions.length === 0) return { well: true, saw: 'none lacks more tasks', wanted: expectedText }
+  const { node: marathonLeaderName } = await findMarathonLeader(ctx)
+  const currentAppTaskCounts = toAppBaselines(await getCachedApps(ctx, marathonLeaderName))
+  const degradedAppTexts = describeDegradedApps(currentAppTaskCounts, baseline)
+  if (degradedAppTexts.length === 0) return { well: true, saw: 'none lacks more tasks', wanted: expectedText }
   return {
     well: false,
-    saw: formatShortList(regressions),
+    saw: formatShortList(degradedAppTexts),
     wanted: expectedText,
     remedy: 'fix or suspend these apps; or accept them as they are: abandon this run and start it again',
   }

@@ -13,10 +13,10 @@ import { getBackupCatalog } from '../discovery/newest-backup.ts'
 import type { GateCheck } from './checker.ts'
 
 export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ctx) => {
-  const store = await ctx.store()
+  const backupStore = await ctx.store()
   const expected = 'a writable store'
   try {
-    const storeWarnings = await store.check()
+    const storeWarnings = await backupStore.check()
     const saw = ['wrote, read and deleted a test object', ...storeWarnings].join('; ')
     return { well: true, saw, wanted: expected, ...(storeWarnings.length > 0 && { warning: storeWarnings.join('; ') }) }
   } catch (error) {
@@ -31,32 +31,32 @@ const maxSkewSeconds = 300
 export const freshBackupCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ctx, _signal, _again, runInfo) =>
   runInfo?.run === undefined ? checkNewestBackup(ctx, atMost) : checkOwnBackup(ctx, runInfo.run, atMost)
 
-async function checkNewestBackup(ctx: ClusterContext, atMostSeconds: number): Promise<CheckVerdict> {
+async function checkNewestBackup(ctx: ClusterContext, maxAgeSeconds: number): Promise<CheckVerdict> {
   const { newest, passedOver } = await findNewestGoodBackup(await getBackupCatalog(ctx))
   const hasKey = (await ctx.signing.ownKey()).kind === 'usable'
-  const acceptedBackup =
-    passedOver.flatMap(({ assessed }) => assessed ?? []).find(candidate => isUnsignedForLackOfKey(candidate, hasKey)) ??
+  const newestAcceptedBackup =
+    passedOver.flatMap(({ assessed }) => assessed ?? []).find(skipped => isUnsignedForLackOfKey(skipped, hasKey)) ??
     newest
   const [firstSkipped] = passedOver
   const noBackupText = firstSkipped ? `no backup that counts; ${firstSkipped.backup}: ${firstSkipped.why}` : 'no backup'
-  return checkBackupAge(acceptedBackup ?? noBackupText, atMostSeconds, new Date())
+  return checkBackupAge(newestAcceptedBackup ?? noBackupText, maxAgeSeconds, new Date())
 }
 
 /**
  * Checks the age of the run's own backup. After a long pause, a backup taken in the meantime counts too, but never one
  * from before the run's own.
  */
-async function checkOwnBackup(ctx: ClusterContext, backupId: string, atMostSeconds: number): Promise<CheckVerdict> {
-  const now = await getSkewCorrectedBackupTime(ctx)
-  const catalog = await getBackupCatalog(ctx, { now })
-  const ownBackup = await findOwnBackup(catalog, backupId, (await ctx.signing.ownKey()).kind === 'usable')
-  const verdict = checkBackupAge(ownBackup, atMostSeconds, now)
-  if (verdict.well) return verdict
-  const { newest } = await findNewestGoodBackup(catalog)
+async function checkOwnBackup(ctx: ClusterContext, backupId: string, maxAgeSeconds: number): Promise<CheckVerdict> {
+  const skewCorrectedNow = await getSkewCorrectedBackupTime(ctx)
+  const backupCatalog = await getBackupCatalog(ctx, { now: skewCorrectedNow })
+  const ownOrReason = await findOwnBackup(backupCatalog, backupId, (await ctx.signing.ownKey()).kind === 'usable')
+  const ownBackupVerdict = checkBackupAge(ownOrReason, maxAgeSeconds, skewCorrectedNow)
+  if (ownBackupVerdict.well) return ownBackupVerdict
+  const { newest } = await findNewestGoodBackup(backupCatalog)
   const hasLaterBackup =
     newest &&
-    compareBackupsOldestFirst(newest, typeof ownBackup === 'string' ? dateBackupByName(backupId) : ownBackup) > 0
-  return hasLaterBackup ? checkBackupAge(newest, atMostSeconds, now) : verdict
+    compareBackupsOldestFirst(newest, typeof ownOrReason === 'string' ? dateBackupByName(backupId) : ownOrReason) > 0
+  return hasLaterBackup ? checkBackupAge(newest, maxAgeSeconds, skewCorrectedNow) : ownBackupVerdict
 }
 
 /**
@@ -64,11 +64,11 @@ async function checkOwnBackup(ctx: ClusterContext, backupId: string, atMostSecon
  * can be restored; `backup` reports the mismatch afterwards.
  */
 async function findOwnBackup(
-  catalog: BackupCatalog,
+  backupCatalog: BackupCatalog,
   backupId: string,
   hasKey: boolean,
 ): Promise<AssessedBackup | string> {
-  const catalogEntry = await catalog.get(backupId)
+  const catalogEntry = await backupCatalog.get(backupId)
   if (!catalogEntry || catalogEntry.kind === 'foreign') return `${backupId} is not in the store`
   const problem = getReasonBackupIsNotGood(catalogEntry)
   if (catalogEntry.kind === 'whole' && problem?.kind === 'dated-in-future')
@@ -85,8 +85,8 @@ const isUnsignedForLackOfKey = ({ problem, manifest }: AssessedBackup, hasSignin
  * Returns a passing verdict if the backup is recent enough.
  * @param backupOrReason the backup, or the reason why there is none
  */
-function checkBackupAge(backupOrReason: AssessedBackup | string, atMostSeconds: number, now: Date): CheckVerdict {
-  const wanted = `a verified backup at most ${formatDuration(atMostSeconds)} old`
+function checkBackupAge(backupOrReason: AssessedBackup | string, maxAgeSeconds: number, now: Date): CheckVerdict {
+  const wanted = `a verified backup at most ${formatDuration(maxAgeSeconds)} old`
   const remedy = suggest`take a backup:  dcosctl backup`
   if (typeof backupOrReason === 'string') return { well: false, saw: backupOrReason, wanted, remedy }
   const { backup, finished, manifest, signed } = backupOrReason
@@ -95,7 +95,7 @@ function checkBackupAge(backupOrReason: AssessedBackup | string, atMostSeconds: 
     const futureText = `${backup} is from ${formatDuration(-age)} in the future: a clock was wrong, or this host's is`
     return { well: false, saw: futureText, wanted, remedy: 'compare the clocks of the machines that take backups' }
   }
-  if (age > atMostSeconds) return { well: false, saw: `${backup} is ${formatDuration(age)} old`, wanted, remedy }
+  if (age > maxAgeSeconds) return { well: false, saw: `${backup} is ${formatDuration(age)} old`, wanted, remedy }
   const observedText = `${backup}, ${manifest.objects.length} objects${signed.by === 'trusted' ? '' : ', NOT SIGNED'}`
   return { well: true, saw: observedText, wanted }
 }

@@ -27,10 +27,10 @@ export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
   { node, version, reinstalls, onlyIdentity },
   ctx,
 ) => {
-  const nextStart = await fetchNextStart(ctx, node, reinstalls)
+  const nextStartConfig = await fetchNextStart(ctx, node, reinstalls)
   // Pass if the agent is already down, since the following steps may start it again.
-  if (!nextStart) return { well: true, saw: `not compared: the agent on ${node} is not running`, wanted }
-  const { mesos } = nextStart
+  if (!nextStartConfig) return { well: true, saw: `not compared: the agent on ${node} is not running`, wanted }
+  const { mesos } = nextStartConfig
   // MESOS_RECONFIGURATION_POLICY=additive came with DC/OS 1.11 (dcos/dcos gen/dcos-config.yaml).
   const reconfigurationPolicy = version.startsWith('1.10.') ? 'equal' : 'additive'
   const findIdentityProblems = () => findAgentIdentityProblems(mesos, reinstalls ? reconfigurationPolicy : undefined)
@@ -38,21 +38,21 @@ export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
     const identityProblems = findInvalidFlags(mesos).length > 0 ? [] : await findIdentityProblems()
     return toVerdict(new Map([[node, identityProblems.map(problem => ({ ...problem, unitName: mesos.unit.name }))]]))
   }
-  const [{ agents }, mesosLeader, { address }] = await Promise.all([
+  const [{ agents }, mesosLeaderName, { address }] = await Promise.all([
     fetchAgents(ctx),
     findLeadingMaster(ctx),
     ctx.hosts.host(node),
   ])
-  const agentId = agents.find(agent => getAgentName(ctx, agent) === node && agent.standing !== 'not active')?.id
-  const problems = await findStartProblems(nextStart, () =>
+  const registeredId = agents.find(agent => getAgentName(ctx, agent) === node && agent.standing !== 'not active')?.id
+  const startProblems = await findStartProblems(nextStartConfig, () =>
     collectProblems([
       findIdentityProblems(),
-      findAgentProblems(mesos, { address, agentId }),
-      findBlockedRegistration(ctx, mesos, { leader: mesosLeader, address }),
-      findRefusedDomain(ctx, mesos, mesosLeader),
+      findAgentProblems(mesos, { address, agentId: registeredId }),
+      findBlockedRegistration(ctx, mesos, { leader: mesosLeaderName, address }),
+      findRefusedDomain(ctx, mesos, mesosLeaderName),
     ]),
   )
-  return toVerdict(new Map([[node, problems]]))
+  return toVerdict(new Map([[node, startProblems]]))
 }
 
 /** An agent registers over two new connections, one each way. A firewall may allow only those that exist. */
@@ -63,14 +63,14 @@ async function findBlockedRegistration(
 ): Promise<FoundProblems> {
   const leaderAddress = ctx.nodes.get(leader)?.address ?? ''
   const port = Number(running?.get('port') ?? agentPort)
-  const [[outboundState = 'open'], [inboundState = 'open']] = await Promise.all([
+  const [[agentToLeaderState = 'open'], [leaderToAgent = 'open']] = await Promise.all([
     probeConnections(probes, [{ host: leaderAddress, port: mesosMasterPort }]),
     ctx.hosts.host(leader).then(leaderHost => probeConnections(new HostProbes(leaderHost), [{ host: address, port }])),
   ])
   const fix = { words: "see the firewall's rules", command: shell`iptables-save` }
-  if (outboundState !== 'open')
-    return { message: `it can't connect to port ${mesosMasterPort} of ${leader}: ${outboundState}`, fix }
-  return inboundState !== 'open' && { message: `${leader} can't connect to its port ${port}: ${inboundState}`, fix }
+  if (agentToLeaderState !== 'open')
+    return { message: `it can't connect to port ${mesosMasterPort} of ${leader}: ${agentToLeaderState}`, fix }
+  return leaderToAgent !== 'open' && { message: `${leader} can't connect to its port ${port}: ${leaderToAgent}`, fix }
 }
 
 const getMasterFlags = createCachedRequest(fetchMesosFlags, 2000)
@@ -87,21 +87,21 @@ async function findRefusedDomain(
 
 export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async ({ masters, reinstalls }, ctx) => {
   const masterCount = listMasterNames(ctx).length
-  const nodeProblemEntries = await Promise.all(
-    masters.map(async node => {
-      const nextStart = await fetchNextStart(ctx, node, reinstalls)
-      const address = ctx.nodes.get(node)?.address ?? ''
-      if (!nextStart) return []
-      const problems = await findStartProblems(nextStart, () =>
+  const problemsPerMaster = await Promise.all(
+    masters.map(async masterName => {
+      const nextStartConfig = await fetchNextStart(ctx, masterName, reinstalls)
+      const masterAddress = ctx.nodes.get(masterName)?.address ?? ''
+      if (!nextStartConfig) return []
+      const startProblems = await findStartProblems(nextStartConfig, () =>
         collectProblems([
-          findMasterProblems(nextStart.mesos, { address, masterCount }),
-          findLockedOutAgents(ctx, nextStart.mesos),
+          findMasterProblems(nextStartConfig.mesos, { address: masterAddress, masterCount }),
+          findLockedOutAgents(ctx, nextStartConfig.mesos),
         ]),
       )
-      return [[node, problems] as const]
+      return [[masterName, startProblems] as const]
     }),
   )
-  const byMaster = new Map(nodeProblemEntries.flat())
+  const byMaster = new Map(problemsPerMaster.flat())
   return byMaster.size === 0 ? { well: true, saw: 'not checked: Mesos is not running', wanted } : toVerdict(byMaster)
 }
 
@@ -120,9 +120,9 @@ async function findLockedOutAgents(ctx: ClusterContext, mesosStart: MesosStart):
     flags: await fetchMesosFlags(createNodeServiceHttpClient(ctx, name, 'agent')).catch(() => undefined),
   }))
   return newAdmissionFlags.flatMap(([masterFlag, agentFlag]) => {
-    const lockedOutNames = agentsWithFlags.flatMap(({ name, flags }) => (flags && !(agentFlag in flags) ? name : []))
-    const cause = `would lock out the agents without MESOS_${agentFlag.toUpperCase()}: ${formatShortList(lockedOutNames)}`
-    return lockedOutNames.length > 0 ? mesosStart.blame(masterFlag, cause) : []
+    const lockedOutAgents = agentsWithFlags.flatMap(({ name, flags }) => (flags && !(agentFlag in flags) ? name : []))
+    const lockoutMessage = `would lock out the agents without MESOS_${agentFlag.toUpperCase()}: ${formatShortList(lockedOutAgents)}`
+    return lockedOutAgents.length > 0 ? mesosStart.blame(masterFlag, lockoutMessage) : []
   })
 }
 
@@ -131,9 +131,9 @@ function toVerdict(problemsByNode: ReadonlyMap<NodeName, readonly UnitProblem[]>
   const [first] = nodeProblems
   if (!first) return { well: true, saw: 'nothing speaks against it', wanted }
   const problemsByUnit = Map.groupBy(nodeProblems, ({ node, problem }) => `${problem.unitName} on ${node}`)
-  const lines = [...problemsByUnit].map(([unitOnNode, unitProblems]) => {
-    const messages = unitProblems.map(({ problem }) => problem.message)
-    return `${unitOnNode} would not start again: ${formatShortList(messages, '; ')}`
+  const lines = [...problemsByUnit].map(([unitOnNodeLabel, unitProblems]) => {
+    const problemMessages = unitProblems.map(({ problem }) => problem.message)
+    return `${unitOnNodeLabel} would not start again: ${formatShortList(problemMessages, '; ')}`
   })
   return { well: false, saw: formatShortList(lines, '; '), wanted, remedy: suggestStartFix(first.node, first.problem) }
 }

@@ -20,8 +20,8 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
         iamRanges: (await fetchBasicHostFacts(ctx, name).catch(() => undefined))?.iamRanges,
       })),
   )
-  const wantsAllCopies = excludedMasters.every(({ iamRanges }) => typeof iamRanges === 'number')
-  const stillNeededMaster = wantsAllCopies ? excludedMasters.find(({ iamRanges }) => iamRanges !== 0) : undefined
+  const requiresAllReplicas = excludedMasters.every(({ iamRanges }) => typeof iamRanges === 'number')
+  const stillNeededMaster = requiresAllReplicas ? excludedMasters.find(({ iamRanges }) => iamRanges !== 0) : undefined
   const verdictTexts = {
     passText: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'overlay log recovered, CockroachDB and etcd healthy',
@@ -36,11 +36,11 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
     if (iamRanges === 'no-majority') return 'has no contact with a majority of CockroachDB'
     if (iamRanges === 'no-copies')
       return "has no copies of CockroachDB's data yet (those of a lost disk are replaced after five minutes)"
-    if (iamRanges && wantsAllCopies) return `has ${iamRanges} ranges of CockroachDB without enough copies`
+    if (iamRanges && requiresAllReplicas) return `has ${iamRanges} ranges of CockroachDB without enough copies`
     if (stillNeededMaster)
       return `still needs ${stillNeededMaster.name}, which has ${stillNeededMaster.iamRanges} ranges of CockroachDB without enough copies`
-    const host = await ctx.hosts.host(node)
-    const { exit, stdout } = await host.run(diagnoseEtcdScript, {
+    const masterHost = await ctx.hosts.host(node)
+    const { exit, stdout } = await masterHost.run(diagnoseEtcdScript, {
       purpose: 'checking etcd',
       runAs: 'root',
       timeoutMs: 60_000,
@@ -48,7 +48,7 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
     if (exit !== 0) return `has no healthy etcd: ${stdout.trim().split('\n').at(-1) || `exit ${exit}`}`
     if (stdout.trim() === 'none') return undefined
     // A member has no name until it has started (dcos/dcos etcd_discovery.py).
-    const missingMember = checkedMasters.find(({ address }) => !stdout.includes(`"etcd-${address}"`))
-    return missingMember && `does not list ${missingMember.name} as a member of etcd`
+    const masterMissingFromEtcd = checkedMasters.find(({ address }) => !stdout.includes(`"etcd-${address}"`))
+    return masterMissingFromEtcd && `does not list ${masterMissingFromEtcd.name} as a member of etcd`
   })
 }

@@ -17,27 +17,27 @@ type Problem = string | undefined
  */
 export async function checkEveryNode(
   nodes: readonly NodeName[],
-  texts: { readonly passText: string; readonly wanted: string; readonly remedy?: (firstNode: NodeName) => Suggestion },
+  texts: { readonly passText: string; readonly wanted: string; readonly remedy?: (failedNode: NodeName) => Suggestion },
   findProblem: (node: NodeName) => Promise<Problem>,
 ): Promise<CheckVerdict> {
-  const nodeResults = await mapParallel(nodes, maxParallelNodes, async node => {
+  const failurePerNode = await mapParallel(nodes, maxParallelNodes, async node => {
     try {
-      const problem = await findProblem(node)
-      return problem === undefined ? undefined : { node, message: `${node} ${problem}` }
+      const problemText = await findProblem(node)
+      return problemText === undefined ? undefined : { node, message: `${node} ${problemText}` }
     } catch (error) {
-      const message = `${node} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
-      return { node, message, error, isUnknown: !provesServiceDown(error) }
+      const cannotCheckMessage = `${node} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
+      return { node, message: cannotCheckMessage, error, isUnknown: !provesServiceDown(error) }
     }
   })
-  const failures = nodeResults.filter(problem => problem !== undefined)
-  const [firstFailure] = failures
+  const nodeFailures = failurePerNode.filter(problem => problem !== undefined)
+  const [firstFailure] = nodeFailures
   if (!firstFailure) return { well: true, saw: texts.passText, wanted: texts.wanted }
-  const observed = formatNodeProblems(failures)
+  const failureText = formatNodeProblems(nodeFailures)
   const remedy = findErrorSuggestion(firstFailure.error) ?? texts.remedy?.(firstFailure.node)
-  const unknown = failures.every(({ isUnknown }) => isUnknown)
-  return { well: false, ...(unknown && { unknown }), saw: observed, wanted: texts.wanted, ...(remedy && { remedy }) }
+  const unknown = nodeFailures.every(({ isUnknown }) => isUnknown)
+  return { well: false, ...(unknown && { unknown }), saw: failureText, wanted: texts.wanted, ...(remedy && { remedy }) }
 }
 
 /** Returns text like `3 of 3 masters`. */
-export const formatNOfNNodes = (nodes: readonly NodeName[], noun: string): string =>
-  `${nodes.length} of ${formatCount(nodes.length, noun)}`
+export const formatNOfNNodes = (nodes: readonly NodeName[], nodeNoun: string): string =>
+  `${nodes.length} of ${formatCount(nodes.length, nodeNoun)}`

@@ -24,31 +24,31 @@ import { checkAllMembersHaveSameData } from './members-agree.ts'
 export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ masters }, ctx) => {
   const { agents, rest } = await sampleAgents(ctx)
   const activeAgentNames = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
-  const nodes = [...masters, ...activeAgentNames]
-  const warnings: string[] = []
+  const mastersAndAgents = [...masters, ...activeAgentNames]
+  const warningMessages: string[] = []
   const suggestionByNode = new Map<NodeName, Suggestion | undefined>()
   const verdictTexts = {
-    passText: `on ${formatNOfNNodes(nodes, 'node')}`,
+    passText: `on ${formatNOfNNodes(mastersAndAgents, 'node')}`,
     wanted:
       'hosts that can run steps, clocks in sync, free disk space, complete installations, no scheduled reboot of a master, and databases with all their copies',
     remedy: (node: NodeName) => suggestionByNode.get(node) ?? suggest`see what to do about it:  dcosctl check --all`,
   }
-  const verdict = await checkEveryNode(nodes, verdictTexts, async node => {
-    const problems = await findHostProblems(ctx, node, masters.includes(node))
-    const blockingProblems = problems.filter(({ isError }) => isError)
-    const mildProblems = problems.filter(({ isError }) => !isError)
+  const hostsVerdict = await checkEveryNode(mastersAndAgents, verdictTexts, async node => {
+    const hostProblems = await findHostProblems(ctx, node, masters.includes(node))
+    const blockingProblems = hostProblems.filter(({ isError }) => isError)
+    const warningProblems = hostProblems.filter(({ isError }) => !isError)
     suggestionByNode.set(node, blockingProblems[0]?.remedy)
-    warnings.push(...mildProblems.map(({ message }) => `${node} ${message}`))
+    warningMessages.push(...warningProblems.map(({ message }) => `${node} ${message}`))
     return blockingProblems.length === 0 ? undefined : blockingProblems.map(({ message }) => message).join(', ')
   })
-  const dataMismatchVerdict = await checkAllMembersHaveSameData(ctx, masters)
-  if (dataMismatchVerdict && verdict.well) return dataMismatchVerdict
+  const zkDataMismatchVerdict = await checkAllMembersHaveSameData(ctx, masters)
+  if (zkDataMismatchVerdict && hostsVerdict.well) return zkDataMismatchVerdict
   const extraNotes = [
-    ...(dataMismatchVerdict ? [dataMismatchVerdict.saw] : []),
-    ...(warnings.length > 0 ? [`warnings: ${formatShortList(warnings, '; ')}`] : []),
+    ...(zkDataMismatchVerdict ? [zkDataMismatchVerdict.saw] : []),
+    ...(warningMessages.length > 0 ? [`warnings: ${formatShortList(warningMessages, '; ')}`] : []),
     ...(rest ? [rest] : []),
   ]
-  return { ...verdict, saw: [verdict.saw, ...extraNotes].join('; ') }
+  return { ...hostsVerdict, saw: [hostsVerdict.saw, ...extraNotes].join('; ') }
 }
 
 interface HostProblem {
@@ -62,33 +62,33 @@ async function findHostProblems(
   node: NodeName,
   isMaster: boolean,
 ): Promise<readonly HostProblem[]> {
-  const [facts, stepProblem] = await Promise.all([fetchBasicHostFacts(ctx, node), findWhyNodeCannotRunSteps(ctx, node)])
+  const [facts, stepBlocker] = await Promise.all([fetchBasicHostFacts(ctx, node), findWhyNodeCannotRunSteps(ctx, node)])
   const freeDiskLimit = ctx.file.checks.limits[freeDiskSpaceLimit.id] ?? freeDiskSpaceLimit.usual
-  const subjectProblems: readonly (readonly [what: string, complaint: NodeCheckProblem])[] = [
+  const problemsBySubject: readonly (readonly [what: string, complaint: NodeCheckProblem])[] = [
     ['clock', findClockSyncProblem(facts)],
     ['disks', findLowDiskSpaceProblem(facts, freeDiskLimit)],
     ['packages', findInterruptedPackageSwap(facts)],
     ['IAM database', findIamReplicationProblem(facts)],
     ['overlay log', isMaster ? await findOverlayProblem(ctx, node) : undefined],
   ]
-  const problems = subjectProblems.flatMap(([subject, problem]) => {
+  const subjectHostProblems = problemsBySubject.flatMap(([checkedAspect, problem]) => {
     if (problem === undefined) return []
     const isError = typeof problem === 'string'
-    return [{ isError, message: `has a problem with its ${subject}: ${isError ? problem : problem.message}` }]
+    return [{ isError, message: `has a problem with its ${checkedAspect}: ${isError ? problem : problem.message}` }]
   })
   // A scheduled reboot could hit this master while another one is down for its upgrade.
-  const rebootProblems = (isMaster ? facts.scheduledReboots : []).map(reboot => ({
+  const rebootProblems = (isMaster ? facts.scheduledReboots : []).map(scheduledReboot => ({
     isError: true,
-    message: formatScheduledReboot(reboot),
-    remedy: suggest`cancel it:  ${formatCancelRebootCommand(node, reboot)}`,
+    message: formatScheduledReboot(scheduledReboot),
+    remedy: suggest`cancel it:  ${formatCancelRebootCommand(node, scheduledReboot)}`,
   }))
-  const stepProblems = stepProblem === undefined ? [] : [{ isError: true, message: `can't run steps: ${stepProblem}` }]
-  return [...rebootProblems, ...stepProblems, ...problems]
+  const stepProblems = stepBlocker === undefined ? [] : [{ isError: true, message: `can't run steps: ${stepBlocker}` }]
+  return [...rebootProblems, ...stepProblems, ...subjectHostProblems]
 }
 
 /** Reports a master whose overlay log has not recovered, since returning agents would then get no overlay network. */
-const findOverlayProblem = async (ctx: ClusterContext, master: NodeName): Promise<NodeCheckProblem> =>
-  getOverlayLogRecoveredMetric(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, master, 'mesos'))) === 0
+const findOverlayProblem = async (ctx: ClusterContext, masterName: NodeName): Promise<NodeCheckProblem> =>
+  getOverlayLogRecoveredMetric(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, masterName, 'mesos'))) === 0
     ? 'not recovered'
     : undefined
 
@@ -97,9 +97,9 @@ export const upgradeScriptReachableCheck: GateCheck<'script-reachable'> = (
   ctx,
   _signal,
   _again,
-  runInfo,
+  activeRunInfo,
 ) => {
-  const nodes = plannedNodes.filter(node => !runInfo?.dropped.has(node) && !runInfo?.held.has(node))
+  const nodes = plannedNodes.filter(node => !activeRunInfo?.dropped.has(node) && !activeRunInfo?.held.has(node))
   return checkEveryNode(
     nodes,
     {
@@ -108,8 +108,8 @@ export const upgradeScriptReachableCheck: GateCheck<'script-reachable'> = (
       remedy: () => suggest`check the bootstrap server:  curl -fsI ${redactUrl(script.url)}`,
     },
     async node => {
-      const sha256 = await fetchScriptDigest(await ctx.hosts.host(node), script.url)
-      return sha256 === script.sha256 ? undefined : `gets a different script (sha256 ${sha256.slice(0, 12)}…)`
+      const fetchedHash = await fetchScriptDigest(await ctx.hosts.host(node), script.url)
+      return fetchedHash === script.sha256 ? undefined : `gets a different script (sha256 ${fetchedHash.slice(0, 12)}…)`
     },
   )
 }

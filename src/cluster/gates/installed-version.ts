@@ -27,34 +27,34 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, 
   if (nodeStatus.version !== version) problems.push(`it runs ${nodeStatus.version ?? 'an unknown version'}`)
   else if (packages !== undefined && nodeStatus.packages !== packages) problems.push('it lacks the new configuration')
   const unit = role === 'master' ? 'mesosMaster' : 'agent'
-  let passedText = 'checks pass'
+  let checksPassedText = 'checks pass'
   const isDown = ![dcosUnits[unit], dcosUnits.publicAgent].some(unitName => nodeStatus.activeUnits.includes(unitName))
   if (isDown) problems.push(`${dcosUnits[unit]} is not running`)
   if (problems.length === 0) {
     const host = await hosts.host(node)
-    const checksResult = await host.run(runDcosChecksScript, {
+    const dcosChecksRunResult = await host.run(runDcosChecksScript, {
       purpose: "running DC/OS' checks",
       runAs: 'root',
       timeoutMs: checksTimeoutMs,
     })
-    problems.push(...parseFailedDcosChecks(checksResult.stdout))
-    if (!hasDcosCheckRunner(checksResult.stdout)) passedText = 'this release has no checks of its own'
+    problems.push(...parseFailedDcosChecks(dcosChecksRunResult.stdout))
+    if (!hasDcosCheckRunner(dcosChecksRunResult.stdout)) checksPassedText = 'this release has no checks of its own'
   }
   // The script of an abandoned upgrade may have changed the version since the plan was made. Waiting won't fix that.
   const hasOtherVersion = nodeStatus.version !== undefined && nodeStatus.version !== version && !nodeStatus.brokenSwap
-  const suggestion = isDown
+  const fixSuggestion = isDown
     ? suggestUnitRestart(node, unit)
     : hasOtherVersion
       ? suggest`the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
       : suggest`look for the reason:  ${buildSudoExecCommand([node], shell`journalctl -n 30 -b -p warning`)}`
   return problems.length === 0
-    ? { well: true, saw: `DC/OS ${version}, ${passedText}`, wanted: expectedText }
-    : { well: false, saw: problems.join('; '), wanted: expectedText, remedy: suggestion }
+    ? { well: true, saw: `DC/OS ${version}, ${checksPassedText}`, wanted: expectedText }
+    : { well: false, saw: problems.join('; '), wanted: expectedText, remedy: fixSuggestion }
 }
 
-export const sameVersionCheck: GateCheck<'one-version'> = async (check, ctx, _signal, _again, runInfo) => {
-  const nodes = check.nodes.filter(node => !runInfo?.dropped.has(node))
-  return (await compareNodeVersions({ ...check, nodes }, ctx)).verdict
+export const sameVersionCheck: GateCheck<'one-version'> = async (oneVersionCheck, ctx, _signal, _again, runInfo) => {
+  const undroppedNodes = oneVersionCheck.nodes.filter(node => !runInfo?.dropped.has(node))
+  return (await compareNodeVersions({ ...oneVersionCheck, nodes: undroppedNodes }, ctx)).verdict
 }
 
 /** Returns the verdict and the number of distinct `versions`, which is 0 if a node could not report its own. */
@@ -63,14 +63,14 @@ export async function compareNodeVersions(
   ctx: ClusterContext,
 ): Promise<{ readonly verdict: CheckVerdict; readonly versionCount: number }> {
   const nodesByVersion = new Map<string, NodeName[]>()
-  let isTorn = false
+  let isBroken = false
   const verdict = await checkEveryNode(
     nodes,
     { passText: '', wanted: version ?? 'one version on all nodes' },
     async node => {
       const nodeStatus = await fetchNodeStatus(ctx, node)
       if (nodeStatus.brokenSwap) {
-        isTorn = true
+        isBroken = true
         return `has an interrupted package installation (${nodeStatus.brokenSwap})`
       }
       if (!nodeStatus.version) return `has no readable /${dcosVersionFile}`
@@ -80,19 +80,19 @@ export async function compareNodeVersions(
   )
   if (!verdict.well)
     return {
-      verdict: { remedy: isTorn ? interruptedInstallSuggestion : 'check that node before anything else', ...verdict },
+      verdict: { remedy: isBroken ? interruptedInstallSuggestion : 'check that node before anything else', ...verdict },
       versionCount: 0,
     }
   const { wanted } = verdict
   const versions = [...nodesByVersion.keys()]
   if (versions.length === 1 && (version === undefined || versions[0] === version)) {
-    const nodesText = `on ${formatNOfNNodes(nodes, 'node')}`
-    const observedText = version === undefined ? `${versions[0]} ${nodesText}` : nodesText
+    const onNodeCountText = `on ${formatNOfNNodes(nodes, 'node')}`
+    const observedText = version === undefined ? `${versions[0]} ${onNodeCountText}` : onNodeCountText
     return { verdict: { well: true, saw: observedText, wanted }, versionCount: 1 }
   }
   const versionSummaries = [...nodesByVersion].map(
-    ([versionText, nodeNames]) =>
-      `${versionText} on ${formatShortList(collapseNameRanges(nodeNames.toSorted(compareNamesNaturally)))}`,
+    ([dcosVersion, nodesWithVersion]) =>
+      `${dcosVersion} on ${formatShortList(collapseNameRanges(nodesWithVersion.toSorted(compareNamesNaturally)))}`,
   )
   const remedy =
     version === undefined

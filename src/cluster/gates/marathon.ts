@@ -12,15 +12,15 @@ import type { GateCheck } from './checker.ts'
 /** Passes if Marathon answers on each master, and its leader can launch tasks. */
 export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ masters }, ctx) => {
   const wanted = 'Marathon answering, and connected to Mesos'
-  const pendingPings = masters.map(node =>
-    pingMarathonOnNode(ctx, node).then(
+  const pendingPingFailures = masters.map(masterName =>
+    pingMarathonOnNode(ctx, masterName).then(
       () => [],
-      (error: unknown) => [{ node, error }],
+      (error: unknown) => [{ node: masterName, error }],
     ),
   )
   const pendingFrameworks = findRegisteredFrameworks(ctx)
   await pendingFrameworks.catch(() => {})
-  const failedPings = (await Promise.all(pendingPings)).flat()
+  const failedPings = (await Promise.all(pendingPingFailures)).flat()
   const suggestLog = (...nodes: readonly string[]) => suggest`see why:  ${buildNodeLogsCommand('marathon', ...nodes)}`
   if (failedPings.length > 0)
     return {
@@ -30,10 +30,10 @@ export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ 
       wanted,
       remedy: suggestLog(...failedPings.map(({ node }) => node)),
     }
-  const frameworks = await pendingFrameworks
-  const connectionProblem = describeDisconnectedMarathon(frameworks)
-  if (connectionProblem === undefined) return { well: true, saw: 'it answers, and is connected to Mesos', wanted }
-  return { well: false, saw: connectionProblem, wanted, remedy: suggestLog(frameworks.marathonLeader) }
+  const registeredFrameworks = await pendingFrameworks
+  const disconnectedMessage = describeDisconnectedMarathon(registeredFrameworks)
+  if (disconnectedMessage === undefined) return { well: true, saw: 'it answers, and is connected to Mesos', wanted }
+  return { well: false, saw: disconnectedMessage, wanted, remedy: suggestLog(registeredFrameworks.marathonLeader) }
 }
 
 /** Passes if Marathon has a leader that answers. */

@@ -29,26 +29,26 @@ const maxAgentsAfterPass = 3
 const getMemory = oncePerContext((): { lastPass?: { check: object; timeMs: number; verdict: CheckVerdict } } => ({}))
 
 export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, ctx, _signal, isRetry) => {
-  const lastPass = getMemory(ctx).lastPass
-  if (lastPass?.check === check && performance.now() - lastPass.timeMs < maxPassAgeMs) return lastPass.verdict
+  const cachedPass = getMemory(ctx).lastPass
+  if (cachedPass?.check === check && performance.now() - cachedPass.timeMs < maxPassAgeMs) return cachedPass.verdict
   const { masters = listMasterNames(ctx), stopping } = check
   const startedAtMs = performance.now()
-  const [survey, isOutOfQuorum] = await Promise.all([
-    surveyElection(ctx, lastPass && maxAgentsAfterPass),
+  const [survey, isStoppingZkDown] = await Promise.all([
+    surveyElection(ctx, cachedPass && maxAgentsAfterPass),
     stopping !== undefined && fetchZookeeperState(ctx, stopping).then(() => false, provesServiceDown),
   ])
   // A service that is down already causes no election, and the step may be what starts it again.
   const services = listElectedServices(ctx)
-    .filter(service => service !== 'zookeeper' || !isOutOfQuorum)
+    .filter(electedService => electedService !== 'zookeeper' || !isStoppingZkDown)
     .filter(service => stopping === undefined || survey.errors.has(stopping) || isRunning(survey, stopping, service))
   if (services.length === 0) return { well: true, saw: `${stopping} is down already`, wanted: describeWanted(ctx) }
 
   const { next: _, ...verdict } = await judgeElection(ctx, survey, { masters, services, restarting: stopping })
   if (!verdict.well) return verdict
-  for (const node of masters) {
-    const mayHang = isRetry && node === stopping
-    const error = survey.errors.get(node) ?? (mayHang ? undefined : findFlagsOutage(survey, node))
-    if (error) return describeSilentMaster(ctx, node, error)
+  for (const masterName of masters) {
+    const isAllowedToHang = isRetry && masterName === stopping
+    const error = survey.errors.get(masterName) ?? (isAllowedToHang ? undefined : findFlagsOutage(survey, masterName))
+    if (error) return describeSilentMaster(ctx, masterName, error)
   }
   getMemory(ctx).lastPass = { check, timeMs: startedAtMs, verdict }
   return verdict
@@ -58,29 +58,29 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
 export async function judgeElection(
   ctx: ClusterContext,
   survey: ElectionSurvey,
-  scope: ElectionScope,
+  electionScope: ElectionScope,
 ): Promise<CheckVerdict & { readonly next?: readonly Suggestion[] }> {
-  const answeringMasters = scope.masters.filter(node => survey.reports.has(node))
-  const [firstMaster = ''] = scope.masters
+  const answeringMasters = electionScope.masters.filter(masterName => survey.reports.has(masterName))
+  const [firstMaster = ''] = electionScope.masters
   if (answeringMasters.length === 0) return describeSilentMaster(ctx, firstMaster, survey.errors.get(firstMaster))
   const wanted = describeWanted(ctx)
-  const problems = await findElectionProblems(ctx, survey, scope)
+  const problems = await findElectionProblems(ctx, survey, electionScope)
   const next = uniqueSuggestions(problems.map(({ suggestion }) => suggestion))
   const [remedy] = next
   if (remedy) return { well: false, saw: problems.map(({ message }) => message).join('; '), wanted, remedy, next }
   const answeringAgents = survey.agents.filter(node => survey.reports.has(node))
   const triedText = `tried on ${formatCount(answeringMasters.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(answeringAgents.length, 'agent')}` : ''}`
-  return { well: true, saw: [triedText, ...listSurveyGaps(survey, scope)].join('; '), wanted }
+  return { well: true, saw: [triedText, ...listSurveyGaps(survey, electionScope)].join('; '), wanted }
 }
 
 /** Returns why a running Mesos master was not reached. One that answers, but wants a login, is only mentioned. */
-function findFlagsOutage(survey: ElectionSurvey, node: NodeName): unknown {
-  const error = survey.masters.find(({ name }) => name === node)?.flagsError
-  return error instanceof UnexpectedResponseError || !isRunning(survey, node, 'mesos') ? undefined : error
+function findFlagsOutage(survey: ElectionSurvey, masterName: NodeName): unknown {
+  const error = survey.masters.find(({ name }) => name === masterName)?.flagsError
+  return error instanceof UnexpectedResponseError || !isRunning(survey, masterName, 'mesos') ? undefined : error
 }
 
-function describeSilentMaster(ctx: ClusterContext, node: NodeName, error: unknown): CheckVerdict {
+function describeSilentMaster(ctx: ClusterContext, masterName: NodeName, error: unknown): CheckVerdict {
   const suggestion = findErrorSuggestion(error)
-  const saw = `${node} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
+  const saw = `${masterName} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
   return { well: false, unknown: true, saw, wanted: describeWanted(ctx), ...(suggestion && { remedy: suggestion }) }
 }

@@ -24,26 +24,26 @@ export async function findDataMismatchBlockingRestart(
   purpose: 'restart' | 'rebuild',
 ): Promise<MemberComparisonResult | undefined> {
   // Compare the others first, and ask `node` only if they disagree: it may be switched off.
-  const peerComparison = otherMembers.length < 2 ? undefined : await compareMemberCountsAndDigests(ctx, otherMembers)
-  if (!peerComparison || !hasDivergedMembers(peerComparison)) return undefined
+  const othersComparison = otherMembers.length < 2 ? undefined : await compareMemberCountsAndDigests(ctx, otherMembers)
+  if (!othersComparison || !hasDivergedMembers(othersComparison)) return undefined
   const fullComparison = await compareMemberCountsAndDigests(
     ctx,
     [...otherMembers, node].toSorted(compareNamesNaturally),
   )
   if (!fullComparison.liveMembers.some(({ name }) => name === node)) return undefined
-  if (!hasDivergedMembers(fullComparison)) return peerComparison
+  if (!hasDivergedMembers(fullComparison)) return othersComparison
   const odd = findDivergedMembers(fullComparison)
-  const isRepair =
+  const isRepairOfDiverged =
     purpose === 'rebuild' && odd.includes(node) && !odd.some(name => name !== node && name === fullComparison.leader)
-  return isRepair ? undefined : fullComparison
+  return isRepairOfDiverged ? undefined : fullComparison
 }
 
 /** Returns a failing gate verdict if `findDataMismatchBlockingRestart` finds a disagreement. */
 export async function checkMembersHaveSameData(
-  ...args: Parameters<typeof findDataMismatchBlockingRestart>
+  ...mismatchSearchArgs: Parameters<typeof findDataMismatchBlockingRestart>
 ): Promise<CheckVerdict | undefined> {
-  const comparison = await findDataMismatchBlockingRestart(...args)
-  return comparison && toFailingVerdict(comparison, 'the same data on all that stay up')
+  const blockingComparison = await findDataMismatchBlockingRestart(...mismatchSearchArgs)
+  return blockingComparison && toFailingVerdict(blockingComparison, 'the same data on all that stay up')
 }
 
 /**
@@ -52,17 +52,17 @@ export async function checkMembersHaveSameData(
  */
 export async function checkAllMembersHaveSameData(
   ctx: ClusterContext,
-  members: readonly NodeName[],
+  memberNames: readonly NodeName[],
 ): Promise<CheckVerdict | undefined> {
-  if (members.length < 2) return undefined
-  const comparison = await compareMemberCountsAndDigests(ctx, members.toSorted(compareNamesNaturally))
+  if (memberNames.length < 2) return undefined
+  const comparison = await compareMemberCountsAndDigests(ctx, memberNames.toSorted(compareNamesNaturally))
   return hasDivergedMembers(comparison) ? toFailingVerdict(comparison, 'the same data on all members') : undefined
 }
 
-const toFailingVerdict = (comparison: MemberComparisonResult, expectedText: string): CheckVerdict => ({
+const toFailingVerdict = (memberDataComparison: MemberComparisonResult, expectedText: string): CheckVerdict => ({
   well: false,
-  saw: `ZooKeeper: ${formatDisagreement(comparison)}`,
+  saw: `ZooKeeper: ${formatDisagreement(memberDataComparison)}`,
   wanted: expectedText,
   // Suggest abandoning the run first, because a paused run keeps the lock that a restore needs.
-  remedy: afterAbandoningRun(suggestDisagreementFix(comparison, comparison.leader)),
+  remedy: afterAbandoningRun(suggestDisagreementFix(memberDataComparison, memberDataComparison.leader)),
 })

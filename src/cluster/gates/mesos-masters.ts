@@ -15,13 +15,13 @@ import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ masters }, ctx) => {
   const expected = 'one leader, recovered and known to every master'
   const rows = await Promise.all(
-    masters.map(async name => {
-      const mesosClient = createNodeServiceHttpClient(ctx, name, 'mesos')
+    masters.map(async masterName => {
+      const mesosClient = createNodeServiceHttpClient(ctx, masterName, 'mesos')
       const [{ standing, logMemberCount }, reportedLeader] = await Promise.all([
-        getMasterHealth(ctx, name),
+        getMasterHealth(ctx, masterName),
         fetchReportedLeader(mesosClient),
       ])
-      return { name, standing, logMemberCount, reportedLeader }
+      return { name: masterName, standing, logMemberCount, reportedLeader }
     }),
   )
   const leaders = rows.filter(({ standing }) => standing === 'leading')
@@ -29,8 +29,8 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
   const [leader] = leaders
   const remedy = suggest`see why, in the logs of the masters:  ${buildNodeLogsCommand('mesosMaster')}`
   if (unrecoveredLeaders.length > 0) {
-    const observedText = `${unrecoveredLeaders.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
-    return { well: false, saw: observedText, wanted: expected, remedy }
+    const notRecoveredText = `${unrecoveredLeaders.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
+    return { well: false, saw: notRecoveredText, wanted: expected, remedy }
   }
   if (!leader || leaders.length > 1) {
     return { well: false, saw: leader ? `${leaders.length} leaders` : 'no master is leading', wanted: expected, remedy }
@@ -39,17 +39,17 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
     const observed = `${leader.name} leads, but reaches only ${leader.logMemberCount} of ${masters.length} replicated logs: it will stop soon`
     return { well: false, saw: observed, wanted: expected, remedy: suggest`check the other masters:  dcosctl status` }
   }
-  const address = ctx.nodes.get(leader.name)?.address
-  const dissenters = rows.filter(({ reportedLeader }) => reportedLeader !== address && reportedLeader !== leader.name)
+  const leaderIp = ctx.nodes.get(leader.name)?.address
+  const dissenters = rows.filter(({ reportedLeader }) => reportedLeader !== leaderIp && reportedLeader !== leader.name)
   if (dissenters.length > 0) {
-    const dissentText = dissenters
+    const otherLeaderClaimsText = dissenters
       .map(({ name, reportedLeader }) =>
         reportedLeader ? `${name} still names ${reportedLeader}` : `${name} names no leader`,
       )
       .join(', ')
     return {
       well: false,
-      saw: `${leader.name} leads, but ${dissentText}`,
+      saw: `${leader.name} leads, but ${otherLeaderClaimsText}`,
       wanted: expected,
       remedy: 'wait a minute until all masters have noticed the new leader',
     }
@@ -61,19 +61,19 @@ export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async (
   const expectedText = 'registrar/log/recovered = 1 on every master'
   const mastersWithLostLogs = await findMastersWithLostReplicatedLogs(ctx)
   if (mastersWithLostLogs.some(masterName => masters.includes(masterName))) {
-    const observedText = `${describeLostReplicatedLogs(mastersWithLostLogs)} (registrar/log/recovered = 0)`
-    return { well: false, saw: observedText, wanted: expectedText, remedy: restoreReplicatedLogsSuggestion }
+    const lostLogsText = `${describeLostReplicatedLogs(mastersWithLostLogs)} (registrar/log/recovered = 0)`
+    return { well: false, saw: lostLogsText, wanted: expectedText, remedy: restoreReplicatedLogsSuggestion }
   }
   return checkEveryNode(
     masters,
     {
       passText: `recovered on ${formatNOfNNodes(masters, 'master')}`,
       wanted: expectedText,
-      remedy: node =>
-        suggest`see why, and don't restart other masters:  ${buildSudoExecCommand([node], shell`${buildJournalctlCommand('mesosMaster')} -n 20`)}`,
+      remedy: unrecoveredMaster =>
+        suggest`see why, and don't restart other masters:  ${buildSudoExecCommand([unrecoveredMaster], shell`${buildJournalctlCommand('mesosMaster')} -n 20`)}`,
     },
-    async node => {
-      const { recovered } = await getMasterHealth(ctx, node)
+    async masterName => {
+      const { recovered } = await getMasterHealth(ctx, masterName)
       return recovered ? undefined : 'has not recovered its registrar log (registrar/log/recovered = 0)'
     },
   )

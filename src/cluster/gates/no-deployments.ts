@@ -12,22 +12,22 @@ import type { GateCheck } from './checker.ts'
 
 export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ctx) => {
   const expectedText = 'no deployment'
-  const { deployments, marathon } = await queryNodesUntilOneAnswers(listMasterNames(ctx), async node => {
-    const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
-    return { marathon, deployments: await fetchDeployments(marathon) }
+  const { deployments, marathon } = await queryNodesUntilOneAnswers(listMasterNames(ctx), async masterName => {
+    const marathonClient = createNodeServiceHttpClient(ctx, masterName, 'marathon')
+    return { marathon: marathonClient, deployments: await fetchDeployments(marathonClient) }
   }).catch((error: unknown) => {
     throw error instanceof Error && provesServiceDown(error)
       ? Object.assign(error, { remedy: marathonLogsSuggestion })
       : error
   })
   if (deployments.length === 0) return { well: true, saw: 'none', wanted: expectedText }
-  const waitReasons = await findWaitingDeployments(marathon, deployments)
-  const reasonsText = formatDeploymentWaitReasons(waitReasons)
+  const waitingDeployments = await findWaitingDeployments(marathon, deployments)
+  const reasonsText = formatDeploymentWaitReasons(waitingDeployments)
   const apps = [...new Set(deployments.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
   return {
     well: false,
     saw: `${deployments.length} running${reasonsText || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
     wanted: expectedText,
-    remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waitReasons[0] ?? deployments[0])?.id ?? 'ID'}`,
+    remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waitingDeployments[0] ?? deployments[0])?.id ?? 'ID'}`,
   }
 }

@@ -18,6 +18,6 @@ export const noRunningStepCheck: GateCheck<'no-running-step'> = async ({ except 
     checkNoRunningSteps(ctx, listMasterNames(ctx), 'fail'),
     checkNoRunningSteps(ctx, agentNames, 'pass'),
   ])
-  const observedText = 'none on the masters, or on the agents that answer'
-  return masterVerdict ?? agentVerdict ?? { well: true, saw: observedText, wanted: 'no step that still runs' }
+  const passText = 'none on the masters, or on the agents that answer'
+  return masterVerdict ?? agentVerdict ?? { well: true, saw: passText, wanted: 'no step that still runs' }
 }

@@ -32,28 +32,28 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
       wanted: `${quorumSize} masters, for a quorum`,
     }
   }
-  const [peerFailures, runningStepVerdict] = await Promise.all([
+  const [failedPeerVerdicts, runningStepVerdict] = await Promise.all([
     findProblemsOfOthers(node, others, ctx, signal),
     checkNoRunningSteps(ctx, others, 'fail'),
   ])
   // Report a running step first: it may stop its master at any moment, or be the reason why that master is unhealthy.
   if (runningStepVerdict && !runningStepVerdict.unknown) return runningStepVerdict
   const allMasters = [node, ...others]
-  const clusterVerdicts = isRetry
+  const exhibitorAndZkVerdicts = isRetry
     ? []
     : await Promise.all([
         exhibitorAllServingCheck({ ask: 'all-serving', masters: allMasters }, ctx, signal),
         zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: allMasters }, ctx, signal),
       ])
-  const failures = [...clusterVerdicts.filter(({ well }) => !well), ...peerFailures]
-  if (failures.length === 0) {
-    const blockingVerdict = (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? runningStepVerdict
-    return blockingVerdict ?? { well: true, saw: describeHealthy(others), wanted }
+  const failedVerdicts = [...exhibitorAndZkVerdicts.filter(({ well }) => !well), ...failedPeerVerdicts]
+  if (failedVerdicts.length === 0) {
+    const mismatchOrStepVerdict = (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? runningStepVerdict
+    return mismatchOrStepVerdict ?? { well: true, saw: describeHealthy(others), wanted }
   }
-  const saw = [...new Set(failures.map(({ saw }) => saw))].join('; ')
-  if (failures.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
+  const saw = [...new Set(failedVerdicts.map(({ saw }) => saw))].join('; ')
+  if (failedVerdicts.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
     return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
-  if (peerFailures.length > 0)
+  if (failedPeerVerdicts.length > 0)
     return { well: false, saw, wanted, remedy: suggest`${node} was not changed; fix the others first:  dcosctl check` }
   return {
     well: false,
@@ -73,30 +73,30 @@ const describeHealthy = (otherMasters: readonly NodeName[]): string =>
  * leader, or be down.
  */
 async function findProblemsOfOthers(
-  node: NodeName,
+  masterToStop: NodeName,
   otherMasters: readonly NodeName[],
   ctx: ClusterContext,
   signal: AbortSignal,
 ): Promise<readonly CheckVerdict[]> {
   if (otherMasters.length === 0) return []
-  const verdicts = await Promise.all([
-    zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: otherMasters, unreached: [node] }, ctx, signal),
+  const zkAndRegistrarVerdicts = await Promise.all([
+    zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: otherMasters, unreached: [masterToStop] }, ctx, signal),
     registrarRecoveredCheck({ ask: 'registrar-recovered', masters: otherMasters }, ctx, signal),
   ])
-  return verdicts.filter(({ well }) => !well)
+  return zkAndRegistrarVerdicts.filter(({ well }) => !well)
 }
 
 /** Passes if the other ZooKeeper servers have all data and can do without this one. */
 export const otherMembersInSyncCheck: GateCheck<'others-can-fill'> = async ({ node, others }, ctx) => {
   const wanted = `${others.join(' and ')} in sync`
-  const [memberStatuses, runningStepVerdict] = await Promise.all([
+  const [zookeeperStatuses, runningStepVerdict] = await Promise.all([
     fetchZookeeperMembers(ctx, [...others, node]),
     checkNoRunningSteps(ctx, others, 'pass'),
   ])
   if (runningStepVerdict) return runningStepVerdict
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node))
     return { well: false, saw: `without ${node}, the others have no quorum`, wanted }
-  const problem = findQuorumProblemWithout(node, memberStatuses)
+  const problem = findQuorumProblemWithout(node, zookeeperStatuses)
   if (problem === undefined)
     return (await checkMembersHaveSameData(ctx, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
   return { well: false, saw: problem, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }

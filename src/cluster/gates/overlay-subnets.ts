@@ -14,8 +14,8 @@ import { discoverAgents, getMesosLeaderClient, type NamedAgent } from '../discov
 import { fetchNodeStatus, maxNodeStatusAgeForPlanningMs } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
 
-function isInSubnet(address: string, subnet: string | null | undefined): boolean {
-  const [networkAddress = '', prefixLength] = subnet?.split('/') ?? []
+function isInSubnet(address: string, subnetCidr: string | null | undefined): boolean {
+  const [networkAddress = '', prefixLength] = subnetCidr?.split('/') ?? []
   if (!isIPv4(address) || !isIPv4(networkAddress)) return false
   const subnetMatcher = new BlockList()
   subnetMatcher.addSubnet(networkAddress, Number(prefixLength))
@@ -27,22 +27,22 @@ function isInSubnet(address: string, subnet: string | null | undefined): boolean
  * @param interfaceAddresses those of its interfaces. A restarted agent takes the master's subnet, but Docker's bridge keeps the old
  */
 export function findOverlayMismatch(
-  agent: OverlayAgent,
-  masterRecord: OverlayAgent | undefined,
+  agentReport: OverlayAgent,
+  masterRecordOfAgent: OverlayAgent | undefined,
   interfaceAddresses: readonly string[],
 ): string | undefined {
   // An agent that has just started reports none yet, but its bridges are there.
-  const overlays = agent.overlays.length > 0 ? agent.overlays : (masterRecord?.overlays ?? [])
-  return overlays.flatMap(({ info, subnet, backend }) => {
-    const recordedOverlay = masterRecord?.overlays.find(overlay => overlay.info.name === info.name)
+  const agentOverlays = agentReport.overlays.length > 0 ? agentReport.overlays : (masterRecordOfAgent?.overlays ?? [])
+  return agentOverlays.flatMap(({ info, subnet, backend }) => {
+    const recordedOverlay = masterRecordOfAgent?.overlays.find(overlay => overlay.info.name === info.name)
     if (!recordedOverlay) return [`uses ${subnet ?? info.name}, of which the master has no record`]
     if (subnet !== recordedOverlay.subnet) return [`uses ${subnet}, not ${recordedOverlay.subnet}`]
     const agentVtep = backend?.vxlan?.vtep_ip
     const recordedVtep = recordedOverlay.backend?.vxlan?.vtep_ip
     if (agentVtep !== recordedVtep) return [`has the VTEP ${agentVtep}, not ${recordedVtep}`]
     return interfaceAddresses
-      .filter(address => address !== agent.ip && isInSubnet(address, info.subnet) && !isInSubnet(address, subnet))
-      .map(address => `has a bridge at ${address}, outside its ${subnet}`)
+      .filter(address => address !== agentReport.ip && isInSubnet(address, info.subnet) && !isInSubnet(address, subnet))
+      .map(strayBridgeAddress => `has a bridge at ${strayBridgeAddress}, outside its ${subnet}`)
   })[0]
 }
 
@@ -57,36 +57,36 @@ export async function compareOverlaySubnets(ctx: ClusterContext, maxAgents = Inf
   const wanted = 'the subnets that the master has on record'
   const masterRecords = await fetchOverlayAgents(await getMesosLeaderClient(ctx))
   if (!masterRecords) return { well: true, saw: 'this cluster has no overlay network', wanted, isComplete: true }
-  const recordByAddress = new Map(masterRecords.map((agent, order) => [agent.ip, { ...agent, order }]))
-  const findAgentMismatch = async (node: string) => {
-    const agentOverlays = await fetchOverlaysOfAgent(createNodeServiceHttpClient(ctx, node, 'agent'))
-    const { addresses } = await fetchNodeStatus(ctx, node, maxNodeStatusAgeForPlanningMs)
+  const recordByAddress = new Map(masterRecords.map((record, position) => [record.ip, { ...record, order: position }]))
+  const findAgentMismatch = async (agentName: string) => {
+    const agentOverlays = await fetchOverlaysOfAgent(createNodeServiceHttpClient(ctx, agentName, 'agent'))
+    const { addresses } = await fetchNodeStatus(ctx, agentName, maxNodeStatusAgeForPlanningMs)
     return agentOverlays && findOverlayMismatch(agentOverlays, recordByAddress.get(agentOverlays.ip), addresses)
   }
   const getRecordIndex = ({ address }: NamedAgent) => recordByAddress.get(address)?.order ?? masterRecords.length
   const connected = (await discoverAgents(ctx)).filter(({ standing }) => standing !== 'not active')
   const checked = connected.toSorted((a, b) => getRecordIndex(a) - getRecordIndex(b)).slice(-maxAgents)
-  const agentResults = await mapParallel(checked, maxParallelNodes, ({ name }) =>
+  const mismatchPerAgent = await mapParallel(checked, maxParallelNodes, ({ name }) =>
     findAgentMismatch(name).then(
-      mismatch => ({ name, mismatch, hasAnswered: true }),
+      mismatchText => ({ name, mismatch: mismatchText, hasAnswered: true }),
       () => ({ name, mismatch: undefined, hasAnswered: false }),
     ),
   )
-  const mismatchedAgents = agentResults.filter(({ mismatch }) => mismatch !== undefined)
-  const silentAgents = agentResults.flatMap(({ name, hasAnswered }) => (hasAnswered ? [] : [name]))
+  const mismatchedAgents = mismatchPerAgent.filter(({ mismatch }) => mismatch !== undefined)
+  const silentAgentNames = mismatchPerAgent.flatMap(({ name, hasAnswered }) => (hasAnswered ? [] : [name]))
   const mismatchTexts = mismatchedAgents.map(({ name, mismatch }) => `${name} ${mismatch}`)
   const observedText = omitFalse(
     mismatchedAgents.length > 0
       ? formatShortList(mismatchTexts, '; ')
-      : `right on ${formatCount(agentResults.length - silentAgents.length, 'agent')}`,
-    silentAgents.length > 0 && `${formatShortList(silentAgents)} can't be asked`,
+      : `right on ${formatCount(mismatchPerAgent.length - silentAgentNames.length, 'agent')}`,
+    silentAgentNames.length > 0 && `${formatShortList(silentAgentNames)} can't be asked`,
     checked.length < connected.length && `${formatCount(connected.length - checked.length, 'older agent')} not checked`,
   ).join('; ')
   return {
     well: mismatchedAgents.length === 0,
     saw: observedText,
     wanted,
-    isComplete: silentAgents.length === 0,
+    isComplete: silentAgentNames.length === 0,
     ...(mismatchedAgents[0] && { node: mismatchedAgents[0].name }),
   }
 }
@@ -94,6 +94,6 @@ export async function compareOverlaySubnets(ctx: ClusterContext, maxAgents = Inf
 /** An agent that can't be asked is named, but does not keep a restore from finishing. */
 export const overlaySubnetsCheck: GateCheck<'overlay-subnets'> = async (_, ctx) => {
   const { well, saw, wanted } = await compareOverlaySubnets(ctx)
-  const suggestion = suggest`the repair needs a run of its own, which \`dcosctl check overlay-subnets\` names; first end this one:  ${gateOverrideCommandTemplate}`
-  return { well, saw, wanted, ...(!well && { remedy: suggestion }) }
+  const repairSuggestion = suggest`the repair needs a run of its own, which \`dcosctl check overlay-subnets\` names; first end this one:  ${gateOverrideCommandTemplate}`
+  return { well, saw, wanted, ...(!well && { remedy: repairSuggestion }) }
 }

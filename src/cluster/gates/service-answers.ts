@@ -25,14 +25,14 @@ export const serviceAnswersCheck: GateCheck<'service-answers'> = async ({ node, 
 export async function explainNoAnswer(
   ctx: ClusterContext,
   node: NodeName,
-  service: NodeService,
+  serviceName: NodeService,
 ): Promise<string | undefined> {
   await ctx.hosts.host(node)
   try {
-    if (service === 'zookeeper') await fetchZookeeperState(ctx, node)
+    if (serviceName === 'zookeeper') await fetchZookeeperState(ctx, node)
     else
-      await createNodeServiceHttpClient(ctx, node, service).request({
-        path: service === 'marathon' ? '/ping' : '/metrics/snapshot',
+      await createNodeServiceHttpClient(ctx, node, serviceName).request({
+        path: serviceName === 'marathon' ? '/ping' : '/metrics/snapshot',
       })
     return undefined
   } catch (error) {

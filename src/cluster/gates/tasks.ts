@@ -23,24 +23,24 @@ import { fetchAgents, getAgentName, getMesosLeaderClient } from '../discovery/me
 import { fetchNodeStatus } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
 
-export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (check, ctx) => {
-  const { node, target, accepted, acceptedFrameworks, isRehearsal } = check
+export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (tasksSurviveParams, ctx) => {
+  const { node, target, accepted, acceptedFrameworks, isRehearsal } = tasksSurviveParams
   const wanted = 'no task ends but those that you accepted'
   const runningTasks = (await fetchTasks(ctx, node)).filter(task => getTaskOutcome(task) === 'running')
-  const tasksToKeep = runningTasks.filter(
+  const mustKeepTasks = runningTasks.filter(
     task => !includesTask(accepted, task) && !acceptedFrameworks.includes(task.framework.id),
   )
   // The agent drops a task that it has not handed to its executor yet (Slave::reregisterExecutorTimeout).
-  const stagingTasks = tasksToKeep.filter(({ state }) => state === 'TASK_STAGING')
-  const startedTasks = tasksToKeep.filter(task => !stagingTasks.includes(task))
+  const stagingTasks = mustKeepTasks.filter(({ state }) => state === 'TASK_STAGING')
+  const startedTasks = mustKeepTasks.filter(task => !stagingTasks.includes(task))
   const endingTasks = [
     ...(await findEndingTasks(ctx, node, startedTasks, target !== undefined)),
     ...(isRehearsal ? [] : stagingTasks.map(task => ({ task, node, reason: 'it is still starting' }))),
   ]
   if (endingTasks.length === 0) {
-    const acceptedCount = runningTasks.length - tasksToKeep.length
-    const acceptedText = acceptedCount > 0 ? `, ${acceptedCount} may end as accepted` : ''
-    return { well: true, saw: `${formatCount(tasksToKeep.length, 'task')} will keep running${acceptedText}`, wanted }
+    const acceptedLossCount = runningTasks.length - mustKeepTasks.length
+    const mayEndSuffix = acceptedLossCount > 0 ? `, ${acceptedLossCount} may end as accepted` : ''
+    return { well: true, saw: `${formatCount(mustKeepTasks.length, 'task')} will keep running${mayEndSuffix}`, wanted }
   }
   if (target && hasInstalled(await fetchNodeStatus(ctx, node), target))
     return { well: true, saw: `${node} is done already, and is not stopped`, wanted }
@@ -57,17 +57,17 @@ export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (check, ctx) 
 
 /** Asks the agent, whose answer is small. If it hangs or is down, the leader knows its tasks too. */
 async function fetchTasks(ctx: ClusterContext, node: NodeName): Promise<readonly TaskRecord[]> {
-  const agentState = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
-  if (agentState) return agentState.tasks
+  const agentReport = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
+  if (agentReport) return agentReport.tasks
   const [{ agents }, clusterTasks] = await Promise.all([
     fetchAgents(ctx),
     getMesosLeaderClient(ctx).then(fetchTasksFromMaster),
   ])
   // An agent that has disconnected is down already, and a restart can only help its tasks.
-  const agentIds = agents.flatMap(agent =>
-    getAgentName(ctx, agent) === node && agent.standing !== 'not active' ? [agent.id] : [],
+  const agentIdsOfNode = agents.flatMap(listedAgent =>
+    getAgentName(ctx, listedAgent) === node && listedAgent.standing !== 'not active' ? [listedAgent.id] : [],
   )
-  return clusterTasks.filter(({ agentId }) => agentIds.includes(agentId))
+  return clusterTasks.filter(({ agentId }) => agentIdsOfNode.includes(agentId))
 }
 
 type TasksKept = Extract<Check, { ask: 'tasks-kept' }>
@@ -83,57 +83,57 @@ const outcomeWords = {
   forgotten: 'ended, and Mesos no longer knows how',
 } as const
 
-export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signal, _again, runInfo) => {
+export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, ctx, _signal, _again, activeRunInfo) => {
   const expectedText = 'no lost task'
-  const plannedAgents = check.agents.filter(({ node }) => !runInfo?.dropped.has(node))
+  const plannedAgents = tasksKeptParams.agents.filter(({ node }) => !activeRunInfo?.dropped.has(node))
   const tasksByAgentId = await fetchRecords(ctx, plannedAgents)
   // A run is named like a backup, after its start.
-  const runStartSeconds = parseBackupIdTime(runInfo?.run ?? '').getTime() / 1000
-  const tasksWithAgent = plannedAgents.flatMap(agent =>
-    [...(tasksByAgentId.get(agent.id)?.values() ?? [])]
-      .filter(task => includesTask(agent.running, task) || wasLostSince(task, runStartSeconds))
-      .map(task => ({ task, agent })),
+  const runStartSeconds = parseBackupIdTime(activeRunInfo?.run ?? '').getTime() / 1000
+  const tasksWithAgent = plannedAgents.flatMap(plannedAgent =>
+    [...(tasksByAgentId.get(plannedAgent.id)?.values() ?? [])]
+      .filter(task => includesTask(plannedAgent.running, task) || wasLostSince(task, runStartSeconds))
+      .map(task => ({ task, agent: plannedAgent })),
   )
   const allLostTasks = tasksWithAgent.filter(({ task }) => getTaskOutcome(task) === 'lost')
-  const gateOverrides = (allLostTasks.length > 0 && runInfo?.listOverridden?.()) || []
-  const isTaskOverridden = ({ framework }: TaskRecord, node: string): boolean =>
+  const gateOverrides = (allLostTasks.length > 0 && activeRunInfo?.listOverridden?.()) || []
+  const isTaskOverridden = ({ framework }: TaskRecord, agentName: string): boolean =>
     gateOverrides.some(
       ({ check, affectedIds }) =>
-        listAgentsOfTaskCheck(check).includes(node) && (affectedIds?.includes(framework.id) ?? true),
+        listAgentsOfTaskCheck(check).includes(agentName) && (affectedIds?.includes(framework.id) ?? true),
     )
-  const lostTasks = allLostTasks
+  const unacceptedLostTasks = allLostTasks
     .filter(({ task, agent }) => !includesTask(agent.accepted, task) && !isTaskOverridden(task, agent.node))
-    .filter(({ task }) => !check.acceptedFrameworks.includes(task.framework.id))
+    .filter(({ task }) => !tasksKeptParams.acceptedFrameworks.includes(task.framework.id))
     .map(({ task, agent }) => ({ task, node: agent.node, reason: task.state }))
-  if (lostTasks.length > 0)
+  if (unacceptedLostTasks.length > 0)
     return {
       well: false,
-      saw: `Mesos has lost ${formatCount(lostTasks.length, 'task')}: ${formatShortList(describeTasks(lostTasks), '; ')}`,
+      saw: `Mesos has lost ${formatCount(unacceptedLostTasks.length, 'task')}: ${formatShortList(describeTasks(unacceptedLostTasks), '; ')}`,
       wanted: expectedText,
-      affected: listFrameworkIds(lostTasks),
+      affected: listFrameworkIds(unacceptedLostTasks),
       remedy: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
     }
   const taskOutcomes = [
     ...tasksWithAgent.map(({ task }) => getTaskOutcome(task)),
     ...plannedAgents.flatMap(agent => listMissing(agent, tasksByAgentId.get(agent.id))).map(() => 'forgotten'),
   ]
-  const countTexts = Object.entries(outcomeWords).flatMap(([outcome, outcomeLabel]) => {
-    const taskCount = taskOutcomes.filter(taskOutcome => taskOutcome === outcome).length
-    return taskCount === 0 ? [] : [`${taskCount} ${outcomeLabel}`]
+  const outcomeCountTexts = Object.entries(outcomeWords).flatMap(([outcomeKey, outcomeLabel]) => {
+    const outcomeTaskCount = taskOutcomes.filter(taskOutcome => taskOutcome === outcomeKey).length
+    return outcomeTaskCount === 0 ? [] : [`${outcomeTaskCount} ${outcomeLabel}`]
   })
-  const saw = countTexts.join(', ') || 'there were no tasks'
+  const saw = outcomeCountTexts.join(', ') || 'there were no tasks'
   return { well: true, saw, wanted: expectedText, ...(taskOutcomes.includes('lost') && { warning: `tasks: ${saw}` }) }
 }
 
 /** A task that was launched while its agent was away has never run, and has lost nothing. */
-const wasLostSince = (task: TaskRecord, sinceSeconds: number): boolean =>
-  getTaskOutcome(task) === 'lost' && task.startedAt !== undefined && (task.changedAt ?? 0) > sinceSeconds
+const wasLostSince = (task: TaskRecord, sinceEpochSeconds: number): boolean =>
+  getTaskOutcome(task) === 'lost' && task.startedAt !== undefined && (task.changedAt ?? 0) > sinceEpochSeconds
 
 /** Whoever overrides a gate about one agent's tasks has accepted the loss that it named, and is not asked again. */
-function listAgentsOfTaskCheck(check: CheckData | Check): readonly string[] {
-  if (check.ask === 'tasks-survive' && 'node' in check) return [check.node]
-  return check.ask === 'tasks-kept' && 'acceptedFrameworks' in check && 'agents' in check
-    ? check.agents.map(({ node }) => node)
+function listAgentsOfTaskCheck(overriddenCheck: CheckData | Check): readonly string[] {
+  if (overriddenCheck.ask === 'tasks-survive' && 'node' in overriddenCheck) return [overriddenCheck.node]
+  return overriddenCheck.ask === 'tasks-kept' && 'acceptedFrameworks' in overriddenCheck && 'agents' in overriddenCheck
+    ? overriddenCheck.agents.map(({ node }) => node)
     : []
 }
 
@@ -151,17 +151,17 @@ async function fetchRecords(
   agents: readonly PlannedAgent[],
 ): Promise<ReadonlyMap<string, TasksByKey>> {
   const tasksByAgentId = new Map<string, TasksByKey>()
-  const addTasks = (tasks: readonly TaskRecord[]): void => {
-    for (const [agentId, agentTasks] of Map.groupBy(tasks, task => task.agentId)) {
-      const newEntries = agentTasks.map(task => [`${task.framework.id}/${task.id}`, task] as const)
-      tasksByAgentId.set(agentId, new Map([...newEntries, ...(tasksByAgentId.get(agentId) ?? [])]))
+  const addTasks = (taskRecords: readonly TaskRecord[]): void => {
+    for (const [agentId, agentTasks] of Map.groupBy(taskRecords, task => task.agentId)) {
+      const taskEntriesByKey = agentTasks.map(task => [`${task.framework.id}/${task.id}`, task] as const)
+      tasksByAgentId.set(agentId, new Map([...taskEntriesByKey, ...(tasksByAgentId.get(agentId) ?? [])]))
     }
   }
   const queryLeader = async (): Promise<void> => addTasks(await fetchTasksFromMaster(await getMesosLeaderClient(ctx)))
   const queryAgent = async ({ node }: PlannedAgent): Promise<boolean> => {
-    const agentState = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
-    addTasks(agentState?.tasks.map(task => markLostInRecovery(task, agentState.startedAtSeconds)) ?? [])
-    return agentState !== undefined
+    const agentReply = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
+    addTasks(agentReply?.tasks.map(task => markLostInRecovery(task, agentReply.startedAtSeconds)) ?? [])
+    return agentReply !== undefined
   }
   const listIncompleteAgents = () => agents.filter(agent => listMissing(agent, tasksByAgentId.get(agent.id)).length > 0)
   const [firstAgent, ...otherAgents] = agents
@@ -180,7 +180,7 @@ const maxRecoverySeconds = 15
 /** An agent that finds an executor dead when it starts reports its tasks as failed (Slave::executorTerminated). */
 function markLostInRecovery(task: TaskRecord, agentStartedAt: number): TaskRecord {
   const { state, startedAt = agentStartedAt, changedAt = 0 } = task
-  const isInRecovery =
+  const endedInRecovery =
     startedAt < agentStartedAt && changedAt >= agentStartedAt && changedAt < agentStartedAt + maxRecoverySeconds
-  return state === 'TASK_FAILED' && isInRecovery ? { ...task, state: 'TASK_FAILED while its agent recovered' } : task
+  return state === 'TASK_FAILED' && endedInRecovery ? { ...task, state: 'TASK_FAILED while its agent recovered' } : task
 }

@@ -28,13 +28,13 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   ctx,
 ): Promise<CheckVerdict> => {
   const rows = await Promise.all(
-    masters.map(async name => {
+    masters.map(async serverName => {
       try {
-        return { name, mode: (await fetchZookeeperState(ctx, name)).mode }
+        return { name: serverName, mode: (await fetchZookeeperState(ctx, serverName)).mode }
       } catch (error) {
-        const isUnknown = !provesServiceDown(error)
-        const suggestion = isUnknown ? findErrorSuggestion(error) : undefined
-        return { name, reason: errorMessage(error), isUnknown, remedy: suggestion }
+        const isServerStateUnknown = !provesServiceDown(error)
+        const suggestion = isServerStateUnknown ? findErrorSuggestion(error) : undefined
+        return { name: serverName, reason: errorMessage(error), isUnknown: isServerStateUnknown, remedy: suggestion }
       }
     }),
   )
@@ -43,13 +43,13 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   const followers = rows.filter(({ mode }) => mode === 'follower')
   const observers = rows.filter(({ name, mode }) => mode === 'observer' && (isObserver(ctx, name) || !knowsAllServers))
   const voterCount = masters.filter(masterName => !isObserver(ctx, masterName)).length
-  const out = rows.filter(server => ![...leaders, ...followers, ...observers].includes(server))
-  const fullQuorumText = masters.length === 1 ? 'one server, standalone' : `one leader and ${voterCount - 1} followers`
-  const wanted = knowsAllServers ? fullQuorumText : 'every server in the quorum'
+  const out = rows.filter(serverRow => ![...leaders, ...followers, ...observers].includes(serverRow))
+  const expectedQuorum = masters.length === 1 ? 'one server, standalone' : `one leader and ${voterCount - 1} followers`
+  const wanted = knowsAllServers ? expectedQuorum : 'every server in the quorum'
   const standaloneNames = rows.filter(({ mode }) => mode === 'standalone').map(({ name }) => name)
   if (!knowsAllServers && standaloneNames.length > 0 && rows.length > 1) {
-    const observedText = `${standaloneNames.join(', ')} ${standaloneNames.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
-    return { well: false, saw: observedText, wanted, remedy: await suggestZookeeperFix(ctx, []) }
+    const standaloneText = `${standaloneNames.join(', ')} ${standaloneNames.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
+    return { well: false, saw: standaloneText, wanted, remedy: await suggestZookeeperFix(ctx, []) }
   }
   if (out.length === 0 && leaders.length === 1) {
     const observersText = observers.map(({ name }) => `, ${name} observes`).join('')
@@ -58,30 +58,30 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   // A server reports `follower` only while it has a leader, so the leader must be one of the masters that we did not
   // ask.
   if (out.length === 0 && leaders.length === 0 && unreached.length > 0) {
-    const observedText = `${followers.map(({ name }) => name).join(', ')} in the quorum; their leader can't be reached`
-    return { well: true, saw: observedText, wanted }
+    const followersText = `${followers.map(({ name }) => name).join(', ')} in the quorum; their leader can't be reached`
+    return { well: true, saw: followersText, wanted }
   }
   if (out.length === 0 && leaders.length === 0 && !knowsAllServers)
     return { well: true, saw: `${masters.join(', ')} in the quorum; the leader is another server`, wanted }
-  const nodeProblems = out.map(({ name, reason, isUnknown }) => ({
+  const outOfQuorumProblems = out.map(({ name, reason, isUnknown }) => ({
     node: name,
     message: `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${reason ? ` (${reason})` : ''}`,
   }))
-  const problems = out.length > 0 ? [formatNodeProblems(nodeProblems)] : []
+  const problemTexts = out.length > 0 ? [formatNodeProblems(outOfQuorumProblems)] : []
   const mayHaveUnseenLeader =
     leaders.length === 0 && (out.some(({ isUnknown }) => isUnknown) || (!knowsAllServers && out.length < rows.length))
-  if (leaders.length !== 1 && !mayHaveUnseenLeader) problems.push(`${leaders.length} leaders`)
+  if (leaders.length !== 1 && !mayHaveUnseenLeader) problemTexts.push(`${leaders.length} leaders`)
   const down = out.filter(({ isUnknown }) => !isUnknown).map(({ name }) => name)
   const unasked = out.find(({ isUnknown }) => isUnknown)
   const remedy = unasked?.remedy ?? (unasked && down.length === 0 ? undefined : await suggestZookeeperFix(ctx, down))
   const unknown = leaders.length <= 1 && out.length > 0 && out.every(({ isUnknown }) => isUnknown)
-  return { well: false, ...(unknown && { unknown }), saw: problems.join('; '), wanted, ...(remedy && { remedy }) }
+  return { well: false, ...(unknown && { unknown }), saw: problemTexts.join('; '), wanted, ...(remedy && { remedy }) }
 }
 
 export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ masters }, ctx) => {
   const expected = `${masters.length} of ${masters.length} serving, one leader`
-  const [servers, isRollingConfig] = await queryNodesUntilOneAnswers(masters, async node => {
-    const exhibitorClient = createNodeServiceHttpClient(ctx, node, 'exhibitor')
+  const [servers, isRollingConfig] = await queryNodesUntilOneAnswers(masters, async queriedMaster => {
+    const exhibitorClient = createNodeServiceHttpClient(ctx, queriedMaster, 'exhibitor')
     // Ask in sequence, so that the same failure gives the same message each time.
     const exhibitorStatus = await fetchExhibitorStatus(exhibitorClient)
     return [exhibitorStatus, await isExhibitorRollInProgress(exhibitorClient)] as const
@@ -97,27 +97,27 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
     }
   }
   if (servingServers.length === masters.length && servers.length === masters.length && leaders === 1) {
-    const caveatText = isRollingConfig === undefined ? ' (password set: status only)' : ''
-    return { well: true, saw: `${servingServers.length} of ${masters.length} serving${caveatText}`, wanted: expected }
+    const passwordNote = isRollingConfig === undefined ? ' (password set: status only)' : ''
+    return { well: true, saw: `${servingServers.length} of ${masters.length} serving${passwordNote}`, wanted: expected }
   }
-  const directResults = await Promise.all(
+  const directZkProbes = await Promise.all(
     servers
       .filter(({ code }) => code !== exhibitorServingCode)
-      .map(async server => queryServerDirectly(ctx, findNodeName(ctx, server.hostname), server)),
+      .map(async notServing => queryServerDirectly(ctx, findNodeName(ctx, notServing.hostname), notServing)),
   )
-  const problems = [...directResults.map(({ summary }) => summary), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
-  if (servers.length !== masters.length) problems.push(`${exhibitorEndpoint.label} knows ${servers.length} servers`)
+  const messages = [...directZkProbes.map(({ summary }) => summary), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
+  if (servers.length !== masters.length) messages.push(`${exhibitorEndpoint.label} knows ${servers.length} servers`)
   // Suggest a restart only for servers that are really down: it would start Exhibitor's one-minute delay over.
-  const downNodes = directResults.filter(({ isServing }) => !isServing).map(({ node }) => node)
-  const suggestion =
+  const downNodes = directZkProbes.filter(({ isServing }) => !isServing).map(({ node }) => node)
+  const fixOrWaitSuggestion =
     downNodes.length > 0
       ? await suggestZookeeperFix(ctx, downNodes)
-      : directResults[0] && `wait a minute: ${exhibitorEndpoint.label} looks again`
+      : directZkProbes[0] && `wait a minute: ${exhibitorEndpoint.label} looks again`
   return {
     well: false,
-    saw: `${servingServers.length} of ${masters.length} serving: ${problems.join(', ')}`,
+    saw: `${servingServers.length} of ${masters.length} serving: ${messages.join(', ')}`,
     wanted: expected,
-    ...(suggestion && { remedy: suggestion }),
+    ...(fixOrWaitSuggestion && { remedy: fixOrWaitSuggestion }),
   }
 }
 
@@ -126,17 +126,17 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
  * lags after a start.
  */
 async function queryServerDirectly(ctx: ClusterContext, node: NodeName, { description }: ExhibitorServerStatus) {
-  const isServing = await fetchZookeeperState(ctx, node).then(
+  const isZookeeperServing = await fetchZookeeperState(ctx, node).then(
     () => true,
     () => false,
   )
-  const summary = `${node} is ${isServing ? `in the quorum, but ${exhibitorEndpoint.label} still calls it ` : ''}${description}`
-  return { node, isServing, summary }
+  const serverStatusText = `${node} is ${isZookeeperServing ? `in the quorum, but ${exhibitorEndpoint.label} still calls it ` : ''}${description}`
+  return { node, isServing: isZookeeperServing, summary: serverStatusText }
 }
 
 /** Finds the name of a server, which is listed by its address. */
-const findNodeName = ({ nodes }: Pick<ClusterContext, 'nodes'>, address: string): string =>
-  [...nodes.values()].find(node => node.address === address)?.name ?? address
+const findNodeName = ({ nodes }: Pick<ClusterContext, 'nodes'>, serverAddress: string): string =>
+  [...nodes.values()].find(node => node.address === serverAddress)?.name ?? serverAddress
 
 /** Passes if ZooKeeper has no quorum, and a member's files are readable. */
 export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async ({ masters }, ctx) => {
@@ -161,11 +161,11 @@ export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async 
     return { well: false, unknown: true, saw: observed, wanted: expectedText, remedy: 'make a master reachable by SSH' }
   }
   const memberZxids = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => masters.includes(name))
-  const [bestMember] = memberZxids.filter(hasReadableMemberDisk)
-  if (bestMember)
+  const [newestDataMember] = memberZxids.filter(hasReadableMemberDisk)
+  if (newestDataMember)
     return {
       well: true,
-      saw: `${isBlockedByTls ? 'no server can be asked' : 'no server that answers has a quorum'}; ${bestMember.name} has the newest data, up to ${formatHex(bestMember.lastZxid)}`,
+      saw: `${isBlockedByTls ? 'no server can be asked' : 'no server that answers has a quorum'}; ${newestDataMember.name} has the newest data, up to ${formatHex(newestDataMember.lastZxid)}`,
       wanted: expectedText,
     }
   const saw = memberZxids.map(member => ('why' in member ? `${member.name}: ${member.why}` : member.name)).join('; ')

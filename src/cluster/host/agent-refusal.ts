@@ -23,9 +23,9 @@ export interface RejectedAgentDiagnosis {
 const refusalPattern =
   /(Incompatible agent info|Configuration change not permitted|Previous value of|Checkpointed resources ).*/
 
-export function parseRejectedAgentDiagnosis(output: string): RejectedAgentDiagnosis {
-  const { value, getValues } = parseKeyValues(output)
+export function parseRejectedAgentDiagnosis(scriptOutput: string): RejectedAgentDiagnosis {
+  const { value, getValues } = parseKeyValues(scriptOutput)
   // Only these messages are passed on, and they hold no secret.
-  const { exit } = parseUnitJournal(getValues('journal'), Number(value('uptime')), journalText => journalText)
+  const { exit } = parseUnitJournal(getValues('journal'), Number(value('uptime')), logLine => logLine)
   return { id: value('id'), refusal: refusalPattern.exec(exit?.excerpt ?? '')?.[0], latestLink: value('latest') ?? '' }
 }

@@ -20,30 +20,30 @@ export interface BootFacts {
 const versionNames = ['system', 'kernel', 'systemd', 'Docker', 'Java']
 
 /** Returns undefined if the output is not complete. */
-export function parseBootFacts(output: string): BootFacts | undefined {
-  const { all, said } = parseKeyValues(output)
-  const listValues = (wantedKey: string): string[] => [
-    ...new Set(said.flatMap(([lineKey, value]) => (lineKey === wantedKey ? value : []))),
+export function parseBootFacts(scriptOutput: string): BootFacts | undefined {
+  const { all, said } = parseKeyValues(scriptOutput)
+  const listUniqueValues = (wantedKey: string): string[] => [
+    ...new Set(said.flatMap(([lineKey, lineValue]) => (lineKey === wantedKey ? lineValue : []))),
   ]
   const bootId = all.get('boot')
   if (!bootId || all.get('complete') !== 'yes') return undefined
-  const disabledUnits = listValues('disabled')
-  const problems = [
+  const disabledUnits = listUniqueValues('disabled')
+  const bootProblemTexts = [
     ...(disabledUnits.length > 0 ? [`a boot would not start ${formatFullList(disabledUnits)}`] : []),
-    ...listValues('problem'),
+    ...listUniqueValues('problem'),
   ]
   const versionEntries = versionNames.map(name => [name, sanitizeHostVersion(all.get(name)?.trim() ?? '')] as const)
   return {
     bootId,
-    versions: Object.fromEntries(versionEntries.filter(([, version]) => version !== '')),
-    needsReboot: all.has('needs-reboot') ? listValues('needs-reboot').includes('yes') : undefined,
+    versions: Object.fromEntries(versionEntries.filter(([, componentVersion]) => componentVersion !== '')),
+    needsReboot: all.has('needs-reboot') ? listUniqueValues('needs-reboot').includes('yes') : undefined,
     hasKafkaBroker: all.has('broker'),
-    problem: problems.join(', and ') || undefined,
+    problem: bootProblemTexts.join(', and ') || undefined,
   }
 }
 
 /** Returns texts like `kernel 5.10.0 to 5.10.1`. */
 export const listVersionChanges = (oldVersions: HostVersions, newVersions: HostVersions): readonly string[] =>
   versionNames
-    .filter(component => oldVersions[component] !== newVersions[component])
-    .map(component => `${component} ${oldVersions[component] ?? 'none'} to ${newVersions[component] ?? 'none'}`)
+    .filter(softwareName => oldVersions[softwareName] !== newVersions[softwareName])
+    .map(software => `${software} ${oldVersions[software] ?? 'none'} to ${newVersions[software] ?? 'none'}`)

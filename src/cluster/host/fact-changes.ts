@@ -27,20 +27,20 @@ export function compareNodeFacts(
 ): readonly FactChange[] {
   const oldFactsByName = indexByName(factsBefore)
   const newFactsByName = indexByName(factsAfter)
-  const isOtherRelease = findRelease(factsBefore) !== findRelease(factsAfter)
+  const releasesDiffer = findRelease(factsBefore) !== findRelease(factsAfter)
   const changes: FactChange[] = []
   for (const { kind, name, file } of indexByName([...factsBefore, ...factsAfter]).values()) {
     const oldFact = oldFactsByName.get(name)
     const newFact = newFactsByName.get(name)
-    const presentFacts = [oldFact, newFact].filter(fact => fact !== undefined)
+    const oldAndNewFact = [oldFact, newFact].filter(fact => fact !== undefined)
     if (oldFact?.value === newFact?.value) continue
-    if (isPeer && presentFacts.some(({ isPerNode }) => isPerNode)) continue
+    if (isPeer && oldAndNewFact.some(({ isPerNode }) => isPerNode)) continue
     if (!hasSameKey && oldFact?.isHidden && newFact?.isHidden) continue
-    const isOfUpgrade = kind === 'release' || (isOtherRelease && presentFacts.every(({ isOfRelease }) => isOfRelease))
-    const isOfStoppedService = (kind === 'limit' && presentFacts.length === 1) || (kind === 'listener' && !newFact)
-    const isExpected = isOfUpgrade || isOfStoppedService
-    const shownValues = { before: showValue(oldFact), after: showValue(newFact) }
-    changes.push({ kind, name, ...shownValues, ...(file && { file }), ...(isExpected && { isExpected }) })
+    const isOfUpgrade = kind === 'release' || (releasesDiffer && oldAndNewFact.every(({ isOfRelease }) => isOfRelease))
+    const isFromStoppedService = (kind === 'limit' && oldAndNewFact.length === 1) || (kind === 'listener' && !newFact)
+    const isExpected = isOfUpgrade || isFromStoppedService
+    const maskedBeforeAndAfter = { before: showValue(oldFact), after: showValue(newFact) }
+    changes.push({ kind, name, ...maskedBeforeAndAfter, ...(file && { file }), ...(isExpected && { isExpected }) })
   }
   const rankChange = ({ kind, isExpected }: FactChange) =>
     (isExpected ? nodeFactKinds.length : 0) + nodeFactKinds.indexOf(kind)
@@ -57,15 +57,15 @@ const showValue = (fact: NodeFact | undefined): string | null => (fact?.isHidden
 
 /** @param peerNode the node that `before` is of; undefined for an earlier record of the same node */
 export function describeFactChange({ name, before, after, file }: FactChange, peerNode: string | undefined): string {
-  const fileText = file === undefined ? '' : ` (${file})`
+  const sourceFileSuffix = file === undefined ? '' : ` (${file})`
   if (before === '' || after === '') {
     if (peerNode === undefined) return `${after === '' ? 'new' : 'gone'}: ${name}`
     return `${after === '' ? 'not' : 'only'} on ${peerNode}: ${name}`
   }
   if (before === hidden && after === hidden)
-    return `${name} ${peerNode === undefined ? 'has changed' : `differs from ${peerNode}`}${fileText}`
+    return `${name} ${peerNode === undefined ? 'has changed' : `differs from ${peerNode}`}${sourceFileSuffix}`
   const formatValue = (value: string | null) => (value === null ? 'none' : value === hidden ? 'set' : value)
-  return `${name}: ${formatValue(after)}, ${peerNode === undefined ? 'was' : `on ${peerNode}`} ${formatValue(before)}${fileText}`
+  return `${name}: ${formatValue(after)}, ${peerNode === undefined ? 'was' : `on ${peerNode}`} ${formatValue(before)}${sourceFileSuffix}`
 }
 
 /** Returns the command that deletes a new rule that blocks traffic, if the rule has only words that need no quotes. */

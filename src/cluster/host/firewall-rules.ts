@@ -11,21 +11,21 @@ interface Rule {
 export type FirewallRules = readonly Rule[]
 
 /** Returns no rules for a table that is cut short: one that accepts may be missing. */
-export const parseFirewallRules = (lines: readonly string[]): FirewallRules =>
-  lines.at(-1) === 'COMMIT' ? lines.flatMap(parseRule) : []
+export const parseFirewallRules = (iptablesSaveLines: readonly string[]): FirewallRules =>
+  iptablesSaveLines.at(-1) === 'COMMIT' ? iptablesSaveLines.flatMap(parseRule) : []
 
 function parseRule(line: string): readonly Rule[] {
-  const [, chain, conditionsText = '', jumpFlag, target] =
+  const [, chain, conditionsText = '', jumpFlag, jumpTarget] =
     /^-A (\S+)(.*?)(?: -([jg]) (\S+).*)?$/.exec(line.slice(0, 2000).replaceAll(/"(\\.|[^"\\])*"/g, 'text')) ?? []
   const conditions = [...conditionsText.matchAll(/(! )?(-\S+)(?: ([^-!\s]\S*(?: [^-!\s]\S*)?))?/g)].map(
-    ([, negation, flag = '', argument = '']) => ({
-      isNegated: negation !== undefined,
-      flag,
-      argument,
+    ([, negationMark, conditionFlag = '', conditionArgument = '']) => ({
+      isNegated: negationMark !== undefined,
+      flag: conditionFlag,
+      argument: conditionArgument,
     }),
   )
   // Where a `goto` leads is not followed, so it may accept.
-  return chain === undefined ? [] : [{ chain, conditions, target: jumpFlag === 'g' ? 'ACCEPT' : target }]
+  return chain === undefined ? [] : [{ chain, conditions, target: jumpFlag === 'g' ? 'ACCEPT' : jumpTarget }]
 }
 
 /** The first packet of a TCP connection between two hosts. */
@@ -36,31 +36,31 @@ interface Packet {
 }
 
 /** Returns true only if that is certain: a rule with a condition that is not understood may accept, but never rejects. */
-export const isRejectedByFirewall = (rules: FirewallRules, chain: 'INPUT' | 'OUTPUT', packet: Packet): boolean => {
+export const isRejectedByFirewall = (rules: FirewallRules, startChain: 'INPUT' | 'OUTPUT', packet: Packet): boolean => {
   const rulesByChain = Map.groupBy(rules, rule => rule.chain)
   const fates = new Map<string, Fate>()
   const follow = (name: string): Fate => {
     if (!fates.has(name)) fates.set(name, 'may pass').set(name, findFate(rulesByChain.get(name) ?? [], packet, follow))
     return fates.get(name) ?? 'may pass'
   }
-  return follow(chain) === 'rejected'
+  return follow(startChain) === 'rejected'
 }
 
 type Fate = 'rejected' | 'may pass' | 'returns'
 
-function findFate(rules: FirewallRules, packet: Packet, follow: (chain: string) => Fate): Fate {
+function findFate(chainRules: FirewallRules, packet: Packet, getFate: (targetChain: string) => Fate): Fate {
   let mayHaveReturned = false
-  for (const { conditions, target } of rules) {
-    const conditionResults = conditions.map(({ isNegated, flag, argument }) => {
+  for (const { conditions, target } of chainRules) {
+    const isMetPerCondition = conditions.map(({ isNegated, flag, argument }) => {
       const isMet = isConditionMet(flag, argument, packet)
       return isMet === undefined ? undefined : isMet !== isNegated
     })
-    if (target === undefined || conditionResults.includes(false)) continue
-    const isCertain = !conditionResults.includes(undefined)
-    if (target === 'RETURN' && isCertain) return 'returns'
+    if (target === undefined || isMetPerCondition.includes(false)) continue
+    const isCertainMatch = !isMetPerCondition.includes(undefined)
+    if (target === 'RETURN' && isCertainMatch) return 'returns'
     mayHaveReturned ||= target === 'RETURN'
-    const fate = target === 'REJECT' ? 'rejected' : /^(ACCEPT|(NF)?QUEUE)$/.test(target) ? 'may pass' : follow(target)
-    if (fate === 'may pass' || (fate === 'rejected' && isCertain && !mayHaveReturned)) return fate
+    const fate = target === 'REJECT' ? 'rejected' : /^(ACCEPT|(NF)?QUEUE)$/.test(target) ? 'may pass' : getFate(target)
+    if (fate === 'may pass' || (fate === 'rejected' && isCertainMatch && !mayHaveReturned)) return fate
   }
   return 'returns'
 }
@@ -97,10 +97,10 @@ function isConditionMet(option: string, value: string, { sourceIp, destinationIp
   }
 }
 
-function isInSubnet(address: string, subnet: string): boolean | undefined {
-  const [, network = '', prefixLength] = /^([\d.]+)\/(3[0-2]|[12]?\d)$/.exec(subnet) ?? []
-  if (!isIPv4(network)) return undefined
+function isInSubnet(address: string, subnetCidr: string): boolean | undefined {
+  const [, networkAddress = '', prefixLength] = /^([\d.]+)\/(3[0-2]|[12]?\d)$/.exec(subnetCidr) ?? []
+  if (!isIPv4(networkAddress)) return undefined
   const subnetMatcher = new BlockList()
-  subnetMatcher.addSubnet(network, Number(prefixLength))
+  subnetMatcher.addSubnet(networkAddress, Number(prefixLength))
   return subnetMatcher.check(address)
 }

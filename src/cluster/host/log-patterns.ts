@@ -24,17 +24,17 @@ export const anyErrorPattern = /FATAL|ERROR|Error|Exception|[Ff]ailed to|^[EF]\d
 export const probedPortPattern =
   'Exception reading or writing challenge|Unexpected exception causing shutdown while sock still open|[*] GOODBYE /'
 
-export const logShowsPermissionDenied = (log = ''): boolean => new RegExp(noAccess).test(log)
+export const logShowsPermissionDenied = (logText = ''): boolean => new RegExp(noAccess).test(logText)
 
-export const logShowsPortInUse = (log = ''): boolean => new RegExp(portInUse).test(log)
+export const logShowsPortInUse = (logText = ''): boolean => new RegExp(portInUse).test(logText)
 
 /** Returns true for errors that, unlike other startup errors, won't go away by waiting. */
-export const logShowsPermanentFault = (log = ''): boolean => new RegExp(`${hostFault}|${portInUse}`).test(log)
+export const logShowsPermanentFault = (logText = ''): boolean => new RegExp(`${hostFault}|${portInUse}`).test(logText)
 
-export const logShowsCorruption = (log = ''): boolean => new RegExp(corruption).test(log)
+export const logShowsCorruption = (logText = ''): boolean => new RegExp(corruption).test(logText)
 
 /**
  * Returns true if the log says that the clock is not in sync, which keeps ZooKeeper's unit from starting
  * (dcos/dcos#3594).
  */
-export const logShowsUnsyncedClock = (log = ''): boolean => log.includes(unsyncedClock)
+export const logShowsUnsyncedClock = (logText = ''): boolean => logText.includes(unsyncedClock)

@@ -65,17 +65,17 @@ export interface NodeDiagnostics {
  * Parses the script's output, and leaves out whatever the node could not report.
  * @param redact removes secrets from the lines of a log
  */
-export function parseNodeDiagnostics(output: string, redact: (logText: string) => string): NodeDiagnostics {
-  const keyValues = parseKeyValues(output)
+export function parseNodeDiagnostics(scriptOutput: string, redact: (logText: string) => string): NodeDiagnostics {
+  const keyValues = parseKeyValues(scriptOutput)
   const { said: outputEntries, value } = keyValues
-  const listPathsOf = (keyPrefix: string) =>
+  const listPathsWithPrefix = (keyPrefix: string) =>
     outputEntries.flatMap(([key]) => (key.startsWith(`${keyPrefix} /`) ? [key.slice(keyPrefix.length + 1)] : []))
   return {
     now: parsePositive(value('now')),
     ...(value('held') !== undefined && { isHeld: true }),
     ...(value('empty_log') !== undefined && { hasEmptyReplicatedLog: true }),
     rootFreeBytes: (parsePositive(value('room')) ?? 0) * 1024,
-    fullDisks: listPathsOf('full').map(mount => ({
+    fullDisks: listPathsWithPrefix('full').map(mount => ({
       mount,
       ...(value(`full ${mount}`) === 'inodes' && { lacksInodes: true }),
       hasZookeeper: value(`zookeeper ${mount}`) !== undefined,
@@ -86,12 +86,12 @@ export function parseNodeDiagnostics(output: string, redact: (logText: string) =
     })),
     units: diagnosedServices.flatMap(service => parseUnitEvidence(service, keyValues, redact) ?? []),
     failingUnits: parseFailingUnits(keyValues, parsePositive(value('uptime')) ?? 0, redact),
-    certificates: listPathsOf('certificate').flatMap(path => {
-      const expiresAt = parseCertificateBundle(value(`certificate ${path}`) ?? '')
+    certificates: listPathsWithPrefix('certificate').flatMap(certificatePath => {
+      const latestExpiryIso = parseCertificateBundle(value(`certificate ${certificatePath}`) ?? '')
         .map(certificate => certificate.expiresAt.toISOString())
         .toSorted()
         .at(-1)
-      return expiresAt === undefined ? [] : [{ path, expiresAt }]
+      return latestExpiryIso === undefined ? [] : [{ path: certificatePath, expiresAt: latestExpiryIso }]
     }),
   }
 }
@@ -103,32 +103,32 @@ function parseUnitEvidence(
   { value, getValues }: KeyValues,
   redact: (logText: string) => string,
 ): SystemdUnitDiagnostics | undefined {
-  const [, portText, unit] = /^(\d{1,5})(?: ([\w.@-]{1,200}))?$/.exec(value(`service ${service}`) ?? '') ?? []
+  const [, portText, unitName] = /^(\d{1,5})(?: ([\w.@-]{1,200}))?$/.exec(value(`service ${service}`) ?? '') ?? []
   const getUnitProperty = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(value(`unit ${service}`) ?? '')?.[1]
-  const uptimeSeconds = parsePositive(value('uptime'))
-  const getSecondsSince = (eventName: string): number | undefined => {
-    const micros = parsePositive(getUnitProperty(`${eventName}TimestampMonotonic`))
-    return uptimeSeconds === undefined || micros === undefined ? undefined : Math.max(0, uptimeSeconds - micros / 1e6)
+  const hostUptimeSecs = parsePositive(value('uptime'))
+  const getSecondsSince = (systemdEventName: string): number | undefined => {
+    const micros = parsePositive(getUnitProperty(`${systemdEventName}TimestampMonotonic`))
+    return hostUptimeSecs === undefined || micros === undefined ? undefined : Math.max(0, hostUptimeSecs - micros / 1e6)
   }
   const isListening = value(`listens ${service}`) !== undefined
-  const activeState = unit === undefined ? (isListening ? 'active' : 'inactive') : getUnitProperty('ActiveState')
+  const activeState = unitName === undefined ? (isListening ? 'active' : 'inactive') : getUnitProperty('ActiveState')
   if (portText === undefined || activeState === undefined) return undefined
 
-  const { exit, recentError } = parseUnitJournal(getValues(`journal ${service}`), uptimeSeconds ?? 0, redact)
+  const { exit, recentError } = parseUnitJournal(getValues(`journal ${service}`), hostUptimeSecs ?? 0, redact)
   const [, takenPort, pid, program] = /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(value(`taken ${service}`) ?? '') ?? []
-  const [actual, wanted] = service === 'zookeeper' ? [value('owner'), value('user')] : []
+  const [fileOwner, wanted] = service === 'zookeeper' ? [value('owner'), value('user')] : []
   const isStopped = activeState === 'inactive' || activeState === 'failed'
   const isRestarting = /^(auto-restart|start-pre)/.test(getUnitProperty('SubState') ?? '')
   return {
     service,
-    unit,
+    unit: unitName,
     state: isStopped ? 'stopped' : value(`frozen ${service}`) ? 'frozen' : isRestarting ? 'restarting' : 'running',
     seconds: getSecondsSince(isStopped ? 'InactiveEnter' : 'ExecMainStart'),
     log: exit ? exit.excerpt : isListening || isStopped ? undefined : recentError,
     exit,
     closedPort: isListening ? undefined : Number(portText),
     portHolder: program ? { port: Number(takenPort), pid: Number(pid), name: program } : undefined,
-    owners: actual && wanted ? { found: actual, wanted, folders: [...new Set(getValues('folder'))] } : undefined,
+    owners: fileOwner && wanted ? { found: fileOwner, wanted, folders: [...new Set(getValues('folder'))] } : undefined,
   }
 }
 

@@ -56,12 +56,12 @@ const maxTextLength = 300
  * @param hashValue returns the HMAC of a value
  */
 export function parseNodeFacts(
-  output: string,
+  factsScriptOutput: string,
   nodeAddress: string,
-  hashValue: (value: string) => string,
+  hashValue: (hiddenValue: string) => string,
 ): NodeFacts | undefined {
-  const addressPattern = new RegExp(`(?<![\\d.])${nodeAddress.replaceAll('.', '\\.')}(?![\\d.])`, 'g')
-  const keyValues = parseKeyValues(output)
+  const ownAddressPattern = new RegExp(`(?<![\\d.])${nodeAddress.replaceAll('.', '\\.')}(?![\\d.])`, 'g')
+  const keyValues = parseKeyValues(factsScriptOutput)
   const { value } = keyValues
   if (value('complete') === undefined) return undefined
   const serviceRows = keyValues.getValues('service').map(serviceLine => serviceLine.split(' '))
@@ -73,18 +73,18 @@ export function parseNodeFacts(
     ...parseUnitFiles(keyValues),
     ...parseZookeeperSettings(keyValues),
     ...parseSystem(keyValues),
-    ...[...parseDetectedAddress(keyValues), ...parseListeners(keyValues, serviceRows)].map(fact => ({
-      ...fact,
-      value: fact.value.replace(addressPattern, 'its address'),
+    ...[...parseDetectedAddress(keyValues), ...parseListeners(keyValues, serviceRows)].map(addressFact => ({
+      ...addressFact,
+      value: addressFact.value.replace(ownAddressPattern, 'its address'),
     })),
   ]
   const sanitize = (text: string) => redactSecrets(text.slice(0, 4 * maxTextLength), []).text.slice(0, maxTextLength)
-  const sanitizedFacts = rawFacts.map(({ name, value, ...fact }): NodeFact => {
-    const isPerNode = fact.isPerNode || (!name.startsWith('server.') && value.search(addressPattern) >= 0)
+  const sanitizedFacts = rawFacts.map(({ name, value, ...otherFactFields }): NodeFact => {
+    const isPerNode = otherFactFields.isPerNode || (!name.startsWith('server.') && value.search(ownAddressPattern) >= 0)
     return {
-      ...fact,
+      ...otherFactFields,
       name: sanitize(name),
-      value: fact.isHidden ? hashValue(value) : sanitize(value),
+      value: otherFactFields.isHidden ? hashValue(value) : sanitize(value),
       ...(isPerNode && { isPerNode: true }),
     }
   })
@@ -94,9 +94,9 @@ export function parseNodeFacts(
     isHealthy:
       serviceRows.length > 0 &&
       serviceRows.every(([, , openFileCount]) => openFileCount !== undefined) &&
-      keyValues.getValues('unit').every(unitLine => unitLine.endsWith(' active')) &&
+      keyValues.getValues('unit').every(unitStateLine => unitStateLine.endsWith(' active')) &&
       !limitFacts.some(limitFact => limitFact.value === usedUp),
-    services: serviceRows.map(([service]) => service).join(' '),
+    services: serviceRows.map(([serviceName]) => serviceName).join(' '),
   }
 }
 
@@ -104,26 +104,26 @@ export const iptablesRulePrefix = 'iptables '
 
 function parseFirewall(keyValues: KeyValues): readonly NodeFact[] {
   const iptablesRules = keyValues.getValues('iptables').map(iptablesLine => {
-    const rule = iptablesLine.replace(/ :(\w+) (\w+) \[.*/, ' -P $1 $2')
-    return `${iptablesRulePrefix}${`-t ${rule}`.replace(/^-t filter /, '')}`
+    const tableAndRule = iptablesLine.replace(/ :(\w+) (\w+) \[.*/, ' -P $1 $2')
+    return `${iptablesRulePrefix}${`-t ${tableAndRule}`.replace(/^-t filter /, '')}`
   })
-  return [...iptablesRules, ...keyValues.getValues('nft').map(rule => `nft ${rule}`)].map(name => ({
+  return [...iptablesRules, ...keyValues.getValues('nft').map(nftRule => `nft ${nftRule}`)].map(ruleText => ({
     kind: 'firewall',
-    name,
+    name: ruleText,
     value: '',
   }))
 }
 
 function parseFolders(keyValues: KeyValues): readonly NodeFact[] {
-  const splitValues = (key: string) => keyValues.getValues(key).map(line => line.split('/|'))
-  const mountFacts = splitValues('mount').map(([folder, mount = '']): NodeFact => {
+  const splitValues = (outputKey: string) => keyValues.getValues(outputKey).map(line => line.split('/|'))
+  const mountFacts = splitValues('mount').map(([folder, mountInfo = '']): NodeFact => {
     const isReadOnly = keyValues.getValues('read-only').includes(`${folder}/`)
-    return { kind: 'mount', name: `mount of ${folder}`, value: isReadOnly ? `${mount}, read-only` : mount }
+    return { kind: 'mount', name: `mount of ${folder}`, value: isReadOnly ? `${mountInfo}, read-only` : mountInfo }
   })
   const owners = [...Map.groupBy(splitValues('owner'), ([folder]) => folder)].flatMap(([folder, rows]): NodeFact[] => {
     const fileStats = rows.map(([, statText = '']) => statText.split(' '))
     const ownersText = [...new Set(fileStats.map(([owner]) => owner))].toSorted().join(' and ')
-    const [, folderMode = ''] = fileStats.find(([, , depth]) => depth === '0') ?? []
+    const [, folderMode = ''] = fileStats.find(([, , depthBelowFolder]) => depthBelowFolder === '0') ?? []
     const hasUnwritableFiles = fileStats.some(([, fileMode = '']) => (Number.parseInt(fileMode, 8) & 0o600) !== 0o600)
     return [
       { kind: 'owner', name: `owners in ${folder}`, value: ownersText },
@@ -147,27 +147,27 @@ function parseLimits(keyValues: KeyValues): readonly NodeFact[] {
       const [serviceName = '', , openFilesText] = lineValue.split(' ')
       ;[currentService, openFileCount] = [serviceName, Number(openFilesText)]
     }
-    const [, resource, softLimit] =
+    const [, limitName, softLimit] =
       (lineKey === 'limit' && /^Max (open files|processes|file size|address space) +(\w+)/.exec(lineValue)) || []
     if (softLimit === undefined) return []
-    const limitFact: NodeFact = { kind: 'limit', name: `limit of ${resource} for ${currentService}`, value: softLimit }
-    if (resource !== 'open files') return [limitFact]
-    const availability = openFileCount >= 0.95 * Number(softLimit) ? usedUp : 'available'
-    return [{ kind: 'limit', name: `file descriptors of ${currentService}`, value: availability }, limitFact]
+    const limitFact: NodeFact = { kind: 'limit', name: `limit of ${limitName} for ${currentService}`, value: softLimit }
+    if (limitName !== 'open files') return [limitFact]
+    const fileDescriptorStatus = openFileCount >= 0.95 * Number(softLimit) ? usedUp : 'available'
+    return [{ kind: 'limit', name: `file descriptors of ${currentService}`, value: fileDescriptorStatus }, limitFact]
   })
 }
 
 /** Splits `NAME=VALUE`. A line of base64 that ends with its padding is no setting: its "name" may be part of a key. */
-function parseAssignment(text: string): readonly (readonly [name: string, value: string])[] {
-  const [, name, value] = /^([A-Za-z_][\w.-]{0,63}) *= *([^=].*)$/s.exec(text) ?? []
-  return name && value ? [[name, value.replace(/^(["'])(.*)\1$/s, '$2')]] : []
+function parseAssignment(assignmentLine: string): readonly (readonly [name: string, value: string])[] {
+  const [, settingName, settingValue] = /^([A-Za-z_][\w.-]{0,63}) *= *([^=].*)$/s.exec(assignmentLine) ?? []
+  return settingName && settingValue ? [[settingName, settingValue.replace(/^(["'])(.*)\1$/s, '$2')]] : []
 }
 
-const toSetting = (name: string, value: string, isHarmless: boolean): NodeFact => ({
+const toSetting = (settingName: string, settingValue: string, isSafeToShow: boolean): NodeFact => ({
   kind: 'setting',
-  name,
-  value,
-  ...(!isHarmless && { isHidden: true }),
+  name: settingName,
+  value: settingValue,
+  ...(!isSafeToShow && { isHidden: true }),
 })
 
 function parseUnitFiles(keyValues: KeyValues): readonly NodeFact[] {
@@ -178,20 +178,20 @@ function parseUnitFiles(keyValues: KeyValues): readonly NodeFact[] {
   for (const [lineKey, text] of keyValues.said) {
     if (lineKey === 'unit') currentUnit = text.replace(/(\.service)? .*/s, '').slice(0, maxTextLength)
     if (lineKey === 'file') file = text.slice(0, maxTextLength)
-    const isOfRelease =
+    const isFromDcosPackage =
       file.startsWith(`${dcosInstallDir}/`) || (currentUnit.startsWith(dcosUnitPrefix) && file.endsWith('.service'))
-    const origin = { file, ...(isOfRelease && ({ isOfRelease } as const)) }
+    const origin = { file, ...(isFromDcosPackage && ({ isOfRelease: isFromDcosPackage } as const)) }
     const isInlineEnv = lineKey === 'setting' && text.startsWith('Environment=')
     const words = isInlineEnv ? (text.slice('Environment='.length).match(/"[^"]*"|(?:[^\s"]|"[^"]*")+/g) ?? []) : [text]
     const assignments = words.flatMap(assignmentText => parseAssignment(assignmentText.replace(/^"(.*)"$/s, '$1')))
     for (const [name, settingValue] of assignments) {
       const factName = `${name} of ${currentUnit}`
       if (isInlineEnv || lineKey === 'variable') {
-        const isPerNode = /RESOURCES|ATTRIBUTES|DOMAIN|HOSTNAME/.test(name)
+        const differsPerNode = /RESOURCES|ATTRIBUTES|DOMAIN|HOSTNAME/.test(name)
         facts.push({
           ...toSetting(factName, settingValue, harmlessVariables.test(name)),
           ...origin,
-          ...(isPerNode && { isPerNode }),
+          ...(differsPerNode && { isPerNode: differsPerNode }),
         })
       } else if (lineKey === 'setting') {
         // Some settings add up, such as ExecStartPre.
@@ -211,49 +211,49 @@ const parseZookeeperSettings = (keyValues: KeyValues): readonly NodeFact[] => [
     .getValues('zoo')
     .flatMap(parseAssignment)
     // The name of the dynamic file has the number of the last change.
-    .filter(([name]) => name !== 'dynamicConfigFile')
-    .map(([name, value]) => toSetting(`${name} in zoo.cfg`, value, harmlessZookeeperSettings.test(name))),
+    .filter(([settingName]) => settingName !== 'dynamicConfigFile')
+    .map(([name, settingValue]) => toSetting(`${name} in zoo.cfg`, settingValue, harmlessZookeeperSettings.test(name))),
 ]
 
 /** Services that come and go on a healthy node. Those of DC/OS include timers' jobs. */
 const passingServicePattern = /@|^(dcos|run-|systemd-|packagekit|polkit|fwupd|apt-|dnf-|man-db|logrotate)/
 
 function parseSystem(keyValues: KeyValues): readonly NodeFact[] {
-  const fileLines = keyValues.getValues('line').map(prefixedLine => prefixedLine.split(/:(.*)/s))
-  const linesOf = (path: string) =>
-    fileLines.flatMap(([filePath, line = '']) => (filePath === path ? [line.replaceAll(/\s+/g, ' ')] : []))
+  const pathLinePairs = keyValues.getValues('line').map(prefixedLine => prefixedLine.split(/:(.*)/s))
+  const linesOf = (wantedPath: string) =>
+    pathLinePairs.flatMap(([filePath, line = '']) => (filePath === wantedPath ? [line.replaceAll(/\s+/g, ' ')] : []))
   const osName = linesOf('/etc/os-release')
     .flatMap(parseAssignment)
     .find(([variableName]) => variableName === 'PRETTY_NAME')?.[1]
   const nameServers = linesOf('/etc/resolv.conf').flatMap(line => /^nameserver (\S+)/.exec(line)?.[1] ?? [])
   const dcosVersion = parseDcosVersionFile(linesOf(`/${dcosVersionFile}`).join(''))
-  const watchedUnits = keyValues.getValues('unit').map(unitLine => unitLine.split(' ')[0])
+  const ownServiceUnits = keyValues.getValues('unit').map(unitLine => unitLine.split(' ')[0])
   const factGroups: readonly (NodeFact | readonly NodeFact[])[] = [
     { kind: 'network', name: 'name servers', value: nameServers.toSorted().join(' ') || 'none' },
     { kind: 'network', name: '/etc/hosts', value: linesOf('/etc/hosts').join('\n'), isHidden: true, isPerNode: true },
     osName ? { kind: 'system', name: 'operating system', value: osName } : [],
     dcosVersion ? { kind: 'release', name: 'DC/OS', value: dcosVersion } : [],
-    ...fileLines.map(([path = '', fileLine = '']): readonly NodeFact[] => {
-      const [, networkInterface] = /^\/sys\/class\/net\/(.*)\/mtu$/.exec(path) ?? []
+    ...pathLinePairs.map(([filePath = '', fileLine = '']): readonly NodeFact[] => {
+      const [, networkInterface] = /^\/sys\/class\/net\/(.*)\/mtu$/.exec(filePath) ?? []
       if (networkInterface) return [{ kind: 'network', name: `MTU of ${networkInterface}`, value: fileLine }]
-      const name = Object.hasOwn(valueFiles, path) ? valueFiles[path] : undefined
-      const isPerNode = /hostname|file-max|conntrack/.test(path)
-      return name
-        ? [{ kind: 'system', name, value: fileLine.replaceAll(/\s+/g, ' '), ...(isPerNode && { isPerNode }) }]
+      const factName = Object.hasOwn(valueFiles, filePath) ? valueFiles[filePath] : undefined
+      const isPerNode = /hostname|file-max|conntrack/.test(filePath)
+      return factName
+        ? [{ kind: 'system', name: factName, value: fileLine.replaceAll(/\s+/g, ' '), ...(isPerNode && { isPerNode }) }]
         : []
     }),
     ...keyValues.getValues('route').map((routeLine): NodeFact => {
-      const isPerNode = routeLine.startsWith('default')
+      const isDefaultRoute = routeLine.startsWith('default')
       return {
         kind: 'network',
         name: `route ${routeLine.replace(/ (proto|src|metric) .*/, '')}`,
         value: '',
-        ...(isPerNode && { isPerNode }),
+        ...(isDefaultRoute && { isPerNode: isDefaultRoute }),
       }
     }),
     ...keyValues.getValues('package').map((packageLine): readonly NodeFact[] => {
-      const [packageName, version] = packageLine.split(' ')
-      return version ? [{ kind: 'package', name: `package ${packageName}`, value: version }] : []
+      const [packageName, packageVersion] = packageLine.split(' ')
+      return packageVersion ? [{ kind: 'package', name: `package ${packageName}`, value: packageVersion }] : []
     }),
     ...keyValues.getValues('program').map((programLine): NodeFact => {
       const [programName, programPath = 'missing'] = programLine.split(' ')
@@ -261,11 +261,11 @@ function parseSystem(keyValues: KeyValues): readonly NodeFact[] {
     }),
     ...keyValues
       .getValues('failed')
-      .filter(failedUnit => !passingServicePattern.test(failedUnit) && !watchedUnits.includes(failedUnit))
+      .filter(failedUnit => !passingServicePattern.test(failedUnit) && !ownServiceUnits.includes(failedUnit))
       .map((failedUnit): NodeFact => ({ kind: 'system', name: `${failedUnit} has failed`, value: '' })),
     ...keyValues
       .getValues('running')
-      .filter(unit => unit.endsWith('.service') && !passingServicePattern.test(unit) && !watchedUnits.includes(unit))
+      .filter(unit => unit.endsWith('.service') && !passingServicePattern.test(unit) && !ownServiceUnits.includes(unit))
       .map((runningUnit): NodeFact => ({ kind: 'service', name: `running ${runningUnit}`, value: '' })),
   ]
   return factGroups.flat()
@@ -280,16 +280,16 @@ const parseDetectedAddress = (keyValues: KeyValues): readonly NodeFact[] =>
 
 /** Leaves out ports that change on a healthy node: ephemeral ones, those of tasks, and the port of ZooKeeper's leader. */
 function parseListeners(keyValues: KeyValues, serviceRows: readonly (readonly string[])[]): readonly NodeFact[] {
-  const isAgent = serviceRows.some(([service = '']) => /agent/i.test(service))
+  const isAgent = serviceRows.some(([serviceName = '']) => /agent/i.test(serviceName))
   const isStablePort = (port: string) =>
     serviceRows.some(([, servicePort]) => servicePort === port) ||
     (Number(port) < (isAgent ? 1025 : 32768) && port !== '2888')
-  const sockets = keyValues.getValues('listener').flatMap(socketLine => {
-    const [, address, port] = /^(.*):(\d{1,5})$/.exec(socketLine.split(/ +/)[3] ?? '') ?? []
-    const program = /\(\("([^"]{1,20})"/.exec(socketLine)?.[1] ?? 'the kernel'
-    return port && isStablePort(port) ? [{ port, listenerText: `${program} at ${address}` }] : []
+  const stableListeners = keyValues.getValues('listener').flatMap(socketLine => {
+    const [, listenAddress, port] = /^(.*):(\d{1,5})$/.exec(socketLine.split(/ +/)[3] ?? '') ?? []
+    const listeningProgram = /\(\("([^"]{1,20})"/.exec(socketLine)?.[1] ?? 'the kernel'
+    return port && isStablePort(port) ? [{ port, listenerText: `${listeningProgram} at ${listenAddress}` }] : []
   })
-  return [...Map.groupBy(sockets, ({ port }) => port)].map(([port, portSockets]) => ({
+  return [...Map.groupBy(stableListeners, ({ port }) => port)].map(([port, portSockets]) => ({
     kind: 'listener',
     name: `port ${port}`,
     value: [...new Set(portSockets.map(({ listenerText }) => listenerText))].toSorted().join(', '),

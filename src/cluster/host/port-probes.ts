@@ -40,18 +40,18 @@ export interface HostNetwork {
 }
 
 /** Parses the output of the functions of scripts/ports.sh. */
-export function parseHostNetwork(address: string, output: string): HostNetwork {
+export function parseHostNetwork(hostAddress: string, output: string): HostNetwork {
   const { getValues } = parseKeyValues(output)
   const messageByTarget = new Map(
     [...output.matchAll(/^(?:bash: (?:line \d+: )?)?\/dev\/tcp\/(\S+): (.+)$/gm)].map(([, at, words]) => [at, words]),
   )
   return {
-    address,
+    address: hostAddress,
     openPorts: new Set(getValues('listening').map(hexPort => Number.parseInt(hexPort, 16))),
     firewallRules: parseFirewallRules(getValues('rule')),
     getOutcome({ host, port }) {
-      const probeMessage = messageByTarget.get(`${host}/${port}`) ?? ''
-      return probeMessage === 'open' ? probeMessage : failuresByMessage.get(probeMessage)
+      const bashConnectMessage = messageByTarget.get(`${host}/${port}`) ?? ''
+      return bashConnectMessage === 'open' ? bashConnectMessage : failuresByMessage.get(bashConnectMessage)
     },
   }
 }
@@ -61,16 +61,16 @@ export function parseHostNetwork(address: string, output: string): HostNetwork {
  * ZooKeeper does when it leads. While it is closed, a refusal is normal, and only their rules can show a firewall.
  */
 export function findFailureAtOccasionalPort(
-  source: HostNetwork,
-  destination: HostNetwork,
-  target: ProbeTarget,
+  sourceHost: HostNetwork,
+  destinationHost: HostNetwork,
+  probeTarget: ProbeTarget,
 ): ProbeFailure | 'rejected by iptables' | undefined {
-  const outcome = source.getOutcome(target)
-  if (outcome === 'open') return undefined
-  if (outcome !== 'refused' || destination.openPorts.has(target.port)) return outcome
-  const packet = { sourceIp: source.address, destinationIp: destination.address, port: target.port }
-  return isRejectedByFirewall(source.firewallRules, 'OUTPUT', packet) ||
-    isRejectedByFirewall(destination.firewallRules, 'INPUT', packet)
+  const probeOutcome = sourceHost.getOutcome(probeTarget)
+  if (probeOutcome === 'open') return undefined
+  if (probeOutcome !== 'refused' || destinationHost.openPorts.has(probeTarget.port)) return probeOutcome
+  const packet = { sourceIp: sourceHost.address, destinationIp: destinationHost.address, port: probeTarget.port }
+  return isRejectedByFirewall(sourceHost.firewallRules, 'OUTPUT', packet) ||
+    isRejectedByFirewall(destinationHost.firewallRules, 'INPUT', packet)
     ? 'rejected by iptables'
     : undefined
 }

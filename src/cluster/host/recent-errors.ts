@@ -32,16 +32,16 @@ const maxQuoteLength = 130
  * @param redact removes secrets from a text
  */
 export function parseRecentErrors(
-  output: string,
+  scriptOutput: string,
   healthySecondsAgo: number,
-  redact: (text: string) => string,
+  redact: (logText: string) => string,
 ): readonly RecentError[] {
-  const newErrors = parseKeyValues(output).said.flatMap(([lineKey, lineValue]) => {
-    const [, firstSecondsAgo, repeatCount, program, logMessage] =
+  const newErrors = parseKeyValues(scriptOutput).said.flatMap(([lineKey, lineValue]) => {
+    const [, firstSecondsAgo, repeatCount, programName, logMessage] =
       (lineKey === 'error' && /^(-?\d{1,12}) (\d{1,9}) ([^\s[:]{1,40})(?:\[\d{1,9}\])?: (.+)$/s.exec(lineValue)) || []
-    if (program === undefined || logMessage === undefined || Number(firstSecondsAgo) > healthySecondsAgo) return []
+    if (programName === undefined || logMessage === undefined || Number(firstSecondsAgo) > healthySecondsAgo) return []
     const isKnownFault = knownFaultPatterns.some(faultPattern => new RegExp(faultPattern).test(logMessage))
-    return [{ program, text: logMessage, count: Number(repeatCount), isKnown: isKnownFault }]
+    return [{ program: programName, text: logMessage, count: Number(repeatCount), isKnown: isKnownFault }]
   })
   return newErrors
     .toSorted((a, b) => Number(b.isKnown) - Number(a.isKnown) || b.count - a.count)

@@ -44,8 +44,8 @@ interface MemberServer {
   readonly config?: string | undefined
 }
 
-export function buildMemberServiceLayout(server: MemberServer): ScriptVariables {
-  const { unit = '', clientPort, runAs, dataDir, dataLogDir = dataDir, config = '' } = server
-  const serviceSpec = `zookeeper/${unit.replace(/\.service$/, '')}/${clientPort}`
-  return { services: serviceSpec, dataDir, logDir: dataLogDir, config, owner: runAs, workDir: '', others: '' }
+export function buildMemberServiceLayout(memberServer: MemberServer): ScriptVariables {
+  const { unit = '', clientPort, runAs, dataDir, dataLogDir = dataDir, config = '' } = memberServer
+  const serviceUnitPortWord = `zookeeper/${unit.replace(/\.service$/, '')}/${clientPort}`
+  return { services: serviceUnitPortWord, dataDir, logDir: dataLogDir, config, owner: runAs, workDir: '', others: '' }
 }

@@ -53,21 +53,21 @@ interface Attempt {
 export function parseUnitJournal(
   journalLines: readonly string[],
   uptimeSeconds: number,
-  redact: (text: string) => string,
+  redact: (logText: string) => string,
 ): UnitJournal {
   const startAttempts = splitIntoAttempts(withoutProbes(journalLines.toReversed().flatMap(parseEntry)))
   const currentAttempt = startAttempts.at(-1)
   const toRedactedLines = (entries: readonly Entry[]) => redact(entries.map(({ text }) => text).join('\n')).split('\n')
   const currentEntries = currentAttempt && !currentAttempt.end ? currentAttempt.logEntries : []
-  const recentTexts = currentEntries.some(({ uptimeSeconds: uptime }) => uptimeSeconds - uptime < errorWindowSeconds)
+  const recentLogLines = currentEntries.some(({ uptimeSeconds: uptime }) => uptimeSeconds - uptime < errorWindowSeconds)
     ? toRedactedLines(currentEntries.filter(({ uptimeSeconds: uptime }) => uptimeSeconds - uptime < errorWindowSeconds))
     : []
-  const errorLine = findKnownFault(recentTexts) ?? recentTexts.findLast(logLine => anyErrorPattern.test(logLine))
+  const errorLine = findKnownFault(recentLogLines) ?? recentLogLines.findLast(logLine => anyErrorPattern.test(logLine))
   const failed = listRelevantFailures(startAttempts, uptimeSeconds)
   const last = failed.at(-1)
   const waitedSeconds = last?.end?.isBeforeMain ? uptimeSeconds - (failed[0]?.startedAt ?? 0) : Number.POSITIVE_INFINITY
   return {
-    recentError: errorLine && toQuote(withRootException(errorLine, recentTexts)),
+    recentError: errorLine && toQuote(withRootException(errorLine, recentLogLines)),
     exit: last?.end && {
       exitText: last.end.exitText,
       secondsAgo: Math.max(0, uptimeSeconds - last.end.uptime),
@@ -84,71 +84,71 @@ function parseEntry(line: string): readonly Entry[] {
   return text === undefined ? [] : [{ uptimeSeconds: Number(uptimeText), isSystemd: program === 'systemd[1]', text }]
 }
 
-function withoutProbes(entries: readonly Entry[]): readonly Entry[] {
+function withoutProbes(journalEntries: readonly Entry[]): readonly Entry[] {
   const probePattern = new RegExp(probedPortPattern)
-  let isAfterProbe = false
-  return entries.filter(({ text }) => {
-    isAfterProbe = probePattern.test(text) || (isAfterProbe && /^java\.io\.EOFException(: null)?$/.test(text))
-    return !isAfterProbe
+  let isProbeNoise = false
+  return journalEntries.filter(({ text }) => {
+    isProbeNoise = probePattern.test(text) || (isProbeNoise && /^java\.io\.EOFException(: null)?$/.test(text))
+    return !isProbeNoise
   })
 }
 
-function splitIntoAttempts(entries: readonly Entry[]): readonly Attempt[] {
-  const attempts: Attempt[] = []
-  for (const entry of entries) {
-    const { uptimeSeconds, isSystemd, text } = entry
-    let attempt = attempts.at(-1)
-    const isAttemptOver = attempt?.end !== undefined || attempt?.isStoppedOnPurpose
-    if (!attempt || (isAttemptOver && isSystemd && /^(Starting|Started|Dependency failed) /.test(text))) {
-      attempt = { startedAt: uptimeSeconds, logEntries: [] }
-      attempts.push(attempt)
+function splitIntoAttempts(journalEntries: readonly Entry[]): readonly Attempt[] {
+  const startAttempts: Attempt[] = []
+  for (const journalEntry of journalEntries) {
+    const { uptimeSeconds, isSystemd, text } = journalEntry
+    let currentAttempt = startAttempts.at(-1)
+    const isAttemptOver = currentAttempt?.end !== undefined || currentAttempt?.isStoppedOnPurpose
+    if (!currentAttempt || (isAttemptOver && isSystemd && /^(Starting|Started|Dependency failed) /.test(text))) {
+      currentAttempt = { startedAt: uptimeSeconds, logEntries: [] }
+      startAttempts.push(currentAttempt)
     }
-    if (!isSystemd) attempt.logEntries.push(entry)
+    if (!isSystemd) currentAttempt.logEntries.push(journalEntry)
     else if (/^Stop(ping|ped) /.test(text)) {
       // systemd also logs these when it restarts a unit by itself, but then the end is known already.
-      if (!attempt.end) attempt.isStoppedOnPurpose = true
-    } else if (!attempt.isStoppedOnPurpose) {
+      if (!currentAttempt.end) currentAttempt.isStoppedOnPurpose = true
+    } else if (!currentAttempt.isStoppedOnPurpose) {
       const processEnd = parseEnd(text)
-      if (processEnd) attempt.end ??= { uptime: uptimeSeconds, ...processEnd }
+      if (processEnd) currentAttempt.end ??= { uptime: uptimeSeconds, ...processEnd }
     }
   }
-  return attempts
+  return startAttempts
 }
 
 function parseEnd(text: string): Omit<NonNullable<Attempt['end']>, 'uptime'> | undefined {
-  const [, processKind, exitKind, exitStatus, signalName] =
+  const [, mainOrControl, systemdExitCode, exitStatus, signalName] =
     /: (main|control) process exited, code=(\w{1,9}),? status=(\d{1,3})(?:\/(\w{1,20}))?/i.exec(text) ?? []
-  if (processKind) {
-    const exitText = exitKind === 'exited' ? `exit ${exitStatus}` : `signal ${signalName ?? exitStatus}`
-    return { exitText, isBeforeMain: processKind.toLowerCase() === 'control' }
+  if (mainOrControl) {
+    const exitText = systemdExitCode === 'exited' ? `exit ${exitStatus}` : `signal ${signalName ?? exitStatus}`
+    return { exitText, isBeforeMain: mainOrControl.toLowerCase() === 'control' }
   }
   if (/killed by the OOM killer/.test(text)) return { exitText: 'out of memory', isBeforeMain: false }
   if (text.startsWith('Dependency failed ')) return { exitText: 'a unit that it needs has failed', isBeforeMain: true }
   if (/operation timed out/.test(text)) return { exitText: 'timed out', isBeforeMain: true }
-  const [, taskFailure] = /failed to run '[\w-]{1,20}' task: (.{1,60})/i.exec(text) ?? []
-  if (taskFailure) return { exitText: taskFailure, isBeforeMain: true }
+  const [, failedTaskReason] = /failed to run '[\w-]{1,20}' task: (.{1,60})/i.exec(text) ?? []
+  if (failedTaskReason) return { exitText: failedTaskReason, isBeforeMain: true }
   // A process that exits with 0 gets no message of its own.
   return /scheduling restart|Scheduled restart job/.test(text) ? { exitText: 'exit 0', isBeforeMain: false } : undefined
 }
 
 /** Returns the failed attempts that explain the unit's present state, oldest first. */
 function listRelevantFailures(attempts: readonly Attempt[], uptimeSeconds: number): readonly Attempt[] {
-  const recentAttempts = attempts.slice(attempts.findLastIndex(({ isStoppedOnPurpose }) => isStoppedOnPurpose) + 1)
-  const lastEnd = recentAttempts.findLast(({ end }) => end)?.end
-  const currentAttempt = recentAttempts.at(-1)
+  const attemptsSinceStop = attempts.slice(attempts.findLastIndex(({ isStoppedOnPurpose }) => isStoppedOnPurpose) + 1)
+  const lastEnd = attemptsSinceStop.findLast(({ end }) => end)?.end
+  const currentAttempt = attemptsSinceStop.at(-1)
   if (!lastEnd || !currentAttempt) return []
   // DC/OS' units wait for each other by failing before their main process starts. Those ends count only among themselves.
-  const failedAttempts = recentAttempts.filter(
+  const failedAttempts = attemptsSinceStop.filter(
     ({ end }) => end && end.isBeforeMain === lastEnd.isBeforeMain && lastEnd.uptime - end.uptime <= exitWindowSeconds,
   )
   if (currentAttempt.end) return failedAttempts
-  const longestSeconds = Math.max(...failedAttempts.map(({ startedAt, end }) => (end?.uptime ?? startedAt) - startedAt))
-  const limitSeconds = lastEnd.isBeforeMain ? longestSeconds + 1 : Math.min(exitWindowSeconds, 2 * longestSeconds + 10)
-  return uptimeSeconds - currentAttempt.startedAt < limitSeconds ? failedAttempts : []
+  const longestRunSecs = Math.max(...failedAttempts.map(({ startedAt, end }) => (end?.uptime ?? startedAt) - startedAt))
+  const stableSeconds = lastEnd.isBeforeMain ? longestRunSecs + 1 : Math.min(exitWindowSeconds, 2 * longestRunSecs + 10)
+  return uptimeSeconds - currentAttempt.startedAt < stableSeconds ? failedAttempts : []
 }
 
 const findKnownFault = (logLines: readonly string[]): string | undefined =>
-  knownFaultPatterns.map(pattern => logLines.findLast(line => new RegExp(pattern).test(line))).find(Boolean)
+  knownFaultPatterns.map(faultPattern => logLines.findLast(line => new RegExp(faultPattern).test(line))).find(Boolean)
 
 /** What glog, Java and Node.js print around a stack trace or an exit. */
 const traceLinePattern = /^(\*\*\* |PC: |\.\.\. \d+ more|Node\.js v|\W*$)|Exiting JVM with code/
@@ -156,8 +156,8 @@ const traceLinePattern = /^(\*\*\* |PC: |\.\.\. \d+ more|Node\.js v|\W*$)|Exitin
 /** An error this close to a process's end is taken as its reason. Earlier ones are often harmless. */
 const maxLinesAfterLastError = 5
 
-function quoteLastWords(lines: readonly string[]): string | undefined {
-  const messages = lines.filter(line => !traceLinePattern.test(line))
+function quoteLastWords(processLogLines: readonly string[]): string | undefined {
+  const messages = processLogLines.filter(line => !traceLinePattern.test(line))
   const lastLines = messages.slice(-maxLinesAfterLastError)
   const errorLine =
     findKnownFault(messages) ??
@@ -184,10 +184,10 @@ const logPrefixPattern =
 
 /** Drops the logger's prefix, and shortens long lines in the middle: a chain of errors ends with its root. */
 export function toQuote(logLines: readonly string[], maxLength = maxQuoteLength): string {
-  const halfLength = Math.floor(maxLength / logLines.length / 2)
+  const keptPerSide = Math.floor(maxLength / logLines.length / 2)
   return logLines
     .map(line => line.replace(logPrefixPattern, '').trim())
-    .map(line => (line.length > 2 * halfLength ? `${line.slice(0, halfLength)} … ${line.slice(-halfLength)}` : line))
+    .map(line => (line.length > 2 * keptPerSide ? `${line.slice(0, keptPerSide)} … ${line.slice(-keptPerSide)}` : line))
     .join(' | ')
 }
 
@@ -207,12 +207,12 @@ const bootSeconds = 240
 export function parseFailingUnits(
   { getValues }: KeyValues,
   uptimeSeconds: number,
-  redact: (text: string) => string,
+  redact: (logText: string) => string,
 ): readonly FailingUnit[] {
   return getValues('other')
     .slice(0, 20)
-    .flatMap(unitLine => {
-      const [, unit, activeState] = /^([\w.@-]{1,200}) (\w{1,20})$/.exec(unitLine) ?? []
+    .flatMap(unitStateLine => {
+      const [, unit, activeState] = /^([\w.@-]{1,200}) (\w{1,20})$/.exec(unitStateLine) ?? []
       if (unit === undefined) return []
       const { exit } = parseUnitJournal(getValues(`journal ${unit}`), uptimeSeconds, redact)
       const isStopped = activeState === 'failed' || (activeState === 'inactive' && uptimeSeconds > bootSeconds)

@@ -32,8 +32,8 @@ export function findFolderProblem(
   const path = value(`${folderKey} path`)
   const user = value(`${folderKey} user`)
   if (path === undefined || user === undefined) return 'unknown'
-  const folderPaths = [...new Set(allFolderKeys.flatMap(otherKey => value(`${otherKey} path`) ?? []))]
-  const toFullPath = (file = '.') => (file === '.' ? path : `${path}/${file}`)
+  const folderPaths = [...new Set(allFolderKeys.flatMap(serviceFolderKey => value(`${serviceFolderKey} path`) ?? []))]
+  const toFullPath = (relativePath = '.') => (relativePath === '.' ? path : `${path}/${relativePath}`)
   if (value(`${folderKey} closed`))
     return { message: `can't open ${path} as ${user}`, fix: ['see what is missing or closed', shell`namei -l ${path}`] }
   if (/^ro(,|$)/.test(value(`${folderKey} mount`) ?? ''))
@@ -42,34 +42,34 @@ export function findFolderProblem(
       fix: ['see the mount, and look for disk errors in dmesg', shell`findmnt -T ${path}`],
     }
 
-  const [, attribute, markedFile] =
+  const [, chattrFlag, fileWithChattrFlag] =
     /(?:^| )[-A-Za-z]{0,30}?([ia])[-A-Za-z]{0,30} \.\/?(\S*)/.exec(value(`${folderKey} attributes`) ?? '') ?? []
-  if (attribute)
+  if (chattrFlag)
     return {
-      message: `can't change ${toFullPath(markedFile || '.')}: it is ${attribute === 'i' ? 'immutable' : 'append-only'}`,
-      fix: ['remove that attribute', shell`chattr -R -${attribute} ${folderPaths}`],
+      message: `can't change ${toFullPath(fileWithChattrFlag || '.')}: it is ${chattrFlag === 'i' ? 'immutable' : 'append-only'}`,
+      fix: ['remove that attribute', shell`chattr -R -${chattrFlag} ${folderPaths}`],
     }
 
-  const [fileOwner, deniedFile] = getValues(`${folderKey} denied`)[0]?.split(' ') ?? []
-  if (fileOwner !== undefined)
+  const [deniedFileOwner, deniedFile] = getValues(`${folderKey} denied`)[0]?.split(' ') ?? []
+  if (deniedFileOwner !== undefined)
     return {
       message: `can't ${deniedFile === '.' ? 'write to' : 'use'} ${toFullPath(deniedFile)} as ${user}`,
       fix:
-        fileOwner === user
+        deniedFileOwner === user
           ? ['correct the permissions', shell`chmod -R u+rwX ${folderPaths}`]
           : [`give it back to ${user}`, shell`chown -R ${`${user}:`} ${folderPaths}`],
     }
 
-  const [freeBlocks, blockBytes = 0, freeInodes = 0, totalInodes = 0] = toNumbers(value(`${folderKey} free`))
+  const [freeBlocks, blockSizeBytes = 0, freeInodes = 0, totalInodes = 0] = toNumbers(value(`${folderKey} free`))
   if (freeBlocks === undefined) return 'unknown'
   // Btrfs and others count no inodes.
   if (totalInodes > 0 && freeInodes < minFreeInodes) return { message: `has no inodes left in ${path}` }
-  const [[, snapshotBytes = 0] = []] = getValues(`${folderKey} snapshot`)
+  const [[, newestSnapshotBytes = 0] = []] = getValues(`${folderKey} snapshot`)
     .map(toNumbers)
-    .toSorted(([mtime = 0], [otherMtime = 0]) => otherMtime - mtime)
-  const neededBytes = minFreeBytes + snapshotBytes
-  if (freeBlocks * blockBytes >= neededBytes) return undefined
-  return { message: `needs ${Math.ceil(neededBytes / mebibyte)} MB free in ${path}, and has less` }
+    .toSorted(([snapshotMtime = 0], [otherMtime = 0]) => otherMtime - snapshotMtime)
+  const requiredFreeBytes = minFreeBytes + newestSnapshotBytes
+  if (freeBlocks * blockSizeBytes >= requiredFreeBytes) return undefined
+  return { message: `needs ${Math.ceil(requiredFreeBytes / mebibyte)} MB free in ${path}, and has less` }
 }
 
 const toNumbers = (text = ''): readonly number[] => (/^[\d. ]+$/.test(text) ? text.split(' ').map(Number) : [])

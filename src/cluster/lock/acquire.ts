@@ -61,21 +61,21 @@ export async function lockForChanges(
   await createChrootIfMissing(ctx)
   // After a restore, nodes may remember a higher token than ZooKeeper.
   await raiseFencingTokenTo(session, token)
-  const heldLock = await acquireZookeeperLock({
+  const heldZookeeperLock = await acquireZookeeperLock({
     ...buildLockOptions(session, runId),
     runbook: plan.runbook,
     cluster: plan.cluster.id,
     restores: getRestoreTarget(plan),
   })
-  const [[readLock]] = await Promise.all([listLiveReaders(ctx, session), refuseIfLockedOnDisks(ctx)]).catch(
+  const [[blockingReadLock]] = await Promise.all([listLiveReaders(ctx, session), refuseIfLockedOnDisks(ctx)]).catch(
     async error => {
-      await heldLock.release() // Release the lock, or the cluster would stay locked by a run that never began.
+      await heldZookeeperLock.release() // Release the lock, or the cluster would stay locked by a run that never began.
       throw error
     },
   )
-  if (!readLock) return toAcquiredLock(ctx, session, heldLock, runId)
-  await heldLock.release()
-  throw readLockHeldError(readLock)
+  if (!blockingReadLock) return toAcquiredLock(ctx, session, heldZookeeperLock, runId)
+  await heldZookeeperLock.release()
+  throw readLockHeldError(blockingReadLock)
 }
 
 /**
@@ -89,13 +89,13 @@ export async function refuseIfLockedInZookeeper(
 ): Promise<void> {
   const { claim, holder } = await readLockState(session)
   if (claim && claim.node.run !== runId) throw new ClusterLockedError(claim.node, holder?.node)
-  const [readLock] = await listLiveReaders(ctx, session)
-  if (readLock) throw readLockHeldError(readLock)
+  const [blockingReadLock] = await listLiveReaders(ctx, session)
+  if (blockingReadLock) throw readLockHeldError(blockingReadLock)
 }
 
-function readLockHeldError(readLock: ReadLockRecord): DcosctlError {
+function readLockHeldError(blockingReadLock: ReadLockRecord): DcosctlError {
   return new DcosctlError('LOCKED', {
-    what: `Run ${readLock.run} (${readLock.runbook}) by ${readLock.who.user}@${readLock.who.host} has held a read lock on this cluster since ${readLock.since}. Nothing can be changed until it has ended.`,
+    what: `Run ${blockingReadLock.run} (${blockingReadLock.runbook}) by ${blockingReadLock.who.user}@${blockingReadLock.who.host} has held a read lock on this cluster since ${blockingReadLock.since}. Nothing can be changed until it has ended.`,
     state: 'Nothing was changed.',
     next: [suggest`see whether it has ended:  dcosctl status`],
   })
@@ -139,7 +139,7 @@ export const takeOverLockFromOtherHost = async (
 
 function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, heldLock: HeldLock, run: string): AcquiredLock {
   const { lossSignal } = heldLock.hold
-  const asLockLost = (error: unknown) =>
+  const toLockLost = (error: unknown) =>
     error instanceof DcosctlError
       ? error
       : new LockLostError(`it could not be released: ${errorMessage(error)}`, run, error)
@@ -151,10 +151,10 @@ function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, heldLock
         lossSignal.throwIfAborted()
         await (runOutcome === 'ended' ? heldLock.release() : heldLock.leave())
       } catch (error) {
-        if (runOutcome === 'waits') throw asLockLost(error)
+        if (runOutcome === 'waits') throw toLockLost(error)
         // Close the session first: if ZooKeeper still knows it, the run would look active.
         await session.close()
-        if (!(await releaseLockWithNewSession(ctx, run))) throw asLockLost(error)
+        if (!(await releaseLockWithNewSession(ctx, run))) throw toLockLost(error)
       }
     },
   }
@@ -221,9 +221,9 @@ export async function takeReadLockOnMasterDisks(
  * @throws LockNotHeldError, or ClusterLockedError while the run is still active
  */
 export async function releaseLockOfLostRun(ctx: ClusterContext, runId: string): Promise<void> {
-  const hadDiskLock = await releaseDiskLockOfLostRun(ctx, runId)
+  const wasDiskLockReleased = await releaseDiskLockOfLostRun(ctx, runId)
   const session = await openLockSession(ctx, undefined).catch(error => {
-    if (!hadDiskLock) throw error
+    if (!wasDiskLockReleased) throw error
     process.emitWarning(`Can't check ZooKeeper for a lock of the run: ${errorMessage(error)}`)
   })
   try {
@@ -231,7 +231,7 @@ export async function releaseLockOfLostRun(ctx: ClusterContext, runId: string): 
     await waitForSessionOfDeadProcess(ctx, session, runId)
     await (await adoptZookeeperLock(buildLockOptions(session, runId))).release()
   } catch (error) {
-    if (!(hadDiskLock && (error instanceof LockNotHeldError || isAccessDenied(error)))) throw error
+    if (!(wasDiskLockReleased && (error instanceof LockNotHeldError || isAccessDenied(error)))) throw error
   } finally {
     await session?.close()
   }
@@ -239,12 +239,12 @@ export async function releaseLockOfLostRun(ctx: ClusterContext, runId: string): 
 
 /** ZooKeeper takes a killed process for alive until its session expires. Only its own host knows better. */
 function waitForSessionOfDeadProcess(ctx: ClusterContext, session: ZookeeperSession, runId: string): Promise<unknown> {
-  const pendingExpiry = pollUntil(
+  const pendingSessionExpiry = pollUntil(
     getSessionExpiryWaitSeconds(ctx),
     () => readLockState(session),
     ({ holder }) => holder?.node.run !== runId || !isDeadOnThisHost(holder.node),
   )
-  return withWaitIndicator('the end of the session of', runId, pendingExpiry)
+  return withWaitIndicator('the end of the session of', runId, pendingSessionExpiry)
 }
 
 const isDeadOnThisHost = ({ who }: { readonly who: LockOwner }): boolean =>

@@ -38,12 +38,12 @@ export const isDestructiveRestore = (restoreTarget: Run['restores']): restoreTar
  */
 export function suggestForLock(
   lockingRun: Run,
-  runProcess: LockOwner | undefined,
+  runProcessOwner: LockOwner | undefined,
   workstation: WorkstationInfo,
-  goodBackupId?: string,
+  backupIdBeforeRun?: string,
 ): readonly Suggestion[] {
-  if (!runProcess) return buildHintsSafestFirst(lockingRun, workstation, goodBackupId)
-  const { user, host, pid } = runProcess
+  if (!runProcessOwner) return buildHintsSafestFirst(lockingRun, workstation, backupIdBeforeRun)
+  const { user, host, pid } = runProcessOwner
   if (host !== workstation.host)
     return [
       `wait for it, or ask ${user} on ${host}`,
@@ -51,35 +51,35 @@ export function suggestForLock(
     ]
   if (workstation.isAlive(pid))
     return [suggest`wait for it:  dcosctl status`, suggest`or stop it at a safe point:  kill ${pid}`]
-  return buildHintsSafestFirst(lockingRun, workstation, goodBackupId)
+  return buildHintsSafestFirst(lockingRun, workstation, backupIdBeforeRun)
 }
 
 /** Suggests reviewing a destructive restore before resuming it, because that restore may have been a mistake. */
 function buildHintsSafestFirst(
   lockingRun: Run,
   workstation: WorkstationInfo,
-  goodBackupId: string | undefined,
+  backupIdBeforeRun: string | undefined,
 ): readonly Suggestion[] {
-  const generalSuggestions = suggestForInactiveRun(lockingRun, workstation)
-  if (!isDestructiveRestore(lockingRun.restores)) return generalSuggestions
+  const inactiveRunSuggestions = suggestForInactiveRun(lockingRun, workstation)
+  if (!isDestructiveRestore(lockingRun.restores)) return inactiveRunSuggestions
   const { only, how } = lockingRun.restores
-  const restorePath = only.startsWith('path:') && only.slice('path:'.length)
+  const restoredZnodePath = only.startsWith('path:') && only.slice('path:'.length)
   const isLocalRun = workstation.hasJournal && lockingRun.who.host === workstation.host
-  const harmText = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
+  const destructiveVerbs = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
   return [
-    suggest`the ${describeLockPurpose(lockingRun)} ${harmText}; first see what it did:  dcosctl backup diff ${goodBackupId ?? 'latest'} ${toFlags({ path: restorePath })}`,
+    suggest`the ${describeLockPurpose(lockingRun)} ${destructiveVerbs}; first see what it did:  dcosctl backup diff ${backupIdBeforeRun ?? 'latest'} ${toFlags({ path: restoredZnodePath })}`,
     suggest`unless that was meant, end it:  dcosctl run abandon ${lockingRun.run} ${isLocalRun ? [] : '--lost'} --reason '…'`,
-    goodBackupId === undefined
+    backupIdBeforeRun === undefined
       ? suggest`then see which backup was the last before it:  dcosctl backup list`
-      : suggest`then restore only what is missing:  dcosctl restore ${goodBackupId} --only ${only}`,
-    suggest`or let it go on, so that it ${harmText} the rest${workstation.hasJournal ? '' : `, on ${lockingRun.who.host}`}:  dcosctl run ${workstation.hasJournal && !isLocalRun ? 'adopt' : 'resume'} ${lockingRun.run}`,
+      : suggest`then restore only what is missing:  dcosctl restore ${backupIdBeforeRun} --only ${only}`,
+    suggest`or let it go on, so that it ${destructiveVerbs} the rest${workstation.hasJournal ? '' : `, on ${lockingRun.who.host}`}:  dcosctl run ${workstation.hasJournal && !isLocalRun ? 'adopt' : 'resume'} ${lockingRun.run}`,
   ]
 }
 
 /** Returns suggestions for a run that no process is executing. */
 function suggestForInactiveRun({ run, runbook, who }: Run, workstation: WorkstationInfo): readonly Suggestion[] {
   const abandonCmd = shell`dcosctl run abandon ${run} --reason '…'`
-  const releaseCommand = shell`dcosctl run abandon ${run} --lost --reason '…'`
+  const abandonLostCommand = shell`dcosctl run abandon ${run} --lost --reason '…'`
   const { isBackup } = getRunbookTraits({ runbook })
   const isFromThisHost = who.host === workstation.host
   if (workstation.hasJournal) {
@@ -88,7 +88,7 @@ function suggestForInactiveRun({ run, runbook, who }: Run, workstation: Workstat
     return [suggest`if ${who.host} no longer works on it, take it over:  dcosctl run adopt ${run}`]
   }
   if (isFromThisHost && who.user === workstation.user)
-    return [suggest`its journal is not on this host, so release the lock:  ${releaseCommand}`]
+    return [suggest`its journal is not on this host, so release the lock:  ${abandonLostCommand}`]
   const locationText = isFromThisHost ? `as ${who.user}` : `on ${who.host}`
   return [
     ...(isBackup
@@ -99,13 +99,13 @@ function suggestForInactiveRun({ run, runbook, who }: Run, workstation: Workstat
       : [
           suggest`or here, with a copy of its journal:  ${buildCopyJournalCommand(who, workstation)} && dcosctl run adopt ${run}`,
         ]),
-    suggest`if its journal is lost, release the lock:  ${releaseCommand}`,
+    suggest`if its journal is lost, release the lock:  ${abandonLostCommand}`,
   ]
 }
 
 function buildCopyJournalCommand({ user, host }: LockOwner, { journal }: WorkstationInfo): ShellCommand {
-  const runsFolder = dirname(journal.localPath)
-  return shell`mkdir -p ${runsFolder} && scp -rp ${`${user}@${host}:${journal.remotePath}`} ${runsFolder}`
+  const localRunsFolder = dirname(journal.localPath)
+  return shell`mkdir -p ${localRunsFolder} && scp -rp ${`${user}@${host}:${journal.remotePath}`} ${localRunsFolder}`
 }
 
 /** Collects the facts about this workstation that the suggestions depend on. */
@@ -134,11 +134,11 @@ export function addLockSuggestions(error: unknown, cluster: { readonly name: str
   const lockError = error instanceof ClusterLockedError || error instanceof ClusterBusyError ? error : undefined
   if (!lockError?.claim) return error
   const { claim, code, message, state } = lockError
-  const driver = lockError instanceof ClusterBusyError ? claim.who : lockError.holder?.who
+  const lockOwner = lockError instanceof ClusterBusyError ? claim.who : lockError.holder?.who
   const suggestions =
     claim.cluster === cluster.id
-      ? suggestForLock(claim, driver, getWorkstationInfo(cluster.name, claim.run))
+      ? suggestForLock(claim, lockOwner, getWorkstationInfo(cluster.name, claim.run))
       : suggestForOtherClusterLock(claim)
-  const output = [state, driver ? undefined : getRunbookTraits(claim).abandonNote].filter(line => line !== undefined)
+  const output = [state, lockOwner ? undefined : getRunbookTraits(claim).abandonNote].filter(line => line !== undefined)
   return new DcosctlError(code, { what: message, state: output.join('\n'), next: suggestions, cause: lockError })
 }

@@ -10,9 +10,9 @@ import { ClusterBusyError } from './zookeeper/errors.ts'
 type RefuseWhileBusy = () => Promise<void>
 
 /** Returns the active run that is changing the cluster, if one can be found. */
-export async function findActiveRun(assertIdle: RefuseWhileBusy): Promise<ClusterBusyError | undefined> {
+export async function findActiveRun(refuseWhileBusy: RefuseWhileBusy): Promise<ClusterBusyError | undefined> {
   try {
-    await assertIdle()
+    await refuseWhileBusy()
     return undefined
   } catch (error) {
     return error instanceof ClusterBusyError ? error : undefined
@@ -26,15 +26,15 @@ const isFromOutage = (error: unknown): boolean =>
 export async function explainOutageByActiveRun(
   ctx: ClusterContext,
   error: unknown,
-  assertIdle: RefuseWhileBusy = () => refuseWhileRunIsActive(ctx),
+  refuseWhileBusy: RefuseWhileBusy = () => refuseWhileRunIsActive(ctx),
 ): Promise<unknown> {
   if (!isFromOutage(error)) return error
-  const busyError = await findActiveRun(assertIdle)
+  const busyError = await findActiveRun(refuseWhileBusy)
   if (!busyError) return error
   const { run, runbook, who } = busyError.claim
-  const message = error instanceof DcosctlError ? error.message : errorMessage(error)
+  const outageMessage = error instanceof DcosctlError ? error.message : errorMessage(error)
   return new DcosctlError('REFUSED', {
-    what: `${message.replace(/\.$/, '')}. The reason may be run ${run} (${runbook}) by ${who.user}@${who.host}: it is active and restarts services.`,
+    what: `${outageMessage.replace(/\.$/, '')}. The reason may be run ${run} (${runbook}) by ${who.user}@${who.host}: it is active and restarts services.`,
     state: (error instanceof DcosctlError ? error.state : undefined) ?? 'Nothing was changed.',
     next: ['try again when that run is paused or has ended', suggest`see how far it is:  dcosctl status`],
     cause: error,

@@ -23,22 +23,22 @@ export interface LockHolderInfo extends Pick<LockRecord, 'cluster' | 'run' | 'ru
  */
 export async function findLockHolder(
   ctx: ClusterContext,
-  fetchLockState = readZookeeperLock,
+  fetchZookeeperLock = readZookeeperLock,
 ): Promise<LockHolderInfo | undefined> {
-  const [zookeeperResult, diskResult] = await Promise.allSettled([fetchLockState(ctx), readDiskLocks(ctx)])
-  if (zookeeperResult.status === 'fulfilled' && zookeeperResult.value.claim) {
-    const { claim, holder } = zookeeperResult.value
+  const [zookeeperLockResult, diskLocksResult] = await Promise.allSettled([fetchZookeeperLock(ctx), readDiskLocks(ctx)])
+  if (zookeeperLockResult.status === 'fulfilled' && zookeeperLockResult.value.claim) {
+    const { claim, holder } = zookeeperLockResult.value
     return { ...pickLockFields(claim.node), driver: dropIfDead(holder?.node.who), where: 'ZooKeeper' }
   }
-  if (diskResult.status === 'rejected') throw diskResult.reason
-  const diskLocks = listConfirmedDiskLocks(diskResult.value)
-  const [newestLock] = diskLocks.toSorted((a, b) => b.node.token - a.node.token)
-  if (newestLock) {
-    const { node } = newestLock
+  if (diskLocksResult.status === 'rejected') throw diskLocksResult.reason
+  const diskLocks = listConfirmedDiskLocks(diskLocksResult.value)
+  const [newestDiskLock] = diskLocks.toSorted((a, b) => b.node.token - a.node.token)
+  if (newestDiskLock) {
+    const { node } = newestDiskLock
     const isActive = diskLocks.some(diskLock => diskLock.node.run === node.run && isDiskLockActive(diskLock))
     return { ...pickLockFields(node), driver: dropIfDead(isActive ? node.who : undefined), where: "the masters' disks" }
   }
-  if (zookeeperResult.status === 'rejected') throw zookeeperResult.reason
+  if (zookeeperLockResult.status === 'rejected') throw zookeeperLockResult.reason
   return undefined
 }
 
@@ -46,8 +46,8 @@ export async function findLockHolder(
  * Returns the lock's owner, or undefined if its process ran on this host and is dead. The cluster treats a killed
  * process as alive for up to a minute.
  */
-const dropIfDead = (owner: LockOwner | undefined): LockOwner | undefined =>
-  owner && owner.host === whoami().host && !isProcessAlive(owner.pid) ? undefined : owner
+const dropIfDead = (lockOwner: LockOwner | undefined): LockOwner | undefined =>
+  lockOwner && lockOwner.host === whoami().host && !isProcessAlive(lockOwner.pid) ? undefined : lockOwner
 
 const pickLockFields = <S extends string>({
   cluster,
@@ -84,7 +84,7 @@ export function describeLockHolder({
   where,
   restores,
 }: LockHolderInfo): string {
-  const activityText = driver ? `active on ${driver.host} (${driver.user})` : 'no process is working on it'
-  const message = `${runbook} ${run} is ${state}, ${activityText}; started ${since} by ${who.user}@${who.host}${restores ? `; a ${describeLockPurpose({ runbook, restores })}` : ''}`
-  return where === 'ZooKeeper' ? message : `${message}; its lock is on the masters' disks`
+  const processActivityText = driver ? `active on ${driver.host} (${driver.user})` : 'no process is working on it'
+  const holderDescription = `${runbook} ${run} is ${state}, ${processActivityText}; started ${since} by ${who.user}@${who.host}${restores ? `; a ${describeLockPurpose({ runbook, restores })}` : ''}`
+  return where === 'ZooKeeper' ? holderDescription : `${holderDescription}; its lock is on the masters' disks`
 }

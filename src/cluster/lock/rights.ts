@@ -49,11 +49,11 @@ export async function findZookeeperLockProblem(ctx: ClusterContext): Promise<Err
  */
 async function rehearseReadLock(session: ZookeeperSession): Promise<void> {
   const { rootPath, token, reading } = lockZnodePaths
-  const parentPaths = [rootPath, token, reading]
-  const stats = await Promise.all(parentPaths.map(parentPath => session.exists(parentPath)))
+  const lockParents = [rootPath, token, reading]
+  const stats = await Promise.all(lockParents.map(parentPath => session.exists(parentPath)))
   const [trialLockPath, data] = [`${reading}/${randomBytes(8).toString('hex')}`, Buffer.alloc(0)]
   const multiOperations: readonly MultiOp[] = [
-    ...parentPaths.filter((_, index) => !stats[index]).map((create): MultiOp => ({ create, data, mode: 'persistent' })),
+    ...lockParents.filter((_, index) => !stats[index]).map((create): MultiOp => ({ create, data, mode: 'persistent' })),
     { create: trialLockPath, data, mode: 'ephemeral' },
     { remove: trialLockPath, version: 1 },
   ]

@@ -60,9 +60,9 @@ export async function openLockSession(ctx: ClusterContext, runFolder: string | u
 
 /** Continues the session of a run on this workstation, if it is still alive. */
 export async function reopenLockSession(ctx: ClusterContext, runFolder: string): Promise<ZookeeperSession> {
-  const savedSession = await readSavedCredentials(runFolder)
+  const savedCredentials = await readSavedCredentials(runFolder)
   const session = await openSessionOrReportTunnelFailure(ctx, options =>
-    savedSession ? resumeOrOpenSession({ ...options, resume: savedSession }) : openZookeeperSession(options),
+    savedCredentials ? resumeOrOpenSession({ ...options, resume: savedCredentials }) : openZookeeperSession(options),
   )
   try {
     return await verifySessionCluster(ctx, session, runFolder)
@@ -103,9 +103,9 @@ export const isZookeeperRefusal = (error: unknown): error is ZooKeeperError =>
  * out an election.
  */
 export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise<boolean> {
-  const results = await Promise.allSettled(ctx.file.masters.map(({ name }) => fetchZookeeperState(ctx, name)))
-  const stopped = results.filter(result => result.status === 'rejected' && result.reason instanceof PortClosedError)
-  return stopped.length > results.length / 2
+  const stateProbes = await Promise.allSettled(ctx.file.masters.map(({ name }) => fetchZookeeperState(ctx, name)))
+  const stopped = stateProbes.filter(result => result.status === 'rejected' && result.reason instanceof PortClosedError)
+  return stopped.length > stateProbes.length / 2
 }
 
 /**
@@ -114,17 +114,17 @@ export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise
  */
 export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void> {
   const [diskStates, { isReadOnly }] = await Promise.all([readDiskLocks(ctx), probeQuorumAndReadOnlyMode(ctx)])
-  const activeClaim = listConfirmedDiskLocks(diskStates).find(
+  const activeDiskLock = listConfirmedDiskLocks(diskStates).find(
     // A restore of a path may have a read lock here, see visible-on-disks.ts.
     claim => (claim.node.kind === 'changing' || isRestoreRunbook(claim.node.runbook)) && isDiskLockActive(claim),
   )
-  if (activeClaim) throw new ClusterBusyError({ ...activeClaim.node, state: 'running' })
+  if (activeDiskLock) throw new ClusterBusyError({ ...activeDiskLock.node, state: 'running' })
   // Ignore a ZooKeeper without a quorum, or one that refuses us: backups then use the lock that was checked above.
-  const idleCheck = withZookeeperSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)), {
+  const zkIdleCheck = withZookeeperSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)), {
     // Without disks, whatever follows needs a quorum and waits for it, so the wait would be doubled.
     ...((diskStates.masters === 0 || isReadOnly) && { triesEachServerOnce: true }),
   })
-  await ignoreMissing(idleCheck, isAccessDenied).catch(ignoreDown)
+  await ignoreMissing(zkIdleCheck, isAccessDenied).catch(ignoreDown)
 }
 
 /**
@@ -134,14 +134,14 @@ export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void>
 export async function refuseIfRunIsActiveInZookeeper(ctx: ClusterContext): Promise<void> {
   let session: ZookeeperSession | undefined
   try {
-    const newSession = await openZookeeperSession({
+    const openedSession = await openZookeeperSession({
       ...(await buildZookeeperSessionOptions(ctx)),
       triesEachServerOnce: true,
     })
-    session = newSession
+    session = openedSession
     // A sync is a write, and may be refused like the lock. The reads must succeed.
-    await ignoreMissing(newSession.sync(), error => isZookeeperRefusal(error) && !isAccessDenied(error))
-    await assertNoActiveRun(() => readLockStateWithoutSync(newSession))
+    await ignoreMissing(openedSession.sync(), error => isZookeeperRefusal(error) && !isAccessDenied(error))
+    await assertNoActiveRun(() => readLockStateWithoutSync(openedSession))
   } catch (error) {
     if (!isAccessDenied(error)) ignoreDown(error)
   } finally {
@@ -183,7 +183,7 @@ export const readZookeeperLock = (ctx: ClusterContext): Promise<LockState> =>
  */
 export async function readLockFromFirstServingMember(ctx: ClusterContext): Promise<LockState> {
   const { masters } = ctx.file
-  const servingMasters = await Promise.any(
+  const mastersToAsk = await Promise.any(
     masters.map(master => fetchZookeeperState(ctx, master.name).then(() => [master])),
   ).catch(({ errors }: AggregateError) => {
     if (errors.every(provesServiceDown)) throw new OperationError('ZooKeeper has no quorum')
@@ -191,7 +191,7 @@ export async function readLockFromFirstServingMember(ctx: ClusterContext): Promi
     if (errors.every(error => error instanceof ZookeeperHangsUpError)) throw errors[0]
     return masters
   })
-  return readZookeeperLock({ ...ctx, file: { ...ctx.file, masters: servingMasters } })
+  return readZookeeperLock({ ...ctx, file: { ...ctx.file, masters: mastersToAsk } })
 }
 
 async function verifySessionCluster(

@@ -123,14 +123,14 @@ export async function relockZookeeperAndDisks(
 }
 
 /** A run that ended while ZooKeeper was down has left its lock there. It could not be released while ours is on the disks. */
-async function takeAfterEndedRun<T>(ctx: ClusterContext, takeLock: () => Promise<T>): Promise<T> {
+async function takeAfterEndedRun<T>(ctx: ClusterContext, takeZookeeperLock: () => Promise<T>): Promise<T> {
   try {
-    return await takeLock()
+    return await takeZookeeperLock()
   } catch (error) {
-    const otherRunId = error instanceof ClusterLockedError ? error.claim?.run : undefined
-    if (otherRunId === undefined || !(await hasRunReleasedDiskLock(ctx, otherRunId))) throw error
-    if (!(await releaseLockWithNewSession(ctx, otherRunId))) throw error
-    return takeLock()
+    const blockingRunId = error instanceof ClusterLockedError ? error.claim?.run : undefined
+    if (blockingRunId === undefined || !(await hasRunReleasedDiskLock(ctx, blockingRunId))) throw error
+    if (!(await releaseLockWithNewSession(ctx, blockingRunId))) throw error
+    return takeZookeeperLock()
   }
 }
 

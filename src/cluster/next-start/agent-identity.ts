@@ -32,13 +32,13 @@ export interface AgentStart extends MesosStart {
 class FlagError extends Error {
   readonly problem: StartProblem
 
-  constructor(problem: StartProblem) {
-    super(problem.message)
-    this.problem = problem
+  constructor(startProblem: StartProblem) {
+    super(startProblem.message)
+    this.problem = startProblem
   }
 }
 
-function parseFlag<T>({ flags, blame }: MesosStart, flag: string, parseValue: (text: string) => T): T {
+function parseFlag<T>({ flags, blame }: MesosStart, flag: string, parseValue: (flagValue: string) => T): T {
   try {
     return parseValue(flags.get(flag) ?? '')
   } catch (error) {
@@ -52,29 +52,29 @@ export async function findAgentIdentityProblems(
   defaultPolicy: 'equal' | 'additive' | undefined,
 ): Promise<readonly StartProblem[]> {
   try {
-    const [{ info, reservedResources }, nextResources, nextHostname] = await Promise.all([
+    const [{ info, reservedResources }, predictedResources, predictedHostname] = await Promise.all([
       agentStart.readCheckpoints(),
       predictResources(agentStart),
       predictHostname(agentStart),
     ])
-    const nextIdentity = predictIdentity(agentStart, nextResources, nextHostname, info)
+    const nextIdentity = predictIdentity(agentStart, predictedResources, predictedHostname, info)
     const written = agentStart.flags.get('reconfiguration_policy') === 'additive' ? 'additive' : 'equal'
     const isReplaced =
       agentStart.getFile('reconfiguration_policy')?.startsWith(`${dcosInstallDir}/`) ??
       !agentStart.flags.has('reconfiguration_policy')
     const changes = info ? findRefusedIdentityChanges(info, nextIdentity, (isReplaced && defaultPolicy) || written) : []
-    const lostReservations = [...reservedResources].flatMap(([resourceName, amount]) => {
-      const totalAmount = nextIdentity.resources.get(resourceName)
+    const lostReservationIssues = [...reservedResources].flatMap(([resourceName, reserved]) => {
+      const predictedTotalAmount = nextIdentity.resources.get(resourceName)
       // Resource providers add disks of their own.
-      if (totalAmount === undefined || containsMesosValue(totalAmount, amount)) return []
-      return { flag: 'resources', message: `frameworks have reserved ${formatMesosValue(amount)} of ${resourceName}` }
+      if (predictedTotalAmount === undefined || containsMesosValue(predictedTotalAmount, reserved)) return []
+      return { flag: 'resources', message: `frameworks have reserved ${formatMesosValue(reserved)} of ${resourceName}` }
     })
     return await collectProblems([
-      (changes.length > 0 ? changes : lostReservations).map(({ flag, message }) => ({
+      (changes.length > 0 ? changes : lostReservationIssues).map(({ flag, message }) => ({
         message,
         fix: { fileToEdit: findFileToEdit(agentStart, flag) },
       })),
-      ...nextResources.map(
+      ...predictedResources.map(
         async ({ disk }) =>
           disk?.isMount === true &&
           (await agentStart.probes.ask('isMounted', disk.root)) === undefined && {
@@ -95,53 +95,53 @@ const relatedFlags: Readonly<Record<string, readonly string[]>> = {
   resources: ['default_role'],
 }
 
-function findFileToEdit({ getFile, isChanged }: MesosStart, flag: string): string {
-  const changedFlag = [flag, ...(relatedFlags[flag] ?? [])].find(isChanged)
-  return getFile(changedFlag ?? flag) ?? agentSettingsFiles.attributes
+function findFileToEdit({ getFile, isChanged }: MesosStart, identityFlagName: string): string {
+  const changedFlagName = [identityFlagName, ...(relatedFlags[identityFlagName] ?? [])].find(isChanged)
+  return getFile(changedFlagName ?? identityFlagName) ?? agentSettingsFiles.attributes
 }
 
 const nameSchema = z.object({ name: z.string() })
 const domainSchema = z.object({ fault_domain: z.object({ region: nameSchema, zone: nameSchema }) })
 
 function parseDomain(domainJson: string): string {
-  const domain = domainSchema.safeParse(parseJsonObject(domainJson)).data?.fault_domain
-  if (!domain) throw new InvalidMesosValueError('it needs a fault_domain with a region and a zone')
-  return `${domain.region.name}/${domain.zone.name}`
+  const faultDomain = domainSchema.safeParse(parseJsonObject(domainJson)).data?.fault_domain
+  if (!faultDomain) throw new InvalidMesosValueError('it needs a fault_domain with a region and a zone')
+  return `${faultDomain.region.name}/${faultDomain.zone.name}`
 }
 
 /** Follows Slave::initialize in apache/mesos src/slave/slave.cpp. What can't be worked out is taken to stay as it is. */
 function predictIdentity(
   mesosStart: MesosStart,
-  resources: readonly AgentResource[],
-  hostname: string | undefined,
+  predictedResources: readonly AgentResource[],
+  predictedHostname: string | undefined,
   oldIdentity: AgentIdentity | undefined,
 ): AgentIdentity {
   const { flags, unit } = mesosStart
   const advertisedPort = flags.get('advertise_port') ?? unit.variables.get('LIBPROCESS_ADVERTISE_PORT')?.value
-  const resourceTotals = new Map(parseFlag(mesosStart, 'resources', () => sumResources(resources)))
+  const resourceTotals = new Map(parseFlag(mesosStart, 'resources', () => sumResources(predictedResources)))
   const isGpuResource = ([resourceName]: readonly [string, unknown]): boolean => /^gpus( |$)/.test(resourceName)
   const hasGpuIsolator = flags.get('isolation')?.includes('gpu/nvidia') === true
-  const declaresGpus = resources.some(({ name }) => name === 'gpus')
+  const declaresGpus = predictedResources.some(({ name }) => name === 'gpus')
   if (!hasGpuIsolator && [...resourceTotals].some(isGpuResource))
     throw new FlagError(mesosStart.blame('resources', 'has gpus, which need the isolator gpu/nvidia'))
   if (hasGpuIsolator && !declaresGpus)
     for (const [name, gpus] of [...(oldIdentity?.resources ?? [])].filter(isGpuResource)) resourceTotals.set(name, gpus)
   // A hook may add attributes.
-  const keepsAttributes = oldIdentity && flags.has('hooks') && !mesosStart.isChanged('attributes')
+  const keepsOldAttributes = oldIdentity && flags.has('hooks') && !mesosStart.isChanged('attributes')
   return {
-    hostname: hostname ?? oldIdentity?.hostname ?? '',
+    hostname: predictedHostname ?? oldIdentity?.hostname ?? '',
     port: Number(advertisedPort ?? flags.get('port') ?? defaultAgentPort),
     domain: flags.has('domain') ? parseFlag(mesosStart, 'domain', parseDomain) : undefined,
     resources: resourceTotals,
-    attributes: keepsAttributes ? oldIdentity.attributes : parseFlag(mesosStart, 'attributes', parseAttributesFlag),
+    attributes: keepsOldAttributes ? oldIdentity.attributes : parseFlag(mesosStart, 'attributes', parseAttributesFlag),
   }
 }
 
 async function predictHostname(mesosStart: MesosStart): Promise<string | undefined> {
   const { address } = await predictAddress(mesosStart)
-  const hostnameFlag = mesosStart.flags.get('hostname')
-  if (hostnameFlag !== undefined || !address || !isFlagOn(mesosStart, 'hostname_lookup', true))
-    return hostnameFlag ?? (address || undefined)
+  const hostnameFlagValue = mesosStart.flags.get('hostname')
+  if (hostnameFlagValue !== undefined || !address || !isFlagOn(mesosStart, 'hostname_lookup', true))
+    return hostnameFlagValue ?? (address || undefined)
   return (await mesosStart.probes.ask('lookUp', 'hosts', address))?.trim().split(/\s+/)[1] ?? address
 }
 
@@ -151,16 +151,16 @@ async function predictResources(agentStart: AgentStart): Promise<readonly AgentR
   const role = flags.get('default_role') ?? '*'
   const workDir = flags.get('work_dir') ?? '/'
   const givenResources = [
-    ...parseFlag(agentStart, 'resources', flagValue => parseResourcesFlag(flagValue, role)),
+    ...parseFlag(agentStart, 'resources', resourcesFlagValue => parseResourcesFlag(resourcesFlagValue, role)),
     ...(agentStart.measuresDisks ? await predictMeasuredDisks(agentStart, workDir, role) : []),
   ]
-  const measureHost = async (): Promise<readonly number[]> =>
+  const measureCpusAndMemory = async (): Promise<readonly number[]> =>
     ((await probes.ask('measureHost')) ?? '').split(' ').map(Number)
   const getUsableMib = (totalKib: number, thresholdMib: number, reservedMib: number): number =>
     Math.floor(totalKib >= thresholdMib * 1024 ? totalKib / 1024 - reservedMib : totalKib / 2048)
   const detectors = {
-    cpus: async () => toScalar((await measureHost())[0] ?? 0),
-    mem: async () => toScalar(getUsableMib((await measureHost())[1] ?? 0, 2048, 1024)),
+    cpus: async () => toScalar((await measureCpusAndMemory())[0] ?? 0),
+    mem: async () => toScalar(getUsableMib((await measureCpusAndMemory())[1] ?? 0, 2048, 1024)),
     disk: async () => toScalar(getUsableMib((await measureDisk(agentStart, workDir)).sizeKib, 10_240, 5120)),
     ports: async () => toRanges([[31_000, 32_000]]),
   }
@@ -180,22 +180,22 @@ async function measureDisk({ probes }: MesosStart, path: string): Promise<{ size
 async function predictMeasuredDisks(
   start: MesosStart,
   workDir: string,
-  role: string,
+  defaultResourceRole: string,
 ): Promise<readonly AgentResource[]> {
-  const [mountsText, cacheFileText] = await Promise.all([
+  const [procMountsText, resourcesCacheText] = await Promise.all([
     start.probes.ask('readFile', '/proc/mounts'),
     start.probes.ask('readFile', `${agentSettingsFiles.resources}.cache`),
   ])
   const cachedResources = parseFlag(start, 'resources', () =>
-    parseResourcesFlag(/^MESOS_RESOURCES='(.*)'$/m.exec(cacheFileText ?? '')?.[1] ?? '', role),
+    parseResourcesFlag(/^MESOS_RESOURCES='(.*)'$/m.exec(resourcesCacheText ?? '')?.[1] ?? '', defaultResourceRole),
   )
-  const volumeRoots = [...(mountsText ?? '').matchAll(/^\S+ (\/dcos\/volume\d+) /gm)].map(([, root = '']) => root)
+  const volumeRoots = [...(procMountsText ?? '').matchAll(/^\S+ (\/dcos\/volume\d+) /gm)].map(([, root = '']) => root)
   const measure = async (path: string) => toScalar(Math.floor((await measureDisk(start, path)).freeKib / 1024) - 100)
   return Promise.all([
-    measure(workDir).then(freeMib => ({ name: 'disk', role, value: freeMib })),
+    measure(workDir).then(workDirFreeMib => ({ name: 'disk', role: defaultResourceRole, value: workDirFreeMib })),
     ...volumeRoots.map(async volumeRoot => {
       const value = cachedResources.find(({ disk }) => disk?.root === volumeRoot)?.value ?? (await measure(volumeRoot))
-      return { name: 'disk', role, disk: { root: volumeRoot, isMount: true }, value }
+      return { name: 'disk', role: defaultResourceRole, disk: { root: volumeRoot, isMount: true }, value }
     }),
   ])
 }

@@ -26,31 +26,31 @@ const getRuntimeDir = ({ flags }: MesosStart): string => flags.get('runtime_dir'
 /** @param knownAgent how the leader knows the agent. It has no id there while it is not registered. */
 export function findAgentProblems(
   agentStart: AgentStart,
-  knownAgent: { readonly address: string; readonly agentId: string | undefined },
+  agentAsLeaderKnowsIt: { readonly address: string; readonly agentId: string | undefined },
 ): Promise<readonly StartProblem[]> {
   const { flags, probes, unit } = agentStart
   const containerizers = listContainerizers(agentStart)
   const workDir = flags.get('work_dir')
-  const writableFolders = [
+  const foldersToBeWritable = [
     ...(workDir === undefined ? [] : [`${workDir}/meta`]),
     getRuntimeDir(agentStart),
     ...(flags.has('image_providers') ? [flags.get('docker_store_dir') ?? '/tmp/mesos/store/docker'] : []),
   ]
   return collectProblems([
-    findMesosProblems(agentStart, knownAgent.address),
-    ...writableFolders.map(folder => requireWritableFolder(probes, unit.user, folder)),
-    ...['resource_provider_config_dir', 'csi_plugin_config_dir'].map(flag => requireFolder(agentStart, flag)),
+    findMesosProblems(agentStart, agentAsLeaderKnowsIt.address),
+    ...foldersToBeWritable.map(requiredFolder => requireWritableFolder(probes, unit.user, requiredFolder)),
+    ...['resource_provider_config_dir', 'csi_plugin_config_dir'].map(dirFlag => requireFolder(agentStart, dirFlag)),
     containerizers.includes('mesos') && findMesosContainerizerProblems(agentStart),
     containerizers.includes('docker') && findDockerProblem(agentStart),
     findCgroupProblems(agentStart),
-    workDir !== undefined && findRecoveryProblems(agentStart, `${workDir}/meta`, knownAgent.agentId),
+    workDir !== undefined && findRecoveryProblems(agentStart, `${workDir}/meta`, agentAsLeaderKnowsIt.agentId),
   ])
 }
 
-async function requireFolder({ flags, probes, blame }: MesosStart, flag: string): Promise<FoundProblems> {
-  const folder = flags.get(flag)
+async function requireFolder({ flags, probes, blame }: MesosStart, folderFlagName: string): Promise<FoundProblems> {
+  const folder = flags.get(folderFlagName)
   if (folder === undefined || (await probes.ask('exists', folder)) !== undefined) return undefined
-  return blame(flag, `names ${folder}, which is missing`)
+  return blame(folderFlagName, `names ${folder}, which is missing`)
 }
 
 /** Isolators that refuse to start without the `linux` launcher, or without `filesystem/linux` (their `create`). */
@@ -63,15 +63,15 @@ async function findMesosContainerizerProblems(mesosStart: MesosStart): Promise<F
   const isolators = listFlagWords(flags.get('isolation'))
   const hasLinuxLauncher = flags.get('launcher') !== 'posix'
   const launcherDir = flags.get('launcher_dir')
-  const findIsolatorFault = (name: string, index: number, moduleNames: readonly string[]): string | false => {
+  const findIsolatorFault = (name: string, isolatorIndex: number, moduleNames: readonly string[]): string | false => {
     // Another version may have more isolators of its own. A module's name has no slash.
-    const runningIsolators = listFlagWords(running?.get('isolation')).filter(isolator => isolator.includes('/'))
+    const runningIsolators = listFlagWords(running?.get('isolation')).filter(isolatorName => isolatorName.includes('/'))
     const isKnownIsolator = [...builtInIsolators, ...moduleNames, ...runningIsolators].includes(name)
     const conflictingIsolator = isolators
-      .slice(0, index)
+      .slice(0, isolatorIndex)
       .find(other => [other, name].every(each => /^filesystem\/|^network\/(?!ports)/.test(each) && each[0] === name[0]))
     if (!isKnownIsolator) return `names ${name}, which Mesos does not know`
-    if (isolators.indexOf(name) < index) return `names ${name} twice`
+    if (isolators.indexOf(name) < isolatorIndex) return `names ${name} twice`
     if (conflictingIsolator) return `can't have both ${conflictingIsolator} and ${name}`
     if (isolatorsForLinuxFilesystem.test(name) && !isolators.includes('filesystem/linux'))
       return `names ${name}, which needs filesystem/linux`
@@ -85,76 +85,76 @@ async function findMesosContainerizerProblems(mesosStart: MesosStart): Promise<F
     readModules(mesosStart).then(({ names }) =>
       isChanged('isolation') || isChanged('launcher') || isChanged('modules') || flags.has('modules_dir')
         ? isolators
-            .flatMap((isolatorName, index) => findIsolatorFault(isolatorName, index, names) || [])
-            .map(isolatorFault => blame('isolation', isolatorFault))
+            .flatMap((isolatorName, isolatorIndex) => findIsolatorFault(isolatorName, isolatorIndex, names) || [])
+            .map(isolatorFaultText => blame('isolation', isolatorFaultText))
         : [],
     ),
     ['filesystem/linux', ...(/docker/i.test(flags.get('image_providers') ?? '') ? ['docker/runtime'] : [])]
-      .filter(isolator => flags.has('image_providers') && !isolators.includes(isolator))
+      .filter(requiredIsolator => flags.has('image_providers') && !isolators.includes(requiredIsolator))
       .map(isolator => blame('image_providers', `needs the isolator ${isolator}`)),
-    ...requiredPrograms.map(program => requireProgram(probes, unit.user, program, getSearchPath(unit))),
+    ...requiredPrograms.map(requiredProgram => requireProgram(probes, unit.user, requiredProgram, getSearchPath(unit))),
     findCniProblems(mesosStart),
   ])
 }
 
 /** The isolator `network/cni`, which is on by default, skips a network that it can't read. But it needs its folders. */
 function findCniProblems(mesosStart: MesosStart): Promise<FoundProblems> | FoundProblems {
-  const configFlag = 'network_cni_config_dir'
+  const configDirFlagName = 'network_cni_config_dir'
   const pluginsFlag = 'network_cni_plugins_dir'
   const { flags, blame } = mesosStart
-  if (flags.has(configFlag) === flags.has(pluginsFlag)) return requireFolder(mesosStart, configFlag)
-  return flags.has(configFlag)
-    ? blame(configFlag, 'needs MESOS_NETWORK_CNI_PLUGINS_DIR')
+  if (flags.has(configDirFlagName) === flags.has(pluginsFlag)) return requireFolder(mesosStart, configDirFlagName)
+  return flags.has(configDirFlagName)
+    ? blame(configDirFlagName, 'needs MESOS_NETWORK_CNI_PLUGINS_DIR')
     : blame(pluginsFlag, 'needs MESOS_NETWORK_CNI_CONFIG_DIR')
 }
 
 /** Recovery lists Docker's containers, and fails if the daemon does not answer (src/slave/containerizer/docker.cpp). */
 async function findDockerProblem({ flags, probes, unit }: MesosStart): Promise<FoundProblems> {
   const dockerProgram = flags.get('docker') ?? 'docker'
-  const socketUrl = `unix://${flags.get('docker_socket') ?? '/var/run/docker.sock'}`
+  const dockerSocketUrl = `unix://${flags.get('docker_socket') ?? '/var/run/docker.sock'}`
   const { hasSucceeded, output } = await runLikeUnit(
     probes,
     unit,
-    `${shellQuote(dockerProgram)} -H ${shellQuote(socketUrl)} ps -q 2>&1`,
+    `${shellQuote(dockerProgram)} -H ${shellQuote(dockerSocketUrl)} ps -q 2>&1`,
   )
   if (hasSucceeded) return undefined
-  const message = `\`docker ps\` fails: ${output.split('\n')[0] || 'no answer within 20 s'}`
-  return { message, fix: { words: 'see why', command: shell`systemctl status docker` } }
+  const dockerPsFailureText = `\`docker ps\` fails: ${output.split('\n')[0] || 'no answer within 20 s'}`
+  return { message: dockerPsFailureText, fix: { words: 'see why', command: shell`systemctl status docker` } }
 }
 
 /** Mesos 1.11 knows only version 1 of control groups. It mounts a controller itself if nothing else has taken it. */
 async function findCgroupProblems(mesosStart: MesosStart): Promise<FoundProblems> {
   const { flags, probes, blame, isChanged } = mesosStart
-  const flagsNeedingCgroups = Object.entries({
+  const changedCgroupFlags = Object.entries({
     isolation: listFlagWords(flags.get('isolation')).some(isolator => isolator.startsWith('cgroups')),
     launcher: flags.get('launcher') === 'linux',
     containerizers: listContainerizers(mesosStart).includes('docker'),
     agent_subsystems: flags.has('agent_subsystems'),
-  }).flatMap(([flag, needsCgroups]) => (needsCgroups && isChanged(flag) ? [flag] : []))
-  if (flagsNeedingCgroups.length === 0) return undefined
-  const mountsText = (await probes.ask('readFile', '/proc/mounts')) ?? ''
-  const isOnlyVersion2 = / cgroup2 /.test(mountsText) && !/ cgroup /.test(mountsText)
-  return isOnlyVersion2 && flagsNeedingCgroups.map(flag => blame(flag, 'needs cgroup v1, and this host has only v2'))
+  }).flatMap(([flagName, needsCgroups]) => (needsCgroups && isChanged(flagName) ? [flagName] : []))
+  if (changedCgroupFlags.length === 0) return undefined
+  const procMountsText = (await probes.ask('readFile', '/proc/mounts')) ?? ''
+  const hasOnlyCgroupV2 = / cgroup2 /.test(procMountsText) && !/ cgroup /.test(procMountsText)
+  return hasOnlyCgroupV2 && changedCgroupFlags.map(flag => blame(flag, 'needs cgroup v1, and this host has only v2'))
 }
 
 async function findRecoveryProblems(start: AgentStart, meta: string, id: string | undefined): Promise<FoundProblems> {
   const { flags, probes, blame, running } = start
   const runtimeDir = getRuntimeDir(start)
-  const [{ info, damagedFiles: damaged, providerRegistry }, containers] = await Promise.all([
+  const [{ info, damagedFiles: damaged, providerRegistry }, runtimeFiles] = await Promise.all([
     start.readCheckpoints(),
     probes.unpack('packContainers', runtimeDir),
   ])
-  const isStrict = isFlagOn(start, 'strict', true)
-  const toProblems = (folder: string, damagedFiles: readonly DamagedCheckpoint[]): readonly StartProblem[] =>
+  const isStrictRecovery = isFlagOn(start, 'strict', true)
+  const toProblems = (checkpointFolder: string, damagedFiles: readonly DamagedCheckpoint[]): readonly StartProblem[] =>
     damagedFiles
-      .filter(({ isAlwaysFatal }) => isAlwaysFatal || isStrict)
+      .filter(({ isAlwaysFatal }) => isAlwaysFatal || isStrictRecovery)
       .map(({ path }) => ({
-        message: `its checkpoint ${folder}/${path} is damaged`,
-        fix: { words: 'look at it', command: shell`ls -l ${`${folder}/${path}`}` },
+        message: `its checkpoint ${checkpointFolder}/${path} is damaged`,
+        fix: { words: 'look at it', command: shell`ls -l ${`${checkpointFolder}/${path}`}` },
       }))
-  const damageProblems = [...toProblems(meta, damaged), ...toProblems(runtimeDir, findDamagedCheckpoints(containers))]
-  const registryDamage = findLevelDbDamage(`${meta}/slaves/latest/resource_provider_registry`, providerRegistry)
-  if (registryDamage !== undefined) return [...damageProblems, { message: registryDamage }]
+  const damageProblems = [...toProblems(meta, damaged), ...toProblems(runtimeDir, findDamagedCheckpoints(runtimeFiles))]
+  const providerDbDamageText = findLevelDbDamage(`${meta}/slaves/latest/resource_provider_registry`, providerRegistry)
+  if (providerDbDamageText !== undefined) return [...damageProblems, { message: providerDbDamageText }]
   if (damageProblems.length > 0 || id === undefined || info?.id === id) return damageProblems
   const consequenceText = 'so it would join as a new agent, without its tasks'
   if (running && running.get('work_dir') !== flags.get('work_dir'))

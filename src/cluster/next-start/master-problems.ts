@@ -10,17 +10,17 @@ export function findMasterProblems(
 ): Promise<readonly StartProblem[]> {
   const { flags, running, blame, isChanged } = mesosStart
   const expectedQuorum = getQuorumSize(masterCount)
-  const port = flags.get('advertise_port') ?? flags.get('port') ?? '5050'
-  const workDir = flags.get('work_dir')
-  const oldWorkDir = running?.get('work_dir') ?? workDir
+  const nextMasterPort = flags.get('advertise_port') ?? flags.get('port') ?? '5050'
+  const nextWorkDir = flags.get('work_dir')
+  const runningWorkDir = running?.get('work_dir') ?? nextWorkDir
   return collectProblems([
     findMesosProblems(mesosStart, address),
     isChanged('quorum') &&
       Number(flags.get('quorum') ?? expectedQuorum) !== expectedQuorum &&
       blame('quorum', `is ${flags.get('quorum')}, and must be ${expectedQuorum} for this cluster`),
-    port !== '5050' &&
-      blame(flags.has('advertise_port') ? 'advertise_port' : 'port', `is ${port}, and DC/OS needs 5050`),
-    workDir !== undefined && findLogProblem(mesosStart, workDir, oldWorkDir !== workDir),
+    nextMasterPort !== '5050' &&
+      blame(flags.has('advertise_port') ? 'advertise_port' : 'port', `is ${nextMasterPort}, and DC/OS needs 5050`),
+    nextWorkDir !== undefined && findLogProblem(mesosStart, nextWorkDir, runningWorkDir !== nextWorkDir),
   ])
 }
 
@@ -28,11 +28,11 @@ export function findMasterProblems(
 async function findLogProblem(
   { probes, blame }: MesosStart,
   workDir: string,
-  isMoved: boolean,
+  isNewWorkDir: boolean,
 ): Promise<FoundProblems> {
-  const logFolder = `${workDir}/replicated_log`
-  const { files } = await probes.unpack('packFolder', logFolder)
-  if (files.size === 0) return isMoved && blame('work_dir', `is now ${workDir}, where there is no replicated log`)
-  const damageMessage = findLevelDbDamage(logFolder, files)
+  const replicatedLogFolder = `${workDir}/replicated_log`
+  const { files } = await probes.unpack('packFolder', replicatedLogFolder)
+  if (files.size === 0) return isNewWorkDir && blame('work_dir', `is now ${workDir}, where there is no replicated log`)
+  const damageMessage = findLevelDbDamage(replicatedLogFolder, files)
   return damageMessage !== undefined && { message: damageMessage, fix: 'rebuild-log' }
 }

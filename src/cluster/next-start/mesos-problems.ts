@@ -9,14 +9,14 @@ import { collectProblems, type FoundProblems, requireWritableFolder, type StartP
 /** Returns what is wrong with the flags as such. While there is something, nothing else can be worked out. */
 export function findInvalidFlags(mesosStart: MesosStart): readonly StartProblem[] {
   const { role, flags, blame, isChanged } = mesosStart
-  const requiredFlags = role === 'agent' ? ['work_dir', 'master'] : ['work_dir', 'zk', 'quorum']
-  const exclusivePairs = [
+  const requiredFlagNames = role === 'agent' ? ['work_dir', 'master'] : ['work_dir', 'zk', 'quorum']
+  const exclusiveFlagPairs = [
     ['ip', 'ip_discovery_command'],
     ['ip6', 'ip6_discovery_command'],
     ['modules', 'modules_dir'],
     [role === 'agent' ? 'master' : 'zk', 'master_detector'],
   ] as const
-  const valueProblems = [...flags].flatMap(([flag, value]) => {
+  const flagValueProblems = [...flags].flatMap(([flag, value]) => {
     const expected = isChanged(flag) ? findExpectedFlagValue(role, flag, value) : undefined
     // Anything longer may be a password, or contain one.
     const valueText = /^[\w .,%#-]{0,40}$/.test(value) ? `is ${JSON.stringify(value)}, and ` : ''
@@ -24,12 +24,12 @@ export function findInvalidFlags(mesosStart: MesosStart): readonly StartProblem[
   })
   return [
     ...mesosStart.problems,
-    ...valueProblems,
-    ...requiredFlags
-      .filter(flag => !flags.has(flag) && mesosStart.running?.has(flag))
-      .map(flag => blame(flag, 'is no longer set')),
-    ...exclusivePairs
-      .filter(flagPair => flagPair.every(flag => flags.has(flag)))
+    ...flagValueProblems,
+    ...requiredFlagNames
+      .filter(requiredFlagName => !flags.has(requiredFlagName) && mesosStart.running?.has(requiredFlagName))
+      .map(removedFlagName => blame(removedFlagName, 'is no longer set')),
+    ...exclusiveFlagPairs
+      .filter(flagPair => flagPair.every(flagName => flags.has(flagName)))
       .map(([flag, otherFlag]) => blame(flag, `can't be set together with MESOS_${otherFlag.toUpperCase()}`)),
   ]
 }
@@ -37,14 +37,14 @@ export function findInvalidFlags(mesosStart: MesosStart): readonly StartProblem[
 /** @param knownAddress the one under which the cluster knows this node */
 export function findMesosProblems(mesosStart: MesosStart, knownAddress: string): Promise<readonly StartProblem[]> {
   const { flags, probes, unit } = mesosStart
-  const writableFolders = ['work_dir', 'log_dir'].flatMap(folderFlag => flags.get(folderFlag) ?? [])
+  const workAndLogDirs = ['work_dir', 'log_dir'].flatMap(folderFlagName => flags.get(folderFlagName) ?? [])
   return collectProblems([
     findAddressProblem(mesosStart, knownAddress),
     findZookeeperProblem(mesosStart),
     findModuleProblems(mesosStart),
     findAuthenticationProblems(mesosStart),
     findTlsProblems(mesosStart),
-    ...writableFolders.map(folder => requireWritableFolder(probes, unit.user, folder)),
+    ...workAndLogDirs.map(workOrLogDir => requireWritableFolder(probes, unit.user, workOrLogDir)),
   ])
 }
 
@@ -62,12 +62,12 @@ async function findAddressProblem(mesosStart: MesosStart, knownAddress: string):
 
 /** Returns the outcome of a new connection to each target; undefined where it could not be tried. */
 export async function probeConnections(
-  probes: HostProbes,
-  targets: readonly ProbeTarget[],
+  hostProbes: HostProbes,
+  probeTargets: readonly ProbeTarget[],
 ): Promise<readonly (string | undefined)[]> {
-  const output = await probes.ask('probePorts', ...targets.map(toProbeArgument))
-  const hostNetwork = parseHostNetwork('', output ?? '')
-  return targets.map(target => hostNetwork.getOutcome(target))
+  const portProbeOutput = await hostProbes.ask('probePorts', ...probeTargets.map(toProbeArgument))
+  const hostNetwork = parseHostNetwork('', portProbeOutput ?? '')
+  return probeTargets.map(probeTarget => hostNetwork.getOutcome(probeTarget))
 }
 
 /** ZooKeeper's C client does not start while one of the names is unknown (zookeeper.c, getaddrs). */
@@ -75,17 +75,17 @@ async function findZookeeperProblem({ role, flags, running, probes, blame }: Mes
   const flag = role === 'agent' ? 'master' : 'zk'
   const zkUrl = parseZookeeperUrl(flags.get(flag) ?? '')
   if (!zkUrl) return undefined
-  const currentZnodePath = parseZookeeperUrl(running?.get(flag) ?? '')?.path ?? zkUrl.path
-  if (zkUrl.path.replace(/\/$/, '') !== currentZnodePath.replace(/\/$/, ''))
-    return blame(flag, `names the znode ${zkUrl.path}, and the cluster is at ${currentZnodePath}`)
-  const targets = zkUrl.servers.map(server => {
-    const [host = '', port] = server.split(':')
-    return { host, port: Number(port), greeting: 'srvr' }
+  const runningZnodePath = parseZookeeperUrl(running?.get(flag) ?? '')?.path ?? zkUrl.path
+  if (zkUrl.path.replace(/\/$/, '') !== runningZnodePath.replace(/\/$/, ''))
+    return blame(flag, `names the znode ${zkUrl.path}, and the cluster is at ${runningZnodePath}`)
+  const targets = zkUrl.servers.map(hostAndPort => {
+    const [host = '', portText] = hostAndPort.split(':')
+    return { host, port: Number(portText), greeting: 'srvr' }
   })
   const outcomes = await probeConnections(probes, targets)
-  const unknownTarget = targets.find(({ host }, i) => outcomes[i] === 'unknown name or no route' && /[a-z]/i.test(host))
-  if (unknownTarget) return blame(flag, `names ${unknownTarget.host}, which it can't resolve`)
-  const haveAllFailed = outcomes.every(outcome => outcome !== undefined && outcome !== 'open')
+  const unresolvedZk = targets.find(({ host }, i) => outcomes[i] === 'unknown name or no route' && /[a-z]/i.test(host))
+  if (unresolvedZk) return blame(flag, `names ${unresolvedZk.host}, which it can't resolve`)
+  const haveAllFailed = outcomes.every(connectOutcome => connectOutcome !== undefined && connectOutcome !== 'open')
   return haveAllFailed && blame(flag, `names no ZooKeeper that it can connect to (${zkUrl.servers[0]}: ${outcomes[0]})`)
 }
 
@@ -99,7 +99,7 @@ const manifestSchema = z.object({
 const moduleFlags = new Map<string, readonly string[]>([
   ...'hooks container_logger secret_resolver resource_estimator qos_controller disk_profile_adaptor master_detector'
     .split(' ')
-    .map(flag => [flag, []] as const),
+    .map(moduleFlagName => [moduleFlagName, []] as const),
   ['allocator', ['hierarchical', 'HierarchicalDRF']],
   ['authenticatee', ['crammd5']],
   ['authenticators', ['crammd5']],
@@ -123,35 +123,35 @@ export async function readModules({
   const manifests = [...texts, ['MESOS_MODULES', flags.get('modules') ?? '{}'] as const].map(
     ([sourceName, manifestText]) => [sourceName, manifestSchema.safeParse(parseJsonObject(manifestText)).data] as const,
   )
-  const libraries = manifests.flatMap(([, manifest]) => manifest?.libraries ?? [])
-  const problems = await collectProblems([
+  const moduleLibraries = manifests.flatMap(([, moduleManifest]) => moduleManifest?.libraries ?? [])
+  const moduleProblems = await collectProblems([
     manifests.flatMap(([source, manifest]) => (manifest ? [] : { message: `${source} is no valid list of modules` })),
-    ...libraries.map(
+    ...moduleLibraries.map(
       async ({ file = '' }) =>
         file.startsWith('/') &&
         (await probes.ask('exists', file)) === undefined && { message: `the module ${file} is missing` },
     ),
   ])
-  return { names: libraries.flatMap(({ modules }) => modules.map(({ name }) => name)), problems }
+  return { names: moduleLibraries.flatMap(({ modules }) => modules.map(({ name }) => name)), problems: moduleProblems }
 }
 
 async function findModuleProblems(mesosStart: MesosStart): Promise<FoundProblems> {
   const { names, problems } = await readModules(mesosStart)
   if (problems.length > 0) return problems
-  return [...moduleFlags].flatMap(([flag, builtInNames]) =>
-    listFlagWords(mesosStart.flags.get(flag))
-      .filter(moduleName => !builtInNames.includes(moduleName) && !names.includes(moduleName))
-      .map(moduleName => mesosStart.blame(flag, `names ${moduleName}, and no such module is loaded`)),
+  return [...moduleFlags].flatMap(([moduleFlagName, builtInModuleNames]) =>
+    listFlagWords(mesosStart.flags.get(moduleFlagName))
+      .filter(moduleName => !builtInModuleNames.includes(moduleName) && !names.includes(moduleName))
+      .map(moduleName => mesosStart.blame(moduleFlagName, `names ${moduleName}, and no such module is loaded`)),
   )
 }
 
 async function findAuthenticationProblems(start: MesosStart): Promise<FoundProblems> {
   const { role, flags, probes, blame } = start
-  const credentialsFlag = role === 'agent' ? 'http_credentials' : 'credentials'
-  const usesPasswords = (flags.get('http_authenticators') ?? 'basic') === 'basic'
-  const flagDependencies = [
-    ...(usesPasswords ? ['readonly', 'readwrite'] : []).map(
-      realm => [`authenticate_http_${realm}`, credentialsFlag] as const,
+  const credentialsFlagName = role === 'agent' ? 'http_credentials' : 'credentials'
+  const usesBasicAuth = (flags.get('http_authenticators') ?? 'basic') === 'basic'
+  const flagAndNeededFlagPairs = [
+    ...(usesBasicAuth ? ['readonly', 'readwrite'] : []).map(
+      httpAuthRealm => [`authenticate_http_${httpAuthRealm}`, credentialsFlagName] as const,
     ),
     ['authenticate_http_executors', 'jwt_secret_key'],
     ['authenticate_http_frameworks', 'http_framework_authenticators'],
@@ -160,29 +160,29 @@ async function findAuthenticationProblems(start: MesosStart): Promise<FoundProbl
     ),
   ] as const
   return collectProblems([
-    flagDependencies
+    flagAndNeededFlagPairs
       .filter(([flag, neededFlag]) => start.isChanged(flag) && isFlagOn(start, flag) && !flags.has(neededFlag))
-      .map(([flag, neededFlag]) => blame(flag, `needs MESOS_${neededFlag.toUpperCase()}`)),
-    ...['credential', credentialsFlag, 'jwt_secret_key'].map(async flag => {
-      const secretFile = flags.get(flag)?.replace('file://', '')
+      .map(([enabledFlagName, neededFlag]) => blame(enabledFlagName, `needs MESOS_${neededFlag.toUpperCase()}`)),
+    ...['credential', credentialsFlagName, 'jwt_secret_key'].map(async secretFileFlagName => {
+      const secretFile = flags.get(secretFileFlagName)?.replace('file://', '')
       if (secretFile === undefined || (await probes.ask('fileMatches', secretFile, '.')) !== undefined) return undefined
-      return blame(flag, `names ${secretFile}, which is missing or empty`)
+      return blame(secretFileFlagName, `names ${secretFile}, which is missing or empty`)
     }),
   ])
 }
 
 /** libprocess reads its key and certificate only when it starts (3rdparty/libprocess/src/openssl.cpp). */
 function findTlsProblems({ unit, probes }: MesosStart): Promise<FoundProblems> | undefined {
-  const sslSetting = unit.variables.get('LIBPROCESS_SSL_ENABLED')
-  if (!sslSetting || !isMesosFlagOn(sslSetting.value)) return undefined
+  const sslEnabledSetting = unit.variables.get('LIBPROCESS_SSL_ENABLED')
+  if (!sslEnabledSetting || !isMesosFlagOn(sslEnabledSetting.value)) return undefined
   return collectProblems(
     ['KEY', 'CERT', 'CA'].map(async pemKind => {
       const envVar = `LIBPROCESS_SSL_${pemKind}_FILE`
-      const { value: pemPath, file } = unit.variables.get(envVar) ?? { ...sslSetting, value: undefined }
+      const { value: pemPath, file } = unit.variables.get(envVar) ?? { ...sslEnabledSetting, value: undefined }
       const fix = file === undefined ? undefined : { fileToEdit: file }
       if (pemPath === undefined) return pemKind !== 'CA' && { message: `LIBPROCESS_SSL_ENABLED needs ${envVar}`, fix }
-      const isPem = (await probes.ask('fileMatches', pemPath, '-----BEGIN ')) !== undefined
-      return !isPem && { message: `${envVar} names ${pemPath}, which is missing or no PEM file`, fix }
+      const isPemFile = (await probes.ask('fileMatches', pemPath, '-----BEGIN ')) !== undefined
+      return !isPemFile && { message: `${envVar} names ${pemPath}, which is missing or no PEM file`, fix }
     }),
   )
 }

@@ -29,17 +29,17 @@ export interface MesosStart {
 }
 
 function listFlags(
-  variables: Iterable<readonly [string, Setting]>,
-  args: readonly string[],
+  environmentVariables: Iterable<readonly [string, Setting]>,
+  commandLineArgs: readonly string[],
 ): readonly [string, Flag][] {
-  const variableFlags = [...variables].flatMap(([label, setting]): [string, Flag][] =>
-    label.startsWith('MESOS_') ? [[label.slice('MESOS_'.length).toLowerCase(), { ...setting, label }]] : [],
+  const flagsFromEnvironment = [...environmentVariables].flatMap(([label, variableSetting]): [string, Flag][] =>
+    label.startsWith('MESOS_') ? [[label.slice('MESOS_'.length).toLowerCase(), { ...variableSetting, label }]] : [],
   )
-  const argumentFlags = args.flatMap((arg): [string, Flag][] => {
-    const [, negation, flagName, value = negation ? 'false' : 'true'] = /^--(no-)?(\w+)(?:=(.*))?$/s.exec(arg) ?? []
+  const flagsFromArgs = commandLineArgs.flatMap((arg): [string, Flag][] => {
+    const [, noPrefix, flagName, value = noPrefix ? 'false' : 'true'] = /^--(no-)?(\w+)(?:=(.*))?$/s.exec(arg) ?? []
     return flagName === undefined || value.includes('$') ? [] : [[flagName, { value, label: `--${flagName}` }]]
   })
-  return [...new Map([...variableFlags, ...argumentFlags])]
+  return [...new Map([...flagsFromEnvironment, ...flagsFromArgs])]
 }
 
 /** Mesos reads these files later, if at all. */
@@ -51,29 +51,29 @@ const pathFlags: ReadonlySet<string> = new Set(
 const detectFaultDomain = `${dcosInstallDir}/bin/detect_fault_domain`
 
 export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes: HostProbes): Promise<MesosStart> {
-  const startCommand = unit.commands.at(-1)
-  const rawFlags = listFlags(unit.variables, startCommand?.args ?? [])
-  const nextFlags = new Map(rawFlags.map(([flagName, flag]) => [getCanonicalFlagName(flagName), flag]))
+  const lastUnitCommand = unit.commands.at(-1)
+  const flagsAsWritten = listFlags(unit.variables, lastUnitCommand?.args ?? [])
+  const nextFlags = new Map(flagsAsWritten.map(([flagName, flag]) => [getCanonicalFlagName(flagName), flag]))
   const runningProcess = unit.mainProcess
-  const environment = [...(runningProcess?.environment ?? [])].map(([name, value]) => [name, { value }] as const)
+  const runningEnv = [...(runningProcess?.environment ?? [])].map(([envName, value]) => [envName, { value }] as const)
   const running =
     runningProcess &&
-    new Map(listFlags(environment, runningProcess.argv).map(([name, { value }]) => [getCanonicalFlagName(name), value]))
-  const blame = (flagName: string, message: string): StartProblem => {
+    new Map(listFlags(runningEnv, runningProcess.argv).map(([name, { value }]) => [getCanonicalFlagName(name), value]))
+  const blame = (flagName: string, problemMessage: string): StartProblem => {
     const { label = `MESOS_${flagName.toUpperCase()}`, file = undefined } = nextFlags.get(flagName) ?? {}
-    return { message: `${label} ${message}`, fix: file === undefined ? undefined : { fileToEdit: file } }
+    return { message: `${label} ${problemMessage}`, fix: file === undefined ? undefined : { fileToEdit: file } }
   }
   const flags = new Map([...nextFlags].map(([flagName, { value }]) => [flagName, value]))
   const readFlagFile = async (flagName: string, flagValue: string): Promise<StartProblem | undefined> => {
     const isFileReference = flagValue.startsWith('file://') || (flagValue.startsWith('/') && isJsonFlag(role, flagName))
     if (!isFileReference || pathFlags.has(flagName)) return undefined
-    const flagFile = flagValue.replace('file://', '')
-    const fileContent = await probes.ask('readFile', flagFile)
-    if (fileContent === undefined) return blame(flagName, `names ${flagFile}, which is missing`)
+    const referencedFilePath = flagValue.replace('file://', '')
+    const fileContent = await probes.ask('readFile', referencedFilePath)
+    if (fileContent === undefined) return blame(flagName, `names ${referencedFilePath}, which is missing`)
     flags.set(flagName, fileContent)
     return undefined
   }
-  const detectDomain = async (): Promise<undefined> => {
+  const detectFaultDomainFlag = async (): Promise<undefined> => {
     const { output } = await runLikeUnit(
       probes,
       unit,
@@ -84,23 +84,23 @@ export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes
     nextFlags.set('domain', { value: output, label: `the output of ${detectFaultDomain}`, file: detectFaultDomain })
   }
   const problems = await collectProblems([
-    rawFlags
+    flagsAsWritten
       .map(([flagName, { label }]) => ({ flag: getCanonicalFlagName(flagName), label }))
       .filter(({ flag, label }) => nextFlags.get(flag)?.label !== label)
       .map(({ flag, label }) => blame(flag, `and ${label} are the same flag`)),
     ...[...flags].map(([flagName, flagValue]) => readFlagFile(flagName, flagValue)),
-    posix.basename(startCommand?.program ?? '') === 'start_mesos.sh' && detectDomain(),
+    posix.basename(lastUnitCommand?.program ?? '') === 'start_mesos.sh' && detectFaultDomainFlag(),
   ])
   const isChanged = (flag: string): boolean => running === undefined || running.get(flag) !== flags.get(flag)
   return { role, unit, probes, flags, running, problems, isChanged, blame, getFile: flag => nextFlags.get(flag)?.file }
 }
 
-export const isFlagOn = ({ flags }: MesosStart, flag: string, defaultValue = false): boolean =>
-  isMesosFlagOn(flags.get(flag) ?? String(defaultValue))
+export const isFlagOn = ({ flags }: MesosStart, flagName: string, defaultValue = false): boolean =>
+  isMesosFlagOn(flags.get(flagName) ?? String(defaultValue))
 
 /** Returns the words of a flag such as `--isolation`. */
-export const listFlagWords = (value: string | undefined): readonly string[] =>
-  (value ?? '').split(',').filter(word => word !== '')
+export const listFlagWords = (commaSeparatedValue: string | undefined): readonly string[] =>
+  (commaSeparatedValue ?? '').split(',').filter(word => word !== '')
 
 /**
  * Returns the address under which others will reach the process, with the flag that decides it. It is undefined if no
@@ -113,9 +113,9 @@ export async function predictAddress({
 }: MesosStart): Promise<{ readonly flag: string; readonly address: string | undefined }> {
   const advertisedIp = flags.get('advertise_ip') ?? unit.variables.get('LIBPROCESS_ADVERTISE_IP')?.value
   if (advertisedIp !== undefined) return { flag: 'advertise_ip', address: advertisedIp }
-  const discoveryCommand = flags.get('ip_discovery_command')
-  if (discoveryCommand === undefined)
+  const ipDiscoveryCommand = flags.get('ip_discovery_command')
+  if (ipDiscoveryCommand === undefined)
     return { flag: 'ip', address: flags.get('ip') ?? unit.variables.get('LIBPROCESS_IP')?.value }
-  const { hasSucceeded, output } = await runLikeUnit(probes, unit, discoveryCommand)
+  const { hasSucceeded, output } = await runLikeUnit(probes, unit, ipDiscoveryCommand)
   return { flag: 'ip_discovery_command', address: hasSucceeded ? output : '' }
 }

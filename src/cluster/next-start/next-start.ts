@@ -47,10 +47,10 @@ export async function readNextStart(host: Pick<Host, 'run'>, reinstalls: boolean
     checkpoints ??= probes.unpack('packCheckpoints', `${start.flags.get('work_dir')}/meta`).then(readAgentCheckpoints)
     return checkpoints
   }
-  const measuresDisks =
+  const willMeasureDisks =
     unit.commands.some(({ program }) => program.endsWith('/make_disk_resources.py')) &&
     !nodeUnits.hasEnvironmentFile(agentSettingsFiles.resources)
-  return { ...nodeUnits, reinstalls, mesos: { ...start, readCheckpoints, measuresDisks } }
+  return { ...nodeUnits, reinstalls, mesos: { ...start, readCheckpoints, measuresDisks: willMeasureDisks } }
 }
 
 /**
@@ -72,16 +72,16 @@ export async function findStartProblems(
   { units, reinstalls, mesos }: NextStart,
   findMesosProblems: () => Promise<readonly StartProblem[]>,
 ): Promise<readonly UnitProblem[]> {
-  const flagProblems = findInvalidFlags(mesos)
+  const invalidFlagProblems = findInvalidFlags(mesos)
   const [mesosProblems, ...unitProblems] = await Promise.all([
-    flagProblems.length > 0 ? flagProblems : findMesosProblems(),
+    invalidFlagProblems.length > 0 ? invalidFlagProblems : findMesosProblems(),
     ...units.map(unit => findUnitProblems(mesos.probes, unit, reinstalls)),
   ])
   // The flags of a unit that is masked or lacks a file are wrong only for that reason.
-  const isUnitBroken = mesos.unit.get('LoadState') !== 'loaded' || mesos.unit.missingFiles.length > 0
+  const isMesosUnitBroken = mesos.unit.get('LoadState') !== 'loaded' || mesos.unit.missingFiles.length > 0
   const allProblems = [
     ...units.flatMap(({ name }, index) => (unitProblems[index] ?? []).map(problem => ({ ...problem, unitName: name }))),
-    ...(isUnitBroken ? [] : mesosProblems).map(problem => ({ ...problem, unitName: mesos.unit.name })),
+    ...(isMesosUnitBroken ? [] : mesosProblems).map(mesosProblem => ({ ...mesosProblem, unitName: mesos.unit.name })),
   ]
   return [...new Map(allProblems.map(problem => [`${problem.unitName} ${problem.message}`, problem])).values()]
 }

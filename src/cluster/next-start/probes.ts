@@ -54,8 +54,8 @@ export class HostProbes {
   }
 
   /** Returns the output of a probe, or undefined if it fails. */
-  async ask(probeName: ProbeName, ...args: readonly string[]): Promise<string | undefined> {
-    const { exit, output } = await this.askForExit(probeName, ...args)
+  async ask(probeName: ProbeName, ...probeArgs: readonly string[]): Promise<string | undefined> {
+    const { exit, output } = await this.askForExit(probeName, ...probeArgs)
     return exit === 0 ? output.toString() : undefined
   }
 
@@ -71,9 +71,9 @@ export class HostProbes {
   }
 
   /** Returns the entries that a probe packs. A folder that does not exist has none. */
-  async unpack(probeName: ProbeName & `pack${string}`, folder: string): Promise<FolderContents> {
+  async unpack(probeName: ProbeName & `pack${string}`, remoteFolder: string): Promise<FolderContents> {
     const contents = { files: new Map<string, Buffer>(), links: new Map<string, string>(), folders: new Set<string>() }
-    const { output } = await this.askForExit(probeName, folder)
+    const { output } = await this.askForExit(probeName, remoteFolder)
     if (output.length === 0) return contents
     const tarBytes = gunzipSync(output, { maxOutputLength: maxAnswerBytes })
     for await (const tarEntry of readTarEntries(Readable.from([tarBytes]))) {
@@ -97,9 +97,9 @@ export class HostProbes {
         timeoutMs: 120_000,
         maxOutputBytes: maxAnswerBytes,
       })
-      const answers = ran.stdout.trimEnd().split('\n')
-      if (ran.exit !== 0 || answers.length !== batch.length) throw new OperationError(formatScriptFailureReason(ran))
-      for (const [index, base64Line] of answers.entries()) {
+      const replyLines = ran.stdout.trimEnd().split('\n')
+      if (ran.exit !== 0 || replyLines.length !== batch.length) throw new OperationError(formatScriptFailureReason(ran))
+      for (const [index, base64Line] of replyLines.entries()) {
         const bytes = Buffer.from(base64Line, 'base64')
         batch[index]?.deferred.resolve({ exit: Number(bytes.subarray(-4).toString()), output: bytes.subarray(0, -4) })
       }

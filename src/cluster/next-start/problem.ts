@@ -24,8 +24,8 @@ export type FoundProblems = StartProblem | readonly StartProblem[] | false | und
 
 /** Runs rules side by side, so that their probes share a script. */
 export const collectProblems = async (
-  ruleResults: readonly (FoundProblems | Promise<FoundProblems>)[],
-): Promise<readonly StartProblem[]> => (await Promise.all(ruleResults)).flatMap(problems => problems || [])
+  problemsPerRule: readonly (FoundProblems | Promise<FoundProblems>)[],
+): Promise<readonly StartProblem[]> => (await Promise.all(problemsPerRule)).flatMap(ruleProblems => ruleProblems || [])
 
 /** What systemd sets unless the unit does (systemd.exec(5)). */
 const defaultSearchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
@@ -45,29 +45,29 @@ export async function runLikeUnit(
 }
 
 export async function requireProgram(
-  probes: HostProbes,
-  user: string,
+  hostProbes: HostProbes,
+  unitUser: string,
   program: string,
-  searchPath: string,
+  pathEnvValue: string,
 ): Promise<StartProblem | undefined> {
-  const fault = (await probes.ask('findProgramFault', user, program, searchPath))?.trim()
-  return fault ? { message: `${program} ${fault}` } : undefined
+  const programFaultText = (await hostProbes.ask('findProgramFault', unitUser, program, pathEnvValue))?.trim()
+  return programFaultText ? { message: `${program} ${programFaultText}` } : undefined
 }
 
-export async function requireWritableFolder(probes: HostProbes, user: string, path: string): Promise<FoundProblems> {
-  const problem = findFolderProblem(parseKeyValues((await probes.ask('inspectFolder', user, path)) ?? ''), 'folder')
+export async function requireWritableFolder(probes: HostProbes, user: string, folder: string): Promise<FoundProblems> {
+  const problem = findFolderProblem(parseKeyValues((await probes.ask('inspectFolder', user, folder)) ?? ''), 'folder')
   if (problem === undefined || problem === 'unknown') return undefined
-  const [words, command] = problem.fix ?? []
-  return { message: `it ${problem.message}`, fix: words && command ? { words, command } : 'free-space' }
+  const [fixText, command] = problem.fix ?? []
+  return { message: `it ${problem.message}`, fix: fixText && command ? { words: fixText, command } : 'free-space' }
 }
 
 /** Returns what is wrong with a LevelDB, which a running process does not read again. One without files is recreated. */
-export function findLevelDbDamage(folder: string, files: ReadonlyMap<string, Uint8Array>): string | undefined {
+export function findLevelDbDamage(levelDbFolder: string, files: ReadonlyMap<string, Uint8Array>): string | undefined {
   try {
     if (files.size > 0) readLevelDb(files)
     return undefined
   } catch (error) {
     if (!(error instanceof ReplicatedLogDamageError)) throw error
-    return `${folder} is damaged: ${error.message}`
+    return `${levelDbFolder} is damaged: ${error.message}`
   }
 }

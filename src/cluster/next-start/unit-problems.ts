@@ -17,19 +17,19 @@ import { mesosUnitNames, type RunningProcess, type UnitStart } from './units.ts'
 
 /** @param willReload true if systemd reads the unit files again before the start, as it does in an upgrade */
 export async function findUnitProblems(
-  probes: HostProbes,
+  hostProbes: HostProbes,
   unit: UnitStart,
-  willReload: boolean,
+  willDaemonReload: boolean,
 ): Promise<readonly StartProblem[]> {
   const { get, user, mainProcess } = unit
   if (get('LoadState') !== 'loaded') return [{ message: `its unit is ${get('LoadState')}` }]
-  const directory = get('WorkingDirectory')
-  const conditions = [...unit.conditions, ...(directory.startsWith('/') ? [{ path: directory, mustExist: true }] : [])]
+  const workDir = get('WorkingDirectory')
+  const pathChecks = [...unit.conditions, ...(workDir.startsWith('/') ? [{ path: workDir, mustExist: true }] : [])]
   const openFileCount = mainProcess?.openFileCount ?? 0
-  const [accountProblems, otherProblems] = await Promise.all([
-    collectProblems([requireAccount(probes, 'passwd', user), requireAccount(probes, 'group', get('Group'))]),
+  const [accountProblems, nonAccountProblems] = await Promise.all([
+    collectProblems([requireAccount(hostProbes, 'passwd', user), requireAccount(hostProbes, 'group', get('Group'))]),
     collectProblems([
-      willReload &&
+      willDaemonReload &&
         get('NeedDaemonReload') === 'yes' && {
           message: "its unit files have changed, and can't be checked until systemd has read them",
           fix: { words: 'let systemd read them', command: shell`systemctl daemon-reload` },
@@ -39,31 +39,31 @@ export async function findUnitProblems(
         Number(get('LimitNOFILE')) < openFileCount && {
           message: `LimitNOFILE is ${get('LimitNOFILE')}, and it has ${openFileCount} files open`,
         },
-      ...conditions.map(async ({ path, mustExist }) => {
-        const pathExists = (await probes.ask('exists', path)) !== undefined
+      ...pathChecks.map(async ({ path, mustExist }) => {
+        const pathExists = (await hostProbes.ask('exists', path)) !== undefined
         return pathExists !== mustExist && { message: `${path} ${mustExist ? 'is missing' : 'keeps it from starting'}` }
       }),
-      findFailedDependencies(probes, unit),
-      ...unit.commands.map(command => findCommandProblem(probes, unit, command)),
-      ...unit.processes.map(process => findProcessProblems(probes, unit, process)),
+      findFailedDependencies(hostProbes, unit),
+      ...unit.commands.map(unitCommand => findCommandProblem(hostProbes, unit, unitCommand)),
+      ...unit.processes.map(unitProcess => findProcessProblems(hostProbes, unit, unitProcess)),
     ]),
   ])
   // Nothing can be tried as a user who does not exist.
-  return accountProblems.length > 0 ? accountProblems : otherProblems
+  return accountProblems.length > 0 ? accountProblems : nonAccountProblems
 }
 
-async function requireAccount(probes: HostProbes, database: 'passwd' | 'group', name: string): Promise<FoundProblems> {
+async function requireAccount(probes: HostProbes, getentDb: 'passwd' | 'group', name: string): Promise<FoundProblems> {
   if (/^(root|\d*)$/.test(name)) return undefined
-  const isUnknown = (await probes.askForExit('lookUp', database, name)).exit === 2
-  return isUnknown && { message: `there is no ${database === 'passwd' ? 'user' : 'group'} ${name}` }
+  const isAccountMissing = (await probes.askForExit('lookUp', getentDb, name)).exit === 2
+  return isAccountMissing && { message: `there is no ${getentDb === 'passwd' ? 'user' : 'group'} ${name}` }
 }
 
-async function findFailedDependencies(probes: HostProbes, { get }: UnitStart): Promise<FoundProblems> {
-  const neededUnits = `${get('Requires')} ${get('Requisite')}`
+async function findFailedDependencies(hostProbes: HostProbes, { get }: UnitStart): Promise<FoundProblems> {
+  const requiredUnitNames = `${get('Requires')} ${get('Requisite')}`
     .split(' ')
     .filter(unitName => /^\w.*\.(service|mount)$/.test(unitName))
-  if (neededUnits.length === 0) return undefined
-  return parseShownUnits((await probes.ask('showUnits', ...neededUnits)) ?? '').flatMap(dependency => {
+  if (requiredUnitNames.length === 0) return undefined
+  return parseShownUnits((await hostProbes.ask('showUnits', ...requiredUnitNames)) ?? '').flatMap(dependency => {
     const state = dependency.get('LoadState') === 'loaded' ? dependency.get('ActiveState') : dependency.get('LoadState')
     if (state === 'active' || state === 'inactive') return []
     const command = shell`systemctl status ${dependency.get('Id')}`
@@ -79,14 +79,14 @@ async function findCommandProblem(probes: HostProbes, unit: UnitStart, command: 
   if (mayFail) return undefined
   const isMainCommand = command === unit.commands.at(-1)
   // With PermissionsStartOnly, as in DC/OS, root runs the commands before the main one.
-  const programCheck = requireProgram(probes, isMainCommand ? unit.user : 'root', program, getSearchPath(unit))
+  const pendingProgramProblem = requireProgram(probes, isMainCommand ? unit.user : 'root', program, getSearchPath(unit))
   const line = [program, ...args].map(shellQuoteIfNeeded).join(' ')
   const isSafeToTry = readOnlyPrograms.test(program) && !line.includes('$')
   // Root gets no variable from a file that the service's user may own, but for the one that check-time reads.
   const variables = new Map([...unit.variables].filter(([variableName]) => variableName === 'ENABLE_CHECK_TIME'))
-  const trialRun = isSafeToTry ? runLikeUnit(probes, { ...unit, user: 'root', variables }, line) : undefined
-  const [programProblem, trialResult] = await Promise.all([programCheck, trialRun])
-  if (programProblem || trialResult?.hasSucceeded !== false) return programProblem
+  const pendingTrialRun = isSafeToTry ? runLikeUnit(probes, { ...unit, user: 'root', variables }, line) : undefined
+  const [programProblem, trialRunResult] = await Promise.all([pendingProgramProblem, pendingTrialRun])
+  if (programProblem || trialRunResult?.hasSucceeded !== false) return programProblem
   return { message: `it waits for \`${line}\`, which fails`, fix: { words: 'see why', command: splitCommand(line) } }
 }
 
@@ -94,19 +94,19 @@ async function findCommandProblem(probes: HostProbes, unit: UnitStart, command: 
 async function findProcessProblems(
   probes: HostProbes,
   unit: UnitStart,
-  process: RunningProcess,
+  runningProcess: RunningProcess,
 ): Promise<FoundProblems> {
-  const [program = '', ...args] = process.argv
+  const [program = '', ...programArgs] = runningProcess.argv
   // Some programs overwrite their command line, and a relative path depends on a folder that is not known.
-  if (posix.basename(program).slice(0, 15) !== process.name || /^[^/]+\//.test(program)) return undefined
+  if (posix.basename(program).slice(0, 15) !== runningProcess.name || /^[^/]+\//.test(program)) return undefined
   // A script may have added to the PATH that systemd gave it.
-  const isPathChanged = unit.variables.has('PATH') && unit.mainProcess?.environment.get('PATH') !== getSearchPath(unit)
-  const searchPath = (isPathChanged ? undefined : process.environment.get('PATH')) ?? getSearchPath(unit)
+  const pathEnvChanged = unit.variables.has('PATH') && unit.mainProcess?.environment.get('PATH') !== getSearchPath(unit)
+  const searchPath = (pathEnvChanged ? undefined : runningProcess.environment.get('PATH')) ?? getSearchPath(unit)
   const runInUnit = (command: string) => runLikeUnit(probes, unit, `PATH=${shellQuote(searchPath)} ${command} 2>&1`)
-  const isJava = process.name === 'java'
-  const isMesos = mesosUnitNames.includes(unit.name) && process.argv.join() === unit.mainProcess?.argv.join()
-  const jarPaths = isJava ? args.flatMap(arg => arg.split(':')).filter(path => /^\/[^*]+\.jar$/.test(path)) : []
-  const [programProblem, javaVersionResult, lddResult, missingJars] = await Promise.all([
+  const isJava = runningProcess.name === 'java'
+  const isMesos = mesosUnitNames.includes(unit.name) && runningProcess.argv.join() === unit.mainProcess?.argv.join()
+  const jarPaths = isJava ? programArgs.flatMap(arg => arg.split(':')).filter(path => /^\/[^*]+\.jar$/.test(path)) : []
+  const [programProblem, javaVersionResult, lddResult, missingJarProblems] = await Promise.all([
     requireProgram(probes, unit.user, program, searchPath),
     isJava ? runInUnit(`${shellQuote(program)} -XX:-UsePerfData -version`) : undefined,
     isMesos ? runInUnit(`ldd ${shellQuote(program)}`) : undefined,
@@ -116,7 +116,7 @@ async function findProcessProblems(
   ])
   if (programProblem) return programProblem
   // Java first repeats the options from its variables, which may hold passwords.
-  const javaErrorLine = javaVersionResult?.output.split('\n').find(line => !line.includes('Picked up '))
+  const javaErrorLine = javaVersionResult?.output.split('\n').find(outputLine => !outputLine.includes('Picked up '))
   if (javaVersionResult?.hasSucceeded === false) return { message: `\`${program} -version\` fails: ${javaErrorLine}` }
   const libraryErrors = (lddResult?.output ?? '').split('\n').flatMap(lddLine => {
     const [, libraryName] = /^\s*(\S+) => not found$/.exec(lddLine) ?? []
@@ -124,5 +124,5 @@ async function findProcessProblems(
       /(?:error while loading shared libraries|^\S+): (\S+: .*(?:too short|ELF|not found).*)/.exec(lddLine) ?? []
     return libraryName ? `the library ${libraryName} is missing` : error ? `a library can't be loaded: ${error}` : []
   })
-  return [...missingJars, ...libraryErrors.map(message => ({ message }))]
+  return [...missingJarProblems, ...libraryErrors.map(libraryErrorMessage => ({ message: libraryErrorMessage }))]
 }

@@ -41,13 +41,13 @@ export interface NodeUnits {
   /** The permanent services that run now. */
   readonly units: readonly UnitStart[]
   readonly bootId: string
-  hasEnvironmentFile(path: string): boolean
+  hasEnvironmentFile(environmentFilePath: string): boolean
 }
 
 /** Returns undefined if systemd has shown no unit. */
 export function parseUnitStarts(
   output: string,
-  isVariableKept: (variableName: string, setting: Setting) => boolean,
+  isVariableKept: (variableName: string, variableSetting: Setting) => boolean,
 ): NodeUnits | undefined {
   const sectionsByName = Map.groupBy([...output.matchAll(/^(\w+) (\S*) (.*)$/gm)], ([, sectionKind, , sectionKey]) =>
     `${sectionKind} ${sectionKey}`.trimEnd(),
@@ -58,29 +58,29 @@ export function parseUnitStarts(
   const shownUnits = parseShownUnits(getSection('units'))
   if (shownUnits.length === 0) return undefined
   const systemdVersion = Number(/\d+/.exec(getSection('systemd'))?.[0] ?? 219)
-  const cgroupMatches = [...getSection('members').matchAll(/^\/proc\/(\d+)\/.*?\/(dcos-[^/\n]*)\.service/gm)]
+  const pidUnitMatches = [...getSection('members').matchAll(/^\/proc\/(\d+)\/.*?\/(dcos-[^/\n]*)\.service/gm)]
   const conditionMatches = [...getSection('conditions').matchAll(/^([^:\n]+):\w+Path(?:Exists|Is\w+)=(!?)(\/.*)$/gm)]
-  const toProcess = (pid: number): RunningProcess | undefined => {
-    const [openFileCount, programName, ...argv] = getSection(`process ${pid}`).split('\0')
-    if (!programName || !argv[0]) return undefined
-    const variableMatches = [...getSection(`environment ${pid}`).matchAll(/([^=\0]+)=([^\0]*)\0/g)]
-    const environment = new Map(variableMatches.map(([, variable = '', value = '']) => [variable, value]))
-    return { name: programName, argv, environment, openFileCount: Number(openFileCount) }
+  const parseProcessByPid = (pid: number): RunningProcess | undefined => {
+    const [openFileCount, programName, ...processArgv] = getSection(`process ${pid}`).split('\0')
+    if (!programName || !processArgv[0]) return undefined
+    const envVariableMatches = [...getSection(`environment ${pid}`).matchAll(/([^=\0]+)=([^\0]*)\0/g)]
+    const environment = new Map(envVariableMatches.map(([, variableName = '', value = '']) => [variableName, value]))
+    return { name: programName, argv: processArgv, environment, openFileCount: Number(openFileCount) }
   }
-  const isPermanent = ({ get }: ShownUnit): boolean => get('Restart') === 'always' || get('LoadState') !== 'loaded'
-  const units = shownUnits
-    .filter(unit => Number(unit.get('MainPID')) > 0 && (isPermanent(unit) || mesosUnitNames.includes(unit.name)))
+  const isPermanentUnit = ({ get }: ShownUnit): boolean => get('Restart') === 'always' || get('LoadState') !== 'loaded'
+  const runningUnitStarts = shownUnits
+    .filter(unit => Number(unit.get('MainPID')) > 0 && (isPermanentUnit(unit) || mesosUnitNames.includes(unit.name)))
     .map((unit): UnitStart => {
       const variableSettings = [
-        ...unit.environment.map(([variableName, value]) => [variableName, { value }] as const),
-        ...unit.environmentFiles.flatMap(({ path: file }) =>
-          getSections(`file ${file}`)
-            .flatMap(fileContent => parseEnvironmentFile(fileContent, systemdVersion))
-            .map(([variableName, value]) => [variableName, { value, file }] as const),
+        ...unit.environment.map(([variableName, variableValue]) => [variableName, { value: variableValue }] as const),
+        ...unit.environmentFiles.flatMap(({ path: envFilePath }) =>
+          getSections(`file ${envFilePath}`)
+            .flatMap(envFileContent => parseEnvironmentFile(envFileContent, systemdVersion))
+            .map(([variableName, value]) => [variableName, { value, file: envFilePath }] as const),
         ),
       ]
-      const unitFiles = `${unit.get('FragmentPath')} ${unit.get('DropInPaths')}`.split(' ')
-      const pids = new Set(cgroupMatches.flatMap(([, pid, unitName]) => (unitName === unit.name ? [Number(pid)] : [])))
+      const unitFilePaths = `${unit.get('FragmentPath')} ${unit.get('DropInPaths')}`.split(' ')
+      const pids = new Set(pidUnitMatches.flatMap(([, pid, unitName]) => (unitName === unit.name ? [Number(pid)] : [])))
       return {
         ...unit,
         user: unit.get('User') || 'root',
@@ -89,16 +89,16 @@ export function parseUnitStarts(
           .filter(({ path, isOptional }) => !isOptional && getSections(`file ${path}`).length === 0)
           .map(({ path }) => path),
         conditions: conditionMatches
-          .filter(([, unitFile = '']) => unitFiles.includes(unitFile))
+          .filter(([, conditionFilePath = '']) => unitFilePaths.includes(conditionFilePath))
           .map(([, , negation, conditionPath = '']) => ({ path: conditionPath.trim(), mustExist: negation === '' })),
-        mainProcess: toProcess(Number(unit.get('MainPID'))),
-        processes: [...pids].flatMap(pid => toProcess(pid) ?? []),
+        mainProcess: parseProcessByPid(Number(unit.get('MainPID'))),
+        processes: [...pids].flatMap(pid => parseProcessByPid(pid) ?? []),
         pids,
       }
     })
   return {
-    units,
+    units: runningUnitStarts,
     bootId: getSection('boot').trim(),
-    hasEnvironmentFile: path => getSections(`file ${path}`).length > 0,
+    hasEnvironmentFile: environmentFilePath => getSections(`file ${environmentFilePath}`).length > 0,
   }
 }

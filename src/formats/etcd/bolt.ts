@@ -51,9 +51,9 @@ export function* readBoltBuckets(fileBytes: Buffer): Generator<BoltBucket> {
   const pageTree = new PageTree(fileBytes, meta)
   for (const { key, value } of pageTree.walk(meta.rootPageId, 0)) {
     if (value.length < bucketHeaderBytes) throw new EtcdSnapshotDamageError('a bucket has no header')
-    const rootPageId = Number(value.readBigUInt64LE(0))
+    const bucketRootId = Number(value.readBigUInt64LE(0))
     // A small bucket has no page of its own: its only leaf follows the header.
-    const entries = rootPageId === 0 ? readLeaf(value.subarray(bucketHeaderBytes)) : pageTree.walk(rootPageId, 0)
+    const entries = bucketRootId === 0 ? readLeaf(value.subarray(bucketHeaderBytes)) : pageTree.walk(bucketRootId, 0)
     yield { name: key.toString('latin1', 0, 255), entries }
   }
 }
@@ -71,10 +71,10 @@ function readMeta(page: Buffer): Meta | undefined {
   if (page.length < metaAt.end) return undefined
   if (page.readUInt32LE(metaAt.magic) !== magic || page.readUInt32LE(metaAt.version) !== formatVersion) return undefined
   if (page.readBigUInt64LE(metaAt.checksum) !== fnv1a64(page.subarray(metaAt.magic, metaAt.checksum))) return undefined
-  const pageSize = page.readUInt32LE(metaAt.pageBytes)
-  if (!pageSizes.includes(pageSize)) return undefined
+  const pageSizeBytes = page.readUInt32LE(metaAt.pageBytes)
+  if (!pageSizes.includes(pageSizeBytes)) return undefined
   return {
-    pageSize,
+    pageSize: pageSizeBytes,
     rootPageId: Number(page.readBigUInt64LE(metaAt.root)),
     pageCount: Number(page.readBigUInt64LE(metaAt.pages)),
     transactionId: page.readBigUInt64LE(metaAt.transaction),
@@ -90,10 +90,10 @@ class PageTree {
   /** Marks the pages that were read, so that no cycle or shared page multiplies the work. */
   readonly #visitedPages: Uint8Array
 
-  constructor(fileBytes: Buffer, meta: Meta) {
+  constructor(fileBytes: Buffer, newestMeta: Meta) {
     this.#fileBytes = fileBytes
-    this.#meta = meta
-    this.#visitedPages = new Uint8Array(meta.pageCount)
+    this.#meta = newestMeta
+    this.#visitedPages = new Uint8Array(newestMeta.pageCount)
   }
 
   *walk(pageId: number, depth: number): Generator<BoltEntry> {
@@ -115,23 +115,23 @@ class PageTree {
   }
 }
 
-function listElementOffsets(page: Buffer): readonly number[] {
-  const elementCount = page.readUInt16LE(10)
-  if (pageHeaderBytes + elementCount * elementBytes > page.length)
+function listElementOffsets(pageBytes: Buffer): readonly number[] {
+  const elementCount = pageBytes.readUInt16LE(10)
+  if (pageHeaderBytes + elementCount * elementBytes > pageBytes.length)
     throw new EtcdSnapshotDamageError(`a page is too small for its ${elementCount} entries`)
-  return Array.from({ length: elementCount }, (_, index) => pageHeaderBytes + index * elementBytes)
+  return Array.from({ length: elementCount }, (_, elementIndex) => pageHeaderBytes + elementIndex * elementBytes)
 }
 
-function* readLeaf(page: Buffer): Generator<BoltEntry> {
-  if (page.length < pageHeaderBytes || page.readUInt16LE(8) !== leafFlag)
+function* readLeaf(leafPageBytes: Buffer): Generator<BoltEntry> {
+  if (leafPageBytes.length < pageHeaderBytes || leafPageBytes.readUInt16LE(8) !== leafFlag)
     throw new EtcdSnapshotDamageError('a page in its tree is neither a branch nor a leaf')
   let entryEnd = 0
-  for (const elementOffset of listElementOffsets(page)) {
-    const keyOffset = elementOffset + page.readUInt32LE(elementOffset + 4)
-    const valueOffset = keyOffset + page.readUInt32LE(elementOffset + 8)
+  for (const elementOffset of listElementOffsets(leafPageBytes)) {
+    const keyOffset = elementOffset + leafPageBytes.readUInt32LE(elementOffset + 4)
+    const valueOffset = keyOffset + leafPageBytes.readUInt32LE(elementOffset + 8)
     if (keyOffset < entryEnd) throw new EtcdSnapshotDamageError('two entries overlap')
-    entryEnd = valueOffset + page.readUInt32LE(elementOffset + 12)
-    if (entryEnd > page.length) throw new EtcdSnapshotDamageError('an entry does not fit into its page')
-    yield { key: page.subarray(keyOffset, valueOffset), value: page.subarray(valueOffset, entryEnd) }
+    entryEnd = valueOffset + leafPageBytes.readUInt32LE(elementOffset + 12)
+    if (entryEnd > leafPageBytes.length) throw new EtcdSnapshotDamageError('an entry does not fit into its page')
+    yield { key: leafPageBytes.subarray(keyOffset, valueOffset), value: leafPageBytes.subarray(valueOffset, entryEnd) }
   }
 }

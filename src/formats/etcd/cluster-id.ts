@@ -5,6 +5,6 @@ const first8BytesOfSha1 = (input: string | Buffer): Buffer => createHash('sha1')
 
 /** Returns the id, in decimal, of the cluster that members with one peer URL each form under this token. */
 export function computeEtcdClusterId(peerUrls: readonly string[], clusterToken: string): string {
-  const memberIds = peerUrls.map(url => first8BytesOfSha1(url + clusterToken)).toSorted(Buffer.compare)
-  return String(first8BytesOfSha1(Buffer.concat(memberIds)).readBigUInt64BE())
+  const sortedMemberIdBytes = peerUrls.map(url => first8BytesOfSha1(url + clusterToken)).toSorted(Buffer.compare)
+  return String(first8BytesOfSha1(Buffer.concat(sortedMemberIdBytes)).readBigUInt64BE())
 }

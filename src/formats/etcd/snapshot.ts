@@ -28,31 +28,31 @@ const maxEntryBytes = 16 * 1024 * 1024
  * Summarizes a database of etcd, with or without the trailing digest.
  * @throws EtcdSnapshotDamageError; RangeError if it has more than four million keys
  */
-export function summarizeEtcdSnapshot(bytes: Uint8Array): EtcdSnapshotSummary {
-  const snapshotBuffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  const hasDigest = snapshotBuffer.length % sectorBytes === digestBytes
-  const databaseBytes = hasDigest ? snapshotBuffer.subarray(0, -digestBytes) : snapshotBuffer
-  if (hasDigest && !sha256(databaseBytes).equals(snapshotBuffer.subarray(-digestBytes)))
+export function summarizeEtcdSnapshot(snapshotBytes: Uint8Array): EtcdSnapshotSummary {
+  const snapshotBuffer = Buffer.from(snapshotBytes.buffer, snapshotBytes.byteOffset, snapshotBytes.length)
+  const hasTrailingSha256 = snapshotBuffer.length % sectorBytes === digestBytes
+  const databaseBytes = hasTrailingSha256 ? snapshotBuffer.subarray(0, -digestBytes) : snapshotBuffer
+  if (hasTrailingSha256 && !sha256(databaseBytes).equals(snapshotBuffer.subarray(-digestBytes)))
     throw new EtcdSnapshotDamageError('it does not have the digest that it carries')
   const valueByKey = new Map<string, Uint8Array>()
-  let [revision, entryCount, hasKeyBucket] = [1, 0, false]
-  for (const bucket of readBoltBuckets(databaseBytes)) {
-    hasKeyBucket ||= bucket.name === 'key'
-    for (const { key, value } of bucket.entries) {
+  let [highestRevision, entryCount, hasKeyBucket] = [1, 0, false]
+  for (const boltBucket of readBoltBuckets(databaseBytes)) {
+    hasKeyBucket ||= boltBucket.name === 'key'
+    for (const { key, value } of boltBucket.entries) {
       entryCount++
       // A compaction can remove the newest revision, if that was a deletion.
-      if (bucket.name === 'meta' && key.toString('latin1', 0, 32) === 'finishedCompactRev')
-        revision = Math.max(revision, readRevision(value))
-      if (bucket.name !== 'key') continue
-      revision = Math.max(revision, readRevision(key))
-      const keyValue = readKeyValue(value)
-      if (key.length > revisionBytes) valueByKey.delete(keyValue.key)
-      else valueByKey.set(keyValue.key, keyValue.value)
+      if (boltBucket.name === 'meta' && key.toString('latin1', 0, 32) === 'finishedCompactRev')
+        highestRevision = Math.max(highestRevision, readRevision(value))
+      if (boltBucket.name !== 'key') continue
+      highestRevision = Math.max(highestRevision, readRevision(key))
+      const etcdKeyValue = readKeyValue(value)
+      if (key.length > revisionBytes) valueByKey.delete(etcdKeyValue.key)
+      else valueByKey.set(etcdKeyValue.key, etcdKeyValue.value)
       if (valueByKey.size > maxKeys) throw new RangeError(`the snapshot of etcd has more than ${maxKeys} keys`)
     }
   }
   if (!hasKeyBucket) throw new EtcdSnapshotDamageError('it has no bucket for keys')
-  return { revision, keys: valueByKey, entries: entryCount, hasDigest }
+  return { revision: highestRevision, keys: valueByKey, entries: entryCount, hasDigest: hasTrailingSha256 }
 }
 
 /** Hashes in pieces, because a single update takes less than 2 GiB. */
@@ -62,19 +62,19 @@ function sha256(bytes: Buffer): Buffer {
   return hash.digest()
 }
 
-function readRevision(bytes: Buffer): number {
-  const revision = bytes.length < revisionBytes ? Number.NaN : Number(bytes.readBigUInt64BE(0))
+function readRevision(encodedRevision: Buffer): number {
+  const revision = encodedRevision.length < revisionBytes ? Number.NaN : Number(encodedRevision.readBigUInt64BE(0))
   if (!Number.isSafeInteger(revision)) throw new EtcdSnapshotDamageError('an entry has no valid revision')
   return revision
 }
 
 /** Decodes the message `KeyValue` of mvcc/mvccpb/kv.proto. */
-function readKeyValue(bytes: Buffer): { readonly key: string; readonly value: Uint8Array } {
-  if (bytes.length > maxEntryBytes) throw new EtcdSnapshotDamageError(`an entry has ${bytes.length} bytes`)
+function readKeyValue(protoBytes: Buffer): { readonly key: string; readonly value: Uint8Array } {
+  if (protoBytes.length > maxEntryBytes) throw new EtcdSnapshotDamageError(`an entry has ${protoBytes.length} bytes`)
   try {
-    const message = new ProtobufMessage(bytes, 'KeyValue', { file: 'etcd', offset: 0 })
-    const key = Buffer.from(message.required(message.bytes(1), 'key')).toString('latin1')
-    return { key, value: message.bytes(5) ?? bytes.subarray(0, 0) }
+    const keyValueProto = new ProtobufMessage(protoBytes, 'KeyValue', { file: 'etcd', offset: 0 })
+    const etcdKey = Buffer.from(keyValueProto.required(keyValueProto.bytes(1), 'key')).toString('latin1')
+    return { key: etcdKey, value: keyValueProto.bytes(5) ?? protoBytes.subarray(0, 0) }
   } catch (error) {
     throw error instanceof ReplicatedLogDamageError ? new EtcdSnapshotDamageError(error.problem) : error
   }

@@ -5,7 +5,7 @@ const nodeSchema = z.object({
   /** The root has none. In a URL, a part of dots would lead out of the keys. */
   key: z
     .string()
-    .refine(key => key.startsWith('/') && !/\/\.\.?(\/|$)/.test(key))
+    .refine(keyPath => keyPath.startsWith('/') && !/\/\.\.?(\/|$)/.test(keyPath))
     .default('/'),
   value: z.string().optional(),
   ttl: z.number().optional(),
@@ -21,9 +21,9 @@ export interface EtcdV2Key {
 }
 
 /** Leaves out keys with a time to live: their owners renew them. Returns undefined for any other text. */
-export function parseEtcdV2Keys(text: string): readonly EtcdV2Key[] | undefined {
+export function parseEtcdV2Keys(responseJson: string): readonly EtcdV2Key[] | undefined {
   try {
-    return listKeys(z.object({ node: nodeSchema }).parse(JSON.parse(text)).node)
+    return listKeys(z.object({ node: nodeSchema }).parse(JSON.parse(responseJson)).node)
   } catch {
     // The error may quote a value.
     return undefined
@@ -32,6 +32,6 @@ export function parseEtcdV2Keys(text: string): readonly EtcdV2Key[] | undefined 
 
 function listKeys({ key, value, ttl, nodes = [] }: z.output<typeof nodeSchema>): readonly EtcdV2Key[] {
   if (ttl !== undefined) return []
-  const childKeys = nodes.flatMap(listKeys)
-  return childKeys.length > 0 || key === '/' ? childKeys : [{ key, value }]
+  const descendantKeys = nodes.flatMap(listKeys)
+  return descendantKeys.length > 0 || key === '/' ? descendantKeys : [{ key, value }]
 }

@@ -19,13 +19,13 @@ const flagsWithValue = /^(-cp|-classpath|-p|--(class-path|module-path|add-(modul
 /** Returns the `-D` options. The last value of a name wins. */
 export async function readJvmSystemProperties(
   { argv, environment, isJava8 }: JvmStart,
-  readFile: (path: string) => Promise<string>,
+  readFile: (optionsFilePath: string) => Promise<string>,
 ): Promise<ReadonlyMap<string, string>> {
   const { JAVA_TOOL_OPTIONS = '', JDK_JAVA_OPTIONS = '', _JAVA_OPTIONS = '' } = environment
   const launcherArgs: string[] = []
-  for (const argument of [...(isJava8 ? [] : splitOptions(JDK_JAVA_OPTIONS)), ...argv.slice(1)]) {
-    const isArgumentFile = /^@[^@]/.test(argument) && findMainClass(launcherArgs) === -1
-    launcherArgs.push(...(isArgumentFile ? splitArgumentFile(await readFile(argument.slice(1))) : [argument]))
+  for (const launcherArg of [...(isJava8 ? [] : splitOptions(JDK_JAVA_OPTIONS)), ...argv.slice(1)]) {
+    const isArgumentFile = /^@[^@]/.test(launcherArg) && findMainClass(launcherArgs) === -1
+    launcherArgs.push(...(isArgumentFile ? splitArgumentFile(await readFile(launcherArg.slice(1))) : [launcherArg]))
   }
   const mainClassIndex = findMainClass(launcherArgs)
   const jvmOptions: string[] = []
@@ -38,9 +38,9 @@ export async function readJvmSystemProperties(
       ...(arg.startsWith(optionsFileFlag) ? splitOptions(await readFile(arg.slice(optionsFileFlag.length))) : [arg]),
     )
   return new Map(
-    jvmOptions.flatMap(option => {
-      const [, propertyName, value = ''] = /^-D([^=]+)(?:=(.*))?$/s.exec(option) ?? []
-      return propertyName === undefined ? [] : [[propertyName, value]]
+    jvmOptions.flatMap(jvmOption => {
+      const [, propertyName, propertyValue = ''] = /^-D([^=]+)(?:=(.*))?$/s.exec(jvmOption) ?? []
+      return propertyName === undefined ? [] : [[propertyName, propertyValue]]
     }),
   )
 }
@@ -50,27 +50,27 @@ const findMainClass = (launcherArgs: readonly string[]): number =>
   launcherArgs.findIndex((word, index) => !word.startsWith('-') && !flagsWithValue.test(launcherArgs[index - 1] ?? ''))
 
 /** Splits at white space. Quotes group, and nothing is escaped. */
-const splitOptions = (text: string): readonly string[] =>
-  (text.match(/(?:[^ \t\n\r\f\v"']|"[^"]*"|'[^']*')+/g) ?? []).map(word =>
-    word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'),
+const splitOptions = (optionsText: string): readonly string[] =>
+  (optionsText.match(/(?:[^ \t\n\r\f\v"']|"[^"]*"|'[^']*')+/g) ?? []).map(quotedOption =>
+    quotedOption.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'),
   )
 
 /** An `@file` also has comments, and escapes within quotes. A quote ends with its line. */
-const splitArgumentFile = (text: string): readonly string[] =>
-  (text.match(/#[^\n\r]*|(?:[^ \t\n\r\f"'#]|(["'])(?:\\[\n\r][ \t\n\r\f]*|\\.|(?!\1)[^\\\n\r])*\1?)+/g) ?? [])
-    .filter(word => !word.startsWith('#'))
-    .map(word =>
-      word.replaceAll(/(["'])((?:\\.|(?!\1)[^\\])*)\1?/gs, (_, _quote, quotedText: string) =>
+const splitArgumentFile = (argFileText: string): readonly string[] =>
+  (argFileText.match(/#[^\n\r]*|(?:[^ \t\n\r\f"'#]|(["'])(?:\\[\n\r][ \t\n\r\f]*|\\.|(?!\1)[^\\\n\r])*\1?)+/g) ?? [])
+    .filter(argumentOrComment => !argumentOrComment.startsWith('#'))
+    .map(rawArgument =>
+      rawArgument.replaceAll(/(["'])((?:\\.|(?!\1)[^\\])*)\1?/gs, (_, _quote, quotedText: string) =>
         quotedText.replaceAll(/\\(?:[\n\r][ \t\n\r\f]*|(.))/gs, (_all, char = '') => javaEscapes[char] ?? char),
       ),
     )
 
 /** Reads a number as Integer.getInteger does: decimal, hexadecimal or octal. Undefined if Java would use the default. */
-export function decodeJavaInteger(text: string | undefined): number | undefined {
-  const [, sign, hexDigits, octalDigits, decimal] =
-    /^([+-]?)(?:(?:0[xX]|#)([\da-fA-F]+)|0([0-7]*)|([1-9]\d*))$/.exec(text ?? '') ?? []
+export function decodeJavaInteger(integerText: string | undefined): number | undefined {
+  const [, sign, hexDigits, octalDigits, decDigits] =
+    /^([+-]?)(?:(?:0[xX]|#)([\da-fA-F]+)|0([0-7]*)|([1-9]\d*))$/.exec(integerText ?? '') ?? []
   if (sign === undefined) return undefined
-  const magnitude = Number.parseInt(hexDigits ?? decimal ?? `0${octalDigits}`, hexDigits ? 16 : decimal ? 10 : 8)
-  const value = sign === '-' ? 0 - magnitude : magnitude
-  return value >= -(2 ** 31) && value < 2 ** 31 ? value : undefined
+  const magnitude = Number.parseInt(hexDigits ?? decDigits ?? `0${octalDigits}`, hexDigits ? 16 : decDigits ? 10 : 8)
+  const signedInteger = sign === '-' ? 0 - magnitude : magnitude
+  return signedInteger >= -(2 ** 31) && signedInteger < 2 ** 31 ? signedInteger : undefined
 }

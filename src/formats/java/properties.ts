@@ -2,24 +2,24 @@
 
 /** If a key is repeated, the last value wins. */
 export function parseProperties(text: string): ReadonlyMap<string, string> {
-  const properties = new Map<string, string>()
+  const valueByKey = new Map<string, string>()
   let logicalLine = ''
   for (const physicalLine of [...text.split(/\r\n|\r|\n/), ''].map(rawLine => rawLine.replace(/^[ \t\f]+/, ''))) {
     if (logicalLine === '' && /^([#!]|$)/.test(physicalLine)) continue
     const isContinued = physicalLine.replaceAll('\\\\', ' ').endsWith('\\')
     logicalLine += isContinued ? physicalLine.slice(0, -1) : physicalLine
     if (isContinued) continue
-    const [, key = '', value = ''] = /^((?:\\.|[^\\ \t\f=:])*)[ \t\f]*[=:]?[ \t\f]*(.*)$/s.exec(logicalLine) ?? []
-    properties.set(decodeEscapes(key), decodeEscapes(value))
+    const [, rawKey = '', rawValue = ''] = /^((?:\\.|[^\\ \t\f=:])*)[ \t\f]*[=:]?[ \t\f]*(.*)$/s.exec(logicalLine) ?? []
+    valueByKey.set(decodeEscapes(rawKey), decodeEscapes(rawValue))
     logicalLine = ''
   }
-  return properties
+  return valueByKey
 }
 
 /** The letters that stand for a control character behind a backslash. */
 export const javaEscapes: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' }
 
-const decodeEscapes = (text: string): string =>
-  text.replaceAll(/\\(u[0-9a-fA-F]{4}|.)/gs, (_, code: string) =>
+const decodeEscapes = (escapedText: string): string =>
+  escapedText.replaceAll(/\\(u[0-9a-fA-F]{4}|.)/gs, (_, code: string) =>
     code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (javaEscapes[code] ?? code),
   )

@@ -2,8 +2,8 @@
 
 const polynomial = 0x82f63b78
 
-const table = Uint32Array.from({ length: 256 }, (_, byte) => {
-  let remainder = byte
+const table = Uint32Array.from({ length: 256 }, (_, byteValue) => {
+  let remainder = byteValue
   for (let bit = 0; bit < 8; bit++) remainder = remainder & 1 ? (remainder >>> 1) ^ polynomial : remainder >>> 1
   return remainder >>> 0
 })
@@ -16,6 +16,6 @@ function crc32c(bytes: Uint8Array): number {
 
 /** Returns the CRC-32C with LevelDB's mask, which keeps checksums strong for data that contains checksums itself. */
 export function maskedCrc32c(bytes: Uint8Array): number {
-  const crc = crc32c(bytes)
-  return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0
+  const unmaskedCrc = crc32c(bytes)
+  return (((unmaskedCrc >>> 15) | (unmaskedCrc << 17)) + 0xa282ead8) >>> 0
 }

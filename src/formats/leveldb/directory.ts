@@ -27,55 +27,55 @@ export interface LevelDbContents {
  * deletion.
  * @throws ReplicatedLogDamageError if a live file or a write is missing, or a checksum fails
  */
-export function readLevelDb(files: LevelDbFiles): LevelDbContents {
-  const manifest = currentManifest(files)
-  const newestByKey = new Map<string, LevelDbEntry>()
+export function readLevelDb(bytesByFileName: LevelDbFiles): LevelDbContents {
+  const manifest = currentManifest(bytesByFileName)
+  const newestEntryByKey = new Map<string, LevelDbEntry>()
   const keepNewest = (entry: LevelDbEntry) => {
-    const oldEntry = newestByKey.get(entry.key)
-    if (!oldEntry || entry.sequence > oldEntry.sequence) newestByKey.set(entry.key, entry)
-    else if (entry.sequence === oldEntry.sequence && !same(entry, oldEntry)) {
+    const storedEntry = newestEntryByKey.get(entry.key)
+    if (!storedEntry || entry.sequence > storedEntry.sequence) newestEntryByKey.set(entry.key, entry)
+    else if (entry.sequence === storedEntry.sequence && !same(entry, storedEntry)) {
       throw new ReplicatedLogDamageError(
         entry.place,
-        `contradicts ${oldEntry.place.file}: two values with sequence number ${entry.sequence}`,
+        `contradicts ${storedEntry.place.file}: two values with sequence number ${entry.sequence}`,
       )
     }
   }
 
-  for (const entry of tableEntries(files, manifest)) keepNewest(entry)
-  const logContents = readLogs(files, manifest)
-  for (const entry of logContents.entries) keepNewest(entry)
+  for (const tableEntry of tableEntries(bytesByFileName, manifest)) keepNewest(tableEntry)
+  const writeAheadLogContents = readLogs(bytesByFileName, manifest)
+  for (const logEntry of writeAheadLogContents.entries) keepNewest(logEntry)
 
-  const sortedEntries = [...newestByKey.values()].sort((a, b) => (a.key < b.key ? -1 : 1))
-  const tornTails = [manifest.tornTail, ...logContents.tornTails]
+  const entriesSortedByKey = [...newestEntryByKey.values()].sort((a, b) => (a.key < b.key ? -1 : 1))
+  const tornTails = [manifest.tornTail, ...writeAheadLogContents.tornTails]
   return {
-    values: new Map(sortedEntries.flatMap(({ key, value, place }) => (value ? [[key, { value, place }]] : []))),
-    tornTails: tornTails.filter(tail => tail !== undefined),
+    values: new Map(entriesSortedByKey.flatMap(({ key, value, place }) => (value ? [[key, { value, place }]] : []))),
+    tornTails: tornTails.filter(tornTailPosition => tornTailPosition !== undefined),
   }
 }
 
-function currentManifest(files: LevelDbFiles): LevelDbManifest {
-  const currentFile = files.get('CURRENT')
-  if (!currentFile)
+function currentManifest(bytesByFileName: LevelDbFiles): LevelDbManifest {
+  const currentFileBytes = bytesByFileName.get('CURRENT')
+  if (!currentFileBytes)
     throw new ReplicatedLogDamageError({ file: 'CURRENT' }, 'is missing; without it no LevelDB can be opened')
-  const name = /^(MANIFEST-\d+)\n$/.exec(decodeLatin1(currentFile))?.[1]
+  const name = /^(MANIFEST-\d+)\n$/.exec(decodeLatin1(currentFileBytes))?.[1]
   if (name === undefined) throw new ReplicatedLogDamageError({ file: 'CURRENT', offset: 0 }, 'does not name a manifest')
-  const manifestBytes = files.get(name)
+  const manifestBytes = bytesByFileName.get(name)
   if (!manifestBytes) throw new ReplicatedLogDamageError({ file: name }, 'is missing, and CURRENT names it')
   return readLevelDbManifest(name, manifestBytes)
 }
 
-function* tableEntries(files: LevelDbFiles, manifest: LevelDbManifest): Generator<LevelDbEntry> {
-  for (const table of manifest.tables) {
-    const stem = String(table.fileNumber).padStart(6, '0')
-    const tableFileName = [`${stem}.ldb`, `${stem}.sst`].find(possibleName => files.has(possibleName))
-    const tableBytes = tableFileName === undefined ? undefined : files.get(tableFileName)
+function* tableEntries(bytesByFileName: LevelDbFiles, manifest: LevelDbManifest): Generator<LevelDbEntry> {
+  for (const tableMetadata of manifest.tables) {
+    const stem = String(tableMetadata.fileNumber).padStart(6, '0')
+    const tableFileName = [`${stem}.ldb`, `${stem}.sst`].find(possibleName => bytesByFileName.has(possibleName))
+    const tableBytes = tableFileName === undefined ? undefined : bytesByFileName.get(tableFileName)
     if (tableFileName === undefined || !tableBytes) {
       throw new ReplicatedLogDamageError({ file: `${stem}.ldb` }, `is missing, and ${manifest.file} says it is live`)
     }
-    for (const entry of readLevelDbTable(tableFileName, tableBytes, table)) {
-      if (entry.sequence > manifest.lastSequence)
-        throw new ReplicatedLogDamageError(entry.place, `is newer than ${manifest.file}`)
-      yield entry
+    for (const tableEntry of readLevelDbTable(tableFileName, tableBytes, tableMetadata)) {
+      if (tableEntry.sequence > manifest.lastSequence)
+        throw new ReplicatedLogDamageError(tableEntry.place, `is newer than ${manifest.file}`)
+      yield tableEntry
     }
   }
 }
@@ -85,24 +85,24 @@ function* tableEntries(files: LevelDbFiles, manifest: LevelDbManifest): Generato
  * logs too (google/leveldb db/db_impl.cc, Write and LogAndApply).
  */
 function readLogs(
-  files: LevelDbFiles,
+  bytesByFileName: LevelDbFiles,
   manifest: LevelDbManifest,
 ): { entries: LevelDbEntry[]; tornTails: (FilePosition | undefined)[] } {
   const { lastSequence } = manifest
-  const entries: LevelDbEntry[] = []
-  const tornTails: (FilePosition | undefined)[] = []
+  const logEntries: LevelDbEntry[] = []
+  const tornTailPositions: (FilePosition | undefined)[] = []
   let lastBatchEnd: { readonly nextSequence: bigint; readonly filePosition: FilePosition } | undefined
 
-  for (const [index, logFileName] of liveLogs(files, manifest).entries()) {
-    const { records, tornTail } = readLevelDbLog(logFileName, files.get(logFileName) ?? new Uint8Array(0))
-    tornTails.push(tornTail)
-    for (const record of records) {
-      const batch = readWriteBatch(record)
-      if (lastBatchEnd === undefined && index > 0) {
+  for (const [logFileIndex, logFileName] of liveLogs(bytesByFileName, manifest).entries()) {
+    const { records, tornTail } = readLevelDbLog(logFileName, bytesByFileName.get(logFileName) ?? new Uint8Array(0))
+    tornTailPositions.push(tornTail)
+    for (const logRecord of records) {
+      const batch = readWriteBatch(logRecord)
+      if (lastBatchEnd === undefined && logFileIndex > 0) {
         // LevelDB starts a new log when the previous one is full. Compacting an empty database also does, briefly; in
         // that case, copy again.
         throw new ReplicatedLogDamageError(
-          record.location,
+          logRecord.location,
           'the log before this one is live and holds no writes: they are missing',
         )
       }
@@ -110,30 +110,30 @@ function readLogs(
       // The first write may have a lower sequence number than expected, because the manifest may be younger than the
       // first log.
       if (lastBatchEnd === undefined ? batch.sequence > expectedSequence : batch.sequence !== expectedSequence) {
-        const problem = `writes are missing: sequence number ${batch.sequence} follows, ${expectedSequence} should`
-        throw new ReplicatedLogDamageError(record.location, problem)
+        const gapMessage = `writes are missing: sequence number ${batch.sequence} follows, ${expectedSequence} should`
+        throw new ReplicatedLogDamageError(logRecord.location, gapMessage)
       }
-      lastBatchEnd = { nextSequence: batch.sequence + BigInt(batch.entries.length), filePosition: record.location }
-      for (const entry of batch.entries) entries.push(entry)
+      lastBatchEnd = { nextSequence: batch.sequence + BigInt(batch.entries.length), filePosition: logRecord.location }
+      for (const batchEntry of batch.entries) logEntries.push(batchEntry)
     }
   }
   if (lastBatchEnd && lastBatchEnd.nextSequence <= lastSequence) {
-    const problem = `the last write has sequence number ${lastBatchEnd.nextSequence - 1n}, but ${manifest.file} knew ${lastSequence} already`
-    throw new ReplicatedLogDamageError(lastBatchEnd.filePosition, problem)
+    const missingWritesMessage = `the last write has sequence number ${lastBatchEnd.nextSequence - 1n}, but ${manifest.file} knew ${lastSequence} already`
+    throw new ReplicatedLogDamageError(lastBatchEnd.filePosition, missingWritesMessage)
   }
-  return { entries, tornTails }
+  return { entries: logEntries, tornTails: tornTailPositions }
 }
 
-function liveLogs(files: LevelDbFiles, { file, logNumber, prevLogNumber }: LevelDbManifest): string[] {
-  const logFiles = [...files.keys()]
+function liveLogs(bytesByFileName: LevelDbFiles, { file, logNumber, prevLogNumber }: LevelDbManifest): string[] {
+  const logFiles = [...bytesByFileName.keys()]
     .flatMap(name => (/^\d+\.log$/.test(name) ? [{ name, number: Number.parseInt(name, 10) }] : []))
     .sort((a, b) => a.number - b.number)
   // LevelDB creates a log before the manifest names it, and does not notice if one is gone. Log number 0 means a new
   // database.
-  for (const wantedNumber of [prevLogNumber, logNumber]) {
-    if (wantedNumber !== 0 && !logFiles.some(log => log.number === wantedNumber)) {
+  for (const requiredLogNumber of [prevLogNumber, logNumber]) {
+    if (requiredLogNumber !== 0 && !logFiles.some(logFile => logFile.number === requiredLogNumber)) {
       throw new ReplicatedLogDamageError(
-        { file: `${String(wantedNumber).padStart(6, '0')}.log` },
+        { file: `${String(requiredLogNumber).padStart(6, '0')}.log` },
         `is missing, and ${file} says it is live`,
       )
     }

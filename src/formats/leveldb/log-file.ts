@@ -28,43 +28,43 @@ export interface LevelDbLog {
  * unfinished write (`tornTail`). Anything else that does not fit is damage.
  * @throws ReplicatedLogDamageError
  */
-export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
+export function readLevelDbLog(file: string, logFileBytes: Uint8Array): LevelDbLog {
   const records: LevelDbRecord[] = []
-  let recordFragments: Uint8Array[] | undefined
-  let recordStart = 0
+  let openRecordFragments: Uint8Array[] | undefined
+  let recordStartOffset = 0
   let pos = 0
 
-  const toTornLog = (offset: number): LevelDbLog => ({ records, tornTail: { file, offset } })
+  const toTornLog = (tornTailOffset: number): LevelDbLog => ({ records, tornTail: { file, offset: tornTailOffset } })
 
-  while (pos < bytes.length) {
+  while (pos < logFileBytes.length) {
     const blockBytesLeft = logBlockBytes - (pos % logBlockBytes)
     if (blockBytesLeft < logHeaderBytes) {
       pos += blockBytesLeft // Skip the zero padding at the end of a block.
       continue
     }
-    const fragment = readFragment(file, bytes, pos, blockBytesLeft)
-    if (fragment === 'torn') return toTornLog(recordFragments ? recordStart : pos)
+    const fragment = readFragment(file, logFileBytes, pos, blockBytesLeft)
+    if (fragment === 'torn') return toTornLog(openRecordFragments ? recordStartOffset : pos)
 
     const { fragmentType, data } = fragment
     if (fragmentType === full || fragmentType === first) {
       // Early versions of LevelDB wrote an empty FIRST before a FULL or FIRST (db/log_reader.cc).
-      if (recordFragments?.some(fragmentData => fragmentData.length > 0)) {
-        throw new ReplicatedLogDamageError({ file, offset: recordStart }, 'a record has a beginning and no end')
+      if (openRecordFragments?.some(fragmentData => fragmentData.length > 0)) {
+        throw new ReplicatedLogDamageError({ file, offset: recordStartOffset }, 'a record has a beginning and no end')
       }
-      recordStart = pos
-      recordFragments = fragmentType === first ? [data] : undefined
+      recordStartOffset = pos
+      openRecordFragments = fragmentType === first ? [data] : undefined
       if (fragmentType === full) records.push({ data, location: { file, offset: pos } })
     } else {
-      if (!recordFragments) throw new ReplicatedLogDamageError({ file, offset: pos }, 'a record has no beginning')
-      recordFragments.push(data)
+      if (!openRecordFragments) throw new ReplicatedLogDamageError({ file, offset: pos }, 'a record has no beginning')
+      openRecordFragments.push(data)
       if (fragmentType === last) {
-        records.push({ data: Buffer.concat(recordFragments), location: { file, offset: recordStart } })
-        recordFragments = undefined
+        records.push({ data: Buffer.concat(openRecordFragments), location: { file, offset: recordStartOffset } })
+        openRecordFragments = undefined
       }
     }
     pos += logHeaderBytes + data.length
   }
-  return recordFragments ? toTornLog(recordStart) : { records, tornTail: undefined }
+  return openRecordFragments ? toTornLog(recordStartOffset) : { records, tornTail: undefined }
 }
 
 function readFragment(file: string, fileBytes: Uint8Array, pos: number, blockBytesLeft: number) {
@@ -85,32 +85,32 @@ function readFragment(file: string, fileBytes: Uint8Array, pos: number, blockByt
     throw new ReplicatedLogDamageError({ file, offset: pos }, `a record of ${length} bytes does not fit into its block`)
   }
   if (logHeaderBytes + length > fileBytesLeft) {
-    const nextOffset = wholeRecordAfter(fileBytes, pos)
-    if (nextOffset === undefined) return 'torn'
+    const nextRecordOffset = wholeRecordAfter(fileBytes, pos)
+    if (nextRecordOffset === undefined) return 'torn'
     throw new ReplicatedLogDamageError(
       { file, offset: pos },
-      `a record claims to run past the end of the file, but a whole one starts at byte ${nextOffset}`,
+      `a record claims to run past the end of the file, but a whole one starts at byte ${nextRecordOffset}`,
     )
   }
-  const fragmentEnd = pos + logHeaderBytes + length
-  if (readUint32LE(fileBytes, pos) !== maskedCrc32c(fileBytes.subarray(pos + 6, fragmentEnd))) {
+  const fragmentEndOffset = pos + logHeaderBytes + length
+  if (readUint32LE(fileBytes, pos) !== maskedCrc32c(fileBytes.subarray(pos + 6, fragmentEndOffset))) {
     throw new ReplicatedLogDamageError({ file, offset: pos }, 'the checksum of a record does not match')
   }
   if (fragmentType < full || fragmentType > last)
     throw new ReplicatedLogDamageError({ file, offset: pos }, `a record is of the unknown type ${fragmentType}`)
-  return { fragmentType, data: fileBytes.subarray(pos + logHeaderBytes, fragmentEnd) }
+  return { fragmentType, data: fileBytes.subarray(pos + logHeaderBytes, fragmentEndOffset) }
 }
 
 /**
  * Finds an intact record after `offset`. This distinguishes a damaged length, after which other records follow, from a
  * truncated record.
  */
-function wholeRecordAfter(bytes: Uint8Array, offset: number): number | undefined {
-  for (let nextOffset = offset + logHeaderBytes; nextOffset + logHeaderBytes <= bytes.length; nextOffset++) {
-    const fragmentType = bytes[nextOffset + 6] ?? 0
-    const fragmentEnd = nextOffset + logHeaderBytes + (bytes[nextOffset + 4] ?? 0) + (bytes[nextOffset + 5] ?? 0) * 256
+function wholeRecordAfter(bytes: Uint8Array, damagedOffset: number): number | undefined {
+  for (let scanOffset = damagedOffset + logHeaderBytes; scanOffset + logHeaderBytes <= bytes.length; scanOffset++) {
+    const fragmentType = bytes[scanOffset + 6] ?? 0
+    const fragmentEnd = scanOffset + logHeaderBytes + (bytes[scanOffset + 4] ?? 0) + (bytes[scanOffset + 5] ?? 0) * 256
     if (fragmentType < full || fragmentType > last || fragmentEnd > bytes.length) continue
-    if (readUint32LE(bytes, nextOffset) === maskedCrc32c(bytes.subarray(nextOffset + 6, fragmentEnd))) return nextOffset
+    if (readUint32LE(bytes, scanOffset) === maskedCrc32c(bytes.subarray(scanOffset + 6, fragmentEnd))) return scanOffset
   }
   return undefined
 }

@@ -28,20 +28,20 @@ export interface LevelDbManifest {
  * Reads a LevelDB manifest, and returns the live tables and logs that it lists.
  * @throws ReplicatedLogDamageError
  */
-export function readLevelDbManifest(fileName: string, bytes: Uint8Array): LevelDbManifest {
-  const { records, tornTail } = readLevelDbLog(fileName, bytes)
-  const tablesByNumber = new Map<number, ManifestTableEntry>()
+export function readLevelDbManifest(fileName: string, manifestBytes: Uint8Array): LevelDbManifest {
+  const { records, tornTail } = readLevelDbLog(fileName, manifestBytes)
+  const liveTablesByNumber = new Map<number, ManifestTableEntry>()
   let logNumber: number | undefined
   let lastSequence: bigint | undefined
   let prevLogNumber = 0
 
-  for (const record of records) {
-    const versionEdit = readEdit(record)
+  for (const editRecord of records) {
+    const versionEdit = readEdit(editRecord)
     for (const deletedTable of versionEdit.deletedTables) {
-      if (!tablesByNumber.delete(deletedTable))
-        throw new ReplicatedLogDamageError(record.location, `deletes table ${deletedTable}, which was not live`)
+      if (!liveTablesByNumber.delete(deletedTable))
+        throw new ReplicatedLogDamageError(editRecord.location, `deletes table ${deletedTable}, which was not live`)
     }
-    for (const table of versionEdit.addedTables) tablesByNumber.set(table.fileNumber, table)
+    for (const addedTable of versionEdit.addedTables) liveTablesByNumber.set(addedTable.fileNumber, addedTable)
     logNumber = versionEdit.logNumber ?? logNumber
     prevLogNumber = versionEdit.previousLog ?? prevLogNumber
     lastSequence = versionEdit.lastSequence ?? lastSequence
@@ -53,7 +53,7 @@ export function readLevelDbManifest(fileName: string, bytes: Uint8Array): LevelD
       'names no write-ahead log or no sequence number: its beginning is missing',
     )
   }
-  return { file: fileName, tables: [...tablesByNumber.values()], logNumber, prevLogNumber, lastSequence, tornTail }
+  return { file: fileName, tables: [...liveTablesByNumber.values()], logNumber, prevLogNumber, lastSequence, tornTail }
 }
 
 interface Edit {
@@ -66,10 +66,10 @@ interface Edit {
 
 function readEdit({ data, location }: LevelDbRecord): Edit {
   const cursor = new ByteCursor(data, location)
-  const edit: Edit = { deletedTables: [], addedTables: [] }
+  const versionEdit: Edit = { deletedTables: [], addedTables: [] }
   while (!cursor.done) {
-    const tag = cursor.count()
-    switch (tag) {
+    const editFieldTag = cursor.count()
+    switch (editFieldTag) {
       case 1: {
         const name = decodeLatin1(cursor.prefixed())
         if (name !== levelDbComparatorName)
@@ -77,13 +77,13 @@ function readEdit({ data, location }: LevelDbRecord): Edit {
         break
       }
       case 2:
-        edit.logNumber = cursor.count()
+        versionEdit.logNumber = cursor.count()
         break
       case 3:
         cursor.count() // Skip the next file number, which only a writer needs.
         break
       case 4:
-        edit.lastSequence = cursor.varint()
+        versionEdit.lastSequence = cursor.varint()
         break
       case 5:
         cursor.count() // Skip the compaction pointer, which says where a level's next compaction starts.
@@ -91,11 +91,11 @@ function readEdit({ data, location }: LevelDbRecord): Edit {
         break
       case 6:
         cursor.count()
-        edit.deletedTables.push(cursor.count())
+        versionEdit.deletedTables.push(cursor.count())
         break
       case 7:
         cursor.count() // Skip the table's level.
-        edit.addedTables.push({
+        versionEdit.addedTables.push({
           fileNumber: cursor.count(),
           size: cursor.count(),
           smallest: cursor.prefixed(),
@@ -103,11 +103,11 @@ function readEdit({ data, location }: LevelDbRecord): Edit {
         })
         break
       case 9:
-        edit.previousLog = cursor.count()
+        versionEdit.previousLog = cursor.count()
         break
       default:
-        throw new ReplicatedLogDamageError(location, `has the unknown tag ${tag}`)
+        throw new ReplicatedLogDamageError(location, `has the unknown tag ${editFieldTag}`)
     }
   }
-  return edit
+  return versionEdit
 }

@@ -30,21 +30,21 @@ export function readLevelDbTable(file: string, bytes: Uint8Array, manifestEntry:
 
   const footerCursor = new ByteCursor(bytes.subarray(footerOffset, footerOffset + 40), footerPosition)
   readBlock(file, bytes, handle(footerCursor)) // The metaindex is not needed, but it must be intact.
-  const entries: LevelDbEntry[] = []
+  const tableEntries: LevelDbEntry[] = []
   for (const { key: upperBound, value, location } of blockEntries(readBlock(file, bytes, handle(footerCursor)))) {
     const dataBlock = readBlock(file, bytes, handle(new ByteCursor(value, location)))
-    for (const rawEntry of blockEntries(dataBlock)) {
-      const entry = toEntry(rawEntry)
-      const before = entries.at(-1)
+    for (const rawBlockEntry of blockEntries(dataBlock)) {
+      const entry = toEntry(rawBlockEntry)
+      const before = tableEntries.at(-1)
       if (before && !ascends(before, entry)) throw new ReplicatedLogDamageError(entry.place, 'keys are out of order')
-      entries.push(entry)
+      tableEntries.push(entry)
     }
-    const lastEntry = entries.at(-1)
-    if (lastEntry && lastEntry.key > userKey(upperBound, location))
+    const lastEntryOfBlock = tableEntries.at(-1)
+    if (lastEntryOfBlock && lastEntryOfBlock.key > userKey(upperBound, location))
       throw new ReplicatedLogDamageError(location, 'the index ends a block before its last key')
   }
-  checkRange(file, entries, manifestEntry)
-  return entries
+  checkRange(file, tableEntries, manifestEntry)
+  return tableEntries
 }
 
 interface Handle {
@@ -63,32 +63,32 @@ interface Item {
   readonly location: FilePosition
 }
 
-function handle(cursor: ByteCursor): Handle {
-  return { offset: cursor.count(), size: cursor.count() }
+function handle(blockHandleCursor: ByteCursor): Handle {
+  return { offset: blockHandleCursor.count(), size: blockHandleCursor.count() }
 }
 
-function readBlock(fileName: string, bytes: Uint8Array, { offset, size }: Handle): Block {
+function readBlock(fileName: string, fileBytes: Uint8Array, { offset, size }: Handle): Block {
   const place = { file: fileName, offset }
-  const trailerEnd = offset + size + trailerSize
-  if (trailerEnd > bytes.length - footerSize)
+  const trailerEndOffset = offset + size + trailerSize
+  if (trailerEndOffset > fileBytes.length - footerSize)
     throw new ReplicatedLogDamageError(place, `a block of ${size} bytes runs into the end of the table`)
-  if (readUint32LE(bytes, offset + size + 1) !== maskedCrc32c(bytes.subarray(offset, offset + size + 1))) {
+  if (readUint32LE(fileBytes, offset + size + 1) !== maskedCrc32c(fileBytes.subarray(offset, offset + size + 1))) {
     throw new ReplicatedLogDamageError(place, 'the checksum of a block does not match')
   }
-  return { data: decompressed(bytes.subarray(offset, offset + size), bytes[offset + size] ?? 0, place), place }
+  return { data: decompressed(fileBytes.subarray(offset, offset + size), fileBytes[offset + size] ?? 0, place), place }
 }
 
-function decompressed(block: Uint8Array, kind: number, position: FilePosition): Uint8Array {
-  if (kind === 0) return block
-  if (kind > 2) throw new ReplicatedLogDamageError(position, `a block is compressed in the unknown way ${kind}`)
+function decompressed(storedBlockBytes: Uint8Array, codecId: number, position: FilePosition): Uint8Array {
+  if (codecId === 0) return storedBlockBytes
+  if (codecId > 2) throw new ReplicatedLogDamageError(position, `a block is compressed in the unknown way ${codecId}`)
   try {
-    return kind === 1
-      ? decodeSnappy(block, maxBlockBytes)
-      : zstdDecompressSync(block, { maxOutputLength: maxBlockBytes })
-  } catch (cause) {
+    return codecId === 1
+      ? decodeSnappy(storedBlockBytes, maxBlockBytes)
+      : zstdDecompressSync(storedBlockBytes, { maxOutputLength: maxBlockBytes })
+  } catch (decompressError) {
     throw new ReplicatedLogDamageError(
       position,
-      `a block does not decompress: ${cause instanceof Error ? cause.message : cause}`,
+      `a block does not decompress: ${decompressError instanceof Error ? decompressError.message : decompressError}`,
     )
   }
 }
@@ -99,10 +99,10 @@ function decompressed(block: Uint8Array, kind: number, position: FilePosition): 
  */
 function* blockEntries({ data, place }: Block): Generator<Item> {
   if (data.length < 4) throw new ReplicatedLogDamageError(place, 'a block is too short')
-  const entriesEnd = data.length - 4 - 4 * readUint32LE(data, data.length - 4)
-  if (entriesEnd < 0)
+  const entriesEndOffset = data.length - 4 - 4 * readUint32LE(data, data.length - 4)
+  if (entriesEndOffset < 0)
     throw new ReplicatedLogDamageError(place, 'a block announces more restart points than it can hold')
-  const cursor = new ByteCursor(data.subarray(0, entriesEnd), place)
+  const cursor = new ByteCursor(data.subarray(0, entriesEndOffset), place)
   let key: Uint8Array = new Uint8Array(0)
   while (!cursor.done) {
     const shared = cursor.count()
@@ -116,10 +116,10 @@ function* blockEntries({ data, place }: Block): Generator<Item> {
 
 function toEntry({ key, value, location }: Item): LevelDbEntry {
   const userKeyText = userKey(key, location)
-  const keyTrailer = readUint64LE(key, key.length - 8)
-  const writeType = keyTrailer & 0xffn
+  const seqAndType = readUint64LE(key, key.length - 8)
+  const writeType = seqAndType & 0xffn
   if (writeType > 1n) throw new ReplicatedLogDamageError(location, `a write is of the unknown kind ${writeType}`)
-  return { key: userKeyText, sequence: keyTrailer >> 8n, value: writeType === 1n ? value : undefined, place: location }
+  return { key: userKeyText, sequence: seqAndType >> 8n, value: writeType === 1n ? value : undefined, place: location }
 }
 
 function userKey(internal: Uint8Array, place: FilePosition): string {
@@ -135,8 +135,8 @@ function checkRange(file: string, entries: readonly LevelDbEntry[], { smallest, 
   const firstEntry = entries[0]
   const lastEntry = entries.at(-1)
   if (!firstEntry || !lastEntry) throw new ReplicatedLogDamageError({ file }, 'holds no entries')
-  const fileStart = { file, offset: 0 }
-  if (firstEntry.key !== userKey(smallest, fileStart) || lastEntry.key !== userKey(largest, fileStart)) {
+  const fileStartPlace = { file, offset: 0 }
+  if (firstEntry.key !== userKey(smallest, fileStartPlace) || lastEntry.key !== userKey(largest, fileStartPlace)) {
     throw new ReplicatedLogDamageError({ file }, 'does not begin and end with the keys its manifest says')
   }
 }

@@ -19,17 +19,17 @@ export interface WriteBatch {
 export function readWriteBatch({ data, location }: LevelDbRecord): WriteBatch {
   if (data.length < headerSize) throw new ReplicatedLogDamageError(location, 'too short for a write batch')
   const firstSequence = readUint64LE(data, 0)
-  const announcedCount = readUint32LE(data, 8)
+  const announcedWriteCount = readUint32LE(data, 8)
   const cursor = new ByteCursor(data.subarray(headerSize), location)
   const entries: LevelDbEntry[] = []
   while (!cursor.done) {
     const writeType = cursor.byte()
     if (writeType > 1) throw new ReplicatedLogDamageError(location, `a write is of the unknown kind ${writeType}`)
-    const key = decodeLatin1(cursor.prefixed())
+    const latin1Key = decodeLatin1(cursor.prefixed())
     const value = writeType === 1 ? cursor.prefixed() : undefined
-    entries.push({ key, value, sequence: firstSequence + BigInt(entries.length), place: location })
+    entries.push({ key: latin1Key, value, sequence: firstSequence + BigInt(entries.length), place: location })
   }
-  if (entries.length !== announcedCount)
-    throw new ReplicatedLogDamageError(location, `announces ${announcedCount} writes and holds ${entries.length}`)
+  if (entries.length !== announcedWriteCount)
+    throw new ReplicatedLogDamageError(location, `announces ${announcedWriteCount} writes and holds ${entries.length}`)
   return { sequence: firstSequence, entries }
 }

@@ -11,12 +11,12 @@ const logNumber = 3
 
 /** Returns the files of a LevelDB with these values. Keys have one character per byte. */
 export function buildLevelDbFiles(valuesByKey: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, Buffer> {
-  const manifestName = `MANIFEST-${String(manifestNumber).padStart(6, '0')}`
-  const batches = [...valuesByKey].map(([key, value], index) => batch(BigInt(index + 1), key, value))
+  const manifestFileName = `MANIFEST-${String(manifestNumber).padStart(6, '0')}`
+  const encodedWriteBatches = [...valuesByKey].map(([key, value], index) => batch(BigInt(index + 1), key, value))
   return new Map([
-    ['CURRENT', Buffer.from(`${manifestName}\n`)],
-    [manifestName, logFile([versionEdit()])],
-    [`${String(logNumber).padStart(6, '0')}.log`, logFile(batches)],
+    ['CURRENT', Buffer.from(`${manifestFileName}\n`)],
+    [manifestFileName, logFile([versionEdit()])],
+    [`${String(logNumber).padStart(6, '0')}.log`, logFile(encodedWriteBatches)],
   ])
 }
 
@@ -25,39 +25,39 @@ export function buildLevelDbFiles(valuesByKey: ReadonlyMap<string, Uint8Array>):
  * previous log 9.
  */
 function versionEdit(): Buffer {
-  const fields = [
+  const encodedEditFields = [
     varint(1),
     encodeLengthPrefixed(Buffer.from(levelDbComparatorName)),
     ...[2, logNumber, 9, 0, 3, logNumber + 1, 4, 0].map(varint),
   ]
-  return Buffer.concat(fields)
+  return Buffer.concat(encodedEditFields)
 }
 
-function batch(sequence: bigint, key: string, value: Uint8Array): Buffer {
+function batch(sequenceNumber: bigint, key: string, valueBytes: Uint8Array): Buffer {
   const header = Buffer.alloc(13)
-  header.writeBigUInt64LE(sequence)
+  header.writeBigUInt64LE(sequenceNumber)
   header.writeUInt32LE(1, 8)
   header.writeUInt8(1, 12) // The record type: 1 is a put.
-  return Buffer.concat([header, encodeLengthPrefixed(Buffer.from(key, 'latin1')), encodeLengthPrefixed(value)])
+  return Buffer.concat([header, encodeLengthPrefixed(Buffer.from(key, 'latin1')), encodeLengthPrefixed(valueBytes)])
 }
 
 /** Prefixes bytes with their length as a varint, as in LevelDB and protocol buffers. */
 export const encodeLengthPrefixed = (bytes: Uint8Array): Buffer => Buffer.concat([varint(bytes.length), bytes])
 
-function varint(value: number): Buffer {
-  const bytes: number[] = []
-  let remainder = value
-  for (; remainder >= 0x80; remainder = Math.floor(remainder / 0x80)) bytes.push((remainder % 0x80) | 0x80)
-  return Buffer.from([...bytes, remainder])
+function varint(integerToEncode: number): Buffer {
+  const varintBytes: number[] = []
+  let bitsLeft = integerToEncode
+  for (; bitsLeft >= 0x80; bitsLeft = Math.floor(bitsLeft / 0x80)) varintBytes.push((bitsLeft % 0x80) | 0x80)
+  return Buffer.from([...varintBytes, bitsLeft])
 }
 
 /** Cuts records into fragments that do not cross blocks. */
 function logFile(records: readonly Buffer[]): Buffer {
-  const pieces: Buffer[] = []
+  const fragmentsAndPadding: Buffer[] = []
   let fileOffset = 0
-  const appendPiece = (piece: Buffer) => {
-    pieces.push(piece)
-    fileOffset += piece.length
+  const appendPiece = (fragmentOrPadding: Buffer) => {
+    fragmentsAndPadding.push(fragmentOrPadding)
+    fileOffset += fragmentOrPadding.length
   }
   for (const record of records) {
     for (let start = 0, isLast = false; !isLast; ) {
@@ -73,13 +73,13 @@ function logFile(records: readonly Buffer[]): Buffer {
       start = end
     }
   }
-  return Buffer.concat(pieces)
+  return Buffer.concat(fragmentsAndPadding)
 }
 
-function fragment(fragmentType: number, data: Buffer): Buffer {
-  const typeAndData = Buffer.concat([Buffer.from([fragmentType]), data])
-  const header = Buffer.alloc(6)
-  header.writeUInt32LE(maskedCrc32c(typeAndData))
-  header.writeUInt16LE(data.length, 4)
-  return Buffer.concat([header, typeAndData])
+function fragment(fragmentType: number, fragmentPayload: Buffer): Buffer {
+  const typeAndData = Buffer.concat([Buffer.from([fragmentType]), fragmentPayload])
+  const checksumAndLength = Buffer.alloc(6)
+  checksumAndLength.writeUInt32LE(maskedCrc32c(typeAndData))
+  checksumAndLength.writeUInt16LE(fragmentPayload.length, 4)
+  return Buffer.concat([checksumAndLength, typeAndData])
 }

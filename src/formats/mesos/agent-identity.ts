@@ -27,17 +27,17 @@ export interface IdentityChange {
 export const defaultAgentPort = 5051
 
 /** Reads a `SlaveInfo` (mesos.proto). */
-export function decodeAgentInfo(infoMessage: ProtobufMessage): AgentIdentity & { readonly id: string | undefined } {
-  const faultDomain = infoMessage.message(10, 'domain')?.message(1, 'fault_domain')
+export function decodeAgentInfo(slaveInfoProto: ProtobufMessage): AgentIdentity & { readonly id: string | undefined } {
+  const faultDomain = slaveInfoProto.message(10, 'domain')?.message(1, 'fault_domain')
   return {
-    id: infoMessage.message(6, 'id')?.text(1),
-    hostname: infoMessage.requiredText(1, 'hostname'),
-    port: Number(infoMessage.varint(8) ?? defaultAgentPort),
+    id: slaveInfoProto.message(6, 'id')?.text(1),
+    hostname: slaveInfoProto.requiredText(1, 'hostname'),
+    port: Number(slaveInfoProto.varint(8) ?? defaultAgentPort),
     domain: faultDomain && [1, 2].map(field => faultDomain.requiredMessage(field, 'region or zone').text(1)).join('/'),
-    resources: sumResources(infoMessage.messages(3, 'resources').map(decodeResource)),
-    attributes: infoMessage
+    resources: sumResources(slaveInfoProto.messages(3, 'resources').map(decodeResource)),
+    attributes: slaveInfoProto
       .messages(5, 'attributes')
-      .map(attribute => [attribute.requiredText(1, 'name'), decodeMesosValue(attribute, 'attribute')]),
+      .map(attributeProto => [attributeProto.requiredText(1, 'name'), decodeMesosValue(attributeProto, 'attribute')]),
   }
 }
 
@@ -48,13 +48,13 @@ export function decodeAgentInfo(infoMessage: ProtobufMessage): AgentIdentity & {
 export function findRefusedIdentityChanges(
   oldIdentity: AgentIdentity,
   newIdentity: AgentIdentity,
-  policy: 'equal' | 'additive',
+  reconfigurationPolicy: 'equal' | 'additive',
 ): readonly IdentityChange[] {
-  const isAdditive = policy === 'additive'
-  const fieldChanges = (['hostname', 'port', 'domain'] as const)
+  const isAdditive = reconfigurationPolicy === 'additive'
+  const hostPortDomainChanges = (['hostname', 'port', 'domain'] as const)
     .filter(flag => oldIdentity[flag] !== newIdentity[flag] && !(isAdditive && oldIdentity[flag] === undefined))
     .map(flag => ({ flag, message: describeChange(`its ${flag}`, oldIdentity[flag], newIdentity[flag]) }))
-  const valueChanges = (['resources', 'attributes'] as const).flatMap(flag => {
+  const resourceOrAttrChanges = (['resources', 'attributes'] as const).flatMap(flag => {
     // `additive` looks only at the first attribute of a name, and lets a number grow only in a resource.
     const isChangeAllowed = (oldValue: MesosValue, newValue: MesosValue): boolean =>
       isAdditive && (flag === 'resources' || oldValue.type === 'ranges')
@@ -63,22 +63,22 @@ export function findRefusedIdentityChanges(
     const oldEntries = [...oldIdentity[flag]]
     const newEntries = [...newIdentity[flag]]
     const changeTexts = oldEntries.flatMap(([name, oldValue]) => {
-      const sameName = newEntries.filter(([otherName]) => otherName === name).slice(0, isAdditive ? 1 : undefined)
+      const sameName = newEntries.filter(([newName]) => newName === name).slice(0, isAdditive ? 1 : undefined)
       if (sameName.some(([, newValue]) => isChangeAllowed(oldValue, newValue))) return []
       const replacementValue = sameName[0]?.[1]
       return [describeChange(name, formatMesosValue(oldValue), replacementValue && formatMesosValue(replacementValue))]
     })
-    const added = isAdditive ? [] : newEntries.filter(([name]) => !oldEntries.some(([otherName]) => otherName === name))
+    const added = isAdditive ? [] : newEntries.filter(([name]) => !oldEntries.some(([oldName]) => oldName === name))
     return [...changeTexts, ...added.map(([name]) => `${name} would be added`)].map(message => ({ flag, message }))
   })
-  return [...fieldChanges, ...valueChanges]
+  return [...hostPortDomainChanges, ...resourceOrAttrChanges]
 }
 
 function describeChange(
-  subject: string,
+  changedFieldLabel: string,
   oldValue: string | number | undefined,
   newValue: string | number | undefined,
 ): string {
-  if (oldValue === undefined) return `${subject} would become ${newValue}`
-  return `${subject} is ${oldValue} and would ${newValue === undefined ? 'be gone' : `become ${newValue}`}`
+  if (oldValue === undefined) return `${changedFieldLabel} would become ${newValue}`
+  return `${changedFieldLabel} is ${oldValue} and would ${newValue === undefined ? 'be gone' : `become ${newValue}`}`
 }

@@ -37,42 +37,42 @@ export interface AgentCheckpoints {
 }
 
 /** For each file that holds one message: reads what is required, or throws. */
-const validators: Readonly<Record<string, (message: ProtobufMessage) => unknown>> = {
+const validators: Readonly<Record<string, (protobufMessage: ProtobufMessage) => unknown>> = {
   'slave.info': decodeAgentInfo,
   'framework.info': frameworkInfo => [frameworkInfo.requiredText(1, 'user'), frameworkInfo.requiredText(2, 'name')],
   'executor.info': info => [info.requiredMessage(1, 'id').requiredText(1, 'value'), info.message(11, 'container')],
   'task.info': task => [2, 3, 5].map(fieldNumber => task.requiredMessage(fieldNumber, 'id').requiredText(1, 'value')),
-  'resources_and_operations.state': resourceState => resourceState.messages(2, 'resources').map(decodeResource),
-  'resources_and_operations.target': resourceState => resourceState.messages(2, 'resources').map(decodeResource),
-  config: config => config.requiredText(3, 'directory'),
+  'resources_and_operations.state': stateMessage => stateMessage.messages(2, 'resources').map(decodeResource),
+  'resources_and_operations.target': stateMessage => stateMessage.messages(2, 'resources').map(decodeResource),
+  config: containerConfigProto => containerConfigProto.requiredText(3, 'directory'),
 }
 
 /** For each file that holds a sequence of messages. */
-const sequenceValidators: Readonly<Record<string, (message: ProtobufMessage) => unknown>> = {
+const sequenceValidators: Readonly<Record<string, (protobufMessage: ProtobufMessage) => unknown>> = {
   'resources.info': decodeResource,
-  'task.updates': updateRecord => {
-    const isUpdate = updateRecord.required(updateRecord.varint(1), 'type') === 0n
-    const uuid = isUpdate ? updateRecord.requiredMessage(2, 'update').bytes(6) : updateRecord.bytes(3)
-    return updateRecord.required(uuid?.length === 16 ? uuid : undefined, 'uuid')
+  'task.updates': statusUpdateRecord => {
+    const isUpdateNotAck = statusUpdateRecord.required(statusUpdateRecord.varint(1), 'type') === 0n
+    const uuid = isUpdateNotAck ? statusUpdateRecord.requiredMessage(2, 'update').bytes(6) : statusUpdateRecord.bytes(3)
+    return statusUpdateRecord.required(uuid?.length === 16 ? uuid : undefined, 'uuid')
   },
 }
 
 const filesWithNumber: ReadonlySet<string> = new Set(['forked.pid', 'pid', 'executor_generated_for_command_task'])
 
 /** Splits a file into messages, each after its length in four bytes. `isCutOff` is true if the last one is incomplete. */
-function splitMessages(bytes: Buffer): { readonly messages: readonly Buffer[]; readonly isCutOff: boolean } {
-  const messages: Buffer[] = []
+function splitMessages(fileBytes: Buffer): { readonly messages: readonly Buffer[]; readonly isCutOff: boolean } {
+  const messageBuffers: Buffer[] = []
   let offset = 0
-  while (offset + 4 <= bytes.length && offset + 4 + bytes.readUInt32LE(offset) <= bytes.length) {
-    const messageEnd = offset + 4 + bytes.readUInt32LE(offset)
-    messages.push(bytes.subarray(offset + 4, messageEnd))
-    offset = messageEnd
+  while (offset + 4 <= fileBytes.length && offset + 4 + fileBytes.readUInt32LE(offset) <= fileBytes.length) {
+    const messageEndOffset = offset + 4 + fileBytes.readUInt32LE(offset)
+    messageBuffers.push(fileBytes.subarray(offset + 4, messageEndOffset))
+    offset = messageEndOffset
   }
-  return { messages, isCutOff: offset < bytes.length }
+  return { messages: messageBuffers, isCutOff: offset < fileBytes.length }
 }
 
-const toMessage = (bytes: Buffer, file: string): ProtobufMessage =>
-  new ProtobufMessage(bytes, file, { file, offset: 0 })
+const toMessage = (messageBytes: Buffer, checkpointPath: string): ProtobufMessage =>
+  new ProtobufMessage(messageBytes, checkpointPath, { file: checkpointPath, offset: 0 })
 
 function isDamaged(name: string, bytes: Buffer): boolean {
   // Recovery takes an empty file for one that was never written, but the containerizer doesn't.
@@ -94,8 +94,8 @@ function isDamaged(name: string, bytes: Buffer): boolean {
 /** Returns the files for which recovery would fail, in the agent's `meta` folder or its runtime directory. */
 export function findDamagedCheckpoints({ files, links, folders }: FolderContents): readonly DamagedCheckpoint[] {
   // The old file of resources is read only if the new one is missing.
-  const isRead = (path: string): boolean =>
-    path !== 'resources/resources.info' || !files.has('resources/resources_and_operations.state')
+  const isRead = (checkpointPath: string): boolean =>
+    checkpointPath !== 'resources/resources.info' || !files.has('resources/resources_and_operations.state')
   const damagedFiles = [...files].filter(([path, bytes]) => isRead(path) && isDamaged(posix.basename(path), bytes))
   const danglingLinks = [...links].filter(
     ([linkPath, target]) => linkPath.endsWith('/runs/latest') && !folders.has(resolveLatestRun(linkPath, target)),
@@ -114,50 +114,50 @@ const dockerContainerType = 1n
 export function readAgentCheckpoints(metaContents: FolderContents): AgentCheckpoints {
   const damagedFiles = findDamagedCheckpoints(metaContents)
   const damagedPaths = new Set(damagedFiles.map(({ path }) => path))
-  const readMessages = (path: string, maxMessages?: number): readonly ProtobufMessage[] => {
-    const fileBytes = damagedPaths.has(path) ? undefined : metaContents.files.get(path)
+  const readMessages = (checkpointPath: string, maxMessages?: number): readonly ProtobufMessage[] => {
+    const fileBytes = damagedPaths.has(checkpointPath) ? undefined : metaContents.files.get(checkpointPath)
     return fileBytes
       ? splitMessages(fileBytes)
           .messages.slice(0, maxMessages)
-          .map(messageBytes => toMessage(messageBytes, path))
+          .map(messageBytes => toMessage(messageBytes, checkpointPath))
       : []
   }
-  const readMessage = (path: string): ProtobufMessage | undefined => readMessages(path, 1)[0]
-  const executorByTask = new Map<string, CheckpointedExecutor>()
-  for (const path of metaContents.files.keys()) {
+  const readMessage = (checkpointPath: string): ProtobufMessage | undefined => readMessages(checkpointPath, 1)[0]
+  const executorByTaskKey = new Map<string, CheckpointedExecutor>()
+  for (const checkpointPath of metaContents.files.keys()) {
     const [, frameworkPath, frameworkId, executorPath, run, taskId] =
       /^(slaves\/[^/]+\/frameworks\/([^/]+))\/(executors\/[^/]+)\/(runs\/[^/]+)\/tasks\/([^/]+)\/task\.info$/.exec(
-        path,
+        checkpointPath,
       ) ?? []
     if (taskId === undefined) continue
     const folder = `${frameworkPath}/${executorPath}`
     const executorInfo = readMessage(`${folder}/executor.info`)
     const pid = Number(metaContents.files.get(`${folder}/${run}/pids/forked.pid`) ?? 0)
-    const isNonEmptyFile = (file: string): boolean => (metaContents.files.get(file)?.length ?? 0) > 0
-    const isRecovered =
-      readMessage(path) &&
+    const isNonEmptyFile = (filePath: string): boolean => (metaContents.files.get(filePath)?.length ?? 0) > 0
+    const isExecutorRecoverable =
+      readMessage(checkpointPath) &&
       readMessage(`${frameworkPath}/framework.info`) &&
       isNonEmptyFile(`${frameworkPath}/framework.pid`) &&
       `runs/${posix.basename(metaContents.links.get(`${folder}/runs/latest`) ?? '')}` === run &&
       !metaContents.files.has(`${folder}/${run}/executor.sentinel`) &&
       (isNonEmptyFile(`${folder}/${run}/pids/libprocess.pid`) || metaContents.files.has(`${folder}/${run}/http.marker`))
-    if (!executorInfo || !(pid > 0) || !isRecovered) continue
-    const isDocker = executorInfo.message(11, 'container')?.varint(1) === dockerContainerType
-    executorByTask.set(`${frameworkId}/${taskId}`, { pid, containerizer: isDocker ? 'docker' : 'mesos' })
+    if (!executorInfo || !(pid > 0) || !isExecutorRecoverable) continue
+    const isDockerExecutor = executorInfo.message(11, 'container')?.varint(1) === dockerContainerType
+    executorByTaskKey.set(`${frameworkId}/${taskId}`, { pid, containerizer: isDockerExecutor ? 'docker' : 'mesos' })
   }
   const info = readMessage([...metaContents.files.keys()].find(path => /^slaves\/[^/]+\/slave\.info$/.test(path)) ?? '')
-  const resourceState = readMessage('resources/resources_and_operations.state')
-  const reservations = resourceState?.messages(2, 'resources') ?? readMessages('resources/resources.info')
+  const resourceStateMessage = readMessage('resources/resources_and_operations.state')
+  const reservationMessages = resourceStateMessage?.messages(2, 'resources') ?? readMessages('resources/resources.info')
   return {
     bootId: metaContents.files.get('boot_id')?.toString().trim(),
     info: info && decodeAgentInfo(info),
-    reservedResources: sumResources(reservations.map(decodeResource)),
+    reservedResources: sumResources(reservationMessages.map(decodeResource)),
     damagedFiles,
     providerRegistry: new Map(
       [...metaContents.files]
-        .filter(([path]) => /^slaves\/[^/]+\/resource_provider_registry\//.test(path))
+        .filter(([checkpointPath]) => /^slaves\/[^/]+\/resource_provider_registry\//.test(checkpointPath))
         .map(([path, fileBytes]) => [posix.basename(path), fileBytes]),
     ),
-    findExecutor: (frameworkId, taskId) => executorByTask.get(`${frameworkId}/${taskId}`),
+    findExecutor: (frameworkId, taskId) => executorByTaskKey.get(`${frameworkId}/${taskId}`),
   }
 }

@@ -8,7 +8,7 @@ export type MesosRole = 'agent' | 'master'
 interface FlagType {
   /** Completes "must be". */
   readonly expected: string
-  accepts(value: string): boolean
+  accepts(flagValue: string): boolean
 }
 
 const secondsByUnit: ReadonlyMap<string, number> = new Map(
@@ -16,9 +16,9 @@ const secondsByUnit: ReadonlyMap<string, number> = new Map(
 )
 
 /** Returns the seconds of a duration such as `15mins`, or NaN. */
-export function parseMesosDuration(text: string): number {
-  const [, amount = '', unit = ''] = /^([\d.]+)([a-z]+)$/.exec(text) ?? []
-  return isDecimal(amount) ? Number(amount) * (secondsByUnit.get(unit) ?? Number.NaN) : Number.NaN
+export function parseMesosDuration(durationText: string): number {
+  const [, amountText = '', timeUnit = ''] = /^([\d.]+)([a-z]+)$/.exec(durationText) ?? []
+  return isDecimal(amountText) ? Number(amountText) * (secondsByUnit.get(timeUnit) ?? Number.NaN) : Number.NaN
 }
 
 /** An empty value switches a flag on. */
@@ -26,11 +26,11 @@ export const isMesosFlagOn = (value: string | undefined): boolean => value === '
 
 /** Returns the servers and the znode of `zk://[USER:PASSWORD@]HOST:PORT,…/PATH`, or undefined for any other text. */
 export function parseZookeeperUrl(
-  url: string,
+  zkUrl: string,
 ): { readonly servers: readonly string[]; readonly path: string } | undefined {
-  const [, serversText, path = '/'] = /^zk:\/\/(?:[^/]*@)?([^/@]+)(\/.*)?$/.exec(url.trim()) ?? []
-  const serverList = serversText?.split(',')
-  return serverList?.every(server => /^[\w.-]+:\d+$/.test(server)) ? { servers: serverList, path } : undefined
+  const [, hostPortListText, path = '/'] = /^zk:\/\/(?:[^/]*@)?([^/@]+)(\/.*)?$/.exec(zkUrl.trim()) ?? []
+  const serverList = hostPortListText?.split(',')
+  return serverList?.every(hostAndPort => /^[\w.-]+:\d+$/.test(hostAndPort)) ? { servers: serverList, path } : undefined
 }
 
 /** Returns a JSON object, or undefined for any other text. */
@@ -46,22 +46,22 @@ export function parseJsonObject(text: string): object | undefined {
 const matching = (pattern: RegExp, expected: string): FlagType => ({ expected, accepts: value => pattern.test(value) })
 const oneOf = (...allowedValues: readonly string[]): FlagType => ({
   expected: allowedValues.join(' or '),
-  accepts: value => allowedValues.includes(value),
+  accepts: flagValue => allowedValues.includes(flagValue),
 })
 const duration = (expectedText: string, minSeconds = 0, maxSeconds = 2 ** 63 / 1e9): FlagType => ({
   expected: expectedText,
-  accepts: value => parseMesosDuration(value) >= minSeconds && parseMesosDuration(value) <= maxSeconds,
+  accepts: flagValue => parseMesosDuration(flagValue) >= minSeconds && parseMesosDuration(flagValue) <= maxSeconds,
 })
-const number = (expectedText: string, min: number, max: number, pattern = /^\+?\d+$/): FlagType => ({
+const number = (expectedText: string, minValue: number, maxValue: number, numberPattern = /^\+?\d+$/): FlagType => ({
   expected: expectedText,
-  accepts: value => pattern.test(value) && Number(value) >= min && Number(value) <= max,
+  accepts: flagValue => numberPattern.test(flagValue) && Number(flagValue) >= minValue && Number(flagValue) <= maxValue,
 })
 
 const boolean = matching(/^(true|false|1|0|)$/, 'true or false')
 const anyDuration = duration('a duration such as 30secs, 5mins, 2hrs or 7days')
 const count = number('a whole number', 0, 2 ** 64)
 const bytes = matching(/^\d+[KMGT]?B$/i, 'a size such as 512MB')
-const json: FlagType = { expected: 'a JSON object', accepts: value => parseJsonObject(value) !== undefined }
+const json: FlagType = { expected: 'a JSON object', accepts: flagValue => parseJsonObject(flagValue) !== undefined }
 const zookeeperUrl: FlagType = { expected: 'zk://HOST:PORT,…/PATH', accepts: value => !!parseZookeeperUrl(value) }
 
 type FlagTable = readonly (readonly [FlagType, string])[]
@@ -140,13 +140,13 @@ const typesByRole = {
 }
 
 /** Returns what the flag must be, or undefined if Mesos takes this value. */
-export function findExpectedFlagValue(role: MesosRole, flag: string, value: string): string | undefined {
-  const flagType = typesByRole[role].get(flag)
-  return flagType?.accepts(value) === false ? flagType.expected : undefined
+export function findExpectedFlagValue(role: MesosRole, flagName: string, flagValue: string): string | undefined {
+  const flagType = typesByRole[role].get(flagName)
+  return flagType?.accepts(flagValue) === false ? flagType.expected : undefined
 }
 
 /** True for flags that also read a file whose path lacks `file://`. */
-export const isJsonFlag = (role: MesosRole, flag: string): boolean => typesByRole[role].get(flag) === json
+export const isJsonFlag = (role: MesosRole, flagName: string): boolean => typesByRole[role].get(flagName) === json
 
 const renamedFlags: ReadonlyMap<string, string> = new Map([
   ['executor_secret_key', 'jwt_secret_key'],
@@ -167,4 +167,4 @@ export const builtInIsolators: readonly string[] = [
   'cgroups/net_prio cgroups/perf_event cgroups/pids linux/devices linux/capabilities linux/nnp linux/seccomp',
   'namespaces/ipc namespaces/pid network/cni network/port_mapping network/ports',
   'volume/sandbox_path volume/host_path volume/image volume/secret volume/csi',
-].flatMap(namesText => namesText.split(' '))
+].flatMap(isolatorNamesText => isolatorNamesText.split(' '))

@@ -25,14 +25,14 @@ export type NamedValues = ReadonlyMap<string, MesosValue>
 
 /** Adds up resources of the same kind, under names like `cpus`, `mem of db` and `disk /dcos/volume0`. */
 export function sumResources(resources: readonly AgentResource[]): NamedValues {
-  const sumsByName = new Map<string, MesosValue>()
+  const totalByQualifiedName = new Map<string, MesosValue>()
   for (const { name, role, disk, value } of resources) {
     if (value.type === 'scalar' && value.amount === 0) continue
     const qualifiedName = [name, role === '*' ? [] : `of ${role}`, disk?.root ?? []].flat().join(' ')
-    const oldSum = sumsByName.get(qualifiedName)
-    sumsByName.set(qualifiedName, oldSum ? addMesosValues(oldSum, value) : value)
+    const totalSoFar = totalByQualifiedName.get(qualifiedName)
+    totalByQualifiedName.set(qualifiedName, totalSoFar ? addMesosValues(totalSoFar, value) : value)
   }
-  return sumsByName
+  return totalByQualifiedName
 }
 
 /** Mesos also takes numbers in quotes. */
@@ -54,25 +54,25 @@ const resourcesSchema = z.array(
 )
 
 /** Parses `cpus:4;mem(db):1024`, or the same as JSON. @throws InvalidMesosValueError */
-export function parseResourcesFlag(text: string, defaultRole: string): readonly AgentResource[] {
-  if (!text.trimStart().startsWith('['))
-    return text.split(';').flatMap(text => (text === '' ? [] : [parseResource(text, defaultRole)]))
-  const { data, error } = resourcesSchema.safeParse(parseJson(text))
+export function parseResourcesFlag(flagValue: string, defaultRole: string): readonly AgentResource[] {
+  if (!flagValue.trimStart().startsWith('['))
+    return flagValue.split(';').flatMap(itemText => (itemText === '' ? [] : [parseResource(itemText, defaultRole)]))
+  const { data, error } = resourcesSchema.safeParse(parseJson(flagValue))
   if (!data)
     throw new InvalidMesosValueError(`its JSON is no list of resources, at [${error.issues[0]?.path.join('.')}]`)
-  return data.map(resource => {
-    const { mount, path } = resource.disk?.source ?? {}
+  return data.map(jsonResource => {
+    const { mount, path } = jsonResource.disk?.source ?? {}
     const diskRoot = (mount ?? path)?.root
     return {
-      name: resource.name,
-      role: resource.reservations.at(-1)?.role ?? resource.role ?? defaultRole,
+      name: jsonResource.name,
+      role: jsonResource.reservations.at(-1)?.role ?? jsonResource.role ?? defaultRole,
       disk: diskRoot === undefined ? undefined : { root: diskRoot, isMount: mount !== undefined },
       value:
-        resource.type === 'SCALAR'
-          ? toScalar(resource.scalar.value)
-          : resource.type === 'SET'
-            ? toSet(resource.set.item)
-            : toRanges(resource.ranges.range.map(({ begin, end }) => [begin, end])),
+        jsonResource.type === 'SCALAR'
+          ? toScalar(jsonResource.scalar.value)
+          : jsonResource.type === 'SET'
+            ? toSet(jsonResource.set.item)
+            : toRanges(jsonResource.ranges.range.map(({ begin, end }) => [begin, end])),
     }
   })
 }
@@ -86,24 +86,24 @@ function parseJson(text: string): unknown {
 }
 
 function parseResource(resourceText: string, defaultRole: string): AgentResource {
-  const [, name, role, valueText] = /^([^:()]+)(?:\(([^:()]*)\) *)?:([^:]+)$/.exec(resourceText) ?? []
-  const value = valueText === undefined ? undefined : parseMesosValue(valueText)
-  if (name === undefined || value === undefined || value.type === 'text')
+  const [, resourceName, explicitRole, valueText] = /^([^:()]+)(?:\(([^:()]*)\) *)?:([^:]+)$/.exec(resourceText) ?? []
+  const parsedMesosValue = valueText === undefined ? undefined : parseMesosValue(valueText)
+  if (resourceName === undefined || parsedMesosValue === undefined || parsedMesosValue.type === 'text')
     throw new InvalidMesosValueError(`${JSON.stringify(resourceText.slice(0, 60))} is no valid resource`)
-  return { name: name.trim(), role: role?.trim() ?? defaultRole, value }
+  return { name: resourceName.trim(), role: explicitRole?.trim() ?? defaultRole, value: parsedMesosValue }
 }
 
 /** Parses `rack:r1;zone:a`. A name may occur twice. @throws InvalidMesosValueError */
-export const parseAttributesFlag = (text: string): readonly (readonly [string, MesosValue])[] =>
-  text
+export const parseAttributesFlag = (attributesFlagValue: string): readonly (readonly [string, MesosValue])[] =>
+  attributesFlagValue
     .split(/[;\n]/)
     .filter(attributeText => attributeText !== '')
     .map(attributeText => {
-      const [, name, valueText] = /^([^:]+):(.+)$/s.exec(attributeText) ?? []
-      const value = valueText === undefined ? undefined : parseMesosValue(valueText)
-      if (name === undefined || value === undefined || value.type === 'set')
+      const [, attributeName, valueText] = /^([^:]+):(.+)$/s.exec(attributeText) ?? []
+      const attributeValue = valueText === undefined ? undefined : parseMesosValue(valueText)
+      if (attributeName === undefined || attributeValue === undefined || attributeValue.type === 'set')
         throw new InvalidMesosValueError(`${JSON.stringify(attributeText.slice(0, 60))} is no valid attribute`)
-      return [name, value]
+      return [attributeName, attributeValue]
     })
 
 const staticReservation = 1n
@@ -113,13 +113,13 @@ export function decodeResource(message: ProtobufMessage): AgentResource {
   const reservation = message.messages(13, 'reservations').find(candidate => candidate.varint(4) === staticReservation)
   // In the format of before Mesos 1.4, field 8 marks a dynamic reservation.
   const legacyRole = message.bytes(8) === undefined ? message.text(6) : undefined
-  const diskSource = message.message(7, 'disk')?.message(3, 'source')
-  const mount = diskSource?.message(3, 'mount')
-  const diskRoot = (mount ?? diskSource?.message(2, 'path'))?.text(1)
+  const diskSourceMessage = message.message(7, 'disk')?.message(3, 'source')
+  const mountMessage = diskSourceMessage?.message(3, 'mount')
+  const diskRoot = (mountMessage ?? diskSourceMessage?.message(2, 'path'))?.text(1)
   return {
     name: message.requiredText(1, 'name'),
     role: reservation?.text(3) ?? legacyRole ?? '*',
-    disk: diskRoot === undefined ? undefined : { root: diskRoot, isMount: mount !== undefined },
+    disk: diskRoot === undefined ? undefined : { root: diskRoot, isMount: mountMessage !== undefined },
     value: decodeMesosValue(message, 'resource'),
   }
 }

@@ -37,9 +37,9 @@ export function parseMesosValue(rawText: string): MesosValue {
   const invalidError = new InvalidMesosValueError(`${JSON.stringify(rawText.slice(0, 60))} is no valid value`)
   if (text === '' || ['[]', '{}', '()'].some(bracketPair => !areBracketsMatched(text, bracketPair))) throw invalidError
   if (text.startsWith('[')) {
-    const bounds = splitWords(/[[\],\n-]/)
-    if (bounds.length % 2 !== 0 || !bounds.every(bound => /^\d+$/.test(bound))) throw invalidError
-    return toRanges(bounds.flatMap((begin, i) => (i % 2 === 0 ? [[Number(begin), Number(bounds[i + 1])]] : [])))
+    const boundTexts = splitWords(/[[\],\n-]/)
+    if (boundTexts.length % 2 !== 0 || !boundTexts.every(boundText => /^\d+$/.test(boundText))) throw invalidError
+    return toRanges(boundTexts.flatMap((begin, i) => (i % 2 === 0 ? [[Number(begin), Number(boundTexts[i + 1])]] : [])))
   }
   if (text.includes('[') || text.indexOf('{') > 0) throw invalidError
   if (text.startsWith('{')) return toSet(splitWords(/[{},\n]/))
@@ -49,40 +49,40 @@ export function parseMesosValue(rawText: string): MesosValue {
 }
 
 function areBracketsMatched(text: string, [openBracket, closeBracket]: string): boolean {
-  let depth = 0
+  let bracketDepth = 0
   for (const character of text) {
-    if (character === openBracket) depth++
-    if (character === closeBracket && --depth < 0) return false
+    if (character === openBracket) bracketDepth++
+    if (character === closeBracket && --bracketDepth < 0) return false
   }
-  return depth === 0
+  return bracketDepth === 0
 }
 
 /** Reads the value of a `Resource` or an `Attribute`, which number `set` and `text` differently (mesos.proto). */
-export function decodeMesosValue(message: ProtobufMessage, messageKind: 'resource' | 'attribute'): MesosValue {
-  switch (message.required(message.varint(2), 'type')) {
+export function decodeMesosValue(protoMessage: ProtobufMessage, messageKind: 'resource' | 'attribute'): MesosValue {
+  switch (protoMessage.required(protoMessage.varint(2), 'type')) {
     case 0n:
-      return toScalar(message.requiredMessage(3, 'scalar').double(1) ?? 0)
+      return toScalar(protoMessage.requiredMessage(3, 'scalar').double(1) ?? 0)
     case 1n: {
-      const rangeMessages = message.requiredMessage(4, 'ranges').messages(1, 'range')
+      const rangeMessages = protoMessage.requiredMessage(4, 'ranges').messages(1, 'range')
       return toRanges(rangeMessages.map(range => [Number(range.varint(1)), Number(range.varint(2))]))
     }
     case 2n:
-      return toSet(message.requiredMessage(messageKind === 'resource' ? 5 : 6, 'set').texts(1))
+      return toSet(protoMessage.requiredMessage(messageKind === 'resource' ? 5 : 6, 'set').texts(1))
     default:
-      return { type: 'text', text: message.requiredMessage(5, 'text').requiredText(1, 'value') }
+      return { type: 'text', text: protoMessage.requiredMessage(5, 'text').requiredText(1, 'value') }
   }
 }
 
-export function formatMesosValue(value: MesosValue): string {
-  switch (value.type) {
+export function formatMesosValue(mesosValue: MesosValue): string {
+  switch (mesosValue.type) {
     case 'scalar':
-      return String(value.amount)
+      return String(mesosValue.amount)
     case 'ranges':
-      return `[${value.ranges.map(([begin, end]) => `${begin}-${end}`).join(', ')}]`
+      return `[${mesosValue.ranges.map(([rangeBegin, rangeEnd]) => `${rangeBegin}-${rangeEnd}`).join(', ')}]`
     case 'set':
-      return `{${value.items.join(', ')}}`
+      return `{${mesosValue.items.join(', ')}}`
     case 'text':
-      return value.text
+      return mesosValue.text
   }
 }
 

@@ -16,8 +16,8 @@ export class Cursor {
   line = 1
   #lineStart = 0
 
-  constructor(text: string) {
-    this.text = text
+  constructor(yamlText: string) {
+    this.text = yamlText
   }
 
   get next(): string | undefined {
@@ -29,9 +29,9 @@ export class Cursor {
   }
 
   get isFirstOnLine(): boolean {
-    let offset = this.pos
-    while (this.text[offset - 1] === ' ') offset--
-    return offset === this.#lineStart
+    let indentStartOffset = this.pos
+    while (this.text[indentStartOffset - 1] === ' ') indentStartOffset--
+    return indentStartOffset === this.#lineStart
   }
 
   /** True at the end of the text, and at a line that begins with `---` or `...`. */
@@ -45,9 +45,9 @@ export class Cursor {
   }
 
   /** Moves past what the sticky pattern matches, and returns it. */
-  take(pattern: RegExp): string {
-    pattern.lastIndex = this.pos
-    const matchedText = pattern.exec(this.text)?.[0] ?? ''
+  take(stickyPattern: RegExp): string {
+    stickyPattern.lastIndex = this.pos
+    const matchedText = stickyPattern.exec(this.text)?.[0] ?? ''
     for (let offset = matchedText.indexOf('\n'); offset >= 0; offset = matchedText.indexOf('\n', offset + 1)) {
       this.line++
       this.#lineStart = this.pos + offset + 1
@@ -63,11 +63,11 @@ export class Cursor {
   }
 
   /** Returns the result of `peek`, and goes back to where it began. */
-  lookAhead<T>(peek: () => T): T {
+  lookAhead<T>(readAhead: () => T): T {
     const { pos, line } = this
-    const savedLineStart = this.#lineStart
-    const peekResult = peek()
-    ;[this.pos, this.line, this.#lineStart] = [pos, line, savedLineStart]
+    const savedLineStartOffset = this.#lineStart
+    const peekResult = readAhead()
+    ;[this.pos, this.line, this.#lineStart] = [pos, line, savedLineStartOffset]
     return peekResult
   }
 

@@ -19,11 +19,11 @@ const unprintable = /[^\t\n\x20-\x7e\xa0-\u2027\u202a-\ud7ff\ue000-\ufffd\u{1000
 /** @throws YamlSyntaxError for what PyYAML refuses, and for tags and directives that are not supported */
 export function loadLikePyYaml(yamlText: string): LoadedYaml {
   const normalizedText = yamlText.replaceAll(/\r\n?|\x85/g, '\n')
-  const badCharMatch = unprintable.exec(normalizedText)
-  if (badCharMatch) {
-    const charCodeHex = badCharMatch[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')
-    const lineNumber = normalizedText.slice(0, badCharMatch.index).split('\n').length
-    throw new YamlSyntaxError(lineNumber, `there is the invisible character U+${charCodeHex}; delete it`)
+  const unprintableCharMatch = unprintable.exec(normalizedText)
+  if (unprintableCharMatch) {
+    const charCodeHex = unprintableCharMatch[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')
+    const badCharLineNumber = normalizedText.slice(0, unprintableCharMatch.index).split('\n').length
+    throw new YamlSyntaxError(badCharLineNumber, `there is the invisible character U+${charCodeHex}; delete it`)
   }
   try {
     return construct(parseYamlNodes(normalizedText), 0, { valueCount: 0 })
@@ -39,26 +39,26 @@ interface Counter {
   valueCount: number
 }
 
-function construct(node: YamlNode, depth: number, valueCounter: Counter): LoadedYaml {
+function construct(node: YamlNode, nestingDepth: number, valueCounter: Counter): LoadedYaml {
   const { line, tag } = node
   if (++valueCounter.valueCount > maxValues) throw new YamlSyntaxError(line, tooManyAliasesMessage)
-  if (depth > maxNestingDepth) throw new YamlSyntaxError(line, nestedTooDeeplyMessage)
+  if (nestingDepth > maxNestingDepth) throw new YamlSyntaxError(line, nestedTooDeeplyMessage)
   if (node.kind === 'scalar') return { line, value: constructScalar(node) }
   if (tag && tag !== '!' && tag !== (node.kind === 'map' ? '!!map' : '!!seq')) throw unsupportedTagError(line)
-  const buildChild = (child: YamlNode) => construct(child, depth + 1, valueCounter)
+  const buildChild = (childNode: YamlNode) => construct(childNode, nestingDepth + 1, valueCounter)
   return { line, value: node.kind === 'list' ? node.items.map(buildChild) : constructMap(node.pairs, buildChild) }
 }
 
-const isPlainWord = (node: YamlNode, word: string): boolean =>
-  node.kind === 'scalar' && node.isPlain && !node.tag && node.text === word
+const isPlainWord = (yamlNode: YamlNode, expectedWord: string): boolean =>
+  yamlNode.kind === 'scalar' && yamlNode.isPlain && !yamlNode.tag && yamlNode.text === expectedWord
 
 /** The last of two equal keys wins, and a map's own keys win over those that `<<` merges into it. */
 function constructMap(pairs: readonly YamlPair[], build: (node: YamlNode) => LoadedYaml): Map<YamlScalar, LoadedYaml> {
   const valueByKey = new Map<YamlScalar, LoadedYaml>()
-  for (const [mergeKey, valueNode] of pairs.filter(([keyNode]) => isPlainWord(keyNode, '<<'))) {
+  for (const [mergeKeyNode, valueNode] of pairs.filter(([keyNode]) => isPlainWord(keyNode, '<<'))) {
     const mergeSource = build(valueNode)
     for (const { value } of Array.isArray(mergeSource.value) ? mergeSource.value.toReversed() : [mergeSource]) {
-      if (!(value instanceof Map)) throw new YamlSyntaxError(mergeKey.line, '<< needs a map, or a list of maps')
+      if (!(value instanceof Map)) throw new YamlSyntaxError(mergeKeyNode.line, '<< needs a map, or a list of maps')
       for (const [mergedKey, mergedValue] of value) valueByKey.set(mergedKey, mergedValue)
     }
   }

@@ -14,7 +14,7 @@ type Content =
 export type YamlNode = Content & { readonly line: number; readonly tag?: string }
 
 /** @throws YamlSyntaxError */
-export const parseYamlNodes = (text: string): YamlNode => new Parser(text).readDocument()
+export const parseYamlNodes = (yamlText: string): YamlNode => new Parser(yamlText).readDocument()
 
 const anchorPattern = /&[\w-]+(?=[ \t\n?:,\]}%@`]|$)/y
 const aliasPattern = /\*[\w-]+(?=[ \t\n?:,\]}%@`]|$)/y
@@ -29,29 +29,29 @@ class Parser {
   readonly #nodeByAnchor = new Map<string, YamlNode | undefined>()
   #nestingDepth = 0
 
-  constructor(text: string) {
-    this.#cursor = new Cursor(text)
+  constructor(yamlText: string) {
+    this.#cursor = new Cursor(yamlText)
   }
 
   readDocument(): YamlNode {
     const cursor = this.#cursor
-    const takeMarker = (documentMarker: string): boolean => {
+    const takeDocumentMarker = (documentMarker: string): boolean => {
       cursor.skipBlank()
       return cursor.column === 0 && cursor.isAt(documentMarker) && cursor.take(/.../y) !== ''
     }
     cursor.skipBlank()
     const versionDirective = cursor.column === 0 && cursor.take(/%YAML +1\.\d+(?=[ \n])/y)
-    if (!takeMarker('---') && (versionDirective || cursor.next === '%'))
+    if (!takeDocumentMarker('---') && (versionDirective || cursor.next === '%'))
       cursor.fail('of the directives, only %YAML before --- is supported')
     const rootNode = this.#readBlockNode(-1, 'value')
-    let hasEndMarker = false
-    while (takeMarker('...')) hasEndMarker = true
+    let sawDocumentEnd = false
+    while (takeDocumentMarker('...')) sawDocumentEnd = true
     if (cursor.next === undefined) return rootNode
-    return hasEndMarker || cursor.isAtDocumentEnd ? cursor.fail('a second document begins') : this.#failAtStrayText()
+    return sawDocumentEnd || cursor.isAtDocumentEnd ? cursor.fail('a second document begins') : this.#failAtStrayText()
   }
 
   /** After `-` or `?`, a node is an `item`, in which a list or map may begin on the same line. */
-  #readBlockNode(parentColumn: number, nodeRole: 'item' | 'value', mayBeUnindentedList = false): YamlNode {
+  #readBlockNode(parentColumn: number, itemOrValue: 'item' | 'value', mayBeUnindentedList = false): YamlNode {
     const cursor = this.#cursor
     const readContent = (mayBeCollection: boolean): YamlNode | undefined => {
       const emptyNode = this.#empty()
@@ -66,20 +66,20 @@ class Parser {
       return cursor.isAt('?') || this.#isAtKey() ? this.#nest(() => this.#readBlockMap(column)) : undefined
     }
     const readAfterProperty = (): YamlNode => readContent(false) ?? this.#readInline(parentColumn, readAfterProperty)
-    return readContent(nodeRole === 'item') ?? this.#readInline(parentColumn, readAfterProperty)
+    return readContent(itemOrValue === 'item') ?? this.#readInline(parentColumn, readAfterProperty)
   }
 
   #readBlockList(listColumn: number): YamlNode {
-    const [cursor, items, { line }] = [this.#cursor, [] as YamlNode[], this.#cursor]
+    const [cursor, listItemNodes, { line }] = [this.#cursor, [] as YamlNode[], this.#cursor]
     do {
       cursor.pos++
-      items.push(this.#readBlockNode(listColumn, 'item'))
+      listItemNodes.push(this.#readBlockNode(listColumn, 'item'))
     } while (this.#goesOnAt(listColumn) && cursor.isAt('-'))
-    return { kind: 'list', items, line }
+    return { kind: 'list', items: listItemNodes, line }
   }
 
   #readBlockMap(mapColumn: number): YamlNode {
-    const [cursor, pairs, { line }] = [this.#cursor, [] as YamlPair[], this.#cursor]
+    const [cursor, keyValuePairs, { line }] = [this.#cursor, [] as YamlPair[], this.#cursor]
     const readKey = (): YamlNode => {
       cursor.take(/ */y)
       return cursor.isAt(':') ? this.#empty() : this.#readInline(mapColumn, readKey)
@@ -89,15 +89,15 @@ class Parser {
         cursor.pos++
         const keyNode = this.#readBlockNode(mapColumn, 'item', true)
         const hasValue = this.#goesOnAt(mapColumn) && cursor.isAt(':') && cursor.take(/:/y)
-        pairs.push([keyNode, hasValue ? this.#readBlockNode(mapColumn, 'item', true) : this.#empty()])
+        keyValuePairs.push([keyNode, hasValue ? this.#readBlockNode(mapColumn, 'item', true) : this.#empty()])
       } else {
         if (!this.#isAtKey()) cursor.fail('a key with a colon and a space is expected; check the indentation')
         const keyNode = readKey()
         cursor.take(/ *:/y)
-        pairs.push([keyNode, this.#readBlockNode(mapColumn, 'value', true)])
+        keyValuePairs.push([keyNode, this.#readBlockNode(mapColumn, 'value', true)])
       }
     } while (this.#goesOnAt(mapColumn))
-    return { kind: 'map', pairs, line }
+    return { kind: 'map', pairs: keyValuePairs, line }
   }
 
   /** Moves to the next entry of a block, and returns false if the block has ended. */
@@ -134,7 +134,7 @@ class Parser {
   }
 
   /** Reads a node that needs no lines of its own. `readRest` reads what follows an anchor or a tag. */
-  #readInline(parentColumn: number | undefined, readAfterProperty: () => YamlNode): YamlNode {
+  #readInline(parentColumn: number | undefined, readAfterAnchorOrTag: () => YamlNode): YamlNode {
     const cursor = this.#cursor
     const { line, next } = cursor
     if (next === '[' || next === '{') return this.#nest(() => this.#readFlowCollection())
@@ -143,40 +143,40 @@ class Parser {
       return { kind: 'scalar', text: readPlainScalar(cursor, parentColumn), isPlain: true, line }
     const aliasName = cursor.take(aliasPattern).slice(1)
     if (aliasName) return this.#nodeByAnchor.get(aliasName) ?? cursor.fail('an alias (*) has no anchor (&) above it')
-    return this.#readWithProperty(readAfterProperty)
+    return this.#readWithProperty(readAfterAnchorOrTag)
   }
 
-  #readWithProperty(readAfterProperty: () => YamlNode): YamlNode {
+  #readWithProperty(readAfterAnchorOrTag: () => YamlNode): YamlNode {
     const cursor = this.#cursor
-    const tag = cursor.take(tagPattern)
+    const tagText = cursor.take(tagPattern)
     cursor.take(/ +(?=&)/y)
     const anchorName = cursor.take(anchorPattern).slice(1)
-    if (!tag && !anchorName) cursor.fail('a value begins with a special character; put it in quotes')
+    if (!tagText && !anchorName) cursor.fail('a value begins with a special character; put it in quotes')
     if (this.#nodeByAnchor.has(anchorName)) cursor.fail('an anchor (&) is there twice')
     if (anchorName) this.#nodeByAnchor.set(anchorName, undefined)
     if (cursor.lookAhead(() => cursor.take(/ *[*&]/y))) cursor.fail('an anchor or alias follows an anchor or tag')
-    const contentNode = this.#nest(readAfterProperty)
-    if (tag && contentNode.tag) cursor.fail('a value has two tags (!)', contentNode.line)
-    const node = tag ? { ...contentNode, tag } : contentNode
-    if (anchorName) this.#nodeByAnchor.set(anchorName, node)
-    return node
+    const nodeAfterAnchorOrTag = this.#nest(readAfterAnchorOrTag)
+    if (tagText && nodeAfterAnchorOrTag.tag) cursor.fail('a value has two tags (!)', nodeAfterAnchorOrTag.line)
+    const taggedNode = tagText ? { ...nodeAfterAnchorOrTag, tag: tagText } : nodeAfterAnchorOrTag
+    if (anchorName) this.#nodeByAnchor.set(anchorName, taggedNode)
+    return taggedNode
   }
 
   #readFlowCollection(): YamlNode {
     const [cursor, { line }] = [this.#cursor, this.#cursor]
     const closingBracket = cursor.take(/[[{]/y) === '[' ? ']' : '}'
-    const [items, pairs]: [YamlNode[], YamlPair[]] = [[], []]
+    const [listItemNodes, pairs]: [YamlNode[], YamlPair[]] = [[], []]
     for (cursor.skipBlank(); cursor.next !== closingBracket; cursor.skipBlank()) {
       if (cursor.isAtDocumentEnd) cursor.fail(`a closing ${closingBracket} is missing`, line)
       const [keyNode, valueNode] = this.#readFlowEntry()
       if (closingBracket === '}') pairs.push([keyNode, valueNode ?? this.#empty()])
-      else items.push(valueNode ? { kind: 'map', pairs: [[keyNode, valueNode]], line: keyNode.line } : keyNode)
+      else listItemNodes.push(valueNode ? { kind: 'map', pairs: [[keyNode, valueNode]], line: keyNode.line } : keyNode)
       cursor.skipBlank()
       if (cursor.next !== closingBracket && !cursor.isAtDocumentEnd && !cursor.take(/,/y))
         cursor.fail(`a comma or the closing ${closingBracket} of line ${line} is missing`)
     }
     cursor.pos++
-    return closingBracket === ']' ? { kind: 'list', items, line } : { kind: 'map', pairs, line }
+    return closingBracket === ']' ? { kind: 'list', items: listItemNodes, line } : { kind: 'map', pairs, line }
   }
 
   #readFlowEntry(): readonly [key: YamlNode, value?: YamlNode] {
@@ -186,12 +186,12 @@ class Parser {
       cursor.skipBlank()
       return ',:]}'.includes(cursor.next ?? ',') ? this.#empty() : this.#readInline(undefined, readOptionalNode)
     }
-    const hasExplicitKey = cursor.take(/\?/y) !== ''
-    const keyNode = hasExplicitKey ? readOptionalNode() : this.#readInline(undefined, readOptionalNode)
+    const hasQuestionMarkKey = cursor.take(/\?/y) !== ''
+    const keyNode = hasQuestionMarkKey ? readOptionalNode() : this.#readInline(undefined, readOptionalNode)
     cursor.skipBlank()
-    const mayHaveValue = hasExplicitKey || (cursor.line === line && cursor.pos - pos <= maxKeyLength)
+    const mayHaveValue = hasQuestionMarkKey || (cursor.line === line && cursor.pos - pos <= maxKeyLength)
     if (mayHaveValue && cursor.take(/:/y)) return [keyNode, readOptionalNode()]
-    return hasExplicitKey ? [keyNode, this.#empty()] : [keyNode]
+    return hasQuestionMarkKey ? [keyNode, this.#empty()] : [keyNode]
   }
 
   #empty(): YamlNode {

@@ -20,20 +20,20 @@ const float = /^(?:(?:[-+]?\d[\d_]*\.[\d_]*|\.\d[\d_]*)(?:[eE][-+]\d+)?|[-+]?\d[
 const date =
   /^\d{4}-(?:\d\d-\d\d|\d\d?-\d\d?(?:[Tt]|[ \t]+)\d\d?:\d\d:\d\d(?:\.\d*)?(?:[ \t]*(?:Z|[-+]\d\d?(?::\d\d)?))?)$/
 
-export function resolvePlainScalar(text: string): YamlScalar {
-  if (nullWords.has(text)) return null
-  if (trueWords.has(text) || falseWords.has(text)) return trueWords.has(text)
-  const sign = text.startsWith('-') ? -1 : 1
+export function resolvePlainScalar(scalarText: string): YamlScalar {
+  if (nullWords.has(scalarText)) return null
+  if (trueWords.has(scalarText) || falseWords.has(scalarText)) return trueWords.has(scalarText)
+  const sign = scalarText.startsWith('-') ? -1 : 1
   // Colons separate the digits of base 60.
-  const splitBase60Digits = () => text.replaceAll(/^[-+]|_/g, '').split(':')
-  if (integer.test(text)) {
+  const splitBase60Digits = () => scalarText.replaceAll(/^[-+]|_/g, '').split(':')
+  if (integer.test(scalarText)) {
     const [firstPart = '', ...rest] = splitBase60Digits()
     return (
       BigInt(sign) * rest.reduce((sum, digit) => sum * 60n + BigInt(digit), BigInt(firstPart.replace(/^0(?=\d)/, '0o')))
     )
   }
-  if (float.test(text)) return sign * splitBase60Digits().reduce((sum, digit) => sum * 60 + Number(digit), 0)
-  if (/^[-+]?\.(?:inf|Inf|INF)$/.test(text)) return sign * Number.POSITIVE_INFINITY
-  if (/^\.(?:nan|NaN|NAN)$/.test(text)) return Number.NaN
-  return date.test(text) ? yamlDate : text
+  if (float.test(scalarText)) return sign * splitBase60Digits().reduce((sum, digit) => sum * 60 + Number(digit), 0)
+  if (/^[-+]?\.(?:inf|Inf|INF)$/.test(scalarText)) return sign * Number.POSITIVE_INFINITY
+  if (/^\.(?:nan|NaN|NAN)$/.test(scalarText)) return Number.NaN
+  return date.test(scalarText) ? yamlDate : scalarText
 }

@@ -2,15 +2,15 @@
 import type { Cursor } from './cursor.ts'
 
 /** One line break becomes a space; of several, the first is dropped. */
-const foldBreaks = (breakCount: number): string => (breakCount === 1 ? ' ' : '\n'.repeat(breakCount - 1))
+const foldBreaks = (lineBreakCount: number): string => (lineBreakCount === 1 ? ' ' : '\n'.repeat(lineBreakCount - 1))
 
 const blockWord = /[^ \t\n]*?(?=:?(?:[ \t\n]|$))/y
 const flowWord = /[^ \t\n]*?(?=[ \t\n,?[\]{}]|:(?:[ \t\n,[\]{}]|$)|$)/y
 
-export function isAtPlainScalar(cursor: Cursor, isInFlow: boolean): boolean {
+export function isAtPlainScalar(cursor: Cursor, isInBrackets: boolean): boolean {
   const { next } = cursor
   if (next === undefined || cursor.isAtDocumentEnd) return false
-  return (isInFlow ? '-' : '-?:').includes(next) ? !cursor.isAt(next) : !' \t\n?:,[]{}#&*!|>\'"%@`'.includes(next)
+  return (isInBrackets ? '-' : '-?:').includes(next) ? !cursor.isAt(next) : !' \t\n?:,[]{}#&*!|>\'"%@`'.includes(next)
 }
 
 /** `parentColumn` is that of the enclosing block, or undefined between brackets, where indentation doesn't count. */
@@ -25,8 +25,8 @@ export function readPlainScalar(cursor: Cursor, parentColumn: number | undefined
   let scalarText = cursor.take(wordPattern)
   while (cursor.lookAhead(hasAnotherWord)) {
     const { line } = cursor
-    const whitespace = cursor.take(/[ \n]*/y)
-    scalarText += (cursor.line === line ? whitespace : foldBreaks(cursor.line - line)) + cursor.take(wordPattern)
+    const gapBetweenWords = cursor.take(/[ \n]*/y)
+    scalarText += (cursor.line === line ? gapBetweenWords : foldBreaks(cursor.line - line)) + cursor.take(wordPattern)
   }
   return scalarText
 }
@@ -36,10 +36,10 @@ export function readQuotedScalar(cursor: Cursor): string {
   const { line } = cursor
   const quoteChar = cursor.take(/['"]/y)
   const skipBreaks = (): number => {
-    let breakCount = 0
-    for (; cursor.take(/\n/y) && !cursor.isAtDocumentEnd; cursor.take(/[ \t]*/y)) breakCount++
+    let lineBreakCount = 0
+    for (; cursor.take(/\n/y) && !cursor.isAtDocumentEnd; cursor.take(/[ \t]*/y)) lineBreakCount++
     if (cursor.isAtDocumentEnd) cursor.fail('a closing quote is missing', line)
-    return breakCount
+    return lineBreakCount
   }
   let scalarText = ''
   for (;;) {
@@ -83,37 +83,37 @@ export function readBlockScalar(cursor: Cursor, parentColumn: number): string {
   const blockHeader = cursor.take(/[|>](?:[+-][1-9]?|[1-9][+-]?)?/y)
   cursor.take(/ +(?:#[^\n]*)?/y)
   if (cursor.next !== undefined && !cursor.take(/\n/y)) cursor.fail('the text after | or > must begin on the next line')
-  const minIndent = Math.max(parentColumn + 1, 1)
-  const indentDigit = /\d/.exec(blockHeader)?.[0]
-  const indent = indentDigit
-    ? minIndent + Number(indentDigit) - 1
+  const minIndentSpaces = Math.max(parentColumn + 1, 1)
+  const headerIndentDigit = /\d/.exec(blockHeader)?.[0]
+  const contentIndentSpaces = headerIndentDigit
+    ? minIndentSpaces + Number(headerIndentDigit) - 1
     : Math.max(
-        minIndent,
+        minIndentSpaces,
         cursor.lookAhead(() => measureIndent(cursor)),
       )
-  const indentPattern = new RegExp(` {0,${indent}}`, 'y')
+  const indentPattern = new RegExp(` {0,${contentIndentSpaces}}`, 'y')
   const skipEmptyLines = (): number => {
-    let breakCount = 0
-    for (cursor.take(indentPattern); cursor.take(/\n/y); cursor.take(indentPattern)) breakCount++
-    return breakCount
+    let emptyLineCount = 0
+    for (cursor.take(indentPattern); cursor.take(/\n/y); cursor.take(indentPattern)) emptyLineCount++
+    return emptyLineCount
   }
   const isFoldable = (line: string | undefined) => blockHeader[0] === '>' && line !== undefined && !/^[ \t]/.test(line)
-  let [scalarText, breaks] = ['', skipEmptyLines()]
+  let [scalarText, newlines] = ['', skipEmptyLines()]
   let previousLine: string | undefined
-  while (cursor.column === indent && cursor.next !== undefined) {
+  while (cursor.column === contentIndentSpaces && cursor.next !== undefined) {
     const line = cursor.take(/[^\n]*/y)
-    scalarText += (isFoldable(previousLine) && isFoldable(line) ? foldBreaks(breaks) : '\n'.repeat(breaks)) + line
+    scalarText += (isFoldable(previousLine) && isFoldable(line) ? foldBreaks(newlines) : '\n'.repeat(newlines)) + line
     previousLine = line
-    breaks = cursor.take(/\n/y) ? 1 + skipEmptyLines() : 0
+    newlines = cursor.take(/\n/y) ? 1 + skipEmptyLines() : 0
   }
-  if (blockHeader.includes('+')) return scalarText + '\n'.repeat(breaks)
-  return blockHeader.includes('-') || previousLine === undefined || breaks === 0 ? scalarText : `${scalarText}\n`
+  if (blockHeader.includes('+')) return scalarText + '\n'.repeat(newlines)
+  return blockHeader.includes('-') || previousLine === undefined || newlines === 0 ? scalarText : `${scalarText}\n`
 }
 
 /** Returns the deepest indentation up to the first line with text. */
 function measureIndent(cursor: Cursor): number {
-  let maxIndent = 0
-  do maxIndent = Math.max(maxIndent, cursor.take(/ */y).length)
+  let maxIndentSpaces = 0
+  do maxIndentSpaces = Math.max(maxIndentSpaces, cursor.take(/ */y).length)
   while (cursor.take(/\n/y))
-  return maxIndent
+  return maxIndentSpaces
 }

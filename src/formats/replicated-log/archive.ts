@@ -44,25 +44,25 @@ export type ReplicatedLogCheckResult =
  * @throws ReplicatedLogDamageError for anything else, or more than `maxBytes` bytes; Error if it is cut off or empty
  */
 export async function decodeLogArchive(
-  tarStream: AsyncIterable<unknown>,
-  maxBytes: number = maxLogArchiveBytes,
+  logArchiveTar: AsyncIterable<unknown>,
+  maxArchiveBytes: number = maxLogArchiveBytes,
 ): Promise<ReplicatedLogCheckResult[]> {
-  const filesByLog = await readLogArchiveFiles(tarStream, maxBytes)
-  return [...filesByLog].map(([logName, files]) => checkReplicatedLog(logName, files))
+  const filesByLogName = await readLogArchiveFiles(logArchiveTar, maxArchiveBytes)
+  return [...filesByLogName].map(([logName, levelDbFiles]) => checkReplicatedLog(logName, levelDbFiles))
 }
 
 /** Decodes one log directory. */
-export function checkReplicatedLog(logName: ReplicatedLogName, files: LevelDbFiles): ReplicatedLogCheckResult {
+export function checkReplicatedLog(logName: ReplicatedLogName, levelDbFiles: LevelDbFiles): ReplicatedLogCheckResult {
   try {
-    const replica = readReplica(files)
-    const settledReplica = readReplica(markTrailingWritesLearned(files).files)
+    const replicaAsCopied = readReplica(levelDbFiles)
+    const replicaWithTailLearned = readReplica(markTrailingWritesLearned(levelDbFiles).files)
     return {
       log: logName,
       sound: true,
-      replica,
-      settledReplica,
-      description: describeReplica(replica),
-      concerns: findReasonsNotToRestoreReplica(settledReplica, variables[logName]),
+      replica: replicaAsCopied,
+      settledReplica: replicaWithTailLearned,
+      description: describeReplica(replicaAsCopied),
+      concerns: findReasonsNotToRestoreReplica(replicaWithTailLearned, variables[logName]),
     }
   } catch (error) {
     if (!(error instanceof ReplicatedLogDamageError)) throw error
@@ -72,32 +72,32 @@ export function checkReplicatedLog(logName: ReplicatedLogName, files: LevelDbFil
 
 /** Reads the files of each log into memory. @throws the same errors as `decodeLogArchive` */
 export async function readLogArchiveFiles(
-  tarStream: AsyncIterable<unknown>,
-  maxBytes: number = maxLogArchiveBytes,
+  logArchiveTar: AsyncIterable<unknown>,
+  maxArchiveBytes: number = maxLogArchiveBytes,
 ): Promise<Map<ReplicatedLogName, Map<string, Uint8Array>>> {
-  const filesByLog = new Map<ReplicatedLogName, Map<string, Uint8Array>>()
-  let totalBytes = 0
-  for await (const tarEntry of readTarEntries(tarStream)) {
+  const filesByLogName = new Map<ReplicatedLogName, Map<string, Uint8Array>>()
+  let totalEntryBytes = 0
+  for await (const tarEntry of readTarEntries(logArchiveTar)) {
     const { name: path, type, size = 0 } = tarEntry.header
-    const [, logFolder = '', fileName = ''] = /^(?:\.\/)?([^/]+)\/?([^/]*)$/.exec(path) ?? []
+    const [, logFolderName = '', fileName = ''] = /^(?:\.\/)?([^/]+)\/?([^/]*)$/.exec(path) ?? []
     const isPlainFile = type === 'file' && fileName !== ''
-    if (!isLog(logFolder) || (!isPlainFile && !(type === 'directory' && fileName === ''))) {
+    if (!isLog(logFolderName) || (!isPlainFile && !(type === 'directory' && fileName === ''))) {
       throw new ReplicatedLogDamageError({ file: path }, `does not belong into an archive of replicated logs (${type})`)
     }
-    totalBytes += size
-    if (totalBytes > maxBytes)
+    totalEntryBytes += size
+    if (totalEntryBytes > maxArchiveBytes)
       throw new ReplicatedLogDamageError(
         { file: path },
-        `takes the archive beyond ${maxBytes} bytes, the most that is decoded`,
+        `takes the archive beyond ${maxArchiveBytes} bytes, the most that is decoded`,
       )
-    const logFiles = filesByLog.get(logFolder) ?? new Map<string, Uint8Array>()
-    filesByLog.set(logFolder, logFiles)
-    if (logFiles.has(fileName)) throw new ReplicatedLogDamageError({ file: path }, 'is twice in the archive')
+    const bytesByFileName = filesByLogName.get(logFolderName) ?? new Map<string, Uint8Array>()
+    filesByLogName.set(logFolderName, bytesByFileName)
+    if (bytesByFileName.has(fileName)) throw new ReplicatedLogDamageError({ file: path }, 'is twice in the archive')
     const fileBytes = await buffer(tarEntry)
-    if (isPlainFile) logFiles.set(fileName, fileBytes)
+    if (isPlainFile) bytesByFileName.set(fileName, fileBytes)
   }
-  if (filesByLog.size === 0) throw new Error('the archive holds no replicated log')
-  return filesByLog
+  if (filesByLogName.size === 0) throw new Error('the archive holds no replicated log')
+  return filesByLogName
 }
 
 function isLog(folderName: string): folderName is ReplicatedLogName {

@@ -5,19 +5,19 @@ import type { RegistrySummary } from './registry.ts'
  * Returns a string for each entry of a registry. It omits the times at which agents were lost and rounds numbers to 12
  * digits, because JSON rounds both.
  */
-function listEntries(registry: RegistrySummary): ReadonlySet<string> {
-  const { agents, unreachable, gone, quotas, weights, maintenance, machines } = registry
+function listEntries(registrySummary: RegistrySummary): ReadonlySet<string> {
+  const { agents, unreachable, gone, quotas, weights, maintenance, machines } = registrySummary
   return new Set([
     ...agents.map(({ id, hostname, deactivated }) => `agent ${hostname} (${id}${deactivated ? ', deactivated' : ''})`),
     ...unreachable.map(({ id }) => `${id} marked unreachable`),
     ...gone.map(({ id }) => `${id} marked gone`),
     ...quotas.map(({ role, guarantees, limits }) => {
-      const quotaTexts = [`guarantees ${amounts(guarantees)}`, `limits ${amounts(limits)}`]
-      return `quota of role ${role} (${quotaTexts.join('; ')})`
+      const guaranteeAndLimitTexts = [`guarantees ${amounts(guarantees)}`, `limits ${amounts(limits)}`]
+      return `quota of role ${role} (${guaranteeAndLimitTexts.join('; ')})`
     }),
     ...weights.map(({ role, weight }) => `weight ${rounded(weight)} of role ${role}`),
-    ...maintenance.map(({ machines: machineNames, from, for: durationSeconds }) => {
-      const durationSuffix = durationSeconds === undefined ? '' : ` for ${durationSeconds} s`
+    ...maintenance.map(({ machines: machineNames, from, for: windowSeconds }) => {
+      const durationSuffix = windowSeconds === undefined ? '' : ` for ${windowSeconds} s`
       return `maintenance of ${machineNames.join(', ')} from ${from.slice(0, 16)}Z${durationSuffix}`
     }),
     ...machines.map(({ machine, mode }) => `machine ${machine} ${mode}`),
@@ -28,8 +28,8 @@ const rounded = (amount: number): number => Number(amount.toPrecision(12))
 
 const amounts = (amountByResource: Readonly<Record<string, number>>): string =>
   Object.entries(amountByResource)
-    .toSorted(([nameA], [nameB]) => (nameA < nameB ? -1 : 1))
-    .map(([resourceName, amount]) => `${resourceName} ${rounded(amount)}`)
+    .toSorted(([resourceNameA], [resourceNameB]) => (resourceNameA < resourceNameB ? -1 : 1))
+    .map(([resourceName, resourceAmount]) => `${resourceName} ${rounded(resourceAmount)}`)
     .join(', ') || 'none'
 
 export interface RegistryDiff {
@@ -40,8 +40,8 @@ export interface RegistryDiff {
 }
 
 /** Returns the registry without its agents, which come and go. */
-export const registryWithoutAgents = (registry: RegistrySummary): RegistrySummary => ({
-  ...registry,
+export const registryWithoutAgents = (registrySummary: RegistrySummary): RegistrySummary => ({
+  ...registrySummary,
   agents: [],
   unreachable: [],
   gone: [],
@@ -49,10 +49,10 @@ export const registryWithoutAgents = (registry: RegistrySummary): RegistrySummar
 
 /** Returns the entries that only one of the two registries has. */
 export function diffRegistries(copiedRegistry: RegistrySummary, leaderRegistry: RegistrySummary): RegistryDiff {
-  const [copyEntries, leaderEntries] = [listEntries(copiedRegistry), listEntries(leaderRegistry)]
+  const [copyEntryTexts, leaderEntryTexts] = [listEntries(copiedRegistry), listEntries(leaderRegistry)]
   return {
-    missing: [...leaderEntries].filter(entry => !copyEntries.has(entry)),
-    stale: [...copyEntries].filter(entry => !leaderEntries.has(entry)),
+    missing: [...leaderEntryTexts].filter(leaderEntryText => !copyEntryTexts.has(leaderEntryText)),
+    stale: [...copyEntryTexts].filter(copyEntryText => !leaderEntryTexts.has(copyEntryText)),
   }
 }
 
@@ -60,7 +60,7 @@ export function diffRegistries(copiedRegistry: RegistrySummary, leaderRegistry: 
 const maxListed = 20
 
 export function formatRegistryDiff({ missing, stale }: RegistryDiff): string[] {
-  const diffLines = [...missing.map(entry => `lacks ${entry}`), ...stale.map(entry => `still has ${entry}`)]
+  const diffLines = [...missing.map(entryText => `lacks ${entryText}`), ...stale.map(entry => `still has ${entry}`)]
   return diffLines.length > maxListed
     ? [...diffLines.slice(0, maxListed), `and ${diffLines.length - maxListed} more`]
     : diffLines

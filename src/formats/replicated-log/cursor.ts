@@ -23,17 +23,17 @@ export class ByteCursor {
     return byte
   }
 
-  take(length: number): Uint8Array {
-    const sliceEnd = this.#offset + length
-    if (sliceEnd > this.#bytes.length) {
+  take(byteCount: number): Uint8Array {
+    const sliceEndOffset = this.#offset + byteCount
+    if (sliceEndOffset > this.#bytes.length) {
       throw new ReplicatedLogDamageError(
         this.#location,
-        `${length} bytes announced, ${this.#bytes.length - this.#offset} left`,
+        `${byteCount} bytes announced, ${this.#bytes.length - this.#offset} left`,
       )
     }
-    const slice = this.#bytes.subarray(this.#offset, sliceEnd)
-    this.#offset = sliceEnd
-    return slice
+    const takenBytes = this.#bytes.subarray(this.#offset, sliceEndOffset)
+    this.#offset = sliceEndOffset
+    return takenBytes
   }
 
   /** Reads a varint of at most 64 bits. */

@@ -13,11 +13,11 @@ export class ReplicatedLogDamageError extends Error {
   readonly problem: string
 
   /** `position` without an offset means the whole file. */
-  constructor(position: { readonly file: string; readonly offset?: number }, problem: string) {
-    super(`${position.file}${position.offset === undefined ? '' : `, byte ${position.offset}`}: ${problem}`)
+  constructor(filePosition: { readonly file: string; readonly offset?: number }, problem: string) {
+    super(`${filePosition.file}${filePosition.offset === undefined ? '' : `, byte ${filePosition.offset}`}: ${problem}`)
     this.name = 'ReplicatedLogDamageError'
-    this.file = position.file
-    this.offset = position.offset
+    this.file = filePosition.file
+    this.offset = filePosition.offset
     this.problem = problem
   }
 }

@@ -36,20 +36,20 @@ export function describeReplica(replica: Replica): ReplicaDescription {
   }
 }
 
-function describeVariable(variableName: string, variable: LogVariable): VariableDescription {
-  const uuidAndSize = { uuid: variable.uuid, bytes: variable.value.length }
+function describeVariable(variableName: string, logVariable: LogVariable): VariableDescription {
+  const uuidAndSize = { uuid: logVariable.uuid, bytes: logVariable.value.length }
   switch (variableName) {
     case registryVariableName:
-      return { ...uuidAndSize, ...summarizeRegistryVariable(variable) }
+      return { ...uuidAndSize, ...summarizeRegistryVariable(logVariable) }
     case overlayVariableName:
-      return { ...uuidAndSize, ...summarizeOverlay(variable) }
+      return { ...uuidAndSize, ...summarizeOverlay(logVariable) }
     default:
       return uuidAndSize
   }
 }
 
 /** Returns the reasons not to restore an intact replica, or an empty list. Call `markTrailingWritesLearned` first. */
-export function findReasonsNotToRestoreReplica(replica: Replica, variableName: string): string[] {
+export function findReasonsNotToRestoreReplica(replica: Replica, expectedVariableName: string): string[] {
   const { status, holes, unlearned, variables } = replica
   const reasons: string[] = []
   if (status !== 'VOTING')
@@ -57,13 +57,13 @@ export function findReasonsNotToRestoreReplica(replica: Replica, variableName: s
   if (holes.length > 0) reasons.push(`it lacks ${positions(holes)}`)
   if (unlearned.length > 0) reasons.push(`it does not know what was chosen at ${positions(unlearned)}`)
   // Until the first agent joins an overlay network, its log is empty.
-  const isEmptyOverlayLog = variableName === overlayVariableName && variables.size === 0
-  if (!variables.has(variableName) && !isEmptyOverlayLog) reasons.push(`it holds no ${variableName}`)
+  const isEmptyOverlayLog = expectedVariableName === overlayVariableName && variables.size === 0
+  if (!variables.has(expectedVariableName) && !isEmptyOverlayLog) reasons.push(`it holds no ${expectedVariableName}`)
   return reasons
 }
 
 function positions(logPositions: readonly number[]): string {
   const firstPositionsText = logPositions.slice(0, 5).join(', ')
-  const moreText = logPositions.length > 5 ? ` and ${logPositions.length - 5} more` : ''
-  return logPositions.length === 1 ? `position ${firstPositionsText}` : `positions ${firstPositionsText}${moreText}`
+  const moreSuffix = logPositions.length > 5 ? ` and ${logPositions.length - 5} more` : ''
+  return logPositions.length === 1 ? `position ${firstPositionsText}` : `positions ${firstPositionsText}${moreSuffix}`
 }

@@ -16,16 +16,16 @@ export interface OverlaySummary {
  * Decodes the overlay networks and the agents' subnets from the replicated log's variable.
  * @throws ReplicatedLogDamageError if a required field is missing
  */
-export function summarizeOverlay(variable: LogVariable): OverlaySummary {
-  const stateMessage = decodeVariableMessage(variable, overlayVariableName)
-  const overlays = stateMessage.message(1, 'network')?.messages(3, 'overlays') ?? []
+export function summarizeOverlay(overlayLogVariable: LogVariable): OverlaySummary {
+  const overlayStateMessage = decodeVariableMessage(overlayLogVariable, overlayVariableName)
+  const overlays = overlayStateMessage.message(1, 'network')?.messages(3, 'overlays') ?? []
   return {
     overlays: overlays.map(overlay => ({ name: overlay.requiredText(1, 'name'), subnet: overlay.text(2) ?? null })),
-    agents: stateMessage.messages(2, 'agents').map(agent => ({
-      ip: agent.requiredText(1, 'ip'),
-      subnets: agent.messages(2, 'overlays').map(agentOverlay => ({
-        overlay: agentOverlay.requiredMessage(1, 'info').requiredText(1, 'name'),
-        subnet: agentOverlay.text(2) ?? null,
+    agents: overlayStateMessage.messages(2, 'agents').map(agentMessage => ({
+      ip: agentMessage.requiredText(1, 'ip'),
+      subnets: agentMessage.messages(2, 'overlays').map(agentOverlayMessage => ({
+        overlay: agentOverlayMessage.requiredMessage(1, 'info').requiredText(1, 'name'),
+        subnet: agentOverlayMessage.text(2) ?? null,
       })),
     })),
   }

@@ -16,19 +16,19 @@ export interface LogPreparedForRestore {
 /** Prepares a copied log for a restore. @throws Error that says why no cluster may be started from it */
 export function prepareLogForRestore(logName: ReplicatedLogName, copiedFiles: LevelDbFiles): LogPreparedForRestore {
   const { files, settledPositions } = markTrailingWritesLearned(copiedFiles)
-  const replica = readReplica(files)
-  const [refusalReason] = findReasonsNotToRestoreReplica(replica, getLogVariableName(logName))
+  const preparedReplica = readReplica(files)
+  const [refusalReason] = findReasonsNotToRestoreReplica(preparedReplica, getLogVariableName(logName))
   if (refusalReason) throw new Error(`the copy of ${logName} can't be put under a group of masters: ${refusalReason}`)
-  return { files, replica, settled: settledPositions }
+  return { files, replica: preparedReplica, settled: settledPositions }
 }
 
 export type PreparedLogs = ReadonlyMap<ReplicatedLogName, LogPreparedForRestore>
 
 /** Prepares each log in a tar for a restore. @throws Error that says why no cluster may be started from them */
-export async function readPreparedLogs(tarStream: AsyncIterable<unknown>): Promise<PreparedLogs> {
-  const filesByLog = await readLogArchiveFiles(tarStream)
-  if (!filesByLog.has('replicated_log')) throw new Error('it has no replicated_log')
-  return new Map([...filesByLog].map(([logName, files]) => [logName, prepareLogForRestore(logName, files)]))
+export async function readPreparedLogs(backupTar: AsyncIterable<unknown>): Promise<PreparedLogs> {
+  const filesByLogName = await readLogArchiveFiles(backupTar)
+  if (!filesByLogName.has('replicated_log')) throw new Error('it has no replicated_log')
+  return new Map([...filesByLogName].map(([logName, files]) => [logName, prepareLogForRestore(logName, files)]))
 }
 
 /** Returns the last position of the registry's log. */

@@ -18,22 +18,22 @@ export class ProtobufMessage {
    * Splits the bytes into fields.
    * @throws ReplicatedLogDamageError if the bytes are not a sequence of fields
    */
-  constructor(bytes: Uint8Array, messageName: string, filePosition: FilePosition) {
+  constructor(messageBytes: Uint8Array, messageName: string, filePosition: FilePosition) {
     this.name = messageName
     this.location = filePosition
-    this.#fields = readFields(bytes, messageName, filePosition)
+    this.#fields = readFields(messageBytes, messageName, filePosition)
   }
 
   /** Returns a varint field. If it occurs several times, the last value wins, as in proto2. */
   varint(fieldNumber: number): bigint | undefined {
     return this.#all(fieldNumber)
-      .map(field => (field.kind === 'varint' ? field.value : this.#wrongKind(field, 'a varint')))
+      .map(wireField => (wireField.kind === 'varint' ? wireField.value : this.#wrongKind(wireField, 'a varint')))
       .at(-1)
   }
 
   double(fieldNumber: number): number | undefined {
     return this.#all(fieldNumber)
-      .map(field => (field.kind === 'fixed64' ? field.fixedBytes : this.#wrongKind(field, 'a double')))
+      .map(wireField => (wireField.kind === 'fixed64' ? wireField.fixedBytes : this.#wrongKind(wireField, 'a double')))
       .map(doubleBytes => new DataView(doubleBytes.buffer, doubleBytes.byteOffset, 8).getFloat64(0, true))
       .at(-1)
   }
@@ -53,10 +53,10 @@ export class ProtobufMessage {
 
   /** Returns a nested message. If the field occurs several times, the parts are merged, as in proto2. */
   message(fieldNumber: number, fieldName: string): ProtobufMessage | undefined {
-    const encodedParts = this.#allBytes(fieldNumber)
-    return encodedParts.length === 0
+    const encodedOccurrences = this.#allBytes(fieldNumber)
+    return encodedOccurrences.length === 0
       ? undefined
-      : new ProtobufMessage(Buffer.concat(encodedParts), `${this.name}.${fieldName}`, this.location)
+      : new ProtobufMessage(Buffer.concat(encodedOccurrences), `${this.name}.${fieldName}`, this.location)
   }
 
   messages(fieldNumber: number, fieldName: string): ProtobufMessage[] {
@@ -80,34 +80,34 @@ export class ProtobufMessage {
   }
 
   #all(fieldNumber: number): WireField[] {
-    return this.#fields.filter(field => field.fieldNumber === fieldNumber)
+    return this.#fields.filter(wireField => wireField.fieldNumber === fieldNumber)
   }
 
   #allBytes(fieldNumber: number): Uint8Array[] {
     return this.#all(fieldNumber).map(field => (field.kind === 'bytes' ? field.value : this.#wrongKind(field, 'bytes')))
   }
 
-  #wrongKind(field: WireField, expectedKind: string): never {
+  #wrongKind(field: WireField, expectedWireType: string): never {
     throw new ReplicatedLogDamageError(
       this.location,
-      `${this.name}: field ${field.fieldNumber} is a ${field.kind}, ${expectedKind} was expected`,
+      `${this.name}: field ${field.fieldNumber} is a ${field.kind}, ${expectedWireType} was expected`,
     )
   }
 }
 
-function readFields(bytes: Uint8Array, messageName: string, filePosition: FilePosition): WireField[] {
-  const cursor = new ByteCursor(bytes, filePosition)
-  const fields: WireField[] = []
+function readFields(messageBytes: Uint8Array, messageName: string, filePosition: FilePosition): WireField[] {
+  const cursor = new ByteCursor(messageBytes, filePosition)
+  const wireFields: WireField[] = []
   while (!cursor.done) {
     const fieldTag = cursor.count()
     const fieldNumber = Math.floor(fieldTag / 8)
     if (fieldNumber === 0) throw new ReplicatedLogDamageError(filePosition, `${messageName}: a field has the number 0`)
-    fields.push(readField(fieldNumber, fieldTag % 8, cursor, messageName, filePosition))
+    wireFields.push(readField(fieldNumber, fieldTag % 8, cursor, messageName, filePosition))
   }
-  return fields
+  return wireFields
 }
 
-function readField(fieldNo: number, type: number, cursor: ByteCursor, name: string, position: FilePosition): WireField {
+function readField(fieldNo: number, type: number, cursor: ByteCursor, name: string, filePos: FilePosition): WireField {
   switch (type) {
     case 0:
       return { fieldNumber: fieldNo, kind: 'varint', value: cursor.varint() }
@@ -118,6 +118,6 @@ function readField(fieldNo: number, type: number, cursor: ByteCursor, name: stri
     case 5:
       return { fieldNumber: fieldNo, kind: 'fixed32', fixedBytes: cursor.take(4) }
     default:
-      throw new ReplicatedLogDamageError(position, `${name}: field ${fieldNo} has the unknown wire type ${type}`)
+      throw new ReplicatedLogDamageError(filePos, `${name}: field ${fieldNo} has the unknown wire type ${type}`)
   }
 }

@@ -46,32 +46,32 @@ const metadataKey = '0000000000'
  * Returns the LevelDB key of a position: position + 1 in ten digits or, from 10,000,000,000 on, `A` and twenty digits
  * (MESOS-10186).
  */
-function keyOf(position: number): string {
-  const digits = String(position + 1)
-  return digits.length <= 10 ? digits.padStart(10, '0') : `A${digits.padStart(20, '0')}`
+function keyOf(logPosition: number): string {
+  const keyDigits = String(logPosition + 1)
+  return keyDigits.length <= 10 ? keyDigits.padStart(10, '0') : `A${keyDigits.padStart(20, '0')}`
 }
 
 /** Decodes one record. @throws ReplicatedLogDamageError if it breaks a rule that every Mesos master follows */
 export function readReplicaRecord(key: string, { value, place }: LevelDbValue): ReplicaMetadata | PaxosActionRecord {
-  const record = new ProtobufMessage(value, `record ${JSON.stringify(key)}`, place)
-  const recordType = record.required(record.varint(1), 'type')
+  const recordMessage = new ProtobufMessage(value, `record ${JSON.stringify(key)}`, place)
+  const recordType = recordMessage.required(recordMessage.varint(1), 'type')
   switch (recordType) {
     case 1n: {
       // Old Mesos versions wrote no status, which means that the replica votes (apache/mesos src/log/leveldb.cpp).
-      const promise = record.requiredMessage(2, 'promise')
+      const promiseProto = recordMessage.requiredMessage(2, 'promise')
       expectKey(key, metadataKey, place)
-      return { kind: 'metadata', status: 'VOTING', promised: promise.required(promise.varint(1), 'proposal') }
+      return { kind: 'metadata', status: 'VOTING', promised: promiseProto.required(promiseProto.varint(1), 'proposal') }
     }
     case 2n: {
-      const action = readAction(record.requiredMessage(3, 'action'))
-      expectKey(key, keyOf(action.position), place)
-      return action
+      const paxosAction = readAction(recordMessage.requiredMessage(3, 'action'))
+      expectKey(key, keyOf(paxosAction.position), place)
+      return paxosAction
     }
     case 3n:
       expectKey(key, metadataKey, place)
-      return readMetadata(record.requiredMessage(4, 'metadata'))
+      return readMetadata(recordMessage.requiredMessage(4, 'metadata'))
     default:
-      throw new ReplicatedLogDamageError(place, `${record.name} is of the unknown type ${recordType}`)
+      throw new ReplicatedLogDamageError(place, `${recordMessage.name} is of the unknown type ${recordType}`)
   }
 }
 
@@ -83,19 +83,19 @@ function readMetadata(message: ProtobufMessage): ReplicaMetadata {
 }
 
 function readAction(message: ProtobufMessage): PaxosActionRecord {
-  const promisedProposal = message.required(message.varint(2), 'promised')
-  const performedProposal = message.varint(3)
+  const promisedProposalNumber = message.required(message.varint(2), 'promised')
+  const performedProposalNo = message.varint(3)
   const deed = readActionPayload(message)
   const isLearned = (message.varint(4) ?? 0n) !== 0n
-  const problem =
-    (performedProposal === undefined) !== (deed === undefined)
+  const inconsistencyText =
+    (performedProposalNo === undefined) !== (deed === undefined)
       ? 'has a type and was not performed, or the other way round'
-      : isLearned && performedProposal === undefined
+      : isLearned && performedProposalNo === undefined
         ? 'was learned and never performed'
-        : performedProposal !== undefined && performedProposal > promisedProposal
-          ? `was performed for proposal ${performedProposal}, above the promised ${promisedProposal}`
+        : performedProposalNo !== undefined && performedProposalNo > promisedProposalNumber
+          ? `was performed for proposal ${performedProposalNo}, above the promised ${promisedProposalNumber}`
           : undefined
-  if (problem) throw new ReplicatedLogDamageError(message.location, `${message.name} ${problem}`)
+  if (inconsistencyText) throw new ReplicatedLogDamageError(message.location, `${message.name} ${inconsistencyText}`)
   return { kind: 'action', position: readPosition(message, 1, 'position'), isLearned, deed, location: message.location }
 }
 
@@ -139,21 +139,21 @@ function expectKey(key: string, wanted: string, location: FilePosition): void {
  * @throws ReplicatedLogDamageError
  */
 export function readVariableOperation(bytes: Uint8Array, label: string, filePosition: FilePosition): VariableOperation {
-  const message = new ProtobufMessage(bytes, label, filePosition)
-  const operationType = message.required(message.varint(1), 'type')
+  const operationMessage = new ProtobufMessage(bytes, label, filePosition)
+  const operationType = operationMessage.required(operationMessage.varint(1), 'type')
   switch (operationType) {
     case 1n: {
-      const snapshotMessage = message.requiredMessage(2, 'snapshot')
-      const variableEntry = snapshotMessage.requiredMessage(1, 'entry')
+      const snapshotMessage = operationMessage.requiredMessage(2, 'snapshot')
+      const entryMessage = snapshotMessage.requiredMessage(1, 'entry')
       return {
         type: 'SNAPSHOT',
-        variableName: variableEntry.requiredText(1, 'name'),
-        uuid: uuidText(variableEntry.required(variableEntry.bytes(2), 'uuid'), variableEntry),
-        value: variableEntry.required(variableEntry.bytes(3), 'value'),
+        variableName: entryMessage.requiredText(1, 'name'),
+        uuid: uuidText(entryMessage.required(entryMessage.bytes(2), 'uuid'), entryMessage),
+        value: entryMessage.required(entryMessage.bytes(3), 'value'),
       }
     }
     case 2n: {
-      const expungeMessage = message.requiredMessage(3, 'expunge')
+      const expungeMessage = operationMessage.requiredMessage(3, 'expunge')
       return { type: 'EXPUNGE', variableName: expungeMessage.requiredText(1, 'name') }
     }
     case 3n:

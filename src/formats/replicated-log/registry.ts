@@ -97,20 +97,20 @@ export interface RegistrySummary {
  * Decodes and summarizes the Mesos registry that is stored in the replicated log.
  * @throws ReplicatedLogDamageError if a required field is missing
  */
-export const summarizeRegistryVariable = (variable: LogVariable): RegistrySummary =>
-  toRegistrySummary(registryIn(variable))
+export const summarizeRegistryVariable = (registryLogVariable: LogVariable): RegistrySummary =>
+  toRegistrySummary(registryIn(registryLogVariable))
 
 /** Returns the id of the leader that wrote the registry. Each process of a master draws its own. */
-export const readRegistryLeaderId = (variable: LogVariable): string | undefined =>
-  decodeVariableMessage(variable, registryVariableName).message(1, 'master')?.message(1, 'info')?.text(1)
+export const readRegistryLeaderId = (registryLogVariable: LogVariable): string | undefined =>
+  decodeVariableMessage(registryLogVariable, registryVariableName).message(1, 'master')?.message(1, 'info')?.text(1)
 
 /**
  * Decodes the registry. The field numbers are from apache/mesos src/master/registry.proto, include/mesos/mesos.proto
  * and include/mesos/quota/quota.proto.
  */
-function registryIn(variable: LogVariable): MesosRegistry {
-  const rootMessage = decodeVariableMessage(variable, registryVariableName)
-  const readAgents = (number: number, name: string) => rootMessage.message(number, name)?.messages(1, 'slaves') ?? []
+function registryIn(registryLogVariable: LogVariable): MesosRegistry {
+  const registryProto = decodeVariableMessage(registryLogVariable, registryVariableName)
+  const readAgents = (number: number, name: string) => registryProto.message(number, name)?.messages(1, 'slaves') ?? []
   return {
     slaves: {
       slaves: readAgents(2, 'slaves').map(agent => {
@@ -121,56 +121,56 @@ function registryIn(variable: LogVariable): MesosRegistry {
     unreachable: { slaves: readAgents(7, 'unreachable').map(lostIn) },
     gone: { slaves: readAgents(8, 'gone').map(lostIn) },
     machines: {
-      machines: (rootMessage.message(3, 'machines')?.messages(1, 'machines') ?? []).map(machine => {
-        const machineInfo = machine.requiredMessage(1, 'info')
-        const mode = machineModes[Number(machineInfo.varint(2) ?? 0n) - 1]
-        return { info: { id: machineIn(machineInfo.requiredMessage(1, 'id')), mode } }
+      machines: (registryProto.message(3, 'machines')?.messages(1, 'machines') ?? []).map(machineMessage => {
+        const machineInfoMessage = machineMessage.requiredMessage(1, 'info')
+        const maintenanceMode = machineModes[Number(machineInfoMessage.varint(2) ?? 0n) - 1]
+        return { info: { id: machineIn(machineInfoMessage.requiredMessage(1, 'id')), mode: maintenanceMode } }
       }),
     },
-    schedules: rootMessage.messages(4, 'schedules').map(schedule => ({
-      windows: schedule.messages(1, 'windows').map(windowIn),
+    schedules: registryProto.messages(4, 'schedules').map(scheduleMessage => ({
+      windows: scheduleMessage.messages(1, 'windows').map(windowIn),
     })),
-    quotas: rootMessage.messages(5, 'quotas').map(quota => {
-      const quotaInfo = quota.requiredMessage(1, 'info')
-      const guarantee = quotaInfo.messages(3, 'guarantee').map(resource => {
-        const scalar = resource.message(3, 'scalar')
-        return { name: resource.requiredText(1, 'name'), scalar: scalar && amountIn(scalar) }
+    quotas: registryProto.messages(5, 'quotas').map(quotaMessage => {
+      const quotaInfoMessage = quotaMessage.requiredMessage(1, 'info')
+      const guaranteedResources = quotaInfoMessage.messages(3, 'guarantee').map(resourceMessage => {
+        const scalarMessage = resourceMessage.message(3, 'scalar')
+        return { name: resourceMessage.requiredText(1, 'name'), scalar: scalarMessage && amountIn(scalarMessage) }
       })
-      return { info: { role: quotaInfo.text(1) ?? '*', guarantee } }
+      return { info: { role: quotaInfoMessage.text(1) ?? '*', guarantee: guaranteedResources } }
     }),
-    quota_configs: rootMessage.messages(11, 'quota_configs').map(quotaConfig => ({
-      role: quotaConfig.requiredText(1, 'role'),
-      guarantees: amountsIn(quotaConfig, 2, 'guarantees'),
-      limits: amountsIn(quotaConfig, 3, 'limits'),
+    quota_configs: registryProto.messages(11, 'quota_configs').map(quotaConfigMessage => ({
+      role: quotaConfigMessage.requiredText(1, 'role'),
+      guarantees: amountsIn(quotaConfigMessage, 2, 'guarantees'),
+      limits: amountsIn(quotaConfigMessage, 3, 'limits'),
     })),
-    weights: rootMessage.messages(6, 'weights').map(weightEntry => {
-      const weightInfo = weightEntry.requiredMessage(1, 'info')
+    weights: registryProto.messages(6, 'weights').map(weightMessage => {
+      const weightInfo = weightMessage.requiredMessage(1, 'info')
       return { info: { role: weightInfo.text(2) ?? '*', weight: weightInfo.required(weightInfo.double(1), 'weight') } }
     }),
-    minimum_capabilities: rootMessage
+    minimum_capabilities: registryProto
       .messages(10, 'minimum_capabilities')
-      .map(capabilityEntry => ({ capability: capabilityEntry.requiredText(1, 'capability') })),
+      .map(capabilityMessage => ({ capability: capabilityMessage.requiredText(1, 'capability') })),
   }
 }
 
-const idIn = (message: ProtobufMessage, fieldNumber: number) => ({
-  value: message.requiredMessage(fieldNumber, 'id').requiredText(1, 'value'),
+const idIn = (parentMessage: ProtobufMessage, idFieldNumber: number) => ({
+  value: parentMessage.requiredMessage(idFieldNumber, 'id').requiredText(1, 'value'),
 })
 
-const standingIn = (agent: ProtobufMessage, drainField: number, flagField: number): z.output<typeof standing> => ({
-  deactivated: (agent.varint(flagField) ?? 0n) !== 0n,
-  drain_info: agent.message(drainField, 'drain_info') && {},
+const standingIn = (agentProto: ProtobufMessage, drainField: number, flagField: number): z.output<typeof standing> => ({
+  deactivated: (agentProto.varint(flagField) ?? 0n) !== 0n,
+  drain_info: agentProto.message(drainField, 'drain_info') && {},
 })
 
 const machineIn = (idMessage: ProtobufMessage) => ({ hostname: idMessage.text(1) ?? '', ip: idMessage.text(2) ?? '' })
 
 function windowIn(windowMessage: ProtobufMessage): MaintenanceWindow {
-  const unavailability = windowMessage.requiredMessage(2, 'unavailability')
-  const durationMessage = unavailability.message(2, 'duration')
+  const unavailabilityMessage = windowMessage.requiredMessage(2, 'unavailability')
+  const durationMessage = unavailabilityMessage.message(2, 'duration')
   return {
     machine_ids: windowMessage.messages(1, 'machine_ids').map(machineIn),
     unavailability: {
-      start: { nanoseconds: nanosecondsIn(unavailability.requiredMessage(1, 'start')) },
+      start: { nanoseconds: nanosecondsIn(unavailabilityMessage.requiredMessage(1, 'start')) },
       duration: durationMessage && { nanoseconds: nanosecondsIn(durationMessage) },
     },
   }
@@ -183,12 +183,12 @@ function lostIn(agent: ProtobufMessage): z.output<typeof lost> {
   return { id: idIn(agent, 1), timestamp: { nanoseconds: nanosecondsIn(timeMessage) }, ...standingIn(agent, 3, 4) }
 }
 
-const amountIn = (scalar: ProtobufMessage) => ({ value: scalar.required(scalar.double(1), 'value') })
+const amountIn = (scalarProto: ProtobufMessage) => ({ value: scalarProto.required(scalarProto.double(1), 'value') })
 
 /** Reads a map from resource names to amounts. Protobuf encodes a map as repeated messages of key and value. */
-const amountsIn = (message: ProtobufMessage, fieldNumber: number, fieldName: string) =>
+const amountsIn = (quotaConfigMessage: ProtobufMessage, fieldNumber: number, fieldName: string) =>
   Object.fromEntries(
-    message
+    quotaConfigMessage
       .messages(fieldNumber, fieldName)
       .map(mapEntry => [mapEntry.text(1) ?? '', amountIn(mapEntry.requiredMessage(2, 'value'))] as const),
   )
@@ -223,8 +223,8 @@ const shownWindow = ({ machine_ids, unavailability: { start, duration } }: Maint
   ...(duration && { for: Math.round(Number(duration.nanoseconds) / 1e9) }),
 })
 
-const formatNanoseconds = (time: z.output<typeof nanoseconds>): string =>
-  new Date(Number(time.nanoseconds / 1_000_000n)).toISOString()
+const formatNanoseconds = (timeInNanoseconds: z.output<typeof nanoseconds>): string =>
+  new Date(Number(timeInNanoseconds.nanoseconds / 1_000_000n)).toISOString()
 
 const lostAgent = ({ id, timestamp, ...drainFields }: z.output<typeof lost>): UnreachableOrGoneAgent => ({
   id: id.value,
@@ -239,6 +239,6 @@ const amountsOf = (scalarByResource: Readonly<Record<string, { readonly value: n
  * Converts a quota from before quota v2 (Mesos 1.9), when a guarantee was also a limit (apache/mesos docs/quota.md).
  */
 function oldQuota(role: string, guaranteedResources: z.output<typeof resources> = []): Quota {
-  const guarantees = Object.fromEntries(guaranteedResources.map(({ name, scalar }) => [name, scalar?.value ?? 0]))
-  return { role, guarantees, limits: guarantees }
+  const amountByResource = Object.fromEntries(guaranteedResources.map(({ name, scalar }) => [name, scalar?.value ?? 0]))
+  return { role, guarantees: amountByResource, limits: amountByResource }
 }

@@ -36,24 +36,24 @@ export interface Replica {
 }
 
 /** Reads a replica, and checks every checksum, record and learned append. @throws ReplicatedLogDamageError */
-export function readReplica(files: LevelDbFiles): Replica {
-  return replicaOf(readLevelDb(files))
+export function readReplica(levelDbFiles: LevelDbFiles): Replica {
+  return replicaOf(readLevelDb(levelDbFiles))
 }
 
 function replicaOf({ values, tornTails }: LevelDbContents): Replica {
-  const records = [...values].map(([recordKey, storedValue]) => readReplicaRecord(recordKey, storedValue))
-  const metadata = records.find(record => record.kind === 'metadata')
-  if (!metadata)
+  const replicaRecords = [...values].map(([levelDbKey, storedValue]) => readReplicaRecord(levelDbKey, storedValue))
+  const metadataRecord = replicaRecords.find(record => record.kind === 'metadata')
+  if (!metadataRecord)
     throw new ReplicatedLogDamageError(
       { file: 'CURRENT' },
       'leads to a database without the metadata record of a replicated log',
     )
-  const actions = records.filter(record => record.kind === 'action')
+  const actions = replicaRecords.filter(record => record.kind === 'action')
 
-  const begin = actions.reduce((maxPosition, action) => Math.max(maxPosition, truncatesTo(action)), 0)
-  const lastPosition = actions.reduce((maxPosition, action) => Math.max(maxPosition, action.position), 0)
+  const begin = actions.reduce((maxTruncatePosition, action) => Math.max(maxTruncatePosition, truncatesTo(action)), 0)
+  const lastPosition = actions.reduce((maxPosition, paxosAction) => Math.max(maxPosition, paxosAction.position), 0)
   return {
-    status: metadata.status,
+    status: metadataRecord.status,
     begin,
     end: lastPosition,
     holes: holesIn(actions, begin, lastPosition),
@@ -72,24 +72,24 @@ function truncatesTo({ isLearned, position, deed }: PaxosActionRecord): number {
   return deed?.type === 'NOP' && deed.isTombstone ? position + 1 : 0
 }
 
-function holesIn(actions: readonly PaxosActionRecord[], firstPosition: number, lastPosition: number): number[] {
+function holesIn(paxosActions: readonly PaxosActionRecord[], firstPosition: number, lastPosition: number): number[] {
   const missingPositions: number[] = []
-  let nextPosition = firstPosition
-  const advanceTo = (targetPosition: number, filePosition: { readonly file: string; readonly offset?: number }) => {
-    if (missingPositions.length + targetPosition - nextPosition > maxHoles) {
+  let nextExpectedPosition = firstPosition
+  const addHolesUpTo = (targetPosition: number, filePosition: { readonly file: string; readonly offset?: number }) => {
+    if (missingPositions.length + targetPosition - nextExpectedPosition > maxHoles) {
       throw new ReplicatedLogDamageError(
         filePosition,
         `more than ${maxHoles} positions are unknown before position ${targetPosition}`,
       )
     }
-    for (; nextPosition < targetPosition; nextPosition++) missingPositions.push(nextPosition)
+    for (; nextExpectedPosition < targetPosition; nextExpectedPosition++) missingPositions.push(nextExpectedPosition)
   }
-  for (const { position, location } of actions) {
+  for (const { position, location } of paxosActions) {
     if (position < firstPosition) continue
-    advanceTo(position, location)
-    nextPosition = position + 1
+    addHolesUpTo(position, location)
+    nextExpectedPosition = position + 1
   }
-  advanceTo(lastPosition + 1, actions.at(-1)?.location ?? { file: 'CURRENT' })
+  addHolesUpTo(lastPosition + 1, paxosActions.at(-1)?.location ?? { file: 'CURRENT' })
   return missingPositions
 }
 
@@ -97,9 +97,9 @@ function fold(learnedActions: readonly PaxosActionRecord[]): Map<string, LogVari
   const variableByName = new Map<string, LogVariable>()
   for (const { position, deed, location } of learnedActions) {
     if (deed?.type !== 'APPEND') continue
-    const operation = readVariableOperation(deed.bytes, `append at position ${position}`, location)
-    if (operation.type === 'EXPUNGE') variableByName.delete(operation.variableName)
-    else variableByName.set(operation.variableName, { uuid: operation.uuid, value: operation.value, position })
+    const variableOp = readVariableOperation(deed.bytes, `append at position ${position}`, location)
+    if (variableOp.type === 'EXPUNGE') variableByName.delete(variableOp.variableName)
+    else variableByName.set(variableOp.variableName, { uuid: variableOp.uuid, value: variableOp.value, position })
   }
   return variableByName
 }

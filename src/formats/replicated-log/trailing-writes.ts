@@ -27,17 +27,17 @@ export function markTrailingWritesLearned(files: LevelDbFiles): {
   readonly settledPositions: readonly number[]
 } {
   const { end, unlearned } = readReplica(files)
-  const unlearnedSet = new Set(unlearned)
-  let firstUnlearnedPosition = end + 1
-  while (unlearnedSet.has(firstUnlearnedPosition - 1)) firstUnlearnedPosition--
-  if (firstUnlearnedPosition > end) return { files, settledPositions: [] }
-  const settledPositions: number[] = []
-  const settledEntries = [...readLevelDb(files).values].flatMap(([key, stored]): (readonly [string, Uint8Array])[] => {
+  const unlearnedPositions = new Set(unlearned)
+  let unlearnedTailStart = end + 1
+  while (unlearnedPositions.has(unlearnedTailStart - 1)) unlearnedTailStart--
+  if (unlearnedTailStart > end) return { files, settledPositions: [] }
+  const newlyLearnedPositions: number[] = []
+  const newDbEntries = [...readLevelDb(files).values].flatMap(([key, stored]): (readonly [string, Uint8Array])[] => {
     const record = readReplicaRecord(key, stored)
-    if (record.kind !== 'action' || record.position < firstUnlearnedPosition) return [[key, stored.value]]
+    if (record.kind !== 'action' || record.position < unlearnedTailStart) return [[key, stored.value]]
     if (record.deed === undefined) return [] // Drop a position that was only promised and has no value.
-    settledPositions.push(record.position)
+    newlyLearnedPositions.push(record.position)
     return [[key, learned(stored)]]
   })
-  return { files: buildLevelDbFiles(new Map(settledEntries)), settledPositions }
+  return { files: buildLevelDbFiles(new Map(newDbEntries)), settledPositions: newlyLearnedPositions }
 }

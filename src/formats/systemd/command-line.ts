@@ -15,25 +15,25 @@ export interface CommandLine {
 export function resolveCommandLine(
   { setting, program, args }: UnitCommand,
   unitFilesText: string,
-  environment: ReadonlyMap<string, string>,
+  valueByVariable: ReadonlyMap<string, string>,
 ): CommandLine {
   const shownArgs = args.join(' ')
-  const matchingLines = listUnitFileValues(unitFilesText, setting).flatMap(settingValue => {
-    const [firstWord = '', ...argumentWords] = splitWords(settingValue)
+  const matchingExecLines = listUnitFileValues(unitFilesText, setting).flatMap(execLineText => {
+    const [firstWord = '', ...argumentWords] = splitWords(execLineText)
     const [, ...resolvedWords] = new RegExp(`^${argumentWords.map(toPattern).join(' ')}$`, 's').exec(shownArgs) ?? []
     const isMatch = firstWord.endsWith(program.replace(/.*\//, '')) && resolvedWords.length === argumentWords.length
     return isMatch && (argumentWords.length > 0 || shownArgs === '')
       ? [{ words: resolvedWords, prefixes: /^[-@:+!]*/.exec(firstWord)?.[0] ?? '' }]
       : []
   })
-  const { words = args, prefixes = '' } = matchingLines.at(-1) ?? {}
-  const expandedArgs = prefixes.includes(':') ? words : words.flatMap(word => expandVariables(word, environment))
+  const { words = args, prefixes = '' } = matchingExecLines.at(-1) ?? {}
+  const expandedArgs = prefixes.includes(':') ? words : words.flatMap(word => expandVariables(word, valueByVariable))
   return { argv: [program, ...expandedArgs], isPrivileged: /[+!]/.test(prefixes) }
 }
 
 /** Returns the values of a setting, from the last empty one on, which resets the list. */
 export function listUnitFileValues(unitFilesText: string, settingName: string): readonly string[] {
-  const values = unitFilesText
+  const settingValues = unitFilesText
     .replaceAll(/^[ \t]*[#;].*\n/gm, '')
     .replaceAll(/\\\r?\n/g, ' ')
     .split('\n')
@@ -41,29 +41,29 @@ export function listUnitFileValues(unitFilesText: string, settingName: string): 
       const [lineKey = '', lineValue] = line.split(/=(.*)/s)
       return lineKey.trim() === settingName && lineValue !== undefined ? [lineValue.trim()] : []
     })
-  return values.slice(values.lastIndexOf('') + 1)
+  return settingValues.slice(settingValues.lastIndexOf('') + 1)
 }
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', s: ' ' }
-const resolveEscapes = (text: string): string =>
-  text.replaceAll(/\\([nts\\"';])/g, (_, letter: string) => escapes[letter] ?? letter)
+const resolveEscapes = (escapedText: string): string =>
+  escapedText.replaceAll(/\\([nts\\"';])/g, (_, escapedChar: string) => escapes[escapedChar] ?? escapedChar)
 
-const splitWords = (text: string): readonly string[] =>
-  (text.match(/(?:\\.|[^\s"'\\]|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')+/gs) ?? []).map(word =>
+const splitWords = (commandLineText: string): readonly string[] =>
+  (commandLineText.match(/(?:\\.|[^\s"'\\]|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')+/gs) ?? []).map(word =>
     word.replaceAll(/(\\.)|"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'/gs, (_, bareEscape, doubleQuoted, singleQuoted) =>
       resolveEscapes(bareEscape ?? doubleQuoted ?? singleQuoted),
     ),
   )
 
 /** A specifier, such as `%i`, stands for a text without spaces. */
-const toPattern = (word: string): string =>
-  `(${word
+const toPattern = (wordWithSpecifiers: string): string =>
+  `(${wordWithSpecifiers
     .split(/(?:%.)+/)
     .map(literalText => literalText.replaceAll(/[^\w ]/g, '\\$&'))
     .join('\\S*')})`
 
 /** `$NAME` as a word of its own is split into words. `${NAME}` is not, and may stand anywhere. */
-function expandVariables(word: string, environment: ReadonlyMap<string, string>): readonly string[] {
-  if (/^\$\w+$/.test(word)) return splitWords(environment.get(word.slice(1)) ?? '')
-  return [word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) => (name ? (environment.get(name) ?? '') : '$'))]
+function expandVariables(word: string, valueByVariable: ReadonlyMap<string, string>): readonly string[] {
+  if (/^\$\w+$/.test(word)) return splitWords(valueByVariable.get(word.slice(1)) ?? '')
+  return [word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) => (name ? (valueByVariable.get(name) ?? '') : '$'))]
 }

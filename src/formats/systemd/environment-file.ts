@@ -13,24 +13,24 @@ const shellQuotingSince = 241
 export function parseEnvironmentFile(text: string, systemdVersion: number): readonly (readonly [string, string])[] {
   const hasShellQuoting = systemdVersion >= shellQuotingSince
   const quotedPattern = String.raw`'${hasShellQuoting ? "[^']*" : String.raw`(?:\\.|[^\\'])*`}'?|"(?:\\.|[^\\"])*"?`
-  const entryPattern = String.raw`${comment}|(\S[^=\r\n]*)(?:=[ \t]*((?:(?:${quotedPattern})[ \t]*)*)(${unquoted}))?`
-  return [...text.matchAll(new RegExp(entryPattern, 'gs'))].flatMap(([, key = '', quotedText, unquotedText = '']) => {
+  const linePattern = String.raw`${comment}|(\S[^=\r\n]*)(?:=[ \t]*((?:(?:${quotedPattern})[ \t]*)*)(${unquoted}))?`
+  return [...text.matchAll(new RegExp(linePattern, 'gs'))].flatMap(([, key = '', quotedText, unquotedText = '']) => {
     const variableName = key.trimEnd()
     if (quotedText === undefined || !/^[A-Za-z_]\w*$/.test(variableName)) return []
     const parts = (quotedText.match(new RegExp(quotedPattern, 'gs')) ?? []).map(part => unquote(part, hasShellQuoting))
     // Spaces at the end are dropped, back to the last backslash and what it escapes.
     const lastEscapeIndex = [...unquotedText.matchAll(/\\./gs)].at(-1)?.index ?? -2
-    const unquotedTail = unquotedText.slice(0, Math.max(unquotedText.trimEnd().length, lastEscapeIndex + 2))
-    return [[variableName, parts.join('') + removeBackslashes(unquotedTail)] as const]
+    const trimmedUnquotedText = unquotedText.slice(0, Math.max(unquotedText.trimEnd().length, lastEscapeIndex + 2))
+    return [[variableName, parts.join('') + removeBackslashes(trimmedUnquotedText)] as const]
   })
 }
 
-const removeBackslashes = (text: string): string => text.replace(/\\\n|\\(.)/gs, '$1')
+const removeBackslashes = (escapedText: string): string => escapedText.replace(/\\\n|\\(.)/gs, '$1')
 
-function unquote(quotedPart: string, isLikeShell: boolean): string {
-  const isEscaped = isLikeShell && quotedPart.startsWith("'") ? false : quotedPart.replace(/\\./gs, '__').endsWith('_')
+function unquote(quotedPart: string, isShellStyle: boolean): string {
+  const isEscaped = isShellStyle && quotedPart.startsWith("'") ? false : quotedPart.replace(/\\./gs, '__').endsWith('_')
   const isClosed = quotedPart.length > 1 && quotedPart.at(-1) === quotedPart[0] && !isEscaped
-  const content = quotedPart.slice(1, isClosed ? -1 : undefined)
-  if (!isLikeShell) return removeBackslashes(content)
-  return quotedPart.startsWith("'") ? content : content.replace(/\\\n|\\(["\\`$])/g, '$1')
+  const textInsideQuotes = quotedPart.slice(1, isClosed ? -1 : undefined)
+  if (!isShellStyle) return removeBackslashes(textInsideQuotes)
+  return quotedPart.startsWith("'") ? textInsideQuotes : textInsideQuotes.replace(/\\\n|\\(["\\`$])/g, '$1')
 }

@@ -12,7 +12,7 @@ export interface ShownUnit {
   /** Without `.service`. */
   readonly name: string
   /** Returns the first value of a property, or an empty string. */
-  get(property: string): string
+  get(propertyName: string): string
   /** `ExecStartPre=`, then `ExecStart=`. */
   readonly commands: readonly UnitCommand[]
   readonly environment: readonly (readonly [string, string])[]
@@ -25,22 +25,22 @@ export const parseShownUnits = (showOutput: string): readonly ShownUnit[] =>
     .map(parseUnit)
     .filter(({ name }) => name !== '')
 
-function parseUnit(showOutput: string): ShownUnit {
-  const lines = showOutput.split('\n')
-  const getValues = (property: string): readonly string[] =>
-    lines.flatMap(line => (line.startsWith(`${property}=`) ? [line.slice(property.length + 1)] : []))
-  const getProperty = (property: string): string => getValues(property)[0] ?? ''
+function parseUnit(unitShowOutput: string): ShownUnit {
+  const propertyLines = unitShowOutput.split('\n')
+  const getValues = (propertyName: string): readonly string[] =>
+    propertyLines.flatMap(line => (line.startsWith(`${propertyName}=`) ? [line.slice(propertyName.length + 1)] : []))
+  const getProperty = (propertyName: string): string => getValues(propertyName)[0] ?? ''
   return {
     name: getProperty('Id').replace(/\.service$/, ''),
     get: getProperty,
-    commands: (['ExecStartPre', 'ExecStart'] as const).flatMap(execSetting =>
-      getValues(execSetting).flatMap(commandText => parseCommand(execSetting, commandText)),
+    commands: (['ExecStartPre', 'ExecStart'] as const).flatMap(execSettingName =>
+      getValues(execSettingName).flatMap(commandText => parseCommand(execSettingName, commandText)),
     ),
     environment: parseEnvironment(getProperty('Environment')),
     // systemd 219 prints this property without its last letter.
-    environmentFiles: [...getValues('EnvironmentFiles'), ...getValues('EnvironmentFile')].flatMap(fileSetting => {
-      const [, path, ignoreErrorsText] = /^(.+) \(ignore_errors=(yes|no)\)$/.exec(fileSetting) ?? []
-      return path === undefined ? [] : [{ path, isOptional: ignoreErrorsText === 'yes' }]
+    environmentFiles: [...getValues('EnvironmentFiles'), ...getValues('EnvironmentFile')].flatMap(envFileProperty => {
+      const [, envFilePath, ignoreErrorsText] = /^(.+) \(ignore_errors=(yes|no)\)$/.exec(envFileProperty) ?? []
+      return envFilePath === undefined ? [] : [{ path: envFilePath, isOptional: ignoreErrorsText === 'yes' }]
     }),
   }
 }
@@ -54,11 +54,11 @@ function parseCommand(setting: UnitCommand['setting'], text: string): readonly U
 function parseEnvironment(environmentText: string): readonly (readonly [string, string])[] {
   const assignments: [string, string][] = []
   for (const [, quotedWord, plainWord = ''] of environmentText.matchAll(/"((?:[^"\\]|\\.)*)"(?!\S)|(\S+)/g)) {
-    const word = quotedWord?.replace(/\\(.)/g, '$1') ?? plainWord
-    const [, variableName, variableValue = ''] = /^(\w+)=(.*)$/s.exec(word) ?? []
+    const assignmentWord = quotedWord?.replace(/\\(.)/g, '$1') ?? plainWord
+    const [, variableName, variableValue = ''] = /^(\w+)=(.*)$/s.exec(assignmentWord) ?? []
     const lastAssignment = assignments.at(-1)
     if (variableName !== undefined) assignments.push([variableName, variableValue])
-    else if (lastAssignment) lastAssignment[1] += ` ${word}`
+    else if (lastAssignment) lastAssignment[1] += ` ${assignmentWord}`
   }
   return assignments
 }

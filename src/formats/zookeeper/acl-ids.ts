@@ -16,22 +16,22 @@ export class AclIdTable {
   }
 
   /** Like `idOf`, but cached by array identity, which is faster for lists that many znodes share. */
-  idOfShared(acl: readonly Acl[]): number {
-    const cachedId = this.#idByAcl.get(acl)
-    if (cachedId !== undefined) return cachedId
-    const aclId = this.idOf(acl)
-    this.#idByAcl.set(acl, aclId)
+  idOfShared(aclEntries: readonly Acl[]): number {
+    const cachedAclId = this.#idByAcl.get(aclEntries)
+    if (cachedAclId !== undefined) return cachedAclId
+    const aclId = this.idOf(aclEntries)
+    this.#idByAcl.set(aclEntries, aclId)
     return aclId
   }
 
-  idOf(acl: readonly Acl[]): number {
-    if (isOpenAcl(acl)) return OPEN_ACL_ID
-    const aclJson = JSON.stringify(acl)
-    const knownId = this.#idByAclJson.get(aclJson)
-    if (knownId !== undefined) return knownId
-    const newId = this.#distinctAcls.push(acl)
-    this.#idByAclJson.set(aclJson, newId)
-    return newId
+  idOf(aclEntries: readonly Acl[]): number {
+    if (isOpenAcl(aclEntries)) return OPEN_ACL_ID
+    const aclJson = JSON.stringify(aclEntries)
+    const existingAclId = this.#idByAclJson.get(aclJson)
+    if (existingAclId !== undefined) return existingAclId
+    const newAclId = this.#distinctAcls.push(aclEntries)
+    this.#idByAclJson.set(aclJson, newAclId)
+    return newAclId
   }
 
   /** Returns the ACL with this id, or undefined if the id is unknown. */

@@ -12,13 +12,13 @@ export interface Acl {
 
 export const OPEN_ACL: readonly Acl[] = [{ perms: 31, scheme: 'world', id: 'anyone' }]
 
-export const isOpenAcl = (acl: readonly Acl[]): boolean => isIdenticalAcl(acl, OPEN_ACL)
+export const isOpenAcl = (aclEntries: readonly Acl[]): boolean => isIdenticalAcl(aclEntries, OPEN_ACL)
 
-export const isIdenticalAcl = (acl: readonly Acl[], otherAcl: readonly Acl[]): boolean =>
-  acl === otherAcl ||
-  (acl.length === otherAcl.length &&
-    acl.every(({ perms, scheme, id }, index) => {
-      const otherEntry = otherAcl[index]
+export const isIdenticalAcl = (aclEntries: readonly Acl[], otherAclEntries: readonly Acl[]): boolean =>
+  aclEntries === otherAclEntries ||
+  (aclEntries.length === otherAclEntries.length &&
+    aclEntries.every(({ perms, scheme, id }, index) => {
+      const otherEntry = otherAclEntries[index]
       return otherEntry?.perms === perms && otherEntry.scheme === scheme && otherEntry.id === id
     }))
 
@@ -26,8 +26,8 @@ export const isIdenticalAcl = (acl: readonly Acl[], otherAcl: readonly Acl[]): b
 const OPEN_BYTES = Buffer.from('\0\0\0\x01\0\0\0\x1f\0\0\0\x05world\0\0\0\x06anyone', 'latin1')
 
 /** Returns the length of the serialized open ACL if it starts at `start`, otherwise 0. */
-export function matchOpenAclBytes(bytes: Uint8Array, start: number, end: number): number {
-  if (end - start < OPEN_BYTES.length) return 0
+export function matchOpenAclBytes(bytes: Uint8Array, start: number, endOffset: number): number {
+  if (endOffset - start < OPEN_BYTES.length) return 0
   for (let offset = 0; offset < OPEN_BYTES.length; offset++) if (bytes[start + offset] !== OPEN_BYTES[offset]) return 0
   return OPEN_BYTES.length
 }

@@ -10,35 +10,35 @@ const BYTES_AT_ONCE = 80
 /**
  * Computes the checksum of a byte range. `seed` is the checksum so far, which is 1 at the start of a file or record.
  */
-export const adler32 = (bytes: Uint8Array, start = 0, end = bytes.length, priorChecksum = 1): number =>
-  adler32FromView(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), start, end, priorChecksum)
+export const adler32 = (bytes: Uint8Array, startOffset = 0, endOffset = bytes.length, priorChecksum = 1): number =>
+  adler32FromView(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), startOffset, endOffset, priorChecksum)
 
 /** Like `adler32`, but takes an existing DataView. Not creating one matters with millions of small records. */
-export function adler32FromView(view: DataView, start: number, end: number, priorChecksum = 1): number {
+export function adler32FromView(dataView: DataView, startOffset: number, endOffset: number, priorChecksum = 1): number {
   let lowSum = priorChecksum & 0xffff
   let highSum = priorChecksum >>> 16
-  let offset = start
-  for (const lastBlockStart = end - BYTES_AT_ONCE; offset <= lastBlockStart; ) {
+  let offset = startOffset
+  for (const lastBlockStart = endOffset - BYTES_AT_ONCE; offset <= lastBlockStart; ) {
     let evenByteSums = 0 // Sums of bytes 0 and 2 of each group of four.
     let oddSum = 0 // Sums of bytes 1 and 3.
     let evenRunningSums = 0 // Running sums of those sums, which give how often the high sum contains each byte.
     let oddTotal = 0
     for (const blockEnd = offset + BYTES_AT_ONCE; offset < blockEnd; offset += 4) {
-      const fourBytes = view.getInt32(offset, true)
-      evenByteSums += fourBytes & 0x00ff00ff
-      oddSum += (fourBytes >>> 8) & 0x00ff00ff
+      const fourBytesAsInt32 = dataView.getInt32(offset, true)
+      evenByteSums += fourBytesAsInt32 & 0x00ff00ff
+      oddSum += (fourBytesAsInt32 >>> 8) & 0x00ff00ff
       evenRunningSums = (evenRunningSums + evenByteSums) | 0
       oddTotal = (oddTotal + oddSum) | 0
     }
     const weightedSum = (evenRunningSums & 0xffff) + (evenRunningSums >>> 16) + (oddTotal & 0xffff) + (oddTotal >>> 16)
     // `weightedSum` weights each byte like the first of its group of four, so the other three are counted one, two and three
     // times too often.
-    const overcount = (oddSum & 0xffff) + 2 * (evenByteSums >>> 16) + 3 * (oddSum >>> 16)
-    highSum = (highSum + BYTES_AT_ONCE * lowSum + 4 * weightedSum - overcount) % MODULUS
+    const highSumOvercount = (oddSum & 0xffff) + 2 * (evenByteSums >>> 16) + 3 * (oddSum >>> 16)
+    highSum = (highSum + BYTES_AT_ONCE * lowSum + 4 * weightedSum - highSumOvercount) % MODULUS
     lowSum = (lowSum + (evenByteSums & 0xffff) + (evenByteSums >>> 16) + (oddSum & 0xffff) + (oddSum >>> 16)) % MODULUS
   }
-  for (; offset < end; offset++) {
-    lowSum += view.getUint8(offset)
+  for (; offset < endOffset; offset++) {
+    lowSum += dataView.getUint8(offset)
     highSum += lowSum
   }
   return (((highSum % MODULUS) << 16) | (lowSum % MODULUS)) >>> 0

@@ -15,11 +15,11 @@ export class AncestorTracker {
   isDepthFirst = true
 
   /** Returns the parent's snapshot index. Undefined for the root, or if the order does not reveal it. */
-  parentOf(znode: SnapshotZnode, snapshotIndex: number): number | undefined {
+  parentOf(znode: SnapshotZnode, znodeSnapshotIndex: number): number | undefined {
     const { bytes, pathStart, pathEnd } = znode
     if (pathStart === pathEnd) {
       if (this.#snapshotIndexes.length > 0) throw new DamagedFileError(0, 'one root', 'a second one')
-      this.#remember(0, snapshotIndex)
+      this.#remember(0, znodeSnapshotIndex)
       return undefined
     }
     if (this.#snapshotIndexes.length === 0) throw new DamagedFileError(0, 'the root as the first znode', znode.key)
@@ -32,12 +32,12 @@ export class AncestorTracker {
       this.isDepthFirst = false
       return undefined
     }
-    const parentIndex = this.#snapshotIndexes.at(-1)
+    const parentSnapshotIndex = this.#snapshotIndexes.at(-1)
     const pathLength = pathEnd - pathStart
     if (pathLength > this.#path.length) this.#path = Buffer.concat([this.#path], 2 * pathLength)
     bytes.copy(this.#path, parentPathLength, pathStart + parentPathLength, pathEnd)
-    this.#remember(pathLength, snapshotIndex)
-    return parentIndex
+    this.#remember(pathLength, znodeSnapshotIndex)
+    return parentSnapshotIndex
   }
 
   #remember(pathLength: number, snapshotIndex: number): void {

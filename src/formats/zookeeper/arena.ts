@@ -34,53 +34,53 @@ export class ByteArena {
 
   /** Allocates `roundUpToSizeClass(bytes)` bytes and returns their address, which is never 0. */
   take(byteCount: number): number {
-    const roundedSize = roundUpToSizeClass(byteCount)
-    if (roundedSize > LARGEST_SHARED) return this.#add(roundedSize) * UNITS_PER_BLOCK
-    const unitCount = roundedSize / UNIT
+    const sizeClassBytes = roundUpToSizeClass(byteCount)
+    if (sizeClassBytes > LARGEST_SHARED) return this.#add(sizeClassBytes) * UNITS_PER_BLOCK
+    const unitCount = sizeClassBytes / UNIT
     const freeAddress = this.#freeHeadBySize[unitCount] ?? 0
     if (freeAddress !== 0) {
       this.#freeHeadBySize[unitCount] = this.block(freeAddress).view.getUint32(this.start(freeAddress))
       return freeAddress
     }
-    if (this.#sharedUsedBytes + roundedSize > BLOCK_BYTES) {
+    if (this.#sharedUsedBytes + sizeClassBytes > BLOCK_BYTES) {
       this.#sharedBlockIndex = this.#add(BLOCK_BYTES)
       this.#sharedUsedBytes = 0
     }
-    const address = this.#sharedBlockIndex * UNITS_PER_BLOCK + this.#sharedUsedBytes / UNIT
-    this.#sharedUsedBytes += roundedSize
-    return address
+    const newArenaAddress = this.#sharedBlockIndex * UNITS_PER_BLOCK + this.#sharedUsedBytes / UNIT
+    this.#sharedUsedBytes += sizeClassBytes
+    return newArenaAddress
   }
 
   /** Frees a piece. `byteCount` must be the size that was passed to `take`. */
-  release(address: number, byteCount: number): void {
-    const roundedSize = roundUpToSizeClass(byteCount)
-    if (roundedSize > LARGEST_SHARED) {
-      const blockIndex = Math.floor(address / UNITS_PER_BLOCK)
+  release(arenaAddress: number, byteCount: number): void {
+    const sizeClassBytes = roundUpToSizeClass(byteCount)
+    if (sizeClassBytes > LARGEST_SHARED) {
+      const blockIndex = Math.floor(arenaAddress / UNITS_PER_BLOCK)
       this.#blocks[blockIndex] = NOTHING
       this.#freeBlockIndexes.push(blockIndex)
       return
     }
-    this.block(address).view.setUint32(this.start(address), this.#freeHeadBySize[roundedSize / UNIT] ?? 0)
-    this.#freeHeadBySize[roundedSize / UNIT] = address
+    this.block(arenaAddress).view.setUint32(this.start(arenaAddress), this.#freeHeadBySize[sizeClassBytes / UNIT] ?? 0)
+    this.#freeHeadBySize[sizeClassBytes / UNIT] = arenaAddress
   }
 
-  block(address: number): ArenaBlock {
-    return this.#blocks[address >>> 17] ?? NOTHING
+  block(arenaAddress: number): ArenaBlock {
+    return this.#blocks[arenaAddress >>> 17] ?? NOTHING
   }
 
   /** Returns the offset of an address within its block. */
-  start(address: number): number {
-    return (address & (UNITS_PER_BLOCK - 1)) * UNIT
+  start(arenaAddress: number): number {
+    return (arenaAddress & (UNITS_PER_BLOCK - 1)) * UNIT
   }
 
-  #add(blockBytes: number): number {
-    const block = new ArenaBlock(blockBytes)
+  #add(blockSizeBytes: number): number {
+    const newBlock = new ArenaBlock(blockSizeBytes)
     const freeBlockIndex = this.#freeBlockIndexes.pop()
     if (freeBlockIndex !== undefined) {
-      this.#blocks[freeBlockIndex] = block
+      this.#blocks[freeBlockIndex] = newBlock
       return freeBlockIndex
     }
-    const blockIndex = this.#blocks.push(block) - 1
+    const blockIndex = this.#blocks.push(newBlock) - 1
     if (blockIndex >= MAX_BLOCKS) throw new RangeError(`more than ${MAX_BLOCKS} blocks of znodes`)
     return blockIndex
   }
@@ -92,6 +92,6 @@ export class ByteArena {
  */
 export function roundUpToSizeClass(byteCount: number): number {
   if (byteCount <= 512) return Math.max(UNIT, Math.ceil(byteCount / UNIT) * UNIT)
-  const stepBytes = 2 ** (28 - Math.clz32(byteCount - 1))
-  return Math.ceil(byteCount / stepBytes) * stepBytes
+  const sizeClassStepBytes = 2 ** (28 - Math.clz32(byteCount - 1))
+  return Math.ceil(byteCount / sizeClassStepBytes) * sizeClassStepBytes
 }

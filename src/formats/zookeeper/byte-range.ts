@@ -5,10 +5,10 @@ export class ByteSpan {
   readonly start: number
   readonly end: number
 
-  constructor(bytes: Buffer, start: number, end: number) {
-    this.bytes = bytes
-    this.start = start
-    this.end = end
+  constructor(backingBuffer: Buffer, startOffset: number, endOffset: number) {
+    this.bytes = backingBuffer
+    this.start = startOffset
+    this.end = endOffset
   }
 
   get length(): number {
@@ -40,8 +40,8 @@ export class ByteSpan {
 
 const SLASH = 0x2f
 
-export function findLastSlash(bytes: Uint8Array, start: number, end: number): number {
-  let offset = end - 1
-  while (offset >= start && bytes[offset] !== SLASH) offset--
+export function findLastSlash(bytes: Uint8Array, startOffset: number, endOffset: number): number {
+  let offset = endOffset - 1
+  while (offset >= startOffset && bytes[offset] !== SLASH) offset--
   return offset
 }

@@ -39,27 +39,27 @@ export class BufferedStreamReader {
   async fill(byteCount: number): Promise<boolean> {
     if (this.available >= byteCount) return true
     const chunks: Uint8Array[] = this.available > 0 ? [this.bytes.subarray(this.offset)] : []
-    let bufferedLength = this.available
+    let bufferedByteCount = this.available
     this.#sumTaken()
     this.#bufferStartOffset += this.offset
     this.#checksumOffset = 0
     this.offset = 0
-    while (bufferedLength < byteCount) {
+    while (bufferedByteCount < byteCount) {
       // Copy the last chunk, because the source may reuse its buffer for the next one.
       const lastChunk = chunks.pop()
       if (lastChunk) chunks.push(Buffer.from(lastChunk))
       const chunk = await this.#nextPiece()
       if (!chunk) break
       // Copies only a record that spans two pieces; the rest is read in place.
-      const bytesToTake = chunks.length === 0 ? chunk.length : Math.min(byteCount - bufferedLength, chunk.length)
+      const bytesToTake = chunks.length === 0 ? chunk.length : Math.min(byteCount - bufferedByteCount, chunk.length)
       chunks.push(chunk.subarray(0, bytesToTake))
-      bufferedLength += bytesToTake
+      bufferedByteCount += bytesToTake
       if (bytesToTake < chunk.length) this.#unbufferedBytes = chunk.subarray(bytesToTake)
     }
     const [firstChunk] = chunks
-    this.bytes = firstChunk && chunks.length === 1 ? asBuffer(firstChunk) : Buffer.concat(chunks, bufferedLength)
+    this.bytes = firstChunk && chunks.length === 1 ? asBuffer(firstChunk) : Buffer.concat(chunks, bufferedByteCount)
     this.view = viewOf(this.bytes)
-    return bufferedLength >= byteCount
+    return bufferedByteCount >= byteCount
   }
 
   take(byteCount: number): void {
@@ -80,8 +80,8 @@ export class BufferedStreamReader {
     const leftoverChunk = this.#unbufferedBytes
     this.#unbufferedBytes = undefined
     if (leftoverChunk) return leftoverChunk
-    const readResult = await this.#sourceChunks.next()
-    return readResult.done ? undefined : readResult.value
+    const nextChunkResult = await this.#sourceChunks.next()
+    return nextChunkResult.done ? undefined : nextChunkResult.value
   }
 
   #sumTaken(): void {

@@ -20,25 +20,25 @@ export const createChangedPaths = (): ChangedPaths => ({ pathHashes: new HashSet
 export function recordChangedPaths(
   changedPaths: ChangedPaths,
   transaction: Transaction,
-  change: TxnBody = transaction.change,
+  txnBody: TxnBody = transaction.change,
 ): void {
-  switch (change.kind) {
+  switch (txnBody.kind) {
     case 'create':
     case 'delete':
-      recordPathAndParent(changedPaths, change.path)
+      recordPathAndParent(changedPaths, txnBody.path)
       return
     case 'setData':
     case 'setAcl': {
-      const { bytes, start, end, length } = change.path
+      const { bytes, start, end, length } = txnBody.path
       changedPaths.pathHashes.add(hashPath(bytes, start, length === 1 ? start : end))
       return
     }
     case 'closeSession':
       changedPaths.ended.add(transaction.session)
-      for (const ephemeralPath of change.paths ?? []) recordPathAndParent(changedPaths, ephemeralPath)
+      for (const ephemeralPath of txnBody.paths ?? []) recordPathAndParent(changedPaths, ephemeralPath)
       return
     case 'multi':
-      for (const subChange of change.subChanges) recordChangedPaths(changedPaths, transaction, subChange)
+      for (const subChange of txnBody.subChanges) recordChangedPaths(changedPaths, transaction, subChange)
       return
     case 'createSession':
     case 'check':

@@ -39,19 +39,19 @@ export type ChangeLogEntry =
  */
 export async function* readLoggedChanges(files: ZookeeperDataFiles, upToZxid?: bigint): AsyncGenerator<ChangeLogEntry> {
   const { snapshots, logs } = parseDataFileNames(files.names)
-  const ephemeralOwners = new OwnedPaths()
-  await ownersBefore(logs[0]?.zxid ?? 0n, snapshots, files, ephemeralOwners)
+  const ephemeralIndex = new OwnedPaths()
+  await ownersBefore(logs[0]?.zxid ?? 0n, snapshots, files, ephemeralIndex)
   let lastZxid: bigint | undefined
   let logEnd: { readonly file: string; readonly end: LogEnd } | undefined
   for (const log of logs) {
-    for await (const logPart of decodeTransactionLog(files.open(log.file))) {
-      if (logPart.kind === 'end') {
-        logEnd = { file: log.file, end: logPart.logEnd }
+    for await (const decodedLogPart of decodeTransactionLog(files.open(log.file))) {
+      if (decodedLogPart.kind === 'end') {
+        logEnd = { file: log.file, end: decodedLogPart.logEnd }
         // A copy may normally end with half a record, so report only real damage.
-        if (logPart.logEnd.kind === 'damaged') yield problem(log.file, logPart.logEnd)
+        if (decodedLogPart.logEnd.kind === 'damaged') yield problem(log.file, decodedLogPart.logEnd)
         continue
       }
-      for (const { offset, transaction } of logPart.records) {
+      for (const { offset, transaction } of decodedLogPart.records) {
         const { zxid } = transaction
         if (lastZxid !== undefined && zxid <= lastZxid) continue
         if (upToZxid !== undefined && zxid > upToZxid) return
@@ -61,7 +61,7 @@ export async function* readLoggedChanges(files: ZookeeperDataFiles, upToZxid?: b
         }
         lastZxid = zxid
         logEnd = undefined
-        for (const change of effects(transaction, transaction.change, ephemeralOwners)) yield { kind: 'change', change }
+        for (const change of effects(transaction, transaction.change, ephemeralIndex)) yield { kind: 'change', change }
       }
     }
   }
@@ -72,47 +72,47 @@ const problem = (file: string, { offset, expected, saw }: Omit<DamageNote, 'file
   damage: { file, offset, expected, saw },
 })
 
-function* effects(transaction: Transaction, change: TxnBody, ownedPaths: OwnedPaths): Generator<LoggedChange> {
+function* effects(transaction: Transaction, txnBody: TxnBody, ephemerals: OwnedPaths): Generator<LoggedChange> {
   const { zxid, time, session } = transaction
   const txnFields = { zxid, time, session }
-  switch (change.kind) {
+  switch (txnBody.kind) {
     case 'create': {
-      const path = change.path.latin1()
-      const isEphemeral = change.lifetime.kind === 'ephemeral'
-      if (isEphemeral) ownedPaths.add(path, session)
-      const dataBytes = change.data?.length ?? 0
-      yield { ...txnFields, op: 'create', path, bytes: dataBytes, ...(isEphemeral ? { ephemeral: isEphemeral } : {}) }
+      const path = txnBody.path.latin1()
+      const isEphemeral = txnBody.lifetime.kind === 'ephemeral'
+      if (isEphemeral) ephemerals.add(path, session)
+      const dataLength = txnBody.data?.length ?? 0
+      yield { ...txnFields, op: 'create', path, bytes: dataLength, ...(isEphemeral ? { ephemeral: isEphemeral } : {}) }
       return
     }
     case 'delete': {
-      const path = change.path.latin1()
-      ownedPaths.remove(path)
-      yield { ...txnFields, op: 'delete', path }
+      const deletedZnodePath = txnBody.path.latin1()
+      ephemerals.remove(deletedZnodePath)
+      yield { ...txnFields, op: 'delete', path: deletedZnodePath }
       return
     }
     case 'setData': {
-      const { version, data } = change
-      yield { ...txnFields, op: 'setData', path: keyOf(change.path), version, bytes: data?.length ?? 0 }
+      const { version, data } = txnBody
+      yield { ...txnFields, op: 'setData', path: keyOf(txnBody.path), version, bytes: data?.length ?? 0 }
       return
     }
     case 'setAcl':
-      yield { ...txnFields, op: 'setAcl', path: keyOf(change.path), version: change.version }
+      yield { ...txnFields, op: 'setAcl', path: keyOf(txnBody.path), version: txnBody.version }
       return
     case 'createSession':
       yield { ...txnFields, op: 'createSession', path: undefined }
       return
     case 'closeSession': {
-      const ephemeralPaths = new Set([...(change.paths ?? []).map(path => path.latin1()), ...ownedPaths.of(session)])
+      const ephemeralPaths = new Set([...(txnBody.paths ?? []).map(path => path.latin1()), ...ephemerals.of(session)])
       for (const path of ephemeralPaths) {
-        ownedPaths.remove(path)
+        ephemerals.remove(path)
         yield { ...txnFields, op: 'delete', path, ephemeral: true, sessionEnded: true }
       }
       yield { ...txnFields, op: 'closeSession', path: undefined }
       return
     }
     case 'multi':
-      if (change.subChanges.some(subChange => subChange.kind === 'error')) return // If one part failed, the whole multi had no effect.
-      for (const subChange of change.subChanges) yield* effects(transaction, subChange, ownedPaths)
+      if (txnBody.subChanges.some(subChange => subChange.kind === 'error')) return // If one part failed, the whole multi had no effect.
+      for (const subChange of txnBody.subChanges) yield* effects(transaction, subChange, ephemerals)
       return
     case 'check':
     case 'error':
@@ -121,31 +121,31 @@ function* effects(transaction: Transaction, change: TxnBody, ownedPaths: OwnedPa
 }
 
 /** Converts a path to its key in the tree. Clients call the root "/"; the tree keeps it under the empty path. */
-const keyOf = (path: ByteSpan): string => (path.length === 1 ? '' : path.latin1())
+const keyOf = (pathBytes: ByteSpan): string => (pathBytes.length === 1 ? '' : pathBytes.latin1())
 
 /** Finds ephemerals that are older than the first log. */
 async function ownersBefore(
-  firstZxid: bigint,
-  snapshots: readonly SnapshotFileInfo[],
+  firstLogZxid: bigint,
+  snapshotFiles: readonly SnapshotFileInfo[],
   dataFiles: ZookeeperDataFiles,
-  ephemeralOwners: OwnedPaths,
+  ephemeralIndex: OwnedPaths,
 ): Promise<void> {
-  for (const { file, compression } of snapshots) {
-    const ephemerals: [path: string, session: bigint][] = []
+  for (const { file, compression } of snapshotFiles) {
+    const pathAndOwnerPairs: [path: string, session: bigint][] = []
     try {
       for await (const snapshotPart of decodeSnapshot(decompressSnapshot(dataFiles.open(file), compression))) {
         if (snapshotPart.kind !== 'znodes') continue
         for (const znode of snapshotPart.znodes) {
           if (!znode.isOwned) continue
           const { czxid, ephemeralOwner } = znode.stat
-          if (czxid < firstZxid) ephemerals.push([znode.key, ephemeralOwner])
+          if (czxid < firstLogZxid) pathAndOwnerPairs.push([znode.key, ephemeralOwner])
         }
       }
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
       continue
     }
-    for (const [path, ownerSession] of ephemerals) ephemeralOwners.add(path, ownerSession)
+    for (const [ephemeralPath, ownerSessionId] of pathAndOwnerPairs) ephemeralIndex.add(ephemeralPath, ownerSessionId)
     return
   }
 }
@@ -154,22 +154,22 @@ class OwnedPaths {
   readonly #sessionByPath = new Map<string, bigint>()
   readonly #pathsBySession = new Map<bigint, Set<string>>()
 
-  add(path: string, session: bigint): void {
-    this.#sessionByPath.set(path, session)
-    const sessionPaths = this.#pathsBySession.get(session) ?? new Set()
-    this.#pathsBySession.set(session, sessionPaths.add(path))
+  add(ephemeralPath: string, sessionId: bigint): void {
+    this.#sessionByPath.set(ephemeralPath, sessionId)
+    const sessionPaths = this.#pathsBySession.get(sessionId) ?? new Set()
+    this.#pathsBySession.set(sessionId, sessionPaths.add(ephemeralPath))
   }
 
-  of(session: bigint): ReadonlySet<string> {
-    return this.#pathsBySession.get(session) ?? new Set()
+  of(sessionId: bigint): ReadonlySet<string> {
+    return this.#pathsBySession.get(sessionId) ?? new Set()
   }
 
-  remove(path: string): void {
-    const session = this.#sessionByPath.get(path)
-    if (session === undefined) return
-    this.#sessionByPath.delete(path)
-    const sessionPaths = this.#pathsBySession.get(session)
-    sessionPaths?.delete(path)
-    if (sessionPaths?.size === 0) this.#pathsBySession.delete(session)
+  remove(ephemeralPath: string): void {
+    const ownerSessionId = this.#sessionByPath.get(ephemeralPath)
+    if (ownerSessionId === undefined) return
+    this.#sessionByPath.delete(ephemeralPath)
+    const sessionPaths = this.#pathsBySession.get(ownerSessionId)
+    sessionPaths?.delete(ephemeralPath)
+    if (sessionPaths?.size === 0) this.#pathsBySession.delete(ownerSessionId)
   }
 }

@@ -39,23 +39,23 @@ export async function checkSnapshot(snapshotStream: AsyncIterable<Uint8Array>): 
 
 /** Decompresses a snapshot file. Throws `DamagedFileError` if it can't be decompressed. */
 export async function* decompressSnapshot(
-  fileStream: AsyncIterable<Uint8Array>,
+  snapshotFileStream: AsyncIterable<Uint8Array>,
   compression: Compression,
 ): AsyncGenerator<Uint8Array> {
-  if (compression === 'none') return yield* fileStream
-  if (compression === 'snappy') return yield* decompressSnappyStream(fileStream)
-  const gunzip = createGunzip({ chunkSize: DECOMPRESS_CHUNK_BYTES })
-  const feedDone = feed(fileStream, gunzip)
+  if (compression === 'none') return yield* snapshotFileStream
+  if (compression === 'snappy') return yield* decompressSnappyStream(snapshotFileStream)
+  const gunzipStream = createGunzip({ chunkSize: DECOMPRESS_CHUNK_BYTES })
+  const feedDone = feed(snapshotFileStream, gunzipStream)
   feedDone.catch(() => {}) // Avoids an unhandled rejection: the promise is awaited below.
   try {
-    yield* gunzip
+    yield* gunzipStream
   } catch (error) {
     if (error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')) {
       throw new DamagedFileError(0, 'a gzip stream', error.message)
     }
     throw error
   } finally {
-    gunzip.destroy()
+    gunzipStream.destroy()
     await feedDone
   }
 }

@@ -18,25 +18,25 @@ export interface LogFileInfo {
 /** Returns the snapshots and logs among the names, in ascending order of zxid. Other files are ignored. */
 export function parseDataFileNames(files: readonly string[]): { snapshots: SnapshotFileInfo[]; logs: LogFileInfo[] } {
   const snapshots: SnapshotFileInfo[] = []
-  const logs: LogFileInfo[] = []
+  const txnLogFiles: LogFileInfo[] = []
   for (const file of files) {
     const baseName = file.slice(file.lastIndexOf('/') + 1)
     const [, fileKind, zxidHex = '', suffix] = /^(snapshot|log)\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/.exec(baseName) ?? []
     const zxid = BigInt(`0x${zxidHex || '0'}`)
-    if (fileKind === 'log' && suffix === undefined) logs.push({ file, zxid })
+    if (fileKind === 'log' && suffix === undefined) txnLogFiles.push({ file, zxid })
     if (fileKind === 'snapshot') {
       snapshots.push({ file, zxid, compression: suffix === '.gz' ? 'gzip' : suffix === '.snappy' ? 'snappy' : 'none' })
     }
   }
   const compareByZxid = (a: LogFileInfo, b: LogFileInfo) =>
     a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : a.file < b.file ? -1 : 1
-  return { snapshots: snapshots.sort(compareByZxid), logs: logs.sort(compareByZxid) }
+  return { snapshots: snapshots.sort(compareByZxid), logs: txnLogFiles.sort(compareByZxid) }
 }
 
 /** Returns the log that holds the record after `baseZxid`, and all later ones. Logs do not start where snapshots do. */
 export function selectTransactionLogsAfterZxid(logs: readonly LogFileInfo[], baseZxid: bigint): readonly LogFileInfo[] {
-  const firstIndex = logs.findLastIndex(log => log.zxid <= baseZxid + 1n)
-  return logs.slice(Math.max(firstIndex, 0))
+  const firstNeededLogIndex = logs.findLastIndex(logFile => logFile.zxid <= baseZxid + 1n)
+  return logs.slice(Math.max(firstNeededLogIndex, 0))
 }
 
 /** True if `nextZxid` is `zxid` + 1, or the first zxid of a later epoch, whose counter starts at 1. */

@@ -19,31 +19,31 @@ const maxServers = 255
 const serverPattern = /^(?:\[([\da-f:.]+)\]|(\w(?:[\w.-]{0,251}[\w.])?))(?::(\d{1,5}))?$/i
 
 /** Returns the servers and the chroot, or what is wrong, worded to follow the name of the flag or key. */
-export function parseConnectionString(text: string): ConnectionString | { readonly problem: string } {
-  if (/^\s*[a-z]+:\/\//i.test(text)) return { problem: 'begins like a URL: leave out all up to ://' }
-  const slashIndex = text.includes('/') ? text.indexOf('/') : text.length
-  const serverTexts = text
-    .slice(0, slashIndex)
+export function parseConnectionString(connectionString: string): ConnectionString | { readonly problem: string } {
+  if (/^\s*[a-z]+:\/\//i.test(connectionString)) return { problem: 'begins like a URL: leave out all up to ://' }
+  const chrootStartIndex = connectionString.includes('/') ? connectionString.indexOf('/') : connectionString.length
+  const hostPortTexts = connectionString
+    .slice(0, chrootStartIndex)
     .split(',')
-    .map(serverText => serverText.trim())
-    .filter(serverText => serverText !== '')
-  if (serverTexts.length === 0) return { problem: 'names no server: write HOST:PORT,HOST:PORT' }
-  if (serverTexts.length > maxServers) return { problem: `names more than ${maxServers} servers` }
+    .map(hostPortText => hostPortText.trim())
+    .filter(hostPortText => hostPortText !== '')
+  if (hostPortTexts.length === 0) return { problem: 'names no server: write HOST:PORT,HOST:PORT' }
+  if (hostPortTexts.length > maxServers) return { problem: `names more than ${maxServers} servers` }
   const serverByAddress = new Map<string, ZookeeperAddress>()
-  for (const word of serverTexts) {
+  for (const word of hostPortTexts) {
     const server = parseServer(word)
     if (!server) return { problem: `has ${JSON.stringify(word.slice(0, 80))}, which is not HOST:PORT or [IPV6]:PORT` }
     serverByAddress.set(formatZookeeperAddress(server).toLowerCase(), server)
   }
-  const chroot = text.slice(slashIndex).trimEnd()
+  const chroot = connectionString.slice(chrootStartIndex).trimEnd()
   if (chroot === '' || chroot === '/') return { servers: [...serverByAddress.values()], chroot: '' }
-  const problem = findChrootProblem(chroot)
-  return problem === undefined ? { servers: [...serverByAddress.values()], chroot } : { problem }
+  const chrootProblem = findChrootProblem(chroot)
+  return chrootProblem === undefined ? { servers: [...serverByAddress.values()], chroot } : { problem: chrootProblem }
 }
 
-function parseServer(serverText: string): ZookeeperAddress | undefined {
-  const [, ipv6, hostName, rawPort = defaultPort] = serverPattern.exec(serverText) ?? []
-  const [host, port] = [ipv6 ?? hostName, Number(rawPort)]
+function parseServer(hostPortText: string): ZookeeperAddress | undefined {
+  const [, ipv6, hostName, portTextOrDefault = defaultPort] = serverPattern.exec(hostPortText) ?? []
+  const [host, port] = [ipv6 ?? hostName, Number(portTextOrDefault)]
   if (host === undefined || port < 1 || port > 65535 || (ipv6 !== undefined && !isIPv6(ipv6))) return undefined
   return { host, port }
 }
@@ -51,13 +51,13 @@ function parseServer(serverText: string): ZookeeperAddress | undefined {
 /** Refuses what PathUtils.validatePath does, and a path after each server, which Java takes for one odd chroot. */
 function findChrootProblem(chroot: string): string | undefined {
   if (/,\s*[\w.[\]:-]+(:\d+|\/)/.test(chroot)) return 'has a path before its last server: write it once, at the end'
-  const isValid =
+  const isValidZnodePath =
     !/[\p{Cc}\ud800-\uf8ff\ufff0-\u{10ffff}]/u.test(chroot) &&
     chroot
       .split('/')
       .slice(1)
       .every(segment => !['', '.', '..'].includes(segment))
-  if (!isValid) return `ends in ${JSON.stringify(chroot.slice(0, 80))}, which is not the path of a znode`
+  if (!isValidZnodePath) return `ends in ${JSON.stringify(chroot.slice(0, 80))}, which is not the path of a znode`
   return /^\/(zookeeper|dcosctl)(\/|$)/.test(chroot)
     ? `ends in ${chroot}, which holds no application's data`
     : undefined

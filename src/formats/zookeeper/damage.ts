@@ -13,16 +13,16 @@ export class DamagedFileError extends Error {
   readonly expected: string
   readonly observed: string
 
-  constructor(offset: number, expected: string, actual: string) {
-    super(`at byte ${offset}: expected ${expected}, saw ${actual}`)
+  constructor(byteOffset: number, expectedText: string, observedText: string) {
+    super(`at byte ${byteOffset}: expected ${expectedText}, saw ${observedText}`)
     this.name = 'DamagedFileError'
-    this.offset = offset
-    this.expected = expected
-    this.observed = actual
+    this.offset = byteOffset
+    this.expected = expectedText
+    this.observed = observedText
   }
 
-  in(file: string): DamageNote {
-    return { file, offset: this.offset, expected: this.expected, saw: this.observed }
+  in(fileName: string): DamageNote {
+    return { file: fileName, offset: this.offset, expected: this.expected, saw: this.observed }
   }
 }
 

@@ -51,9 +51,9 @@ export class DataTree {
   /** For each snapshot index, the znode's number of children. */
   readonly #childCounts: Uint32Array
 
-  constructor(files: ZookeeperDataFiles, baseSnapshot: BaseSnapshot, replayRules: ReplayRulesVersion) {
+  constructor(dataFiles: ZookeeperDataFiles, baseSnapshot: BaseSnapshot, replayRules: ReplayRulesVersion) {
     this.tree = baseSnapshot.snapshot ? createEmptyTree() : createInitialZookeeperTree(replayRules)
-    this.#dataFiles = files
+    this.#dataFiles = dataFiles
     this.#baseSnapshot = baseSnapshot
     this.rules = replayRules
     this.#unchangedStats = new UnchangedZnodeStats(replayRules)
@@ -62,12 +62,12 @@ export class DataTree {
   }
 
   get totals(): ZnodeTotals {
-    const changedTotals = computeTreeTotals(this.tree, this.rules)
-    const unchangedTotals = this.#unchangedStats.totals
+    const changedZnodeTotals = computeTreeTotals(this.tree, this.rules)
+    const unchangedZnodeTotals = this.#unchangedStats.totals
     return {
-      znodes: changedTotals.znodes + unchangedTotals.znodes,
-      dataBytes: changedTotals.dataBytes + unchangedTotals.dataBytes,
-      ephemerals: changedTotals.ephemerals + unchangedTotals.ephemerals,
+      znodes: changedZnodeTotals.znodes + unchangedZnodeTotals.znodes,
+      dataBytes: changedZnodeTotals.dataBytes + unchangedZnodeTotals.dataBytes,
+      ephemerals: changedZnodeTotals.ephemerals + unchangedZnodeTotals.ephemerals,
     }
   }
 
@@ -77,13 +77,13 @@ export class DataTree {
   }
 
   /** Returns the paths at which to split the tree into ranges of about `rangeBytes` bytes. */
-  cuts(rangeBytes: number): string[] {
-    return this.#unchangedStats.cuts(rangeBytes)
+  cuts(targetBytesPerRange: number): string[] {
+    return this.#unchangedStats.cuts(targetBytesPerRange)
   }
 
   /** Yields every znode. Most data buffers are temporary views, so copy what you keep. */
   async *znodes(): AsyncGenerator<KeyedZnode> {
-    for await (const batch of this.parentsFirst()) yield* batch
+    for await (const keyedZnodeBatch of this.parentsFirst()) yield* keyedZnodeBatch
   }
 
   /**
@@ -92,54 +92,54 @@ export class DataTree {
    */
   async *parentsFirst(): AsyncGenerator<readonly KeyedZnode[]> {
     const { znodes } = this.tree
-    const yieldedFlags = new Uint8Array(znodes.handlesEnd)
-    for await (const batch of this.snapshot()) {
+    const isYieldedByHandle = new Uint8Array(znodes.handlesEnd)
+    for await (const snapshotBatch of this.snapshot()) {
       const keyedZnodes: KeyedZnode[] = []
-      for (const [index, znode] of batch.znodes.entries()) {
-        const snapshotIndex = batch.firstIndex + index
+      for (const [indexInBatch, znode] of snapshotBatch.znodes.entries()) {
+        const snapshotIndex = snapshotBatch.firstIndex + indexInBatch
         if (!this.isHeld(snapshotIndex)) {
-          keyedZnodes.push([znode.key, snapshotZnodeToZnode(znode, this.childrenAt(snapshotIndex), batch.acls)])
+          keyedZnodes.push([znode.key, snapshotZnodeToZnode(znode, this.childrenAt(snapshotIndex), snapshotBatch.acls)])
           continue
         }
-        const handle = znodes.find(znode.bytes, znode.pathStart, znode.pathEnd)
-        if (handle === 0) continue
-        yieldedFlags[handle] = 1
-        keyedZnodes.push([znode.key, znodes.znode(handle)])
+        const znodeHandle = znodes.find(znode.bytes, znode.pathStart, znode.pathEnd)
+        if (znodeHandle === 0) continue
+        isYieldedByHandle[znodeHandle] = 1
+        keyedZnodes.push([znode.key, znodes.znode(znodeHandle)])
       }
       yield keyedZnodes
     }
-    yield* this.#created(yieldedFlags)
+    yield* this.#created(isYieldedByHandle)
   }
 
   /** True if the logs change this znode. It is then in `tree`, unless they deleted it. */
-  isHeld(snapshotIndex: number): boolean {
-    return this.#isInTree[snapshotIndex] === 1
+  isHeld(znodeIndexInSnapshot: number): boolean {
+    return this.#isInTree[znodeIndexInSnapshot] === 1
   }
 
   /** Returns the number of children of a znode that the logs don't change. */
-  childrenAt(snapshotIndex: number): number {
-    return this.#childCounts[snapshotIndex] ?? 0
+  childrenAt(znodeIndexInSnapshot: number): number {
+    return this.#childCounts[znodeIndexInSnapshot] ?? 0
   }
 
   /**
    * Builds the state at `lastZxid`. `changedPaths` holds the paths that the logs change.
    * @throws DamagedFileError, including if no server can have had this state
    */
-  async build(changedPaths: ChangedPaths, logs: readonly LogFileInfo[], lastZxid: bigint): Promise<void> {
-    let lastDigest: Transaction['digest'] = null
+  async build(changedPaths: ChangedPaths, txnLogFiles: readonly LogFileInfo[], lastZxid: bigint): Promise<void> {
+    let lastLoggedDigest: Transaction['digest'] = null
     await this.buildUnproven(changedPaths, applyToTree =>
       readTransactionLogsUntilGap({
         base: this.#baseSnapshot.zxid,
-        logs,
+        logs: txnLogFiles,
         open: this.#dataFiles.open,
         upTo: lastZxid,
         onTransaction: transaction => {
           applyToTree(transaction)
-          lastDigest = transaction.digest ?? lastDigest
+          lastLoggedDigest = transaction.digest ?? lastLoggedDigest
         },
       }),
     )
-    this.#refuseDoubtful(lastDigest, lastZxid)
+    this.#refuseDoubtful(lastLoggedDigest, lastZxid)
   }
 
   /** Applies the transactions of `replayLogs` to the snapshot, without verifying the result. @throws DamagedFileError */
@@ -190,7 +190,7 @@ export class DataTree {
     for (const quotaUsage of quotaUsages) quotaUsage.settle(this.tree)
   }
 
-  #refuseDoubtful(loggedDigest: Transaction['digest'], zxid: bigint): void {
+  #refuseDoubtful(loggedDigest: Transaction['digest'], stateZxid: bigint): void {
     const { orphanedPath, znodes } = this.tree
     if (orphanedPath !== undefined)
       throw new DamagedFileError(
@@ -199,7 +199,7 @@ export class DataTree {
         'some that the logs do not know',
       )
     if (loggedDigest && isSupportedDigestVersion(loggedDigest.version) && this.rules === '3.6')
-      assertTreeDigest(loggedDigest.tree, zxid, computeTreeDigest(this.tree), this.#unchangedStats.digest)
+      assertTreeDigest(loggedDigest.tree, stateZxid, computeTreeDigest(this.tree), this.#unchangedStats.digest)
     const aclLessPath = this.#unchangedStats.keyWithoutAcl ?? znodes.withoutAcl
     if (aclLessPath !== undefined) throw new DamagedFileError(0, `an ACL for ${aclLessPath}`, 'an id without entries')
   }
@@ -208,18 +208,18 @@ export class DataTree {
   async *snapshot(timeoutBySession?: Map<bigint, number>): AsyncGenerator<ZnodeBatch> {
     const { snapshot, znodes } = this.#baseSnapshot
     if (!snapshot) return
-    let acls: AclTable = new Map()
+    let aclTable: AclTable = new Map()
     let nextIndex = 0
     for await (const part of decodeSnapshot(
       decompressSnapshot(this.#dataFiles.open(snapshot.file), snapshot.compression),
     )) {
       if (part.kind === 'sessions') for (const { id, timeoutMs } of part.sessions) timeoutBySession?.set(id, timeoutMs)
-      else if (part.kind === 'acls') acls = part.acls
+      else if (part.kind === 'acls') aclTable = part.acls
       else if (part.kind === 'znodes') {
-        const firstIndex = nextIndex
+        const batchFirstIndex = nextIndex
         nextIndex += part.znodes.length
         if (nextIndex > znodes) throw new DamagedFileError(0, `${znodes} znodes, as when it was read before`, 'more')
-        yield { firstIndex, znodes: part.znodes, acls }
+        yield { firstIndex: batchFirstIndex, znodes: part.znodes, acls: aclTable }
       }
     }
   }
@@ -247,16 +247,16 @@ export class DataTree {
   /** Counts children by path name, for snapshots that are not in depth-first order. */
   async #countByName(): Promise<void> {
     this.#childCounts.fill(0)
-    const childCounts = new Map<string, number>()
+    const childCountByKey = new Map<string, number>()
     for await (const { znodes } of this.snapshot()) {
       for (const { key } of znodes)
-        if (key !== '') childCounts.set(getParentKey(key), (childCounts.get(getParentKey(key)) ?? 0) + 1)
+        if (key !== '') childCountByKey.set(getParentKey(key), (childCountByKey.get(getParentKey(key)) ?? 0) + 1)
     }
     for await (const { firstIndex, znodes } of this.snapshot()) {
       for (const [index, { key }] of znodes.entries()) {
-        this.#childCounts[firstIndex + index] = childCounts.get(key) ?? 0
-        childCounts.delete(key)
-        if (key !== '' && childCounts.has(getParentKey(key))) {
+        this.#childCounts[firstIndex + index] = childCountByKey.get(key) ?? 0
+        childCountByKey.delete(key)
+        if (key !== '' && childCountByKey.has(getParentKey(key))) {
           throw new DamagedFileError(0, 'every znode behind its parent', `${key} without one`)
         }
       }

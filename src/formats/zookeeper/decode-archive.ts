@@ -60,26 +60,26 @@ export async function decodeZookeeperArchive(
     const file = entry.header.name
     const entryChunks = drainedAtTheEnd(entry)
     const { snapshots, logs } = entry.header.type === 'file' ? parseDataFileNames([file]) : { snapshots: [], logs: [] }
-    const [snapshotFile] = snapshots
-    const [logFile] = logs
-    if (snapshotFile) {
+    const [snapshotInfo] = snapshots
+    const [logFileInfo] = logs
+    if (snapshotInfo) {
       if (snapshot) throw new Error(`the archive has a second snapshot, ${file}`)
-      snapshot = { file, zxid: snapshotFile.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
+      snapshot = { file, zxid: snapshotInfo.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
       try {
-        const checkResult = await checkSnapshot(decompressSnapshot(entryChunks, snapshotFile.compression))
-        const { seal, maxStatZxid, largestZnodes } = checkResult
+        const verifiedSnapshot = await checkSnapshot(decompressSnapshot(entryChunks, snapshotInfo.compression))
+        const { seal, maxStatZxid, largestZnodes } = verifiedSnapshot
         const digestZxid = seal.digestZxid ?? 0n
         snapshot = { ...snapshot, znodes: seal.znodes, sizes: largestZnodes, latest: maxZxid(digestZxid, maxStatZxid) }
-        const settledAfterMs = estimateSnapshotEndTime(entry.header.mtime?.getTime(), checkResult)
-        const tree = snapshotFile.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
+        const snapshotEndTimeMs = estimateSnapshotEndTime(entry.header.mtime?.getTime(), verifiedSnapshot)
+        const tree = snapshotInfo.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
         treeFromLogs = tree
         const snapshotDigest = seal.treeDigest === undefined ? undefined : { zxid: digestZxid, digest: seal.treeDigest }
         digestTracker = new DigestTracker(
-          snapshotDigest ?? (maxStatZxid === 0n ? getEmptyTreeDigest(snapshotFile.zxid) : undefined),
+          snapshotDigest ?? (maxStatZxid === 0n ? getEmptyTreeDigest(snapshotInfo.zxid) : undefined),
         )
         logReader = new LogChainReader({
-          base: snapshotFile.zxid,
-          settledAfter: settledAfterMs,
+          base: snapshotInfo.zxid,
+          settledAfter: snapshotEndTimeMs,
           onRecord: transaction => digestTracker?.see(transaction),
           onTransaction(transaction) {
             largestZnodes.apply(transaction.change)
@@ -91,29 +91,29 @@ export async function decodeZookeeperArchive(
         if (!(error instanceof DamagedFileError)) throw error
         notes.push(error.in(file))
       }
-    } else if (logFile) {
+    } else if (logFileInfo) {
       if (!snapshot)
         throw new Error(`${file} comes before the snapshot: the archive is not one of dcosctl's hot copies`)
-      if (logReader && !logReader.hasGap) await logReader.read(logFile, entryChunks)
+      if (logReader && !logReader.hasGap) await logReader.read(logFileInfo, entryChunks)
     }
     for await (const _ of entryChunks);
   }
   if (!snapshot) throw new Error('there is no snapshot in the archive')
   const { file, zxid, znodes, sizes, latest } = snapshot
   const end = fuzzEnd === 'at rest' ? latest : maxZxid(fuzzEnd, latest)
-  const chainResult = logReader?.result()
-  const lastZxid = chainResult?.lastZxid ?? zxid
-  notes.push(...(chainResult?.notes ?? []))
-  if (chainResult && lastZxid < end) {
+  const logContinuity = logReader?.result()
+  const lastZxid = logContinuity?.lastZxid ?? zxid
+  notes.push(...(logContinuity?.notes ?? []))
+  if (logContinuity && lastZxid < end) {
     const saw = `logs up to ${formatHex(lastZxid)}`
     notes.push({ file, offset: 0, expected: `logs up to ${formatHex(end)}, which may be partly in this snapshot`, saw })
   }
   // Unless padding shows that the log ends here, unreadable transactions may be partly in the
   // snapshot.
-  const isOpenEnded = fuzzEnd === 'at rest' && chainResult?.end === 'open' && !chainResult.isPastSnapshotWrite
+  const isOpenEnded = fuzzEnd === 'at rest' && logContinuity?.end === 'open' && !logContinuity.isPastSnapshotWrite
   if (isOpenEnded) {
-    const expectedText = 'to know which later transactions are partly in this snapshot'
-    notes.push({ file, offset: 0, expected: expectedText, saw: `logs that break off behind ${formatHex(lastZxid)}` })
+    const noteExpected = 'to know which later transactions are partly in this snapshot'
+    notes.push({ file, offset: 0, expected: noteExpected, saw: `logs that break off behind ${formatHex(lastZxid)}` })
   }
   return {
     snapshotStartZxid: zxid,
@@ -121,11 +121,11 @@ export async function decodeZookeeperArchive(
     znodesInLogs: treeFromLogs?.znodes.size,
     znodesAtFuzzEnd,
     largestZnode: sizes.largest,
-    firstZxid: chainResult?.firstZxid,
+    firstZxid: logContinuity?.firstZxid,
     lastZxid,
-    transactionCount: chainResult?.recordCount ?? 0,
-    exactAt: chainResult && chainResult.end !== 'broken' && !isOpenEnded && lastZxid >= end ? lastZxid : undefined,
-    hasGap: chainResult?.end === 'broken',
+    transactionCount: logContinuity?.recordCount ?? 0,
+    exactAt: logContinuity && logContinuity.end !== 'broken' && !isOpenEnded && lastZxid >= end ? lastZxid : undefined,
+    hasGap: logContinuity?.end === 'broken',
     digestVerdict: digestTracker?.verdict ?? 'none',
     notes,
   }

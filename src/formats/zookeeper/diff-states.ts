@@ -32,13 +32,13 @@ interface ZnodeSummaryFields {
 export async function* diffDataTrees(
   oldTree: DataTree,
   newTree: DataTree,
-  isWanted: (znodeKey: string) => boolean = () => true,
+  isZnodeWanted: (znodeKey: string) => boolean = () => true,
 ): AsyncGenerator<ZnodeDifference> {
-  const { isDifferent, totalBytes } = await findZnodesWithDifferentHashes(oldTree, newTree, isWanted)
+  const { isDifferent, totalBytes } = await findZnodesWithDifferentHashes(oldTree, newTree, isZnodeWanted)
   // A small set of differences is loaded at once, and a large one in ranges.
   const maxHeldBytes = totalBytes < smallDiffBytes ? Number.POSITIVE_INFINITY : rangeBytes
-  const oldZnodes = iterateZnodesByPath(oldTree, isDifferent, maxHeldBytes)
-  const newZnodes = iterateZnodesByPath(newTree, isDifferent, maxHeldBytes)
+  const oldZnodeIterator = iterateZnodesByPath(oldTree, isDifferent, maxHeldBytes)
+  const newZnodeIterator = iterateZnodesByPath(newTree, isDifferent, maxHeldBytes)
   const buildDifference = (
     path: string,
     oldZnode: Znode | undefined,
@@ -54,20 +54,20 @@ export async function* diffDataTrees(
       after: newSummary,
     }
   }
-  let oldEntry = await next(oldZnodes)
-  let newEntry = await next(newZnodes)
-  while (oldEntry ?? newEntry) {
-    if (oldEntry && (!newEntry || oldEntry.path < newEntry.path)) {
-      yield buildDifference(oldEntry.path, oldEntry.znode, undefined, 'deleted')
-      oldEntry = await next(oldZnodes)
-    } else if (newEntry && (!oldEntry || newEntry.path < oldEntry.path)) {
+  let oldZnodeWithPath = await next(oldZnodeIterator)
+  let newEntry = await next(newZnodeIterator)
+  while (oldZnodeWithPath ?? newEntry) {
+    if (oldZnodeWithPath && (!newEntry || oldZnodeWithPath.path < newEntry.path)) {
+      yield buildDifference(oldZnodeWithPath.path, oldZnodeWithPath.znode, undefined, 'deleted')
+      oldZnodeWithPath = await next(oldZnodeIterator)
+    } else if (newEntry && (!oldZnodeWithPath || newEntry.path < oldZnodeWithPath.path)) {
       yield buildDifference(newEntry.path, undefined, newEntry.znode, 'created')
-      newEntry = await next(newZnodes)
-    } else if (oldEntry && newEntry) {
-      const changeKind = changeOf(oldEntry.znode, newEntry.znode)
-      if (changeKind) yield buildDifference(oldEntry.path, oldEntry.znode, newEntry.znode, changeKind)
-      oldEntry = await next(oldZnodes)
-      newEntry = await next(newZnodes)
+      newEntry = await next(newZnodeIterator)
+    } else if (oldZnodeWithPath && newEntry) {
+      const changeKind = changeOf(oldZnodeWithPath.znode, newEntry.znode)
+      if (changeKind) yield buildDifference(oldZnodeWithPath.path, oldZnodeWithPath.znode, newEntry.znode, changeKind)
+      oldZnodeWithPath = await next(oldZnodeIterator)
+      newEntry = await next(newZnodeIterator)
     }
   }
 }

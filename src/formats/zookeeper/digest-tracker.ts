@@ -20,14 +20,14 @@ export const getDigestAfterTransaction = ({ zxid, digest }: Transaction): TreeDi
   digest && isSupportedDigestVersion(digest.version) ? { zxid, digest: digest.tree } : undefined
 
 /** True if the transaction shows that the leader had the same tree. Undefined if it shows nothing either way. */
-export function matchesLeaderDigest(ownDigest: TreeDigestAtZxid, transaction: Transaction): boolean | undefined {
+export function matchesLeaderDigest(memberDigest: TreeDigestAtZxid, transaction: Transaction): boolean | undefined {
   const { zxid, change } = transaction
-  const keepsTree = change.kind === 'createSession' || (change.kind === 'closeSession' && change.paths?.length === 0)
+  const isNoOpOnTree = change.kind === 'createSession' || (change.kind === 'closeSession' && change.paths?.length === 0)
   const leaderDigest =
-    zxid === ownDigest.zxid || (keepsTree && isNextZxid(ownDigest.zxid, zxid))
+    zxid === memberDigest.zxid || (isNoOpOnTree && isNextZxid(memberDigest.zxid, zxid))
       ? getDigestAfterTransaction(transaction)
       : undefined
-  return leaderDigest && leaderDigest.digest === ownDigest.digest
+  return leaderDigest && leaderDigest.digest === memberDigest.digest
 }
 
 /**
@@ -43,24 +43,24 @@ export class DigestTracker {
   #ownDigest: TreeDigestAtZxid | undefined
 
   /** @param ownDigest the snapshot's digest, if it has one */
-  constructor(ownDigest: TreeDigestAtZxid | undefined) {
-    this.#ownDigest = ownDigest
+  constructor(snapshotDigest: TreeDigestAtZxid | undefined) {
+    this.#ownDigest = snapshotDigest
   }
 
   see(transaction: Transaction): void {
-    const ownDigest = this.#ownDigest
+    const memberDigest = this.#ownDigest
     const { zxid, change, digest } = transaction
     if (this.verdict === 'none' && digest) this.verdict = 'unknown'
-    if (!ownDigest || zxid < ownDigest.zxid) return
+    if (!memberDigest || zxid < memberDigest.zxid) return
     // A new leader may have a different tree, and the end of the previous epoch may have been lost unnoticed.
-    if (this.verdict === 'matches' && zxid !== ownDigest.zxid + 1n) this.verdict = 'unknown'
+    if (this.verdict === 'matches' && zxid !== memberDigest.zxid + 1n) this.verdict = 'unknown'
     // The record of a failed request has no digest.
-    if (change.kind === 'error' && !digest && (zxid === ownDigest.zxid || isNextZxid(ownDigest.zxid, zxid))) {
-      this.#ownDigest = { zxid, digest: ownDigest.digest }
+    if (change.kind === 'error' && !digest && (zxid === memberDigest.zxid || isNextZxid(memberDigest.zxid, zxid))) {
+      this.#ownDigest = { zxid, digest: memberDigest.digest }
       return
     }
-    const isSame = this.verdict === 'matches' || matchesLeaderDigest(ownDigest, transaction)
-    this.#ownDigest = isSame ? getDigestAfterTransaction(transaction) : undefined
-    if (this.verdict !== 'none') this.verdict = this.#ownDigest ? 'matches' : isSame === false ? 'differs' : 'unknown'
+    const isMatch = this.verdict === 'matches' || matchesLeaderDigest(memberDigest, transaction)
+    this.#ownDigest = isMatch ? getDigestAfterTransaction(transaction) : undefined
+    if (this.verdict !== 'none') this.verdict = this.#ownDigest ? 'matches' : isMatch === false ? 'differs' : 'unknown'
   }
 }

@@ -14,31 +14,31 @@ export const printDataFileHeadsAndTailsScript = readScript(import.meta, 'scripts
  * to be sure.
  */
 export function findSignsOfDivergenceFromLeader(scriptOutput: string): string | undefined {
-  const edgesByFile = new Map(
-    scriptOutput.split('\n').map(line => {
-      const [fileName = '', ...base64Edges] = line.split(' ')
-      return [fileName, base64Edges.map(base64Edge => Buffer.from(base64Edge, 'base64'))] as const
+  const headAndTailByFile = new Map(
+    scriptOutput.split('\n').map(fileEdgesLine => {
+      const [fileName = '', ...base64HeadAndTail] = fileEdgesLine.split(' ')
+      return [fileName, base64HeadAndTail.map(base64HeadOrTail => Buffer.from(base64HeadOrTail, 'base64'))] as const
     }),
   )
-  const { snapshots, logs } = parseDataFileNames([...edgesByFile.keys()])
+  const { snapshots, logs } = parseDataFileNames([...headAndTailByFile.keys()])
   const [snapshot] = snapshots
   if (!snapshot) return undefined
   const snapshotDigest =
-    snapshot.compression === 'none' ? parseSnapshotEnd(edgesByFile.get(snapshot.file)?.[0]) : undefined
+    snapshot.compression === 'none' ? parseSnapshotEnd(headAndTailByFile.get(snapshot.file)?.[0]) : undefined
   /** The last zxid reached so far. Undefined if the end of the previous log could not be read. */
   let reachedZxid: bigint | undefined = snapshot.zxid
   let lastDigest: TreeDigestAtZxid | undefined
   for (const { file, zxid } of logs) {
-    const [head = [], tail = []] = (edgesByFile.get(file) ?? []).map(findRecords)
+    const [head = [], tailTxns = []] = (headAndTailByFile.get(file) ?? []).map(findRecords)
     if (reachedZxid !== undefined && zxid > reachedZxid && !isNextZxid(reachedZxid, zxid))
       return `its logs lack the transactions between ${formatHex(reachedZxid)} and ${formatHex(zxid)}`
-    if (snapshotDigest && [...head, ...tail].some(record => matchesLeaderDigest(snapshotDigest, record) === false))
+    if (snapshotDigest && [...head, ...tailTxns].some(record => matchesLeaderDigest(snapshotDigest, record) === false))
       return `its tree digest at ${formatHex(snapshotDigest.zxid)} is not the leader's`
     if (lastDigest && lastDigest.zxid > snapshot.zxid && head[0] && matchesLeaderDigest(lastDigest, head[0]) === false)
       return `the tree digest in its logs changes without a write at ${formatHex(zxid)}`
-    const lastRecord = tail.at(-1)
-    reachedZxid = lastRecord && maxZxid(lastRecord.zxid, snapshot.zxid)
-    lastDigest = lastRecord && getDigestAfterTransaction(lastRecord)
+    const lastTransaction = tailTxns.at(-1)
+    reachedZxid = lastTransaction && maxZxid(lastTransaction.zxid, snapshot.zxid)
+    lastDigest = lastTransaction && getDigestAfterTransaction(lastTransaction)
   }
   return undefined
 }
@@ -69,19 +69,19 @@ const FRAME_BYTES = 12
 const SMALLEST_BODY = 32
 
 /** Returns the whole records in a piece of a log that may begin and end anywhere. */
-function findRecords(bytes: Buffer): readonly Transaction[] {
-  const records: Transaction[] = []
-  for (let offset = 0; offset + FRAME_BYTES < bytes.length; offset++) {
+function findRecords(logPart: Buffer): readonly Transaction[] {
+  const transactions: Transaction[] = []
+  for (let offset = 0; offset + FRAME_BYTES < logPart.length; offset++) {
     const bodyStart = offset + FRAME_BYTES
-    const bodyEnd = bodyStart + bytes.readUInt32BE(offset + 8)
-    if (bodyEnd < bodyStart + SMALLEST_BODY || bytes[bodyEnd] !== 0x42 || bytes.readUInt32BE(offset) !== 0) continue
-    if (bytes.readUInt32BE(offset + 4) !== adler32(bytes, bodyStart, bodyEnd)) continue
+    const bodyEnd = bodyStart + logPart.readUInt32BE(offset + 8)
+    if (bodyEnd < bodyStart + SMALLEST_BODY || logPart[bodyEnd] !== 0x42 || logPart.readUInt32BE(offset) !== 0) continue
+    if (logPart.readUInt32BE(offset + 4) !== adler32(logPart, bodyStart, bodyEnd)) continue
     try {
-      records.push(decodeTransaction(bytes, bodyStart, bodyEnd, 0))
+      transactions.push(decodeTransaction(logPart, bodyStart, bodyEnd, 0))
       offset = bodyEnd
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
     }
   }
-  return records
+  return transactions
 }

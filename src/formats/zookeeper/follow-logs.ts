@@ -28,7 +28,7 @@ export interface TransactionLogContinuity {
 export interface ReadLogsUntilGapOptions {
   readonly base: bigint
   readonly logs: readonly LogFileInfo[]
-  readonly open: (file: string) => AsyncIterable<Uint8Array>
+  readonly open: (logFileName: string) => AsyncIterable<Uint8Array>
   readonly upTo?: bigint | undefined
   /** Transactions after this time are known not to be in the snapshot. In ms, by the leaders' clocks. */
   readonly settledAfter?: number | undefined
@@ -39,12 +39,12 @@ export interface ReadLogsUntilGapOptions {
 
 /** Reads the logs that `selectTransactionLogsAfterZxid` returned, and stops at the first gap. */
 export async function readTransactionLogsUntilGap(options: ReadLogsUntilGapOptions): Promise<TransactionLogContinuity> {
-  const logReader = new LogChainReader(options)
+  const logChainReader = new LogChainReader(options)
   for (const logFile of options.logs) {
-    if (logReader.hasGap || logReader.hasReachedUpTo) break
-    await logReader.read(logFile, options.open(logFile.file))
+    if (logChainReader.hasGap || logChainReader.hasReachedUpTo) break
+    await logChainReader.read(logFile, options.open(logFile.file))
   }
-  return logReader.result()
+  return logChainReader.result()
 }
 
 /** Checks that logs continue each other. Pass it one log at a time, in ascending order. */
@@ -77,9 +77,9 @@ export class LogChainReader {
 
   async read(logFile: LogFileInfo, logChunks: AsyncIterable<Uint8Array>): Promise<void> {
     // The first log may begin before the base; every later one must continue the one before.
-    const startsInBase = this.#lastReadZxid === undefined && logFile.zxid <= this.#baseZxid
+    const startsAtOrBeforeBase = this.#lastReadZxid === undefined && logFile.zxid <= this.#baseZxid
     const reachedZxid = this.#lastReadZxid ?? this.#baseZxid
-    if (!startsInBase && !isNextZxid(reachedZxid, logFile.zxid) && !this.#recent.has(logFile.zxid)) {
+    if (!startsAtOrBeforeBase && !isNextZxid(reachedZxid, logFile.zxid) && !this.#recent.has(logFile.zxid)) {
       this.#break(
         logFile.file,
         0,
@@ -88,24 +88,24 @@ export class LogChainReader {
       )
       return
     }
-    let isFirstOfFile = true
-    for await (const logPart of decodeTransactionLog(logChunks)) {
-      if (logPart.kind === 'end') {
-        this.#noteEnd(logFile.file, logPart.logEnd)
+    let isFirstRecordOfFile = true
+    for await (const recordBatchOrEnd of decodeTransactionLog(logChunks)) {
+      if (recordBatchOrEnd.kind === 'end') {
+        this.#noteEnd(logFile.file, recordBatchOrEnd.logEnd)
         return
       }
-      for (const record of logPart.records) {
-        this.#take(logFile, record, isFirstOfFile)
+      for (const record of recordBatchOrEnd.records) {
+        this.#take(logFile, record, isFirstRecordOfFile)
         if (this.hasGap || this.hasReachedUpTo) return
-        isFirstOfFile = false
+        isFirstRecordOfFile = false
       }
     }
   }
 
   result(): TransactionLogContinuity {
     const reachesBaseZxid = this.#lastReadZxid !== undefined && this.#lastReadZxid >= this.#baseZxid
-    const isNeverWritten = this.#baseZxid === 0n && this.#lastLogEndKind === undefined
-    const endsCleanly = isNeverWritten || (this.#lastLogEndKind === 'padding' && reachesBaseZxid)
+    const isNewServerWithoutLogs = this.#baseZxid === 0n && this.#lastLogEndKind === undefined
+    const endsCleanly = isNewServerWithoutLogs || (this.#lastLogEndKind === 'padding' && reachesBaseZxid)
     return {
       lastZxid: this.#lastZxid,
       firstZxid: this.#firstZxid,
@@ -117,10 +117,10 @@ export class LogChainReader {
     }
   }
 
-  #take(logFile: LogFileInfo, { offset, transaction }: LogRecord, isFirstOfFile: boolean): void {
+  #take(logFile: LogFileInfo, { offset, transaction }: LogRecord, isFirstRecordOfFile: boolean): void {
     const { zxid } = transaction
-    const reachedZxid = isFirstOfFile ? undefined : this.#lastReadZxid
-    if (isFirstOfFile && zxid !== logFile.zxid) {
+    const reachedZxid = isFirstRecordOfFile ? undefined : this.#lastReadZxid
+    if (isFirstRecordOfFile && zxid !== logFile.zxid) {
       this.#break(logFile.file, offset, `${formatHex(logFile.zxid)}, as its name says`, formatHex(zxid))
       return
     }
@@ -146,15 +146,15 @@ export class LogChainReader {
     this.#onTransaction?.(transaction)
   }
 
-  #noteEnd(file: string, logEnd: LogEnd): void {
+  #noteEnd(logFileName: string, logEnd: LogEnd): void {
     this.#lastLogEndKind = logEnd.kind
     if (logEnd.kind === 'padding' || logEnd.kind === 'bare-end') return
-    this.#damageNotes.push({ file, offset: logEnd.offset, expected: logEnd.expected, saw: logEnd.saw })
+    this.#damageNotes.push({ file: logFileName, offset: logEnd.offset, expected: logEnd.expected, saw: logEnd.saw })
     if (logEnd.kind === 'damaged') this.hasGap = true
   }
 
-  #break(file: string, offset: number, expected: string, observed: string): void {
-    this.#damageNotes.push({ file, offset, expected, saw: observed })
+  #break(logFileName: string, offset: number, expected: string, observed: string): void {
+    this.#damageNotes.push({ file: logFileName, offset, expected, saw: observed })
     this.hasGap = true
   }
 }

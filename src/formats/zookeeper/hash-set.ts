@@ -9,9 +9,9 @@ export class HashSet {
 
   add(hash: number): void {
     if (this.#hashCount * 2 >= this.#slots.length) this.#grow()
-    const slot = this.#slotOf(hash || 1)
-    if (this.#slots[slot] === 0) this.#hashCount++
-    this.#slots[slot] = hash || 1
+    const slotIndex = this.#slotOf(hash || 1)
+    if (this.#slots[slotIndex] === 0) this.#hashCount++
+    this.#slots[slotIndex] = hash || 1
   }
 
   has(hash: number): boolean {
@@ -28,9 +28,9 @@ export class HashSet {
   #slotOf(hash: number): number {
     const slots = this.#slots
     const slotMask = slots.length - 1
-    let slot = hash & slotMask
-    while (slots[slot] !== 0 && slots[slot] !== hash) slot = (slot + 1) & slotMask
-    return slot
+    let slotIndex = hash & slotMask
+    while (slots[slotIndex] !== 0 && slots[slotIndex] !== hash) slotIndex = (slotIndex + 1) & slotMask
+    return slotIndex
   }
 
   #grow(): void {

@@ -58,22 +58,22 @@ export async function rebuildAndVerifyZookeeperTree(
   options: RebuildTreeOptions = {},
 ): Promise<ZookeeperInspection> {
   const { snapshots, logs } = parseDataFileNames(dataFiles.names)
-  const refuse = (reason: string, notes: readonly DamageNote[]): UnverifiableStateReport => ({
+  const refuse = (reason: string, damageNotes: readonly DamageNote[]): UnverifiableStateReport => ({
     claim: 'none',
     reason,
-    notes,
+    notes: damageNotes,
   })
   if (snapshots.length + logs.length === 0) return refuse('there is no snapshot.<zxid> and no log.<zxid> in it', [])
   const sameZxidFiles = sameName(snapshots) ?? sameName(logs)
   if (sameZxidFiles) return refuse(`${sameZxidFiles.join(' and ')} have the same zxid: give one server's folder`, [])
 
   const damageNotes: DamageNote[] = []
-  let noteKeys = new Set<string>()
+  let seenNoteKeys = new Set<string>()
   const addNotes = (newNotes: readonly DamageNote[]) => {
     for (const newNote of newNotes) {
-      const noteKey = `${newNote.file} ${newNote.offset} ${newNote.expected}`
-      if (!noteKeys.has(noteKey)) damageNotes.push(newNote)
-      noteKeys = noteKeys.add(noteKey)
+      const noteDedupKey = `${newNote.file} ${newNote.offset} ${newNote.expected}`
+      if (!seenNoteKeys.has(noteDedupKey)) damageNotes.push(newNote)
+      seenNoteKeys = seenNoteKeys.add(noteDedupKey)
     }
   }
   for await (const baseSnapshot of iterateIntactSnapshotsNewestFirst(dataFiles, snapshots, logs, options, addNotes)) {
@@ -90,9 +90,9 @@ export async function rebuildAndVerifyZookeeperTree(
       ...(baseSnapshot.snapshot ? { onTransaction: transaction => recordChangedPaths(changedPaths, transaction) } : {}),
     })
     addNotes(chain.notes)
-    const doubtNote = findReasonForDoubt(baseSnapshot, chain)
-    if (doubtNote) {
-      addNotes([doubtNote])
+    const unprovenStateNote = findReasonForDoubt(baseSnapshot, chain)
+    if (unprovenStateNote) {
+      addNotes([unprovenStateNote])
       continue
     }
     const replayRules = options.rules ?? (baseSnapshot.isZk36Plus || chain.needsZk35 ? '3.6' : '3.4')
@@ -143,13 +143,13 @@ export async function checkSnapshotFile(
   dataFiles: ZookeeperDataFiles,
   { file, zxid, compression }: SnapshotFileInfo,
 ): Promise<CheckedSnapshot> {
-  const checkResult = await checkSnapshot(decompressSnapshot(dataFiles.open(file), compression))
-  const digestZxid = checkResult.seal.digestZxid ?? 0n
+  const verifiedSnapshot = await checkSnapshot(decompressSnapshot(dataFiles.open(file), compression))
+  const digestZxid = verifiedSnapshot.seal.digestZxid ?? 0n
   return {
-    ...checkResult,
+    ...verifiedSnapshot,
     // Like the server, ignore a recorded zxid below the one in the file name. 0 means unknown.
     recordedEndZxid: digestZxid > 0n && digestZxid >= zxid ? digestZxid : undefined,
-    settledAfterMs: estimateSnapshotEndTime(dataFiles.changedAt?.(file), checkResult),
+    settledAfterMs: estimateSnapshotEndTime(dataFiles.changedAt?.(file), verifiedSnapshot),
   }
 }
 
@@ -159,34 +159,34 @@ export async function* iterateIntactSnapshotsNewestFirst(
   snapshots: readonly SnapshotFileInfo[],
   logs: readonly LogFileInfo[],
   options: RebuildTreeOptions,
-  addNotes: (notes: readonly DamageNote[]) => void,
+  reportDamageNotes: (damageNotes: readonly DamageNote[]) => void,
 ): AsyncGenerator<BaseSnapshot, undefined> {
-  let isNewest = true
+  let isNewestIntact = true
   for (const [index, snapshot] of [...snapshots.entries()].reverse()) {
-    let checkResult: CheckedSnapshot
+    let checkedSnapshot: CheckedSnapshot
     try {
-      checkResult = await checkSnapshotFile(dataFiles, snapshot)
+      checkedSnapshot = await checkSnapshotFile(dataFiles, snapshot)
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
-      addNotes([error.in(snapshot.file)])
+      reportDamageNotes([error.in(snapshot.file)])
       continue
     }
-    const { seal, recordedEndZxid, ...rest } = checkResult
+    const { seal, recordedEndZxid, ...rest } = checkedSnapshot
     // A server writes one snapshot at a time, so this one was complete when the next began.
-    const fuzzEnd = (isNewest ? options.fuzzEnd : undefined) ?? recordedEndZxid ?? snapshots[index + 1]?.zxid
-    isNewest = false
+    const fuzzEnd = (isNewestIntact ? options.fuzzEnd : undefined) ?? recordedEndZxid ?? snapshots[index + 1]?.zxid
+    isNewestIntact = false
     yield { ...rest, snapshot, zxid: snapshot.zxid, znodes: seal.znodes, fuzzEnd, isZk36Plus: seal.digestZxid !== null }
   }
   // The first transaction is 0x100000001 in an ensemble, 0x1 on a single server. Before it the tree
   // is empty.
-  const firstZxid = logs[0]?.zxid
-  if (firstZxid === 1n || firstZxid === 0x1_0000_0001n) {
+  const firstLogZxid = logs[0]?.zxid
+  if (firstLogZxid === 1n || firstLogZxid === 0x1_0000_0001n) {
     yield {
       snapshot: undefined,
-      zxid: firstZxid - 1n,
+      zxid: firstLogZxid - 1n,
       znodes: 0,
       maxStatZxid: 0n,
-      fuzzEnd: firstZxid - 1n,
+      fuzzEnd: firstLogZxid - 1n,
       settledAfterMs: undefined,
       isZk36Plus: false,
     }
@@ -212,9 +212,9 @@ function findReasonForDoubt(baseSnapshot: BaseSnapshot, logChain: TransactionLog
   }
 }
 
-function sameName(files: readonly LogFileInfo[]): [string, string] | undefined {
-  for (const [index, { file, zxid }] of files.entries()) {
-    const nextFile = files[index + 1]
+function sameName(sortedDataFiles: readonly LogFileInfo[]): [string, string] | undefined {
+  for (const [index, { file, zxid }] of sortedDataFiles.entries()) {
+    const nextFile = sortedDataFiles[index + 1]
     if (nextFile?.zxid === zxid) return [file, nextFile.file]
   }
   return undefined
@@ -225,9 +225,9 @@ function explainFailure(
   snapshots: readonly SnapshotFileInfo[],
   logs: readonly LogFileInfo[],
 ): string {
-  const allLackMagic = (files: readonly LogFileInfo[], magic: string) =>
-    files.every(({ file }) => damageNotes.some(note => note.file === file && note.expected.includes(magic)))
-  if (snapshots.length > 0 && allLackMagic(snapshots, 'ZKSN')) {
+  const allFilesLackMagic = (files: readonly LogFileInfo[], magicString: string) =>
+    files.every(({ file }) => damageNotes.some(note => note.file === file && note.expected.includes(magicString)))
+  if (snapshots.length > 0 && allFilesLackMagic(snapshots, 'ZKSN')) {
     return 'these files are not of ZooKeeper 3.x: no snapshot begins with ZKSN. ZooKeeper before 3.0 wrote such files; the UpgradeMain of ZooKeeper 3.4 converts them'
   }
   if (snapshots.length === 0)

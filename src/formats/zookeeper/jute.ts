@@ -16,11 +16,11 @@ export class JuteReader {
   readonly #fileOffset: number
 
   /** Reads `bytes[start, end)`; `fileOffset` is the file's offset of `bytes[0]`. */
-  constructor(bytes: Buffer, start = 0, end = bytes.length, fileOffset = 0) {
+  constructor(bytes: Buffer, startOffset = 0, endOffset = bytes.length, bufferFileOffset = 0) {
     this.bytes = bytes
-    this.pos = start
-    this.end = end
-    this.#fileOffset = fileOffset
+    this.pos = startOffset
+    this.end = endOffset
+    this.#fileOffset = bufferFileOffset
   }
 
   get left(): number {
@@ -139,13 +139,13 @@ export class JuteReader {
  */
 export function decodeZookeeperText(text: ByteString): string {
   if (isAscii(text)) return text
-  const bytes = Buffer.from(text, 'latin1')
-  for (let offset = bytes.indexOf(0xed); offset >= 0; offset = bytes.indexOf(0xed, offset + 1)) {
-    const second = bytes[offset + 1] ?? 0
-    const third = bytes[offset + 2] ?? 0
-    if (second >= 0xa0 && second <= 0xbf && third >= 0x80 && third <= 0xbf) bytes.set([0xef, 0xbf, 0xbd], offset)
+  const utf8Bytes = Buffer.from(text, 'latin1')
+  for (let offset = utf8Bytes.indexOf(0xed); offset >= 0; offset = utf8Bytes.indexOf(0xed, offset + 1)) {
+    const byte2 = utf8Bytes[offset + 1] ?? 0
+    const byte3 = utf8Bytes[offset + 2] ?? 0
+    if (byte2 >= 0xa0 && byte2 <= 0xbf && byte3 >= 0x80 && byte3 <= 0xbf) utf8Bytes.set([0xef, 0xbf, 0xbd], offset)
   }
-  return bytes.toString('utf8')
+  return utf8Bytes.toString('utf8')
 }
 
 /**

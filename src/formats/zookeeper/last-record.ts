@@ -6,8 +6,8 @@ import { decodeTransactionLog } from './transaction-log.ts'
  */
 export async function findLastZxidInLog(logChunks: AsyncIterable<Uint8Array>): Promise<bigint | undefined> {
   let lastZxid: bigint | undefined
-  for await (const logPart of decodeTransactionLog(logChunks)) {
-    if (logPart.kind === 'records') lastZxid = logPart.records.at(-1)?.transaction.zxid ?? lastZxid
+  for await (const recordBatchOrEnd of decodeTransactionLog(logChunks)) {
+    if (recordBatchOrEnd.kind === 'records') lastZxid = recordBatchOrEnd.records.at(-1)?.transaction.zxid ?? lastZxid
   }
   return lastZxid
 }

@@ -22,18 +22,18 @@ export async function loadTreeLikeServer(files: ZookeeperDataFiles, zxid: bigint
   if (!baseSnapshot) return { why: 'its snapshot is damaged', isRace: false }
   if (maxZxid(baseSnapshot.zxid, maxZxid(baseSnapshot.maxStatZxid, baseSnapshot.fuzzEnd ?? 0n)) > zxid)
     return { why: `its snapshot is newer than ${formatHex(zxid)}`, isRace: true }
-  const replayToTarget = (apply: (transaction: Transaction) => void) => replayLogs(files, baseSnapshot, zxid, apply)
+  const replayLogsToZxid = (onTxn: (transaction: Transaction) => void) => replayLogs(files, baseSnapshot, zxid, onTxn)
   const changedPaths = createChangedPaths()
-  let isSince35 = baseSnapshot.isZk36Plus
-  const last = await replayToTarget(transaction => {
+  let isZk35Plus = baseSnapshot.isZk36Plus
+  const last = await replayLogsToZxid(transaction => {
     recordChangedPaths(changedPaths, transaction)
-    isSince35 ||= transaction.isZk35Plus
+    isZk35Plus ||= transaction.isZk35Plus
   })
   // If a new leader has written nothing yet, its zxid is in no log.
   if (last !== zxid && (zxid & 0xffff_ffffn) !== 0n) return { why: `its logs end at ${formatHex(last)}`, isRace: true }
-  const dataTree = new DataTree(files, baseSnapshot, isSince35 ? '3.6' : '3.4')
+  const dataTree = new DataTree(files, baseSnapshot, isZk35Plus ? '3.6' : '3.4')
   try {
-    await dataTree.buildUnproven(changedPaths, replayToTarget)
+    await dataTree.buildUnproven(changedPaths, replayLogsToZxid)
     return { state: dataTree }
   } catch (error) {
     if (error instanceof DamagedFileError) return { why: error.message, isRace: false }
@@ -50,8 +50,8 @@ async function replayLogs(
 ): Promise<bigint> {
   let lastZxid = baseSnapshot.zxid
   for (const { file } of selectTransactionLogsAfterZxid(parseDataFileNames(files.names).logs, baseSnapshot.zxid)) {
-    for await (const logPart of decodeTransactionLog(files.open(file))) {
-      for (const { transaction } of logPart.kind === 'records' ? logPart.records : []) {
+    for await (const recordBatchOrEnd of decodeTransactionLog(files.open(file))) {
+      for (const { transaction } of recordBatchOrEnd.kind === 'records' ? recordBatchOrEnd.records : []) {
         if (transaction.zxid > upToZxid) return lastZxid
         if (transaction.zxid <= lastZxid) continue
         onTransaction(transaction)

@@ -14,21 +14,21 @@ interface Seen {
  * @throws any error from reading
  */
 export async function openZookeeperArchive(openStream: () => AsyncIterable<unknown>): Promise<ZookeeperDataFiles> {
-  const fileInfoByName = new Map<string, Seen>()
+  const mtimeAndHashByName = new Map<string, Seen>()
   for await (const tarEntry of readTarEntries(openStream())) {
     const { name, type, mtime } = tarEntry.header
-    if (type !== 'file' || fileInfoByName.has(name)) {
+    if (type !== 'file' || mtimeAndHashByName.has(name)) {
       tarEntry.resume()
       continue
     }
-    const fileHash = createHash('sha256')
-    for await (const chunk of tarEntry) if (chunk instanceof Uint8Array) fileHash.update(chunk)
-    fileInfoByName.set(name, { mtimeMs: mtime?.getTime(), sha256: fileHash.digest('hex') })
+    const sha256Hasher = createHash('sha256')
+    for await (const chunk of tarEntry) if (chunk instanceof Uint8Array) sha256Hasher.update(chunk)
+    mtimeAndHashByName.set(name, { mtimeMs: mtime?.getTime(), sha256: sha256Hasher.digest('hex') })
   }
   return {
-    names: [...fileInfoByName.keys()],
-    open: name => verifyUnchanged(streamFileFromTar(openStream(), name), name, fileInfoByName.get(name)?.sha256),
-    changedAt: fileName => fileInfoByName.get(fileName)?.mtimeMs,
+    names: [...mtimeAndHashByName.keys()],
+    open: name => verifyUnchanged(streamFileFromTar(openStream(), name), name, mtimeAndHashByName.get(name)?.sha256),
+    changedAt: fileName => mtimeAndHashByName.get(fileName)?.mtimeMs,
   }
 }
 

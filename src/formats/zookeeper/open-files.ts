@@ -16,24 +16,24 @@ const PIECE_BYTES = 64 * 1024
 export async function openFolderOrArchive(path: string): Promise<ZookeeperDataFiles> {
   if ((await stat(path)).isDirectory()) {
     const names = await filesUnder(path)
-    const mtimeByName = new Map<string, number>()
-    for (const fileName of names) mtimeByName.set(fileName, (await stat(join(path, fileName))).mtimeMs)
-    return { names, open: fileName => readFileChunks(join(path, fileName)), changedAt: name => mtimeByName.get(name) }
+    const mtimeMsByName = new Map<string, number>()
+    for (const fileName of names) mtimeMsByName.set(fileName, (await stat(join(path, fileName))).mtimeMs)
+    return { names, open: fileName => readFileChunks(join(path, fileName)), changedAt: name => mtimeMsByName.get(name) }
   }
   return openTar(path)
 }
 
 /** Opens a local archive. It is read again for each file, without checksums, because nobody else changes it. */
 async function openTar(path: string): Promise<ZookeeperDataFiles> {
-  const mtimeByName = new Map<string, number | undefined>()
+  const mtimeMsByFileName = new Map<string, number | undefined>()
   for await (const tarEntry of readTarEntries(plainTar(path))) {
-    if (tarEntry.header.type === 'file') mtimeByName.set(tarEntry.header.name, tarEntry.header.mtime?.getTime())
+    if (tarEntry.header.type === 'file') mtimeMsByFileName.set(tarEntry.header.name, tarEntry.header.mtime?.getTime())
     tarEntry.resume()
   }
   return {
-    names: [...mtimeByName.keys()],
+    names: [...mtimeMsByFileName.keys()],
     open: fileName => streamFileFromTar(plainTar(path), fileName),
-    changedAt: fileName => mtimeByName.get(fileName),
+    changedAt: fileName => mtimeMsByFileName.get(fileName),
   }
 }
 
@@ -42,12 +42,12 @@ async function filesUnder(folder: string): Promise<string[]> {
   return dirEntries.filter(entry => entry.isFile()).map(entry => relative(folder, join(entry.parentPath, entry.name)))
 }
 
-function plainTar(archive: string): AsyncIterable<unknown> {
-  const file = createReadStream(archive, { highWaterMark: PIECE_BYTES })
-  if (/\.(tgz|gz)$/.test(archive)) return pipeline(file, createGunzip({ chunkSize: DECOMPRESS_CHUNK_BYTES }), ignore)
-  if (archive.endsWith('.zst'))
-    return pipeline(file, createZstdDecompress({ chunkSize: DECOMPRESS_CHUNK_BYTES }), ignore)
-  return file
+function plainTar(tarPath: string): AsyncIterable<unknown> {
+  const stream = createReadStream(tarPath, { highWaterMark: PIECE_BYTES })
+  if (/\.(tgz|gz)$/.test(tarPath)) return pipeline(stream, createGunzip({ chunkSize: DECOMPRESS_CHUNK_BYTES }), ignore)
+  if (tarPath.endsWith('.zst'))
+    return pipeline(stream, createZstdDecompress({ chunkSize: DECOMPRESS_CHUNK_BYTES }), ignore)
+  return stream
 }
 
 const ignore = () => {}

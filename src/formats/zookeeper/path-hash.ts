@@ -3,12 +3,12 @@
 import { readInt32BE } from './big-endian.ts'
 
 /** Returns an unsigned 32-bit hash. Different paths may have the same hash. */
-export function hashPath(bytes: Uint8Array, start: number, end: number): number {
-  let hash = end - start
-  let offset = start
-  for (; offset + 4 <= end; offset += 4) hash = mixed(hash, readInt32BE(bytes, offset))
+export function hashPath(pathBytes: Uint8Array, startOffset: number, endOffset: number): number {
+  let hash = endOffset - startOffset
+  let offset = startOffset
+  for (; offset + 4 <= endOffset; offset += 4) hash = mixed(hash, readInt32BE(pathBytes, offset))
   let tailWord = 0
-  for (; offset < end; offset++) tailWord = (tailWord << 8) | (bytes[offset] ?? 0)
+  for (; offset < endOffset; offset++) tailWord = (tailWord << 8) | (pathBytes[offset] ?? 0)
   return finished(mixed(hash, tailWord))
 }
 

@@ -30,18 +30,18 @@ export class PathIndex {
   }
 
   /** Adds an entry. `handle` must not be in the table yet. */
-  add(handle: number, hash: number): void {
+  add(znodeHandle: number, hash: number): void {
     if (this.#entryCount * 3 >= (this.#slotMask + 1) * 2) this.#grow()
-    this.#put(handle, hash)
+    this.#put(znodeHandle, hash)
     this.#entryCount++
   }
 
   /**
    * Removes an entry, which must be in the table. Later entries are shifted back, so that no search stops at the gap.
    */
-  remove(handle: number, hash: number): void {
+  remove(znodeHandle: number, hash: number): void {
     let gapSlot = this.first(hash)
-    while (this.number(gapSlot) !== handle) gapSlot = this.next(gapSlot)
+    while (this.number(gapSlot) !== znodeHandle) gapSlot = this.next(gapSlot)
     for (let slot = this.next(gapSlot); this.number(slot) !== 0; slot = this.next(slot)) {
       // An entry may move into the gap unless its probe sequence starts after the gap.
       const probeDistance = (slot - this.first(this.hash(slot))) & this.#slotMask
@@ -53,15 +53,15 @@ export class PathIndex {
     this.#entryCount--
   }
 
-  #put(handle: number, hash: number): void {
+  #put(znodeHandle: number, hash: number): void {
     let slot = this.first(hash)
     while (this.number(slot) !== 0) slot = this.next(slot)
-    this.#set(slot, handle, hash)
+    this.#set(slot, znodeHandle, hash)
   }
 
-  #set(slot: number, handle: number, hash: number): void {
+  #set(slot: number, znodeHandle: number, hash: number): void {
     this.#slots[2 * slot] = hash
-    this.#slots[2 * slot + 1] = handle
+    this.#slots[2 * slot + 1] = znodeHandle
   }
 
   #grow(): void {
@@ -69,8 +69,8 @@ export class PathIndex {
     this.#slots = new Uint32Array(2 * oldSlots.length)
     this.#slotMask = oldSlots.length - 1
     for (let pairOffset = 0; pairOffset < oldSlots.length; pairOffset += 2) {
-      const handle = oldSlots[pairOffset + 1] ?? 0
-      if (handle !== 0) this.#put(handle, oldSlots[pairOffset] ?? 0)
+      const znodeHandle = oldSlots[pairOffset + 1] ?? 0
+      if (znodeHandle !== 0) this.#put(znodeHandle, oldSlots[pairOffset] ?? 0)
     }
   }
 }

@@ -10,7 +10,7 @@ import type { Znode } from './tree.ts'
  * znodes per side, that is a chance of 1 in 10^26.
  */
 export interface ZnodesWithDifferentHashes {
-  readonly isDifferent: (key: string) => boolean
+  readonly isDifferent: (znodeKey: string) => boolean
   /** The total size of these znodes' data and paths. */
   readonly totalBytes: number
 }
@@ -18,39 +18,39 @@ export interface ZnodesWithDifferentHashes {
 export async function findZnodesWithDifferentHashes(
   oldTree: DataTree,
   newTree: DataTree,
-  wanted: (key: string) => boolean,
+  wanted: (znodeKey: string) => boolean,
 ): Promise<ZnodesWithDifferentHashes> {
   const differingKeys = new Set<string>()
-  let totalBytes = 0
+  let differingBytes = 0
   const suspect = (key: string, { data }: Znode) => {
     differingKeys.add(key)
-    totalBytes += key.length + (data?.length ?? 0)
+    differingBytes += key.length + (data?.length ?? 0)
   }
   const hashZnode = fingerprints()
 
   const olds = new Counterparts(oldTree.totals.znodes)
-  for await (const [key, znode] of oldTree.znodes()) if (wanted(key)) olds.add(hashZnode(key, znode))
-  for await (const [key, znode] of newTree.znodes())
-    if (wanted(key) && !olds.match(hashZnode(key, znode))) suspect(key, znode)
+  for await (const [znodeKey, znode] of oldTree.znodes()) if (wanted(znodeKey)) olds.add(hashZnode(znodeKey, znode))
+  for await (const [znodeKey, znode] of newTree.znodes())
+    if (wanted(znodeKey) && !olds.match(hashZnode(znodeKey, znode))) suspect(znodeKey, znode)
   if (olds.unmatchedCount > 0) {
     let number = 0 // A tree lists its znodes in the same order each time.
     for await (const [key, znode] of oldTree.znodes()) if (wanted(key) && !olds.isMatched(number++)) suspect(key, znode)
   }
-  return { isDifferent: key => differingKeys.has(key), totalBytes }
+  return { isDifferent: znodeKey => differingKeys.has(znodeKey), totalBytes: differingBytes }
 }
 
 const noEntries: readonly Acl[] = []
 
-function fingerprints(): (key: string, znode: Znode) => Buffer {
-  const aclIds = new AclIdTable()
+function fingerprints(): (znodeKey: string, znode: Znode) => Buffer {
+  const aclIdTable = new AclIdTable()
   let scratchBuffer = Buffer.allocUnsafeSlow(64 * 1024)
-  return (key, znode) => {
-    const encodedSize = fixedBytes + key.length + (znode.data?.length ?? 0)
+  return (znodeKey, znode) => {
+    const encodedSize = fixedBytes + znodeKey.length + (znode.data?.length ?? 0)
     if (encodedSize > scratchBuffer.length) scratchBuffer = Buffer.allocUnsafeSlow(2 * encodedSize)
-    let offset = writeFixed(scratchBuffer, znode, aclIds.idOfShared(znode.acl ?? noEntries), key.length)
-    offset += scratchBuffer.write(key, offset, 'latin1')
-    if (znode.data) offset += znode.data.copy(scratchBuffer, offset)
-    return hash('sha1', scratchBuffer.subarray(0, offset), 'buffer')
+    let writeOffset = writeFixed(scratchBuffer, znode, aclIdTable.idOfShared(znode.acl ?? noEntries), znodeKey.length)
+    writeOffset += scratchBuffer.write(znodeKey, writeOffset, 'latin1')
+    if (znode.data) writeOffset += znode.data.copy(scratchBuffer, writeOffset)
+    return hash('sha1', scratchBuffer.subarray(0, writeOffset), 'buffer')
   }
 }
 
@@ -60,8 +60,8 @@ const fixedBytes = 4 * 8 + 2 * 8 + 7 * 4
 function writeFixed(targetBuffer: Buffer, znode: Znode, aclId: number, keyLength: number): number {
   const { version, cversion, aversion, children } = znode
   let offset = 0
-  for (const longValue of [znode.czxid, znode.mzxid, znode.pzxid, znode.ephemeralOwner])
-    offset = targetBuffer.writeBigUInt64LE(longValue, offset)
+  for (const zxidOrOwner of [znode.czxid, znode.mzxid, znode.pzxid, znode.ephemeralOwner])
+    offset = targetBuffer.writeBigUInt64LE(zxidOrOwner, offset)
   for (const timeMs of [znode.ctime, znode.mtime]) offset = targetBuffer.writeDoubleLE(timeMs, offset)
   for (const intValue of [version, cversion, aversion, children, aclId, keyLength, znode.data?.length ?? -1])
     offset = targetBuffer.writeInt32LE(intValue, offset)

@@ -17,18 +17,18 @@ const LINES_AT_ONCE = 128
 /** Yields batches of JSON lines, one line per znode, starting with `/`. */
 export async function* formatZnodeLineBatches(
   dataTree: DataTree,
-  isWanted?: (key: string) => boolean,
+  isZnodeWanted?: (znodeKey: string) => boolean,
   maxHeldBytes?: number,
 ): AsyncGenerator<readonly string[]> {
-  for await (const rangeZnodes of sortedRanges(dataTree, isWanted, maxHeldBytes)) {
-    let lines: string[] = []
-    for (const { path, znode } of rangeZnodes) {
-      lines.push(formatZnodeJsonLine(path, znode, dataTree.rules))
-      if (lines.length < LINES_AT_ONCE) continue
-      yield lines
-      lines = []
+  for await (const pathRangeZnodes of sortedRanges(dataTree, isZnodeWanted, maxHeldBytes)) {
+    let lineBatch: string[] = []
+    for (const { path, znode } of pathRangeZnodes) {
+      lineBatch.push(formatZnodeJsonLine(path, znode, dataTree.rules))
+      if (lineBatch.length < LINES_AT_ONCE) continue
+      yield lineBatch
+      lineBatch = []
     }
-    yield lines
+    yield lineBatch
   }
 }
 
@@ -40,26 +40,26 @@ export async function* iterateZnodesByPath(...args: Parameters<typeof sortedRang
 /** Yields sorted ranges of znodes. Consume each range before requesting the next. */
 async function* sortedRanges(
   dataTree: DataTree,
-  isWanted: (key: string) => boolean = () => true,
+  isWanted: (znodeKey: string) => boolean = () => true,
   maxHeldBytes: number = HELD_BYTES + HELD_BYTES_PER_ZNODE * dataTree.totals.znodes,
 ): AsyncGenerator<Iterable<ZnodeWithPath>> {
   const rangeBuffer = new ZnodeRangeBuffer()
-  const boundaryPaths = dataTree.cuts(maxHeldBytes)
-  const rangeOf = (path: string) => boundaryPaths.findLastIndex(boundary => path >= boundary) + 1
+  const rangeBoundaryPaths = dataTree.cuts(maxHeldBytes)
+  const rangeOf = (path: string) => rangeBoundaryPaths.findLastIndex(boundaryPath => path >= boundaryPath) + 1
   /** The range of each znode, by snapshot index. It is filled while the first range is read. */
   const rangeByZnode = new Uint16Array(dataTree.places)
-  const changedByRange = changedIn(dataTree, rangeOf, isWanted)
-  for (let range = 0; range <= boundaryPaths.length; range++) {
+  const changedHandlesByRange = changedIn(dataTree, rangeOf, isWanted)
+  for (let range = 0; range <= rangeBoundaryPaths.length; range++) {
     rangeBuffer.clear()
     for await (const { firstIndex, znodes, acls } of dataTree.snapshot()) {
-      for (const [index, znode] of znodes.entries()) {
-        const position = firstIndex + index
+      for (const [indexInBatch, znode] of znodes.entries()) {
+        const position = firstIndex + indexInBatch
         if (dataTree.isHeld(position)) continue
         if (range === 0) rangeByZnode[position] = isWanted(znode.key) ? rangeOf(znodeKeyToPath(znode.key)) : NOT_WANTED
         if (rangeByZnode[position] === range) rangeBuffer.keep(znode, dataTree.childrenAt(position), acls)
       }
     }
-    yield merged(rangeBuffer.sorted(), inOrder(dataTree, changedByRange[range] ?? []))
+    yield merged(rangeBuffer.sorted(), inOrder(dataTree, changedHandlesByRange[range] ?? []))
   }
 }
 
@@ -67,25 +67,25 @@ async function* sortedRanges(
 function changedIn(
   dataTree: DataTree,
   findRangeIndex: (path: string) => number,
-  isWanted: (key: string) => boolean,
+  isZnodeWanted: (znodeKey: string) => boolean,
 ): ZnodeHandle[][] {
   const handlesByRange: ZnodeHandle[][] = []
   const { znodes } = dataTree.tree
-  for (const handle of znodes.handles()) {
-    const key = znodes.key(handle)
-    if (!isWanted(key)) continue
-    const rangeIndex = findRangeIndex(znodeKeyToPath(key))
+  for (const znodeHandle of znodes.handles()) {
+    const znodeKey = znodes.key(znodeHandle)
+    if (!isZnodeWanted(znodeKey)) continue
+    const rangeIndex = findRangeIndex(znodeKeyToPath(znodeKey))
     const rangeHandles = handlesByRange[rangeIndex] ?? []
     handlesByRange[rangeIndex] = rangeHandles
-    rangeHandles.push(handle)
+    rangeHandles.push(znodeHandle)
   }
   return handlesByRange
 }
 
 function* inOrder({ tree: { znodes } }: DataTree, handles: readonly ZnodeHandle[]): Generator<ZnodeWithPath> {
-  const pathHandles = handles.map(handle => ({ path: znodeKeyToPath(znodes.key(handle)), handle }))
-  pathHandles.sort((a, b) => (a.path < b.path ? -1 : 1))
-  for (const { path, handle } of pathHandles) yield { path, znode: znodes.znode(handle) }
+  const pathsWithHandles = handles.map(handle => ({ path: znodeKeyToPath(znodes.key(handle)), handle }))
+  pathsWithHandles.sort((a, b) => (a.path < b.path ? -1 : 1))
+  for (const { path, handle } of pathsWithHandles) yield { path, znode: znodes.znode(handle) }
 }
 
 export interface ZnodeWithPath {

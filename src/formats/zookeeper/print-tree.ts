@@ -16,23 +16,23 @@ export interface ZnodeTotals {
   readonly ephemerals: number
 }
 
-export function computeTreeTotals({ znodes }: ZnodeTree, replayRules: ReplayRulesVersion): ZnodeTotals {
+export function computeTreeTotals({ znodes }: ZnodeTree, replayRulesVersion: ReplayRulesVersion): ZnodeTotals {
   let dataBytes = 0
   let ephemeralCount = 0
-  for (const handle of znodes.handles()) {
-    dataBytes += znodes.dataBytes(handle)
-    if (getClientVisibleOwner(znodes.ephemeralOwner(handle), replayRules) !== 0n) ephemeralCount++
+  for (const znodeHandle of znodes.handles()) {
+    dataBytes += znodes.dataBytes(znodeHandle)
+    if (getClientVisibleOwner(znodes.ephemeralOwner(znodeHandle), replayRulesVersion) !== 0n) ephemeralCount++
   }
   return { znodes: znodes.size, dataBytes, ephemerals: ephemeralCount }
 }
 
 export function formatJsonHeaderLine(
   verifiedState: VerifiedStateAtZxid,
-  totals: ZnodeTotals,
+  znodeTotals: ZnodeTotals,
   timeoutBySession: ZnodeTree['sessions'],
 ): string {
   const { claim, notes, zxid, base, transactions, firstTransaction } = verifiedState
-  const { znodes, dataBytes, ephemerals } = totals
+  const { znodes, dataBytes, ephemerals } = znodeTotals
   return JSON.stringify({
     zxid: formatHex(zxid),
     znodes,
@@ -44,13 +44,13 @@ export function formatJsonHeaderLine(
     dataBytes,
     ephemerals,
     sessions: [...timeoutBySession]
-      .sort(([sessionA], [sessionB]) => (sessionA < sessionB ? -1 : 1))
+      .sort(([sessionIdA], [sessionIdB]) => (sessionIdA < sessionIdB ? -1 : 1))
       .map(([sessionId, timeoutMs]) => ({ id: formatHex(sessionId), timeoutMs })),
   })
 }
 
 /** Converts a tree key to the path as it is displayed. */
-export const znodeKeyToPath = (key: ByteString): string => (key === '' ? '/' : decodeZookeeperText(key))
+export const znodeKeyToPath = (znodeKey: ByteString): string => (znodeKey === '' ? '/' : decodeZookeeperText(znodeKey))
 
 /** Escapes line separators and U+FFFD, which readers could mistake for something else. */
 function jsonLine(value: unknown): string {

@@ -18,11 +18,11 @@ export interface Quota {
 }
 
 /** @param textByPath the data of the znodes below /zookeeper/quota, such as `count=-1,bytes=-1=;countHardLimit=8` */
-export function parseQuotas(textByPath: ReadonlyMap<ByteString, string>): readonly Quota[] {
-  return [...textByPath].flatMap(([znodePath, limitsText]) => {
-    if (!znodePath.endsWith(LIMITS)) return []
-    const limitedPath = znodePath.slice(quotasPath.length, -LIMITS.length)
-    const statsText = textByPath.get(`${quotasPath}${limitedPath}${STATS}`) ?? ''
+export function parseQuotas(quotaTextByZnodePath: ReadonlyMap<ByteString, string>): readonly Quota[] {
+  return [...quotaTextByZnodePath].flatMap(([limitsZnodePath, limitsText]) => {
+    if (!limitsZnodePath.endsWith(LIMITS)) return []
+    const limitedPath = limitsZnodePath.slice(quotasPath.length, -LIMITS.length)
+    const statsText = quotaTextByZnodePath.get(`${quotasPath}${limitedPath}${STATS}`) ?? ''
     return {
       limitedPath,
       hardLimit: { znodes: readNumber(limitsText, 'countHardLimit'), bytes: readNumber(limitsText, 'byteHardLimit') },
@@ -39,16 +39,16 @@ function readNumber(quotaText: string, fieldName: string): number | undefined {
 
 export function findPathsWithQuota(tree: ZnodeTree): string[] {
   const limitedPaths: string[] = []
-  for (const handle of tree.znodes.handles()) {
-    if (!isQuotaPath(tree.znodes.path(handle))) continue
-    const key = tree.znodes.key(handle)
-    if (key.startsWith(`${quotasPath}/`) && key.endsWith(LIMITS))
-      limitedPaths.push(key.slice(quotasPath.length, -LIMITS.length))
+  for (const znodeHandle of tree.znodes.handles()) {
+    if (!isQuotaPath(tree.znodes.path(znodeHandle))) continue
+    const znodeKey = tree.znodes.key(znodeHandle)
+    if (znodeKey.startsWith(`${quotasPath}/`) && znodeKey.endsWith(LIMITS))
+      limitedPaths.push(znodeKey.slice(quotasPath.length, -LIMITS.length))
   }
   return limitedPaths
 }
 
-export const isQuotaPath = (path: ByteSpan): boolean => path.startsWith(QUOTA_BYTES)
+export const isQuotaPath = (znodePath: ByteSpan): boolean => znodePath.startsWith(QUOTA_BYTES)
 
 export class QuotaUsage {
   readonly #limitedPath: string
@@ -69,7 +69,7 @@ export class QuotaUsage {
   }
 
   addAll({ znodes }: ZnodeTree): void {
-    for (const handle of znodes.handles()) this.add(znodes.path(handle), znodes.dataBytes(handle))
+    for (const znodeHandle of znodes.handles()) this.add(znodes.path(znodeHandle), znodes.dataBytes(znodeHandle))
   }
 
   /** Writes the counts as a server would show them. */

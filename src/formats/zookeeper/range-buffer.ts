@@ -31,19 +31,19 @@ export class ZnodeRangeBuffer {
     this.#inByteOrder = true
   }
 
-  keep(znode: SnapshotZnode, childCount: number, acls: AclTable): void {
-    this.#aclTable = acls
+  keep(znode: SnapshotZnode, childCount: number, aclTable: AclTable): void {
+    this.#aclTable = aclTable
     // Byte order is guaranteed to match text order only for ASCII paths.
     if (this.#inByteOrder && !znode.path.isAscii) this.#inByteOrder = false
-    const entrySize = CHILDREN_BYTES + znode.size
-    if (entrySize > BLOCK_BYTES) {
-      const largeBuffer = Buffer.allocUnsafeSlow(entrySize)
+    const znodeEntryBytes = CHILDREN_BYTES + znode.size
+    if (znodeEntryBytes > BLOCK_BYTES) {
+      const largeBuffer = Buffer.allocUnsafeSlow(znodeEntryBytes)
       largeBuffer.writeUInt32BE(childCount)
       znode.copyTo(largeBuffer, CHILDREN_BYTES)
       this.#addresses.push(-this.#largeBuffers.push(largeBuffer))
       return
     }
-    if (this.#writeOffset + entrySize > BLOCK_BYTES) {
+    if (this.#writeOffset + znodeEntryBytes > BLOCK_BYTES) {
       this.#blockIndex++
       this.#writeOffset = 0
     }
@@ -52,7 +52,7 @@ export class ZnodeRangeBuffer {
     block.writeUInt32BE(childCount, this.#writeOffset)
     znode.copyTo(block, this.#writeOffset + CHILDREN_BYTES)
     this.#addresses.push(this.#blockIndex * BLOCK_BYTES + this.#writeOffset)
-    this.#writeOffset += entrySize
+    this.#writeOffset += znodeEntryBytes
   }
 
   /** Yields the znodes sorted by path. */
@@ -66,20 +66,20 @@ export class ZnodeRangeBuffer {
 
   #byBytes(): readonly number[] {
     return this.#addresses.sort((addressA, addressB) => {
-      const buffer = this.#bufferOf(addressA)
-      const otherBuffer = this.#bufferOf(addressB)
-      const pathOffset = startOf(addressA) + CHILDREN_BYTES
-      const otherOffset = startOf(addressB) + CHILDREN_BYTES
-      const pathEnd = pathOffset + 4 + buffer.readInt32BE(pathOffset)
-      const otherEnd = otherOffset + 4 + otherBuffer.readInt32BE(otherOffset)
-      return buffer.compare(otherBuffer, otherOffset + 4, otherEnd, pathOffset + 4, pathEnd)
+      const bufferA = this.#bufferOf(addressA)
+      const bufferB = this.#bufferOf(addressB)
+      const pathOffsetA = startOf(addressA) + CHILDREN_BYTES
+      const pathOffsetB = startOf(addressB) + CHILDREN_BYTES
+      const pathEndA = pathOffsetA + 4 + bufferA.readInt32BE(pathOffsetA)
+      const pathEndB = pathOffsetB + 4 + bufferB.readInt32BE(pathOffsetB)
+      return bufferA.compare(bufferB, pathOffsetB + 4, pathEndB, pathOffsetA + 4, pathEndA)
     })
   }
 
   /** Sorts by the displayed text, which is needed if any path is not ASCII. */
   #byText(): readonly number[] {
-    const pathAddresses = this.#addresses.map(place => ({ place, path: znodeKeyToPath(this.#found(place).key) }))
-    return pathAddresses.sort((a, b) => (a.path < b.path ? -1 : 1)).map(({ place }) => place)
+    const pathsWithAddresses = this.#addresses.map(place => ({ place, path: znodeKeyToPath(this.#found(place).key) }))
+    return pathsWithAddresses.sort((a, b) => (a.path < b.path ? -1 : 1)).map(({ place }) => place)
   }
 
   #found(address: number): SnapshotZnode {
@@ -93,4 +93,4 @@ export class ZnodeRangeBuffer {
   }
 }
 
-const startOf = (address: number): number => (address < 0 ? 0 : address % BLOCK_BYTES)
+const startOf = (znodeAddress: number): number => (znodeAddress < 0 ? 0 : znodeAddress % BLOCK_BYTES)

@@ -17,13 +17,13 @@ export class RecentTransactions {
   #nextIndex = 0
 
   add({ zxid, session, cxid, time, change }: Transaction): void {
-    const slot = this.#nextIndex
-    this.#nextIndex = (slot + 1) % remembered
-    this.#zxids[slot] = zxid
-    this.#sessions[slot] = session
-    this.#cxids[slot] = cxid
-    this.#timesMs[slot] = time
-    this.#changeKinds[slot] = change.kind
+    const ringIndex = this.#nextIndex
+    this.#nextIndex = (ringIndex + 1) % remembered
+    this.#zxids[ringIndex] = zxid
+    this.#sessions[ringIndex] = session
+    this.#cxids[ringIndex] = cxid
+    this.#timesMs[ringIndex] = time
+    this.#changeKinds[ringIndex] = change.kind
   }
 
   has(zxid: bigint): boolean {
@@ -32,13 +32,13 @@ export class RecentTransactions {
 
   /** True if this exact transaction was seen: same request, session and time. */
   holds({ zxid, session, cxid, time, change }: Transaction): boolean {
-    const slot = this.#placeOf(zxid)
+    const ringIndex = this.#placeOf(zxid)
     return (
-      slot >= 0 &&
-      this.#sessions[slot] === session &&
-      this.#cxids[slot] === cxid &&
-      this.#timesMs[slot] === time &&
-      this.#changeKinds[slot] === change.kind
+      ringIndex >= 0 &&
+      this.#sessions[ringIndex] === session &&
+      this.#cxids[ringIndex] === cxid &&
+      this.#timesMs[ringIndex] === time &&
+      this.#changeKinds[ringIndex] === change.kind
     )
   }
 

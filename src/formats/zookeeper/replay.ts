@@ -30,15 +30,15 @@ export function applyTransaction(
       removeAt(tree, change.path, transaction.zxid, replayRules)
       return
     case 'setData': {
-      const handle = find(tree, change.path)
-      if (handle === 0) return
+      const znodeHandle = find(tree, change.path)
+      if (znodeHandle === 0) return
       const { zxid: mzxid, time: mtime } = transaction
-      tree.znodes.setData(handle, change.data, { mzxid, mtime, version: change.version })
+      tree.znodes.setData(znodeHandle, change.data, { mzxid, mtime, version: change.version })
       return
     }
     case 'setAcl': {
-      const handle = find(tree, change.path)
-      if (handle !== 0) tree.znodes.setAcl(handle, change.acl ?? OPEN_ACL, change.version)
+      const znodeHandle = find(tree, change.path)
+      if (znodeHandle !== 0) tree.znodes.setAcl(znodeHandle, change.acl ?? OPEN_ACL, change.version)
       return
     }
     case 'createSession':
@@ -47,8 +47,8 @@ export function applyTransaction(
     case 'closeSession': {
       for (const ephemeralPath of change.paths ?? []) removeAt(tree, ephemeralPath, transaction.zxid, replayRules)
       for (const ephemeralKey of [...(tree.ephemeralsBySession.get(transaction.session) ?? [])]) {
-        const pathBytes = Buffer.from(ephemeralKey, 'latin1')
-        removeAt(tree, new ByteSpan(pathBytes, 0, pathBytes.length), transaction.zxid, replayRules)
+        const ephemeralPathBytes = Buffer.from(ephemeralKey, 'latin1')
+        removeAt(tree, new ByteSpan(ephemeralPathBytes, 0, ephemeralPathBytes.length), transaction.zxid, replayRules)
       }
       tree.sessions.delete(transaction.session)
       return
@@ -68,52 +68,52 @@ type Create = Extract<TxnBody, { kind: 'create' }>
 function create(
   tree: ZnodeTree,
   { zxid, time, session }: Transaction,
-  change: Create,
+  createChange: Create,
   replayRules: ReplayRulesVersion,
 ): void {
-  const { path, data } = change
+  const { path, data } = createChange
   const { znodes } = tree
   const parentHandle = parentOf(tree, path)
   if (parentHandle === 0 || path.length === 0 || isSlash(path)) return
   const existingHandle = znodes.find(path.bytes, path.start, path.end)
-  const oldCversion = znodes.cversion(parentHandle)
-  const newCversion = change.parentCVersion === -1 ? oldCversion + 1 : change.parentCVersion
-  if (newCversion > oldCversion || (replayRules === '3.4' && existingHandle === 0)) {
-    znodes.setCversion(parentHandle, newCversion)
+  const oldParentCversion = znodes.cversion(parentHandle)
+  const newParentCversion = createChange.parentCVersion === -1 ? oldParentCversion + 1 : createChange.parentCVersion
+  if (newParentCversion > oldParentCversion || (replayRules === '3.4' && existingHandle === 0)) {
+    znodes.setCversion(parentHandle, newParentCversion)
     znodes.setPzxid(parentHandle, zxid)
   }
-  const acl = change.acl ?? OPEN_ACL
+  const acl = createChange.acl ?? OPEN_ACL
   if (existingHandle !== 0) {
     if (!znodes.acl(existingHandle)) znodes.setAcl(existingHandle, acl, znodes.aversion(existingHandle))
     return
   }
   znodes.addChildren(parentHandle, 1)
-  const handle = znodes.add(path, data, acl)
-  znodes.setCreated(handle, zxid, time, owner(change.lifetime, session))
-  indexEphemeralOwner(tree, handle)
+  const newZnodeHandle = znodes.add(path, data, acl)
+  znodes.setCreated(newZnodeHandle, zxid, time, owner(createChange.lifetime, session))
+  indexEphemeralOwner(tree, newZnodeHandle)
 }
 
 function removeAt(tree: ZnodeTree, path: ByteSpan, zxid: bigint, replayRules: ReplayRulesVersion): void {
   const { znodes } = tree
-  const handle = path.length === 0 ? 0 : znodes.find(path.bytes, path.start, path.end)
+  const znodeHandle = path.length === 0 ? 0 : znodes.find(path.bytes, path.start, path.end)
   const parentHandle = parentOf(tree, path)
   const isNewer = parentHandle !== 0 && zxid > znodes.pzxid(parentHandle)
-  if (parentHandle !== 0 && (handle === 0 ? replayRules === '3.6' && isNewer : replayRules === '3.4' || isNewer)) {
+  if (parentHandle !== 0 && (znodeHandle === 0 ? replayRules === '3.6' && isNewer : replayRules === '3.4' || isNewer)) {
     znodes.setPzxid(parentHandle, zxid)
   }
-  if (handle !== 0) removeZnode(tree, handle, parentHandle)
+  if (znodeHandle !== 0) removeZnode(tree, znodeHandle, parentHandle)
 }
 
-function owner(lifetime: ZnodeLifetime, session: bigint): bigint {
-  switch (lifetime.kind) {
+function owner(znodeLifetime: ZnodeLifetime, sessionId: bigint): bigint {
+  switch (znodeLifetime.kind) {
     case 'persistent':
       return 0n
     case 'ephemeral':
-      return session
+      return sessionId
     case 'container':
       return CONTAINER_OWNER
     case 'ttl':
-      return encodeTtlOwner(lifetime.ttlMs)
+      return encodeTtlOwner(znodeLifetime.ttlMs)
   }
 }
 

@@ -50,7 +50,7 @@ export interface RestoreSnapshotZnodeCounts {
   readonly keptZnodeCount: number
 }
 
-const isOwn = (key: string): boolean => isAtOrBelow(key, dcosctlZnodePath)
+const isOwn = (znodeKey: string): boolean => isAtOrBelow(znodeKey, dcosctlZnodePath)
 
 export const getRestoreSnapshotFileName = (epoch: bigint): string => `snapshot.${(epoch << 32n).toString(16)}`
 
@@ -59,11 +59,11 @@ export const getRestoreSnapshotFileName = (epoch: bigint): string => `snapshot.$
  * use.
  */
 export async function* encodeRestoreSnapshot(state: DataTree, options: RestoreSnapshotOptions): AsyncGenerator<Buffer> {
-  const aclIds = new AclIdTable()
-  for await (const batch of restoreSnapshotZnodes(state, options)) {
-    for (const [, { acl }] of batch) if (acl) aclIds.idOfShared(acl)
+  const aclIdTable = new AclIdTable()
+  for await (const znodeBatch of restoreSnapshotZnodes(state, options)) {
+    for (const [, { acl }] of znodeBatch) if (acl) aclIdTable.idOfShared(acl)
   }
-  yield* encodeSnapshot(aclIds, restoreSnapshotZnodes(state, options))
+  yield* encodeSnapshot(aclIdTable, restoreSnapshotZnodes(state, options))
 }
 
 /** Counts the znodes that a restore keeps and leaves out. `kib` is an upper bound for the size of its snapshot. */
@@ -71,11 +71,11 @@ export async function measureRestoreSnapshot(
   dataTree: DataTree,
 ): Promise<{ znodeCounts: RestoreSnapshotZnodeCounts; maxSnapshotKib: number }> {
   const znodeCounts = { droppedEphemeralCount: 0, containerCount: 0, ttlZnodeCount: 0, keptZnodeCount: 0 }
-  let estimatedBytes = 64 * 1024 * 1024
-  for await (const batch of dataTree.parentsFirst()) {
-    for (const [key, { data, ephemeralOwner }] of batch) {
-      estimatedBytes += key.length + (data?.length ?? 0) + 80
-      if (isOwn(key)) continue
+  let maxSnapshotBytes = 64 * 1024 * 1024
+  for await (const znodeBatch of dataTree.parentsFirst()) {
+    for (const [znodeKey, { data, ephemeralOwner }] of znodeBatch) {
+      maxSnapshotBytes += znodeKey.length + (data?.length ?? 0) + 80
+      if (isOwn(znodeKey)) continue
       if (isEphemeral(ephemeralOwner, dataTree.rules)) znodeCounts.droppedEphemeralCount++
       else {
         znodeCounts.keptZnodeCount++
@@ -84,7 +84,7 @@ export async function measureRestoreSnapshot(
       }
     }
   }
-  return { znodeCounts, maxSnapshotKib: Math.ceil(estimatedBytes / 1024) }
+  return { znodeCounts, maxSnapshotKib: Math.ceil(maxSnapshotBytes / 1024) }
 }
 
 const isEphemeral = (owner: bigint, rules: ReplayRulesVersion): boolean => getClientVisibleOwner(owner, rules) !== 0n
@@ -97,38 +97,38 @@ async function* restoreSnapshotZnodes(
   const { dataByPath = new Map<string, Buffer | null>() } = options
   const excludedPaths = new Set(options.excludedPaths)
   /** The edited znodes and their ancestors, each with its ACL once it is in the snapshot. */
-  const aclByPath = new Map<string, readonly Acl[] | undefined>([['', OPEN_ACL]])
+  const aclByEditedPath = new Map<string, readonly Acl[] | undefined>([['', OPEN_ACL]])
   for (const editedPath of dataByPath.keys())
-    for (let key = editedPath; !aclByPath.has(key); key = getParentKey(key)) aclByPath.set(key, undefined)
-  for await (const batch of dataTree.parentsFirst()) {
-    const keptZnodes = kept(batch, dataTree.rules, excludedPaths, options)
-    for (const [key, { acl }] of keptZnodes) if (aclByPath.has(key)) aclByPath.set(key, acl ?? OPEN_ACL)
+    for (let key = editedPath; !aclByEditedPath.has(key); key = getParentKey(key)) aclByEditedPath.set(key, undefined)
+  for await (const znodeBatch of dataTree.parentsFirst()) {
+    const keptZnodes = kept(znodeBatch, dataTree.rules, excludedPaths, options)
+    for (const [key, { acl }] of keptZnodes) if (aclByEditedPath.has(key)) aclByEditedPath.set(key, acl ?? OPEN_ACL)
     yield keptZnodes
   }
-  const missingKeys = [...aclByPath.keys()].filter(key => !aclByPath.get(key)).sort()
-  yield missingKeys.map(key => {
-    const acl = aclByPath.get(getParentKey(key)) ?? OPEN_ACL
-    aclByPath.set(key, acl)
-    return [key, { ...ownZnode({ data: dataByPath.get(key) ?? null, children: 0 }, options), acl }] as const
+  const keysMissingFromBackup = [...aclByEditedPath.keys()].filter(znodeKey => !aclByEditedPath.get(znodeKey)).sort()
+  yield keysMissingFromBackup.map(znodeKey => {
+    const acl = aclByEditedPath.get(getParentKey(znodeKey)) ?? OPEN_ACL
+    aclByEditedPath.set(znodeKey, acl)
+    return [znodeKey, { ...ownZnode({ data: dataByPath.get(znodeKey) ?? null, children: 0 }, options), acl }] as const
   })
   yield options.addedZnodes.map(addedZnode => [addedZnode.path, ownZnode(addedZnode, options)] as const)
 }
 
 function kept(
-  batch: readonly (readonly [string, Znode])[],
+  znodeBatch: readonly (readonly [string, Znode])[],
   replayRules: ReplayRulesVersion,
   excludedPaths: ReadonlySet<string>,
   { supportedKinds, zkConfigData, dataByPath }: RestoreSnapshotOptions,
 ): readonly (readonly [string, Znode])[] {
-  return batch
-    .filter(([key, { ephemeralOwner }]) => !isOwn(key) && !isEphemeral(ephemeralOwner, replayRules))
-    .filter(([key]) => !isAtOrBelowAny(key, excludedPaths))
-    .map(keyedZnode => {
-      const [key, znode] = keyedZnode
+  return znodeBatch
+    .filter(([znodeKey, { ephemeralOwner }]) => !isOwn(znodeKey) && !isEphemeral(ephemeralOwner, replayRules))
+    .filter(([znodeKey]) => !isAtOrBelowAny(znodeKey, excludedPaths))
+    .map(keyAndZnode => {
+      const [key, znode] = keyAndZnode
       if (zkConfigData && key === '/zookeeper/config') return [key, { ...znode, data: zkConfigData }] as const
       const replacementData = dataByPath?.get(key)
       if (replacementData !== undefined) return [key, { ...znode, data: replacementData, ephemeralOwner: 0n }] as const
-      if (znode.ephemeralOwner === 0n || knows(supportedKinds, znode.ephemeralOwner)) return keyedZnode
+      if (znode.ephemeralOwner === 0n || knows(supportedKinds, znode.ephemeralOwner)) return keyAndZnode
       return [key, { ...znode, ephemeralOwner: 0n }] as const
     })
 }
@@ -137,13 +137,13 @@ const knows = (supportedKinds: SupportedZnodeKinds, ephemeralOwner: bigint): boo
   supportedKinds === 'containers-and-ttl' || (supportedKinds === 'containers' && ephemeralOwner === CONTAINER_OWNER)
 
 function ownZnode({ data, children }: Pick<Znode, 'data' | 'children'>, { epoch, now }: RestoreSnapshotOptions): Znode {
-  const zxid = epoch << 32n
+  const epochStartZxid = epoch << 32n
   return {
     data,
     acl: OPEN_ACL,
-    czxid: zxid,
-    mzxid: zxid,
-    pzxid: zxid,
+    czxid: epochStartZxid,
+    mzxid: epochStartZxid,
+    pzxid: epochStartZxid,
     ctime: now,
     mtime: now,
     version: 0,

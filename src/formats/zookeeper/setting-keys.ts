@@ -2,8 +2,8 @@
 // It ignores other keys, and takes most malformed numbers and booleans for their defaults.
 
 /** Each key for TLS with clients has a twin for TLS between members. */
-const toKeys = (keysText: string): readonly string[] =>
-  keysText
+const toKeys = (spaceSeparatedKeys: string): readonly string[] =>
+  spaceSeparatedKeys
     .replaceAll(/\sssl\.(\S+)/g, '$& ssl.quorum.$1')
     .trim()
     .split(/\s+/)
@@ -51,4 +51,4 @@ export const knownKeys: readonly string[] = [...integerKeys, ...booleanKeys, ...
 const knownFamilies =
   /^(authProvider\.|\w+AuthenticationProvider\.|connection_throttle_|jvm\.pause\.|metricsProvider\.|netty\.|pathStats\.)/
 
-export const isKnownKey = (key: string): boolean => knownKeys.includes(key) || knownFamilies.test(key)
+export const isKnownKey = (configKey: string): boolean => knownKeys.includes(configKey) || knownFamilies.test(configKey)

@@ -32,32 +32,32 @@ export interface PersistedStat {
 }
 
 /** Reads a stat with few BigInt allocations: most znodes have the same zxid three times, and no owner. */
-export function readPersistedStat(bytes: Uint8Array, offset: number): PersistedStat {
-  const czxid = readUint64BE(bytes, offset)
+export function readPersistedStat(snapshotBytes: Uint8Array, statOffset: number): PersistedStat {
+  const czxid = readUint64BE(snapshotBytes, statOffset)
   return {
     czxid,
-    mzxid: zxidAt(bytes, offset + STAT_FIELD_OFFSETS.mzxid, offset, czxid),
-    ctime: readInt64AsNumber(bytes, offset + STAT_FIELD_OFFSETS.ctime),
-    mtime: readInt64AsNumber(bytes, offset + STAT_FIELD_OFFSETS.mtime),
-    version: readInt32BE(bytes, offset + STAT_FIELD_OFFSETS.version),
-    cversion: readInt32BE(bytes, offset + STAT_FIELD_OFFSETS.cversion),
-    aversion: readInt32BE(bytes, offset + STAT_FIELD_OFFSETS.aversion),
-    ephemeralOwner: isZero(bytes, offset + STAT_FIELD_OFFSETS.ephemeralOwner)
+    mzxid: zxidAt(snapshotBytes, statOffset + STAT_FIELD_OFFSETS.mzxid, statOffset, czxid),
+    ctime: readInt64AsNumber(snapshotBytes, statOffset + STAT_FIELD_OFFSETS.ctime),
+    mtime: readInt64AsNumber(snapshotBytes, statOffset + STAT_FIELD_OFFSETS.mtime),
+    version: readInt32BE(snapshotBytes, statOffset + STAT_FIELD_OFFSETS.version),
+    cversion: readInt32BE(snapshotBytes, statOffset + STAT_FIELD_OFFSETS.cversion),
+    aversion: readInt32BE(snapshotBytes, statOffset + STAT_FIELD_OFFSETS.aversion),
+    ephemeralOwner: isZero(snapshotBytes, statOffset + STAT_FIELD_OFFSETS.ephemeralOwner)
       ? 0n
-      : readUint64BE(bytes, offset + STAT_FIELD_OFFSETS.ephemeralOwner),
-    pzxid: zxidAt(bytes, offset + STAT_FIELD_OFFSETS.pzxid, offset, czxid),
+      : readUint64BE(snapshotBytes, statOffset + STAT_FIELD_OFFSETS.ephemeralOwner),
+    pzxid: zxidAt(snapshotBytes, statOffset + STAT_FIELD_OFFSETS.pzxid, statOffset, czxid),
   }
 }
 
-const isZero = (bytes: Uint8Array, offset: number): boolean =>
-  readInt32BE(bytes, offset) === 0 && readInt32BE(bytes, offset + 4) === 0
+const isZero = (bytes: Uint8Array, longOffset: number): boolean =>
+  readInt32BE(bytes, longOffset) === 0 && readInt32BE(bytes, longOffset + 4) === 0
 
 /** Returns `knownZxid` if the same bytes are at `knownOffset`. */
-function zxidAt(bytes: Uint8Array, offset: number, knownOffset: number, knownZxid: bigint): bigint {
-  const isKnownZxid =
-    readInt32BE(bytes, offset + 4) === readInt32BE(bytes, knownOffset + 4) &&
-    readInt32BE(bytes, offset) === readInt32BE(bytes, knownOffset)
-  return isKnownZxid ? knownZxid : readUint64BE(bytes, offset)
+function zxidAt(bytes: Uint8Array, zxidOffset: number, knownZxidOffset: number, knownZxid: bigint): bigint {
+  const equalsKnownZxid =
+    readInt32BE(bytes, zxidOffset + 4) === readInt32BE(bytes, knownZxidOffset + 4) &&
+    readInt32BE(bytes, zxidOffset) === readInt32BE(bytes, knownZxidOffset)
+  return equalsKnownZxid ? knownZxid : readUint64BE(bytes, zxidOffset)
 }
 
 /** A view of one znode in a streamed snapshot. Copy it to keep it. */
@@ -67,9 +67,9 @@ export class SnapshotZnode {
   readonly #pathEnd: number
   readonly #dataEnd: number
 
-  constructor(bytes: Buffer, start: number, pathEnd: number, dataEnd: number) {
-    this.bytes = bytes
-    this.#znodeStart = start
+  constructor(snapshotBytes: Buffer, znodeStart: number, pathEnd: number, dataEnd: number) {
+    this.bytes = snapshotBytes
+    this.#znodeStart = znodeStart
     this.#pathEnd = pathEnd
     this.#dataEnd = dataEnd
   }
@@ -142,18 +142,18 @@ export class SnapshotZnode {
   }
 
   /** Copies the serialized znode. `target` needs `size` free bytes; read the copy with `SnapshotZnode.at`. */
-  copyTo(targetBuffer: Buffer, offset: number): void {
-    this.bytes.copy(targetBuffer, offset, this.#znodeStart, this.#znodeStart + this.size)
+  copyTo(targetBuffer: Buffer, targetOffset: number): void {
+    this.bytes.copy(targetBuffer, targetOffset, this.#znodeStart, this.#znodeStart + this.size)
   }
 
   get #isNull(): boolean {
     return readInt32BE(this.bytes, this.#pathEnd) === -1
   }
 
-  static at(bytes: Buffer, start: number): SnapshotZnode {
-    const pathEnd = start + 4 + readInt32BE(bytes, start)
+  static at(bytes: Buffer, znodeStart: number): SnapshotZnode {
+    const pathEnd = znodeStart + 4 + readInt32BE(bytes, znodeStart)
     const dataEnd = pathEnd + 4 + Math.max(readInt32BE(bytes, pathEnd), 0)
-    return new SnapshotZnode(bytes, start, pathEnd, dataEnd)
+    return new SnapshotZnode(bytes, znodeStart, pathEnd, dataEnd)
   }
 
   /** The modification time in ms. */
@@ -177,10 +177,10 @@ export class MaxZxidTracker {
     return (BigInt(this.#maxEpoch) << 32n) | BigInt(this.#maxCounter)
   }
 
-  #see(bytes: Buffer, offset: number): void {
-    const zxidEpoch = readUint32BE(bytes, offset)
+  #see(bytes: Buffer, zxidOffset: number): void {
+    const zxidEpoch = readUint32BE(bytes, zxidOffset)
     if (zxidEpoch < this.#maxEpoch) return
-    const zxidCounter = readUint32BE(bytes, offset + 4)
+    const zxidCounter = readUint32BE(bytes, zxidOffset + 4)
     if (zxidEpoch === this.#maxEpoch && zxidCounter <= this.#maxCounter) return
     this.#maxEpoch = zxidEpoch
     this.#maxCounter = zxidCounter

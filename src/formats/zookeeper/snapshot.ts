@@ -43,22 +43,22 @@ export type SnapshotPart =
  * Yields the parts of a snapshot in order. The last part, `sealed`, comes only if every checksum was right, so be ready
  * to drop the znodes before it. Throws `DamagedFileError`.
  */
-export async function* decodeSnapshot(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<SnapshotPart> {
-  const stream = new BufferedStreamReader(chunks)
+export async function* decodeSnapshot(snapshotChunks: AsyncIterable<Uint8Array>): AsyncGenerator<SnapshotPart> {
+  const streamReader = new BufferedStreamReader(snapshotChunks)
   try {
-    await header(stream)
-    yield { kind: 'sessions', sessions: await sessions(stream) }
-    yield { kind: 'acls', acls: await aclTable(stream) }
+    await header(streamReader)
+    yield { kind: 'sessions', sessions: await sessions(streamReader) }
+    yield { kind: 'acls', acls: await aclTable(streamReader) }
     let znodeCount = 0
     for (;;) {
-      const { znodes, isLastBatch } = await someZnodes(stream)
+      const { znodes, isLastBatch } = await someZnodes(streamReader)
       znodeCount += znodes.length
       if (znodes.length > 0) yield { kind: 'znodes', znodes }
       if (isLastBatch) break
     }
-    yield { kind: 'sealed', seal: await seals(stream, znodeCount) }
+    yield { kind: 'sealed', seal: await seals(streamReader, znodeCount) }
   } finally {
-    await stream.close()
+    await streamReader.close()
   }
 }
 
@@ -73,7 +73,7 @@ async function header(stream: BufferedStreamReader): Promise<void> {
 
 async function sessions(stream: BufferedStreamReader): Promise<Session[]> {
   const sessionList: Session[] = []
-  for (let sessionsLeft = await count(stream, 'a count of sessions'); sessionsLeft > 0; sessionsLeft--) {
+  for (let sessionCountLeft = await count(stream, 'a count of sessions'); sessionCountLeft > 0; sessionCountLeft--) {
     const juteReader = await reader(stream, 12, 'a session')
     sessionList.push({ id: juteReader.unsignedLong(), timeoutMs: juteReader.int() })
     stream.take(12)
@@ -82,7 +82,7 @@ async function sessions(stream: BufferedStreamReader): Promise<Session[]> {
 }
 
 async function aclTable(stream: BufferedStreamReader): Promise<Map<bigint, Acl[]>> {
-  const aclById = new Map<bigint, Acl[]>()
+  const aclEntriesById = new Map<bigint, Acl[]>()
   for (let aclsLeft = await count(stream, 'a count of ACLs'); aclsLeft > 0; aclsLeft--) {
     const aclId = (await reader(stream, 8, 'the id of an ACL')).long()
     stream.take(8)
@@ -92,9 +92,9 @@ async function aclTable(stream: BufferedStreamReader): Promise<Map<bigint, Acl[]
       stream.take(4)
       aclEntries.push({ perms, scheme: await string(stream, 'a scheme'), id: await string(stream, 'an ACL id') })
     }
-    aclById.set(aclId, aclEntries)
+    aclEntriesById.set(aclId, aclEntries)
   }
-  return aclById
+  return aclEntriesById
 }
 
 /** Reads a batch of znodes, and returns it early rather than wait for more bytes. */
@@ -107,7 +107,7 @@ async function someZnodes(stream: BufferedStreamReader): Promise<{ znodes: Snaps
     }
     const pathLength = readInt32BE(stream.bytes, stream.offset)
     checkLength(stream.position, pathLength, 0, 'the length of a path')
-    const dataOffset = 4 + pathLength
+    const dataLengthOffset = 4 + pathLength
     if (pathLength === 1) {
       await want(stream, 5, 'a path')
       if (stream.bytes[stream.offset + 4] === 0x2f) {
@@ -115,17 +115,17 @@ async function someZnodes(stream: BufferedStreamReader): Promise<{ znodes: Snaps
         return { znodes, isLastBatch: true }
       }
     }
-    if (stream.available < dataOffset + 4) {
+    if (stream.available < dataLengthOffset + 4) {
       if (znodes.length > 0) return { znodes, isLastBatch: false }
-      await want(stream, dataOffset + 4, 'a path and the length of its data')
+      await want(stream, dataLengthOffset + 4, 'a path and the length of its data')
     }
-    const dataLength = readInt32BE(stream.bytes, stream.offset + dataOffset)
-    checkLength(stream.position + dataOffset, dataLength, -1, 'the length of data')
-    const dataEnd = dataOffset + 4 + Math.max(dataLength, 0)
-    const znodeSize = dataEnd + 8 + PERSISTED_STAT_BYTES
-    if (stream.available < znodeSize) {
+    const dataLength = readInt32BE(stream.bytes, stream.offset + dataLengthOffset)
+    checkLength(stream.position + dataLengthOffset, dataLength, -1, 'the length of data')
+    const dataEndOffset = dataLengthOffset + 4 + Math.max(dataLength, 0)
+    const znodeSizeBytes = dataEndOffset + 8 + PERSISTED_STAT_BYTES
+    if (stream.available < znodeSizeBytes) {
       if (znodes.length > 0) return { znodes, isLastBatch: false }
-      await want(stream, znodeSize, 'a znode')
+      await want(stream, znodeSizeBytes, 'a znode')
     }
     if (pathLength > 0 && stream.bytes[stream.offset + 4] !== 0x2f) {
       throw new DamagedFileError(
@@ -135,8 +135,8 @@ async function someZnodes(stream: BufferedStreamReader): Promise<{ znodes: Snaps
       )
     }
     const znodeStart = stream.offset
-    znodes.push(new SnapshotZnode(stream.bytes, znodeStart, znodeStart + dataOffset, znodeStart + dataEnd))
-    stream.take(znodeSize)
+    znodes.push(new SnapshotZnode(stream.bytes, znodeStart, znodeStart + dataLengthOffset, znodeStart + dataEndOffset))
+    stream.take(znodeSizeBytes)
   }
   return { znodes, isLastBatch: false }
 }
@@ -182,31 +182,31 @@ async function seal(stream: BufferedStreamReader, sealName: string): Promise<voi
   const storedSum = juteReader.unsignedLong()
   if (storedSum !== computedChecksum)
     throw new DamagedFileError(sealOffset, `${sealName}: checksum ${formatHex(computedChecksum)}`, formatHex(storedSum))
-  const markerLength = juteReader.int()
-  if (markerLength !== 1 || juteReader.bytes[juteReader.pos] !== 0x2f)
+  const endMarkerLength = juteReader.int()
+  if (endMarkerLength !== 1 || juteReader.bytes[juteReader.pos] !== 0x2f)
     throw new DamagedFileError(sealOffset + 8, `${sealName}: the mark "/"`, 'other bytes')
   stream.take(13)
 }
 
-async function count(stream: BufferedStreamReader, fieldLabel: string): Promise<number> {
-  const juteReader = await reader(stream, 4, fieldLabel)
-  const itemCount = juteReader.int()
-  if (itemCount < -1) throw new DamagedFileError(stream.position, fieldLabel, String(itemCount))
+async function count(stream: BufferedStreamReader, fieldDescription: string): Promise<number> {
+  const juteReader = await reader(stream, 4, fieldDescription)
+  const elementCount = juteReader.int()
+  if (elementCount < -1) throw new DamagedFileError(stream.position, fieldDescription, String(elementCount))
   stream.take(4)
-  return itemCount
+  return elementCount
 }
 
-async function string(stream: BufferedStreamReader, fieldLabel: string): Promise<ByteString> {
-  const stringLength = (await reader(stream, 4, fieldLabel)).int()
-  checkLength(stream.position, stringLength, 0, `the length of ${fieldLabel}`)
-  await want(stream, 4 + stringLength, fieldLabel)
-  const text = stream.bytes.toString('latin1', stream.offset + 4, stream.offset + 4 + stringLength)
+async function string(stream: BufferedStreamReader, fieldDescription: string): Promise<ByteString> {
+  const stringLength = (await reader(stream, 4, fieldDescription)).int()
+  checkLength(stream.position, stringLength, 0, `the length of ${fieldDescription}`)
+  await want(stream, 4 + stringLength, fieldDescription)
+  const decodedString = stream.bytes.toString('latin1', stream.offset + 4, stream.offset + 4 + stringLength)
   stream.take(4 + stringLength)
-  return text
+  return decodedString
 }
 
-async function reader(stream: BufferedStreamReader, byteCount: number, fieldLabel: string): Promise<JuteReader> {
-  await want(stream, byteCount, fieldLabel)
+async function reader(stream: BufferedStreamReader, byteCount: number, fieldDescription: string): Promise<JuteReader> {
+  await want(stream, byteCount, fieldDescription)
   return new JuteReader(stream.bytes, stream.offset)
 }
 
@@ -215,6 +215,6 @@ async function want(stream: BufferedStreamReader, byteCount: number, fieldLabel:
   throw new DamagedFileError(stream.position, fieldLabel, `the end of the file after ${stream.available} bytes of it`)
 }
 
-function checkLength(offset: number, length: number, minLength: number, fieldLabel: string): void {
-  if (length < minLength || length > MAX_FIELD_BYTES) throw new DamagedFileError(offset, fieldLabel, String(length))
+function checkLength(fileOffset: number, length: number, minLength: number, fieldLabel: string): void {
+  if (length < minLength || length > MAX_FIELD_BYTES) throw new DamagedFileError(fileOffset, fieldLabel, String(length))
 }

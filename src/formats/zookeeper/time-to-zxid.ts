@@ -31,44 +31,44 @@ export interface TimelineQuery {
 
 /** Scans the logs of a copy with one snapshot, such as a backup. @throws DamagedFileError, or any error from reading */
 export async function readTransactionTimeline(
-  files: ZookeeperDataFiles,
+  dataFiles: ZookeeperDataFiles,
   { fuzzEnd, upTo, timeMs }: TimelineQuery,
 ): Promise<TransactionTimeline> {
-  const { snapshots, logs } = parseDataFileNames(files.names)
-  const snapshot = snapshots.at(-1)
-  const baseZxid = snapshot?.zxid ?? (logs[0]?.zxid ?? 1n) - 1n
-  const checkResult = snapshot && (await checkSnapshotFile(files, snapshot))
+  const { snapshots, logs } = parseDataFileNames(dataFiles.names)
+  const newestSnapshot = snapshots.at(-1)
+  const baseZxid = newestSnapshot?.zxid ?? (logs[0]?.zxid ?? 1n) - 1n
+  const checkResult = newestSnapshot && (await checkSnapshotFile(dataFiles, newestSnapshot))
   /** The last transaction that is surely in the snapshot. */
   const snapshotEndZxid = checkResult ? maxZxid(checkResult.recordedEndZxid ?? baseZxid, checkResult.maxStatZxid) : 0n
-  const settledAfterMs = checkResult?.settledAfterMs ?? Number.POSITIVE_INFINITY
-  let earliestPoint: { zxid: bigint; time: number | undefined } | undefined
-  let lastPoint: { zxid: bigint; timeMs: number | undefined } = { zxid: baseZxid, timeMs: undefined }
-  let targetPoint = lastPoint
-  let zxidBeforeFirstLater = baseZxid
-  let lastZxidNotLater = baseZxid
+  const snapshotEndTimeMs = checkResult?.settledAfterMs ?? Number.POSITIVE_INFINITY
+  let earliestTxn: { zxid: bigint; time: number | undefined } | undefined
+  let lastZxidAndTime: { zxid: bigint; timeMs: number | undefined } = { zxid: baseZxid, timeMs: undefined }
+  let upToZxidAndTime = lastZxidAndTime
+  let strictCandidateZxid = baseZxid
+  let looseCandidateZxid = baseZxid
   let isPastTargetTime = false
   const onTransaction = ({ zxid, time }: { zxid: bigint; time: number }) => {
-    const isSettled = checkResult?.recordedEndZxid === undefined ? time > settledAfterMs : zxid >= snapshotEndZxid
-    if (!earliestPoint && (isSettled || zxid >= fuzzEnd)) earliestPoint = { zxid: maxZxid(zxid, snapshotEndZxid), time }
-    lastPoint = { zxid, timeMs: time }
-    if (upTo === undefined || zxid <= upTo) targetPoint = lastPoint
+    const isSettled = checkResult?.recordedEndZxid === undefined ? time > snapshotEndTimeMs : zxid >= snapshotEndZxid
+    if (!earliestTxn && (isSettled || zxid >= fuzzEnd)) earliestTxn = { zxid: maxZxid(zxid, snapshotEndZxid), time }
+    lastZxidAndTime = { zxid, timeMs: time }
+    if (upTo === undefined || zxid <= upTo) upToZxidAndTime = lastZxidAndTime
     if (timeMs === undefined) return
     isPastTargetTime ||= time > timeMs
-    if (!isPastTargetTime) zxidBeforeFirstLater = zxid
-    if (time <= timeMs) lastZxidNotLater = zxid
+    if (!isPastTargetTime) strictCandidateZxid = zxid
+    if (time <= timeMs) looseCandidateZxid = zxid
   }
   await readTransactionLogsUntilGap({
     base: baseZxid,
     logs: selectTransactionLogsAfterZxid(logs, baseZxid),
-    open: files.open,
+    open: dataFiles.open,
     onTransaction,
   })
   return {
-    earliestZxid: earliestPoint?.zxid ?? fuzzEnd,
-    earliestTimeMs: earliestPoint?.time,
-    lastZxid: lastPoint.zxid,
-    lastTimeMs: lastPoint.timeMs,
-    targetPoint,
-    candidates: [zxidBeforeFirstLater, lastZxidNotLater],
+    earliestZxid: earliestTxn?.zxid ?? fuzzEnd,
+    earliestTimeMs: earliestTxn?.time,
+    lastZxid: lastZxidAndTime.zxid,
+    lastTimeMs: lastZxidAndTime.timeMs,
+    targetPoint: upToZxidAndTime,
+    candidates: [strictCandidateZxid, looseCandidateZxid],
   }
 }

@@ -44,29 +44,29 @@ export type LogPart =
   | { readonly kind: 'end'; readonly logEnd: LogEnd }
 
 /** Yields records in batches, then how the log ends. Every record was verified. */
-export async function* decodeTransactionLog(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<LogPart> {
-  const stream = new BufferedStreamReader(chunks)
+export async function* decodeTransactionLog(logChunks: AsyncIterable<Uint8Array>): AsyncGenerator<LogPart> {
+  const streamReader = new BufferedStreamReader(logChunks)
   try {
-    const headerError = await findHeaderError(stream)
+    const headerError = await findHeaderError(streamReader)
     if (headerError) {
-      yield { kind: 'end', logEnd: await endAt(stream, headerError, 'no-header') }
+      yield { kind: 'end', logEnd: await endAt(streamReader, headerError, 'no-header') }
       return
     }
-    stream.take(FILE_HEADER_BYTES)
+    streamReader.take(FILE_HEADER_BYTES)
     for (;;) {
-      const { records, recordError, isAtEnd } = await someRecords(stream)
+      const { records, recordError, isAtEnd } = await someRecords(streamReader)
       if (records.length > 0) yield { kind: 'records', records }
       if (recordError) {
-        yield { kind: 'end', logEnd: await endAt(stream, recordError, 'torn') }
+        yield { kind: 'end', logEnd: await endAt(streamReader, recordError, 'torn') }
         return
       }
       if (isAtEnd) {
-        yield { kind: 'end', logEnd: await zerosOrHole(stream) }
+        yield { kind: 'end', logEnd: await zerosOrHole(streamReader) }
         return
       }
     }
   } finally {
-    await stream.close()
+    await streamReader.close()
   }
 }
 
@@ -98,16 +98,16 @@ async function someRecords(stream: BufferedStreamReader): Promise<SomeRecords> {
     const offset = stream.position
     const bodyLength = stream.view.getInt32(stream.offset + 8)
     if (bodyLength === 0 && stream.view.getBigInt64(stream.offset) === 0n) return { records, isAtEnd: true }
-    const recordSize = FRAME_BYTES + bodyLength + 1
+    const recordBytes = FRAME_BYTES + bodyLength + 1
     if (bodyLength < SMALLEST_BODY || bodyLength > MAX_FIELD_BYTES) {
       return { records, recordError: new DamagedFileError(offset + 8, 'the length of a record', String(bodyLength)) }
     }
-    if (stream.available < recordSize) {
+    if (stream.available < recordBytes) {
       if (records.length > 0) return { records }
-      if (!(await stream.fill(recordSize))) {
+      if (!(await stream.fill(recordBytes))) {
         return {
           records,
-          recordError: new DamagedFileError(offset, `a record of ${recordSize} bytes`, `${stream.available} bytes`),
+          recordError: new DamagedFileError(offset, `a record of ${recordBytes} bytes`, `${stream.available} bytes`),
         }
       }
     }
@@ -117,7 +117,7 @@ async function someRecords(stream: BufferedStreamReader): Promise<SomeRecords> {
       if (error instanceof DamagedFileError) return { records, recordError: error }
       throw error
     }
-    stream.take(recordSize)
+    stream.take(recordBytes)
   }
   return { records }
 }
@@ -147,17 +147,17 @@ function wholeRecord({ bytes, view, offset: at, position: offset }: BufferedStre
 async function endAt(
   stream: BufferedStreamReader,
   error: DamagedFileError,
-  fallbackKind: 'torn' | 'no-header',
+  fallbackLogEndKind: 'torn' | 'no-header',
 ): Promise<LogEnd> {
   const { offset, expected, observed } = error
   // A server writes the 'B' as 0x42, or has not written it yet (0). Anything else was changed
   // later.
-  const isMarkerError = error.expected.startsWith('0x42')
-  if (isMarkerError && observed === '0x0') return { kind: 'torn', offset, expected, saw: observed }
+  const isEndMarkerError = error.expected.startsWith('0x42')
+  if (isEndMarkerError && observed === '0x0') return { kind: 'torn', offset, expected, saw: observed }
   const whole = await nextWholeRecord(stream)
-  if (!whole && !isMarkerError) return { kind: fallbackKind, offset, expected, saw: observed }
-  const recordsSuffix = whole ? `, and whole records behind it: ${formatHex(whole.zxid)} at byte ${whole.offset}` : ''
-  return { kind: 'damaged', offset, expected, saw: observed + recordsSuffix }
+  if (!whole && !isEndMarkerError) return { kind: fallbackLogEndKind, offset, expected, saw: observed }
+  const messageSuffix = whole ? `, and whole records behind it: ${formatHex(whole.zxid)} at byte ${whole.offset}` : ''
+  return { kind: 'damaged', offset, expected, saw: observed + messageSuffix }
 }
 
 /** Searches for the next record with a right checksum. */
@@ -182,15 +182,15 @@ async function nextWholeRecord(stream: BufferedStreamReader): Promise<{ offset: 
 
 async function zerosOrHole(stream: BufferedStreamReader): Promise<LogEnd> {
   const offset = stream.position
-  let zeroCount = 0
+  let zeroByteCount = 0
   while (await stream.fill(1)) {
-    const chunk = stream.bytes.subarray(stream.offset)
-    if (!chunk.equals(Buffer.alloc(chunk.length))) {
-      const pos = zeroCount + chunk.findIndex(byte => byte !== 0)
+    const trailingBytes = stream.bytes.subarray(stream.offset)
+    if (!trailingBytes.equals(Buffer.alloc(trailingBytes.length))) {
+      const pos = zeroByteCount + trailingBytes.findIndex(byte => byte !== 0)
       return { kind: 'hole', offset, expected: 'a record, or zeros to the end', saw: `${pos} zeros, then other bytes` }
     }
-    zeroCount += chunk.length
-    stream.take(chunk.length)
+    zeroByteCount += trailingBytes.length
+    stream.take(trailingBytes.length)
   }
-  return { kind: zeroCount < FRAME_BYTES ? 'bare-end' : 'padding', offset }
+  return { kind: zeroByteCount < FRAME_BYTES ? 'bare-end' : 'padding', offset }
 }

@@ -67,24 +67,24 @@ const DIGEST_BYTES = 12
 const TYPES_SINCE_35: ReadonlySet<number> = new Set([15, 16, 19, 20, 21])
 
 /** Decodes one transaction. `fileOffset` is the file offset of `bytes[0]`. @throws DamagedFileError */
-export function decodeTransaction(bytes: Buffer, start: number, end: number, fileOffset: number): Transaction {
-  const reader = new JuteReader(bytes, start, end, fileOffset)
+export function decodeTransaction(logBytes: Buffer, bodyStart: number, end: number, fileOffset: number): Transaction {
+  const reader = new JuteReader(logBytes, bodyStart, end, fileOffset)
   const sessionId = reader.unsignedLong()
   const cxid = reader.int()
   const zxid = reader.unsignedLong()
   const timeMs = reader.time()
-  const typeOffset = reader.offset
-  const typeCode = reader.int()
-  const change = typeCode === TYPE.closeSession ? closeSession(reader) : body(reader, typeCode, typeOffset)
-  const digest = reader.left === DIGEST_BYTES ? { version: reader.int(), tree: reader.unsignedLong() } : null
+  const typeCodeOffset = reader.offset
+  const txnTypeCode = reader.int()
+  const txnBody = txnTypeCode === TYPE.closeSession ? closeSession(reader) : body(reader, txnTypeCode, typeCodeOffset)
+  const treeDigest = reader.left === DIGEST_BYTES ? { version: reader.int(), tree: reader.unsignedLong() } : null
   if (reader.left > 0)
-    throw new DamagedFileError(reader.offset, `the end of a record of type ${typeCode}`, `${reader.left} more bytes`)
-  const isZk35Plus = digest !== null || TYPES_SINCE_35.has(typeCode)
-  return { session: sessionId, cxid, zxid, time: timeMs, change, digest, isZk35Plus }
+    throw new DamagedFileError(reader.offset, `the end of a record of type ${txnTypeCode}`, `${reader.left} more bytes`)
+  const isZk35Plus = treeDigest !== null || TYPES_SINCE_35.has(txnTypeCode)
+  return { session: sessionId, cxid, zxid, time: timeMs, change: txnBody, digest: treeDigest, isZk35Plus }
 }
 
-function body(reader: JuteReader, typeCode: number, typeOffset: number): TxnBody {
-  switch (typeCode) {
+function body(reader: JuteReader, txnTypeCode: number, typeCodeOffset: number): TxnBody {
+  switch (txnTypeCode) {
     case TYPE.create:
       return create(reader)
     case TYPE.create2:
@@ -125,7 +125,7 @@ function body(reader: JuteReader, typeCode: number, typeOffset: number): TxnBody
       reader.int()
       return { kind: 'error' }
     default:
-      throw new DamagedFileError(typeOffset, 'a known type of transaction', String(typeCode))
+      throw new DamagedFileError(typeCodeOffset, 'a known type of transaction', String(txnTypeCode))
   }
 }
 
@@ -134,24 +134,24 @@ function body(reader: JuteReader, typeCode: number, typeOffset: number): TxnBody
  * set the types to -1 and leave the bodies as they were.
  */
 function part(multiReader: JuteReader): TxnBody {
-  const typeOffset = multiReader.offset
-  const typeCode = multiReader.int()
+  const typeCodeOffset = multiReader.offset
+  const txnTypeCode = multiReader.int()
   const reader = multiReader.within()
-  if (typeCode === TYPE.error) return { kind: 'error' }
-  const change = body(reader, typeCode, typeOffset)
+  if (txnTypeCode === TYPE.error) return { kind: 'error' }
+  const subChange = body(reader, txnTypeCode, typeCodeOffset)
   if (reader.left > 0)
-    throw new DamagedFileError(reader.offset, `the end of a change of type ${typeCode}`, `${reader.left} more bytes`)
-  return change
+    throw new DamagedFileError(reader.offset, `the end of a change of type ${txnTypeCode}`, `${reader.left} more bytes`)
+  return subChange
 }
 
 function create(reader: JuteReader): Extract<TxnBody, { kind: 'create' }> {
-  const path = reader.text()
-  const data = reader.span()
+  const znodePath = reader.text()
+  const znodeData = reader.span()
   const acl = reader.acls()
   const lifetime: ZnodeLifetime = { kind: reader.boolean() ? 'ephemeral' : 'persistent' }
   // Before 3.3.4 the parent's cversion was not written (CreateTxnV0).
   const parentCVersion = reader.left === 0 || reader.left === DIGEST_BYTES ? -1 : reader.int()
-  return { kind: 'create', path, data, acl, lifetime, parentCVersion }
+  return { kind: 'create', path: znodePath, data: znodeData, acl, lifetime, parentCVersion }
 }
 
 /**
@@ -159,7 +159,7 @@ function create(reader: JuteReader): Extract<TxnBody, { kind: 'create' }> {
  * the record's length shows which it is.
  */
 function closeSession(reader: JuteReader): TxnBody {
-  const bodyStart = reader.pos
+  const bodyStartOffset = reader.pos
   if (reader.left > 0) {
     try {
       const ephemeralPaths = reader.vector(() => reader.text())
@@ -172,7 +172,7 @@ function closeSession(reader: JuteReader): TxnBody {
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
     }
-    reader.pos = bodyStart
+    reader.pos = bodyStartOffset
   }
   return { kind: 'closeSession', paths: null }
 }

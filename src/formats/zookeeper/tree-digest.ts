@@ -60,22 +60,22 @@ export class TreeDigest {
     this.#pendingSum = 0
   }
 
-  #digestOfTree(pathBytes: Buffer, data: ByteSpan | null): number {
+  #digestOfTree(pathBytes: Buffer, znodeData: ByteSpan | null): number {
     const pathCrc = crc32(pathBytes)
-    return crc32(this.#statBuffer, data ? crc32(bytesOf(data), pathCrc) : pathCrc)
+    return crc32(this.#statBuffer, znodeData ? crc32(bytesOf(znodeData), pathCrc) : pathCrc)
   }
 
   /** The digest with paths in UTF-8, followed by the digest for each encoding in `withoutUtf8`. */
   get sums(): readonly bigint[] {
     const utf8Sum = this.#flushedSum + BigInt(this.#pendingSum)
-    return [0n, ...this.#deltas].map(encodingDelta => utf8Sum + encodingDelta)
+    return [0n, ...this.#deltas].map(sumDeltaForEncoding => utf8Sum + sumDeltaForEncoding)
   }
 }
 
 export function computeTreeDigest({ znodes }: ZnodeTree): TreeDigest {
-  const digest = new TreeDigest()
-  for (const handle of znodes.handles()) digest.add(znodes.path(handle), znodes.data(handle), znodes.stat(handle))
-  return digest
+  const treeDigest = new TreeDigest()
+  for (const handle of znodes.handles()) treeDigest.add(znodes.path(handle), znodes.data(handle), znodes.stat(handle))
+  return treeDigest
 }
 
 /**
@@ -83,18 +83,18 @@ export function computeTreeDigest({ znodes }: ZnodeTree): TreeDigest {
  * @throws DamagedFileError unless a server with these znodes would have this digest, in any locale
  */
 export function assertTreeDigest(serverDigest: bigint, zxid: bigint, ...partialDigests: readonly TreeDigest[]): void {
-  const sumsByPart = partialDigests.map(partialDigest => partialDigest.sums)
-  const possibleDigests = [0, ...withoutUtf8.keys().map(index => index + 1)].map(encodingIndex =>
+  const sumsByPartialDigest = partialDigests.map(partialDigest => partialDigest.sums)
+  const digestsByEncoding = [0, ...withoutUtf8.keys().map(index => index + 1)].map(encodingIndex =>
     BigInt.asUintN(
       64,
-      sumsByPart.reduce((sum, partSums) => sum + (partSums[encodingIndex] ?? 0n), 0n),
+      sumsByPartialDigest.reduce((sum, partialDigestSums) => sum + (partialDigestSums[encodingIndex] ?? 0n), 0n),
     ),
   )
-  if (!possibleDigests.includes(serverDigest))
+  if (!digestsByEncoding.includes(serverDigest))
     throw new DamagedFileError(
       0,
       `a tree with digest ${formatHex(serverDigest)} at ${formatHex(zxid)}`,
-      formatHex(possibleDigests[0] ?? 0n),
+      formatHex(digestsByEncoding[0] ?? 0n),
     )
 }
 

@@ -29,62 +29,62 @@ export const createEmptyTree = (): ZnodeTree => ({
 })
 
 /** The tree of a new server (DataTree's constructor). /zookeeper/config came with 3.5. */
-export function createInitialZookeeperTree(rules: '3.4' | '3.6'): ZnodeTree {
+export function createInitialZookeeperTree(zkVersion: '3.4' | '3.6'): ZnodeTree {
   const tree = createEmptyTree()
   const { znodes } = tree
-  const add = (path: string, childCount: number): ZnodeHandle => {
-    const pathBytes = Buffer.from(path)
+  const add = (znodePath: string, childCount: number): ZnodeHandle => {
+    const pathBytes = Buffer.from(znodePath)
     const handle = znodes.add(new ByteSpan(pathBytes, 0, pathBytes.length), new ByteSpan(pathBytes, 0, 0), OPEN_ACL)
     znodes.addChildren(handle, childCount)
     return handle
   }
   add('', 1)
-  add('/zookeeper', rules === '3.6' ? 2 : 1)
+  add('/zookeeper', zkVersion === '3.6' ? 2 : 1)
   add('/zookeeper/quota', 0)
-  if (rules === '3.6') znodes.setAcl(add('/zookeeper/config', 0), [{ perms: 1, scheme: 'world', id: 'anyone' }], -1)
+  if (zkVersion === '3.6') znodes.setAcl(add('/zookeeper/config', 0), [{ perms: 1, scheme: 'world', id: 'anyone' }], -1)
   return tree
 }
 
-export function indexEphemeralOwner({ znodes, ephemeralsBySession }: ZnodeTree, handle: ZnodeHandle): void {
-  const ownerSession = znodes.ephemeralOwner(handle)
-  if (ownerSession === 0n) return
-  const ownedPaths = ephemeralsBySession.get(ownerSession)
-  if (ownedPaths) ownedPaths.add(znodes.key(handle))
-  else ephemeralsBySession.set(ownerSession, new Set([znodes.key(handle)]))
+export function indexEphemeralOwner({ znodes, ephemeralsBySession }: ZnodeTree, znodeHandle: ZnodeHandle): void {
+  const ownerSessionId = znodes.ephemeralOwner(znodeHandle)
+  if (ownerSessionId === 0n) return
+  const sessionEphemeralPaths = ephemeralsBySession.get(ownerSessionId)
+  if (sessionEphemeralPaths) sessionEphemeralPaths.add(znodes.key(znodeHandle))
+  else ephemeralsBySession.set(ownerSessionId, new Set([znodes.key(znodeHandle)]))
 }
 
 /**
  * Removes a znode. When replaying over a fuzzy snapshot it may have children, which belong to a later znode with the
  * same path. They are removed too, since the log creates them again.
  */
-export function removeZnode(tree: ZnodeTree, handle: ZnodeHandle, parentHandle: ZnodeHandle): void {
-  if (tree.znodes.children(handle) > 0) removeBelow(tree, handle)
-  takeOut(tree, handle)
+export function removeZnode(tree: ZnodeTree, znodeHandle: ZnodeHandle, parentHandle: ZnodeHandle): void {
+  if (tree.znodes.children(znodeHandle) > 0) removeBelow(tree, znodeHandle)
+  takeOut(tree, znodeHandle)
   if (parentHandle !== 0) tree.znodes.addChildren(parentHandle, -1)
 }
 
-function removeBelow(tree: ZnodeTree, handle: ZnodeHandle): void {
+function removeBelow(tree: ZnodeTree, parentHandle: ZnodeHandle): void {
   const { znodes } = tree
-  const parentKey = znodes.key(handle)
-  const childPrefix = Buffer.from(`${parentKey}/`, 'latin1')
-  let childrenLeft = znodes.children(handle)
-  for (const otherHandle of znodes.handles()) {
-    const otherPath = znodes.path(otherHandle)
-    if (!otherPath.startsWith(childPrefix)) continue
-    if (otherPath.lastSlash === otherPath.start + childPrefix.length - 1) childrenLeft--
-    takeOut(tree, otherHandle)
+  const parentKey = znodes.key(parentHandle)
+  const descendantPathPrefix = Buffer.from(`${parentKey}/`, 'latin1')
+  let unseenChildCount = znodes.children(parentHandle)
+  for (const candidateHandle of znodes.handles()) {
+    const candidatePath = znodes.path(candidateHandle)
+    if (!candidatePath.startsWith(descendantPathPrefix)) continue
+    if (candidatePath.lastSlash === candidatePath.start + descendantPathPrefix.length - 1) unseenChildCount--
+    takeOut(tree, candidateHandle)
   }
-  if (childrenLeft > 0) tree.orphanedPath ??= parentKey
+  if (unseenChildCount > 0) tree.orphanedPath ??= parentKey
 }
 
-function takeOut({ znodes, ephemeralsBySession }: ZnodeTree, handle: ZnodeHandle): void {
-  const ownerSession = znodes.ephemeralOwner(handle)
-  if (ownerSession !== 0n) {
-    const ownedPaths = ephemeralsBySession.get(ownerSession)
-    ownedPaths?.delete(znodes.key(handle))
-    if (ownedPaths?.size === 0) ephemeralsBySession.delete(ownerSession)
+function takeOut({ znodes, ephemeralsBySession }: ZnodeTree, znodeHandle: ZnodeHandle): void {
+  const ownerSessionId = znodes.ephemeralOwner(znodeHandle)
+  if (ownerSessionId !== 0n) {
+    const sessionEphemeralPaths = ephemeralsBySession.get(ownerSessionId)
+    sessionEphemeralPaths?.delete(znodes.key(znodeHandle))
+    if (sessionEphemeralPaths?.size === 0) ephemeralsBySession.delete(ownerSessionId)
   }
-  znodes.remove(handle)
+  znodes.remove(znodeHandle)
 }
 
 export const getParentKey = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 0))

@@ -15,10 +15,10 @@ const HELD_BYTES = 16
 export type AclTable = ReadonlyMap<bigint, readonly Acl[]>
 
 /** Decodes a snapshot's znode. Its data is a view, not a copy. */
-export const snapshotZnodeToZnode = (znode: SnapshotZnode, childCount: number, acls: AclTable): Znode => ({
+export const snapshotZnodeToZnode = (znode: SnapshotZnode, childCount: number, aclTable: AclTable): Znode => ({
   ...znode.stat,
   data: znode.data,
-  acl: znode.isOpen ? OPEN_ACL : acls.get(znode.aclId),
+  acl: znode.isOpen ? OPEN_ACL : aclTable.get(znode.aclId),
   children: childCount,
 })
 
@@ -39,11 +39,11 @@ export class UnchangedZnodeStats {
     this.#replayRules = replayRules
   }
 
-  add(znode: SnapshotZnode, acls: AclTable): void {
+  add(znode: SnapshotZnode, aclTable: AclTable): void {
     this.#znodeCount++
     this.#dataBytes += znode.dataBytes
     if (znode.isOwned && getClientVisibleOwner(znode.ephemeralOwner, this.#replayRules) !== 0n) this.#ephemeralCount++
-    if (!znode.isOpen && !acls.has(znode.aclId)) this.keyWithoutAcl ??= znode.key
+    if (!znode.isOpen && !aclTable.has(znode.aclId)) this.keyWithoutAcl ??= znode.key
     if (this.#replayRules === '3.6') this.digest.add(znode.path, znode.dataSpan, znode.statSpan)
     this.#heldBytes += znode.size + HELD_BYTES
     if (this.#heldBytes >= this.#nextSampleAtBytes) {
@@ -60,9 +60,9 @@ export class UnchangedZnodeStats {
   cuts(maxRangeBytes: number): string[] {
     const sampledPaths = this.#sampledPaths.toSorted()
     const rangeCount = Math.ceil(this.#heldBytes / maxRangeBytes)
-    const boundaryPaths = Array.from({ length: Math.max(rangeCount - 1, 0) }, (_, index) =>
-      sampledPaths.at(Math.floor(((index + 1) * sampledPaths.length) / rangeCount)),
+    const rangeBoundaryPaths = Array.from({ length: Math.max(rangeCount - 1, 0) }, (_, boundaryIndex) =>
+      sampledPaths.at(Math.floor(((boundaryIndex + 1) * sampledPaths.length) / rangeCount)),
     )
-    return [...new Set(boundaryPaths.filter(boundaryPath => boundaryPath !== undefined))]
+    return [...new Set(rangeBoundaryPaths.filter(boundaryPath => boundaryPath !== undefined))]
   }
 }

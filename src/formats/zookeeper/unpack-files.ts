@@ -25,26 +25,26 @@ const spoolFolders = { snapshot: 'snapshot', log: 'transactions' } as const
 export async function unpackZookeeperFiles(archive: AsyncIterable<Uint8Array>, folder: string): Promise<UnpackedFiles> {
   await createFolders(folder)
   for await (const tarEntry of readTarEntries(archive)) {
-    const relativePath = tarEntry.header.type === 'file' ? placeOf(tarEntry.header.name) : undefined
-    if (relativePath === undefined) tarEntry.resume()
-    else await writeNewFile(join(folder, relativePath), tarEntry)
+    const targetRelativePath = tarEntry.header.type === 'file' ? placeOf(tarEntry.header.name) : undefined
+    if (targetRelativePath === undefined) tarEntry.resume()
+    else await writeNewFile(join(folder, targetRelativePath), tarEntry)
   }
   return listUnpackedFiles(folder)
 }
 
 /** Like `unpackZookeeperFiles`, for files that are already open. */
-export async function saveZookeeperFiles(files: ZookeeperDataFiles, folder: string): Promise<UnpackedFiles> {
-  await createFolders(folder)
-  for (const fileName of files.names) {
+export async function saveZookeeperFiles(dataFiles: ZookeeperDataFiles, targetFolder: string): Promise<UnpackedFiles> {
+  await createFolders(targetFolder)
+  for (const fileName of dataFiles.names) {
     const relativePath = placeOf(fileName)
-    if (relativePath !== undefined) await writeNewFile(join(folder, relativePath), files.open(fileName))
+    if (relativePath !== undefined) await writeNewFile(join(targetFolder, relativePath), dataFiles.open(fileName))
   }
-  return listUnpackedFiles(folder)
+  return listUnpackedFiles(targetFolder)
 }
 
-async function createFolders(folder: string): Promise<void> {
+async function createFolders(targetFolder: string): Promise<void> {
   for (const subfolder of Object.values(spoolFolders))
-    await mkdir(join(folder, subfolder, 'version-2'), { recursive: true, mode: 0o700 })
+    await mkdir(join(targetFolder, subfolder, 'version-2'), { recursive: true, mode: 0o700 })
 }
 
 const writeNewFile = (path: string, chunks: AsyncIterable<unknown>): Promise<void> =>
@@ -57,7 +57,7 @@ async function listUnpackedFiles(folder: string): Promise<UnpackedFiles> {
     names,
     open,
     folder,
-    bytes: fileSizes.reduce((sum, { size }) => sum + size, 0),
+    bytes: fileSizes.reduce((totalBytes, { size }) => totalBytes + size, 0),
     snapshotBytes: Math.max(
       0,
       ...fileSizes.filter(({ name }) => basename(name).startsWith('snapshot.')).map(({ size }) => size),

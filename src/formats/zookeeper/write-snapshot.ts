@@ -17,11 +17,11 @@ const END = Buffer.from([0, 0, 0, 1, 0x2f])
 export type ZnodeBatches = AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>
 
 /** Encodes a snapshot. `aclIds` must contain the ACL of every znode, and parents must come before their children. */
-export async function* encodeSnapshot(aclIds: AclIdTable, batches: ZnodeBatches): AsyncGenerator<Buffer> {
+export async function* encodeSnapshot(aclIdTable: AclIdTable, znodeBatches: ZnodeBatches): AsyncGenerator<Buffer> {
   const chunkWriter = new Chunks()
-  yield* chunkWriter.take(head(aclIds))
-  for await (const batch of batches) {
-    for (const [key, znode] of batch) yield* chunkWriter.take(encodeZnode(key, znode, aclIds))
+  yield* chunkWriter.take(head(aclIdTable))
+  for await (const znodeBatch of znodeBatches) {
+    for (const [znodeKey, znode] of znodeBatch) yield* chunkWriter.take(encodeZnode(znodeKey, znode, aclIdTable))
   }
   yield* chunkWriter.take(END)
   yield* chunkWriter.take(sealed(chunkWriter.checksum()))
@@ -37,10 +37,10 @@ export class SnapshotBuilder {
   readonly #ownerSessionIds = new Set<bigint>()
   readonly #znodes: { readonly order: string; readonly bytes: Buffer }[] = []
 
-  add(key: string, znode: Omit<Znode, 'children'>): void {
+  add(znodeKey: string, znode: Omit<Znode, 'children'>): void {
     if (znode.ephemeralOwner !== 0n) this.#ownerSessionIds.add(znode.ephemeralOwner)
     // Sorting the slash first gives the order in which servers write: depth first.
-    this.#znodes.push({ order: key.replaceAll('/', '\0'), bytes: encodeZnode(key, znode, this.#aclIds) })
+    this.#znodes.push({ order: znodeKey.replaceAll('/', '\0'), bytes: encodeZnode(znodeKey, znode, this.#aclIds) })
   }
 
   *encode(): Generator<Buffer> {
@@ -55,10 +55,10 @@ export class SnapshotBuilder {
 
 /** The tree of a new server (DataTree's constructor), byte for byte as ZooKeeper 3.4.14 writes it. */
 export function buildEmptySnapshot(): Buffer {
-  const aclIds = new AclIdTable()
-  const encodedZnodes = ['', '/zookeeper', '/zookeeper/quota'].map(path => encodeZnode(path, UNTOUCHED, aclIds))
-  const unsealedBytes = Buffer.concat([head(aclIds), ...encodedZnodes, END])
-  return Buffer.concat([unsealedBytes, sealed(adler32(unsealedBytes, 0, unsealedBytes.length, 1))])
+  const aclIdTable = new AclIdTable()
+  const encodedZnodes = ['', '/zookeeper', '/zookeeper/quota'].map(path => encodeZnode(path, UNTOUCHED, aclIdTable))
+  const bytesBeforeChecksum = Buffer.concat([head(aclIdTable), ...encodedZnodes, END])
+  return Buffer.concat([bytesBeforeChecksum, sealed(adler32(bytesBeforeChecksum, 0, bytesBeforeChecksum.length, 1))])
 }
 
 const UNTOUCHED: Znode = {
@@ -82,71 +82,71 @@ function sealed(checksum: number): Buffer {
   return Buffer.concat([checksumBytes, END])
 }
 
-function head(aclIds: AclIdTable, sessionIds: readonly bigint[] = []): Buffer {
-  const header = Buffer.alloc(FILE_HEADER_BYTES)
-  header.writeInt32BE(SNAPSHOT_MAGIC)
-  header.writeInt32BE(FORMAT_VERSION, 4)
-  header.writeBigInt64BE(-1n, 8)
+function head(aclIdTable: AclIdTable, sessionIds: readonly bigint[] = []): Buffer {
+  const fileHeader = Buffer.alloc(FILE_HEADER_BYTES)
+  fileHeader.writeInt32BE(SNAPSHOT_MAGIC)
+  fileHeader.writeInt32BE(FORMAT_VERSION, 4)
+  fileHeader.writeBigInt64BE(-1n, 8)
   return Buffer.concat([
-    header,
+    fileHeader,
     int(sessionIds.length),
     ...sessionIds.map(encodeSession),
-    int(aclIds.lists.length),
-    ...aclIds.lists.map((aclEntries, index) => encodeAcl(BigInt(index + 1), aclEntries)),
+    int(aclIdTable.lists.length),
+    ...aclIdTable.lists.map((aclEntries, aclIndex) => encodeAcl(BigInt(aclIndex + 1), aclEntries)),
   ])
 }
 
 function encodeSession(sessionId: bigint): Buffer {
-  const bytes = Buffer.alloc(12)
-  bytes.writeBigUInt64BE(sessionId)
-  bytes.writeInt32BE(SESSION_TIMEOUT_MS, 8)
-  return bytes
+  const encodedSession = Buffer.alloc(12)
+  encodedSession.writeBigUInt64BE(sessionId)
+  encodedSession.writeInt32BE(SESSION_TIMEOUT_MS, 8)
+  return encodedSession
 }
 
 function encodeAcl(aclId: bigint, aclEntries: readonly Acl[]): Buffer {
-  const header = Buffer.alloc(12)
-  header.writeBigInt64BE(aclId)
-  header.writeInt32BE(aclEntries.length, 8)
+  const aclIdAndCountBytes = Buffer.alloc(12)
+  aclIdAndCountBytes.writeBigInt64BE(aclId)
+  aclIdAndCountBytes.writeInt32BE(aclEntries.length, 8)
   return Buffer.concat([
-    header,
+    aclIdAndCountBytes,
     ...aclEntries.flatMap(({ perms, scheme, id }) => [int(perms), ...string(scheme), ...string(id)]),
   ])
 }
 
 function int(value: number): Buffer {
-  const bytes = Buffer.alloc(4)
-  bytes.writeInt32BE(value)
-  return bytes
+  const encodedInt = Buffer.alloc(4)
+  encodedInt.writeInt32BE(value)
+  return encodedInt
 }
 
 const string = (text: ByteString): readonly Buffer[] => [int(text.length), Buffer.from(text, 'latin1')]
 
-function encodeZnode(key: string, znode: Omit<Znode, 'children'>, aclIds: AclIdTable): Buffer {
+function encodeZnode(znodeKey: string, znode: Omit<Znode, 'children'>, aclIdTable: AclIdTable): Buffer {
   const { data, acl } = znode
-  if (!acl) throw new Error(`${key || '/'} has no ACL`)
-  const dataOffset = 4 + key.length
-  const statOffset = dataOffset + 4 + (data?.length ?? 0) + 8
-  const bytes = Buffer.allocUnsafe(statOffset + PERSISTED_STAT_BYTES)
-  bytes.writeInt32BE(key.length)
-  bytes.write(key, 4, 'latin1')
-  bytes.writeInt32BE(data?.length ?? -1, dataOffset)
-  data?.copy(bytes, dataOffset + 4)
-  bytes.writeBigInt64BE(BigInt(aclIds.idOfShared(acl)), statOffset - 8)
-  bytes.writeBigUInt64BE(znode.czxid, statOffset)
-  bytes.writeBigUInt64BE(znode.mzxid, statOffset + 8)
-  time(bytes, statOffset + 16, znode.ctime)
-  time(bytes, statOffset + 24, znode.mtime)
-  bytes.writeInt32BE(znode.version, statOffset + 32)
-  bytes.writeInt32BE(znode.cversion, statOffset + 36)
-  bytes.writeInt32BE(znode.aversion, statOffset + 40)
-  bytes.writeBigUInt64BE(znode.ephemeralOwner, statOffset + 44)
-  bytes.writeBigUInt64BE(znode.pzxid, statOffset + 52)
-  return bytes
+  if (!acl) throw new Error(`${znodeKey || '/'} has no ACL`)
+  const dataLengthOffset = 4 + znodeKey.length
+  const statOffset = dataLengthOffset + 4 + (data?.length ?? 0) + 8
+  const encodedZnode = Buffer.allocUnsafe(statOffset + PERSISTED_STAT_BYTES)
+  encodedZnode.writeInt32BE(znodeKey.length)
+  encodedZnode.write(znodeKey, 4, 'latin1')
+  encodedZnode.writeInt32BE(data?.length ?? -1, dataLengthOffset)
+  data?.copy(encodedZnode, dataLengthOffset + 4)
+  encodedZnode.writeBigInt64BE(BigInt(aclIdTable.idOfShared(acl)), statOffset - 8)
+  encodedZnode.writeBigUInt64BE(znode.czxid, statOffset)
+  encodedZnode.writeBigUInt64BE(znode.mzxid, statOffset + 8)
+  time(encodedZnode, statOffset + 16, znode.ctime)
+  time(encodedZnode, statOffset + 24, znode.mtime)
+  encodedZnode.writeInt32BE(znode.version, statOffset + 32)
+  encodedZnode.writeInt32BE(znode.cversion, statOffset + 36)
+  encodedZnode.writeInt32BE(znode.aversion, statOffset + 40)
+  encodedZnode.writeBigUInt64BE(znode.ephemeralOwner, statOffset + 44)
+  encodedZnode.writeBigUInt64BE(znode.pzxid, statOffset + 52)
+  return encodedZnode
 }
 
-function time(bytes: Buffer, offset: number, timeMs: number): void {
-  bytes.writeInt32BE(Math.floor(timeMs / 0x1_0000_0000), offset)
-  bytes.writeUInt32BE(((timeMs % 0x1_0000_0000) + 0x1_0000_0000) % 0x1_0000_0000, offset + 4)
+function time(targetBuffer: Buffer, offset: number, timeMs: number): void {
+  targetBuffer.writeInt32BE(Math.floor(timeMs / 0x1_0000_0000), offset)
+  targetBuffer.writeUInt32BE(((timeMs % 0x1_0000_0000) + 0x1_0000_0000) % 0x1_0000_0000, offset + 4)
 }
 
 /** Joins small pieces, and computes the checksum. */
@@ -159,10 +159,10 @@ class Chunks {
     return this.#sum
   }
 
-  *take(piece: Buffer): Generator<Buffer> {
-    this.#pendingPieces.push(piece)
-    this.#pendingBytes += piece.length
-    this.#sum = adler32(piece, 0, piece.length, this.#sum)
+  *take(encodedBytes: Buffer): Generator<Buffer> {
+    this.#pendingPieces.push(encodedBytes)
+    this.#pendingBytes += encodedBytes.length
+    this.#sum = adler32(encodedBytes, 0, encodedBytes.length, this.#sum)
     if (this.#pendingBytes >= CHUNK_BYTES) yield* this.rest()
   }
 

@@ -11,16 +11,16 @@ export const pathToByteString = (path: string): ByteString => Buffer.from(path, 
 /** Returns `/a` and `/a/b` for `/a/b/c`. The root is left out because it always exists. */
 export function listAncestors(path: ByteString): readonly ByteString[] {
   const parentSegments = path.split('/').slice(1, -1)
-  return parentSegments.map((_, index) => `/${parentSegments.slice(0, index + 1).join('/')}`)
+  return parentSegments.map((_, segmentIndex) => `/${parentSegments.slice(0, segmentIndex + 1).join('/')}`)
 }
 
-export const isAtOrBelow = (path: ByteString, subtreeRoot: ByteString): boolean =>
-  path === subtreeRoot || subtreeRoot === '/' || path.startsWith(`${subtreeRoot}/`)
+export const isAtOrBelow = (path: ByteString, subtreeRootPath: ByteString): boolean =>
+  path === subtreeRootPath || subtreeRootPath === '/' || path.startsWith(`${subtreeRootPath}/`)
 
 /** True if the path or one of its ancestors below the root is in the set. */
-export function isAtOrBelowAny(path: ByteString, subtreeRoots: ReadonlySet<ByteString>): boolean {
-  if (subtreeRoots.size === 0) return false
-  for (let prefixEnd = path.length; prefixEnd > 0; prefixEnd = path.lastIndexOf('/', prefixEnd - 1))
-    if (subtreeRoots.has(path.slice(0, prefixEnd))) return true
+export function isAtOrBelowAny(path: ByteString, subtreeRootPaths: ReadonlySet<ByteString>): boolean {
+  if (subtreeRootPaths.size === 0) return false
+  for (let ancestorEnd = path.length; ancestorEnd > 0; ancestorEnd = path.lastIndexOf('/', ancestorEnd - 1))
+    if (subtreeRootPaths.has(path.slice(0, ancestorEnd))) return true
   return false
 }

@@ -29,14 +29,14 @@ export class LargestZnodeTracker {
    * Applies a change. Ephemeral znodes keep counting until the next snapshot, because their owners will write them
    * again.
    */
-  apply(change: TxnBody): void {
-    if (change.kind === 'multi' && !change.subChanges.some(({ kind }) => kind === 'error'))
-      for (const subChange of change.subChanges) this.apply(subChange)
-    if (change.kind === 'delete') this.#dataBytesByKey.delete(change.path.latin1())
-    if (change.kind !== 'create' && change.kind !== 'setData') return
-    const [key, dataBytes] = [change.path.latin1(), change.data?.length ?? 0]
-    if (this.#dataBytesByKey.has(key)) this.#dataBytesByKey.set(key, dataBytes)
-    else this.add({ key, dataBytes })
+  apply(txnBody: TxnBody): void {
+    if (txnBody.kind === 'multi' && !txnBody.subChanges.some(({ kind }) => kind === 'error'))
+      for (const subChange of txnBody.subChanges) this.apply(subChange)
+    if (txnBody.kind === 'delete') this.#dataBytesByKey.delete(txnBody.path.latin1())
+    if (txnBody.kind !== 'create' && txnBody.kind !== 'setData') return
+    const [znodeKey, dataBytes] = [txnBody.path.latin1(), txnBody.data?.length ?? 0]
+    if (this.#dataBytesByKey.has(znodeKey)) this.#dataBytesByKey.set(znodeKey, dataBytes)
+    else this.add({ key: znodeKey, dataBytes })
   }
 
   get largest(): LargestZnode {

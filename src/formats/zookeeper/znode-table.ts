@@ -69,22 +69,22 @@ export class ZnodeTable {
     return this.#nextHandle
   }
 
-  find(bytes: Uint8Array, pathStart: number, pathEnd: number): ZnodeHandle {
-    return this.#find(bytes, pathStart, pathEnd, hashPath(bytes, pathStart, pathEnd))
+  find(pathBytes: Uint8Array, pathStart: number, pathEnd: number): ZnodeHandle {
+    return this.#find(pathBytes, pathStart, pathEnd, hashPath(pathBytes, pathStart, pathEnd))
   }
 
-  #find(bytes: Uint8Array, pathStart: number, pathEnd: number, pathHash: number): ZnodeHandle {
+  #find(pathBytes: Uint8Array, pathStart: number, pathEnd: number, pathHash: number): ZnodeHandle {
     const pathIndex = this.#pathIndex
-    for (let slot = pathIndex.first(pathHash); ; slot = pathIndex.next(slot)) {
-      const handle = pathIndex.number(slot)
+    for (let pathIndexSlot = pathIndex.first(pathHash); ; pathIndexSlot = pathIndex.next(pathIndexSlot)) {
+      const handle = pathIndex.number(pathIndexSlot)
       if (handle === 0) return 0
-      if (pathIndex.hash(slot) === pathHash && this.#isAt(handle, bytes, pathStart, pathEnd)) return handle
+      if (pathIndex.hash(pathIndexSlot) === pathHash && this.#isAt(handle, pathBytes, pathStart, pathEnd)) return handle
     }
   }
 
   /** Finds a znode by its key, which has one character per byte and is empty for the root. */
-  findKey(key: string): ZnodeHandle {
-    const { bytes, start, end } = this.#spanOf(key)
+  findKey(znodeKey: string): ZnodeHandle {
+    const { bytes, start, end } = this.#spanOf(znodeKey)
     return this.find(bytes, start, end)
   }
 
@@ -101,16 +101,16 @@ export class ZnodeTable {
    * Adds a znode of a snapshot, without children. If the path is there twice, the second one
    * counts.
    */
-  addFound(znode: SnapshotZnode, acls: ReadonlyMap<bigint, readonly Acl[]>): ZnodeHandle {
-    const pathHash = hashPath(znode.bytes, znode.pathStart, znode.pathEnd)
-    const duplicateHandle = this.#find(znode.bytes, znode.pathStart, znode.pathEnd, pathHash)
+  addFound(snapshotZnode: SnapshotZnode, aclEntriesById: ReadonlyMap<bigint, readonly Acl[]>): ZnodeHandle {
+    const pathHash = hashPath(snapshotZnode.bytes, snapshotZnode.pathStart, snapshotZnode.pathEnd)
+    const duplicateHandle = this.#find(snapshotZnode.bytes, snapshotZnode.pathStart, snapshotZnode.pathEnd, pathHash)
     if (duplicateHandle !== 0) this.remove(duplicateHandle)
-    const handle = this.#new(znode.path, znode.dataSpan, pathHash)
+    const handle = this.#new(snapshotZnode.path, snapshotZnode.dataSpan, pathHash)
     const { bytes, start } = this.#at(handle)
-    copy(znode.bytes, znode.statStart, znode.statStart + PERSISTED_STAT_BYTES, bytes, start)
-    if (znode.isOpen) this.#set(handle, ACL_ID, OPEN_ACL_ID)
+    copy(snapshotZnode.bytes, snapshotZnode.statStart, snapshotZnode.statStart + PERSISTED_STAT_BYTES, bytes, start)
+    if (snapshotZnode.isOpen) this.#set(handle, ACL_ID, OPEN_ACL_ID)
     else {
-      const acl = acls.get(znode.aclId)
+      const acl = aclEntriesById.get(snapshotZnode.aclId)
       this.#set(handle, ACL_ID, acl ? this.#acls.idOfShared(acl) : NO_ACL_ID)
     }
     return handle
@@ -189,8 +189,8 @@ export class ZnodeTable {
     return hasOwner ? this.#getLong(handle, STAT_FIELD_OFFSETS.ephemeralOwner) : 0n
   }
 
-  addChildren(handle: ZnodeHandle, childDelta: number): void {
-    this.#set(handle, CHILDREN, this.children(handle) + childDelta)
+  addChildren(handle: ZnodeHandle, childCountDelta: number): void {
+    this.#set(handle, CHILDREN, this.children(handle) + childCountDelta)
   }
 
   setCversion(handle: ZnodeHandle, cversion: number): void {
@@ -214,9 +214,9 @@ export class ZnodeTable {
 
   /** Replaces the data. The stat changes only if `statUpdate` is given. */
   setData(handle: ZnodeHandle, data: ByteSpan | null, statUpdate?: Modified): void {
-    const neededBytes = PATH + this.#get(handle, PATH_LENGTH) + (data?.length ?? 0)
+    const neededCapacity = PATH + this.#get(handle, PATH_LENGTH) + (data?.length ?? 0)
     const capacityBytes = this.#get(handle, CAPACITY)
-    if (neededBytes > capacityBytes || neededBytes < capacityBytes / 2) this.#move(handle, neededBytes)
+    if (neededCapacity > capacityBytes || neededCapacity < capacityBytes / 2) this.#move(handle, neededCapacity)
     this.#set(handle, DATA_LENGTH, data ? data.length : -1)
     const { bytes, end } = this.path(handle)
     if (data) copy(data.bytes, data.start, data.end, bytes, end)
@@ -229,9 +229,9 @@ export class ZnodeTable {
   #new(path: ByteSpan, data: ByteSpan | null, pathHash: number): ZnodeHandle {
     const handle = this.#freeHandles.pop() ?? this.#nextHandle++
     if (handle >= this.#addressByHandle.length) {
-      const oldAddresses = this.#addressByHandle
-      this.#addressByHandle = new Uint32Array(2 * oldAddresses.length)
-      this.#addressByHandle.set(oldAddresses)
+      const oldAddressByHandle = this.#addressByHandle
+      this.#addressByHandle = new Uint32Array(2 * oldAddressByHandle.length)
+      this.#addressByHandle.set(oldAddressByHandle)
     }
     const capacityBytes = roundUpToSizeClass(PATH + path.length + (data?.length ?? 0))
     this.#addressByHandle[handle] = this.#arena.take(capacityBytes)
@@ -247,8 +247,8 @@ export class ZnodeTable {
   }
 
   /** Moves everything but the data to a piece of at least `minBytes` bytes. */
-  #move(handle: ZnodeHandle, minBytes: number): void {
-    const newCapacity = roundUpToSizeClass(minBytes)
+  #move(handle: ZnodeHandle, minCapacityBytes: number): void {
+    const newCapacity = roundUpToSizeClass(minCapacityBytes)
     const oldAddress = this.#addressByHandle[handle] ?? 0
     const oldCapacity = this.#get(handle, CAPACITY)
     const { bytes, start } = this.#at(handle)
@@ -265,24 +265,24 @@ export class ZnodeTable {
   }
 
   /** Encodes a key into a shared buffer. The result is valid until the next call. */
-  #spanOf(key: string): ByteSpan {
-    if (key.length > this.#keyBuffer.length) this.#keyBuffer = Buffer.allocUnsafeSlow(2 * key.length)
-    return new ByteSpan(this.#keyBuffer, 0, this.#keyBuffer.write(key, 'latin1'))
+  #spanOf(znodeKey: string): ByteSpan {
+    if (znodeKey.length > this.#keyBuffer.length) this.#keyBuffer = Buffer.allocUnsafeSlow(2 * znodeKey.length)
+    return new ByteSpan(this.#keyBuffer, 0, this.#keyBuffer.write(znodeKey, 'latin1'))
   }
 
   #isAt(handle: ZnodeHandle, bytes: Uint8Array, start: number, end: number): boolean {
     const storedPath = this.path(handle)
     if (storedPath.length !== end - start) return false
     // Compare from the end, because sibling paths begin with the same bytes.
-    for (let storedIndex = storedPath.end - 1, bytesIndex = end - 1; bytesIndex >= start; storedIndex--, bytesIndex--) {
-      if (storedPath.bytes[storedIndex] !== bytes[bytesIndex]) return false
+    for (let storedIndex = storedPath.end - 1, inputIndex = end - 1; inputIndex >= start; storedIndex--, inputIndex--) {
+      if (storedPath.bytes[storedIndex] !== bytes[inputIndex]) return false
     }
     return true
   }
 
   #at(handle: ZnodeHandle): { readonly bytes: Buffer; readonly start: number } {
-    const address = this.#addressByHandle[handle] ?? 0
-    return { bytes: this.#arena.block(address).bytes, start: this.#arena.start(address) }
+    const arenaAddress = this.#addressByHandle[handle] ?? 0
+    return { bytes: this.#arena.block(arenaAddress).bytes, start: this.#arena.start(arenaAddress) }
   }
 
   #block(handle: ZnodeHandle): ArenaBlock {
@@ -310,10 +310,10 @@ export class ZnodeTable {
   }
 
   #setTime(handle: ZnodeHandle, fieldOffset: number, timeMs: number): void {
-    const offset = this.#field(handle, fieldOffset)
+    const timeFieldOffset = this.#field(handle, fieldOffset)
     const { view } = this.#block(handle)
-    view.setInt32(offset, Math.floor(timeMs / 0x1_0000_0000))
-    view.setInt32(offset + 4, timeMs % 0x1_0000_0000)
+    view.setInt32(timeFieldOffset, Math.floor(timeMs / 0x1_0000_0000))
+    view.setInt32(timeFieldOffset + 4, timeMs % 0x1_0000_0000)
   }
 }
 

@@ -39,23 +39,23 @@ export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer
     ),
   )
   return [...settings]
-    .filter(([key]) => /^server\.\d{1,15}$/.test(key))
-    .map(([key, serverText]): ZooCfgServer => {
-      const [peerText = '', clientAddress = ''] = serverText.split(';')
+    .filter(([settingKey]) => /^server\.\d{1,15}$/.test(settingKey))
+    .map(([key, serverSpec]): ZooCfgServer => {
+      const [peerSpec = '', clientAddress = ''] = serverSpec.split(';')
       const [, clientHost, clientPort] = /^(?:(.+):)?(\d+)$/.exec(clientAddress.trim()) ?? []
-      const roleSuffix = /:(observer|participant)\b/i.test(peerText) ? '' : ':participant'
-      const [, quorumPort = 0, electionPort = 0] = /^(?:\[[^\]]*\]|[^:]*):(\d+)(?::(\d+))?/.exec(peerText) ?? []
+      const roleSuffix = /:(observer|participant)\b/i.test(peerSpec) ? '' : ':participant'
+      const [, quorumPort = 0, electionPort = 0] = /^(?:\[[^\]]*\]|[^:]*):(\d+)(?::(\d+))?/.exec(peerSpec) ?? []
       const serverId = Number(key.slice('server.'.length))
-      const weight = Number(settings.get(`weight.${serverId}`) ?? 1)
+      const serverWeight = Number(settings.get(`weight.${serverId}`) ?? 1)
       return {
-        line: `${key}=${peerText.trim()}${roleSuffix}${clientPort ? `;${clientHost ?? '0.0.0.0'}:${clientPort}` : ''}`,
+        line: `${key}=${peerSpec.trim()}${roleSuffix}${clientPort ? `;${clientHost ?? '0.0.0.0'}:${clientPort}` : ''}`,
         id: serverId,
-        host: normalizeHost(/^(\[[^\]]*\]|[^:]*)/.exec(peerText)?.[0] ?? ''),
+        host: normalizeHost(/^(\[[^\]]*\]|[^:]*)/.exec(peerSpec)?.[0] ?? ''),
         quorumPort: Number(quorumPort),
         electionPort: Number(electionPort),
-        isObserver: /:observer\b/i.test(peerText),
+        isObserver: /:observer\b/i.test(peerSpec),
         group: groupByServerId.get(serverId) ?? 0,
-        weight: Number.isSafeInteger(weight) ? weight : 1,
+        weight: Number.isSafeInteger(serverWeight) ? serverWeight : 1,
         clientHost: clientHost && normalizeHost(clientHost),
         clientPort: clientPort === undefined ? undefined : Number(clientPort),
       }
@@ -65,11 +65,11 @@ export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer
 
 /** A server that rewrites its file spells IPv6 addresses out. */
 export function normalizeHost(rawHost: string): string {
-  const host = rawHost
+  const bareHost = rawHost
     .trim()
     .toLowerCase()
     .replace(/^\[(.*)\]$/s, '$1')
-  return isIPv6(host) && !host.includes('%') ? new URL(`http://[${host}]`).hostname.slice(1, -1) : host
+  return isIPv6(bareHost) && !bareHost.includes('%') ? new URL(`http://[${bareHost}]`).hostname.slice(1, -1) : bareHost
 }
 
 export const isWildcardAddress = (host: string): boolean => /^(0\.0\.0\.0|\[?[0:]+\]?)$/.test(host)

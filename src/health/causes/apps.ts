@@ -12,11 +12,11 @@ const appsLostRule: DiagnosisRule = {
   id: 'apps-lost',
   find({ masters, apps, backup }) {
     const liveAppCount = getQueryValueIfAnswered(apps)?.all
-    const backedUpApps = getQueryValueIfAnswered(backup)?.apps
-    if (!backedUpApps || liveAppCount === undefined || liveAppCount >= backedUpApps.count) return []
-    const says = `Marathon has ${liveAppCount} of the ${backedUpApps.count} apps that it had in backup ${backedUpApps.backup}.`
-    const restore = shell`dcosctl restore ${backedUpApps.backup}`
-    const { cannotRestore = [] } = backedUpApps
+    const backupAppCount = getQueryValueIfAnswered(backup)?.apps
+    if (!backupAppCount || liveAppCount === undefined || liveAppCount >= backupAppCount.count) return []
+    const says = `Marathon has ${liveAppCount} of the ${backupAppCount.count} apps that it had in backup ${backupAppCount.backup}.`
+    const restore = shell`dcosctl restore ${backupAppCount.backup}`
+    const { cannotRestore = [] } = backupAppCount
     if (liveAppCount > 0 || cannotRestore.includes('path')) {
       if (!cannotRestore.includes('marathon'))
         return [
@@ -46,13 +46,13 @@ const tasksFailingRule: DiagnosisRule = {
     const { taskFailures = [], now, backup } = evidence
     const newestBackupId = getQueryValueIfAnswered(backup)?.newest?.backup
     if (findSymptoms(evidence).size > 0) return []
-    const recentFailures = taskFailures.filter(
+    const recentTaskFailures = taskFailures.filter(
       ({ time, message }) => message !== '' && now.getTime() - Date.parse(time) < maxTaskFailureAgeMs,
     )
-    return [...Map.groupBy(recentFailures, ({ message }) => message)].map(([failureMessage, sameFailures]) => {
-      const hostsText = formatShortList([...new Set(sameFailures.map(({ host }) => host))])
+    return [...Map.groupBy(recentTaskFailures, ({ message }) => message)].map(([failureMessage, sameFailures]) => {
+      const failedHostsText = formatShortList([...new Set(sameFailures.map(({ host }) => host))])
       return {
-        says: `The last task of ${formatShortList(sameFailures.map(({ appId }) => appId))} failed on ${hostsText}: "${failureMessage}".`,
+        says: `The last task of ${formatShortList(sameFailures.map(({ appId }) => appId))} failed on ${failedHostsText}: "${failureMessage}".`,
         next: newestBackupId ? [suggest`see whether the app was changed:  dcosctl apps diff ${newestBackupId}`] : [],
       }
     })
@@ -63,14 +63,14 @@ const appsUnhealthyRule: DiagnosisRule = {
   id: 'apps-unhealthy',
   find({ apps, backup }) {
     const { unhealthy = [], deploying } = getQueryValueIfAnswered(apps) ?? {}
-    const unhealthyIds = unhealthy.filter(appId => !deploying?.apps.includes(appId))
-    if (unhealthyIds.length === 0) return []
+    const unhealthyAppIds = unhealthy.filter(appId => !deploying?.apps.includes(appId))
+    if (unhealthyAppIds.length === 0) return []
     const newestBackupId = getQueryValueIfAnswered(backup)?.newest?.backup
     const next = [
       suggest`see what they lack:  dcosctl check apps-healthy`,
       ...(newestBackupId ? [suggest`see what was changed, and when:  dcosctl backup diff ${newestBackupId}`] : []),
     ]
-    return [{ says: `Instances of ${formatShortList(unhealthyIds)} are missing or fail their health checks.`, next }]
+    return [{ says: `Instances of ${formatShortList(unhealthyAppIds)} are missing or fail their health checks.`, next }]
   },
 }
 
@@ -78,11 +78,11 @@ export const deploymentStuckRule: DiagnosisRule = {
   id: 'deployment-stuck',
   find: ({ apps }) =>
     (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: appIds, why, lastGoodBackup: backupId }) => {
-      const unhealthyIds = appIds.filter(appId => getQueryValueIfAnswered(apps)?.unhealthy.includes(appId))
-      const reason =
-        why ?? (unhealthyIds.length > 0 && `instances of ${formatShortList(unhealthyIds)} are missing or unhealthy`)
+      const unhealthyApps = appIds.filter(appId => getQueryValueIfAnswered(apps)?.unhealthy.includes(appId))
+      const stuckReason =
+        why ?? (unhealthyApps.length > 0 && `instances of ${formatShortList(unhealthyApps)} are missing or unhealthy`)
       return {
-        says: `The deployment of ${formatShortList(appIds)} has been stuck since ${formatUtcMinute(since)}${reason ? `: ${reason}` : ''}.${backupId ? ` The last backup before it is ${backupId}.` : ''}`,
+        says: `The deployment of ${formatShortList(appIds)} has been stuck since ${formatUtcMinute(since)}${stuckReason ? `: ${stuckReason}` : ''}.${backupId ? ` The last backup before it is ${backupId}.` : ''}`,
         next: [
           ...(backupId ? [suggest`see what was changed:  dcosctl apps diff ${backupId}`] : []),
           suggest`roll it back:  dcosctl apps cancel ${id}`,

@@ -116,8 +116,8 @@ export const findUnhealthyUnits = (evidence: HostEvidence, symptoms: ReadonlySet
   )
 
 export function mayRunHaveStopped({ run }: HostEvidence, node: NodeName): boolean {
-  const stoppedNodes = run?.pausedRun?.mayHaveStopped ?? []
-  return stoppedNodes === 'all' || stoppedNodes.includes(node)
+  const possiblyStoppedNodes = run?.pausedRun?.mayHaveStopped ?? []
+  return possiblyStoppedNodes === 'all' || possiblyStoppedNodes.includes(node)
 }
 
 /** True if ZooKeeper is known to have a quorum. Without one, a server neither leads nor follows. */
@@ -131,12 +131,12 @@ export const hasZookeeperQuorum = ({ masters }: HostEvidence): boolean =>
 export const isDcosUnit = ({ unit }: SystemdUnitDiagnostics): boolean => unit?.startsWith(dcosUnitPrefix) ?? false
 
 /** @param actionText the words before the command */
-export function suggestRestart(actionText: string, failedUnit: UnhealthyUnit): Suggestion {
+export function suggestRestart(suggestionLabel: string, failedUnit: UnhealthyUnit): Suggestion {
   const { node, service, unit } = failedUnit
-  if (unit === undefined) return `${actionText} on ${node}, the way it was started there`
+  if (unit === undefined) return `${suggestionLabel} on ${node}, the way it was started there`
   return isDcosUnit(failedUnit)
-    ? suggest`${actionText}:  dcosctl node restart ${node} --service ${services[service][0]}`
-    : suggest`${actionText}:  ${buildSudoExecCommand([node], shell`systemctl restart --no-block ${unit}`)}`
+    ? suggest`${suggestionLabel}:  dcosctl node restart ${node} --service ${services[service][0]}`
+    : suggest`${suggestionLabel}:  ${buildSudoExecCommand([node], shell`systemctl restart --no-block ${unit}`)}`
 }
 
 export const suggestReadingLog = (

@@ -34,48 +34,48 @@ const listSickNodes = (causes: readonly DiagnosedCause[]): readonly NodeName[] =
 export async function findChangesOfSickNodes(
   ctx: ClusterContext,
   causes: readonly DiagnosedCause[],
-  liveMasters: readonly NodeName[],
+  liveMasterNames: readonly NodeName[],
 ): Promise<readonly NodeComparison[]> {
   const queriedNodes = listSickNodes(causes).slice(0, maxQueriedNodes)
   if (queriedNodes.length === 0) return []
   const sickNodes = new Set(causes.flatMap(({ nodes }) => nodes))
-  const isSilent = (node: NodeName) => listMasterNames(ctx).includes(node) && !liveMasters.includes(node)
-  const nodeComparisons = await Promise.all(
-    [...new Set([...queriedNodes, ...liveMasters])].map(node =>
+  const isSilent = (node: NodeName) => listMasterNames(ctx).includes(node) && !liveMasterNames.includes(node)
+  const changesPerNode = await Promise.all(
+    [...new Set([...queriedNodes, ...liveMasterNames])].map(node =>
       findNodeChanges(ctx, node, peer => queriedNodes.includes(node) && !sickNodes.has(peer) && !isSilent(peer)).catch(
         () => undefined,
       ),
     ),
   )
-  return nodeComparisons.filter(comparison => comparison !== undefined)
+  return changesPerNode.filter(nodeComparison => nodeComparison !== undefined)
 }
 
-export const hasNewBlockingRule = (comparisons: readonly NodeComparison[]): boolean =>
-  comparisons.some(({ changes }) => changes.some(change => buildFirewallRuleRemoval(change) !== undefined))
+export const hasNewBlockingRule = (nodeComparisons: readonly NodeComparison[]): boolean =>
+  nodeComparisons.some(({ changes }) => changes.some(change => buildFirewallRuleRemoval(change) !== undefined))
 
 /** Shows the changes of the cause's own nodes first. Of healthy masters, it shows only what can cut others off. */
 export function addChangesToCauses(
   causes: readonly DiagnosedCause[],
-  comparisons: readonly NodeComparison[],
+  nodeComparisons: readonly NodeComparison[],
 ): readonly DiagnosedCause[] {
   const cause = causes.find(isSickCause)
-  const sickNodes = listSickNodes(causes)
+  const sickNodeNames = listSickNodes(causes)
   const isOwn = ({ node }: Pick<NodeComparison, 'node'>) =>
-    Number(cause?.nodes.includes(node)) + Number(sickNodes.includes(node))
-  const nodeChanges = comparisons
+    Number(cause?.nodes.includes(node)) + Number(sickNodeNames.includes(node))
+  const relevantChanges = nodeComparisons
     .toSorted((a, b) => isOwn(b) - isOwn(a))
     .flatMap(({ changes, ...comparison }) => changes.map(change => ({ ...comparison, change })))
     .filter(
       ({ change, ...source }) => !change.isExpected && (isOwn(source) || ['firewall', 'network'].includes(change.kind)),
     )
-  const groups = [...Map.groupBy(nodeChanges, ({ change, peer }) => describeFactChange(change, peer ?? undefined))]
-  const entries = groups.map(([changeText, sameChanges]) => {
-    const nodes = sameChanges.map(({ node }) => node).toSorted(compareNamesNaturally)
-    const [firstChange] = sameChanges
-    const sinceText = firstChange?.peer === null ? `, since ${formatUtcMinute(firstChange.at)}` : ''
+  const groups = [...Map.groupBy(relevantChanges, ({ change, peer }) => describeFactChange(change, peer ?? undefined))]
+  const entries = groups.map(([changeText, sameTextChanges]) => {
+    const changedNodeNames = sameTextChanges.map(({ node }) => node).toSorted(compareNamesNaturally)
+    const [firstChange] = sameTextChanges
+    const sinceTimeSuffix = firstChange?.peer === null ? `, since ${formatUtcMinute(firstChange.at)}` : ''
     return {
-      nodes,
-      line: `${formatFullList(nodes)}${sinceText}: ${changeText}`,
+      nodes: changedNodeNames,
+      line: `${formatFullList(changedNodeNames)}${sinceTimeSuffix}: ${changeText}`,
       removal: firstChange && buildFirewallRuleRemoval(firstChange.change),
     }
   })
@@ -86,7 +86,7 @@ export function addChangesToCauses(
     usedLineCount += wrappedLineCount
     return true
   })
-  const node = nodeChanges[0]?.node
+  const node = relevantChanges[0]?.node
   if (!cause || node === undefined) return causes
   const removals = shown.flatMap(({ nodes, removal }) =>
     removal === undefined
@@ -95,7 +95,7 @@ export function addChangesToCauses(
   )
   const diffHint = shown.length < entries.length ? [suggest`see all that has changed:  dcosctl node diff ${node}`] : []
   const newCause = { ...cause, changes: shown.map(({ line }) => line), next: [...removals, ...cause.next, ...diffHint] }
-  return causes.map(listedCause => (listedCause === cause ? newCause : listedCause))
+  return causes.map(existingCause => (existingCause === cause ? newCause : existingCause))
 }
 
 const vagueCauseIds: readonly string[] = [
@@ -123,13 +123,13 @@ export async function findRecentErrors(
   const [sickNode] = findVagueCause(causes)?.nodes ?? []
   if (sickNode === undefined) return []
   const sickNodeAddress = ctx.nodes.get(sickNode)?.address ?? ''
-  const otherMasters = isIpv4Address(sickNodeAddress) ? liveMasters.filter(master => master !== sickNode) : []
-  const [ownErrors = [], ...peerErrors] = await Promise.all([
+  const otherMasterNames = isIpv4Address(sickNodeAddress) ? liveMasters.filter(master => master !== sickNode) : []
+  const [sickNodeErrors = [], ...errorsPerMaster] = await Promise.all([
     fetchRecentErrors(ctx, sickNode, []),
-    ...otherMasters.map(master => fetchRecentErrors(ctx, master, [sickNodeAddress])),
+    ...otherMasterNames.map(masterName => fetchRecentErrors(ctx, masterName, [sickNodeAddress])),
   ])
-  const topPeerErrors = peerErrors.flatMap(errors => errors.slice(0, 1)).toSorted((a, b) => b.count - a.count)
-  return [...topPeerErrors.slice(0, 1), ...ownErrors]
+  const topErrorPerMaster = errorsPerMaster.flatMap(errors => errors.slice(0, 1)).toSorted((a, b) => b.count - a.count)
+  return [...topErrorPerMaster.slice(0, 1), ...sickNodeErrors]
     .slice(0, 2)
     .map(({ node, program, count, excerpt }) => `${node}, ${program}, ${formatCount(count, 'time')}: "${excerpt}"`)
 }
@@ -145,9 +145,9 @@ async function fetchRecentErrors(
     () => '',
   )
   if (output === '') return []
-  const [nodeRecord] = await readNodeRecords(ctx, node)
-  const healthySecondsAgo = nodeRecord ? (Date.now() - Date.parse(nodeRecord.at)) / 1000 : Number.POSITIVE_INFINITY
-  return parseRecentErrors(output, healthySecondsAgo, await getRedactor(ctx)).map(error => ({ ...error, node }))
+  const [lastRecord] = await readNodeRecords(ctx, node)
+  const secondsSinceHealthy = lastRecord ? (Date.now() - Date.parse(lastRecord.at)) / 1000 : Number.POSITIVE_INFINITY
+  return parseRecentErrors(output, secondsSinceHealthy, await getRedactor(ctx)).map(error => ({ ...error, node }))
 }
 
 export function addRecentErrorsToCauses(

@@ -30,7 +30,7 @@ export async function collectNodeEvidence(
 ): Promise<NodeEvidenceWithClockOffset> {
   await ctx.hosts.host(node)
   const shouldSkipServices = await Promise.race([areServicesHealthy, pause(maxAnswerDelayMs, false, { ref: false })])
-  const queriedAtSeconds = Date.now() / 1000
+  const queriedAtUnixSeconds = Date.now() / 1000
   const script = buildNodeDiagnosticsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node), shouldSkipServices)
   const output = await runAsRootOnNode(ctx, node, script, {
     purpose: 'looking for causes',
@@ -42,7 +42,7 @@ export async function collectNodeEvidence(
   const diagnostics = parseNodeDiagnostics(output, /^journal /m.test(output) ? await getRedactor(ctx) : () => '')
   return diagnostics.now === undefined
     ? diagnostics
-    : { ...diagnostics, skewSeconds: [diagnostics.now - answeredAtSeconds, diagnostics.now + 1 - queriedAtSeconds] }
+    : { ...diagnostics, skewSeconds: [diagnostics.now - answeredAtSeconds, diagnostics.now + 1 - queriedAtUnixSeconds] }
 }
 
 /** Read once, since a secret may come from a command that asks the operator. */
@@ -52,8 +52,8 @@ const getKnownSecrets = oncePerContext(({ file }: ClusterContext) =>
 
 /** Returns a function that removes secrets from a text. If those of the cluster file can't be read, it removes all. */
 export async function getRedactor(ctx: ClusterContext): Promise<(text: string) => string> {
-  const secrets = await getKnownSecrets(ctx)
-  return text => (secrets ? redactSecrets(text, secrets).text : '')
+  const knownSecrets = await getKnownSecrets(ctx)
+  return textToRedact => (knownSecrets ? redactSecrets(textToRedact, knownSecrets).text : '')
 }
 
 /** Asks Marathon only if an app is unhealthy. */
@@ -64,8 +64,8 @@ export async function collectTaskFailures(
   if (!appsSummary?.unhealthy.length) return []
   const taskFailures = await fetchLastTaskFailures((await findMarathonLeader(ctx)).marathon)
   if (taskFailures.length === 0) return []
-  const redact = await getRedactor(ctx)
-  return taskFailures.map(failure => ({ ...failure, message: toQuote([redact(failure.message.slice(0, 10_000))]) }))
+  const redactText = await getRedactor(ctx)
+  return taskFailures.map(failure => ({ ...failure, message: toQuote([redactText(failure.message.slice(0, 10_000))]) }))
 }
 
 const maxNodes = 50
@@ -89,17 +89,17 @@ export async function collectAgentEvidence(
     ...lost.map(({ node }) => node),
     ...(await findAgentsLowOnSpace(ctx)),
   ]
-  const hasAilingApps = (appsSummary?.unhealthy.length ?? 0) > 0
-  if (suspects.length === 0 && !hasAilingApps) return []
+  const hasUnhealthyApps = (appsSummary?.unhealthy.length ?? 0) > 0
+  if (suspects.length === 0 && !hasUnhealthyApps) return []
 
-  ctx.addAgents(lost.map(({ node: name, address }) => ({ name, address })))
-  const listedAgents = (await discoverAgents(ctx)).filter(agent => !isAgentDeactivated(agent))
-  const failedOn = new Set(taskFailures.map(({ agentId }) => agentId))
-  const agentNames = [...listedAgents.filter(({ id }) => failedOn.has(id)), ...listedAgents].map(({ name }) => name)
+  ctx.addAgents(lost.map(({ node: nodeName, address }) => ({ name: nodeName, address })))
+  const activeAgents = (await discoverAgents(ctx)).filter(agent => !isAgentDeactivated(agent))
+  const failedOnIds = new Set(taskFailures.map(({ agentId }) => agentId))
+  const agentNames = [...activeAgents.filter(({ id }) => failedOnIds.has(id)), ...activeAgents].map(({ name }) => name)
   const namesInUse = new Set([...agentNames, ...missing, ...lost.map(({ node }) => node)])
   const chosen = [...new Set([...suspects, ...agentNames])].filter(name => namesInUse.has(name) && ctx.nodes.has(name))
-  return mapParallel(chosen.slice(0, maxNodes - ctx.file.masters.length), maxNodes, async node => {
-    return [node, await captureQueryResultOrError(() => collectNodeEvidence(ctx, node))] as const
+  return mapParallel(chosen.slice(0, maxNodes - ctx.file.masters.length), maxNodes, async agentName => {
+    return [agentName, await captureQueryResultOrError(() => collectNodeEvidence(ctx, agentName))] as const
   })
 }
 
@@ -109,8 +109,8 @@ const lowSpaceBytes = 1024 ** 3
 async function findAgentsLowOnSpace({ file, atLogin }: ClusterContext): Promise<readonly NodeName[]> {
   const lastFreeSpaceReading = (await freeSpaceHistoryFile.read(process.env, file.cluster.name)).at(-1)
   const lowSpaceNodes = Object.entries(lastFreeSpaceReading?.free ?? {}).flatMap(([nodeAndMount, freeBytes]) => {
-    const [node = '', mount = ''] = nodeAndMount.split(' ')
-    return freeBytes < lowSpaceBytes && /^\/($|var)/.test(mount) ? [node] : []
+    const [nodeName = '', mountPoint = ''] = nodeAndMount.split(' ')
+    return freeBytes < lowSpaceBytes && /^\/($|var)/.test(mountPoint) ? [nodeName] : []
   })
   const fullDiskNodes = [...(atLogin ?? [])].flatMap(([node, { status }]) => (status.hasFullDisk ? [node] : []))
   return [...fullDiskNodes, ...lowSpaceNodes].filter(node => !file.masters.some(({ name }) => name === node))

@@ -34,7 +34,7 @@ import { findDependentSymptoms, findSymptoms } from './symptoms.ts'
 import { otherUnitRules } from './units.ts'
 import { backupCauseRules, backupLostRule, mixedMasterVersionsRule } from './upgrades-and-backups.ts'
 
-const isPending = (result: QueryResult<unknown>): boolean => 'trouble' in result && result.isPending === true
+const isPending = (response: QueryResult<unknown>): boolean => 'trouble' in response && response.isPending === true
 
 const noAnswerYetRule: DiagnosisRule = {
   id: 'no-answer-yet',
@@ -42,9 +42,9 @@ const noAnswerYetRule: DiagnosisRule = {
     const nodes = masters.flatMap(({ name, version, zookeeper, mesos, marathon }) =>
       [version, zookeeper, mesos, marathon].some(isPending) ? [name] : [],
     )
-    const services = Object.entries({ ZooKeeper: lock, Mesos: agents, Marathon: apps, 'The store': backup })
+    const namedAnswers = Object.entries({ ZooKeeper: lock, Mesos: agents, Marathon: apps, 'The store': backup })
     const pendingNames =
-      nodes.length > 0 ? nodes : services.flatMap(([name, answer]) => (isPending(answer) ? [name] : [])).slice(0, 1)
+      nodes.length > 0 ? nodes : namedAnswers.flatMap(([name, answer]) => (isPending(answer) ? [name] : [])).slice(0, 1)
     const message = `${formatShortList(pendingNames)} ${pendingNames.length > 1 ? 'have' : 'has'} not answered yet.`
     return pendingNames.length === 0 ? [] : [{ nodes, says: message, next: [] }]
   },
@@ -56,16 +56,16 @@ const createUnexplainedSymptomsRule = (
 ): DiagnosisRule<HostEvidence> => ({
   id: unexplainedCauseId,
   find(evidence, openSymptoms) {
-    const checkFixes = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
+    const suggestions = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
       remedy && !pointsToOverview(remedy) ? [remedy] : [],
     )
     const openEntries = [...findSymptoms(evidence)].filter(([symptom, message]) => openSymptoms.has(symptom) && message)
-    return [...Map.groupBy(openEntries, ([, symptomText = '']) => symptomText)].map(([message, sameTextEntries]) => {
-      const symptoms = sameTextEntries.map(([symptom]) => symptom)
+    return [...Map.groupBy(openEntries, ([, symptomText = '']) => symptomText)].map(([message, sameTextSymptoms]) => {
+      const symptoms = sameTextSymptoms.map(([symptom]) => symptom)
       const nodes = [...new Set(symptoms.flatMap(symptom => symptom.split(':').slice(1)))].filter(node =>
         evidence.nodes.has(node),
       )
-      const fixes = checkFixes.length > 0 ? checkFixes : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
+      const fixes = suggestions.length > 0 ? suggestions : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
       return { says: message, nodes, next: fixes, explains: symptoms }
     })
   },
@@ -77,9 +77,9 @@ const unexplainedSymptomsRule = createUnexplainedSymptomsRule(({ nodes }) =>
 
 /** `dcosctl support` is only for DC/OS. This names one member's log, since each may have another unit. */
 const unexplainedOnMembersRule = createUnexplainedSymptomsRule((evidence, nodes) => {
-  const member = listInspectedNodes(evidence).find(({ node }) => nodes.includes(node))
-  const zookeeperUnit = member?.units.find(({ service }) => service === 'zookeeper')
-  return member && zookeeperUnit && suggestReadingLog(zookeeperUnit, [member.node])
+  const firstSickMember = listInspectedNodes(evidence).find(({ node }) => nodes.includes(node))
+  const zookeeperUnit = firstSickMember?.units.find(({ service }) => service === 'zookeeper')
+  return firstSickMember && zookeeperUnit && suggestReadingLog(zookeeperUnit, [firstSickMember.node])
 })
 
 const rulesWithoutRun: readonly DiagnosisRule[] = [
@@ -113,11 +113,11 @@ export const allDiagnosisRuleIds: ReadonlySet<string> = new Set([
 /** Applies rules in turn. Each sees only the symptoms that earlier ones have left unexplained. */
 function startDiagnosis<E extends HostEvidence>(evidence: E) {
   const openSymptoms = new Set(findSymptoms(evidence).keys())
-  const markExplained = (symptoms: readonly Symptom[]): readonly Symptom[] => {
-    const directSymptoms = symptoms.filter(symptom => openSymptoms.has(symptom))
+  const markExplained = (symptomsToExplain: readonly Symptom[]): readonly Symptom[] => {
+    const directlyExplained = symptomsToExplain.filter(symptom => openSymptoms.has(symptom))
     const explainedSymptoms = new Set([
-      ...directSymptoms,
-      ...directSymptoms.flatMap(symptom => findDependentSymptoms(symptom, evidence)),
+      ...directlyExplained,
+      ...directlyExplained.flatMap(symptom => findDependentSymptoms(symptom, evidence)),
     ])
     return [...explainedSymptoms].filter(symptom => openSymptoms.delete(symptom))
   }
@@ -139,19 +139,19 @@ function startDiagnosis<E extends HostEvidence>(evidence: E) {
     if (!run) return ofHosts
     if (!run.pausedRun) return [...toDiagnosedCauses(activeRunCauseId, [run]), ...ofHosts]
     const isStoppedByRun = ({ state, node }: UnhealthyUnit) => state === 'stopped' && mayRunHaveStopped(evidence, node)
-    const stoppedUnits = findUnhealthyUnits(evidence, openSymptoms).filter(isStoppedByRun)
-    markExplained(stoppedUnits.map(({ symptom }) => symptom))
+    const unitsStoppedByRun = findUnhealthyUnits(evidence, openSymptoms).filter(isStoppedByRun)
+    markExplained(unitsStoppedByRun.map(({ symptom }) => symptom))
     // What explains no symptom may be just what the run is repairing, such as lost data.
     const causes = [...ofHosts, ...apply(ifPaused).filter(cause => cause.explains.length > 0 || explainsFailure(cause))]
     const runSuggestions = causes.some(explainsFailure) ? run.pausedRun.nextAfterCause : run.next
     return [...causes, ...toDiagnosedCauses(activeRunCauseId, [{ says: run.says, next: runSuggestions }])]
   }
 
-  const addFailedChecks = (causes: readonly DiagnosedCause[]): readonly DiagnosedCause[] => [
+  const addFailedCheckCauses = (causes: readonly DiagnosedCause[]): readonly DiagnosedCause[] => [
     ...causes,
     ...toDiagnosedCauses(failedCheckCauseId, describeUnexplainedChecks(evidence.failedChecks ?? [], causes)),
   ]
-  return { hasSymptoms: openSymptoms.size > 0, apply, diagnoseBesideRun, addFailedChecks }
+  return { hasSymptoms: openSymptoms.size > 0, apply, diagnoseBesideRun, addFailedChecks: addFailedCheckCauses }
 }
 
 export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCause[] {
@@ -159,9 +159,9 @@ export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCa
   if (evidence.run || isPending(evidence.lock)) return diagnoseBesideRun(rulesDuringRun, rulesBesidePausedRun)
   const causes = addFailedChecks(apply(rulesWithoutRun))
   // Don't suggest a backup of a damaged cluster: it would become the newest one and contain the damage.
-  const mayBackUp =
+  const shouldSuggestBackup =
     !hasSymptoms && !causes.some(({ id }) => [mixedMasterVersionsRule, ...dataLossRules].some(rule => rule.id === id))
-  return [...causes, ...apply(mayBackUp ? backupCauseRules : [backupLostRule])]
+  return [...causes, ...apply(shouldSuggestBackup ? backupCauseRules : [backupLostRule])]
 }
 
 type EnsembleEvidence = HostEvidence &
@@ -172,8 +172,8 @@ export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly Diagnosed
   const hostRules = [stepStillRunningRule, ...hostCauseRules]
   // The data is not compared beside a run: a restore changes the tree on purpose.
   if (evidence.run) return diagnoseBesideRun(hostRules, zookeeperCauseRules)
-  const dataRules = [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule]
-  return addFailedChecks(apply([...hostRules, ...zookeeperCauseRules, unexplainedOnMembersRule, ...dataRules]))
+  const znodeDataRules = [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule]
+  return addFailedChecks(apply([...hostRules, ...zookeeperCauseRules, unexplainedOnMembersRule, ...znodeDataRules]))
 }
 
 /** Converts findings made outside `diagnoseCluster` into causes that explain no symptom. */
@@ -184,7 +184,7 @@ export const toDiagnosedCauses = (causeId: string, causes: readonly CauseFoundBy
  * Turns a message into a sentence with a full stop. Only known first words are capitalized, so that node names keep
  * their case.
  */
-const toSentence = (text: string): string =>
-  text
+const toSentence = (message: string): string =>
+  message
     .replace(/^(the|no|none|nothing)\b/, firstWord => firstWord.charAt(0).toUpperCase() + firstWord.slice(1))
     .replace(/(?<![.?])$/, '.')

@@ -22,10 +22,10 @@ const detectedByCheck: Readonly<Record<string, readonly string[]>> = {
 export const isDiagnosedCheck = (checkId: string): boolean => Object.hasOwn(detectedByCheck, checkId)
 
 export function findCauseOfCheck(checkId: string, causes: readonly DiagnosedCause[]): DiagnosedCause | undefined {
-  const detectedKinds = detectedByCheck[checkId] ?? []
+  const symptomKindsAndRuleIds = detectedByCheck[checkId] ?? []
   return (
-    causes.find(cause => detectedKinds.includes(cause.id)) ??
-    causes.find(({ explains }) => explains.some(symptom => detectedKinds.includes(symptom.replace(/:.*/, ''))))
+    causes.find(cause => symptomKindsAndRuleIds.includes(cause.id)) ??
+    causes.find(({ explains }) => explains.some(symptom => symptomKindsAndRuleIds.includes(symptom.replace(/:.*/, ''))))
   )
 }
 

@@ -19,8 +19,8 @@ export const listClues = (causes: readonly DiagnosedCause[]): readonly (readonly
     'Recent errors in the logs:': causes.flatMap(({ recentErrors = [] }) => recentErrors),
   }).filter(([, clueLines]) => clueLines.length > 0)
 
-export const wrapChange = (changeText: string, columns = defaultWrapColumns): readonly string[] =>
-  wrapText(`  ${changeText}`, columns, '    ')
+export const wrapChange = (changeText: string, wrapColumns = defaultWrapColumns): readonly string[] =>
+  wrapText(`  ${changeText}`, wrapColumns, '    ')
 
 /** Nodes with the same cause share a sentence. */
 function toSentences(causes: readonly DiagnosedCause[]): readonly string[] {
@@ -31,10 +31,10 @@ function toSentences(causes: readonly DiagnosedCause[]): readonly string[] {
 export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonly string[] =>
   groupByKind(causes)
     .map(toSentences)
-    .flatMap(kindSentences => [
-      ...kindSentences.slice(0, maxShownPerKind),
-      ...(kindSentences.length > maxShownPerKind
-        ? [`And ${kindSentences.length - maxShownPerKind} more like that; --json lists them.`]
+    .flatMap(sameKindSentences => [
+      ...sameKindSentences.slice(0, maxShownPerKind),
+      ...(sameKindSentences.length > maxShownPerKind
+        ? [`And ${sameKindSentences.length - maxShownPerKind} more like that; --json lists them.`]
         : []),
     ])
 
@@ -47,9 +47,9 @@ export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]
     sameKindCauses.slice(0, maxShownPerKind).flatMap(cause => cause.next),
   )
   const suggestions = uniqueSuggestions(allSuggestions).filter(suggestion => !pointsToCheck(suggestion))
-  const hasFollowUp = pointsToOverview(suggestions.at(-1) ?? '') || causes.at(-1)?.id === activeRunCauseId
+  const hasFollowUpCommand = pointsToOverview(suggestions.at(-1) ?? '') || causes.at(-1)?.id === activeRunCauseId
   const hasNodeFix = causes.some(({ nodes, next }) => nodes.length > 0 && next.length > 0)
-  return hasNodeFix && !hasFollowUp ? [...suggestions, suggest`then look again:  dcosctl status`] : suggestions
+  return hasNodeFix && !hasFollowUpCommand ? [...suggestions, suggest`then look again:  dcosctl status`] : suggestions
 }
 
 /** Returns the causes and their clues as wrapped lines. */

@@ -20,13 +20,13 @@ const frameworkDisconnected: DiagnosisRule = {
       const next = [suggest`read its log:  ${buildNodeLogsCommand('marathon', marathonLeader)} --since 5m`]
       return openSymptoms.has('frameworks') ? [{ nodes: [marathonLeader], says, next, explains: ['frameworks'] }] : []
     }
-    const disconnectedNames = otherFrameworks
+    const lostFrameworkNames = otherFrameworks
       .filter(({ canLaunchTasks, runningTasks, name }) => !canLaunchTasks && (runningTasks > 0 || name === 'metronome'))
       .map(({ name }) => sanitizeName(name))
-    if (disconnectedNames.length === 0) return []
+    if (lostFrameworkNames.length === 0) return []
     return [
       {
-        says: `Mesos has lost the scheduler of ${formatShortList(disconnectedNames)}. Its tasks keep running, but none is replaced.`,
+        says: `Mesos has lost the scheduler of ${formatShortList(lostFrameworkNames)}. Its tasks keep running, but none is replaced.`,
         next: [suggest`see its state; if it was removed, clean up after it:  dcosctl frameworks list`],
       },
     ]
@@ -43,16 +43,16 @@ const ghostTasks: DiagnosisRule = {
   id: 'tasks-missing',
   find(evidence) {
     const { apps, frameworks } = evidence
-    const ghostTaskCount = countGhostTasks(getQueryValueIfAnswered(apps), frameworks)
+    const tasksNotInMesosCount = countGhostTasks(getQueryValueIfAnswered(apps), frameworks)
     // After a change of leader, Mesos does not know the tasks of agents that have not returned yet.
-    if (!frameworks || ghostTaskCount === 0 || findSymptoms(evidence).size > 0) return []
-    const leaderNode = frameworks.marathonLeader
+    if (!frameworks || tasksNotInMesosCount === 0 || findSymptoms(evidence).size > 0) return []
+    const marathonLeaderNode = frameworks.marathonLeader
     return [
       {
-        nodes: [leaderNode],
-        says: `Marathon counts ${formatCount(ghostTaskCount, 'running task')} that Mesos does not have, and so replaces none of them.`,
+        nodes: [marathonLeaderNode],
+        says: `Marathon counts ${formatCount(tasksNotInMesosCount, 'running task')} that Mesos does not have, and so replaces none of them.`,
         next: [
-          suggest`if that lasts, restart it, so that it asks Mesos again:  dcosctl node restart ${leaderNode} --reason '…'`,
+          suggest`if that lasts, restart it, so that it asks Mesos again:  dcosctl node restart ${marathonLeaderNode} --reason '…'`,
         ],
       },
     ]

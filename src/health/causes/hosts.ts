@@ -29,14 +29,14 @@ const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
     )
     if (fullZookeeperDisks.length === 0) return []
     const fullDiskNodes = [...new Set(fullZookeeperDisks.map(({ node }) => node))]
-    const foreignFileNotes = fullZookeeperDisks.flatMap(({ node, foreignFiles }) => {
+    const nonZookeeperFileNotes = fullZookeeperDisks.flatMap(({ node, foreignFiles }) => {
       const files = foreignFiles.map(({ path, bytes, owner }) => `${basename(path)} (${formatBytes(bytes)}, ${owner})`)
       return files.length > 0 ? [` Not ZooKeeper's on ${node}: ${formatShortList(files)}.`] : []
     })
     return [
       {
         nodes: fullDiskNodes,
-        says: `ZooKeeper's disk is full on ${formatFullList(fullDiskNodes)}.${foreignFileNotes.join('')} With room it starts by itself. Delete nothing in version-2: that is its data.`,
+        says: `ZooKeeper's disk is full on ${formatFullList(fullDiskNodes)}.${nonZookeeperFileNotes.join('')} With room it starts by itself. Delete nothing in version-2: that is its data.`,
         next: fullZookeeperDisks.map(suggestFreeingSpace),
         explains: fullDiskNodes.map((node): Symptom => `zookeeper:${node}`),
       },
@@ -48,23 +48,23 @@ function suggestFreeingSpace(
   disk: FullDisk & Pick<NodeDiagnostics, 'rootFreeBytes' | 'units'> & { readonly node: string },
 ): Suggestion {
   const { node, rootFreeBytes, mount, foreignFiles, units } = disk
-  const foreignBytes = foreignFiles.reduce((sum, foreignFile) => sum + foreignFile.bytes, 0)
+  const nonZookeeperFileBytes = foreignFiles.reduce((sum, nonZookeeperFile) => sum + nonZookeeperFile.bytes, 0)
   if (foreignFiles.length === 0) return suggestDiskPrune(node, mount, units)
-  const buildMoveCommand = (destination: string) =>
-    buildSudoExecCommand([node], shell`mv --backup=numbered -t ${destination} ${foreignFiles.map(({ path }) => path)}`)
+  const buildMoveCommand = (targetFolder: string) =>
+    buildSudoExecCommand([node], shell`mv --backup=numbered -t ${targetFolder} ${foreignFiles.map(({ path }) => path)}`)
   // Suggest /root only if the files take less than half of its free space, so that it doesn't fill up next.
-  return foreignBytes < rootFreeBytes / 2
+  return nonZookeeperFileBytes < rootFreeBytes / 2
     ? suggest`move those files to /root on ${node}:  ${buildMoveCommand('/root')}`
-    : suggest`move those files to a FOLDER on ${node} that has ${formatBytes(foreignBytes)} free:  ${buildMoveCommand('FOLDER')}`
+    : suggest`move those files to a FOLDER on ${node} that has ${formatBytes(nonZookeeperFileBytes)} free:  ${buildMoveCommand('FOLDER')}`
 }
 
-const suggestDiskPrune = (node: string, mount: string, units: NodeDiagnostics['units']): Suggestion =>
-  units.every(isDcosUnit)
-    ? suggest`free space there; it shows first what it would delete:  dcosctl disk ${node} --prune --mount ${mount}`
-    : suggest`see what fills it:  ${buildSudoExecCommand([node], shell`du -xh -d 2 -t 100M ${mount}`)}`
+const suggestDiskPrune = (node: string, mountPoint: string, systemdUnits: NodeDiagnostics['units']): Suggestion =>
+  systemdUnits.every(isDcosUnit)
+    ? suggest`free space there; it shows first what it would delete:  dcosctl disk ${node} --prune --mount ${mountPoint}`
+    : suggest`see what fills it:  ${buildSudoExecCommand([node], shell`du -xh -d 2 -t 100M ${mountPoint}`)}`
 
-const suggestCountingFiles = (node: string, mount: string): Suggestion =>
-  suggest`see which folders have the most:  ${buildSudoExecCommand([node], shell`du -x --inodes -S -t 1000 ${mount}`)}`
+const suggestCountingFiles = (node: string, mountPoint: string): Suggestion =>
+  suggest`see which folders have the most:  ${buildSudoExecCommand([node], shell`du -x --inodes -S -t 1000 ${mountPoint}`)}`
 
 const diskFull: DiagnosisRule<HostEvidence> = {
   id: 'disk-full',
@@ -76,8 +76,8 @@ const diskFull: DiagnosisRule<HostEvidence> = {
           nodes: [node],
           says: `${mount} on ${node} ${lacksInodes ? 'has no inodes left: it holds too many files' : 'is full'}.`,
           next: [lacksInodes ? suggestCountingFiles(node, mount) : suggestDiskPrune(node, mount, units)],
-          explains: findUnhealthyUnits(evidence, openSymptoms).flatMap(unit =>
-            unit.node === node && unit.log?.includes('No space left') ? [unit.symptom] : [],
+          explains: findUnhealthyUnits(evidence, openSymptoms).flatMap(unhealthyUnit =>
+            unhealthyUnit.node === node && unhealthyUnit.log?.includes('No space left') ? [unhealthyUnit.symptom] : [],
           ),
         })),
     ),
@@ -93,16 +93,16 @@ export const noLoginRule: DiagnosisRule<HostEvidence> = {
     const loginRefusals = [...nodes].flatMap(([node, answer]) =>
       'value' in answer || !answer.noLogin || !openSymptoms.has(`login:${node}`) ? [] : [{ node, ...answer }],
     )
-    const replaceNodeName = (refusalText: string, node: string, replacement: string) =>
-      refusalText.replaceAll(/[\w.-]*\w/g, word => (word === node ? replacement : word))
+    const replaceNodeName = (refusalText: string, node: string, replacementName: string) =>
+      refusalText.replaceAll(/[\w.-]*\w/g, hostLikeWord => (hostLikeWord === node ? replacementName : hostLikeWord))
     const refusalsByMessage = Map.groupBy(loginRefusals, ({ node, trouble }) => replaceNodeName(trouble, node, ''))
-    return [...refusalsByMessage.values()].map((sameRefusals): CauseFoundByRule => {
-      const refusingNodes = sameRefusals.map(({ node }) => node)
-      const [{ node = '', trouble = '' } = {}] = sameRefusals
+    return [...refusalsByMessage.values()].map((sameMessageRefusals): CauseFoundByRule => {
+      const refusingNodes = sameMessageRefusals.map(({ node }) => node)
+      const [{ node = '', trouble = '' } = {}] = sameMessageRefusals
       return {
         nodes: refusingNodes,
         says: replaceNodeName(trouble, node, formatShortList(refusingNodes)),
-        next: sameRefusals.slice(0, 3).flatMap(({ noLogin = [] }) => noLogin),
+        next: sameMessageRefusals.slice(0, 3).flatMap(({ noLogin = [] }) => noLogin),
         explains: refusingNodes.flatMap(nodeName =>
           (['login', 'zookeeper', 'mesos', 'marathon'] as const).map((kind): Symptom => `${kind}:${nodeName}`),
         ),
@@ -137,27 +137,27 @@ const clock: DiagnosisRule<HostEvidence> = {
   find(evidence) {
     const inspectedNodes = listInspectedNodes(evidence)
     // Our own clock may be wrong, so compare with the median of the masters' clocks.
-    const masterClockSkews = inspectedNodes.flatMap(({ node, skewSeconds }) =>
+    const masterSkewRanges = inspectedNodes.flatMap(({ node, skewSeconds }) =>
       skewSeconds && evidence.masters.some(({ name }) => name === node) ? [skewSeconds] : [],
     )
     const median =
-      masterClockSkews.length % 2 === 1
-        ? masterClockSkews.toSorted(([a], [b]) => a - b)[masterClockSkews.length >> 1]
+      masterSkewRanges.length % 2 === 1
+        ? masterSkewRanges.toSorted(([a], [b]) => a - b)[masterSkewRanges.length >> 1]
         : undefined
-    return inspectedNodes.flatMap(({ node, skewSeconds: clockSkew, units }): CauseFoundByRule[] => {
-      const skewSeconds = clockSkew && median ? Math.max(clockSkew[0] - median[1], median[0] - clockSkew[1]) : 0
-      const blocksZookeeper = units.some(({ service, log }) => service === 'zookeeper' && logShowsUnsyncedClock(log))
-      if (!blocksZookeeper && skewSeconds < maxClockOffsetSeconds) return []
-      const problemText = blocksZookeeper
+    return inspectedNodes.flatMap(({ node, skewSeconds: skewRange, units }): CauseFoundByRule[] => {
+      const secondsOffMedian = skewRange && median ? Math.max(skewRange[0] - median[1], median[0] - skewRange[1]) : 0
+      const isZookeeperBlocked = units.some(({ service, log }) => service === 'zookeeper' && logShowsUnsyncedClock(log))
+      if (!isZookeeperBlocked && secondsOffMedian < maxClockOffsetSeconds) return []
+      const clockProblemText = isZookeeperBlocked
         ? 'is not synchronized, so ZooKeeper does not start there'
-        : `is ${Math.round(skewSeconds)} s off`
-      const next = [suggest`let it synchronize:  ${buildSudoExecCommand([node], shell`timedatectl set-ntp true`)}`]
+        : `is ${Math.round(secondsOffMedian)} s off`
+      const nextSteps = [suggest`let it synchronize:  ${buildSudoExecCommand([node], shell`timedatectl set-ntp true`)}`]
       return [
         {
           nodes: [node],
-          says: `The clock of ${node} ${problemText}.`,
-          next,
-          explains: blocksZookeeper ? [`zookeeper:${node}`] : [],
+          says: `The clock of ${node} ${clockProblemText}.`,
+          next: nextSteps,
+          explains: isZookeeperBlocked ? [`zookeeper:${node}`] : [],
         },
       ]
     })

@@ -26,18 +26,18 @@ export const mastersLostRule: DiagnosisRule = {
   id: 'masters-lost',
   find(evidence) {
     const { masters } = evidence
-    const replaced = masters.flatMap(({ name, version }) => ('trouble' in version && version.isReplaced ? [name] : []))
-    if (masters.length - replaced.length >= getQuorumSize(masters.length)) return []
-    const replacedText = `${formatFullList(replaced)} ${replaced.length === 1 ? 'is not the machine that it was' : 'are not the machines that they were'}`
+    const lostNames = masters.flatMap(({ name, version }) => ('trouble' in version && version.isReplaced ? [name] : []))
+    if (masters.length - lostNames.length >= getQuorumSize(masters.length)) return []
+    const replacedMastersText = `${formatFullList(lostNames)} ${lostNames.length === 1 ? 'is not the machine that it was' : 'are not the machines that they were'}`
     return [
       {
-        nodes: replaced,
-        says: `${replacedText}: a new host key, no DC/OS, or another cluster id. Too few masters are left to run the cluster.`,
+        nodes: lostNames,
+        says: `${replacedMastersText}: a new host key, no DC/OS, or another cluster id. Too few masters are left to run the cluster.`,
         next: [
           suggest`if they were lost and replaced; it shows a plan first:  dcosctl recover latest`,
           'else compare the cluster file with the machines: masters, cluster.id',
         ],
-        explains: listClusterSymptoms(evidence, replaced),
+        explains: listClusterSymptoms(evidence, lostNames),
       },
     ]
   },
@@ -46,12 +46,12 @@ export const mastersLostRule: DiagnosisRule = {
 export const recoveryUnfinishedRule: DiagnosisRule = {
   id: 'recovery-unfinished',
   find(evidence) {
-    const heldNodes = listInspectedNodes(evidence).flatMap(({ node, isHeld }) => (isHeld ? [node] : []))
-    if (heldNodes.length === 0) return []
-    const message = `A recovery that was abandoned keeps services stopped on ${formatFullList(heldNodes)}, since their data may not be back.`
+    const nodesHeldByRecovery = listInspectedNodes(evidence).flatMap(({ node, isHeld }) => (isHeld ? [node] : []))
+    if (nodesHeldByRecovery.length === 0) return []
+    const message = `A recovery that was abandoned keeps services stopped on ${formatFullList(nodesHeldByRecovery)}, since their data may not be back.`
     return [
       {
-        nodes: heldNodes,
+        nodes: nodesHeldByRecovery,
         says: message,
         next: [suggest`start a new one:  dcosctl recover latest`],
         explains: listClusterSymptoms(evidence, []),
@@ -68,8 +68,8 @@ function findEmptyLogsWithoutMajority(evidence: ClusterEvidence): readonly NodeN
   const emptyLogMasters = listInspectedNodes(evidence).flatMap(({ node, hasEmptyReplicatedLog }) =>
     hasEmptyReplicatedLog ? [node] : [],
   )
-  const otherCount = evidence.masters.length - emptyLogMasters.length
-  return otherCount === 0 || canRecoverEmptyReplicatedLogs(otherCount, evidence.masters.length) ? [] : emptyLogMasters
+  const intactCount = evidence.masters.length - emptyLogMasters.length
+  return intactCount === 0 || canRecoverEmptyReplicatedLogs(intactCount, evidence.masters.length) ? [] : emptyLogMasters
 }
 
 export const replicatedLogsLostRule: DiagnosisRule = {

@@ -24,18 +24,18 @@ export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' |
 export const outdatedAgentsRule: DiagnosisRule = {
   id: 'agents-behind',
   find: ({ behind = [] }) =>
-    [...Map.groupBy(behind, ({ version }) => version)].map(([agentVersion, outdatedAgents]) => {
+    [...Map.groupBy(behind, ({ version }) => version)].map(([agentDcosVersion, outdatedAgents]) => {
       const agentNames = outdatedAgents.map(({ node }) => node)
-      const masterVersion = outdatedAgents[0]?.ofMasters
+      const masterDcosVersion = outdatedAgents[0]?.ofMasters
       const hasOrHave = agentNames.length === 1 ? 'has' : 'have'
       const runsOrRun = agentNames.length === 1 ? 'runs' : 'run'
-      const differenceText =
-        agentVersion === masterVersion
+      const mismatchDescription =
+        agentDcosVersion === masterDcosVersion
           ? `${hasOrHave} another configuration than the masters`
-          : `${runsOrRun} DC/OS ${agentVersion}, and the masters ${masterVersion}`
+          : `${runsOrRun} DC/OS ${agentDcosVersion}, and the masters ${masterDcosVersion}`
       return {
         nodes: agentNames,
-        says: `${formatShortList(agentNames)} ${differenceText}`,
+        says: `${formatShortList(agentNames)} ${mismatchDescription}`,
         next: [suggest`upgrade the nodes that are behind; all others are skipped:  dcosctl upgrade`],
       }
     }),

@@ -28,16 +28,16 @@ import {
 import { replicatedLogsLostRule } from './lost-masters.ts'
 import { getServiceFailure, listUnitRules, ruleForUnits } from './units.ts'
 
-const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (unit, { masters }) => {
-  const areOthersServing =
+const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (zookeeperUnit, { masters }) => {
+  const areOtherMembersServing =
     findOnlyMemberOutOfQuorum(
       masters.map(({ name, zookeeper }) => ({ name, mode: getQueryValueIfAnswered(zookeeper) })),
-    ) === unit.node
+    ) === zookeeperUnit.node
   return (
-    logShowsCorruption(unit.log) && {
-      says: `${unit.label} can't read its files: "${unit.log}".`,
-      next: areOthersServing
-        ? [suggest`rebuild it from the other masters:  dcosctl restore --only zookeeper --node ${unit.node}`]
+    logShowsCorruption(zookeeperUnit.log) && {
+      says: `${zookeeperUnit.label} can't read its files: "${zookeeperUnit.log}".`,
+      next: areOtherMembersServing
+        ? [suggest`rebuild it from the other masters:  dcosctl restore --only zookeeper --node ${zookeeperUnit.node}`]
         : [
             suggest`if no majority can be started, see what a restore would do:  dcosctl restore latest --only zookeeper --plan`,
           ],
@@ -49,16 +49,16 @@ const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (unit,
  * Reports ZooKeeper files that belong to the wrong user. The suggested chown follows no symlinks, because ZooKeeper's
  * user could have pointed them anywhere.
  */
-const wrongOwner = ruleForUnits('wrong-owner', ['zookeeper'], unit => {
-  const { label, node, log, owners, state } = unit
+const wrongOwner = ruleForUnits('wrong-owner', ['zookeeper'], zookeeperUnit => {
+  const { label, node, log, owners, state } = zookeeperUnit
   if (owners === undefined || !logShowsPermissionDenied(log)) return false
-  const dataFolders = isDcosUnit(unit) ? [zookeeperDataLocation.root] : owners.folders
+  const dataFolders = isDcosUnit(zookeeperUnit) ? [zookeeperDataLocation.root] : owners.folders
   const chownCommand = buildSudoExecCommand([node], shell`chown -RP -- ${`${owners.wanted}:`} ${dataFolders}`)
   return {
     says: `${label} can't use its files: some belong to ${owners.found}, not to ${owners.wanted}.`,
     next:
       state === 'stopped'
-        ? [suggest`give them back:  ${chownCommand}`, suggestRestart('then start it', unit)]
+        ? [suggest`give them back:  ${chownCommand}`, suggestRestart('then start it', zookeeperUnit)]
         : [suggest`give them back; it then starts by itself:  ${chownCommand}`],
   }
 })
@@ -92,14 +92,14 @@ const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
         ? [{ name, errorText: zookeeper.trouble, remedy: zookeeper.remedy }]
         : [],
     )
-    return [...Map.groupBy(tlsRefusals, ({ remedy }) => String(remedy)).values()].map(sameRefusals => {
-      const nodes = sameRefusals.map(({ name }) => name)
-      const otherNodesText = nodes.length > 1 ? `. The same goes for ${formatShortList(nodes.slice(1))}` : ''
-      const symptoms = nodes.map(node => `zookeeper:${node}` as const)
+    return [...Map.groupBy(tlsRefusals, ({ remedy }) => String(remedy)).values()].map(sameRemedyRefusals => {
+      const nodeNames = sameRemedyRefusals.map(({ name }) => name)
+      const otherNodesSuffix = nodeNames.length > 1 ? `. The same goes for ${formatShortList(nodeNames.slice(1))}` : ''
+      const symptoms = nodeNames.map(node => `zookeeper:${node}` as const)
       return {
-        nodes,
-        says: `${sameRefusals[0]?.errorText}${otherNodesText}`,
-        next: sameRefusals.slice(0, 1).map(({ remedy }) => remedy),
+        nodes: nodeNames,
+        says: `${sameRemedyRefusals[0]?.errorText}${otherNodesSuffix}`,
+        next: sameRemedyRefusals.slice(0, 1).map(({ remedy }) => remedy),
         explains: symptoms,
       }
     })
@@ -109,19 +109,19 @@ const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
 const zookeeperCutOff = ruleForUnits(
   'zookeeper-cut-off',
   ['zookeeper'],
-  (unit, evidence) =>
-    getServiceFailure(unit, evidence)?.lacksQuorum === true && {
-      says: `${unit.label} runs, but agrees with no other on a leader. It needs their ports ${isDcosUnit(unit) ? '2888 and 3888' : 'in the server lines of zoo.cfg'}.`,
-      next: [suggestNetworkCheck(unit, evidence), suggestReadingLog(unit, unit.nodes)],
+  (zookeeperUnit, evidence) =>
+    getServiceFailure(zookeeperUnit, evidence)?.lacksQuorum === true && {
+      says: `${zookeeperUnit.label} runs, but agrees with no other on a leader. It needs their ports ${isDcosUnit(zookeeperUnit) ? '2888 and 3888' : 'in the server lines of zoo.cfg'}.`,
+      next: [suggestNetworkCheck(zookeeperUnit, evidence), suggestReadingLog(zookeeperUnit, zookeeperUnit.nodes)],
     },
 )
 
-const agentCutOff = ruleForUnits('agent-cut-off', ['agent', 'publicAgent'], (unit, evidence) => ({
-  says: `${unit.label} runs, but Mesos has lost it. It needs the masters' ports 2181 and 5050, and they need its port 5051.`,
+const agentCutOff = ruleForUnits('agent-cut-off', ['agent', 'publicAgent'], (agentUnit, evidence) => ({
+  says: `${agentUnit.label} runs, but Mesos has lost it. It needs the masters' ports 2181 and 5050, and they need its port 5051.`,
   next: [
-    suggestNetworkCheck(unit, evidence),
-    suggestReadingLog(unit, unit.nodes),
-    suggestRestart('or, if it hangs, restart it', unit),
+    suggestNetworkCheck(agentUnit, evidence),
+    suggestReadingLog(agentUnit, agentUnit.nodes),
+    suggestRestart('or, if it hangs, restart it', agentUnit),
   ],
 }))
 
@@ -157,22 +157,22 @@ const agentReplaced: DiagnosisRule = {
   id: 'agent-replaced',
   find: ({ agents }) =>
     (getQueryValueIfAnswered(agents)?.unreachable ?? []).flatMap((lostAgent): CauseFoundByRule[] => {
-      const forgetSuggestion = lostAgent.deactivated ? undefined : suggestForgettingAgent([lostAgent])
+      const forgetAgentSuggestion = lostAgent.deactivated ? undefined : suggestForgettingAgent([lostAgent])
       const nodes = 'node' in lostAgent.host ? [lostAgent.host.node] : []
-      if (!forgetSuggestion) return []
+      if (!forgetAgentSuggestion) return []
       const message = describeUnreachableAgent(lostAgent)
-      return [{ nodes, says: message, next: [forgetSuggestion], explains: [`agent:${nodes[0] ?? lostAgent.id}`] }]
+      return [{ nodes, says: message, next: [forgetAgentSuggestion], explains: [`agent:${nodes[0] ?? lostAgent.id}`] }]
     }),
 }
 
 const agentTwice: DiagnosisRule = {
   id: 'agent-twice',
   find: ({ agents }) =>
-    (getQueryValueIfAnswered(agents)?.twice ?? []).map(node => ({
-      nodes: [node],
-      says: `${node} has a new id in Mesos, which still waits for its old one.`,
+    (getQueryValueIfAnswered(agents)?.twice ?? []).map(duplicateAgentName => ({
+      nodes: [duplicateAgentName],
+      says: `${duplicateAgentName} has a new id in Mesos, which still waits for its old one.`,
       next: [suggest`wait some minutes until Mesos gives that up, then look again:  dcosctl status`],
-      explains: [`agent:${node}`],
+      explains: [`agent:${duplicateAgentName}`],
     })),
 }
 

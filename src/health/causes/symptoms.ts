@@ -11,8 +11,8 @@ import { type ClusterEvidence, type HostEvidence, hasZookeeperQuorum, listInspec
 
 type Evidence = HostEvidence & Partial<Pick<ClusterEvidence, 'agents' | 'apps' | 'frameworks'>>
 
-const hasLeader = ({ masters }: HostEvidence, service: 'mesos' | 'marathon'): boolean =>
-  masters.some(({ [service]: roleResult }) => roleResult && getQueryValueIfAnswered(roleResult) === 'leading')
+const hasLeader = ({ masters }: HostEvidence, serviceName: 'mesos' | 'marathon'): boolean =>
+  masters.some(({ [serviceName]: roleAnswer }) => roleAnswer && getQueryValueIfAnswered(roleAnswer) === 'leading')
 
 /** True if every Mesos master is known not to lead. */
 export const hasNoMesosLeader = (evidence: HostEvidence): boolean =>
@@ -41,17 +41,17 @@ export function findSymptoms(evidence: Evidence): ReadonlyMap<Symptom, string | 
   }
   note('agents', agents)
   note('apps', apps)
-  const disconnectText = frameworks && describeDisconnectedMarathon(frameworks)
-  if (disconnectText) textBySymptom.set('frameworks', disconnectText)
+  const marathonDisconnectText = frameworks && describeDisconnectedMarathon(frameworks)
+  if (marathonDisconnectText) textBySymptom.set('frameworks', marathonDisconnectText)
   const agentsSummary = agents && getQueryValueIfAnswered(agents)
   const { inactive = [], unreachable = [], refusals = [], missing = [] } = agentsSummary ?? {}
-  const lostAgents = unreachable.flatMap(({ deactivated, host, id }) =>
+  const lostAgentNamesOrIds = unreachable.flatMap(({ deactivated, host, id }) =>
     deactivated ? [] : ['node' in host ? host.node : id],
   )
-  for (const node of [...inactive, ...lostAgents, ...refusals.map(({ node }) => node)])
-    textBySymptom.set(`agent:${node}`, `Mesos has lost its connection to ${node}`)
-  for (const node of missing)
-    textBySymptom.set(`agent:${node}`, `${node} is in the cluster file, but Mesos does not list it`)
+  for (const agentName of [...inactive, ...lostAgentNamesOrIds, ...refusals.map(({ node }) => node)])
+    textBySymptom.set(`agent:${agentName}`, `Mesos has lost its connection to ${agentName}`)
+  for (const missingAgent of missing)
+    textBySymptom.set(`agent:${missingAgent}`, `${missingAgent} is in the cluster file, but Mesos does not list it`)
   for (const [node, result] of evidence.nodes) if ('trouble' in result && result.noLogin) note(`login:${node}`, result)
   return textBySymptom
 }
@@ -66,36 +66,36 @@ export function areMastersHealthy(masters: HostEvidence['masters']): boolean {
  * Returns the symptoms that are a necessary consequence of `symptom`. Covers only inspected nodes whose services are
  * running or restarting.
  */
-export function findDependentSymptoms(symptom: Symptom, evidence: HostEvidence): readonly Symptom[] {
+export function findDependentSymptoms(rootSymptom: Symptom, evidence: HostEvidence): readonly Symptom[] {
   const { masters } = evidence
-  const [rootKind, symptomNode] = symptom.split(':')
+  const [rootSymptomKind, rootSymptomNode] = rootSymptom.split(':')
   const listBlocked = (
     service: string,
-    symptomKind: 'zookeeper' | 'mesos' | 'marathon',
+    dependentKind: 'zookeeper' | 'mesos' | 'marathon',
     isAffected: (node: string) => boolean,
   ) =>
     listInspectedNodes(evidence).flatMap(({ node, units }): Symptom[] =>
       isAffected(node) && units.some(unit => unit.service === service && ['running', 'restarting'].includes(unit.state))
-        ? [`${symptomKind}:${node}`]
+        ? [`${dependentKind}:${node}`]
         : [],
     )
-  if (rootKind === 'zookeeper') {
+  if (rootSymptomKind === 'zookeeper') {
     const isOut = !hasZookeeperQuorum(evidence)
-    const isMeant = (otherNode: string) => isOut || otherNode === symptomNode
-    const nodeLacksQuorum = (otherNode: string) =>
-      masters.some(({ name, zookeeper }) => name === otherNode && 'trouble' in zookeeper && zookeeper.lacksQuorum)
+    const isMeant = (otherNode: string) => isOut || otherNode === rootSymptomNode
+    const nodeLacksQuorum = (nodeName: string) =>
+      masters.some(({ name, zookeeper }) => name === nodeName && 'trouble' in zookeeper && zookeeper.lacksQuorum)
     const others: Symptom[] = isOut ? [...listBlocked('zookeeper', 'zookeeper', nodeLacksQuorum), 'agents', 'apps'] : []
     return [...listBlocked('mesosMaster', 'mesos', isMeant), ...listBlocked('marathon', 'marathon', isMeant), ...others]
   }
-  if (rootKind === 'mesos' && !hasLeader(evidence, 'mesos')) {
-    const awaitsMajority = (otherNode: string) =>
-      masters.some(({ name, mesos }) => name === otherNode && mesos && 'value' in mesos)
+  if (rootSymptomKind === 'mesos' && !hasLeader(evidence, 'mesos')) {
+    const isMesosAwaitingQuorum = (nodeName: string) =>
+      masters.some(({ name, mesos }) => name === nodeName && mesos && 'value' in mesos)
     return [
-      ...listBlocked('mesosMaster', 'mesos', awaitsMajority),
+      ...listBlocked('mesosMaster', 'mesos', isMesosAwaitingQuorum),
       ...listBlocked('marathon', 'marathon', () => true),
       'agents',
       'apps',
     ]
   }
-  return rootKind === 'marathon' && !hasLeader(evidence, 'marathon') ? ['apps', 'frameworks'] : []
+  return rootSymptomKind === 'marathon' && !hasLeader(evidence, 'marathon') ? ['apps', 'frameworks'] : []
 }

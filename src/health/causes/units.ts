@@ -31,14 +31,14 @@ type UnitRule = (unit: FailedUnit, evidence: HostEvidence) => CauseFoundByRule |
 /** @param getFailureKey units with the same key are reported as one cause */
 export const ruleForUnits = (
   ruleId: string,
-  services: readonly DiagnosedServiceName[],
+  serviceNames: readonly DiagnosedServiceName[],
   find: UnitRule,
   getFailureKey: (unit: UnhealthyUnit) => string = ({ node }) => node,
 ): DiagnosisRule<HostEvidence> => ({
   id: ruleId,
   find(evidence, openSymptoms) {
     const matchingUnits = findUnhealthyUnits(evidence, openSymptoms).filter(
-      unit => services.includes(unit.service) && find({ ...unit, nodes: [unit.node] }, evidence),
+      unit => serviceNames.includes(unit.service) && find({ ...unit, nodes: [unit.node] }, evidence),
     )
     return [...Map.groupBy(matchingUnits, unit => `${unit.service} ${getFailureKey(unit)}`).values()].flatMap(units => {
       const nodes = units.map(({ node }) => node)
@@ -70,10 +70,10 @@ const stopped: UnitRule = (failedUnit, { now }) => {
       says: `${label} does not run.`,
       next: [suggestReadingLog(failedUnit, [node]), suggestRestart('then start it', failedUnit)],
     }
-  const stateText =
+  const stoppedSinceText =
     seconds === undefined ? 'is stopped' : `has been stopped since ${formatUtcMinute(now.getTime() - seconds * 1000)}`
   return {
-    says: `${label} ${stateText}${exit ? ` (${exit.exitText})${quote(log)}` : ''}.`,
+    says: `${label} ${stoppedSinceText}${exit ? ` (${exit.exitText})${quote(log)}` : ''}.`,
     next: [suggest`start it:  ${buildSudoExecCommand([node], shell`systemctl start --no-block ${unit}`)}`],
   }
 }
@@ -117,23 +117,23 @@ const isWaitingAtBoot = ({ exit, log }: UnhealthyUnit): boolean =>
   exit?.isWaitingAtBoot === true && !logShowsPermanentFault(log)
 
 const starting: UnitRule = (unit, evidence) => {
-  const stateText = isWaitingAtBoot(unit)
+  const startupStateText = isWaitingAtBoot(unit)
     ? 'has waited for other services since the boot'
     : isStarting(unit) && `was started ${formatRoughDuration(unit.seconds ?? 0)} ago`
   return (
-    stateText !== false &&
+    startupStateText !== false &&
     !getServiceFailure(unit, evidence)?.isPending && {
-      says: `${unit.label} ${stateText}, and is not ready yet.`,
+      says: `${unit.label} ${startupStateText}, and is not ready yet.`,
       next: [suggest`wait a minute, then look again:  dcosctl status`],
     }
   )
 }
 
 const hung: UnitRule = (unit, evidence) => {
-  const queryFailure = getServiceFailure(unit, evidence)
-  const isPortClosed = unit.closedPort !== undefined && queryFailure?.isPending !== true
+  const serviceQueryFailure = getServiceFailure(unit, evidence)
+  const isPortClosed = unit.closedPort !== undefined && serviceQueryFailure?.isPending !== true
   return (
-    (isPortClosed || queryFailure?.isSilent === true) && {
+    (isPortClosed || serviceQueryFailure?.isSilent === true) && {
       says: isPortClosed
         ? `${unit.label} does not listen on port ${unit.closedPort}, although its unit runs.`
         : `${unit.label} runs, but does not answer.`,
@@ -158,15 +158,15 @@ export const listUnitRules = (...services: readonly DiagnosedServiceName[]): rea
 const unitFailing: DiagnosisRule = {
   id: unitFailingCauseId,
   find(evidence) {
-    const symptoms = findSymptoms(evidence)
+    const textBySymptom = findSymptoms(evidence)
     const unitFailures = listInspectedNodes(evidence)
-      .filter(({ node, isHeld }) => !isHeld && !symptoms.has(`zookeeper:${node}`))
-      .flatMap(({ node, failingUnits = [] }) => failingUnits.map(unit => ({ ...unit, node })))
+      .filter(({ node, isHeld }) => !isHeld && !textBySymptom.has(`zookeeper:${node}`))
+      .flatMap(({ node, failingUnits = [] }) => failingUnits.map(failingUnit => ({ ...failingUnit, node })))
       .filter(({ node, isStopped }) => !(isStopped && mayRunHaveStopped(evidence, node)))
-    const failuresByKey = Map.groupBy(unitFailures, ({ unit, isStopped, exit }) =>
+    const failuresByUnitAndLog = Map.groupBy(unitFailures, ({ unit, isStopped, exit }) =>
       [unit, isStopped, getLogWithoutNumbers({ log: exit?.excerpt })].join(' '),
     )
-    return [...failuresByKey.values()].flatMap(([firstFailure, ...otherFailures]) => {
+    return [...failuresByUnitAndLog.values()].flatMap(([firstFailure, ...otherFailures]) => {
       if (!firstFailure) return []
       const { unit, isStopped, exit } = firstFailure
       const failingNodes = [firstFailure, ...otherFailures].map(({ node }) => node)

@@ -12,10 +12,10 @@ import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.t
 export const mixedMasterVersionsRule: DiagnosisRule = {
   id: 'half-upgraded',
   find({ masters }) {
-    const masterVersions = new Set(masters.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))
-    masterVersions.delete('unknown')
-    const message = `The masters run different versions: ${[...masterVersions].toSorted().join(' and ')}.`
-    return masterVersions.size > 1 ? [{ says: message, next: [suggest`finish the upgrade:  dcosctl upgrade`] }] : []
+    const masterDcosVersions = new Set(masters.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))
+    masterDcosVersions.delete('unknown')
+    const message = `The masters run different versions: ${[...masterDcosVersions].toSorted().join(' and ')}.`
+    return masterDcosVersions.size > 1 ? [{ says: message, next: [suggest`finish the upgrade:  dcosctl upgrade`] }] : []
   },
 }
 
@@ -36,9 +36,9 @@ const storeUnusable: DiagnosisRule = {
   },
 }
 
-const ruleForStores = (ruleId: string, problemKinds: readonly string[]): DiagnosisRule => ({
+const ruleForStores = (ruleId: string, storeProblemKinds: readonly string[]): DiagnosisRule => ({
   id: ruleId,
-  find: ({ stores }) => listStoreProblems(stores).filter(({ kind }) => problemKinds.includes(kind)),
+  find: ({ stores }) => listStoreProblems(stores).filter(({ kind }) => storeProblemKinds.includes(kind)),
 })
 
 export const backupLostRule = ruleForStores('backup-lost', ['lost'])
@@ -61,9 +61,9 @@ const twoDaysMs = 2 * 24 * 3600 * 1000
 
 /** Returns when the second-to-last backup was due. An upgrade may skip one backup, but two missed are a problem. */
 function getSecondLastDueTime({ localHost, nightly, now }: ClusterEvidence): number {
-  const schedule = getQueryValueIfAnswered(nightly)
-  const cron = schedule?.problems.length === 0 ? schedule.cron : localHost.backupCron
-  const secondLastDueAt = cron === undefined ? undefined : getPreviousCronRuns({ text: cron }, 2, now).at(-1)
+  const backupSchedule = getQueryValueIfAnswered(nightly)
+  const cronText = backupSchedule?.problems.length === 0 ? backupSchedule.cron : localHost.backupCron
+  const secondLastDueAt = cronText === undefined ? undefined : getPreviousCronRuns({ text: cronText }, 2, now).at(-1)
   return secondLastDueAt?.getTime() ?? now.getTime() - twoDaysMs
 }
 
@@ -81,13 +81,13 @@ const backupMissing: DiagnosisRule = {
       const outdatedMessage = "The newest backup can't restore everything."
       return newest.isOutdated ? [{ says: outdatedMessage, next: [suggest`take a new backup:  dcosctl backup`] }] : []
     }
-    const otherHostPrefix = newest && newest.host !== localHost.hostName ? `on ${newest.host}, ` : ''
+    const onOtherHostText = newest && newest.host !== localHost.hostName ? `on ${newest.host}, ` : ''
     const next = [
       ...(deletedHint ? [deletedHint.next] : []),
       suggest`take a backup:  dcosctl backup`,
-      otherHostPrefix === '' && getQueryValueIfAnswered(nightly) === null
+      onOtherHostText === '' && getQueryValueIfAnswered(nightly) === null
         ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${localHost.backupCron ?? '0 4 * * *'}`
-        : suggest`then ${otherHostPrefix}see why none was taken at night:  dcosctl backup schedule show`,
+        : suggest`then ${onOtherHostText}see why none was taken at night:  dcosctl backup schedule show`,
     ]
     return [
       { says: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },
@@ -108,8 +108,8 @@ const backupUnusable: DiagnosisRule = {
 }
 
 export const describeBackupScheduleProblem = (nightly: BackupScheduleStatus | undefined): readonly CauseFoundByRule[] =>
-  (nightly?.problems ?? []).slice(0, 1).map(problem => ({
-    says: `Backups are scheduled on this host, but ${problem}`,
+  (nightly?.problems ?? []).slice(0, 1).map(scheduleProblem => ({
+    says: `Backups are scheduled on this host, but ${scheduleProblem}`,
     next: [suggest`see what is wrong with the schedule:  dcosctl backup schedule show`],
   }))
 

@@ -28,24 +28,24 @@ export const backupPossibleHealthCheck: HealthCheck = {
     // A lock that can't be read shows in the plan too.
     const heldLock = await lockHolder().catch(() => undefined)
     if (heldLock?.state === 'running' && !getRunbookTraits(heldLock).allowsBackup) return describeHeldLock(heldLock)
-    let pendingLockProblem: ReturnType<LockProbe> | undefined
-    const probeLock: LockProbe = () => (pendingLockProblem ??= findZookeeperLockProblem(ctx))
-    const planOrError = await planBackup(ctx, probeLock).catch((error: unknown) => {
+    let lockProblemPromise: ReturnType<LockProbe> | undefined
+    const probeLock: LockProbe = () => (lockProblemPromise ??= findZookeeperLockProblem(ctx))
+    const backupPlanOrError = await planBackup(ctx, probeLock).catch((error: unknown) => {
       if (error instanceof DcosctlError) return error
       throw error
     })
-    if (planOrError instanceof DcosctlError) return describeRefusedBackup(ctx, probeLock, planOrError)
-    const lockProblem = await pendingLockProblem
-    if (planOrError.lock === 'reading')
+    if (backupPlanOrError instanceof DcosctlError) return describeRefusedBackup(ctx, probeLock, backupPlanOrError)
+    const lockProblem = await lockProblemPromise
+    if (backupPlanOrError.lock === 'reading')
       return lockProblem
         ? { well: false, unknown: true, saw: `can't tell: ${lockProblem.message}`, wanted }
         : { well: true, saw: 'under the lock in ZooKeeper', wanted }
     const lockRefusal = isZookeeperRefusal(lockProblem) ? lockProblem : undefined
-    const lockText = planOrError.lock === 'none' ? 'without a lock' : 'under the lock on the disks'
-    const texts = { saw: lockRefusal ? `${lockText}; ${lockRefusal.message}` : lockText, wanted }
+    const lockKindText = backupPlanOrError.lock === 'none' ? 'without a lock' : 'under the lock on the disks'
+    const texts = { saw: lockRefusal ? `${lockKindText}; ${lockRefusal.message}` : lockKindText, wanted }
     if (lockRefusal instanceof AuthFailedError)
       return { ...texts, well: false, severity: 'warning', wanted: 'a login that works', remedy: lockRefusal.remedy }
-    if (planOrError.lock !== 'none') return { ...texts, well: true }
+    if (backupPlanOrError.lock !== 'none') return { ...texts, well: true }
     const suggestion = findErrorSuggestion(lockRefusal)
     return { ...texts, well: false, severity: 'note', ...(suggestion !== undefined && { remedy: suggestion }) }
   },
@@ -65,13 +65,13 @@ async function describeRefusedBackup(
   probeLock: LockProbe,
   error: DcosctlError,
 ): Promise<HealthFinding> {
-  const canUseApi = await planBackup(ctx, probeLock, 'api').then(Boolean, () => false)
+  const canBackUpViaApi = await planBackup(ctx, probeLock, 'api').then(Boolean, () => false)
   const suggestion = findErrorSuggestion(error)
   return {
     well: false,
-    saw: `${canUseApi ? 'only with --way api' : 'no'}: ${errorMessage(error).replace(/\.$/, '')}`,
+    saw: `${canBackUpViaApi ? 'only with --way api' : 'no'}: ${errorMessage(error).replace(/\.$/, '')}`,
     wanted,
-    ...(canUseApi && { severity: 'note' }),
+    ...(canBackUpViaApi && { severity: 'note' }),
     ...(suggestion !== undefined && { remedy: suggestion }),
   }
 }
@@ -87,19 +87,19 @@ export const restoreFinishedHealthCheck: HealthCheck = {
   source: 'our own rule',
   async ask({ ctx, lockHolder }) {
     const wanted = 'no restore that has begun and not ended'
-    let lock: LockHolderInfo | undefined
+    let holder: LockHolderInfo | undefined
     try {
-      lock = await lockHolder()
+      holder = await lockHolder()
     } catch (error) {
       // Other checks fail if there is no quorum or no login.
       return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${errorMessage(error)}`, wanted }
     }
-    if (!lock || !isRestoreRunbook(lock.runbook)) return { well: true, saw: 'no restore holds the lock', wanted }
+    if (!holder || !isRestoreRunbook(holder.runbook)) return { well: true, saw: 'no restore holds the lock', wanted }
     const { name, id } = ctx.file.cluster
     const suggestions =
-      lock.cluster === id
-        ? suggestForLock(lock, lock.driver, getWorkstationInfo(name, lock.run))
-        : suggestForOtherClusterLock(lock)
-    return { well: false, saw: describeLockHolder(lock), wanted, ...suggestionsToRemedyFields(suggestions) }
+      holder.cluster === id
+        ? suggestForLock(holder, holder.driver, getWorkstationInfo(name, holder.run))
+        : suggestForOtherClusterLock(holder)
+    return { well: false, saw: describeLockHolder(holder), wanted, ...suggestionsToRemedyFields(suggestions) }
   },
 }

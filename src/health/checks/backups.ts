@@ -44,13 +44,13 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     source: `${documentation} (our own limit)`,
     limit: { usual: 24, unit: 'hours' },
     async ask({ gate, deletedBackupsHint, newestBackups }, maxAgeHours) {
-      const verdict = await gate({ ask: 'backup-fresh', atMost: maxAgeHours * 3600 })
-      const undeleteHint = verdict.well || (await newestBackups()).length > 0 ? undefined : await deletedBackupsHint()
-      if (!undeleteHint || !verdict.remedy) return verdict
+      const freshness = await gate({ ask: 'backup-fresh', atMost: maxAgeHours * 3600 })
+      const undeleteHint = freshness.well || (await newestBackups()).length > 0 ? undefined : await deletedBackupsHint()
+      if (!undeleteHint || !freshness.remedy) return freshness
       return {
-        ...verdict,
-        saw: `${verdict.saw}. ${undeleteHint.says}`,
-        ...suggestionsToRemedyFields([undeleteHint.next, prefixSuggestion('else ', verdict.remedy)]),
+        ...freshness,
+        saw: `${freshness.saw}. ${undeleteHint.says}`,
+        ...suggestionsToRemedyFields([undeleteHint.next, prefixSuggestion('else ', freshness.remedy)]),
       }
     },
   },
@@ -62,13 +62,13 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'An older backup is still good, but it lacks the latest changes. What damaged the new one may damage the next one, too: a disk, the network, or somebody who changes files in the store.',
     source: documentation,
     async ask({ damagedBackups }) {
-      const newDamagedBackups = await damagedBackups()
-      const expected = 'no damaged backup after the newest good one'
-      const [newestDamaged] = newDamagedBackups
-      if (newestDamaged === undefined) return { well: true, saw: 'no new one is damaged', wanted: expected }
+      const damagedSinceLastGood = await damagedBackups()
+      const expectedText = 'no damaged backup after the newest good one'
+      const [newestDamaged] = damagedSinceLastGood
+      if (newestDamaged === undefined) return { well: true, saw: 'no new one is damaged', wanted: expectedText }
       const suggestion = suggest`see what is damaged (dcosctl backup verify ${newestDamaged.backup}), then take a new one:  dcosctl backup`
-      const saw = `damaged: ${formatShortList(newDamagedBackups.map(({ backup }) => backup))} (${newestDamaged.why})`
-      return { well: false, saw, wanted: expected, remedy: suggestion }
+      const saw = `damaged: ${formatShortList(damagedSinceLastGood.map(({ backup }) => backup))} (${newestDamaged.why})`
+      return { well: false, saw, wanted: expectedText, remedy: suggestion }
     },
   },
   {
@@ -83,20 +83,20 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const wanted = 'everything that the cluster has, and genconf, in the newest backup'
       const [newestBackup] = await newestBackups()
       if (!newestBackup) return noBackupFinding(wanted)
-      const logsVerdict = checkReplicatedLogsRestorable(newestBackup.manifest)
-      const missingParts = [
+      const mesosLogsVerdict = checkReplicatedLogsRestorable(newestBackup.manifest)
+      const missingPartLabels = [
         ...requiredParts.flatMap(([partLabel, restoreTarget]) =>
           getRestoreVerdict(newestBackup, restoreTarget).can === 'absent' ? [partLabel] : [],
         ),
-        ...(logsVerdict.can === 'no' || logsVerdict.but !== undefined ? ['a current registry of Mesos'] : []),
+        ...(mesosLogsVerdict.can === 'no' || mesosLogsVerdict.but !== undefined ? ['a current registry of Mesos'] : []),
         ...(getRestoreVerdict(newestBackup, 'path').but === undefined ? [] : ['ZooKeeper data that a majority had']),
         ...getFailedAndExcludedComponents(newestBackup.manifest).map(({ what }) => what),
         ...newestBackup.damaged,
       ]
-      if (missingParts.length === 0) return { well: true, saw: `${newestBackup.backup} has everything`, wanted }
+      if (missingPartLabels.length === 0) return { well: true, saw: `${newestBackup.backup} has everything`, wanted }
       return {
         well: false,
-        saw: `${newestBackup.backup} lacks ${missingParts.join(', ')}`,
+        saw: `${newestBackup.backup} lacks ${missingPartLabels.join(', ')}`,
         wanted,
         remedy: suggest`see why:  dcosctl backup show ${newestBackup.backup}`,
       }
@@ -111,16 +111,16 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'A master whose disk lost the end of its log votes all the same, and Mesos calls it recovered. If the other masters are lost, what is missing there is lost. The newest backup says which logs it found incomplete.',
     source: 'https://mesos.apache.org/documentation/latest/replicated-log-internals/',
     async ask({ newestBackups }) {
-      const expected = 'none in the logs that the newest backup has read'
+      const expectedText = 'none in the logs that the newest backup has read'
       const [newestBackup] = await newestBackups()
-      if (!newestBackup) return noBackupFinding(expected)
+      if (!newestBackup) return noBackupFinding(expectedText)
       const [firstIncompleteLog, ...otherIncompleteLogs] = getMastersWithIncompleteLogs(newestBackup.manifest)
-      if (!firstIncompleteLog) return { well: true, saw: 'none was seen', wanted: expected }
+      if (!firstIncompleteLog) return { well: true, saw: 'none was seen', wanted: expectedText }
       const observed = [firstIncompleteLog, ...otherIncompleteLogs].map(({ from, why }) => `${from}: ${why}`).join('; ')
       return {
         well: false,
         saw: observed,
-        wanted: expected,
+        wanted: expectedText,
         remedy: suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(firstIncompleteLog.from)}`,
       }
     },
@@ -159,15 +159,15 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const [[newestBackup], serverAnswers] = await Promise.all([newestBackups(), servers()])
       if (!newestBackup) return noBackupFinding(wanted)
       const liveTreeSize = getLargestZnodeTreeSize(getSuccessfulAnswerValues(serverAnswers))
-      const backedUp = getBackedUpZnodeTreeSize(newestBackup)
-      if (liveTreeSize.znodes === undefined || backedUp.znodes === undefined) {
-        const noCountReason =
-          backedUp.znodes === undefined ? `${backedUp.backup} has no znodes` : 'no server says how many znodes it has'
-        return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${noCountReason}`, wanted }
+      const savedSize = getBackedUpZnodeTreeSize(newestBackup)
+      if (liveTreeSize.znodes === undefined || savedSize.znodes === undefined) {
+        const noZnodeCountReason =
+          savedSize.znodes === undefined ? `${savedSize.backup} has no znodes` : 'no server says how many znodes it has'
+        return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${noZnodeCountReason}`, wanted }
       }
-      const [znodeLoss] = describeZnodeLoss(liveTreeSize, backedUp)
+      const [znodeLoss] = describeZnodeLoss(liveTreeSize, savedSize)
       if (znodeLoss) return { well: false, saw: znodeLoss.says, wanted, ...suggestionsToRemedyFields(znodeLoss.next) }
-      return { well: true, saw: `${liveTreeSize.znodes} znodes, ${backedUp.znodes} in ${backedUp.backup}`, wanted }
+      return { well: true, saw: `${liveTreeSize.znodes} znodes, ${savedSize.znodes} in ${savedSize.backup}`, wanted }
     },
   },
   {

@@ -25,10 +25,10 @@ const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/pro
 async function checkOneVersion({ ctx, masters }: HealthCheckDataSource): Promise<HealthFinding> {
   const { agents, drained, rest } = await sampleAgents(ctx)
   // Drained agents are under maintenance and may be switched off, so compare only those that answer.
-  const liveDrainedNames = await mapParallel(drained, maxParallelNodes, async ({ name }) =>
+  const liveDrainedAgentNames = await mapParallel(drained, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [] : [name],
   )
-  const nodesToCompare = [...masters, ...agents.map(({ name }) => name), ...liveDrainedNames.flat()]
+  const nodesToCompare = [...masters, ...agents.map(({ name }) => name), ...liveDrainedAgentNames.flat()]
   const { verdict, versionCount } = await compareNodeVersions({ nodes: nodesToCompare }, ctx)
   return {
     ...verdict,
@@ -90,10 +90,10 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     source: 'https://mesosphere.github.io/marathon/docs/high-availability.html',
     async ask({ masters, gate }) {
       const checkMarathonOn = (masterNames: typeof masters) => gate({ ask: 'marathon-connected', masters: masterNames })
-      const marathonVerdict = await checkMarathonOn(masters)
-      if (marathonVerdict.well) return marathonVerdict
-      const leaderVerdict = await checkMarathonOn([])
-      return leaderVerdict.well ? { ...marathonVerdict, severity: 'warning' } : leaderVerdict
+      const allMastersVerdict = await checkMarathonOn(masters)
+      if (allMastersVerdict.well) return allMastersVerdict
+      const leaderOnlyVerdict = await checkMarathonOn([])
+      return leaderOnlyVerdict.well ? { ...allMastersVerdict, severity: 'warning' } : leaderOnlyVerdict
     },
   },
   defineBasicCheck({

@@ -50,8 +50,8 @@ const etcdRunsHealthCheck: HealthCheck = {
   async ask({ masters, election }) {
     const { reports, errors } = await election()
     const masterAnswers = masters.map(node => {
-      const masterReport = reports.get(node)
-      return masterReport ? { node, value: masterReport.lines } : { node, trouble: errorMessage(errors.get(node)) }
+      const electionReport = reports.get(node)
+      return electionReport ? { node, value: electionReport.lines } : { node, trouble: errorMessage(errors.get(node)) }
     })
     const hasEtcd = getSuccessfulAnswerValues(masterAnswers).some(({ value }) => value('etcd'))
     const etcdFailingNodes = masterAnswers.flatMap(({ node, value }) => (value && findEtcdProblem(value) ? [node] : []))
@@ -71,7 +71,7 @@ export const electionHealthChecks: readonly WithRequiredClusterFeature<HealthChe
 ]
 
 /** Quotes nothing: the diagnosis does that, without secrets. */
-function findEtcdProblem(reportValues: KeyValues): NodeCheckProblem {
-  const [failingUnit] = parseFailingUnits(reportValues, Number(reportValues.value('uptime') ?? 0), () => '')
-  return failingUnit && (failingUnit.isStopped ? 'stopped' : `keeps ending (${failingUnit.exit?.exitText})`)
+function findEtcdProblem(electionReport: KeyValues): NodeCheckProblem {
+  const [failingEtcdUnit] = parseFailingUnits(electionReport, Number(electionReport.value('uptime') ?? 0), () => '')
+  return failingEtcdUnit && (failingEtcdUnit.isStopped ? 'stopped' : `keeps ending (${failingEtcdUnit.exit?.exitText})`)
 }

@@ -28,31 +28,31 @@ interface PerMemberCheck<T>
   readonly remedy: Suggestion
   /** Returns the text to report if no member has a problem. */
   saw(allMemberFacts: readonly T[]): string
-  findProblem(memberFacts: T, limit: number, allMemberFacts: readonly T[]): NodeCheckProblem
+  findProblem(memberFacts: T, checkThreshold: number, allMemberFacts: readonly T[]): NodeCheckProblem
 }
 
 const perMemberCheck =
-  <T>(fetchAnswers: (dataSource: HealthCheckDataSource) => Promise<readonly PerNodeResult<T>[]>) =>
+  <T>(fetchMemberAnswers: (dataSource: HealthCheckDataSource) => Promise<readonly PerNodeResult<T>[]>) =>
   ({ saw, wanted, findProblem, ...checkFields }: PerMemberCheck<T>): HealthCheck => ({
     ...checkDefaults,
     ...checkFields,
-    async ask(dataSource, limit) {
-      const memberAnswers = await fetchAnswers(dataSource)
+    async ask(dataSource, checkThreshold) {
+      const memberAnswers = await fetchMemberAnswers(dataSource)
       const allMemberFacts = getSuccessfulAnswerValues(memberAnswers)
-      const texts = { saw: allMemberFacts.length > 0 ? saw(allMemberFacts) : '', wanted, remedy: checkFields.remedy }
-      return evaluateRespondingNodes(memberAnswers, texts, suggest`see why:  dcosctl check`, memberFacts =>
-        findProblem(memberFacts, limit, allMemberFacts),
+      const messages = { saw: allMemberFacts.length > 0 ? saw(allMemberFacts) : '', wanted, remedy: checkFields.remedy }
+      return evaluateRespondingNodes(memberAnswers, messages, suggest`see why:  dcosctl check`, memberFacts =>
+        findProblem(memberFacts, checkThreshold, allMemberFacts),
       )
     },
   })
 
 const queryHosts = perMemberCheck(({ memberHosts }) => memberHosts())
-const hostCheck = (...checkArguments: Parameters<typeof queryHosts>): WithRequiredClusterFeature<HealthCheck> => ({
-  ...queryHosts(...checkArguments),
+const hostCheck = (...checkDefinitionArgs: Parameters<typeof queryHosts>): WithRequiredClusterFeature<HealthCheck> => ({
+  ...queryHosts(...checkDefinitionArgs),
   needs: 'member-hosts',
 })
 const serverCheck = perMemberCheck(async ({ servers }) =>
-  (await servers()).filter(answer => !('value' in answer && answer.value.takesNoClients)),
+  (await servers()).filter(serverAnswer => !('value' in serverAnswer && serverAnswer.value.takesNoClients)),
 )
 
 /** How long a follower may take to catch up. Under load it is always slightly behind. */
@@ -71,9 +71,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     severity: 'error',
     why: "dcosctl can't back up or restore a member that it can't log in to, or whose myid, port or folders have changed.",
     async ask({ memberHosts, masters }) {
-      const healthyText = `${masters.length} of ${masters.length} are as in the cluster file`
+      const messageIfHealthy = `${masters.length} of ${masters.length} are as in the cluster file`
       const findingTexts = {
-        saw: healthyText,
+        saw: messageIfHealthy,
         wanted: 'a login on every member, with sudo or as the user of the server',
         remedy: suggest`see the whole error:  dcosctl node exec --members --sudo -- true`,
       }
@@ -89,10 +89,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     why: 'Backups follow the running servers. Restarts, upgrades and restores are refused while zoo.cfg names other members, folders or another port.',
     async ask({ ctx, memberHosts }) {
       await memberHosts()
-      const settingChanges = findChangedSettings(ctx)
+      const zooCfgChanges = findChangedSettings(ctx)
       const wanted = 'the members, folders and port of the cluster file'
-      return settingChanges
-        ? { well: false, saw: settingChanges.summary, wanted, ...suggestionsToRemedyFields(settingChanges.suggestions) }
+      return zooCfgChanges
+        ? { well: false, saw: zooCfgChanges.summary, wanted, ...suggestionsToRemedyFields(zooCfgChanges.suggestions) }
         : { well: true, saw: 'no difference', wanted }
     },
   },
@@ -114,7 +114,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const memberStates = await pollUntil(
         catchUpTimeoutSeconds,
         () => fetchZookeeperMembers(ctx, serving),
-        polledMembers => polledMembers.every(({ state }) => state !== 'behind'),
+        polledMemberStates => polledMemberStates.every(({ state }) => state !== 'behind'),
       )
       const quorumProblem = findQuorumProblem(memberStates)
       const wanted = 'every member at the zxid of the leader'
@@ -170,30 +170,30 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     severity: 'error',
     why: "A server stops when it can't write its log, and may not start again. This is an error below half of the limit, or without room for two snapshots and two logs, else a warning.",
     limit: { usual: 20, unit: '% free' },
-    saw: hostFacts =>
-      `at least ${formatBytes(1024 * Math.min(...hostFacts.flatMap(({ disks }) => disks.map(({ freeKib }) => freeKib)), Number.MAX_SAFE_INTEGER))} free`,
+    saw: allHostFacts =>
+      `at least ${formatBytes(1024 * Math.min(...allHostFacts.flatMap(({ disks }) => disks.map(({ freeKib }) => freeKib)), Number.MAX_SAFE_INTEGER))} free`,
     wanted: 'more room for snapshots and logs',
     remedy:
       'delete old snapshots and logs with zkCleanup.sh, never by hand; and look for .dcosctl-restore-* in the data folders',
     findProblem({ disks, snapshotBytes }, minFreePercent) {
       if (disks.length < 2) return notMeasuredWarning('how full its disks are')
-      const findDiskBelow = (freeThresholdPercent: number) =>
+      const findDiskWithFreeBelow = (freeThresholdPercent: number) =>
         disks.find(
           ({ kib, freeKib }) =>
             freeKib * 100 < kib * freeThresholdPercent || freeKib * 1024 < 2 * (snapshotBytes + logPreallocBytes),
         )
-      const nearlyFullDisk = findDiskBelow(minFreePercent / 2)
-      const lowSpaceDisk = nearlyFullDisk ?? findDiskBelow(minFreePercent)
+      const nearlyFullDisk = findDiskWithFreeBelow(minFreePercent / 2)
+      const lowSpaceDisk = nearlyFullDisk ?? findDiskWithFreeBelow(minFreePercent)
       if (!lowSpaceDisk) return undefined
-      const message = `${formatBytes(lowSpaceDisk.freeKib * 1024)} free on ${lowSpaceDisk.mountPoint}`
-      return nearlyFullDisk ? message : { message, severity: 'warning' }
+      const freeSpaceMessage = `${formatBytes(lowSpaceDisk.freeKib * 1024)} free on ${lowSpaceDisk.mountPoint}`
+      return nearlyFullDisk ? freeSpaceMessage : { message: freeSpaceMessage, severity: 'warning' }
     },
   }),
   hostCheck({
     id: 'data-not-in-tmp',
     title: 'Members: the data is not in /tmp',
     why: "The samples of ZooKeeper and Kafka, and Debian 12's package, keep it there. A reboot or a cleaning job deletes it.",
-    saw: hostFacts => `in ${[...new Set(hostFacts.map(({ dataDir }) => dataDir))].join(', ')}`,
+    saw: allHostFacts => `in ${[...new Set(allHostFacts.map(({ dataDir }) => dataDir))].join(', ')}`,
     wanted: 'folders that survive a reboot',
     remedy: 'one member at a time: stop it, move the folder, and change zoo.cfg and the cluster file',
     findProblem: ({ dataDir, dataLogDir }) =>
@@ -219,8 +219,8 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: () => 'none is ahead of the others',
     wanted: 'clocks that NTP keeps in sync',
     remedy: suggest`see which is right:  dcosctl node exec --members -- timedatectl`,
-    findProblem({ clockSkewMs }, maxSkewMs, hostFacts) {
-      const clockAheadMs = clockSkewMs.min - Math.min(...hostFacts.map(otherHost => otherHost.clockSkewMs.max))
+    findProblem({ clockSkewMs }, maxSkewMs, allHostFacts) {
+      const clockAheadMs = clockSkewMs.min - Math.min(...allHostFacts.map(memberHost => memberHost.clockSkewMs.max))
       if (Number.isNaN(clockAheadMs)) return notMeasuredWarning('what time it is')
       return clockAheadMs > maxSkewMs ? `${(clockAheadMs / 1000).toFixed(1)} s ahead of another member` : undefined
     },
@@ -229,7 +229,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     id: 'zookeeper-unit',
     title: 'Members: a restore can stop and start ZooKeeper',
     why: "A server that somebody started by hand can't be stopped through its unit.",
-    saw: hostFacts => [...new Set(hostFacts.map(({ member }) => member.unit ?? 'without a unit'))].join(', '),
+    saw: allHostFacts => [...new Set(allHostFacts.map(({ member }) => member.unit ?? 'without a unit'))].join(', '),
     wanted: 'servers that run as the cluster file says',
     remedy: 'start it through a systemd unit, and name that in the cluster file',
     findProblem: ({ member, process, otherUser }) =>
@@ -252,7 +252,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: there are not too many znodes',
     why: 'All znodes are held in memory, and written into every snapshot.',
     limit: { usual: 1_000_000, unit: 'znodes' },
-    saw: serverStats => `${Math.max(...serverStats.map(({ znodes = 0 }) => znodes))} znodes`,
+    saw: allServerStats => `${Math.max(...allServerStats.map(({ znodes = 0 }) => znodes))} znodes`,
     wanted: 'fewer znodes',
     remedy: findLargeZnodesSuggestion,
     findProblem({ znodes }, maxZnodes) {
@@ -265,9 +265,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: its snapshots are not too large',
     why: 'A member that starts has initLimit ticks to get and load a whole snapshot. If that is too short, it never joins.',
     limit: { usual: 1024, unit: 'MB' },
-    saw: hostFacts =>
-      hostFacts.some(({ snapshotCount }) => snapshotCount > 0)
-        ? `snapshots of ${formatBytes(Math.max(...hostFacts.map(memberFacts => memberFacts.snapshotBytes)))}`
+    saw: allHostFacts =>
+      allHostFacts.some(({ snapshotCount }) => snapshotCount > 0)
+        ? `snapshots of ${formatBytes(Math.max(...allHostFacts.map(memberFacts => memberFacts.snapshotBytes)))}`
         : 'no snapshot yet',
     wanted: 'less data',
     remedy: findLargeZnodesSuggestion,
@@ -279,7 +279,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: its release is not known to lose data',
     why: "Some releases lose committed writes. dcosctl backs them up and restores them all the same. It can't see fixes that a distribution has added.",
     source: 'https://zookeeper.apache.org/releases.html',
-    saw: serverStats => [...new Set(serverStats.map(({ version }) => version))].join(', '),
+    saw: allServerStats => [...new Set(allServerStats.map(({ version }) => version))].join(', '),
     wanted: 'a release with the fix',
     remedy: 'take a backup, then upgrade one member at a time, the leader last',
     findProblem: ({ version }) =>

@@ -20,12 +20,12 @@ const zookeeperAdminUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdm
  * @param count undefined if the journal could not be read to its end
  */
 const checkJournalCount = (
-  entryCount: number | undefined,
-  maxEntries: number,
+  journalEntryCount: number | undefined,
+  maxEntryCount: number,
   describeCount: (count: number) => string,
 ): NodeCheckProblem => {
-  if (entryCount === undefined) return notMeasuredWarning('what is in its journal')
-  return entryCount > maxEntries ? `${describeCount(entryCount)} in 24 hours` : undefined
+  if (journalEntryCount === undefined) return notMeasuredWarning('what is in its journal')
+  return journalEntryCount > maxEntryCount ? `${describeCount(journalEntryCount)} in 24 hours` : undefined
 }
 
 export const hostHealthChecks: readonly HealthCheck[] = [
@@ -96,7 +96,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     okText: 'no master had more than the limit',
     wanted: 'a disk that keeps up',
     remedy: suggest`see when, and what else wrote then:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync-ing`,
-    findProblem: ({ slowFsyncs }, limit) => checkJournalCount(slowFsyncs, limit, count => `${count} slow writes`),
+    findProblem: ({ slowFsyncs }, maxCount) => checkJournalCount(slowFsyncs, maxCount, count => `${count} slow writes`),
   }),
   defineMasterHostCheck({
     id: 'zookeeper-too-large',
@@ -149,11 +149,11 @@ export const masterLatencyHealthCheck: HealthCheck = {
   source: `${requirementsUrl} (our own limit)`,
   limit: { usual: 10, unit: 'ms there and back' },
   async ask({ masterHosts, ctx }, maxRoundTripMs) {
-    const hostAnswers = await masterHosts()
-    const liveMasters = hostAnswers.flatMap(hostAnswer => ('value' in hostAnswer ? [hostAnswer.node] : []))
-    const findProblem = ({ rttMsByMaster }: HostFacts, node: NodeName): NodeCheckProblem => {
-      const peerLatencies = liveMasters
-        .filter(peer => peer !== node)
+    const masterHostAnswers = await masterHosts()
+    const liveMasterNames = masterHostAnswers.flatMap(hostAnswer => ('value' in hostAnswer ? [hostAnswer.node] : []))
+    const findLatencyProblem = ({ rttMsByMaster }: HostFacts, masterName: NodeName): NodeCheckProblem => {
+      const peerLatencies = liveMasterNames
+        .filter(peerMasterName => peerMasterName !== masterName)
         .map(peerName => ({ other: peerName, rttMs: rttMsByMaster[ctx.nodes.get(peerName)?.address ?? peerName] }))
       const slowLinks = peerLatencies.filter(({ rttMs }) => rttMs !== undefined && rttMs > maxRoundTripMs)
       if (slowLinks.length > 0) return slowLinks.map(({ other, rttMs }) => `${rttMs} ms to ${other}`).join(', ')
@@ -167,6 +167,6 @@ export const masterLatencyHealthCheck: HealthCheck = {
       wanted: `at most ${maxRoundTripMs} ms between any two masters`,
       remedy: 'look for a slow connection, a firewall or an overloaded host between them',
     }
-    return evaluateRespondingNodes(hostAnswers, findingTexts, runLoginCheckSuggestion, findProblem)
+    return evaluateRespondingNodes(masterHostAnswers, findingTexts, runLoginCheckSuggestion, findLatencyProblem)
   },
 }

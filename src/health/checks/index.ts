@@ -59,8 +59,8 @@ const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   ...markAllAsRequiringFeature('dcos', [...securityHealthChecks, ...trendHealthChecks]),
 ]
 
-export const getHealthChecksForClusterKind = (kind: HasClusterKind['kind']): readonly HealthCheck[] =>
-  keepItemsSupportedByCluster({ kind }, allHealthChecks)
+export const getHealthChecksForClusterKind = (clusterKind: HasClusterKind['kind']): readonly HealthCheck[] =>
+  keepItemsSupportedByCluster({ kind: clusterKind }, allHealthChecks)
 
 /** The checks of a DC/OS cluster. */
 export const dcosHealthChecks = getHealthChecksForClusterKind('dcos')

@@ -156,8 +156,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       const versions = [...Map.groupBy(getSuccessfulAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
       const counts = versions.map(([version, hosts]) => `${version} on ${formatCount(hosts.length, 'node')}`).toSorted()
       const unpinnedNodes = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
-      const unpinnedText = unpinnedNodes.length > 0 ? `not held on ${formatShortList(unpinnedNodes)}` : []
-      const saw = [formatShortList(counts), unpinnedText, rest ?? []].flat().join('; ')
+      const unpinnedDockerText = unpinnedNodes.length > 0 ? `not held on ${formatShortList(unpinnedNodes)}` : []
+      const saw = [formatShortList(counts), unpinnedDockerText, rest ?? []].flat().join('; ')
       if (versions.length === 0) return { well: false, saw: 'no node answers', wanted, remedy: 'dcosctl check' }
       if (versions.length > 1)
         return { well: false, saw, wanted, remedy: 'install one version everywhere, and hold its package' }

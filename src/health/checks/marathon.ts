@@ -43,16 +43,16 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     limit: { usual: stuckDeploymentLimit.usual, unit: 'min' },
     async ask({ deployments, now }, maxDeployMinutes) {
       const allDeployments = await deployments()
-      const stuckDescriptions = allDeployments.flatMap(({ version, affectedApps, affectedPods }) => {
+      const stuckDeploymentTexts = allDeployments.flatMap(({ version, affectedApps, affectedPods }) => {
         const deployAgeSeconds = version === undefined ? 0 : (now - Date.parse(version)) / 1000
         return deployAgeSeconds > maxDeployMinutes * 60
           ? [`${formatShortList([...affectedApps, ...affectedPods])} for ${formatDuration(deployAgeSeconds)}`]
           : []
       })
-      const expected = `every deployment ends within ${maxDeployMinutes} min`
-      if (stuckDescriptions.length === 0) return { well: true, saw: 'none is stuck', wanted: expected }
+      const expectedText = `every deployment ends within ${maxDeployMinutes} min`
+      if (stuckDeploymentTexts.length === 0) return { well: true, saw: 'none is stuck', wanted: expectedText }
       const suggestion = suggest`see what it waits for, and how to roll it back:  dcosctl status`
-      return { well: false, saw: formatShortList(stuckDescriptions, '; '), wanted: expected, remedy: suggestion }
+      return { well: false, saw: formatShortList(stuckDeploymentTexts, '; '), wanted: expectedText, remedy: suggestion }
     },
   },
   {
@@ -66,11 +66,11 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       const unfinishedAppIds = (await apps()).flatMap(({ id, labels }) =>
         labels?.[blueGreenReplacedVersionLabel] === undefined ? [] : [id],
       )
-      const expected = 'no app runs beside its old version'
-      const [firstLeftoverId] = unfinishedAppIds
-      if (firstLeftoverId === undefined) return { well: true, saw: 'none was', wanted: expected }
-      const remedy = suggest`continue (dcosctl run resume), or go back:  dcosctl apps rollback ${firstLeftoverId.replace(/-next$/, '')}`
-      return { well: false, saw: `unfinished: ${formatShortList(unfinishedAppIds)}`, wanted: expected, remedy }
+      const expectedText = 'no app runs beside its old version'
+      const [firstUnfinishedAppId] = unfinishedAppIds
+      if (firstUnfinishedAppId === undefined) return { well: true, saw: 'none was', wanted: expectedText }
+      const remedy = suggest`continue (dcosctl run resume), or go back:  dcosctl apps rollback ${firstUnfinishedAppId.replace(/-next$/, '')}`
+      return { well: false, saw: `unfinished: ${formatShortList(unfinishedAppIds)}`, wanted: expectedText, remedy }
     },
   },
   {
@@ -99,14 +99,14 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     why: 'After each failure, Marathon waits longer before it starts the app again. Until you fix the app, it is down most of the time.',
     source: apiDocsUrl,
     async ask({ queued }) {
-      const failingApps = (await queued()).filter(({ waits }) => waits === 'after-failures')
-      const expected = 'no app that Marathon delays after failures'
-      if (failingApps.length === 0) return { well: true, saw: 'none is delayed', wanted: expected }
+      const delayedFailingApps = (await queued()).filter(({ waits }) => waits === 'after-failures')
+      const expectedText = 'no app that Marathon delays after failures'
+      if (delayedFailingApps.length === 0) return { well: true, saw: 'none is delayed', wanted: expectedText }
       const suggestion = 'see why it ended, in the logs of its last task'
       return {
         well: false,
-        saw: `delayed after failures: ${formatShortList(failingApps.map(({ appId }) => appId))}`,
-        wanted: expected,
+        saw: `delayed after failures: ${formatShortList(delayedFailingApps.map(({ appId }) => appId))}`,
+        wanted: expectedText,
         remedy: suggestion,
       }
     },

@@ -18,12 +18,12 @@ export const masterCountHealthCheck: HealthCheck = {
   why: 'If a single master fails, the cluster stops. With three, no other master may fail while one is being repaired or upgraded; with five, one may. An even number survives no more failures than one master fewer, and DC/OS does not install it.',
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/',
   limit: { usual: 5, unit: 'masters' },
-  async ask({ masters }, minMasters) {
-    const wanted = `an odd number of masters, at least ${minMasters}`
+  async ask({ masters }, minMasterCount) {
+    const wanted = `an odd number of masters, at least ${minMasterCount}`
     const saw = formatCount(masters.length, 'master')
     if (masters.length % 2 === 0)
       return { well: false, saw, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
-    if (masters.length >= minMasters) return { well: true, saw, wanted }
+    if (masters.length >= minMasterCount) return { well: true, saw, wanted }
     const suggestion = `plan the next cluster with more masters; if these are enough, set checks.limits.number-of-masters to ${masters.length}`
     return { well: false, saw, wanted, remedy: suggestion, severity: 'warning' }
   },
@@ -63,16 +63,16 @@ export const masterRestartsHealthCheck: HealthCheck = {
   async ask({ mesos, masterHosts }, limit) {
     const remedy = suggest`see why it ended:  ${buildNodeLogsCommand('mesosMaster')}`
     const findingTexts = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
-    const [metricAnswers, hostAnswers] = await Promise.all([mesos(), masterHosts()])
+    const [mesosMetricsAnswers, hostAnswers] = await Promise.all([mesos(), masterHosts()])
     const starts = new Map(hostAnswers.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
-    const findProblem = (metrics: MesosMetrics, node: NodeName): NodeCheckProblem => {
-      const startCount = starts.get(node) ?? 0
-      if (startCount > maxRecentStarts) return `started ${startCount} times in 10 minutes`
-      const uptime = metrics['master/uptime_secs']
+    const findProblem = (masterMetrics: MesosMetrics, masterName: NodeName): NodeCheckProblem => {
+      const recentStartCount = starts.get(masterName) ?? 0
+      if (recentStartCount > maxRecentStarts) return `started ${recentStartCount} times in 10 minutes`
+      const uptime = masterMetrics['master/uptime_secs']
       if (uptime === undefined) return notMeasuredWarning('how long it has been running')
       return uptime < limit ? { message: `running for only ${Math.round(uptime)} s`, severity: 'warning' } : undefined
     }
-    return evaluateRespondingNodes(metricAnswers, findingTexts, 'dcosctl check one-mesos-leader', findProblem)
+    return evaluateRespondingNodes(mesosMetricsAnswers, findingTexts, 'dcosctl check one-mesos-leader', findProblem)
   },
 }
 
@@ -103,15 +103,15 @@ export const overlayLogRecoveredHealthCheck: HealthCheck = {
   source: 'https://github.com/dcos/dcos-mesos-modules/blob/master/overlay/master.cpp',
   async ask({ mesos }) {
     const remedy = suggest`see what it waits for:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep overlay`
-    const metricAnswers = await mesos()
+    const mesosMetricsAnswers = await mesos()
     const wanted = 'recovered on every master'
     // Without the overlay module no master has the metric. With it, every master must have it.
-    const hasOverlay = getSuccessfulAnswerValues(metricAnswers).some(
-      metrics => getOverlayLogRecoveredMetric(metrics) !== undefined,
+    const hasOverlayModule = getSuccessfulAnswerValues(mesosMetricsAnswers).some(
+      masterMetrics => getOverlayLogRecoveredMetric(masterMetrics) !== undefined,
     )
-    const findingTexts = { saw: hasOverlay ? wanted : 'this cluster has no overlay network', wanted, remedy }
-    return evaluateRespondingNodes(metricAnswers, findingTexts, 'dcosctl check one-mesos-leader', metrics => {
-      if (!hasOverlay || getOverlayLogRecoveredMetric(metrics) === 1) return undefined
+    const findingTexts = { saw: hasOverlayModule ? wanted : 'this cluster has no overlay network', wanted, remedy }
+    return evaluateRespondingNodes(mesosMetricsAnswers, findingTexts, 'dcosctl check one-mesos-leader', metrics => {
+      if (!hasOverlayModule || getOverlayLogRecoveredMetric(metrics) === 1) return undefined
       return getOverlayLogRecoveredMetric(metrics) === 0 ? 'not recovered' : notMeasuredWarning('if it has recovered')
     })
   },

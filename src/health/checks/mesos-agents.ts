@@ -22,12 +22,12 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     why: 'If an agent is disconnected for some minutes, Mesos gives up on it, and its tasks are started elsewhere. Below the limit, this is a warning, unless there are more than at the last reading (dcosctl check --record).',
     source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 5, unit: '% of the agents' },
-    async ask({ mesos, gate, past }, limit) {
+    async ask({ mesos, gate, past }, limitPct) {
       const wanted = 'no agent disconnected or unreachable'
-      const metrics = findMesosLeaderMetrics(await mesos())
-      if (!metrics) return { well: false, saw: 'no master leads', wanted, remedy: 'dcosctl check one-mesos-leader' }
+      const leaderStats = findMesosLeaderMetrics(await mesos())
+      if (!leaderStats) return { well: false, saw: 'no master leads', wanted, remedy: 'dcosctl check one-mesos-leader' }
       const [connectedCount, disconnected, lost] = ['connected', 'disconnected', 'unreachable'].map(
-        connectionState => metrics[`master/slaves_${connectionState}`],
+        connectionState => leaderStats[`master/slaves_${connectionState}`],
       )
       if (connectedCount === undefined || disconnected === undefined || lost === undefined)
         return { well: false, saw: 'the leading master does not count them', wanted, remedy: 'dcosctl node list' }
@@ -39,10 +39,10 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       if (registrationVerdict.well) return { well: true, saw: registrationVerdict.saw, wanted }
       const before = past.findLast(({ leader }) => leader?.away !== undefined)?.leader?.away ?? disconnected + lost
       const isOnlyWarning =
-        disconnected + lost <= before && (disconnected + lost) * 100 < (connectedCount + disconnected + lost) * limit
+        disconnected + lost <= before && (disconnected + lost) * 100 < (connectedCount + disconnected + lost) * limitPct
       const remedy = suggest`see which:  dcosctl check agents-registered`
-      const growthText = disconnected + lost > before ? `; at the last reading, ${before} were not connected` : ''
-      return { well: false, saw: observed + growthText, wanted, remedy, ...(isOnlyWarning && { severity: 'warning' }) }
+      const awaySuffix = disconnected + lost > before ? `; at the last reading, ${before} were not connected` : ''
+      return { well: false, saw: observed + awaySuffix, wanted, remedy, ...(isOnlyWarning && { severity: 'warning' }) }
     },
   },
   {
@@ -58,12 +58,12 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         return isComplete
           ? overlayVerdict
           : { ...overlayVerdict, well: false, unknown: true, severity: 'warning', remedy: runLoginCheckSuggestion }
-      const overlayFixes = [
+      const overlaySuggestions = [
         suggest`move the tasks off each such agent:  dcosctl node drain ${node} --reason '…'`,
         suggest`remove its overlay networks from Docker, and reboot it:  dcosctl node exec ${node} --sudo -- 'docker network rm dcos dcos6; reboot'`,
         suggest`give it work again:  dcosctl node activate ${node}`,
       ]
-      return { ...overlayVerdict, ...suggestionsToRemedyFields(overlayFixes) }
+      return { ...overlayVerdict, ...suggestionsToRemedyFields(overlaySuggestions) }
     },
   },
   {
@@ -82,10 +82,10 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         return { well: false, saw: 'no agent has any', wanted, remedy: suggestion, severity: 'note' }
       }
       const attributeProblems = [...countOccurrences(agents.flatMap(({ attributeNames }) => attributeNames))]
-        .filter(([, agentCount]) => agentCount > agents.length / 2 && agentCount < agents.length)
+        .filter(([, agentsWithItCount]) => agentsWithItCount > agents.length / 2 && agentsWithItCount < agents.length)
         .map(([attributeName]) => {
-          const lackingAgents = agents.filter(({ attributeNames }) => !attributeNames.includes(attributeName))
-          return `${formatShortList(lackingAgents.map(({ hostname }) => hostname))} without ${attributeName}`
+          const agentsWithoutAttribute = agents.filter(({ attributeNames }) => !attributeNames.includes(attributeName))
+          return `${formatShortList(agentsWithoutAttribute.map(({ hostname }) => hostname))} without ${attributeName}`
         })
       if (attributeProblems.length === 0) return { well: true, saw: 'no agent lacks one that most have', wanted }
       return {
@@ -106,15 +106,15 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     async ask({ mesosSummary, rolesInUse }) {
       const [{ agents }, usedRoles] = await Promise.all([mesosSummary(), rolesInUse()])
       const countByRole = countOccurrences(agents.flatMap(({ reserved }) => Object.keys(reserved)))
-      const unusedRoleCounts = [...countByRole].filter(([role]) => role !== publicAgentRole && !usedRoles.has(role))
+      const unusedRolesAndCounts = [...countByRole].filter(([role]) => role !== publicAgentRole && !usedRoles.has(role))
       const wanted = 'a framework for each role that has reservations'
-      if (unusedRoleCounts.length === 0)
+      if (unusedRolesAndCounts.length === 0)
         return { well: true, saw: `${formatCount(countByRole.size, 'role')} with reservations, all in use`, wanted }
-      const unusedRoleTexts = unusedRoleCounts.map(([role, count]) => `${role} on ${formatCount(count, 'agent')}`)
-      const observed = formatShortList(unusedRoleTexts, '; ')
+      const unusedRoleTexts = unusedRolesAndCounts.map(([role, count]) => `${role} on ${formatCount(count, 'agent')}`)
+      const unusedRolesText = formatShortList(unusedRoleTexts, '; ')
       return {
         well: false,
-        saw: observed,
+        saw: unusedRolesText,
         wanted,
         remedy: suggest`see what is reserved, and how to free it:  dcosctl frameworks list`,
       }
@@ -130,20 +130,20 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 50, unit: '% reserved' },
     async ask({ mesosSummary }, maxReservedPercent) {
       const { agents } = await mesosSummary()
-      const reservedShares = resourceKinds.map(kind => {
-        let totalAmount = 0
+      const reservedPercentages = resourceKinds.map(kind => {
+        let totalCapacity = 0
         let held = 0
         for (const { total: agentCapacity, reserved } of agents) {
-          totalAmount += agentCapacity[kind]
+          totalCapacity += agentCapacity[kind]
           for (const [role, amounts] of Object.entries(reserved)) if (role !== publicAgentRole) held += amounts[kind]
         }
-        return { resourceKind: kind, percent: totalAmount > 0 ? (held / totalAmount) * 100 : 0 }
+        return { resourceKind: kind, percent: totalCapacity > 0 ? (held / totalCapacity) * 100 : 0 }
       })
-      const saw = reservedShares
+      const saw = reservedPercentages
         .map(({ resourceKind, percent }) => `${Math.round(percent)} % of the ${resourceLabels[resourceKind]}`)
         .join(', ')
       const wanted = `at most ${maxReservedPercent} % reserved`
-      if (reservedShares.every(({ percent }) => percent <= maxReservedPercent)) return { well: true, saw, wanted }
+      if (reservedPercentages.every(({ percent }) => percent <= maxReservedPercent)) return { well: true, saw, wanted }
       return { well: false, saw, wanted, remedy: suggest`see for whom:  dcosctl frameworks list` }
     },
   },
@@ -161,20 +161,20 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 1000, unit: 'MB' },
     async ask({ mesosSummary, nodeHosts, ctx }, minSpareMb) {
       const [{ agents }, { hosts, rest }] = await Promise.all([mesosSummary(), nodeHosts()])
-      const memByHost = new Map(agents.map(({ hostname, total }) => [hostname, total.mem]))
-      const memoryAnswers = hosts.flatMap(answer => {
-        const mem = memByHost.get(ctx.nodes.get(answer.node)?.address ?? answer.node)
+      const offeredMemMbByHost = new Map(agents.map(({ hostname, total }) => [hostname, total.mem]))
+      const agentMemoryAnswers = hosts.flatMap(answer => {
+        const mem = offeredMemMbByHost.get(ctx.nodes.get(answer.node)?.address ?? answer.node)
         if (mem === undefined) return []
         return ['value' in answer ? { node: answer.node, value: { mem, kib: answer.value.memoryKib } } : answer]
       })
       const wanted = `at least ${minSpareMb} MB that Mesos does not offer`
-      if (memoryAnswers.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
+      if (agentMemoryAnswers.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
       const suggestion = 'offer less memory in MESOS_RESOURCES of that agent'
       const findingTexts = { saw: ['enough on all of them', rest ?? []].flat().join('; '), wanted, remedy: suggestion }
-      return evaluateRespondingNodes(memoryAnswers, findingTexts, runLoginCheckSuggestion, ({ mem, kib }) => {
+      return evaluateRespondingNodes(agentMemoryAnswers, findingTexts, runLoginCheckSuggestion, ({ mem, kib }) => {
         if (kib === undefined) return notMeasuredWarning('how much memory it has')
-        const spareMb = Math.round(kib / 1024 - mem)
-        return spareMb < minSpareMb ? `${spareMb} MB left` : undefined
+        const unofferedMemoryMb = Math.round(kib / 1024 - mem)
+        return unofferedMemoryMb < minSpareMb ? `${unofferedMemoryMb} MB left` : undefined
       })
     },
   },
@@ -189,9 +189,9 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     async ask({ mesosSummary }, maxUsedPercent) {
       const enabledAgents = (await mesosSummary()).agents.filter(({ isDeactivated }) => !isDeactivated)
       const wanted = `at most ${maxUsedPercent} % in use, and as much free as the largest agent has`
-      const shortages = resourceKinds.flatMap(resource => describeShortage(enabledAgents, resource, maxUsedPercent))
-      if (shortages.length === 0) return { well: true, saw: 'enough free processors, memory and disk', wanted }
-      return { well: false, saw: shortages.join('; '), wanted, remedy: 'add agents, or scale apps down' }
+      const shortageTexts = resourceKinds.flatMap(resource => describeShortage(enabledAgents, resource, maxUsedPercent))
+      if (shortageTexts.length === 0) return { well: true, saw: 'enough free processors, memory and disk', wanted }
+      return { well: false, saw: shortageTexts.join('; '), wanted, remedy: 'add agents, or scale apps down' }
     },
   },
 ]
@@ -210,16 +210,16 @@ function describeShortage(
 ): readonly string[] {
   let totalCapacity = 0
   let usedTotal = 0
-  let maxPerAgent = 0
+  let largestAgentCapacity = 0
   for (const { total: agentCapacity, usage } of agents) {
     totalCapacity += agentCapacity[resourceKind]
     usedTotal += usage[resourceKind]
-    maxPerAgent = Math.max(maxPerAgent, agentCapacity[resourceKind])
+    largestAgentCapacity = Math.max(largestAgentCapacity, agentCapacity[resourceKind])
   }
   if (usedTotal === 0) return []
   const usageText = `${Math.round((usedTotal / totalCapacity) * 100)} % of the ${resourceLabels[resourceKind]} in use`
   if (usedTotal * 100 > totalCapacity * maxUsedPercent) return [usageText]
-  return totalCapacity - usedTotal < maxPerAgent ? [`${usageText}, less free than the largest agent has`] : []
+  return totalCapacity - usedTotal < largestAgentCapacity ? [`${usageText}, less free than the largest agent has`] : []
 }
 
 function countOccurrences(names: readonly string[]): ReadonlyMap<string, number> {

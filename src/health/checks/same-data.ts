@@ -34,7 +34,7 @@ export const membersHaveSameDataHealthCheck: HealthCheck = {
     const comparison = await compareMemberCountsAndDigests(ctx, masters)
     const finding = toFinding(comparison, 'no difference between')
     if (!finding.unknown) return finding
-    const [agreeingNodes = []] = comparison.groups
+    const [agreeingMemberNames = []] = comparison.groups
     const silentNodes = masters.filter(memberName => !comparison.liveMembers.some(member => member.name === memberName))
     if (comparison.notCompared.length > silentNodes.length)
       return {
@@ -46,8 +46,8 @@ export const membersHaveSameDataHealthCheck: HealthCheck = {
       }
     // Only name the members that didn't answer; other checks report why.
     const noAnswerText = `no answer from ${formatFullList(silentNodes)}`
-    return agreeingNodes.length > 1
-      ? { well: true, saw: `no difference between ${formatFullList(agreeingNodes)}; ${noAnswerText}`, wanted }
+    return agreeingMemberNames.length > 1
+      ? { well: true, saw: `no difference between ${formatFullList(agreeingMemberNames)}; ${noAnswerText}`, wanted }
       : { ...finding, severity: 'note', saw: `can't tell: ${noAnswerText}` }
   },
 }
@@ -62,7 +62,7 @@ export const compareEveryZnodeHealthCheck: HealthCheck = {
     toFinding(await compareMembersZnodeByZnode(ctx, masters), 'every znode is the same on'),
 }
 
-function toFinding(comparison: MemberComparisonResult, agreementText: string): HealthFinding {
+function toFinding(comparison: MemberComparisonResult, agreementPrefix: string): HealthFinding {
   if (hasDivergedMembers(comparison))
     return {
       well: false,
@@ -72,10 +72,10 @@ function toFinding(comparison: MemberComparisonResult, agreementText: string): H
     }
   if (comparison.notCompared.length > 0)
     return { well: false, unknown: true, saw: formatUncomparedMembers(comparison), wanted }
-  const [agreeingNodes = []] = comparison.groups
+  const [agreeingNames = []] = comparison.groups
   return {
     well: true,
-    saw: agreeingNodes.length > 1 ? `${agreementText} ${formatFullList(agreeingNodes)}` : 'there is one server',
+    saw: agreeingNames.length > 1 ? `${agreementPrefix} ${formatFullList(agreeingNames)}` : 'there is one server',
     wanted,
   }
 }

@@ -24,21 +24,21 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     why: 'One request to /teardown ends a framework with all its tasks. Without a login, only a firewall protects it. dcosctl never sends that request.',
     source: 'https://mesos.apache.org/documentation/latest/authorization/',
     async ask({ mesosFlags, mastersOpenWithoutLogin }) {
-      const masterFlags = await mesosFlags()
+      const mesosMasterFlags = await mesosFlags()
       const expected = 'a login for port 5050, or a firewall in front of it'
-      if (masterFlags.authenticate_http_readwrite === 'true') {
-        const isOpenToAll = (masterFlags.authorizers ?? 'local') === 'local' && masterFlags.acls === undefined
-        if (!isOpenToAll) return { well: true, saw: 'only users with permission can stop frameworks', wanted: expected }
+      if (mesosMasterFlags.authenticate_http_readwrite === 'true') {
+        const hasNoAcls = (mesosMasterFlags.authorizers ?? 'local') === 'local' && mesosMasterFlags.acls === undefined
+        if (!hasNoAcls) return { well: true, saw: 'only users with permission can stop frameworks', wanted: expected }
         const suggestion = 'restrict teardown_frameworks in the acls of Mesos'
         return { well: false, saw: 'every user with a login can stop frameworks', wanted: expected, remedy: suggestion }
       }
-      const openMasters = await mastersOpenWithoutLogin('mesos')
-      if (openMasters.length === 0)
+      const mastersWithoutLogin = await mastersOpenWithoutLogin('mesos')
+      if (mastersWithoutLogin.length === 0)
         return { well: true, saw: "Mesos needs no login, but this host can't reach port 5050", wanted: expected }
       const remedy = 'let only the nodes of the cluster reach port 5050 of the masters'
       return {
         well: false,
-        saw: `port 5050 of ${openMasters.join(', ')} needs no login and is open to this host`,
+        saw: `port 5050 of ${mastersWithoutLogin.join(', ')} needs no login and is open to this host`,
         wanted: expected,
         remedy,
       }
@@ -53,10 +53,10 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     source: enterpriseDocsUrl,
     async ask({ mastersOpenWithoutLogin }) {
       const wanted = 'a login for port 8181 of the masters, or a firewall in front of it'
-      const open = await mastersOpenWithoutLogin('exhibitor')
-      if (open.length === 0) return { well: true, saw: 'this host gets no answer without SSH or a login', wanted }
+      const openNodes = await mastersOpenWithoutLogin('exhibitor')
+      if (openNodes.length === 0) return { well: true, saw: 'this host gets no answer without SSH or a login', wanted }
       const suggestion = 'let only the nodes of the cluster reach port 8181 of the masters'
-      return { well: false, saw: `this host can reach it on ${open.join(', ')}`, wanted, remedy: suggestion }
+      return { well: false, saw: `this host can reach it on ${openNodes.join(', ')}`, wanted, remedy: suggestion }
     },
   },
   defineMasterHostCheck({
@@ -108,12 +108,12 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     source: `${enterpriseDocsUrl}tls-ssl/ (our own limit)`,
     limit: { usual: 30, unit: 'days' },
     async ask({ certificates, now }, minDays) {
-      const expiryAnswers = await certificates()
-      const remedy = expiryAnswers.some(answer => 'value' in answer && typeof answer.value === 'string')
+      const certExpiryAnswers = await certificates()
+      const remedy = certExpiryAnswers.some(answer => 'value' in answer && typeof answer.value === 'string')
         ? suggest`see why:  ${buildNodeLogsCommand('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
       const texts = { saw: `valid for more than ${minDays} days`, wanted: `valid for at least ${minDays} days`, remedy }
-      return evaluateRespondingNodes(expiryAnswers, texts, runLoginCheckSuggestion, expiryOrProblem => {
+      return evaluateRespondingNodes(certExpiryAnswers, texts, runLoginCheckSuggestion, expiryOrProblem => {
         if (typeof expiryOrProblem === 'string') return expiryOrProblem
         return expiryOrProblem.getTime() - now < minDays * dayMs ? formatExpiry(expiryOrProblem, now) : undefined
       })

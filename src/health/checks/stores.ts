@@ -35,11 +35,11 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     async ask({ stores }) {
       const storeStatuses = await stores()
       const expected = 'the newest backup that this host wrote, in each store'
-      const accessProblem = findStoreProblem(storeStatuses, ['unreachable'], expected)
+      const accessFinding = findStoreProblem(storeStatuses, ['unreachable'], expected)
       const healthyText = 'none that this host wrote is missing'
       return (
         findStoreProblem(storeStatuses, ['lost'], expected) ??
-        (accessProblem ? { ...accessProblem, severity: 'warning' } : { well: true, saw: healthyText, wanted: expected })
+        (accessFinding ? { ...accessFinding, severity: 'warning' } : { well: true, saw: healthyText, wanted: expected })
       )
     },
   },

@@ -35,9 +35,9 @@ const defineTrendCheck = ({ expected, remedy, judge, ...checkFields }: TrendChec
   ...checkFields,
   remedy,
   overTime: true,
-  async ask(dataSource, limit) {
+  async ask(dataSource, checkThreshold) {
     const { since, earlier } = await splitReadingsByPeriod(dataSource)
-    const trendResult = since.length < 2 ? undefined : judge(since, limit, earlier)
+    const trendResult = since.length < 2 ? undefined : judge(since, checkThreshold, earlier)
     if (!trendResult) {
       const suggestion = suggest`nightly backups record the numbers; to record them now:  dcosctl check --record`
       return { well: false, saw: 'nothing to compare with', wanted: expected, remedy: suggestion, severity: 'note' }
@@ -64,16 +64,16 @@ const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitor
 const baselineReadings = 14
 
 /** Returns the failed, lost and killed tasks per minute in the requested period, and the earlier median. */
-function measureTaskFailures(recentReadings: readonly MetricsReading[], olderReadings: readonly MetricsReading[]) {
-  const baseline = olderReadings.slice(-baselineReadings)
-  const isKilledCounted = [...baseline, ...recentReadings].every(({ leader }) => !leader || leader.killed !== undefined)
+function measureTaskFailures(periodReadings: readonly MetricsReading[], earlierReadings: readonly MetricsReading[]) {
+  const baseline = earlierReadings.slice(-baselineReadings)
+  const isKilledCounted = [...baseline, ...periodReadings].every(({ leader }) => !leader || leader.killed !== undefined)
   const getRate = (readings: readonly MetricsReading[]) => {
-    const failedCount = countFailedTasks(readings, isKilledCounted)
-    return failedCount === undefined ? [] : [failedCount / Math.max(1, getMinutesBetweenReadings(readings))]
+    const failedTaskCount = countFailedTasks(readings, isKilledCounted)
+    return failedTaskCount === undefined ? [] : [failedTaskCount / Math.max(1, getMinutesBetweenReadings(readings))]
   }
-  const baselineRates = baseline.slice(1).flatMap((reading, index) => getRate([baseline[index] ?? reading, reading]))
-  const usual = baselineRates.toSorted((a, b) => a - b)[Math.floor(baselineRates.length / 2)] ?? 0
-  return { ended: countFailedTasks(recentReadings, isKilledCounted), rate: getRate(recentReadings)[0] ?? 0, usual }
+  const pastFailureRates = baseline.slice(1).flatMap((reading, index) => getRate([baseline[index] ?? reading, reading]))
+  const usual = pastFailureRates.toSorted((a, b) => a - b)[Math.floor(pastFailureRates.length / 2)] ?? 0
+  return { ended: countFailedTasks(periodReadings, isKilledCounted), rate: getRate(periodReadings)[0] ?? 0, usual }
 }
 
 export const trendHealthChecks: readonly HealthCheck[] = [
@@ -87,8 +87,8 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 5, unit: 'tasks a minute, and three times the recent median' },
     expected: 'about as many failed, lost and killed tasks as before',
     remedy: suggest`see which apps fail:  dcosctl check apps-stay-up`,
-    judge(readings, maxFailuresPerMinute, olderReadings) {
-      const { ended, rate, usual } = measureTaskFailures(readings, olderReadings)
+    judge(periodReadings, maxFailuresPerMinute, readingsBeforePeriod) {
+      const { ended, rate, usual } = measureTaskFailures(periodReadings, readingsBeforePeriod)
       if (ended === undefined) return undefined
       return { saw: `${ended} tasks failed, lost or killed`, isWorse: rate > maxFailuresPerMinute && rate > 3 * usual }
     },
@@ -158,13 +158,13 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 20, unit: '% more znodes a day' },
     expected: 'about as many znodes as before',
     remedy: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
-    judge(readings, maxDailyPercent) {
+    judge(readings, maxDailyGrowthPercent) {
       const [firstZnodeCount, lastZnodeCount] = getFirstAndLast(readings, 'znodes')
       if (firstZnodeCount === undefined || lastZnodeCount === undefined) return undefined
-      const growth = lastZnodeCount - firstZnodeCount
+      const newZnodes = lastZnodeCount - firstZnodeCount
       const elapsedDays = Math.max(1, getMinutesBetweenReadings(readings) / 60 / 24)
-      const isWorse = growth >= 1000 && growth * 100 > firstZnodeCount * maxDailyPercent * elapsedDays
-      return { saw: `${Math.abs(growth).toLocaleString('en')} znodes ${growth < 0 ? 'fewer' : 'more'}`, isWorse }
+      const isWorse = newZnodes >= 1000 && newZnodes * 100 > firstZnodeCount * maxDailyGrowthPercent * elapsedDays
+      return { saw: `${Math.abs(newZnodes).toLocaleString('en')} znodes ${newZnodes < 0 ? 'fewer' : 'more'}`, isWorse }
     },
   }),
   defineTrendCheck({
@@ -178,20 +178,20 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     expected: 'about as many connections and watches as before',
     remedy: suggest`see whose they are:  echo cons | nc MASTER 2181`,
     judge(readings, maxGrowthFactor) {
-      const clientTrends = (['clients', 'watches'] as const).map(metric => {
+      const clientAndWatchTrends = (['clients', 'watches'] as const).map(metric => {
         const [first, last] = getFirstAndLast(readings, metric)
         if (first === undefined || last === undefined) return undefined
         return { saw: `${first} to ${last} ${metric}`, isWorse: last >= first + 100 && last > first * maxGrowthFactor }
       })
-      const trends = clientTrends.flatMap(trend => trend ?? [])
-      if (trends.length < clientTrends.length) return undefined
+      const trends = clientAndWatchTrends.flatMap(trend => trend ?? [])
+      if (trends.length < clientAndWatchTrends.length) return undefined
       return { saw: `from ${trends.map(({ saw }) => saw).join(', ')}`, isWorse: trends.some(({ isWorse }) => isWorse) }
     },
   }),
 ]
 
 /** Returns the first and last value of a ZooKeeper metric, or nothing if fewer than two readings have it. */
-function getFirstAndLast(readings: readonly MetricsReading[], metric: 'znodes' | 'clients' | 'watches') {
-  const metricValues = readings.flatMap(({ zookeeper }) => zookeeper?.[metric] ?? [])
+function getFirstAndLast(readings: readonly MetricsReading[], zookeeperMetricName: 'znodes' | 'clients' | 'watches') {
+  const metricValues = readings.flatMap(({ zookeeper }) => zookeeper?.[zookeeperMetricName] ?? [])
   return metricValues.length < 2 ? [] : [metricValues[0], metricValues.at(-1)]
 }

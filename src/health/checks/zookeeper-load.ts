@@ -11,7 +11,7 @@ const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.h
 
 interface LoadCheck extends Omit<HealthCheck, 'ask' | 'category'> {
   readonly limit: NonNullable<HealthCheck['limit']>
-  readonly readMetric: (counters: MntrCounters) => number | undefined
+  readonly readMetric: (mntrCounters: MntrCounters) => number | undefined
   /** The words after the limit in the message that states the healthy value, as in "at most 50 ms on average". */
   readonly limitSuffix: string
   readonly remedy: Suggestion
@@ -22,16 +22,16 @@ const defineLoadCheck = ({ readMetric, limitSuffix, ...checkFields }: LoadCheck)
   ...checkFields,
   category: 'zookeeper',
   async ask(dataSource, metricLimit) {
-    const counterAnswers = await dataSource.zookeeper()
+    const mntrAnswers = await dataSource.zookeeper()
     const formatWithUnit = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${checkFields.limit.unit}`
-    const maxValue = Math.max(0, ...getSuccessfulAnswerValues(counterAnswers).flatMap(state => readMetric(state) ?? []))
+    const maxValue = Math.max(0, ...getSuccessfulAnswerValues(mntrAnswers).flatMap(state => readMetric(state) ?? []))
     const findingTexts = {
       saw: `at most ${formatWithUnit(maxValue)}`,
       wanted: `at most ${formatWithUnit(metricLimit)} ${limitSuffix}`.trim(),
       remedy: checkFields.remedy,
     }
-    return evaluateRespondingNodes(counterAnswers, findingTexts, 'dcosctl check zookeeper-quorum', counters => {
-      const metricValue = readMetric(counters)
+    return evaluateRespondingNodes(mntrAnswers, findingTexts, 'dcosctl check zookeeper-quorum', mntrCounters => {
+      const metricValue = readMetric(mntrCounters)
       if (metricValue === undefined) return notMeasuredWarning('this: its ZooKeeper does not report it')
       return metricValue <= metricLimit ? undefined : formatWithUnit(metricValue)
     })
@@ -42,9 +42,9 @@ const slowServerSuggestion = suggest`look at the disk and the load of the master
 
 const readCounter =
   (counterName: string) =>
-  (counters: MntrCounters): number | undefined => {
-    const counterText = counters.get(counterName)
-    return counterText === undefined ? undefined : Number(counterText)
+  (mntrCounters: MntrCounters): number | undefined => {
+    const counterValueText = mntrCounters.get(counterName)
+    return counterValueText === undefined ? undefined : Number(counterValueText)
   }
 
 export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
@@ -100,8 +100,8 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: 'ZooKeeper holds all data in memory. The more there is, the longer garbage collection, snapshots and elections take.',
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 1024, unit: 'MB' },
-    readMetric: counters => {
-      const dataSizeBytes = readCounter('zk_approximate_data_size')(counters)
+    readMetric: mntrCounters => {
+      const dataSizeBytes = readCounter('zk_approximate_data_size')(mntrCounters)
       return dataSizeBytes === undefined ? undefined : Math.round(dataSizeBytes / 1024 / 1024)
     },
     limitSuffix: 'of data',
@@ -125,9 +125,9 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: "Every client takes a file descriptor. When none is left, the server refuses new clients and can't write its log.",
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 80, unit: '% of its file descriptors' },
-    readMetric: counters => {
-      const openFileCount = readCounter('zk_open_file_descriptor_count')(counters)
-      const maxOpenFiles = readCounter('zk_max_file_descriptor_count')(counters)
+    readMetric: mntrCounters => {
+      const openFileCount = readCounter('zk_open_file_descriptor_count')(mntrCounters)
+      const maxOpenFiles = readCounter('zk_max_file_descriptor_count')(mntrCounters)
       return openFileCount === undefined || !maxOpenFiles ? undefined : Math.round((openFileCount / maxOpenFiles) * 100)
     },
     limitSuffix: 'in use',
@@ -143,8 +143,8 @@ export const znodeSizeHealthCheck: HealthCheck = {
   why: 'ZooKeeper disconnects clients that send 1 MB or more at once. The owner of a znode that large, often Marathon, can no longer save it. This is an error at twice the limit, otherwise a warning. The sizes come from the newest backup.',
   source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html#Unsafe+Options (half of jute.maxbuffer)',
   limit: { usual: 512, unit: 'KB' },
-  async ask({ newestBackups }, maxKib) {
-    const expected = `at most ${maxKib} KB in each znode`
+  async ask({ newestBackups }, maxZnodeKib) {
+    const expected = `at most ${maxZnodeKib} KB in each znode`
     const [newestBackup] = await newestBackups()
     const [largestZnode] = (newestBackup?.manifest.objects ?? [])
       .flatMap(({ content }) =>
@@ -157,9 +157,9 @@ export const znodeSizeHealthCheck: HealthCheck = {
     }
     const largestKib = largestZnode.bytes / 1024
     const saw = `${Math.floor(largestKib)} KB in ${largestZnode.path}`
-    if (largestKib <= maxKib) return { well: true, saw, wanted: expected }
+    if (largestKib <= maxZnodeKib) return { well: true, saw, wanted: expected }
     const remedy = suggest`see what else is large there:  dcosctl inspect zookeeper FILE --stats`
-    return { well: false, saw, wanted: expected, remedy, ...(largestKib < 2 * maxKib && { severity: 'warning' }) }
+    return { well: false, saw, wanted: expected, remedy, ...(largestKib < 2 * maxZnodeKib && { severity: 'warning' }) }
   },
 }
 
@@ -173,7 +173,7 @@ export const zookeeperInSyncHealthCheck: HealthCheck = {
   looks: { times: 3, apart: 10 },
   async ask({ masters, zookeeper }) {
     const leader = getSuccessfulAnswerValues(await zookeeper()).find(
-      counters => counters.get('zk_server_state') === 'leader',
+      mntrCounters => mntrCounters.get('zk_server_state') === 'leader',
     )
     const followerCount = masters.length - 1
     const wanted = `${followerCount} followers in sync, no pending syncs`

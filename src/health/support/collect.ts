@@ -50,13 +50,13 @@ export async function collectSupportFiles(
   logPeriod: LogPeriod,
   secretsToRedact: readonly string[],
 ): Promise<readonly SupportFile[]> {
-  const fileSources = [
+  const supportFileSources = [
     ...clusterSources(ctx),
     ...(await runSources(ctx)),
     ...listMasterNames(ctx).flatMap(masterSources(ctx, logPeriod)),
   ]
   return Promise.all(
-    fileSources.map(async ({ name, read }): Promise<SupportFile> => {
+    supportFileSources.map(async ({ name, read }): Promise<SupportFile> => {
       try {
         return { name, ...redactSecrets(await read(), secretsToRedact) }
       } catch (error) {
@@ -68,8 +68,8 @@ export async function collectSupportFiles(
 }
 
 /** Formats counters the way `mntr` prints them. */
-const formatCounters = (counters: MntrCounters): string =>
-  [...counters].map(([counterName, counterValue]) => `${counterName}\t${counterValue}\n`).join('')
+const formatCounters = (mntrCounters: MntrCounters): string =>
+  [...mntrCounters].map(([counterName, counterValue]) => `${counterName}\t${counterValue}\n`).join('')
 const formatJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`
 
 function clusterSources(ctx: ClusterContext): readonly Source[] {
@@ -92,19 +92,19 @@ function clusterSources(ctx: ClusterContext): readonly Source[] {
 async function describeVersions(ctx: ClusterContext): Promise<string> {
   const formatVersionLine = async (serviceLabel: string, version: Promise<string | undefined>): Promise<string> =>
     `${serviceLabel}: ${await version.catch(errorMessage)}`
-  const masterVersionLines = listMasterNames(ctx).flatMap(node => [
+  const versionLinePromises = listMasterNames(ctx).flatMap(node => [
     formatVersionLine(`Mesos on ${node}`, fetchMesosVersion(createNodeServiceHttpClient(ctx, node, 'mesos'))),
     formatVersionLine(
       `Marathon on ${node}`,
       fetchMarathonInfo(createNodeServiceHttpClient(ctx, node, 'marathon')).then(marathonInfo => marathonInfo.version),
     ),
   ])
-  const localVersions = [
+  const localVersionLines = [
     `dcosctl: ${dcosctlVersion}`,
     `Node.js: ${process.version}`,
     `control host: ${type()} ${release()}`,
   ]
-  return `${[...localVersions, ...(await Promise.all(masterVersionLines))].join('\n')}\n`
+  return `${[...localVersionLines, ...(await Promise.all(versionLinePromises))].join('\n')}\n`
 }
 
 /**
@@ -116,7 +116,7 @@ async function runSources({ file }: ClusterContext): Promise<readonly Source[]> 
   const latest = runs.findLast(run => 'readError' in run || ('state' in run && run.state.plan.onFailure === 'pause'))
   const journal = latest && { name: `${latest.run}.jsonl`, read: () => readFile(getJournalPath(latest.folder), 'utf8') }
   const debugLogSources = runs
-    .filter(run => run === latest || run === runs.at(-1))
+    .filter(listedRun => listedRun === latest || listedRun === runs.at(-1))
     .map(({ run, folder }) => ({ name: `${run}.log`, read: () => readDebugLog(folder) }))
   return journal ? [journal, ...debugLogSources] : debugLogSources
 }
@@ -130,21 +130,21 @@ const hostScript = `uptime; free -m; df -h; systemctl --no-pager --all list-unit
 const masterSources =
   (ctx: ClusterContext, { since, until }: LogPeriod) =>
   (node: NodeName): readonly Source[] => {
-    const runRootScript = async (script: string, ...args: readonly string[]): Promise<string> => {
-      const host = await ctx.hosts.host(node)
-      const { stdout, ...scriptOutcome } = await host.run(script, {
+    const runRootScript = async (script: string, ...scriptArgs: readonly string[]): Promise<string> => {
+      const masterHost = await ctx.hosts.host(node)
+      const { stdout, ...scriptOutcome } = await masterHost.run(script, {
         purpose: 'collecting for support',
         runAs: 'root',
-        args,
+        args: scriptArgs,
         timeoutMs: 60_000,
       })
       if (scriptOutcome.exit !== 0 && stdout === '') throw new OperationError(formatScriptFailureReason(scriptOutcome))
       return stdout
     }
-    const periodArguments = [since, until].map(periodBound => String(Math.floor(periodBound.getTime() / 1000)))
+    const sinceAndUntilArgs = [since, until].map(periodBound => String(Math.floor(periodBound.getTime() / 1000)))
     const logs = [dcosUnits.zookeeper, dcosUnits.mesosMaster, dcosUnits.marathon, dcosUnits.metronome].map(unit => ({
       name: `${node}/${unit}.log`,
-      read: () => runRootScript(logScript, '-u', unit, ...periodArguments),
+      read: () => runRootScript(logScript, '-u', unit, ...sinceAndUntilArgs),
     }))
     return [
       { name: `${node}/host.txt`, read: () => runRootScript(hostScript) },
@@ -159,6 +159,6 @@ const masterSources =
         read: async () => formatJson(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, node, 'mesos'))),
       },
       ...logs,
-      { name: `${node}/kernel.log`, read: () => runRootScript(logScript, '-k', '--quiet', ...periodArguments) },
+      { name: `${node}/kernel.log`, read: () => runRootScript(logScript, '-k', '--quiet', ...sinceAndUntilArgs) },
     ]
   }

@@ -14,11 +14,11 @@ interface PeriodFlags {
  * @throws DcosctlError USAGE
  */
 export function parseLogPeriod({ since, until }: PeriodFlags, now: Date): LogPeriod {
-  const period = {
+  const logPeriod = {
     since: parseTime('since', since, now),
     until: until === undefined ? now : parseTime('until', until, now),
   }
-  if (period.since < period.until) return period
+  if (logPeriod.since < logPeriod.until) return logPeriod
   throw usageError('--since must be earlier than --until.')
 }
 

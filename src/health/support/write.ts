@@ -32,9 +32,9 @@ export async function writeSupportArchive(
   assertValidRecipients(ageRecipients)
   const supportFiles = await collectSupportFiles(ctx, logPeriod, await listKnownSecrets(file, process.env))
   const now = new Date()
-  const archiveName = `dcosctl-support-${file.cluster.name}-${now.toISOString().slice(0, 19).replaceAll(':', '')}Z`
-  const { extension, bytes } = await packSupportArchive(supportFiles, archiveName, ageRecipients, now)
-  const archivePath = join(outputFolder, archiveName + extension)
+  const archiveBaseName = `dcosctl-support-${file.cluster.name}-${now.toISOString().slice(0, 19).replaceAll(':', '')}Z`
+  const { extension, bytes } = await packSupportArchive(supportFiles, archiveBaseName, ageRecipients, now)
+  const archivePath = join(outputFolder, archiveBaseName + extension)
   writeStderr(`${formatArchiveContents(supportFiles)}\n\n`)
   if (ageRecipients.length === 0)
     writeStderr('Whoever gets this archive can read it. To encrypt it for somebody:  --recipient age1…\n')
@@ -54,27 +54,27 @@ export async function writeSupportArchive(
  * Validates the age recipients before anything is collected.
  * @throws DcosctlError USAGE
  */
-function assertValidRecipients(recipients: readonly string[]): void {
-  for (const recipient of recipients) {
+function assertValidRecipients(ageRecipients: readonly string[]): void {
+  for (const ageRecipient of ageRecipients) {
     try {
-      new Encrypter().addRecipient(recipient)
+      new Encrypter().addRecipient(ageRecipient)
     } catch {
       throw usageError(
-        `${recipient} is not an age recipient.`,
+        `${ageRecipient} is not an age recipient.`,
         suggest`it begins with age1; see that of a key:  age-keygen -y FILE`,
       )
     }
   }
 }
 
-export function formatArchiveContents(files: readonly SupportFile[]): string {
-  const rows = files.map(({ name, text, collectionError, countByKind }) => [
+export function formatArchiveContents(supportFiles: readonly SupportFile[]): string {
+  const tableRows = supportFiles.map(({ name, text, collectionError, countByKind }) => [
     name,
     formatBytes(Buffer.byteLength(text)),
     collectionError ??
       [...countByKind].map(([kind, count]) => `removed: ${kind}${count === 1 ? '' : ` (${count} times)`}`).join(', '),
   ])
-  return formatTable(['file', 'size', ''], rows, [32, 9], false)
+  return formatTable(['file', 'size', ''], tableRows, [32, 9], false)
 }
 
 /** The size limit for a support archive in memory. It is only a safeguard: the collected files are far smaller. */
@@ -87,11 +87,11 @@ async function packSupportArchive(
   recipients: readonly string[],
   now: Date,
 ): Promise<{ readonly extension: string; readonly bytes: Uint8Array }> {
-  const tar = pack()
-  for (const { name, text } of files) tar.entry({ name: `${topFolderName}/${name}`, mode: 0o600, mtime: now }, text)
-  tar.finalize()
-  const small = compressStream(bytesToStream(await readStreamToBuffer(tar, maxArchiveBytes)))
+  const tarPack = pack()
+  for (const { name, text } of files) tarPack.entry({ name: `${topFolderName}/${name}`, mode: 0o600, mtime: now }, text)
+  tarPack.finalize()
+  const small = compressStream(bytesToStream(await readStreamToBuffer(tarPack, maxArchiveBytes)))
   if (recipients.length === 0) return { extension: '.tar.zst', bytes: await readStreamToBuffer(small, maxArchiveBytes) }
-  const ageStream = createAgeEncrypter(recipients)(small)
-  return { extension: '.tar.zst.age', bytes: await readStreamToBuffer(ageStream, maxArchiveBytes) }
+  const encryptedStream = createAgeEncrypter(recipients)(small)
+  return { extension: '.tar.zst.age', bytes: await readStreamToBuffer(encryptedStream, maxArchiveBytes) }
 }

@@ -37,37 +37,37 @@ interface AppFiles extends AppsAndGroups<AppInFile> {
  * Reads all apps, pods and groups from the files.
  * @throws DcosctlError USAGE if there are none, or two have the same id
  */
-export async function readAppFiles(paths: readonly string[]): Promise<AppFiles> {
+export async function readAppFiles(definitionPaths: readonly string[]): Promise<AppFiles> {
   const appsById = new Map<string, AppInFile>()
   const groupsById = new Map<string, GroupSettings>()
-  const parsedFiles = await readDefinitionFiles(paths)
-  const emptyFiles = parsedFiles.filter(isEmptyDefinitionFile).map(({ file }) => file)
+  const parsedFiles = await readDefinitionFiles(definitionPaths)
+  const emptyFilePaths = parsedFiles.filter(isEmptyDefinitionFile).map(({ file }) => file)
   for (const { file, text, encoding, value } of parsedFiles) {
     const appsAndGroups = parseAppsAndGroups(value, file)
     const source = { file: resolve(file), sha256: hashDefinitionFile({ text, encoding }) }
     for (const app of appsAndGroups.apps) {
-      const earlierApp = appsById.get(app.id)
+      const sameIdApp = appsById.get(app.id)
       // Marathon's own responses can list an app twice, so allow identical duplicates in one file.
-      if (earlierApp && !(earlierApp.file === source.file && isDeepStrictEqual(earlierApp.definition, app.definition)))
+      if (sameIdApp && !(sameIdApp.file === source.file && isDeepStrictEqual(sameIdApp.definition, app.definition)))
         throw usageError(
-          `${app.id} is defined more than once: ${earlierApp.file}, ${source.file}.`,
+          `${app.id} is defined more than once: ${sameIdApp.file}, ${source.file}.`,
           'remove one of the definitions',
         )
       appsById.set(app.id, { ...app, ...source })
     }
     for (const group of appsAndGroups.groups) groupsById.set(group.id, { ...groupsById.get(group.id), ...group })
   }
-  if (appsById.size + groupsById.size === 0) throw noAppDefinitionsError(paths, emptyFiles)
-  return { apps: [...appsById.values()], groups: [...groupsById.values()], emptyFiles }
+  if (appsById.size + groupsById.size === 0) throw noAppDefinitionsError(definitionPaths, emptyFilePaths)
+  return { apps: [...appsById.values()], groups: [...groupsById.values()], emptyFiles: emptyFilePaths }
 }
 
 /** Returns one sentence that names the files, or none if there are none. */
-export const describeEmptyFiles = (files: readonly string[]): readonly string[] =>
-  files.length === 0 ? [] : [`${formatShortList(files)} ${files.length === 1 ? 'is' : 'are'} empty.`]
+export const describeEmptyFiles = (emptyPaths: readonly string[]): readonly string[] =>
+  emptyPaths.length === 0 ? [] : [`${formatShortList(emptyPaths)} ${emptyPaths.length === 1 ? 'is' : 'are'} empty.`]
 
-export const noAppDefinitionsError = (paths: readonly string[], emptyFiles: readonly string[]): DcosctlError =>
+export const noAppDefinitionsError = (givenPaths: readonly string[], emptyFilePaths: readonly string[]): DcosctlError =>
   usageError(
-    [`There is no app, pod or group in ${paths.join(', ')}.`, ...describeEmptyFiles(emptyFiles)],
+    [`There is no app, pod or group in ${givenPaths.join(', ')}.`, ...describeEmptyFiles(emptyFilePaths)],
     'an app needs "cmd", "args" or "container"',
     'a pod needs "containers", and a group "apps" or "groups"',
   )

@@ -63,7 +63,7 @@ export async function planAppsApply(
   assertNoUnfinishedDeployment(affectedApps, liveApps)
   const comparedApps = compareApps(desiredApps, affectedApps, settings)
   const mode = prune === undefined ? 'overwrite' : 'mirror'
-  const refusals = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparedApps, mode), liveApps, settings)
+  const rejections = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparedApps, mode), liveApps, settings)
   const replacedApps = strategy === 'rolling' ? [] : comparedApps.filter(isReplaced)
   const { cluster } = ctx.file
   return buildDeployAppsPlan(comparedApps, {
@@ -71,10 +71,10 @@ export async function planAppsApply(
     runbook: 'apply-apps',
     title: `Deploy ${desiredApps.length} ${desiredApps.length === 1 ? 'app' : 'apps'} to ${cluster.name} from ${paths.join(', ')}`,
     sourceLabel: 'the files',
-    getSource: appId => {
-      const appSource = files.get(appId)
-      if (!appSource) throw refusedError(`No file defines ${appId}.`)
-      return appSource
+    getSource: deployedAppId => {
+      const appFileAndHash = files.get(deployedAppId)
+      if (!appFileAndHash) throw refusedError(`No file defines ${deployedAppId}.`)
+      return appFileAndHash
     },
     blueGreenById: replacedApps.length === 0 ? undefined : planBlueGreen(replacedApps, desiredApps, liveApps, canaryOf),
     mode,
@@ -84,7 +84,7 @@ export async function planAppsApply(
     timeouts: getGateTimeouts(ctx.file),
     remarks: [
       ...emptyFileNotes,
-      ...refusals,
+      ...rejections,
       ...replacedApps.map(formatBlueGreenPlanNote),
       "If a deployment doesn't end in time, Marathon rolls it back.",
     ],
@@ -105,8 +105,8 @@ const isReplaced = ({ status, fields, instancesNow }: ComparedApp): boolean =>
 function assertNoUnfinishedDeployment(affectedApps: readonly AppOrPod[], liveApps: readonly AppOrPod[]): void {
   const unfinishedApp = affectedApps.find(({ id }) =>
     liveApps.some(
-      ({ id: otherId, definition }) =>
-        otherId === getNextVersionAppId(id) && getAppLabel(definition, blueGreenReplacedVersionLabel) !== undefined,
+      ({ id: liveAppId, definition }) =>
+        liveAppId === getNextVersionAppId(id) && getAppLabel(definition, blueGreenReplacedVersionLabel) !== undefined,
     ),
   )
   if (!unfinishedApp) return
@@ -126,29 +126,29 @@ function planBlueGreen(
   replacedApps: readonly ComparedApp[],
   desiredApps: readonly AppOrPod[],
   liveApps: readonly AppOrPod[],
-  canarySize: ((totalInstances: number) => number) | undefined,
+  getCanarySize: ((totalInstances: number) => number) | undefined,
 ): ReadonlyMap<string, BlueGreenOptions> {
   const lbAppIds = findMarathonLbApps(liveApps)
   if (lbAppIds.length === 0)
     throw refusedError('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
   const findAppById = (apps: readonly AppOrPod[], appId: string) => apps.find(app => app.id === appId)
-  const obstacles = replacedApps.flatMap(({ id, instancesNow }) => {
+  const obstacleMessages = replacedApps.flatMap(({ id, instancesNow }) => {
     const desiredApp = findAppById(desiredApps, id)
     const liveApp = findAppById(liveApps, id)
-    const obstacle =
+    const blueGreenObstacle =
       (desiredApp && liveApp && findBlueGreenObstacle(desiredApp, liveApp, liveApps)) ??
       (findAppById(liveApps, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??
-      (canarySize && canarySize(instancesNow) >= instancesNow
-        ? `a canary of ${canarySize(instancesNow)} would get all traffic: ${instancesNow} run now`
+      (getCanarySize && getCanarySize(instancesNow) >= instancesNow
+        ? `a canary of ${getCanarySize(instancesNow)} would get all traffic: ${instancesNow} run now`
         : undefined)
-    return obstacle === undefined ? [] : [`${id}: ${obstacle}`]
+    return blueGreenObstacle === undefined ? [] : [`${id}: ${blueGreenObstacle}`]
   })
-  if (obstacles.length > 0)
+  if (obstacleMessages.length > 0)
     throw refusedError(
-      `Two versions can't run side by side. ${obstacles.join('. ')}.`,
+      `Two versions can't run side by side. ${obstacleMessages.join('. ')}.`,
       'use --strategy rolling for these',
     )
-  const buildOptions = (instancesNow: number): BlueGreenOptions => ({ canary: canarySize?.(instancesNow), lbAppIds })
+  const buildOptions = (instancesNow: number): BlueGreenOptions => ({ canary: getCanarySize?.(instancesNow), lbAppIds })
   return new Map(replacedApps.map(({ id, instancesNow }) => [id, buildOptions(instancesNow)]))
 }
 
@@ -158,11 +158,11 @@ function planBlueGreen(
  */
 function parseCanarySize(canaryFlag: string): (totalInstances: number) => number {
   const [, digits = '', percentSign] = /^(\d{1,5})(%?)$/.exec(canaryFlag) ?? []
-  const amount = Number(digits)
-  if (amount === 0 || (percentSign && amount > 99))
+  const countOrPct = Number(digits)
+  if (countOrPct === 0 || (percentSign && countOrPct > 99))
     throw usageError(
       `--canary ${canaryFlag} is neither a number of instances nor a share.`,
       'such as --canary 2 or --canary 10%',
     )
-  return totalInstances => (percentSign ? Math.max(1, Math.floor((totalInstances * amount) / 100)) : amount)
+  return totalInstances => (percentSign ? Math.max(1, Math.floor((totalInstances * countOrPct) / 100)) : countOrPct)
 }

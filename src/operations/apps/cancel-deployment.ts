@@ -34,8 +34,8 @@ export async function planCancelDeployment(ctx: ClusterContext, named: string, n
     deployment: deployment.id,
     how: noRollback ? 'stop' : 'roll-back',
     changes: [
-      ...deployment.affectedApps.map(id => ({ kind: 'app' as const, id })),
-      ...deployment.affectedPods.map(id => ({ kind: 'pod' as const, id })),
+      ...deployment.affectedApps.map(appId => ({ kind: 'app' as const, id: appId })),
+      ...deployment.affectedPods.map(podId => ({ kind: 'pod' as const, id: podId })),
     ],
     within: getGateTimeouts(ctx.file).agent.within,
   })
@@ -53,8 +53,8 @@ export const cancelDeploymentHandler: ActionHandler<'cancel-deployment'> = {
       throw new OperationError('it has ended meanwhile, and nothing was undone')
     const { marathon } = await findMarathonLeader(ctx)
     await (how === 'stop' ? cancelDeploymentWithoutRollback : rollBackDeployment)(marathon, deployment)
-    for (const affectedApp of changes)
-      await waitForAppDeployments(ctx, { ...affectedApp, within }, stepContext).catch((error: unknown) => {
+    for (const affectedAppOrPod of changes)
+      await waitForAppDeployments(ctx, { ...affectedAppOrPod, within }, stepContext).catch((error: unknown) => {
         throw error instanceof DeploymentStalledError ? new OperationError(error.progressMessage) : error
       })
     return how === 'stop' ? 'it is stopped' : 'it is rolled back'

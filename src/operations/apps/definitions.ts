@@ -17,8 +17,8 @@ export interface AppPodOrGroupDefinition<K = AppOrPodKind> {
 
 export type FoundDefinition = AppPodOrGroupDefinition | AppPodOrGroupDefinition<'group'>
 
-export const findAppDefinitions = (root: DefinitionValueWithPath): readonly AppPodOrGroupDefinition[] =>
-  findDefinitions(root).filter(definition => definition.kind !== 'group')
+export const findAppDefinitions = (documentRoot: DefinitionValueWithPath): readonly AppPodOrGroupDefinition[] =>
+  findDefinitions(documentRoot).filter(definition => definition.kind !== 'group')
 
 export const findGroupDefinitions = (root: DefinitionValueWithPath): readonly AppPodOrGroupDefinition<'group'>[] =>
   findDefinitions(root).filter(definition => definition.kind === 'group')
@@ -36,18 +36,18 @@ export function findDefinitions(
 ): readonly FoundDefinition[] {
   if (Array.isArray(top.value)) return top.items.flatMap(arrayElement => findDefinitions(arrayElement, group))
   // GET /v2/apps/ID wraps an app in `app`, and a group's list wraps a pod in `spec`.
-  for (const wrapperKey of ['app', 'spec'])
-    if (top.at(wrapperKey, 'id').isSet) return findDefinitions(top.at(wrapperKey), group)
+  for (const wrapperFieldName of ['app', 'spec'])
+    if (top.at(wrapperFieldName, 'id').isSet) return findDefinitions(top.at(wrapperFieldName), group)
   const declaredId = top.at('id').text
   const id = declaredId ? toAbsoluteAppId(declaredId, group) : ''
-  const kind = detectKind(top) ?? fallbackKind
-  if (kind !== 'group') return kind ? [{ kind, id, top, group }] : []
+  const definitionKind = detectKind(top) ?? fallbackKind
+  if (definitionKind !== 'group') return definitionKind ? [{ kind: definitionKind, id, top, group }] : []
   // An object without an id is no group, but only a list, like the response to GET /v2/apps, or another program's file.
   const isList = !top.at('id').isSet && group === undefined
   const childDefinitions = lists.flatMap(([list, itemKind]) =>
     top.at(list).items.flatMap(item => (isList ? findDefinitions(item) : findDefinitions(item, id || group, itemKind))),
   )
-  return isList ? childDefinitions : [{ kind, id, top, group }, ...childDefinitions]
+  return isList ? childDefinitions : [{ kind: definitionKind, id, top, group }, ...childDefinitions]
 }
 
 /**

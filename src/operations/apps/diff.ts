@@ -35,16 +35,16 @@ export async function diffAppSources(
   if (isAppFilePath(oldSource) && isAppFilePath(newSource))
     return diffApps(await readAppFiles([oldSource]), await readAppFiles([newSource]))
   // Detect a mistyped path: no backup has such a name, and a cluster error would hide the typo.
-  const missingPath = [oldSource, newSource].find(source => /\/|\.(json|ya?ml)$/.test(source) && !isAppFilePath(source))
+  const typoPath = [oldSource, newSource].find(source => /\/|\.(json|ya?ml)$/.test(source) && !isAppFilePath(source))
   return withCluster(flags, async ctx =>
     diffApps(
       await loadAppsFromSource(ctx, oldSource, flags.identity),
       await loadAppsFromSource(ctx, newSource, flags.identity),
     ),
   ).catch((error: unknown) => {
-    if (missingPath === undefined || !(error instanceof DcosctlError)) throw error
+    if (typoPath === undefined || !(error instanceof DcosctlError)) throw error
     throw new DcosctlError(error.code, {
-      what: `There is no file or folder ${missingPath}.`,
+      what: `There is no file or folder ${typoPath}.`,
       next: ['name a file, a folder, a backup, "latest" or "live"'],
     })
   })
@@ -64,9 +64,9 @@ const mayBeApiResponse = ({ kind, definition }: AppOrPod): boolean =>
 /** Returns the fields in which `newApp` requests a service port that `oldApp` doesn't have. */
 function findFieldsWithNewPorts(oldApp: AppOrPod, newApp: AppOrPod): readonly string[] {
   if (mayBeApiResponse(newApp)) return []
-  const listPorts = ({ kind, definition }: AppOrPod) => getServicePorts(normalizeDefinition(kind, definition))
-  const oldServicePorts = new Set([0, ...listPorts(oldApp).map(({ number }) => number)])
-  return listPorts(newApp).flatMap(({ number, path }) => (oldServicePorts.has(number) ? [] : String(path[0])))
+  const listServicePorts = ({ kind, definition }: AppOrPod) => getServicePorts(normalizeDefinition(kind, definition))
+  const oldServicePorts = new Set([0, ...listServicePorts(oldApp).map(({ number }) => number)])
+  return listServicePorts(newApp).flatMap(({ number, path }) => (oldServicePorts.has(number) ? [] : String(path[0])))
 }
 
 /** Fills in each app's default role. Group settings that `side` lacks are taken from the other side of the diff. */
@@ -79,8 +79,8 @@ function withResolvedRoles(side: Side, otherSide: Side): readonly AppOrPod[] {
       known !== undefined ||
       !(apiResponseAppIds.has(app.id) || mayBeApiResponse(app)) ||
       settings.enforceRole.get(getAncestorGroupIds(app.id)[0] ?? '')
-    const role = app.definition.role ?? (isRoleKnown ? getAllowedRoles(app.id, settings)[0] : null)
-    return { ...app, definition: { ...app.definition, role } }
+    const resolvedRole = app.definition.role ?? (isRoleKnown ? getAllowedRoles(app.id, settings)[0] : null)
+    return { ...app, definition: { ...app.definition, role: resolvedRole } }
   })
 }
 
@@ -95,11 +95,11 @@ export function diffApps(oldSide: Side, newSide: Side): AppsDiff {
   const oldApps = withResolvedRoles(oldSide, newSide)
   const newApps = withResolvedRoles(newSide, oldSide)
   const marathonSettings = oldSide.settings ?? newSide.settings
-  const oldById = byId(oldApps)
-  const newById = byId(newApps)
+  const oldAppById = byId(oldApps)
+  const newAppById = byId(newApps)
   const changedApps = oldApps.flatMap(oldApp => {
     const { id, kind, definition } = oldApp
-    const newApp = newById.get(id)
+    const newApp = newAppById.get(id)
     if (!newApp) return []
     if (newApp.kind !== kind) return [{ id, fields: ['kind'] }]
     const changedFields = diffDefinitionFields(kind, newApp.definition, definition, marathonSettings)
@@ -107,8 +107,8 @@ export function diffApps(oldSide: Side, newSide: Side): AppsDiff {
     return allChangedFields.length > 0 ? [{ id, fields: allChangedFields }] : []
   })
   return {
-    added: newApps.filter(({ id }) => !oldById.has(id)).map(({ id }) => id),
-    removed: oldApps.filter(({ id }) => !newById.has(id)).map(({ id }) => id),
+    added: newApps.filter(({ id }) => !oldAppById.has(id)).map(({ id }) => id),
+    removed: oldApps.filter(({ id }) => !newAppById.has(id)).map(({ id }) => id),
     changed: [...changedGroups(oldSide, newSide), ...changedApps],
   }
 }
@@ -121,8 +121,8 @@ export const isAppsDiffEmpty = ({ added, removed, changed }: AppsDiff): boolean 
 export function formatAppsDiff(diff: AppsDiff, [oldName, after]: readonly [string, string], colours: boolean): string {
   if (isAppsDiffEmpty(diff)) return `The apps in ${oldName} and ${after} are the same.`
   return [
-    ...diff.removed.map(id => colourize.red(`- ${id}   only in ${oldName}`, colours)),
-    ...diff.added.map(id => colourize.green(`+ ${id}   only in ${after}`, colours)),
+    ...diff.removed.map(removedAppId => colourize.red(`- ${removedAppId}   only in ${oldName}`, colours)),
+    ...diff.added.map(addedAppId => colourize.green(`+ ${addedAppId}   only in ${after}`, colours)),
     ...diff.changed.map(({ id, fields }) => `~ ${id}   ${fields.join(', ')}`),
   ].join('\n')
 }

@@ -31,12 +31,12 @@ export const buildAppExportFiles = (
  * Checks that an exported file stays inside the folder.
  * @throws DcosctlError USAGE if a symlink would put the file outside the folder
  */
-async function assertNoEscapingLinks(folder: string, relativePath: string): Promise<void> {
+async function assertNoEscapingLinks(exportDir: string, relativePath: string): Promise<void> {
   const pathSegments = relativePath.split('/')
-  for (const depth of pathSegments.keys()) {
-    const ancestorFolder = join(folder, ...pathSegments.slice(0, depth))
-    if (await resolvesOutsideFolder(folder, ancestorFolder))
-      throw usageError(`${ancestorFolder} is a link that leads out of ${folder}.`, 'remove the link, then try again')
+  for (const segmentCount of pathSegments.keys()) {
+    const ancestorFolder = join(exportDir, ...pathSegments.slice(0, segmentCount))
+    if (await resolvesOutsideFolder(exportDir, ancestorFolder))
+      throw usageError(`${ancestorFolder} is a link that leads out of ${exportDir}.`, 'remove the link, then try again')
   }
 }
 
@@ -44,16 +44,16 @@ async function assertNoEscapingLinks(folder: string, relativePath: string): Prom
  * Writes the files and returns their paths. Files of deleted apps are kept, because git shows them.
  * @throws DcosctlError USAGE if the group has no app
  */
-export async function exportApps(ctx: ClusterContext, folder: string, groupId: string): Promise<readonly string[]> {
+export async function exportApps(ctx: ClusterContext, exportDir: string, groupId: string): Promise<readonly string[]> {
   const exportFiles = buildAppExportFiles(await fetchLiveMarathonState(ctx), groupId)
   if (exportFiles.length === 0)
     throw usageError(`Marathon has no app and no pod in ${groupId}.`, suggest`see all apps:  dcos marathon app list`)
   for (const { path, text } of exportFiles) {
-    const filePath = join(folder, path)
-    await assertNoEscapingLinks(folder, path)
-    await mkdir(dirname(filePath), { recursive: true })
+    const exportFilePath = join(exportDir, path)
+    await assertNoEscapingLinks(exportDir, path)
+    await mkdir(dirname(exportFilePath), { recursive: true })
     // Make the file private: definitions often contain secrets that nobody noticed.
-    await writeFileAtomically(filePath, text, 0o600)
+    await writeFileAtomically(exportFilePath, text, 0o600)
   }
-  return exportFiles.map(({ path }) => join(folder, path))
+  return exportFiles.map(({ path }) => join(exportDir, path))
 }

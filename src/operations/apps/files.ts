@@ -37,13 +37,13 @@ export const lintExceptionsFileName = 'apps-lint.yaml'
 export async function* iterateDefinitionFiles(
   paths: readonly string[],
 ): AsyncGenerator<DefinitionFile | UnparsableFile> {
-  for (const path of paths) {
-    for (const file of await listFiles(path)) {
-      if (file !== path && (await resolvesOutsideFolder(path, file))) {
-        yield { file, line: 1, says: 'it is a link that leads out of the folder' }
+  for (const fileOrFolderPath of paths) {
+    for (const filePath of await listFiles(fileOrFolderPath)) {
+      if (filePath !== fileOrFolderPath && (await resolvesOutsideFolder(fileOrFolderPath, filePath))) {
+        yield { file: filePath, line: 1, says: 'it is a link that leads out of the folder' }
         continue
       }
-      yield parseDefinitionFile(file, await readDefinitionText(file))
+      yield parseDefinitionFile(filePath, await readDefinitionText(filePath))
     }
   }
 }
@@ -53,23 +53,23 @@ export async function* iterateDefinitionFiles(
  * @throws DcosctlError USAGE if a file can't be read, or is neither JSON nor YAML
  */
 export async function readDefinitionFiles(paths: readonly string[]): Promise<readonly DefinitionFile[]> {
-  const files: DefinitionFile[] = []
+  const definitionFiles: DefinitionFile[] = []
   for await (const file of iterateDefinitionFiles(paths)) {
     if ('says' in file) throw usageError(`${file.file} can't be used, line ${file.line}: ${file.says}.`)
-    files.push(file)
+    definitionFiles.push(file)
   }
-  return files
+  return definitionFiles
 }
 
 export function parseDefinitionFile(
-  file: string,
+  filePath: string,
   { text, encoding, problem }: DecodedText,
 ): DefinitionFile | UnparsableFile {
   // Invalid bytes would be deployed as U+FFFD, and `lint --fix` would write that into the file.
-  if (problem) return { file, ...problem }
-  const parseResult = parseDefinitions(file, text)
-  if (!('problems' in parseResult)) return { file, text, encoding, ...parseResult }
-  return { file, ...(parseResult.problems[0] ?? { line: 1, says: 'its structure is not as expected' }) }
+  if (problem) return { file: filePath, ...problem }
+  const parseResult = parseDefinitions(filePath, text)
+  if (!('problems' in parseResult)) return { file: filePath, text, encoding, ...parseResult }
+  return { file: filePath, ...(parseResult.problems[0] ?? { line: 1, says: 'its structure is not as expected' }) }
 }
 
 /**
@@ -88,14 +88,14 @@ const isBlank = (value: unknown): boolean =>
 export const hashDefinitionFile = ({ text, encoding }: Pick<DecodedText, 'text' | 'encoding'>): string =>
   sha256Hex(encodeText(text, encoding))
 
-async function listFiles(path: string): Promise<readonly string[]> {
-  const stats = await stat(path).catch(error => {
-    throw usageError(`${path} can't be read: ${errorMessage(error)}.`)
+async function listFiles(fileOrFolderPath: string): Promise<readonly string[]> {
+  const pathStats = await stat(fileOrFolderPath).catch(error => {
+    throw usageError(`${fileOrFolderPath} can't be read: ${errorMessage(error)}.`)
   })
-  if (!stats.isDirectory()) return [path]
-  const dirEntries = await readdir(path, { recursive: true, withFileTypes: true })
+  if (!pathStats.isDirectory()) return [fileOrFolderPath]
+  const dirEntries = await readdir(fileOrFolderPath, { recursive: true, withFileTypes: true })
   return dirEntries
-    .filter(entry => entry.isFile() || entry.isSymbolicLink())
+    .filter(dirEntry => dirEntry.isFile() || dirEntry.isSymbolicLink())
     .filter(({ name }) => /\.(json|ya?ml)$/i.test(name) && name !== lintExceptionsFileName)
     .map(({ parentPath, name }) => join(parentPath, name))
     .toSorted()
@@ -113,17 +113,17 @@ const maxYamlDocuments = 100_000
 const maxYamlTokens = 1_000_000
 
 /** Returns why the text is too much for the YAML parser, or undefined if it is not. */
-export function findYamlTooLargeProblem(text: string): string | undefined {
-  if (text.length > maxYamlChars) return 'it is too long for YAML; convert it to JSON'
-  if ((text.match(/^(---|\.\.\.)/gm)?.length ?? 0) > maxYamlDocuments)
+export function findYamlTooLargeProblem(yamlText: string): string | undefined {
+  if (yamlText.length > maxYamlChars) return 'it is too long for YAML; convert it to JSON'
+  if ((yamlText.match(/^(---|\.\.\.)/gm)?.length ?? 0) > maxYamlDocuments)
     return `it has more than ${maxYamlDocuments} documents; split it`
-  if (hasMoreYamlTokensThan(text, maxYamlTokens)) return 'it has too many values for YAML; convert it to JSON'
+  if (hasMoreYamlTokensThan(yamlText, maxYamlTokens)) return 'it has too many values for YAML; convert it to JSON'
   return undefined
 }
 
 /** Parses JSON or YAML. Without a file extension, as with a pipe, the content decides which. */
 export function parseDefinitions(file: string, text: string): ParsedDocument {
   if (/\.json$/i.test(file) || (!/\.ya?ml$/i.test(file) && /^\s*[[{]/.test(text))) return parseJsonWithLocations(text)
-  const problem = findYamlTooLargeProblem(text)
-  return problem === undefined ? parseYamlDocumentsWithLocations(text) : { problems: [{ line: 1, says: problem }] }
+  const sizeIssue = findYamlTooLargeProblem(text)
+  return sizeIssue === undefined ? parseYamlDocumentsWithLocations(text) : { problems: [{ line: 1, says: sizeIssue }] }
 }

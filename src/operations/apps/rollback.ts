@@ -23,24 +23,24 @@ import { blueGreenReplacedVersionLabel, findMarathonLbApps, getAppLabel } from '
 export async function planAppRollback(ctx: ClusterContext, appId: string): Promise<DcosPlan> {
   const { marathon } = await findMarathonLeader(ctx)
   const newVersionApp = await fetchCurrentDefinition(marathon, 'app', getNextVersionAppId(appId))
-  const replacedVersion = newVersionApp && getAppLabel(newVersionApp, blueGreenReplacedVersionLabel)
-  if (!newVersionApp || replacedVersion === undefined)
+  const oldAppVersion = newVersionApp && getAppLabel(newVersionApp, blueGreenReplacedVersionLabel)
+  if (!newVersionApp || oldAppVersion === undefined)
     throw refusedError(
       `${appId} has no unfinished deployment.`,
       suggest`return to its version in a backup:  dcosctl restore BACKUP --only ${`marathon:${appId}`} --how overwrite --plan`,
       suggest`or deploy its file:  dcosctl apps apply FILE`,
     )
-  const lbAppIds = findMarathonLbApps(await fetchLiveApps(ctx))
+  const balancerIds = findMarathonLbApps(await fetchLiveApps(ctx))
   const deploymentIds = await findDeploymentsAffecting(marathon, 'app', getNextVersionAppId(appId))
   return buildAppRollbackPlan({
     cluster: ctx.file.cluster,
     app: appId,
-    version: replacedVersion,
-    instances: getInstanceCount('app', await fetchDefinitionAtVersion(marathon, appId, replacedVersion)),
+    version: oldAppVersion,
+    instances: getInstanceCount('app', await fetchDefinitionAtVersion(marathon, appId, oldAppVersion)),
     // True if traffic can be moved back gradually. While the new version is still being deployed, Marathon only allows
     // removing it.
-    nextHasTraffic: getInstanceCount('app', newVersionApp) > 1 && deploymentIds.length === 0 && lbAppIds.length > 0,
-    balancerAppIds: lbAppIds,
+    nextHasTraffic: getInstanceCount('app', newVersionApp) > 1 && deploymentIds.length === 0 && balancerIds.length > 0,
+    balancerAppIds: balancerIds,
     timing: getGateTimeouts(ctx.file).agent,
   })
 }

@@ -19,19 +19,19 @@ const usedShare = ({ bytes, free }: ReportedDisk): number =>
 /** Formats the report with the fullest disks first, and each disk's biggest consumers. */
 export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, useColours: boolean): string {
   const sortedDisks = disks.toSorted((a, b) => usedShare(b) - usedShare(a))
-  const rows = sortedDisks.slice(0, maxShown).map(disk => {
-    const usedText = `${Math.round(usedShare(disk) * 100)}%`
+  const tableRows = sortedDisks.slice(0, maxShown).map(disk => {
+    const usedPercentText = `${Math.round(usedShare(disk) * 100)}%`
     return [
       disk.node,
       disk.mount,
-      usedShare(disk) >= nearlyFullRatio ? colourize.red(usedText, useColours) : usedText,
+      usedShare(disk) >= nearlyFullRatio ? colourize.red(usedPercentText, useColours) : usedPercentText,
       formatBytes(disk.free),
       formatTimeUntilFull(disk.fullIn),
       formatTopUses(disk),
     ]
   })
-  const hidden = disks.length - rows.length
-  const deletableBytes = deletable.reduce((sum, item) => sum + item.bytes, 0)
+  const hidden = disks.length - tableRows.length
+  const deletableBytes = deletable.reduce((totalBytes, deletableEntry) => totalBytes + deletableEntry.bytes, 0)
   const prunableNodes = [...new Set(deletable.map(({ node }) => node))]
   const footerNotes = [
     ...(hidden > 0 ? [`Not shown: ${formatCount(hidden, 'disk')} with more free space. --json lists all.`] : []),
@@ -47,9 +47,9 @@ export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, u
   ]
   const headerRow = ['node', 'disk', 'used', 'free', 'full in', 'filled by']
   return [
-    formatTable(headerRow, rows, [15, 12, 4, 9, 7], useColours),
+    formatTable(headerRow, tableRows, [15, 12, 4, 9, 7], useColours),
     '',
-    ...footerNotes.flatMap(note => wrapText(String(note), defaultWrapColumns)),
+    ...footerNotes.flatMap(footerNote => wrapText(String(footerNote), defaultWrapColumns)),
   ].join('\n')
 }
 

@@ -18,12 +18,12 @@ const timeoutsMs = { look: 60_000, delete: 30 * 60_000 } as const
 export const freeDiskHandler: ActionHandler<'free-disk'> = {
   async probe(action, ctx) {
     const leftovers = await mapParallel(action.nodes, maxParallelNodes, on => runDeleteScript(ctx, action, on, 'look'))
-    return leftovers.every(leftoverNames => leftoverNames.length === 0) ? 'in-place' : 'absent'
+    return leftovers.every(remainingItemNames => remainingItemNames.length === 0) ? 'in-place' : 'absent'
   },
 
   /** Deletes the items on all nodes. Continues if one node fails, because the others may be nearly full. */
   async perform(action, ctx, { signal, log }) {
-    let doneCount = 0
+    let doneNodeCount = 0
     const nodeResults = await mapParallel(action.nodes, maxParallelNodes, async nodeItems => {
       signal.throwIfAborted()
       try {
@@ -38,11 +38,11 @@ export const freeDiskHandler: ActionHandler<'free-disk'> = {
       } catch (error) {
         return { failureText: `${nodeItems.node}: ${errorMessage(error)}` }
       } finally {
-        log(`${++doneCount} of ${formatCount(action.nodes.length, 'node')}`)
+        log(`${++doneNodeCount} of ${formatCount(action.nodes.length, 'node')}`)
       }
     })
-    const failures = nodeResults.flatMap(nodeResult => ('failureText' in nodeResult ? [nodeResult.failureText] : []))
-    if (failures.length > 0) throw new OperationError(formatShortList(failures, '; '))
+    const errorTexts = nodeResults.flatMap(nodeResult => ('failureText' in nodeResult ? [nodeResult.failureText] : []))
+    if (errorTexts.length > 0) throw new OperationError(formatShortList(errorTexts, '; '))
     return formatFreed(nodeResults.flatMap(nodeResult => ('failureText' in nodeResult ? [] : [nodeResult])))
   },
 }
@@ -57,8 +57,8 @@ interface Freed {
 
 function formatFreed(nodeResults: readonly Freed[]): string {
   const keptTexts = nodeResults.flatMap(nodeResult => nodeResult.keptItemTexts)
-  const deletedCount = nodeResults.reduce((sum, nodeResult) => sum + nodeResult.deletedCount, 0)
-  const freed = `deleted ${deletedCount}, up to ${formatBytes(nodeResults.reduce((sum, nodeResult) => sum + nodeResult.freedBytes, 0))}`
+  const deletedItemCount = nodeResults.reduce((sum, nodeResult) => sum + nodeResult.deletedCount, 0)
+  const freed = `deleted ${deletedItemCount}, up to ${formatBytes(nodeResults.reduce((sum, nodeResult) => sum + nodeResult.freedBytes, 0))}`
   return keptTexts.length === 0 ? freed : `${freed}; in use or changed by now, and kept: ${formatShortList(keptTexts)}`
 }
 
@@ -67,15 +67,15 @@ async function runDeleteScript(
   ctx: ClusterContext,
   { kind, limits }: ActionOf<'free-disk'>,
   { node, items }: NodeItems,
-  mode: 'look' | 'delete',
+  scriptMode: 'look' | 'delete',
 ): Promise<readonly string[]> {
   const scriptOutput = await runAsRootOnNode(ctx, node, deleteFromDiskScript, {
     purpose: 'deleting unused files',
-    variables: { ...getDeletableVariables(limits), kind, how: mode },
+    variables: { ...getDeletableVariables(limits), kind, how: scriptMode },
     stdin: Buffer.from(items.map(({ identity, name }) => `${identity}\t${name}\n`).join('')),
-    timeoutMs: timeoutsMs[mode],
+    timeoutMs: timeoutsMs[scriptMode],
   })
-  const lines = scriptOutput.split('\n').filter(line => line !== '')
-  if (lines.at(-1) !== 'end') throw new OperationError('the script that deletes from its disks did not finish')
-  return lines.slice(0, -1)
+  const outputLines = scriptOutput.split('\n').filter(line => line !== '')
+  if (outputLines.at(-1) !== 'end') throw new OperationError('the script that deletes from its disks did not finish')
+  return outputLines.slice(0, -1)
 }

@@ -18,7 +18,7 @@ export type FreeSpaceReading = z.output<typeof diskReadingSchema>
 /** The history of free space. Each reading takes about 60 bytes per disk. */
 export const freeSpaceHistoryFile = new MeasurementHistoryFile('disks.jsonl', diskReadingSchema, 32 * 1024 * 1024)
 
-const diskKey = (node: string, mount: string): string => `${node} ${mount}`
+const diskKey = (nodeName: string, mountPoint: string): string => `${nodeName} ${mountPoint}`
 
 const freeSpaceScript = readScript(import.meta, 'scripts/free-space.sh')
 
@@ -31,12 +31,12 @@ const maxQueryMs = 60_000
 /** Records the nodes' free space on this host. Nodes that don't answer are left out. */
 export async function recordFreeSpace(
   ctx: Pick<ClusterContext, 'file' | 'hosts'>,
-  nodes: readonly NodeName[],
+  nodeNames: readonly NodeName[],
   environment: StateFolderEnvironment,
   now = new Date(),
 ): Promise<void> {
   const deadlineMs = performance.now() + maxQueryMs
-  const freeSpacePerNode = await mapParallel(nodes, maxParallelNodes, async node =>
+  const freeSpacePerNode = await mapParallel(nodeNames, maxParallelNodes, async node =>
     performance.now() < deadlineMs ? measureFreeSpace(ctx, node).catch(() => []) : [],
   )
   const freeSpaceReading = { at: now.toISOString(), free: Object.fromEntries(freeSpacePerNode.flat()) }
@@ -54,9 +54,9 @@ async function measureFreeSpace(
     timeoutMs: 10_000,
     maxOutputBytes,
   })
-  return stdout.split('\n').flatMap(line => {
-    const [, freeKib, mount] = /^(\d{1,15}) (\/.*)$/.exec(line) ?? []
-    return mount === undefined ? [] : [[diskKey(node, mount), Number(freeKib) * 1024] as const]
+  return stdout.split('\n').flatMap(outputLine => {
+    const [, freeKib, mountPoint] = /^(\d{1,15}) (\/.*)$/.exec(outputLine) ?? []
+    return mountPoint === undefined ? [] : [[diskKey(node, mountPoint), Number(freeKib) * 1024] as const]
   })
 }
 
@@ -68,21 +68,21 @@ const windowsSeconds = [24 * hourSeconds, 7 * 24 * hourSeconds] as const
  * isn't filling up; undefined without a reading older than an hour.
  */
 export function estimateSecondsUntilFull(
-  history: readonly FreeSpaceReading[],
+  freeSpaceHistory: readonly FreeSpaceReading[],
   { node, mount, free }: { readonly node: string; readonly mount: string; readonly free: number },
   now: Date,
 ): number | null | undefined {
-  const samples = history.flatMap(({ at, free: freeByDisk }) => {
-    const pastFree = freeByDisk[diskKey(node, mount)]
+  const ageAndFreeSamples = freeSpaceHistory.flatMap(({ at, free: freeBytesByDisk }) => {
+    const pastFree = freeBytesByDisk[diskKey(node, mount)]
     const age = (now.getTime() - Date.parse(at)) / 1000
     return pastFree === undefined || age < hourSeconds || age > windowsSeconds[1] ? [] : [{ age, free: pastFree }]
   })
-  if (samples.length === 0) return undefined
-  const fillRates = windowsSeconds.flatMap(windowSeconds => {
-    const recentSamples = samples.filter(({ age }) => age <= windowSeconds)
+  if (ageAndFreeSamples.length === 0) return undefined
+  const fillBytesPerSecond = windowsSeconds.flatMap(windowSeconds => {
+    const windowSamples = ageAndFreeSamples.filter(({ age }) => age <= windowSeconds)
     // Measure from when the disk was emptiest, so that deletions in between don't hide its growth.
-    const emptiest = recentSamples.reduce((a, b) => (b.free >= a.free ? b : a), recentSamples[0] ?? { age: 1, free: 0 })
+    const emptiest = windowSamples.reduce((a, b) => (b.free >= a.free ? b : a), windowSamples[0] ?? { age: 1, free: 0 })
     return emptiest.free > free ? [(emptiest.free - free) / emptiest.age] : []
   })
-  return fillRates.length === 0 ? null : free / Math.max(...fillRates)
+  return fillBytesPerSecond.length === 0 ? null : free / Math.max(...fillBytesPerSecond)
 }

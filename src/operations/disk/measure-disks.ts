@@ -24,12 +24,12 @@ type MeasuredNode = { readonly node: NodeName } & (NodeDisksAndDeletableItems | 
 const timeoutMs = 15 * 60_000
 
 export function getDiskPruneLimits({ file }: Pick<ClusterContext, 'file'>): DiskPruneLimits {
-  const { packagesAfter, containersAfter, journalAfter, zookeeperSnapshots: snapshots } = file.disk
+  const { packagesAfter, containersAfter, journalAfter, zookeeperSnapshots: keptSnapshotCount } = file.disk
   return {
     packages: durationToSeconds(packagesAfter),
     containers: durationToSeconds(containersAfter),
     journal: durationToSeconds(journalAfter),
-    snapshots,
+    snapshots: keptSnapshotCount,
   }
 }
 
@@ -48,14 +48,14 @@ export async function measureDisks(ctx: ClusterContext, nodeSelection: NodeSelec
   return { nodes: await measureNodes(ctx, listMasterNames(ctx)), noAgents: nodesOrError }
 }
 
-async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
+async function measureNodes(ctx: ClusterContext, nodeNames: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
   const scriptVariables = getMeasureVariables(getDiskPruneLimits(ctx))
   const scriptOptions = { purpose: 'measuring its disks', variables: scriptVariables, timeoutMs }
   const progressLine = createProgressLine(process.stderr)
   let doneCount = 0
-  const emit = () => progressLine.show(`Measuring disks: ${doneCount++} of ${formatCount(nodes.length, 'node')}`)
+  const emit = () => progressLine.show(`Measuring disks: ${doneCount++} of ${formatCount(nodeNames.length, 'node')}`)
   emit()
-  const measurements = await mapParallel(nodes, maxParallelNodes, async (node): Promise<MeasuredNode> => {
+  const measurements = await mapParallel(nodeNames, maxParallelNodes, async (node): Promise<MeasuredNode> => {
     const disksOrError = await runAsRootOnNode(ctx, node, measureDisksScript, scriptOptions)
       .then(parseNodeDisks)
       .catch((error: unknown) => ({ error: errorMessage(error) }))

@@ -39,8 +39,8 @@ const measureTimeoutSeconds = 480
 export const measureDisksScript = readScript(import.meta, 'scripts/measure.sh')
 
 /** Returns the variables of `measureDisksScript`. */
-export const getMeasureVariables = (limits: DiskPruneLimits): ScriptVariables => ({
-  ...getDeletableVariables(limits),
+export const getMeasureVariables = (pruneLimits: DiskPruneLimits): ScriptVariables => ({
+  ...getDeletableVariables(pruneLimits),
   seconds: measureTimeoutSeconds,
   kinds: deletableDiskItemKinds.join(' '),
   maxItems: maxDeletableItemsPerKind,
@@ -69,32 +69,32 @@ const isCount = (text: string): boolean => /^\d{1,15}$/.test(text)
  * Parses the script's output, ignoring invalid lines.
  * @throws Error if the output is incomplete
  */
-export function parseNodeDisks(output: string): NodeDisksAndDeletableItems {
-  const rows = output.split('\n').map(line => line.split('\t'))
-  if (!rows.some(([rowKind]) => rowKind === 'end'))
+export function parseNodeDisks(scriptOutput: string): NodeDisksAndDeletableItems {
+  const tabSeparatedRows = scriptOutput.split('\n').map(line => line.split('\t'))
+  if (!tabSeparatedRows.some(([rowKind]) => rowKind === 'end'))
     throw new OperationError('the script that looks at its disks did not finish')
   const diskByMount = new Map<string, MeasuredDisk & { readonly uses: { what: string; bytes: number | null }[] }>()
   const itemsByKind = new Map<DeletableDiskItemKind, DeletableDiskItem[]>()
-  for (const [rowKind, ...rowFields] of rows) {
+  for (const [rowKind, ...rowFields] of tabSeparatedRows) {
     if (rowKind === 'item') addItem(itemsByKind, rowFields)
     if (rowKind !== 'disk' && rowKind !== 'use' && rowKind !== 'docker') continue
-    const [kib = '', freeKib = '', mount = '', category = '', usageText = ''] = rowFields
+    const [kib = '', freeKib = '', mount = '', category = '', usedSizeText = ''] = rowFields
     if (mount === '' || !isCount(kib) || !isCount(freeKib)) continue
     if (!diskByMount.has(mount) && diskByMount.size === maxDisks) continue
     const disk = diskByMount.get(mount) ?? { mount, bytes: Number(kib) * 1024, free: Number(freeKib) * 1024, uses: [] }
     diskByMount.set(mount, disk)
-    if (rowKind === 'use') addUse(disk.uses, category, isCount(usageText) ? Number(usageText) : null)
+    if (rowKind === 'use') addUse(disk.uses, category, isCount(usedSizeText) ? Number(usedSizeText) : null)
     if (rowKind === 'docker')
-      disk.uses.push({ what: dockerNames.get(category) ?? `Docker ${category}`, bytes: parseDockerSize(usageText) })
+      disk.uses.push({ what: dockerNames.get(category) ?? `Docker ${category}`, bytes: parseDockerSize(usedSizeText) })
   }
   for (const { uses } of diskByMount.values()) uses.sort((a, b) => sortSize(b) - sortSize(a))
   return { disks: [...diskByMount.values()], itemsByKind }
 }
 
-function addUse(diskUses: { what: string; bytes: number | null }[], category: string, bytes: number | null): void {
-  const lastUse = diskUses.at(-1)
-  if (lastUse?.what !== category) diskUses.push({ what: category, bytes })
-  else lastUse.bytes = lastUse.bytes === null || bytes === null ? null : lastUse.bytes + bytes
+function addUse(diskUses: { what: string; bytes: number | null }[], usageCategory: string, bytes: number | null): void {
+  const lastUsageEntry = diskUses.at(-1)
+  if (lastUsageEntry?.what !== usageCategory) diskUses.push({ what: usageCategory, bytes })
+  else lastUsageEntry.bytes = lastUsageEntry.bytes === null || bytes === null ? null : lastUsageEntry.bytes + bytes
 }
 
 /** The script's labels for the folders that contain each kind of item. */
@@ -109,10 +109,10 @@ const labelsByKind: Readonly<Record<DeletableDiskItemKind, readonly string[]>> =
 
 export const isDeletableKindOnMount = (
   { disks }: NodeDisksAndDeletableItems,
-  kind: DeletableDiskItemKind,
-  mount: string,
+  itemKind: DeletableDiskItemKind,
+  mountPoint: string,
 ): boolean =>
-  disks.some(disk => disk.mount === mount && disk.uses.some(({ what }) => labelsByKind[kind].includes(what)))
+  disks.some(disk => disk.mount === mountPoint && disk.uses.some(({ what }) => labelsByKind[itemKind].includes(what)))
 
 /** Returns the size to sort by. A folder that couldn't be measured in time is probably the biggest. */
 const sortSize = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? Number.MAX_VALUE
@@ -121,16 +121,16 @@ const sortSize = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? N
  * Adds a deletable item from one line of the script's output. An item that the plan's schema rejects is skipped, and so
  * never deleted.
  */
-function addItem(itemsByKind: Map<DeletableDiskItemKind, DeletableDiskItem[]>, fields: readonly string[]): void {
-  const [kindName, identity = '', name = '', bytesText = '', description = ''] = fields
-  const kind = deletableDiskItemKinds.find(knownKind => knownKind === kindName)
-  if (!kind || name === '') return
-  const itemsOfKind = itemsByKind.get(kind) ?? []
+function addItem(itemsByKind: Map<DeletableDiskItemKind, DeletableDiskItem[]>, rowFields: readonly string[]): void {
+  const [itemKindText, identity = '', name = '', bytesText = '', description = ''] = rowFields
+  const itemKind = deletableDiskItemKinds.find(knownKind => knownKind === itemKindText)
+  if (!itemKind || name === '') return
+  const itemsOfKind = itemsByKind.get(itemKind) ?? []
   const descriptionField = description.trim() === '' ? {} : { says: description.trim() }
   const { data: item } = deletableSchema.safeParse({ name, identity, bytes: Number(bytesText), ...descriptionField })
   if (!item) return
   itemsOfKind.push(item)
-  itemsByKind.set(kind, itemsOfKind)
+  itemsByKind.set(itemKind, itemsOfKind)
 }
 
 const dockerNames: ReadonlyMap<string, string> = new Map([
@@ -143,7 +143,7 @@ const dockerNames: ReadonlyMap<string, string> = new Map([
 const sizeUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB']
 
 /** Converts a size such as `1.092GB` (docker/go-units HumanSize) to bytes; null for anything else. */
-function parseDockerSize(text: string): number | null {
-  const [, amount, unit = ''] = /^([\d.]+)([kMGTP]?B)$/.exec(text) ?? []
-  return amount === undefined ? null : Math.round(Number(amount) * 1000 ** sizeUnits.indexOf(unit))
+function parseDockerSize(dockerSizeText: string): number | null {
+  const [, amountText, sizeUnit = ''] = /^([\d.]+)([kMGTP]?B)$/.exec(dockerSizeText) ?? []
+  return amountText === undefined ? null : Math.round(Number(amountText) * 1000 ** sizeUnits.indexOf(sizeUnit))
 }

@@ -21,7 +21,7 @@ const maxPlannedItems = 20_000
 export function planFreeDisk(
   ctx: ClusterContext,
   { nodes, noAgents }: DiskMeasurements,
-  onlyMount?: string,
+  mountFilter?: string,
 ): DcosPlan | undefined {
   if (noAgents !== undefined)
     throw refusedError(
@@ -33,31 +33,31 @@ export function planFreeDisk(
     return 'error' in measurement || address === undefined ? [] : [{ ...measurement, address }]
   })
   const { plannedNodes, includesAllItems } = pickBiggestItems(
-    onlyMount === undefined ? measuredNodes : filterByMount(onlyMount.replace(/(.)\/+$/, '$1'), measuredNodes),
+    mountFilter === undefined ? measuredNodes : filterByMount(mountFilter.replace(/(.)\/+$/, '$1'), measuredNodes),
   )
-  const itemsPerKind = plannedNodes.flatMap(({ itemsByKind }) => [...itemsByKind])
-  if (itemsPerKind.length === 0) return undefined
-  const deletesKind = (wantedKind: string) => itemsPerKind.some(([itemKind]) => itemKind === wantedKind)
-  const failedNodes = nodes.flatMap(measurement => ('error' in measurement ? [measurement.node] : []))
+  const kindAndItemsPairs = plannedNodes.flatMap(({ itemsByKind }) => [...itemsByKind])
+  if (kindAndItemsPairs.length === 0) return undefined
+  const willDeleteKind = (wantedKind: string) => kindAndItemsPairs.some(([itemKind]) => itemKind === wantedKind)
+  const failedNodeNames = nodes.flatMap(measurement => ('error' in measurement ? [measurement.node] : []))
   const { disk } = ctx.file
   return buildFreeDiskPlan({
     cluster: ctx.file.cluster,
     limits: getDiskPruneLimits(ctx),
     nodes: plannedNodes,
-    mayLackZookeeper: onlyMount !== undefined && deletesKind('zookeeper'),
+    mayLackZookeeper: mountFilter !== undefined && willDeleteKind('zookeeper'),
     notes: omitFalse<Note>(
       lossNote('Only what is listed here is deleted, and only if it is still unused and unchanged by then.'),
-      deletesKind('images') &&
+      willDeleteKind('images') &&
         'Docker downloads an image again when a task needs it. Layers that images share are counted more than once.',
-      deletesKind('sandboxes') && lossNote('Sandboxes contain the output of finished tasks. No backup contains it.'),
-      deletesKind('packages') &&
+      willDeleteKind('sandboxes') && lossNote('Sandboxes contain the output of finished tasks. No backup contains it.'),
+      willDeleteKind('packages') &&
         `The active packages, those of the version before, and all from the last ${disk.packagesAfter} are kept.`,
-      deletesKind('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
-      deletesKind('zookeeper') &&
+      willDeleteKind('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
+      willDeleteKind('zookeeper') &&
         `The newest ${disk.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
-      (!includesAllItems || itemsPerKind.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
+      (!includesAllItems || kindAndItemsPairs.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
         'There is more than one run can delete. Run it again for the rest.',
-      failedNodes.length > 0 && `Not included, because they can't be reached: ${formatShortList(failedNodes)}.`,
+      failedNodeNames.length > 0 && `Not included, because they can't be reached: ${formatShortList(failedNodeNames)}.`,
     ),
   })
 }
@@ -66,14 +66,14 @@ export function planFreeDisk(
  * Keeps only the items on one mount point.
  * @throws DcosctlError REFUSED if no node has such a disk
  */
-function filterByMount<N extends NodeDisksAndDeletableItems>(mount: string, nodes: readonly N[]): readonly N[] {
-  const knownMounts = new Set(nodes.flatMap(({ disks }) => disks.map(disk => disk.mount)))
-  if (!knownMounts.has(mount))
+function filterByMount<N extends NodeDisksAndDeletableItems>(mount: string, measuredNodes: readonly N[]): readonly N[] {
+  const knownMountPoints = new Set(measuredNodes.flatMap(({ disks }) => disks.map(disk => disk.mount)))
+  if (!knownMountPoints.has(mount))
     throw refusedError(
-      `dcosctl knows nothing to delete on ${mount}, only on ${formatShortList([...knownMounts]) || 'nodes that answer'}.`,
+      `dcosctl knows nothing to delete on ${mount}, only on ${formatShortList([...knownMountPoints]) || 'nodes that answer'}.`,
       suggest`see the disks:  dcosctl disk`,
     )
-  return nodes.map(node => ({
+  return measuredNodes.map(node => ({
     ...node,
     itemsByKind: new Map([...node.itemsByKind].filter(([itemKind]) => isDeletableKindOnMount(node, itemKind, mount))),
   }))
@@ -86,14 +86,14 @@ type NodeDeletables = Pick<NodeDisksAndDeletableItems, 'itemsByKind'>
  * outlive its logs.
  */
 function pickBiggestItems<N extends NodeDeletables>(
-  nodes: readonly N[],
+  measuredNodes: readonly N[],
 ): { readonly plannedNodes: readonly N[]; readonly includesAllItems: boolean } {
-  const allItems = nodes.flatMap(({ itemsByKind }) =>
+  const nonZookeeperItems = measuredNodes.flatMap(({ itemsByKind }) =>
     [...itemsByKind].flatMap(([itemKind, items]) => (itemKind === 'zookeeper' ? [] : items)),
   )
-  if (allItems.length <= maxPlannedItems) return { plannedNodes: nodes, includesAllItems: true }
-  const biggestItems = new Set(allItems.toSorted((a, b) => b.bytes - a.bytes).slice(0, maxPlannedItems))
-  const plannedNodes = nodes.map(measuredNode => ({
+  if (nonZookeeperItems.length <= maxPlannedItems) return { plannedNodes: measuredNodes, includesAllItems: true }
+  const biggestItems = new Set(nonZookeeperItems.toSorted((a, b) => b.bytes - a.bytes).slice(0, maxPlannedItems))
+  const plannedNodes = measuredNodes.map(measuredNode => ({
     ...measuredNode,
     itemsByKind: new Map(
       [...measuredNode.itemsByKind].flatMap(([itemKind, items]) => {

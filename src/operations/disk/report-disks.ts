@@ -11,18 +11,18 @@ export type DiskReport = ReturnType<typeof buildDiskReport>
 export type ReportedDisk = DiskReport['disks'][number]
 
 export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: readonly FreeSpaceReading[], now: Date) {
-  const measuredNodes = nodes.filter(measurement => 'disks' in measurement)
+  const measuredNodes = nodes.filter(nodeMeasurement => 'disks' in nodeMeasurement)
   const disks = measuredNodes.flatMap(({ node, disks: nodeDisks }) =>
     nodeDisks.map(disk => ({ node, ...disk, fullIn: estimateSecondsUntilFull(past, { node, ...disk }, now) })),
   )
   return {
     disks,
     deletable: measuredNodes.flatMap(({ node, itemsByKind }) =>
-      [...itemsByKind].map(([kind, deletableItems]) => ({
+      [...itemsByKind].map(([itemKind, deletableItems]) => ({
         node,
-        kind,
+        kind: itemKind,
         count: deletableItems.length,
-        bytes: deletableItems.reduce((sum, { bytes }) => sum + bytes, 0),
+        bytes: deletableItems.reduce((totalBytes, { bytes }) => totalBytes + bytes, 0),
       })),
     ),
     failed: nodes.filter(measurement => 'error' in measurement),
@@ -34,13 +34,13 @@ export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: rea
 /** Returns an error if nodes didn't answer or the agents couldn't be listed. */
 export function incompleteDiskReportError({ failed, noAgents }: DiskReport): DcosctlError | undefined {
   const failureTexts = failed.map(({ node, error }) => `${node}: ${error}`)
-  const gapSentences = omitFalse(
+  const missingDataSentences = omitFalse(
     noAgents !== undefined && `The agents can't be listed: ${noAgents}.`,
     failureTexts.length > 0 && `No answer from ${formatShortList(failureTexts, '; ')}.`,
   )
-  if (gapSentences.length === 0) return undefined
+  if (missingDataSentences.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: gapSentences.join(' '),
+    what: missingDataSentences.join(' '),
     next: [suggest`see what is wrong:  dcosctl check`],
   })
 }

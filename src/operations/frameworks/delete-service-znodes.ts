@@ -29,9 +29,9 @@ const mirrorRule = ({ upTo }: ActionOf<'delete-service-znodes'>): SubtreeRestore
 
 export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> = {
   async probe(action, ctx) {
-    const remainingZnodes = await withBatchClient(ctx, batchClient => countRemaining(batchClient, action))
-    if (remainingZnodes.znodes === 0) return 'in-place'
-    return remainingZnodes.obstacle === undefined ? 'absent' : { unclear: remainingZnodes.obstacle }
+    const remainingZnodeInfo = await withBatchClient(ctx, batchClient => countRemaining(batchClient, action))
+    if (remainingZnodeInfo.znodes === 0) return 'in-place'
+    return remainingZnodeInfo.obstacle === undefined ? 'absent' : { unclear: remainingZnodeInfo.obstacle }
   },
 
   async perform(action, ctx, { token, signal, log }) {
@@ -40,14 +40,14 @@ export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> 
     const deleteZnodes = async (batchClient: BatchClient) => {
       const { obstacle } = await countRemaining(batchClient, action)
       if (obstacle !== undefined) throw new OperationError(`${obstacle}. None was deleted`)
-      const options = {
+      const reconcileOpts = {
         lockFence: await readLockFenceZnode(batchClient, token),
         hasCredentials,
         supportsContainers: false,
         signal,
         log,
       }
-      const { removed } = await reconcileSubtree(batchClient, emptySubtree(action), mirrorRule(action), options)
+      const { removed } = await reconcileSubtree(batchClient, emptySubtree(action), mirrorRule(action), reconcileOpts)
       const remaining = await countRemaining(batchClient, action)
       if (remaining.znodes > 0) throw new OperationError(`${remaining.znodes} znodes are still in ${action.path}`)
       return `znodes deleted: ${removed}`

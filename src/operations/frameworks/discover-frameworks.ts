@@ -22,18 +22,18 @@ export interface DiscoveredFrameworks {
  * @throws DcosctlError REFUSED if no Mesos master leads
  */
 export async function discoverFrameworks(ctx: ClusterContext): Promise<DiscoveredFrameworks> {
-  const mesosLeader = await findLeadingMaster(ctx)
-  const mesosClient = createNodeServiceHttpClient(ctx, mesosLeader, 'mesos')
-  const [mesosFrameworks, reservations, { unreachable }, znodeScan] = await Promise.all([
+  const mesosLeaderName = await findLeadingMaster(ctx)
+  const mesosClient = createNodeServiceHttpClient(ctx, mesosLeaderName, 'mesos')
+  const [mesosFrameworks, reservations, { unreachable }, serviceZnodeScan] = await Promise.all([
     fetchFrameworks(mesosClient),
     fetchReservations(mesosClient),
-    getMasterHealth(ctx, mesosLeader),
+    getMasterHealth(ctx, mesosLeaderName),
     scanServiceZnodes(ctx),
   ])
   return {
-    frameworks: summarizeFrameworks(mesosFrameworks, reservations, znodeScan.summaryByService),
+    frameworks: summarizeFrameworks(mesosFrameworks, reservations, serviceZnodeScan.summaryByService),
     agentsAway: reservations.awaitedAgentCount + unreachable,
-    znodes: znodeScan,
+    znodes: serviceZnodeScan,
   }
 }
 
@@ -51,14 +51,14 @@ function findUsageReason(
   { framework, roles }: FrameworkResources,
   frameworks: readonly MesosFramework[],
 ): string | undefined {
-  const registrations = frameworks.filter(({ name }) => normalizeServiceName(name) === framework)
-  const liveFramework = registrations.find(registration => registration.isConnected)
-  if (liveFramework) return `${liveFramework.name} is connected to Mesos (${liveFramework.id})`
-  const taskCount = registrations.reduce((sum, registration) => sum + registration.tasks, 0)
+  const sameNameFrameworks = frameworks.filter(({ name }) => normalizeServiceName(name) === framework)
+  const connectedFramework = sameNameFrameworks.find(registration => registration.isConnected)
+  if (connectedFramework) return `${connectedFramework.name} is connected to Mesos (${connectedFramework.id})`
+  const taskCount = sameNameFrameworks.reduce((taskTotal, registration) => taskTotal + registration.tasks, 0)
   if (taskCount > 0) return `Mesos still has ${taskCount} of its tasks`
   for (const role of roles) {
-    const otherFrameworks = findFrameworksUsingRole(role, frameworks).filter(frameworkKey => frameworkKey !== framework)
-    if (otherFrameworks.length > 0) return `the role ${role} is also used by ${otherFrameworks.join(', ')}`
+    const otherRoleUsers = findFrameworksUsingRole(role, frameworks).filter(frameworkKey => frameworkKey !== framework)
+    if (otherRoleUsers.length > 0) return `the role ${role} is also used by ${otherRoleUsers.join(', ')}`
   }
   return undefined
 }
@@ -69,7 +69,7 @@ function findUsageReason(
  */
 export async function assertFrameworkNotInUse(ctx: ClusterContext, frameworkAndRoles: FrameworkResources) {
   const mesosClient = await getMesosLeaderClient(ctx)
-  const usageReason = findUsageReason(frameworkAndRoles, await fetchFrameworks(mesosClient))
-  if (usageReason !== undefined) throw new OperationError(`${usageReason}. Nothing was freed in this step`)
+  const stillInUseReason = findUsageReason(frameworkAndRoles, await fetchFrameworks(mesosClient))
+  if (stillInUseReason !== undefined) throw new OperationError(`${stillInUseReason}. Nothing was freed in this step`)
   return mesosClient
 }

@@ -39,31 +39,31 @@ const isPlanned =
 async function probeReserved(
   ctx: ClusterContext,
   action: FreeAction,
-  isTargeted: ResourceFilter,
+  isResourceToFree: ResourceFilter,
 ): Promise<StepProbeResult> {
-  const reservedResources = await listReserved(await getMesosLeaderClient(ctx), action, isTargeted)
+  const reservedResources = await listReserved(await getMesosLeaderClient(ctx), action, isResourceToFree)
   if (reservedResources) return reservedResources.length > 0 ? 'absent' : 'in-place'
   return { unclear: `the agent ${action.agent} is not registered, so dcosctl can't tell what is reserved there` }
 }
 
-type Free = (mesos: HttpService, agentId: string, resources: readonly MesosResource[]) => Promise<void>
+type Free = (mesosClient: HttpService, agentId: string, resources: readonly MesosResource[]) => Promise<void>
 
 async function free(ctx: ClusterContext, action: FreeAction, isTargeted: ResourceFilter, release: Free): Promise<void> {
-  const mesos = await assertFrameworkNotInUse(ctx, action)
-  const reservedResources = await listReserved(mesos, action, isTargeted)
+  const mesosClient = await assertFrameworkNotInUse(ctx, action)
+  const reservedResources = await listReserved(mesosClient, action, isTargeted)
   if (!reservedResources) throw new OperationError(`the agent ${action.agent} is not registered`)
-  if (reservedResources.length > 0) await release(mesos, action.agent, reservedResources)
+  if (reservedResources.length > 0) await release(mesosClient, action.agent, reservedResources)
   // Verify right away: Mesos updates its own list before it responds.
-  const stillReserved = await listReserved(mesos, action, isTargeted)
+  const stillReserved = await listReserved(mesosClient, action, isTargeted)
   if (stillReserved?.length !== 0)
     throw new OperationError(`Mesos accepted the request, but still lists ${stillReserved?.length ?? 'no agent'}`)
 }
 
 /** Returns the matching resources that Mesos lists now; undefined if the agent is not registered. */
-async function listReserved(mesos: HttpService, { agent, roles }: FreeAction, isTargeted: ResourceFilter) {
-  const { agents } = await fetchReservations(mesos)
+async function listReserved(mesosClient: HttpService, { agent, roles }: FreeAction, isResourceToFree: ResourceFilter) {
+  const { agents } = await fetchReservations(mesosClient)
   const agentReservations = agents.find(({ id }) => id === agent)
   return agentReservations?.resources
-    .filter(({ role, resource }) => roles.includes(role) && isTargeted(resource))
+    .filter(({ role, resource }) => roles.includes(role) && isResourceToFree(resource))
     .map(({ resource }) => resource)
 }

@@ -55,16 +55,16 @@ export async function fetchPackageUpgrades(
     assertNotManagedByOtherPackage(app, await fetchPackageRelease(cosmos, name, version).catch(() => undefined))
     throw error
   })
-  const [directTargets, releaseByVersion] = await Promise.all([targetsPromise, fetchPackageVersions(cosmos, name)])
-  return findPackageUpgrades(version, releaseByVersion, directTargets)
+  const [oneStepVersions, releaseNumByVersion] = await Promise.all([targetsPromise, fetchPackageVersions(cosmos, name)])
+  return findPackageUpgrades(version, releaseNumByVersion, oneStepVersions)
 }
 
 /**
  * Refuses a package that has a manager.
  * @throws DcosctlError REFUSED if another package installs and upgrades this one
  */
-export function assertNotManagedByOtherPackage(appId: string, release: PackageRelease | undefined): void {
-  const managerName = release?.manager?.packageName
+export function assertNotManagedByOtherPackage(appId: string, packageRelease: PackageRelease | undefined): void {
+  const managerName = packageRelease?.manager?.packageName
   if (managerName) throw refusedError(`Only the package ${managerName} can upgrade ${appId}.`, 'use its own commands')
 }
 
@@ -73,10 +73,10 @@ export async function listInstalledPackages(ctx: ClusterContext, dcosVersion?: s
   if (dcosVersion !== undefined && !/^\d+\.\d+(\.\d+)?$/.test(dcosVersion))
     throw usageError(`--dcos ${dcosVersion} is not a version such as 2.2.1.`)
   const targetDcosVersion = dcosVersion ?? (await fetchDcosVersionsOfMasters(ctx)).at(-1) ?? null
-  const installedApps = (await fetchAppStatuses((await findMarathonLeader(ctx)).marathon)).flatMap(
+  const packagesFromLabels = (await fetchAppStatuses((await findMarathonLeader(ctx)).marathon)).flatMap(
     ({ id: appId, labels = {} }) => {
-      const { DCOS_PACKAGE_NAME: packageName, DCOS_PACKAGE_VERSION: version } = labels
-      return packageName && version ? [{ app: appId, name: packageName, version }] : []
+      const { DCOS_PACKAGE_NAME: packageName, DCOS_PACKAGE_VERSION: packageVersion } = labels
+      return packageName && packageVersion ? [{ app: appId, name: packageName, version: packageVersion }] : []
     },
   )
   const toUnknownUpgrades = (error: unknown): UnknownUpgrades => ({
@@ -84,7 +84,7 @@ export async function listInstalledPackages(ctx: ClusterContext, dcosVersion?: s
     problem: errorMessage(error),
     remedy: findErrorSuggestion(error) ?? null,
   })
-  const packages = await mapParallel(installedApps, maxConcurrentCosmosRequests, async installedPackage => ({
+  const packages = await mapParallel(packagesFromLabels, maxConcurrentCosmosRequests, async installedPackage => ({
     ...installedPackage,
     ...getPackageUpgradeNeedForDcos(installedPackage.name, installedPackage.version, targetDcosVersion),
     ...(await fetchPackageUpgrades(ctx, installedPackage).catch(toUnknownUpgrades)),
@@ -100,21 +100,21 @@ export function formatPackageList({ dcos, packages }: PackageList, useColours: b
     pkg.upgradesTo ? formatUpgrades(pkg) : 'unknown',
     pkg.needsUpgrade === 'yes' ? `yes, to ${pkg.atLeast}` : pkg.needsUpgrade,
   ])
-  const failedPackages = packages.filter(pkg => pkg.upgradesTo === null)
-  const problemLines = [...Map.groupBy(failedPackages, ({ problem }) => problem)].flatMap(([problem, affected]) =>
+  const unqueryablePackages = packages.filter(pkg => pkg.upgradesTo === null)
+  const problemLines = [...Map.groupBy(unqueryablePackages, ({ problem }) => problem)].flatMap(([problem, affected]) =>
     wrapText(`${formatShortList(affected.map(({ app }) => app))}: ${problem}`, defaultWrapColumns),
   )
-  const nextSteps = uniqueSuggestions(failedPackages.flatMap(({ remedy }) => remedy ?? []))
+  const nextSteps = uniqueSuggestions(unqueryablePackages.flatMap(({ remedy }) => remedy ?? []))
   if (packages.some(pkg => pkg.upgradesTo && pkg.newer.length > 0))
     nextSteps.push(suggest`see what an upgrade changes:  dcosctl frameworks upgrade APP --plan`)
   const head = ['app', 'package', 'upgrades to', `needed for DC/OS ${dcos ?? ''}`]
-  const suggestions = nextSteps.length > 0 ? ['Try this:', ...formatBulletPoints(nextSteps)] : []
-  return [formatTable(head, rows, [17, 23, 24], useColours), '', ...problemLines, ...suggestions].join('\n').trimEnd()
+  const tryThisLines = nextSteps.length > 0 ? ['Try this:', ...formatBulletPoints(nextSteps)] : []
+  return [formatTable(head, rows, [17, 23, 24], useColours), '', ...problemLines, ...tryThisLines].join('\n').trimEnd()
 }
 
-function formatUpgrades({ upgradesTo: directTargets, newer: [newest], unclear }: PackageUpgradeCandidates): string {
+function formatUpgrades({ upgradesTo: oneStepVersions, newer: [newest], unclear }: PackageUpgradeCandidates): string {
   if (newest === undefined) return unclear.length > 0 ? 'nothing clearly newer' : 'nothing newer'
-  return directTargets.includes(newest)
-    ? formatShortList(directTargets)
-    : `${formatShortList(directTargets) || 'none'} (not directly: ${newest})`
+  return oneStepVersions.includes(newest)
+    ? formatShortList(oneStepVersions)
+    : `${formatShortList(oneStepVersions) || 'none'} (not directly: ${newest})`
 }

@@ -14,8 +14,8 @@ export function formatFrameworkList(
   useColours: boolean,
 ): string {
   const shown = frameworks.filter(framework => framework.state !== 'removed' || hasReservationsOrZnodes(framework))
-  const hiddenCount = frameworks.length - shown.length
-  const rows = shown.map(framework => [
+  const hiddenRowCount = frameworks.length - shown.length
+  const tableRows = shown.map(framework => [
     framework.name,
     framework.state,
     String(framework.tasks),
@@ -23,7 +23,7 @@ export function formatFrameworkList(
     framework.znodes ? formatServiceZnodeSummary(framework.znodes) : '-',
   ])
   const footerNotes = omitFalse<Suggestion>(
-    hiddenCount > 0 && `Not shown: ${formatCount(hiddenCount, 'removed framework')} that left nothing behind.`,
+    hiddenRowCount > 0 && `Not shown: ${formatCount(hiddenRowCount, 'removed framework')} that left nothing behind.`,
     agentsAway > 0 && `${formatCount(agentsAway, 'agent')} can't be reached now. Reservations there are not included.`,
     znodes.unreadable.length > 0 &&
       `Not included, because zookeeper.auth in the cluster file gives no access: ${formatShortList(znodes.unreadable)}.`,
@@ -33,13 +33,13 @@ export function formatFrameworkList(
       suggest`Free what a removed framework left behind:  dcosctl frameworks cleanup NAME`,
   )
   const tableText =
-    rows.length > 0
-      ? formatTable(['framework', 'state', 'tasks', 'reserved', 'in ZooKeeper'], rows, [20, 10, 5, 19], useColours)
+    tableRows.length > 0
+      ? formatTable(['framework', 'state', 'tasks', 'reserved', 'in ZooKeeper'], tableRows, [20, 10, 5, 19], useColours)
       : 'There are no frameworks.'
   return [
     tableText,
     ...(footerNotes.length > 0 ? [''] : []),
-    ...footerNotes.flatMap(note => wrapText(String(note), defaultWrapColumns)),
+    ...footerNotes.flatMap(footerNote => wrapText(String(footerNote), defaultWrapColumns)),
   ].join('\n')
 }
 
@@ -49,12 +49,12 @@ export const hasReservationsOrZnodes = ({ reservations, znodes }: FrameworkSumma
 function formatReserved(reservations: readonly ReservedOnAgent[]): string {
   if (reservations.length === 0) return '-'
   const volumes = reservations.flatMap(reservation => reservation.volumes)
-  const agentsText = `on ${formatCount(reservations.length, 'agent')}`
-  return volumes.length === 0 ? agentsText : `${agentsText}, ${formatVolumeCountAndSize(volumes)}`
+  const agentCountText = `on ${formatCount(reservations.length, 'agent')}`
+  return volumes.length === 0 ? agentCountText : `${agentCountText}, ${formatVolumeCountAndSize(volumes)}`
 }
 
 export const formatVolumeCountAndSize = (volumes: readonly { readonly mib: number }[]): string =>
-  `${formatCount(volumes.length, 'volume')} (${formatBytes(volumes.reduce((sum, { mib }) => sum + mib, 0) * 1024 * 1024)})`
+  `${formatCount(volumes.length, 'volume')} (${formatBytes(volumes.reduce((totalMib, { mib }) => totalMib + mib, 0) * 1024 * 1024)})`
 
 export const formatServiceZnodeSummary = ({ znodes, bytes, changed }: ServiceZnodeSummary): string =>
   `${formatCount(znodes, 'znode')}, ${formatBytes(bytes)}, last changed ${changed.slice(0, 10)}`

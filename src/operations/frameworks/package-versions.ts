@@ -32,12 +32,12 @@ export function findPackageUpgrades(
   releaseByVersion: ReadonlyMap<string, number>,
   directTargets: readonly string[],
 ): PackageUpgradeCandidates {
-  const releaseNumber = releaseByVersion.get(currentVersion)
+  const currentReleaseNum = releaseByVersion.get(currentVersion)
   // A duplicate release number means several repositories, each with its own numbering.
-  const hasOrder = releaseNumber !== undefined && new Set(releaseByVersion.values()).size === releaseByVersion.size
-  const isHigherVersion = (version: string) => isOlderVersion(currentVersion, version)
+  const hasOrder = currentReleaseNum !== undefined && new Set(releaseByVersion.values()).size === releaseByVersion.size
+  const isHigherVersion = (candidateVersion: string) => isOlderVersion(currentVersion, candidateVersion)
   const isLater = (version: string) =>
-    hasOrder ? (releaseByVersion.get(version) ?? releaseNumber) > releaseNumber : isHigherVersion(version)
+    hasOrder ? (releaseByVersion.get(version) ?? currentReleaseNum) > currentReleaseNum : isHigherVersion(version)
   const isNewer = (version: string) => isHigherVersion(version) && (isLater(version) || directTargets.includes(version))
   const versionsHighestFirst = [...releaseByVersion.keys()].toSorted((a, b) => compareVersions(b, a))
   const newerVersions = versionsHighestFirst.filter(isNewer)
@@ -48,8 +48,8 @@ export function findPackageUpgrades(
   }
 }
 
-export const isVersionListedOrWildcard = (versions: readonly string[], version: string): boolean =>
-  versions.includes('*') || versions.includes(version)
+export const isVersionListedOrWildcard = (listedVersions: readonly string[], version: string): boolean =>
+  listedVersions.includes('*') || listedVersions.includes(version)
 
 /** Returns the shortest series of upgrades that ends at `toVersion`; empty if there is none. */
 export function findUpgradePath(
@@ -99,9 +99,9 @@ export function getPackageUpgradeNeedForDcos(
   packageVersion: string,
   dcos: string | null,
 ): PackageUpgradeNeedForDcos {
-  const minVersion = oldestTested.get(packageName)
+  const minPackageVersion = oldestTested.get(packageName)
   const bareVersion = /^v?(\d.*)/.exec(packageVersion)?.[1]
-  if (!minVersion || !bareVersion || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
-  if (!isOlderVersion(bareVersion, minVersion)) return { needsUpgrade: 'no' }
-  return isOlderVersion(dcos, '2.2') ? { needsUpgrade: 'unknown' } : { needsUpgrade: 'yes', atLeast: minVersion }
+  if (!minPackageVersion || !bareVersion || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
+  if (!isOlderVersion(bareVersion, minPackageVersion)) return { needsUpgrade: 'no' }
+  return isOlderVersion(dcos, '2.2') ? { needsUpgrade: 'unknown' } : { needsUpgrade: 'yes', atLeast: minPackageVersion }
 }

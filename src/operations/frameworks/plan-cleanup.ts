@@ -32,20 +32,20 @@ import type { FrameworkSummary } from './summarize-frameworks.ts'
 export async function planFrameworkCleanup(
   ctx: ClusterContext,
   frameworkName: string,
-  reason: string | undefined,
+  givenReason: string | undefined,
 ): Promise<DcosPlan> {
   const discoveredFrameworks = await discoverFrameworks(ctx)
   const framework = findRemovableFramework(discoveredFrameworks, frameworkName)
   await assertNotInMarathon(ctx, framework)
   const { cluster } = ctx.file
-  const plan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, discoveredFrameworks), {
+  const cleanupPlan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, discoveredFrameworks), {
     cluster: { name: cluster.name, id: cluster.id },
     masters: listMasterNames(ctx),
     notes: buildNotes(framework, discoveredFrameworks),
-    accepted: reason === undefined ? [] : [{ what: 'framework-removed', by: whoami().user, reason }],
+    accepted: givenReason === undefined ? [] : [{ what: 'framework-removed', by: whoami().user, reason: givenReason }],
     timing: getGateTimeouts(ctx.file).cluster,
   })
-  return framework.znodes ? addSigningKeyNoteToPlan(ctx, plan) : plan
+  return framework.znodes ? addSigningKeyNoteToPlan(ctx, cleanupPlan) : cleanupPlan
 }
 
 const listSuggestion = suggest`see all frameworks:  dcosctl frameworks list`
@@ -103,9 +103,9 @@ async function buildCleanupTarget(
   return {
     name,
     frameworkKey: key,
-    agents: reservations.map(({ agent: id, hostname, roles, volumes }) => ({
-      node: getAgentName(ctx, { id, address: hostname }),
-      id,
+    agents: reservations.map(({ agent: agentId, hostname, roles, volumes }) => ({
+      node: getAgentName(ctx, { id: agentId, address: hostname }),
+      id: agentId,
       roles,
       volumes: volumes.map(({ id: volumeId, mib }) => ({ id: volumeId, mib })),
     })),
@@ -122,8 +122,8 @@ export async function planBackupBeforeFrameworkChange(
   clusterFacts: ClusterFactsWithoutAgents,
 ): Promise<BackupBeforeChange> {
   assertValidRecipients(ctx.file)
-  const store = await ctx.store()
-  return planBackupBeforeChange(clusterFacts, { store: store.where, encryption: ctx.file.encryption ?? 'none' })
+  const backupStore = await ctx.store()
+  return planBackupBeforeChange(clusterFacts, { store: backupStore.where, encryption: ctx.file.encryption ?? 'none' })
 }
 
 function buildNotes(

@@ -59,7 +59,7 @@ export async function planPackageUpgrade(
 ): Promise<DcosPlan> {
   const appId = toAbsoluteAppId(rawAppId)
   const timeoutSeconds = parseDurationFlag('timeout', flags.timeout ?? '1h')
-  const reason = flags.reason?.trim()
+  const acceptReason = flags.reason?.trim()
   const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathonState(ctx)])
   const liveApp = apps.find(marathonApp => marathonApp.id === appId)?.definition
   if (!liveApp) throw refusedError(`Marathon has no app ${appId}.`, listSuggestion)
@@ -67,7 +67,7 @@ export async function planPackageUpgrade(
   const version = getAppLabel(liveApp, 'DCOS_PACKAGE_VERSION')
   if (!name || !version) throw refusedError(`${appId} was not installed from a package.`, listSuggestion)
 
-  const targetRelease = await chooseRelease(ctx, { app: appId, name, version }, flags.to, Boolean(reason))
+  const targetRelease = await chooseRelease(ctx, { app: appId, name, version }, flags.to, Boolean(acceptReason))
   assertNotManagedByOtherPackage(appId, targetRelease)
   const minDcosVersion = targetRelease.minDcosReleaseVersion
   if (minDcosVersion && facts.masters.some(master => !master.version || isOlderVersion(master.version, minDcosVersion)))
@@ -76,36 +76,36 @@ export async function planPackageUpgrade(
       suggest`upgrade DC/OS first:  dcosctl upgrade --plan`,
     )
 
-  const optionsFile = flags.options && resolve(flags.options)
-  const { definition, source, options } = await renderAppFromPackage(ctx, liveApp, targetRelease, optionsFile)
+  const optionsFilePath = flags.options && resolve(flags.options)
+  const { definition, source, options } = await renderAppFromPackage(ctx, liveApp, targetRelease, optionsFilePath)
   assertSameFrameworkName(liveApp, definition)
-  const changeByField = describeDifferences(liveApp, definition, settings)
+  const changeTextByField = describeDifferences(liveApp, definition, settings)
   const renderedInstalledApp = await renderAppFromPackage(ctx, liveApp, { name, version }).catch(() => undefined)
   const manualEdits = renderedInstalledApp && describeDifferences(liveApp, renderedInstalledApp.definition, settings)
-  const plan = buildPackageUpgradePlan(facts, {
+  const upgradePlan = buildPackageUpgradePlan(facts, {
     id: appId,
     oldPackageVersion: version,
     oldAppVersion: getDefinitionVersion(liveApp),
     source,
-    changedFields: [...changeByField.values()],
-    lost: manualEdits && [...manualEdits.keys()].filter(field => changeByField.has(field)),
+    changedFields: [...changeTextByField.values()],
+    lost: manualEdits && [...manualEdits.keys()].filter(editedFieldPath => changeTextByField.has(editedFieldPath)),
     ignoredOptions: findIgnoredOptions(tryParseJson(options.reveal()), targetRelease.config),
     canGoBack: isVersionListedOrWildcard(targetRelease.downgradesTo, version),
     hasPlans: { before: hasSdkPlans(liveApp), after: hasSdkPlans(definition) },
     extraNotes: predictMarathonRejections([{ kind: 'app', id: appId, definition, dependsOn: [] }], apps, settings),
-    accepted: reason ? [{ what: 'undocumented-path', by: whoami().user, reason }] : [],
+    accepted: acceptReason ? [{ what: 'undocumented-path', by: whoami().user, reason: acceptReason }] : [],
     backupOptions: await planBackupBeforeFrameworkChange(ctx, facts),
     timeouts: getGateTimeouts(ctx.file),
     timeoutSeconds,
   })
-  return addSigningKeyNoteToPlan(ctx, plan)
+  return addSigningKeyNoteToPlan(ctx, upgradePlan)
 }
 
 async function chooseRelease(
   ctx: ClusterContext,
   installedPackage: InstalledPackage,
   wantedVersion: string | undefined,
-  allowsAnyPath: boolean,
+  allowsUnlistedUpgrade: boolean,
 ): Promise<PackageRelease> {
   const { app, name, version } = installedPackage
   const fetchRelease = (releaseVersion: string) => fetchPackageRelease(createCosmosClient(ctx), name, releaseVersion)
@@ -121,7 +121,7 @@ async function chooseRelease(
         : []),
       listSuggestion,
     )
-  if (upgradesTo.includes(to) || allowsAnyPath) return fetchRelease(to)
+  if (upgradesTo.includes(to) || allowsUnlistedUpgrade) return fetchRelease(to)
   const upgradePath = findUpgradePath(version, to, await mapParallel(newer, maxConcurrentCosmosRequests, fetchRelease))
   const buildUpgradeCommand = (stepVersion: string) => shell`dcosctl frameworks upgrade ${app} --to ${stepVersion}`
   if (upgradePath.length > 0)
@@ -154,10 +154,10 @@ function describeDifferences(
   newApp: AppDefinition,
   settings: MarathonSettings,
 ): ReadonlyMap<string, string> {
-  const oldFields = normalizeDefinition('app', oldApp, settings)
-  const newFields = normalizeDefinition('app', newApp, settings)
+  const normalizedOldApp = normalizeDefinition('app', oldApp, settings)
+  const normalizedNewApp = normalizeDefinition('app', newApp, settings)
   const changeEntries = diffDefinitionFields('app', oldApp, newApp, settings).flatMap((field): [string, string][] => {
-    const [oldValue = {}, b = {}] = [oldFields[field], newFields[field]]
+    const [oldValue = {}, b = {}] = [normalizedOldApp[field], normalizedNewApp[field]]
     if (typeof oldValue === 'number' && typeof b === 'number') return [[field, `${field} (${oldValue} to ${b})`]]
     if (!isObject(oldValue) || !isObject(b)) return [[field, field]]
     return Object.keys({ ...oldValue, ...b })
@@ -174,15 +174,15 @@ function describeDifferences(
  * Returns the names of the options that the package's schema doesn't have, such as `storage.host-volume`, never their
  * values. Cosmos silently ignores them. `schema` is the package's `config`, a JSON Schema.
  */
-function findIgnoredOptions(options: unknown, schema: unknown, namePrefix = ''): readonly string[] {
-  if (!isObject(options) || !isObject(schema) || !isObject(schema.properties)) return []
-  const { properties } = schema
+function findIgnoredOptions(packageOptions: unknown, optionsSchema: unknown, namePrefix = ''): readonly string[] {
+  if (!isObject(packageOptions) || !isObject(optionsSchema) || !isObject(optionsSchema.properties)) return []
+  const { properties } = optionsSchema
   // Report no unknown names if the schema section accepts arbitrary ones, or defines more options conditionally.
-  const allowsAnyName =
-    isObject(schema.additionalProperties) ||
-    ['patternProperties', 'dependencies', 'oneOf', 'anyOf', 'allOf'].some(keyword => keyword in schema)
-  return Object.entries(options).flatMap(([name, value]) => {
+  const allowsAnyOptionName =
+    isObject(optionsSchema.additionalProperties) ||
+    ['patternProperties', 'dependencies', 'oneOf', 'anyOf', 'allOf'].some(keyword => keyword in optionsSchema)
+  return Object.entries(packageOptions).flatMap(([name, value]) => {
     if (Object.hasOwn(properties, name)) return findIgnoredOptions(value, properties[name], `${namePrefix}${name}.`)
-    return allowsAnyName ? [] : [withoutLineBreaks(namePrefix + name)]
+    return allowsAnyOptionName ? [] : [withoutLineBreaks(namePrefix + name)]
   })
 }

@@ -33,12 +33,12 @@ export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }
   // Check only the `deploy` and `recovery` plans. An `update` plan is served as `deploy`; others, such as `backup-s3`,
   // only run on request.
   for (const planName of planNames.includes('recovery') ? ['deploy', 'recovery'] : ['deploy']) {
-    const path = `/v1/plans/${planName}`
-    const response = await scheduler.request({ path })
+    const planUrlPath = `/v1/plans/${planName}`
+    const response = await scheduler.request({ path: planUrlPath })
     // Treat these HTTP statuses as success, because they still carry a plan: 202 is incomplete (503 in old versions),
     // and 417 has errors.
     const status = [202, 417, 503].includes(response.status) ? 200 : response.status
-    const blocker = findObstacle(parseJsonResponse(scheduler, path, { ...response, status }, servicePlanSchema))
+    const blocker = findObstacle(parseJsonResponse(scheduler, planUrlPath, { ...response, status }, servicePlanSchema))
     if (blocker)
       return {
         well: false,
@@ -52,15 +52,15 @@ export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }
 
 function findObstacle({ status, errors, phases }: z.output<typeof servicePlanSchema>): string | undefined {
   // Report only the field name: the rest of the error quotes option values (ConfigValidationError).
-  const invalidFields = errors.map(error => /^Field: '([^']+)'/.exec(error)?.[1] ?? 'unnamed')
-  if (errors.length > 0) return `has errors (${formatShortList(invalidFields)})`
+  const invalidFieldNames = errors.map(error => /^Field: '([^']+)'/.exec(error)?.[1] ?? 'unnamed')
+  if (errors.length > 0) return `has errors (${formatShortList(invalidFieldNames)})`
   if (status === 'COMPLETE') return undefined
-  const steps = phases.flatMap(phase => phase.steps)
-  const incompleteSteps = steps.filter(step => step.status !== 'COMPLETE')
+  const allSteps = phases.flatMap(phase => phase.steps)
+  const incompleteSteps = allSteps.filter(step => step.status !== 'COMPLETE')
   if (incompleteSteps.length === 0) return `is ${status}`
   const awaitedSteps = incompleteSteps.filter((step, index) => index === 0 || step.status !== 'PENDING')
   const awaitedStepsText = formatShortList(awaitedSteps.map(step => `${step.name} (${step.status})`))
-  return `waits for ${awaitedStepsText}, ${steps.length - incompleteSteps.length} of ${steps.length} done`
+  return `waits for ${awaitedStepsText}, ${allSteps.length - incompleteSteps.length} of ${allSteps.length} done`
 }
 
 /** Finds the scheduler the way Admin Router routes `/service/NAME` after a login (dcos/dcos adminrouter, cache.lua). */
@@ -69,21 +69,21 @@ async function findScheduler(
   appId: string,
 ): Promise<{ scheduler: HttpService; serviceCli: ShellCommand }> {
   const { marathon } = await findMarathonLeader(ctx)
-  const [app, [task, extraTask], agents] = await Promise.all([
+  const [appDefinition, [task, secondTask], agents] = await Promise.all([
     fetchCurrentDefinition(marathon, 'app', appId),
     fetchRunningTasks(marathon, appId),
     discoverAgents(ctx),
   ])
-  if (!app || !hasSdkPlans(app)) throw new OperationError(`${appId} is not a service with plans`)
-  if (!task || extraTask) throw new OperationError(`${task ? 'more than one' : 'no'} scheduler of ${appId} is running`)
-  const agent = agents.find(knownAgent => knownAgent.id === task.agent)
-  if (!agent) throw new OperationError(`the agent of the scheduler of ${appId} is not registered`)
-  const port = task.ports[Number(getAppLabel(app, 'DCOS_SERVICE_PORT_INDEX'))]
-  if (!port) throw new OperationError(`the scheduler of ${appId} has no port on ${agent.name}`)
-  const getLabelOrId = (labelKey: string) => getAppLabel(app, labelKey) ?? appId
+  if (!appDefinition || !hasSdkPlans(appDefinition)) throw new OperationError(`${appId} is not a service with plans`)
+  if (!task || secondTask) throw new OperationError(`${task ? 'more than one' : 'no'} scheduler of ${appId} is running`)
+  const taskAgent = agents.find(knownAgent => knownAgent.id === task.agent)
+  if (!taskAgent) throw new OperationError(`the agent of the scheduler of ${appId} is not registered`)
+  const port = task.ports[Number(getAppLabel(appDefinition, 'DCOS_SERVICE_PORT_INDEX'))]
+  if (!port) throw new OperationError(`the scheduler of ${appId} has no port on ${taskAgent.name}`)
+  const getLabelOrAppId = (labelKey: string) => getAppLabel(appDefinition, labelKey) ?? appId
   return {
-    scheduler: createNodeServiceHttpClient(ctx, agent.name, { ports: [port], label: `The scheduler of ${appId}` }),
-    serviceCli: shell`dcos ${getLabelOrId('DCOS_PACKAGE_NAME')} --name=${getLabelOrId('DCOS_SERVICE_NAME')}`,
+    scheduler: createNodeServiceHttpClient(ctx, taskAgent.name, { ports: [port], label: `The scheduler of ${appId}` }),
+    serviceCli: shell`dcos ${getLabelOrAppId('DCOS_PACKAGE_NAME')} --name=${getLabelOrAppId('DCOS_SERVICE_NAME')}`,
   }
 }
 
@@ -91,10 +91,10 @@ async function findScheduler(
  * Adds the SDK plan's state to a stalled deployment's error. Plan errors fail the scheduler's health check, so Marathon
  * waits without knowing why.
  */
-export const addSdkPlanStateToStallErrors = (handler: ActionHandler<'put-app'>): ActionHandler<'put-app'> => ({
-  ...handler,
+export const addSdkPlanStateToStallErrors = (putAppHandler: ActionHandler<'put-app'>): ActionHandler<'put-app'> => ({
+  ...putAppHandler,
   perform: (action, ctx, stepContext) =>
-    handler.perform(action, ctx, stepContext).catch(async error => {
+    putAppHandler.perform(action, ctx, stepContext).catch(async error => {
       if (!(error instanceof DeploymentStalledError && 'package' in action.source)) throw error
       const planVerdict = await sdkPlansCompleteCheck(
         { ask: 'plans-complete', app: action.id },

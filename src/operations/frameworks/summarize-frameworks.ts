@@ -51,30 +51,30 @@ const stateOrder = ['registered', 'inactive', 'removed'] as const
 export function summarizeFrameworks(
   frameworks: readonly MesosFramework[],
   { agents }: ClusterReservations,
-  znodes: ReadonlyMap<string, ServiceZnodeSummary>,
+  znodesByKey: ReadonlyMap<string, ServiceZnodeSummary>,
 ): readonly FrameworkSummary[] {
   const frameworksByKey = Map.groupBy(frameworks, ({ name }) => normalizeServiceName(name))
   const reservedByKey = Map.groupBy(
     agents.flatMap(({ id, hostname, resources: items }) => items.map(item => ({ ...item, agent: id, hostname }))),
-    ({ role }) => findRoleOwner(role, frameworks, key => frameworksByKey.has(key) || znodes.has(key)),
+    ({ role }) => findRoleOwner(role, frameworks, key => frameworksByKey.has(key) || znodesByKey.has(key)),
   )
-  return [...new Set([...frameworksByKey.keys(), ...reservedByKey.keys(), ...znodes.keys()])].sort().map(key => {
-    const registrations = (frameworksByKey.get(key) ?? []).toSorted(
+  return [...new Set([...frameworksByKey.keys(), ...reservedByKey.keys(), ...znodesByKey.keys()])].sort().map(key => {
+    const sameKeyFrameworks = (frameworksByKey.get(key) ?? []).toSorted(
       (a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state),
     )
-    const [mainRegistration] = registrations
+    const [mostActiveFramework] = sameKeyFrameworks
     const reserved = reservedByKey.get(key) ?? []
     const users = reserved.flatMap(({ role }) => findFrameworksUsingRole(role, frameworks)).filter(user => user !== key)
     return {
-      name: mainRegistration?.name ?? key,
+      name: mostActiveFramework?.name ?? key,
       key,
-      state: mainRegistration?.state ?? 'unknown',
-      removedAt: mainRegistration?.removedAt ?? null,
-      isConnected: registrations.some(({ isConnected }) => isConnected),
-      tasks: registrations.reduce((sum, { tasks }) => sum + tasks, 0),
+      state: mostActiveFramework?.state ?? 'unknown',
+      removedAt: mostActiveFramework?.removedAt ?? null,
+      isConnected: sameKeyFrameworks.some(({ isConnected }) => isConnected),
+      tasks: sameKeyFrameworks.reduce((taskTotal, { tasks }) => taskTotal + tasks, 0),
       reservations: [...Map.groupBy(reserved, ({ agent }) => agent).values()].map(sumReservations),
       sharedBy: [...new Set(users)].sort(),
-      znodes: znodes.get(key) ?? null,
+      znodes: znodesByKey.get(key) ?? null,
     }
   })
 }
@@ -92,24 +92,24 @@ export const findFrameworksUsingRole = (role: string, frameworks: readonly Mesos
 function findRoleOwner(role: string, frameworks: readonly MesosFramework[], isKnown: (key: string) => boolean): string {
   const serviceName = getServiceNameFromRole(role)
   if (serviceName !== undefined && isKnown(serviceName)) return serviceName
-  const [firstFramework, ...otherFrameworks] = findFrameworksUsingRole(role, frameworks)
-  if (otherFrameworks.length > 0) return role
-  return firstFramework ?? serviceName ?? role
+  const [firstFrameworkKey, ...otherFrameworkKeys] = findFrameworksUsingRole(role, frameworks)
+  if (otherFrameworkKeys.length > 0) return role
+  return firstFrameworkKey ?? serviceName ?? role
 }
 
 type Held = ReservedResource & { readonly agent: string; readonly hostname: string }
 
 function sumReservations(resources: readonly Held[]): ReservedOnAgent {
-  const sumResource = (name: string) =>
+  const sumResourceByName = (name: string) =>
     resources.reduce((total, { resource }) => total + (resource.name === name ? (resource.scalar?.value ?? 0) : 0), 0)
   const [{ agent, hostname } = { agent: '', hostname: '' }] = resources
   return {
     agent,
     hostname,
     roles: [...new Set(resources.map(({ role }) => role))].sort(),
-    cpus: sumResource('cpus'),
-    mem: sumResource('mem'),
-    disk: sumResource('disk'),
+    cpus: sumResourceByName('cpus'),
+    mem: sumResourceByName('mem'),
+    disk: sumResourceByName('disk'),
     volumes: resources.flatMap(({ role, resource }) => {
       const volumeId = getPersistentVolumeId(resource)
       return volumeId === undefined ? [] : [{ id: volumeId, role, mib: resource.scalar?.value ?? 0 }]

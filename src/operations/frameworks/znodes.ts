@@ -32,7 +32,7 @@ export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZno
   const summaryByService = new Map<string, ServiceZnodeSummary>()
   const { unreadable, bounds } = await withBatchClient(ctx, batchClient =>
     walkZnodes(batchClient, '/', {
-      isWanted: path => path.startsWith(serviceZnodePrefix),
+      isWanted: znodePath => znodePath.startsWith(serviceZnodePrefix),
       onZnode: znode => add(summaryByService, znode),
     }),
   )
@@ -41,22 +41,22 @@ export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZno
 
 function add(summaryByService: Map<string, ServiceZnodeSummary>, { path, data, stat }: WalkedZnode): void {
   if (path === '/') return
-  const rootPath = znodeKeyToPath(path.split('/', 2).join('/'))
-  const serviceKey = rootPath.slice(serviceZnodePrefix.length)
-  const changedAt = new Date(readMtime(stat)).toISOString()
+  const serviceRootPath = znodeKeyToPath(path.split('/', 2).join('/'))
+  const serviceKey = serviceRootPath.slice(serviceZnodePrefix.length)
+  const znodeMtimeIso = new Date(readMtime(stat)).toISOString()
   const serviceSummary = summaryByService.get(serviceKey) ?? {
-    path: rootPath,
+    path: serviceRootPath,
     znodes: 0,
     bytes: 0,
     created: new Date(readCtime(stat)).toISOString(),
-    changed: changedAt,
+    changed: znodeMtimeIso,
     held: 0,
   }
   summaryByService.set(serviceKey, {
     ...serviceSummary,
     znodes: serviceSummary.znodes + 1,
     bytes: serviceSummary.bytes + (data?.length ?? 0),
-    changed: [changedAt, serviceSummary.changed].sort()[1] ?? changedAt,
+    changed: [znodeMtimeIso, serviceSummary.changed].sort()[1] ?? znodeMtimeIso,
     held: serviceSummary.held + (readEphemeralOwner(stat) === 0n ? 0 : 1),
   })
 }

@@ -15,10 +15,10 @@ import type { Store } from '../../store/store.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
 
 export const nothingWrittenError = (
-  code: 'USAGE' | 'REFUSED' | 'CHECK_FAILED',
+  errorCode: 'USAGE' | 'REFUSED' | 'CHECK_FAILED',
   message: string | readonly string[],
   ...suggestions: readonly Suggestion[]
-): DcosctlError => new DcosctlError(code, { what: message, state: 'Nothing was written.', next: suggestions })
+): DcosctlError => new DcosctlError(errorCode, { what: message, state: 'Nothing was written.', next: suggestions })
 
 export interface SignerAndIdentity {
   /** The fingerprint of the key that signed the backups, in the format of `ssh-keygen -l`. */
@@ -61,8 +61,8 @@ export async function readBackedUpClusterFileAndHosts(
     if (entry.kind !== 'whole' || entry.signed.by !== 'trusted') continue
     signedBackupCount++
     const { backup, manifest } = entry
-    const fileObject = manifest.objects.find(object => hasObjectKind(object, 'cluster-file'))
-    const hosts = manifest.objects.find(object => hasObjectKind(object, 'known-hosts'))
+    const fileObject = manifest.objects.find(backupObject => hasObjectKind(backupObject, 'cluster-file'))
+    const hosts = manifest.objects.find(backupObject => hasObjectKind(backupObject, 'known-hosts'))
     if (!fileObject || (!hosts && fileObject.content.connect === undefined)) continue
     const damagedObjects = await findDamagedObjects(store, name, manifest, hosts ? [fileObject, hosts] : [fileObject])
     if (damagedObjects.length > 0) {
@@ -70,7 +70,7 @@ export async function readBackedUpClusterFileAndHosts(
       continue
     }
     if (entry.problem) skipped.push(`Its cluster file is intact, but ${backup} is not good: ${entry.problem.why}.`)
-    const read = (object: BackupObject) => readText(store, entry, object, signerAndIdentity.identity)
+    const read = (backupObject: BackupObject) => readText(store, entry, backupObject, signerAndIdentity.identity)
     return { manifest, key, clusterFile: await read(fileObject), hosts: hosts && (await read(hosts)), skipped }
   }
   const failureMessage = `${signedBackupCount} backups of ${name} were signed by ${signerAndIdentity.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
@@ -108,7 +108,7 @@ async function readText(
       `${backup} is encrypted.`,
       suggest`name the file that age-keygen wrote:  --age-identity FILE`,
     )
-  const decrypt = isEncrypted && identityPath !== undefined ? await loadAgeDecrypter(identityPath) : undefined
-  const plaintextStream = readBackupObject({ store, cluster: manifest.cluster.name, backup }, backupObject, decrypt)
+  const decrypter = isEncrypted && identityPath !== undefined ? await loadAgeDecrypter(identityPath) : undefined
+  const plaintextStream = readBackupObject({ store, cluster: manifest.cluster.name, backup }, backupObject, decrypter)
   return (await readStreamToBuffer(plaintextStream, maxFileBytes)).toString()
 }

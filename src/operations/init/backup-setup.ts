@@ -50,11 +50,11 @@ export const hasBackupSetupFlags = (flags: BackupSetupFlags): boolean =>
  * @param path the path of the cluster file
  * @throws DcosctlError
  */
-export async function planBackupSetup(flags: BackupSetupFlags, path: string): Promise<BackupSetup | undefined> {
-  const { 'encrypt-to': recipients = [], 'new-age-key': keyFile, 'no-encryption': isUnencrypted = false } = flags
+export async function planBackupSetup(setupFlags: BackupSetupFlags, path: string): Promise<BackupSetup | undefined> {
+  const { 'encrypt-to': recipients = [], 'new-age-key': keyFile, 'no-encryption': isUnencrypted = false } = setupFlags
   const isEncrypted = recipients.length > 0 || keyFile !== undefined
-  if (!hasBackupSetupFlags(flags)) return undefined
-  if (flags.store === undefined)
+  if (!hasBackupSetupFlags(setupFlags)) return undefined
+  if (setupFlags.store === undefined)
     throw usageError('Say where the backups go, too.', suggest`add:  --store DIRECTORY or --store s3://BUCKET/PREFIX`)
   if (isEncrypted === isUnencrypted)
     throw usageError(
@@ -64,7 +64,7 @@ export async function planBackupSetup(flags: BackupSetupFlags, path: string): Pr
       suggest`or everybody who can read the store:  --no-encryption`,
     )
   for (const recipient of recipients) checkRecipient(recipient)
-  const store = parseStoreFlag(flags.store, flags)
+  const store = parseStoreFlag(setupFlags.store, setupFlags)
   const newAgeKey = keyFile === undefined ? undefined : await generateAgeKey(await checkKeyFile(keyFile, store, path))
   await assertPathCreatable(path)
   if ('directory' in store && (await isSameFile(store.directory, path)))
@@ -87,41 +87,41 @@ function checkRecipient(recipient: string): void {
       '--encrypt-to takes the public key of age, which begins with age1.',
       suggest`print it from a key file:  age-keygen -y FILE`,
     )
-  const problem = findRecipientProblem(recipient)
-  if (problem !== undefined) throw usageError(`--encrypt-to ${recipient} ${problem}`)
+  const recipientProblem = findRecipientProblem(recipient)
+  if (recipientProblem !== undefined) throw usageError(`--encrypt-to ${recipient} ${recipientProblem}`)
 }
 
 /** Validates the path for a new age key, and returns it as an absolute path. */
-async function checkKeyFile(rawPath: string, store: StoreSetting, clusterFilePath: string): Promise<string> {
-  if (rawPath.trim() === '' || rawPath === '-' || rawPath.endsWith('/') || /^[^/]*:/.test(rawPath))
+async function checkKeyFile(keyFileArg: string, storeSetting: StoreSetting, clusterFilePath: string): Promise<string> {
+  if (keyFileArg.trim() === '' || keyFileArg === '-' || keyFileArg.endsWith('/') || /^[^/]*:/.test(keyFileArg))
     throw usageError(
       '--new-age-key takes the name of a new file on this host.',
       suggest`for example:  --new-age-key age.key`,
     )
-  assertNoLeadingTilde('--new-age-key', rawPath)
-  const keyPath = resolve(rawPath)
-  if ('directory' in store && (await isPathInsideFolder(store.directory, keyPath)))
+  assertNoLeadingTilde('--new-age-key', keyFileArg)
+  const absoluteKeyPath = resolve(keyFileArg)
+  if ('directory' in storeSetting && (await isPathInsideFolder(storeSetting.directory, absoluteKeyPath)))
     throw usageError(
-      `${keyPath} is in the store ${store.directory}. Whoever gets the backups would get their key, too.`,
+      `${absoluteKeyPath} is in the store ${storeSetting.directory}. Whoever gets the backups would get their key, too.`,
       suggest`choose a file outside the store:  --new-age-key FILE`,
     )
   for (const reservedPath of [clusterFilePath, `${clusterFilePath}.known_hosts`])
-    if (await isSameFile(keyPath, reservedPath))
+    if (await isSameFile(absoluteKeyPath, reservedPath))
       throw usageError(`init needs ${reservedPath} for itself.`, suggest`choose another:  --new-age-key FILE`)
-  if (await pathOrLinkExists(keyPath))
+  if (await pathOrLinkExists(absoluteKeyPath))
     throw usageError(
-      `${keyPath} already exists, and init never overwrites a key.`,
+      `${absoluteKeyPath} already exists, and init never overwrites a key.`,
       suggest`choose another file:  --new-age-key FILE`,
-      suggest`or, if it is an age key, use it:  --encrypt-to "$(age-keygen -y ${keyPath})"`,
+      suggest`or, if it is an age key, use it:  --encrypt-to "$(age-keygen -y ${absoluteKeyPath})"`,
     )
-  await assertPathCreatable(keyPath)
-  return keyPath
+  await assertPathCreatable(absoluteKeyPath)
+  return absoluteKeyPath
 }
 
-async function generateAgeKey(path: string): Promise<NewAgeKey> {
+async function generateAgeKey(keyFilePath: string): Promise<NewAgeKey> {
   const { generateX25519Identity, identityToRecipient } = await import('age-encryption')
   const privateKey = await generateX25519Identity()
-  return { path, recipient: await identityToRecipient(privateKey), privateKey: new Secret(privateKey) }
+  return { path: keyFilePath, recipient: await identityToRecipient(privateKey), privateKey: new Secret(privateKey) }
 }
 
 /**
@@ -129,7 +129,7 @@ async function generateAgeKey(path: string): Promise<NewAgeKey> {
  * command can be repeated.
  * @throws DcosctlError USAGE
  */
-export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile: () => Promise<void>): Promise<void> {
+export async function applyBackupSetup({ store, newKey }: BackupSetup, saveConfig: () => Promise<void>): Promise<void> {
   const undoSteps: (() => Promise<void>)[] = []
   try {
     if ('directory' in store && !(await pathOrLinkExists(store.directory))) {
@@ -148,7 +148,7 @@ export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile
       undoSteps.push(() => rm(path))
       await fsyncFolder(dirname(path))
     }
-    await writeFile()
+    await saveConfig()
   } catch (error) {
     await Promise.allSettled(undoSteps.map(undoStep => undoStep()))
     throw error

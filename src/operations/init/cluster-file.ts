@@ -34,17 +34,17 @@ interface FileOptions {
  * Fails if the cluster file exists. Call it before asking the operator anything.
  * @throws DcosctlError USAGE
  */
-export function assertNoClusterFile(path: string): void {
-  if (!existsSync(path)) return
+export function assertNoClusterFile(clusterFilePath: string): void {
+  if (!existsSync(clusterFilePath)) return
   throw usageError(
-    `${path} already exists, and init never overwrites a cluster file.`,
+    `${clusterFilePath} already exists, and init never overwrites a cluster file.`,
     suggest`choose another file:  --config FILE`,
   )
 }
 
 /** Writes a new cluster file, with comments that explain it. @throws DcosctlError USAGE if it can't be written */
 export async function writeClusterFile(
-  path: string,
+  clusterFilePath: string,
   { settingsYaml, trailingComments }: ClusterFileParts,
   { schemaPath, backups, zookeeper }: FileOptions,
 ): Promise<void> {
@@ -59,18 +59,18 @@ export async function writeClusterFile(
   const parseResult = parseClusterFile(clusterFileText)
   if ('findings' in parseResult)
     throw new Error(`the cluster file that was made has findings: ${JSON.stringify(parseResult.findings)}`)
-  await writeNewPrivateFile(path, clusterFileText)
+  await writeNewPrivateFile(clusterFilePath, clusterFileText)
 }
 
 /**
  * Creates a private file. It never overwrites one, and never leaves a partial one.
  * @throws DcosctlError USAGE
  */
-export async function writeNewPrivateFile(path: string, text: string): Promise<void> {
+export async function writeNewPrivateFile(path: string, fileContent: string): Promise<void> {
   try {
     const fileHandle = await open(path, 'wx', 0o600)
     try {
-      await fileHandle.writeFile(text)
+      await fileHandle.writeFile(fileContent)
       await fileHandle.sync()
     } catch (error) {
       await rm(path, { force: true })
@@ -126,10 +126,10 @@ export const formatConnectionStringClusterFile = (
 
 export function formatDcosClusterFile(
   { clusterId, clusterName, masters, agents, access, jumpMasterAddress }: DiscoveredCluster,
-  nameOverride: string | undefined,
+  clusterNameOverride: string | undefined,
 ): ClusterFileParts {
   const settingsYaml = stringify({
-    cluster: { name: nameOverride ?? sanitizeClusterName(clusterName), id: clusterId },
+    cluster: { name: clusterNameOverride ?? sanitizeClusterName(clusterName), id: clusterId },
     masters: masters.map(({ name: masterName, address, host }) => ({
       name: masterName,
       address,

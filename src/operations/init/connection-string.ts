@@ -37,7 +37,7 @@ export interface ConnectedEnsemble {
  */
 export async function queryServersOfConnectionString(
   connectionString: string,
-  security: ZookeeperSecuritySettings | undefined,
+  zkSecurity: ZookeeperSecuritySettings | undefined,
   mayLackChroot: boolean,
 ): Promise<ConnectedEnsemble> {
   const parsedConnection = parseConnectionString(connectionString)
@@ -45,7 +45,7 @@ export async function queryServersOfConnectionString(
     throw usageError(`--connect ${parsedConnection.problem}.`, suggest`for example:  --connect zk1:2181,zk2:2181/solr`)
   const connect = formatConnectionString(parsedConnection)
   const cluster = { name: 'zookeeper', id: '00000000-0000-0000-0000-000000000000' }
-  const clusterFile = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper: security })
+  const clusterFile = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper: zkSecurity })
   const ctx = createClusterContext(clusterFile, process.env)
   const servers = await queryEveryServer(ctx).catch(withFlags)
   assertOneEnsemble(servers)
@@ -55,9 +55,9 @@ export async function queryServersOfConnectionString(
       'check the end of the connection string',
       suggest`or, to restore it from a backup, add:  --from STORE`,
     )
-  const memberCount = (await readServerLines(ctx).catch(() => [])).length
-  const moreServersNote = `The ensemble has ${memberCount} servers. dcosctl checks only those that you name.`
-  return { connect, servers, notes: memberCount > servers.length ? [moreServersNote] : [] }
+  const ensembleMemberCount = (await readServerLines(ctx).catch(() => [])).length
+  const unnamedServersNote = `The ensemble has ${ensembleMemberCount} servers. dcosctl checks only those that you name.`
+  return { connect, servers, notes: ensembleMemberCount > servers.length ? [unnamedServersNote] : [] }
 }
 
 function withFlags(error: unknown): never {
@@ -98,8 +98,8 @@ async function queryEveryServer(ctx: ClusterContext): Promise<readonly Connected
 
 /** @throws DcosctlError REFUSED */
 function assertOneEnsemble(servers: readonly ConnectedServer[]): void {
-  const leaders = servers.filter(({ mode }) => mode === 'leader' || mode === 'standalone')
-  if (servers.length > 1 && (leaders.length > 1 || leaders.some(({ mode }) => mode === 'standalone')))
+  const leadingServers = servers.filter(({ mode }) => mode === 'leader' || mode === 'standalone')
+  if (servers.length > 1 && (leadingServers.length > 1 || leadingServers.some(({ mode }) => mode === 'standalone')))
     throw refusedError(
       `These servers are not one ensemble: ${servers.map(({ address, mode }) => `${address} is ${mode}`).join(', ')}.`,
       'name the servers of one ensemble, each once',

@@ -72,15 +72,15 @@ export async function discoverClusterFromHost(
   const hostPool = new DiscoverySshHostPool(options.master, options, options.newKnownHosts, log)
   try {
     log(`Asking ${options.master} …`)
-    const firstHost = await hostPool.reachFirst()
-    const runAs = await chooseRunAs(firstHost, log)
+    const firstSshHost = await hostPool.reachFirst()
+    const runAs = await chooseRunAs(firstSshHost, log)
     const { roles } = parseNodeStatus(
-      (await firstHost.run(nodeStatusScript, { purpose: 'reading its role', runAs, timeoutMs })).stdout,
+      (await firstSshHost.run(nodeStatusScript, { purpose: 'reading its role', runAs, timeoutMs })).stdout,
     )
     const isEnsemble =
       options.expectedKind === 'zookeeper'
         ? !roles.includes('master')
-        : roles.length === 0 && (await listZookeeperProcesses(firstHost, runAs)).processes.length > 0
+        : roles.length === 0 && (await listZookeeperProcesses(firstSshHost, runAs)).processes.length > 0
     return await (isEnsemble ? discoverEnsemble(hostPool, runAs, options, log) : discoverDcos(hostPool, runAs, log))
   } finally {
     await hostPool.close()
@@ -98,14 +98,14 @@ async function discoverDcos(
   if ((await host.run(detectStrictModeScript, { purpose: 'checking for strict mode', runAs, timeoutMs })).exit === 0)
     throw initRefusal(strictModeUnsupportedMessage)
   if (detectIp !== firstName) await hosts.reachFirst(detectIp)
-  const exhibitorRows = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, firstName, 'exhibitor'))
-  const masterAddresses = [...new Set([...exhibitorRows.map(({ hostname }) => hostname), detectIp])]
+  const exhibitorStatuses = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, firstName, 'exhibitor'))
+  const masterAddresses = [...new Set([...exhibitorStatuses.map(({ hostname }) => hostname), detectIp])]
   log(`Masters: ${masterAddresses.join(', ')}.`)
 
   throwFirstLoginFailure(await hosts.reachOthers(masterAddresses.filter(address => address !== detectIp)))
-  const getLoginName = (address: string) => (address === detectIp ? firstName : address)
+  const getSshHostForAddress = (address: string) => (address === detectIp ? firstName : address)
   const masters = await mapParallel(masterAddresses, maxParallelNodes, async address => {
-    const master = await hosts.host(getLoginName(address))
+    const master = await hosts.host(getSshHostForAddress(address))
     const masterIdentity = await identifyMaster(master, runAs)
     if (masterIdentity.clusterId !== clusterId)
       throw initRefusal(`${master.name} belongs to cluster ${masterIdentity.clusterId}, ${firstName} to ${clusterId}.`)
@@ -113,17 +113,17 @@ async function discoverDcos(
       throw wrongAddressError(master.name, `${masterIdentity.detectIp}, but the other masters know it as ${address}`)
     return { hostname: await readHostName(master), address, ...(master.name === address ? {} : { host: master.name }) }
   })
-  const leaderAddress = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, firstName, 'mesos'))
-  const leaderName = getLoginName(masterAddresses.find(address => address === leaderAddress) ?? detectIp)
+  const mesosLeaderAddress = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, firstName, 'mesos'))
+  const leaderName = getSshHostForAddress(masterAddresses.find(address => address === mesosLeaderAddress) ?? detectIp)
   const mesos = createNodeServiceHttpClient({ hosts }, leaderName, 'mesos')
-  const [clusterName, listedAgents] = await Promise.all([fetchMesosClusterName(mesos), fetchRegisteredAgents(mesos)])
-  log(`Agents: ${listedAgents.length}.`)
-  const agentAddresses = listedAgents.map(({ address }) => address)
+  const [clusterName, mesosAgents] = await Promise.all([fetchMesosClusterName(mesos), fetchRegisteredAgents(mesos)])
+  log(`Agents: ${mesosAgents.length}.`)
+  const agentAddresses = mesosAgents.map(({ address }) => address)
   const agents = await discoverAgents(hosts, agentAddresses, log)
-  const nameByAddress = assignNodeNames([...masters, ...agents], [bootstrapHostName])
+  const nodeNameByAddress = assignNodeNames([...masters, ...agents], [bootstrapHostName])
   const nameAndSortNodes = (nodes: readonly SeenNode[]): readonly FoundNode[] =>
     nodes
-      .map(({ hostname, ...node }) => ({ name: nameByAddress.get(node.address) ?? hostname, ...node }))
+      .map(({ hostname, ...node }) => ({ name: nodeNameByAddress.get(node.address) ?? hostname, ...node }))
       .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const jumpMasterAddress = hosts.firstNode.jumpHosts === 'none' ? detectIp : undefined
   return {
@@ -139,17 +139,17 @@ async function discoverDcos(
 /** Logs in to the agents to read their names. Unreachable ones are left out; dcosctl finds them later through Mesos. */
 async function discoverAgents(
   hostPool: DiscoverySshHostPool,
-  hostnames: readonly string[],
+  agentHostsOrIps: readonly string[],
   log: (message: string) => void,
 ): Promise<SeenNode[]> {
   // While Mesos waits for an agent to re-register, it only knows the host name that the agent chose.
-  const addresses = hostnames.filter(isIpv4Address)
-  if (addresses.length < hostnames.length)
-    log(`Not added to the file, because Mesos still waits for them: ${hostnames.length - addresses.length}.`)
-  const loginFailures = await hostPool.reachOthers(addresses)
-  for (const [address, loginError] of loginFailures)
+  const addresses = agentHostsOrIps.filter(isIpv4Address)
+  if (addresses.length < agentHostsOrIps.length)
+    log(`Not added to the file, because Mesos still waits for them: ${agentHostsOrIps.length - addresses.length}.`)
+  const loginErrorByAddress = await hostPool.reachOthers(addresses)
+  for (const [address, loginError] of loginErrorByAddress)
     log(`Not added to the file, because it can't be reached: ${address}: ${errorMessage(loginError)}`)
-  const reachableAddresses = addresses.filter(address => !loginFailures.has(address))
+  const reachableAddresses = addresses.filter(address => !loginErrorByAddress.has(address))
   return mapParallel(reachableAddresses, maxParallelNodes, async address => ({
     hostname: await readHostName(await hostPool.host(address)),
     address,
@@ -183,5 +183,5 @@ async function identifyMaster(
   return { clusterId, detectIp }
 }
 
-const wrongAddressError = (nodeName: string, outputDescription: string): DcosctlError =>
-  initRefusal(`detect_ip on ${nodeName} prints ${outputDescription}.`, `on ${nodeName}, correct ${detectIpFile}`)
+const wrongAddressError = (nodeName: string, detectIpOutputText: string): DcosctlError =>
+  initRefusal(`detect_ip on ${nodeName} prints ${detectIpOutputText}.`, `on ${nodeName}, correct ${detectIpFile}`)

@@ -54,31 +54,31 @@ export async function discoverEnsemble(
   const host = await hostPool.host(hostPool.firstNode.name)
   const firstServer = await findServer(host, { as, usesTls }, setup => port === undefined || hasClientPort(setup, port))
   if (firstServer.servers.length > 0) log(`Members: ${firstServer.servers.map(line => line.host).join(', ')}.`)
-  const peers = await Promise.all(
+  const peerServerLines = await Promise.all(
     firstServer.servers
       .filter(({ id }) => id !== firstServer.myid)
       .map(async serverLine => ({ ...serverLine, address: await resolveOnHost(host, serverLine.host) })),
   )
-  const addresses = [firstServer.address, ...peers.map(({ address }) => address)]
-  if (new Set(addresses).size < addresses.length || peers.some(peer => isLoopbackHost(peer.address)))
+  const addresses = [firstServer.address, ...peerServerLines.map(({ address }) => address)]
+  if (new Set(addresses).size < addresses.length || peerServerLines.some(peer => isLoopbackHost(peer.address)))
     throw initRefusal('Several members of this ensemble run on one host. dcosctl needs a host for each.')
   const peerSshHosts = await Promise.all(
-    peers.map(peer => (isIPv4(host.name) ? peer.address : preferResolvableName(peer.host, peer.address))),
+    peerServerLines.map(peer => (isIPv4(host.name) ? peer.address : preferResolvableName(peer.host, peer.address))),
   )
   hostPool.firstNode = { ...hostPool.firstNode, address: firstServer.address }
-  const loginFailures = await hostPool.reachOthers(peerSshHosts)
-  const failedIpv6Address = [...loginFailures.keys()].find(isIPv6)
+  const loginErrorByHost = await hostPool.reachOthers(peerSshHosts)
+  const failedIpv6Address = [...loginErrorByHost.keys()].find(isIPv6)
   if (failedIpv6Address !== undefined)
     throw initRefusal(
-      `The server lines have only the IPv6 address ${failedIpv6Address} of a member, and the login there failed: ${errorMessage(loginFailures.get(failedIpv6Address))}`,
+      `The server lines have only the IPv6 address ${failedIpv6Address} of a member, and the login there failed: ${errorMessage(loginErrorByHost.get(failedIpv6Address))}`,
       `on ${host.name}, give each member's IPv6 and IPv4 address the same name in /etc/hosts or in DNS`,
     )
-  throwFirstLoginFailure(loginFailures)
-  const peerServerPromises = peers.map(async (peer, index) =>
+  throwFirstLoginFailure(loginErrorByHost)
+  const peerServerPromises = peerServerLines.map(async (peer, peerIndex) =>
     findServer(
-      await hostPool.host(peerSshHosts[index] ?? ''),
+      await hostPool.host(peerSshHosts[peerIndex] ?? ''),
       { as, usesTls },
-      setup => matchesZooCfgServerLine(peer, setup),
+      zookeeperSetup => matchesZooCfgServerLine(peer, zookeeperSetup),
       firstServer.clientPort,
     ),
   )
@@ -86,11 +86,11 @@ export async function discoverEnsemble(
     (a, b) => (a.myid ?? 0) - (b.myid ?? 0),
   )
   const formatServerIds = ({ servers }: RunningServer) => servers.map(({ id }) => id).join(', ')
-  const differingServer = allServers.find(server => formatServerIds(server) !== formatServerIds(firstServer))
-  if (differingServer)
+  const serverWithOtherIds = allServers.find(server => formatServerIds(server) !== formatServerIds(firstServer))
+  if (serverWithOtherIds)
     throw initRefusal(
-      `The members disagree: ${host.name} lists the servers ${formatServerIds(firstServer)}, and ${differingServer.host.name} lists ${formatServerIds(differingServer)}.`,
-      `compare the server lines of ${differingServer.dynamicConfig ?? differingServer.config} on both`,
+      `The members disagree: ${host.name} lists the servers ${formatServerIds(firstServer)}, and ${serverWithOtherIds.host.name} lists ${formatServerIds(serverWithOtherIds)}.`,
+      `compare the server lines of ${serverWithOtherIds.dynamicConfig ?? serverWithOtherIds.config} on both`,
     )
   const members = allServers.map(server =>
     toMember(server, allServers, server === firstServer ? hostPool.firstNode.jumpHosts : undefined),
@@ -101,11 +101,11 @@ export async function discoverEnsemble(
 }
 
 async function ownsAllServers(servers: readonly RunningServer[]): Promise<boolean> {
-  const ownershipChecks = servers.map(async ({ host, process }) => {
+  const isOwnedPromises = servers.map(async ({ host, process }) => {
     const { stdout } = await host.run('id -un', { purpose: 'reading the login user', runAs: 'login', timeoutMs })
     return stdout.trim() === process.user
   })
-  return (await Promise.all(ownershipChecks)).every(Boolean)
+  return (await Promise.all(isOwnedPromises)).every(Boolean)
 }
 
 /**
@@ -124,20 +124,20 @@ export const matchesZooCfgServerLine = (
 async function findServer(
   host: Host,
   { as, usesTls }: { readonly as: InspectionUser; readonly usesTls: boolean },
-  isWantedServer: (setup: ZookeeperSetup) => boolean,
+  isWantedServer: (zookeeperSetup: ZookeeperSetup) => boolean,
   preferredPort?: number,
 ): Promise<RunningServer> {
   const { addresses, processes } = await listZookeeperProcesses(host, as)
-  const setupResults = await Promise.allSettled(
-    processes.map(async process => ({ ...(await readSetupOfProcess(host, as, process)), process })),
+  const setupPerProcess = await Promise.allSettled(
+    processes.map(async zkProcess => ({ ...(await readSetupOfProcess(host, as, zkProcess)), process: zkProcess })),
   )
-  const matches = setupResults.flatMap(setupResult =>
+  const matches = setupPerProcess.flatMap(setupResult =>
     setupResult.status === 'fulfilled' && isWantedServer(setupResult.value) ? [setupResult.value] : [],
   )
-  const server =
+  const matchingServer =
     matches.length === 1 ? matches[0] : matches.find(match => preferredPort && hasClientPort(match, preferredPort))
-  if (!server) throw noServerError(host, setupResults, matches.length)
-  const found = { ...server, ...chooseClientPort(host, server, usesTls) }
+  if (!matchingServer) throw noServerError(host, setupPerProcess, matches.length)
+  const found = { ...matchingServer, ...chooseClientPort(host, matchingServer, usesTls) }
   if (isIPv6(found.clientHost ?? ''))
     throw initRefusal(
       `ZooKeeper on ${host.name} takes clients only at ${found.clientHost}, and dcosctl connects over IPv4.`,
@@ -152,23 +152,23 @@ async function findServer(
     host.name,
     ...addresses,
   ].filter(hostOrAddress => isIPv4(hostOrAddress))
-  const address = possibleAddresses.find(candidate => addresses.includes(candidate)) ?? possibleAddresses[0]
-  if (address === undefined)
+  const memberAddress = possibleAddresses.find(candidate => addresses.includes(candidate)) ?? possibleAddresses[0]
+  if (memberAddress === undefined)
     throw initRefusal(
       `${host.name} has no IPv4 address. Members may talk to each other over IPv6, but dcosctl knows each by an IPv4 address.`,
     )
-  return { ...found, host, address, hostname: await readHostName(host) }
+  return { ...found, host, address: memberAddress, hostname: await readHostName(host) }
 }
 
 /** Returns the port that dcosctl will connect to. */
 function chooseClientPort(
   { name }: Host,
-  setup: ZookeeperSetup,
+  zookeeperSetup: ZookeeperSetup,
   usesTls: boolean,
 ): Pick<ZookeeperSetup, 'clientPort' | 'clientHost'> {
-  const { clientPort, clientHost, secureClientPort, secureClientHost } = setup
+  const { clientPort, clientHost, secureClientPort, secureClientHost } = zookeeperSetup
   if (usesTls && secureClientPort !== undefined) return { clientPort: secureClientPort, clientHost: secureClientHost }
-  if (usesTls && getZookeeperProperty(setup, 'client.portUnification') !== 'true')
+  if (usesTls && getZookeeperProperty(zookeeperSetup, 'client.portUnification') !== 'true')
     throw initRefusal(`ZooKeeper on ${name} has no secureClientPort.`, 'leave out the flags for TLS')
   if (clientPort !== undefined) return { clientPort, clientHost }
   if (secureClientPort === undefined) throw initRefusal(`ZooKeeper on ${name} has no client port.`)
@@ -181,10 +181,10 @@ function chooseClientPort(
 function noServerError(
   { name }: Host,
   setupResults: readonly PromiseSettledResult<ZookeeperSetup>[],
-  matchCount: number,
+  matchingServerCount: number,
 ): unknown {
   const setupError: unknown = setupResults.find(setupResult => setupResult.status === 'rejected')?.reason
-  if (matchCount === 0 && setupError)
+  if (matchingServerCount === 0 && setupError)
     return setupError instanceof UnreadableZookeeperSettingsError
       ? initRefusal(`ZooKeeper runs on ${name}, but ${setupError.message}.`)
       : setupError
@@ -194,14 +194,14 @@ function noServerError(
       'start it: init learns its settings from the process',
       "dcosctl can't work with servers in containers or inside other programs yet",
     )
-  const serverDescriptions = setupResults.flatMap(outcome =>
+  const portAndMyidTexts = setupResults.flatMap(outcome =>
     outcome.status === 'fulfilled'
       ? [`port ${outcome.value.clientPort ?? outcome.value.secureClientPort} (myid ${outcome.value.myid ?? 'none'})`]
       : [],
   )
   return initRefusal(
-    `${matchCount === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${serverDescriptions.join(' and ')} there.`,
-    suggest`${matchCount === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:PORT`}`,
+    `${matchingServerCount === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${portAndMyidTexts.join(' and ')} there.`,
+    suggest`${matchingServerCount === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:PORT`}`,
   )
 }
 
@@ -216,8 +216,8 @@ export async function resolveOnHost(host: Host, hostName: string): Promise<strin
     variables: { name: hostName },
     timeoutMs,
   })
-  const [address = ''] = stdout.split(/\s/)
-  if (isIP(address)) return address
+  const [resolvedAddress = ''] = stdout.split(/\s/)
+  if (isIP(resolvedAddress)) return resolvedAddress
   throw initRefusal(`${host.name} knows no address of the member ${hostName}.`, 'add it to DNS, or to /etc/hosts there')
 }
 
@@ -225,10 +225,10 @@ export async function resolveOnHost(host: Host, hostName: string): Promise<strin
  * Returns the host name if it resolves to this address here, else the address. Names are preferred because known_hosts
  * and ~/.ssh/config then use them too.
  */
-const preferResolvableName = (hostName: string, address: string): Promise<string> =>
+const preferResolvableName = (hostName: string, expectedAddress: string): Promise<string> =>
   lookup(hostName, { family: 4 }).then(
-    dnsAnswer => (dnsAnswer.address === address ? hostName : address),
-    () => address,
+    dnsAnswer => (dnsAnswer.address === expectedAddress ? hostName : expectedAddress),
+    () => expectedAddress,
   )
 
 function toMember(
@@ -237,18 +237,18 @@ function toMember(
   jumpHost: string | undefined,
 ): EnsembleMember {
   const { myid, address, host, process, config, dataDir, dataLogDir, clientPort, clientHost = '' } = server
-  const ownServerLines = allServers.flatMap(({ servers }) => servers.filter(({ id }) => id === myid))
-  const hostAliases = [...new Set(ownServerLines.map(serverLine => serverLine.host))].filter(
+  const serverLinesOfMember = allServers.flatMap(({ servers }) => servers.filter(({ id }) => id === myid))
+  const hostAliases = [...new Set(serverLinesOfMember.map(serverLine => serverLine.host))].filter(
     hostName => hostName !== address && !isWildcardAddress(hostName) && !isLoopbackHost(hostName),
   )
-  const parsedMember = ensembleMemberSchema.safeParse({
+  const memberParseResult = ensembleMemberSchema.safeParse({
     name: assignNodeNames(allServers, []).get(address),
     address,
     ...(host.name !== address && { host: host.name }),
     jump: jumpHost,
     id: myid,
     ...(hostAliases.length > 0 && { knownAs: hostAliases }),
-    ...(ownServerLines.some(({ isObserver }) => isObserver) && { observer: true }),
+    ...(serverLinesOfMember.some(({ isObserver }) => isObserver) && { observer: true }),
     unit: process.unit,
     runAs: process.user,
     config,
@@ -257,16 +257,16 @@ function toMember(
     clientPort,
     ...(isLoopbackHost(clientHost) && { loopback: true }),
   })
-  if (parsedMember.success) return parsedMember.data
+  if (memberParseResult.success) return memberParseResult.data
   const pathSettings: Readonly<Record<string, unknown>> = { config, dataDir, dataLogDir }
-  const problems = parsedMember.error.issues.map(({ path, message }) => {
+  const schemaProblemTexts = memberParseResult.error.issues.map(({ path, message }) => {
     const settingValue = pathSettings[path.join('.')]
     return `its ${path.join('.')} ${settingValue === undefined ? '' : `${JSON.stringify(settingValue)} `}${message}`
   })
-  const dataDirHasHash = `${dataDir}${dataLogDir}`.includes('#')
+  const dataDirHasHashSign = `${dataDir}${dataLogDir}`.includes('#')
   throw initRefusal(
-    `dcosctl can't work with ZooKeeper on ${host.name}: ${problems.join('; ')}.${dataDirHasHash ? ` In ${config}, a comment behind a value is part of that value, so the folder really has this name.` : ''}`,
-    ...(parsedMember.error.issues.some(({ path }) => Object.hasOwn(pathSettings, path.join('.')))
+    `dcosctl can't work with ZooKeeper on ${host.name}: ${schemaProblemTexts.join('; ')}.${dataDirHasHashSign ? ` In ${config}, a comment behind a value is part of that value, so the folder really has this name.` : ''}`,
+    ...(memberParseResult.error.issues.some(({ path }) => Object.hasOwn(pathSettings, path.join('.')))
       ? [`one member at a time: stop it, rename the folder, and write the new name into ${config}, alone on its line`]
       : []),
   )

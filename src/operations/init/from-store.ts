@@ -44,19 +44,19 @@ export interface RecoveredClusterFileAndHosts {
  */
 export async function recoverClusterFileFromStore(
   options: InitFromStoreOptions,
-  path: string,
+  clusterFilePath: string,
 ): Promise<RecoveredClusterFileAndHosts> {
-  const { text, hosts, knownHosts, backup, file, notes } = await loadControlFiles(options, path)
+  const { text, hosts, knownHosts, backup, file, notes } = await loadControlFiles(options, clusterFilePath)
   if (hosts === undefined) {
-    await writeNewPrivateFile(path, text)
-    return { path, backup, cluster: file.cluster.name, notes }
+    await writeNewPrivateFile(clusterFilePath, text)
+    return { path: clusterFilePath, backup, cluster: file.cluster.name, notes }
   }
   await writeNewPrivateFile(knownHosts, hosts)
-  await writeNewPrivateFile(path, text).catch(async (error: unknown) => {
+  await writeNewPrivateFile(clusterFilePath, text).catch(async (error: unknown) => {
     await rm(knownHosts, { force: true })
     throw error
   })
-  return { path, knownHosts, backup, cluster: file.cluster.name, notes }
+  return { path: clusterFilePath, knownHosts, backup, cluster: file.cluster.name, notes }
 }
 
 /**
@@ -67,11 +67,11 @@ export async function recoverClusterFileFromStore(
  */
 export async function writeClusterFileForReplacementEnsemble(
   options: InitFromStoreOptions,
-  path: string,
+  clusterFilePath: string,
   serverSettings: Readonly<Record<string, unknown>>,
-  security: ZookeeperSecuritySettings = {},
+  zookeeperSecurity: ZookeeperSecuritySettings = {},
 ): Promise<Pick<RecoveredClusterFileAndHosts, 'backup' | 'notes'> & { readonly file: ClusterFile }> {
-  const { text, backup, file, notes } = await loadControlFiles(options, path)
+  const { text, backup, file, notes } = await loadControlFiles(options, clusterFilePath)
   if (!isEnsemble({ file }))
     throw nothingWrittenError(
       'USAGE',
@@ -83,9 +83,9 @@ export async function writeClusterFileForReplacementEnsemble(
     else yamlDocument.delete(settingKey)
   // The members' ports were chosen by the flags, so the old TLS settings can't stay. Logins stay unless they are named.
   if (file.zookeeper.tls) yamlDocument.deleteIn(['zookeeper', 'tls'])
-  for (const [securityKey, securityValue] of Object.entries(security))
+  for (const [securityKey, securityValue] of Object.entries(zookeeperSecurity))
     if (securityValue) yamlDocument.setIn(['zookeeper', securityKey], yamlDocument.createNode(securityValue))
-  await writeNewPrivateFile(path, yamlDocument.toString({ lineWidth: 0 }))
+  await writeNewPrivateFile(clusterFilePath, yamlDocument.toString({ lineWidth: 0 }))
   return { backup, file, notes }
 }
 
@@ -116,8 +116,8 @@ async function loadControlFiles(options: InitFromStoreOptions, clusterFilePath: 
   return { text, hosts, knownHosts: knownHostsPath, backup: manifest.backup, file: parseResult.file, notes }
 }
 
-async function warnIfOtherMainStore(file: ClusterFile, usedStore: Store): Promise<readonly string[]> {
-  const mainStoreLocation = file.store && (await openStore(file)).where
+async function warnIfOtherMainStore(clusterFile: ClusterFile, usedStore: Store): Promise<readonly string[]> {
+  const mainStoreLocation = clusterFile.store && (await openStore(clusterFile)).where
   if (mainStoreLocation === undefined || mainStoreLocation === usedStore.where) return []
   return [
     `The cluster file still names ${mainStoreLocation} as the main store, not ${usedStore.where}. If that is lost, change \`store\` in it.`,

@@ -102,23 +102,23 @@ async function createClusterFile(
       'leave out --store, --new-age-key, --encrypt-to and --no-encryption',
     )
   const recoveryOptions = await parseRecoveryFlags(flags)
-  const security = await parseZookeeperSecurityFlags(flags)
-  if (master === undefined && recoveryOptions && security)
+  const zkSecurity = await parseZookeeperSecurityFlags(flags)
+  if (master === undefined && recoveryOptions && zkSecurity)
     throw usageError('--from takes the settings for TLS and logins from the backup.', 'leave out their flags')
   if (master === undefined) return onNewControlHost(recoveryOptions, flags, path)
   const backups = await planBackupSetup(flags, path)
   const clusterSetup =
     connect === undefined
-      ? await discoverOverSsh(master, flags, path, security?.tls !== undefined, log)
-      : setUpConnection(path, await queryServersOfConnectionString(connect, security, recoveryOptions !== undefined))
+      ? await discoverOverSsh(master, flags, path, zkSecurity?.tls !== undefined, log)
+      : setUpConnection(path, await queryServersOfConnectionString(connect, zkSecurity, recoveryOptions !== undefined))
   if (recoveryOptions) {
-    if (clusterSetup.serverSettings) return takeOver(recoveryOptions, path, clusterSetup, security)
+    if (clusterSetup.serverSettings) return takeOver(recoveryOptions, path, clusterSetup, zkSecurity)
     throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
   }
   const { text, json } = clusterSetup
   const clusterFileParts = clusterSetup.formatClusterFile(name)
   const schemaPath = resolve(installFolder, 'runbooks/cluster-file.schema.json')
-  const saveClusterFile = () => writeClusterFile(path, clusterFileParts, { schemaPath, backups, zookeeper: security })
+  const saveClusterFile = () => writeClusterFile(path, clusterFileParts, { schemaPath, backups, zookeeper: zkSecurity })
   if (!backups) {
     await saveClusterFile()
     return { text: [text, nextStepSuggestion, backupSetupSuggestion].join('\n'), json }
@@ -149,14 +149,14 @@ async function discoverOverSsh(
 }
 
 function setUpConnection(clusterFilePath: string, { connect, servers, notes }: ConnectedEnsemble) {
-  const text = [
+  const summaryText = [
     `Created ${clusterFilePath}: ZooKeeper with ${formatCount(servers.length, 'server')}.`,
     ...servers.map(({ address, mode }) => `  ${address}: ${mode}`),
     ...notes,
   ].join('\n')
   const clusterId = randomUUID()
   return {
-    text,
+    text: summaryText,
     json: { path: clusterFilePath, kind: 'zookeeper' as const, clusterId, connect, servers },
     formatClusterFile: (clusterName?: string) => formatConnectionStringClusterFile(connect, clusterId, clusterName),
     serverSettings: { connect },
@@ -213,19 +213,19 @@ async function parseRecoveryFlags(flags: InitFlags): Promise<InitFromStoreOption
 }
 
 async function onNewControlHost(
-  recovery: InitFromStoreOptions | undefined,
+  fromStore: InitFromStoreOptions | undefined,
   flags: InitFlags,
   path: string,
 ): Promise<InitResult> {
-  if (!recovery || (flags.user ?? flags.jump ?? flags['known-hosts']) !== undefined) throw missingSourceError()
-  const json = await recoverClusterFileFromStore({ ...recovery, identity: recovery.identity ?? flags.identity }, path)
-  const lines = [
+  if (!fromStore || (flags.user ?? flags.jump ?? flags['known-hosts']) !== undefined) throw missingSourceError()
+  const json = await recoverClusterFileFromStore({ ...fromStore, identity: fromStore.identity ?? flags.identity }, path)
+  const outputLines = [
     `Created ${path}${json.knownHosts === undefined ? '' : ` and ${json.knownHosts}`} from backup ${json.backup} of ${json.cluster}.`,
     ...json.notes,
     'Backups contain no SSH keys or other secrets. Copy the files that the cluster file names to this host.',
     suggest`Next, see what state the cluster is in:  dcosctl status`,
   ]
-  return { text: lines.join('\n'), json }
+  return { text: outputLines.join('\n'), json }
 }
 
 async function takeOver(
@@ -235,29 +235,29 @@ async function takeOver(
   security: ZookeeperSecuritySettings | undefined,
 ): Promise<InitResult> {
   const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(recovery, path, serverSettings, security)
-  const lines = [
+  const outputLines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     ...notes,
     suggest`Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan ${toFlags({ 'age-identity': recovery.identity })} --config ${path}`,
   ]
-  return { text: [text, ...lines].join('\n'), json: { ...json, clusterId: file.cluster.id } }
+  return { text: [text, ...outputLines].join('\n'), json: { ...json, clusterId: file.cluster.id } }
 }
 
 /**
  * Parses the host to log in to, and its SSH flags. Accepts `core@m1`, as for ssh, or a ZooKeeper connection string such
  * as `zk1:2181,zk2:2181/solr`.
  */
-function parseLoginTarget(master: string, { zookeeper, user, jump, identity, 'known-hosts': knownHosts }: InitFlags) {
-  const atSignIndex = master.lastIndexOf('@')
-  const [, host = master.slice(atSignIndex + 1), clientPortText] =
-    (zookeeper && /^([^:,/]+)(?::(\d+))?([,/]|$)/.exec(master.slice(atSignIndex + 1))) || []
+function parseLoginTarget(hostArg: string, { zookeeper, user, jump, identity, 'known-hosts': hostsFile }: InitFlags) {
+  const atSignIndex = hostArg.lastIndexOf('@')
+  const [, host = hostArg.slice(atSignIndex + 1), clientPortText] =
+    (zookeeper && /^([^:,/]+)(?::(\d+))?([,/]|$)/.exec(hostArg.slice(atSignIndex + 1))) || []
   return {
     master: host,
     clientPort: clientPortText === undefined ? undefined : Number(clientPortText),
-    user: user ?? (atSignIndex > 0 ? master.slice(0, atSignIndex) : undefined),
+    user: user ?? (atSignIndex > 0 ? hostArg.slice(0, atSignIndex) : undefined),
     jump,
     identities: identity ? [resolve(identity)] : [],
-    knownHosts: knownHosts ? [resolve(knownHosts)] : [],
+    knownHosts: hostsFile ? [resolve(hostsFile)] : [],
   }
 }
 

@@ -33,8 +33,8 @@ export class DiscoverySshHostPool implements HostPool {
    * Creates the pool without logging in yet.
    * @param newKnownHosts the known_hosts file that confirmed keys are saved to
    */
-  constructor(firstHost: string, ssh: DiscoveredSshSettings, hostsPath: string, log: (message: string) => void) {
-    this.access = ssh
+  constructor(firstHost: string, sshAccess: DiscoveredSshSettings, hostsPath: string, log: (message: string) => void) {
+    this.access = sshAccess
     this.firstNode = { name: firstHost, host: firstHost, address: firstHost }
     this.#newKnownHostsPath = hostsPath
     this.#log = log
@@ -54,8 +54,8 @@ export class DiscoverySshHostPool implements HostPool {
    * Logs in to the first node.
    * @param address the address that its services listen on, once that is known
    */
-  async reachFirst(address: string = this.firstNode.address): Promise<Host> {
-    this.firstNode = { ...this.firstNode, address }
+  async reachFirst(nodeAddress: string = this.firstNode.address): Promise<Host> {
+    this.firstNode = { ...this.firstNode, address: nodeAddress }
     throwFirstLoginFailure(await this.#login([this.firstNode]))
     return this.host(this.firstNode.name)
   }
@@ -102,11 +102,11 @@ export class DiscoverySshHostPool implements HostPool {
    */
   async #throughFirst(nodes: readonly NodeSshAddress[]): Promise<Failures | undefined> {
     const { host } = this.firstNode
-    const jumpHosts = this.access.user === undefined ? host : `${this.access.user}@${host}`
+    const jumpHostSpec = this.access.user === undefined ? host : `${this.access.user}@${host}`
     this.#log(`The other nodes don't answer directly. Trying through ${host} …`)
-    const loginFailures = await this.#login(nodes.map(node => ({ ...node, jumpHosts })))
+    const loginFailures = await this.#login(nodes.map(node => ({ ...node, jumpHosts: jumpHostSpec })))
     if (loginFailures.size === nodes.length) return undefined
-    this.access = { ...this.access, jump: jumpHosts }
+    this.access = { ...this.access, jump: jumpHostSpec }
     this.firstNode = { ...this.firstNode, jumpHosts: 'none' }
     this.#log(
       `That works. While ${host} is down, dcosctl reaches no node.\nIf you have a bastion, put it under ssh.jump in the cluster file.`,
@@ -140,13 +140,13 @@ export class DiscoverySshHostPool implements HostPool {
     await confirmHostKeys([...byLine.values()], this.#log)
     await appendFile(this.#newKnownHostsPath, [...byLine.keys()].join(''), { mode: 0o600 })
     this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHostsPath])] }
-    const again = await this.#login(nodes.filter(({ name }) => errorByNode.get(name) instanceof HostKeyUnknownError))
-    return new Map([...[...errorByNode].filter(([, error]) => !(error instanceof HostKeyUnknownError)), ...again])
+    const retried = await this.#login(nodes.filter(({ name }) => errorByNode.get(name) instanceof HostKeyUnknownError))
+    return new Map([...[...errorByNode].filter(([, error]) => !(error instanceof HostKeyUnknownError)), ...retried])
   }
 }
 
-export function throwFirstLoginFailure(failures: Failures): void {
-  for (const error of failures.values()) throw error
+export function throwFirstLoginFailure(loginErrorByNode: Failures): void {
+  for (const error of loginErrorByNode.values()) throw error
 }
 
 /**

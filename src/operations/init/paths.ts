@@ -9,9 +9,9 @@ import { suggest } from '../../base/text/suggestion.ts'
  * Rejects a path that starts with `~`, which shells don't expand in `--flag=~/x`.
  * @throws DcosctlError USAGE
  */
-export function assertNoLeadingTilde(flag: string, path: string): void {
-  if (path.startsWith('~'))
-    throw usageError(`${flag} ${path} begins with a ~ that your shell did not expand.`, 'write the whole path')
+export function assertNoLeadingTilde(flagName: string, flagPath: string): void {
+  if (flagPath.startsWith('~'))
+    throw usageError(`${flagName} ${flagPath} begins with a ~ that your shell did not expand.`, 'write the whole path')
 }
 
 /** Checks that a folder exists and is writable. @throws DcosctlError USAGE */
@@ -48,9 +48,9 @@ export const pathOrLinkExists = (path: string): Promise<boolean> =>
 /**
  * True if `path` is `folder` or inside it, by name, through symlinks or through a bind mount. Both must be absolute.
  */
-export async function isPathInsideFolder(folder: string, path: string): Promise<boolean> {
-  const realParent = await realpath(dirname(path)).catch(() => undefined)
-  const ancestorPaths = [...listAncestors(path), ...(realParent === undefined ? [] : listAncestors(realParent))]
+export async function isPathInsideFolder(folder: string, testedPath: string): Promise<boolean> {
+  const realParent = await realpath(dirname(testedPath)).catch(() => undefined)
+  const ancestorPaths = [...listAncestors(testedPath), ...(realParent === undefined ? [] : listAncestors(realParent))]
   return (await Promise.all(ancestorPaths.map(getFileIdentity))).includes(await getFileIdentity(folder))
 }
 

@@ -70,12 +70,12 @@ export const formatConfiguredStoreLocation = (store: StoreSetting): string =>
  * Checks the store without writing to it. A folder may be missing, but its parent must exist.
  * @throws DcosctlError
  */
-export async function assertStoreUsable(store: StoreSetting): Promise<void> {
-  if ('s3' in store) return checkBucket(store.s3)
-  const { directory } = store
-  const unmounted = findMissingMount(directory, await readLocalMounts())
-  if (unmounted !== undefined)
-    throw usageError(`${directory} is on ${unmounted}, which is in /etc/fstab but not mounted.`, `mount ${unmounted}`)
+export async function assertStoreUsable(storeSetting: StoreSetting): Promise<void> {
+  if ('s3' in storeSetting) return checkBucket(storeSetting.s3)
+  const { directory } = storeSetting
+  const mountPoint = findMissingMount(directory, await readLocalMounts())
+  if (mountPoint !== undefined)
+    throw usageError(`${directory} is on ${mountPoint}, which is in /etc/fstab but not mounted.`, `mount ${mountPoint}`)
   await ((await pathOrLinkExists(directory)) ? assertWritableFolder(directory) : assertPathCreatable(directory))
 }
 
@@ -88,7 +88,7 @@ async function checkBucket(bucketSettings: Bucket): Promise<void> {
     const suggestion = 'check that the bucket exists, and correct --store, --region or --endpoint'
     // Pass on the store's suggested fix only for these two errors. The other fixes refer to the cluster file, which
     // doesn't exist yet.
-    const isFixUsable = error.kind === 'denied' || error.kind === 'unreachable'
-    throw refusedError(`${errorMessage(error)}.`, ...(isFixUsable && error.remedy ? [error.remedy] : []), suggestion)
+    const showsStoreFix = error.kind === 'denied' || error.kind === 'unreachable'
+    throw refusedError(`${errorMessage(error)}.`, ...(showsStoreFix && error.remedy ? [error.remedy] : []), suggestion)
   }
 }

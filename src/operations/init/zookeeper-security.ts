@@ -48,12 +48,12 @@ export function adviseFlagsInPlaceOfKeys(originalError: unknown): Error {
 export async function parseZookeeperSecurityFlags(
   flags: ZookeeperSecurityFlags,
 ): Promise<ZookeeperSecuritySettings | undefined> {
-  for (const [flag, needs] of requiredFlags)
-    if (flags[flag] !== undefined && flags[needs] === undefined) throw usageError(`--${flag} needs --${needs}.`)
-  const resolveFlagPath = (flag: TextFlag) => {
-    const rawPath = flags[flag]
+  for (const [usedFlag, needs] of requiredFlags)
+    if (flags[usedFlag] !== undefined && flags[needs] === undefined) throw usageError(`--${usedFlag} needs --${needs}.`)
+  const resolveFlagPath = (pathFlag: TextFlag) => {
+    const rawPath = flags[pathFlag]
     if (rawPath === undefined) return undefined
-    assertNoLeadingTilde(`--${flag}`, rawPath)
+    assertNoLeadingTilde(`--${pathFlag}`, rawPath)
     return resolve(rawPath)
   }
   const toSecretSource = (flag: TextFlag) => (flags[flag] === undefined ? undefined : { file: resolveFlagPath(flag) })

@@ -18,10 +18,10 @@ import { fetchWorkloads } from './fetch-workloads.ts'
 import { listObstacles } from './workloads.ts'
 
 export const survivesRebootCheck: GateCheck<'survives-reboot'> = (check, ctx, _signal, _isRetry, run) => {
-  const nodes = check.nodes.filter(node => !run?.dropped.has(node))
+  const keptNodes = check.nodes.filter(node => !run?.dropped.has(node))
   return checkEveryNode(
-    nodes,
-    { ...survivesRebootTexts, passText: formatNOfNNodes(nodes, 'node'), remedy: () => survivesRebootTexts.remedy },
+    keptNodes,
+    { ...survivesRebootTexts, passText: formatNOfNNodes(keptNodes, 'node'), remedy: () => survivesRebootTexts.remedy },
     async node => {
       const { problem } = await fetchBootFacts(ctx, node)
       return problem && `would not be back, since ${problem}`
@@ -33,9 +33,9 @@ export const dockerSupportedCheck: GateCheck<'docker-supported'> = async (check,
   const { Docker: dockerVersion } = (await fetchBootFacts(ctx, check.node)).versions
   const wanted = 'the same Docker, or a supported one'
   const saw = `Docker ${dockerVersion ?? 'is not installed'}`
-  const isAccepted = run?.listOverridden?.().some(({ affectedIds }) => affectedIds?.includes(saw))
+  const isOverridden = run?.listOverridden?.().some(({ affectedIds }) => affectedIds?.includes(saw))
   const problem = dockerVersion === undefined ? 'Docker is gone' : findUnsupportedDocker(dockerVersion, check.version)
-  if (dockerVersion === check.before.Docker || isAccepted || problem === undefined) return { well: true, saw, wanted }
+  if (dockerVersion === check.before.Docker || isOverridden || problem === undefined) return { well: true, saw, wanted }
   const suggestion = suggest`install the old Docker again and pin it on all nodes; or accept this one for all:  ${gateOverrideCommandTemplate}`
   return { well: false, saw: problem, wanted, remedy: suggestion, affected: [saw] }
 }
@@ -47,7 +47,7 @@ export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before
 }
 
 export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx, signal) => {
-  const expectedText = 'every app keeps its capacity'
+  const expectedStateText = 'every app keeps its capacity'
   const [workloads, { agents }] = await Promise.all([fetchWorkloads(ctx), fetchAgents(ctx)])
   const reregisteredAgent = agents.find(
     agent => agent.standing === 'active' && agent.id !== check.id && getAgentName(ctx, agent) === check.node,
@@ -56,7 +56,7 @@ export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx,
     return {
       well: false,
       saw: `${check.node} has the new id ${reregisteredAgent.id}, whose tasks the plan does not know`,
-      wanted: expectedText,
+      wanted: expectedStateText,
     }
   const obstacles = listObstacles(workloads, check.id, [], check)
   if (obstacles.length > 0)
@@ -66,7 +66,7 @@ export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx,
         obstacles.map(({ description }) => description),
         '; ',
       ),
-      wanted: expectedText,
+      wanted: expectedStateText,
       affected: obstacles.map(({ name }) => name),
       remedy: 'let jobs finish, and give apps healthy instances on other agents',
     }
@@ -75,13 +75,13 @@ export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx,
     const verdict = await sdkPlansCompleteCheck({ ask: 'plans-complete', app: schedulerAppId }, ctx, signal)
     if (!verdict.well) return { ...verdict, saw: `in ${schedulerAppId}, ${verdict.saw}`, affected: [schedulerAppId] }
   }
-  return { well: true, saw: expectedText, wanted: expectedText }
+  return { well: true, saw: expectedStateText, wanted: expectedStateText }
 }
 
 type DcosLane = Lane<Action, Check>
 
 const listLaneChecks = ({ parts }: DcosLane): readonly Check[] =>
-  parts.flatMap(part => (part.kind === 'gate' ? part.check : []))
+  parts.flatMap(lanePart => (lanePart.kind === 'gate' ? lanePart.check : []))
 const findTaskCheck = (lane: DcosLane) => listLaneChecks(lane).find(check => check.ask === 'can-lose-tasks')
 const listServices = (lane: DcosLane): readonly string[] =>
   listLaneChecks(lane).flatMap(check => (check.ask === 'plans-complete' ? check.app : []))
@@ -106,10 +106,10 @@ export async function createConflictFinder(
     if (!canLoseTasksCheck || otherBusyLanes.length === 0) return undefined
     const busyAgentIds = otherBusyLanes.flatMap(otherLane => findTaskCheck(otherLane)?.id ?? [])
     // Mesos no longer lists the tasks of a drained agent, and their scheduler may not have noticed yet.
-    const busyServices = new Set(otherBusyLanes.flatMap(listServices))
-    const sharedService = listServices(lane).find(serviceId => busyServices.has(serviceId))
-    return sharedService
-      ? `${sharedService} has to recover first`
+    const busyServiceIds = new Set(otherBusyLanes.flatMap(listServices))
+    const sharedServiceId = listServices(lane).find(serviceId => busyServiceIds.has(serviceId))
+    return sharedServiceId
+      ? `${sharedServiceId} has to recover first`
       : listObstacles(workloads, canLoseTasksCheck.id, busyAgentIds, canLoseTasksCheck)[0]?.description
   }
 }

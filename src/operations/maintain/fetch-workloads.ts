@@ -32,7 +32,7 @@ const countInstances = (tasks: readonly MesosTask[]): number =>
 export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Workload[]> {
   const { marathon, info } = await findMarathonLeader(ctx)
   // Mesos first: a task that ends between the two answers then counts as going, and never as staying.
-  const tasks = await fetchMesosTasks(await getMesosLeaderClient(ctx))
+  const mesosTasks = await fetchMesosTasks(await getMesosLeaderClient(ctx))
   const [{ apps }, pods, agents] = await Promise.all([
     fetchLargeServiceJson(marathon, '/v2/apps?embed=apps.counts', appsSchema),
     fetchPodStatuses(marathon),
@@ -41,26 +41,26 @@ export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Work
   // For minutes, Mesos and Marathon still count the tasks of an agent that has disconnected.
   const inactiveAgentIds = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? id : [])))
   const definitionById = new Map((pods.length > 0 ? await fetchLiveApps(ctx) : []).map(pod => [pod.id, pod.definition]))
-  const statuses = new Map<
+  const appsById = new Map<
     string,
     { readonly instances: number; readonly healthy: number; readonly definition: unknown }
   >()
-  const schedulerByFramework = new Map<string | undefined, string>()
+  const appIdByFrameworkName = new Map<string | undefined, string>()
   for (const app of apps) {
     const { id, instances, labels } = app
-    statuses.set(id, {
+    appsById.set(id, {
       instances,
       healthy: app.healthChecks.length > 0 ? app.tasksHealthy : app.tasksRunning,
       definition: app,
     })
     if (labels.DCOS_COMMONS_API_VERSION === 'v1')
-      schedulerByFramework.set(labels.DCOS_PACKAGE_FRAMEWORK_NAME ?? labels.DCOS_SERVICE_NAME, id)
+      appIdByFrameworkName.set(labels.DCOS_PACKAGE_FRAMEWORK_NAME ?? labels.DCOS_SERVICE_NAME, id)
   }
   for (const { id, desiredCount, runningCount, unhealthy } of pods)
-    statuses.set(id, { instances: desiredCount, healthy: runningCount - unhealthy, definition: definitionById.get(id) })
+    appsById.set(id, { instances: desiredCount, healthy: runningCount - unhealthy, definition: definitionById.get(id) })
 
-  return [...groupRunningTasks(tasks, info.frameworkId)].map(([name, group]): Workload => {
-    const appStatus = group.every(({ framework }) => framework.id === info.frameworkId) ? statuses.get(name) : undefined
+  return [...groupRunningTasks(mesosTasks, info.frameworkId)].map(([name, group]): Workload => {
+    const appStatus = group.every(({ framework }) => framework.id === info.frameworkId) ? appsById.get(name) : undefined
     const { isBound, atLeast } = readAvailabilityRules(appStatus?.definition)
     const runningCount = countInstances(group)
     // Those may well run, so the app never counts as one that has nothing to lose.
@@ -69,13 +69,13 @@ export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Work
       name,
       isApp: appStatus !== undefined,
       countByAgentId: new Map(
-        [...Map.groupBy(group, ({ agent }) => agent)].map(([agentId, tasks]) => [agentId, countInstances(tasks)]),
+        [...Map.groupBy(group, ({ agent }) => agent)].map(([agentId, ownTasks]) => [agentId, countInstances(ownTasks)]),
       ),
       wantedCount: appStatus?.instances ?? runningCount,
       healthyCount: Math.min(appStatus?.healthy ?? runningCount, reachableCount),
       minHealthyCount: atLeast,
       hasLocalVolume: isBound,
-      schedulerAppId: appStatus ? undefined : schedulerByFramework.get(name),
+      schedulerAppId: appStatus ? undefined : appIdByFrameworkName.get(name),
     }
   })
 }

@@ -21,7 +21,7 @@ export async function findKafkaRoots(ctx: ClusterContext): Promise<readonly stri
   const kafkaChroots = new Set<string>()
   await withBatchClient(ctx, client =>
     walkZnodes(client, [pathToByteString('/')], {
-      isWanted: path => leadsToBroker.test(path),
+      isWanted: znodePath => leadsToBroker.test(znodePath),
       onZnode({ path }) {
         const chroot = /^(.*)\/brokers\/ids\/\d+$/.exec(znodeKeyToPath(path))?.[1]
         if (chroot !== undefined) kafkaChroots.add(chroot || '/')
@@ -35,12 +35,12 @@ export async function findKafkaRoots(ctx: ClusterContext): Promise<readonly stri
 export function listLaggingPartitions(znodes: ApplicationZnodes): readonly string[] {
   return listMatchingPaths(znodes, 'brokers/topics/*').flatMap(topicPath => {
     const topicName = getZnodeName(topicPath)
-    const topic = readKafkaTopic(znodes, topicName)
-    if (!topic) return `${topicName} (unreadable)`
-    return Object.entries(topic.partitions).flatMap(([partition, replicaBrokerIds]) => {
-      const state = readPartitionState(znodes.get(`${topicPath}/partitions/${partition}/state`))
-      const laggingBrokers = replicaBrokerIds.filter(id => !state?.isr.includes(id) || !znodes.has(`brokers/ids/${id}`))
-      return laggingBrokers.length > 0 ? `${topicName}-${partition} (broker ${laggingBrokers.join(', ')})` : []
+    const topicAssignment = readKafkaTopic(znodes, topicName)
+    if (!topicAssignment) return `${topicName} (unreadable)`
+    return Object.entries(topicAssignment.partitions).flatMap(([partitionId, replicaBrokerIds]) => {
+      const state = readPartitionState(znodes.get(`${topicPath}/partitions/${partitionId}/state`))
+      const laggingIds = replicaBrokerIds.filter(id => !state?.isr.includes(id) || !znodes.has(`brokers/ids/${id}`))
+      return laggingIds.length > 0 ? `${topicName}-${partitionId} (broker ${laggingIds.join(', ')})` : []
     })
   })
 }
@@ -53,8 +53,8 @@ export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async ({ roots }, ct
   const kafkaTrees = roots.map(chroot => znodeCollector.get(kafkaApplication, chroot))
   if (kafkaTrees.some(znodes => znodes.get('brokers/topics')?.text === undefined))
     return { well: false, unknown: true, saw: "Kafka's topics can't be read", wanted: expectedText }
-  const laggingPartitions = kafkaTrees.flatMap(listLaggingPartitions)
-  if (laggingPartitions.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
-  const saw = `${formatCount(laggingPartitions.length, 'partition')} not in sync: ${formatShortList(laggingPartitions, ', ', 3)}`
+  const laggingPartitionTexts = kafkaTrees.flatMap(listLaggingPartitions)
+  if (laggingPartitionTexts.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
+  const saw = `${formatCount(laggingPartitionTexts.length, 'partition')} not in sync: ${formatShortList(laggingPartitionTexts, ', ', 3)}`
   return { well: false, saw, wanted: expectedText, remedy: 'see that these brokers run, and let them catch up' }
 }

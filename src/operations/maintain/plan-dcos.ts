@@ -51,7 +51,7 @@ export async function planDcosMaintenance(
     isOlderMesosVersion(version ?? minDrainMesosVersion, minDrainMesosVersion),
   )
   const taskHandling = canDrain && !flags.keepsTasks ? 'drained' : work.reboot === 'never' ? 'kept' : 'ended'
-  const agents = (await withVersions(ctx, chosenAgents)).map((agent): AgentToMaintain => {
+  const agentsToMaintain = (await withVersions(ctx, chosenAgents)).map((agent): AgentToMaintain => {
     const agentWorkloads = workloads.filter(({ countByAgentId }) => countByAgentId.has(agent.id))
     return {
       ...agent,
@@ -60,7 +60,7 @@ export async function planDcosMaintenance(
     }
   })
 
-  const outages = taskHandling === 'kept' ? [] : listOutages(workloads, agents)
+  const outages = taskHandling === 'kept' ? [] : listOutages(workloads, agentsToMaintain)
   const accept = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
   const risks = [...Map.groupBy(outages, ({ risk }) => risk)].map(([riskName, riskOutages]) => ({
     name: riskName,
@@ -82,9 +82,9 @@ export async function planDcosMaintenance(
     allMasters: allMasterNames,
     masters: await withVersions(
       ctx,
-      chosenMasters.map(name => ({ name, leads: ledServicesByNode.get(name) ?? [] })),
+      chosenMasters.map(masterName => ({ name: masterName, leads: ledServicesByNode.get(masterName) ?? [] })),
     ),
-    agents,
+    agents: agentsToMaintain,
     otherAgents: allAgents.filter(({ name }) => !factsByNode.has(name)),
     marathon: marathonFacts,
     tasks,
@@ -110,8 +110,8 @@ export async function planDcosMaintenance(
 }
 
 /** Lists the workloads that suffer even if the agents go one at a time, each with the agent that has most of it. */
-function listOutages(workloads: readonly Workload[], agents: readonly AgentToMaintain[]) {
-  const agentNameById = new Map(agents.map(({ id, name }) => [id, name]))
+function listOutages(workloads: readonly Workload[], agentsToMaintain: readonly AgentToMaintain[]) {
+  const agentNameById = new Map(agentsToMaintain.map(({ id, name }) => [id, name]))
   return workloads.flatMap(workload => {
     const [[busiestAgentId] = []] = [...workload.countByAgentId]
       .filter(([agentId]) => agentNameById.has(agentId))

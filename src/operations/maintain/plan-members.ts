@@ -28,15 +28,15 @@ export async function planMemberMaintenance(
   const { work, factsByNode } = await checkMaintenanceRequest(ctx, flags)
   const sortedMembers = await sortMembersByRole(ctx, [...factsByNode.keys()])
   const memberNames = sortedMembers.map(({ node }) => node)
-  const requireAccepted = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
-  const brokerHosts = memberNames.filter(node => factsByNode.get(node)?.hasKafkaBroker)
+  const requireRiskAccepted = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
+  const kafkaBrokerHosts = memberNames.filter(node => factsByNode.get(node)?.hasKafkaBroker)
   const hasMembers = memberNames.length > 0
   const plan = buildMemberMaintenancePlan(work, {
-    ...(await getRolloutOptions(ctx, memberNames, requireAccepted)),
+    ...(await getRolloutOptions(ctx, memberNames, requireRiskAccepted)),
     members: memberNames,
     allMembers: listMasterNames(ctx),
-    brokerHosts,
-    kafkaRoots: brokerHosts.length > 0 ? await findKafkaRoots(ctx) : [],
+    brokerHosts: kafkaBrokerHosts,
+    kafkaRoots: kafkaBrokerHosts.length > 0 ? await findKafkaRoots(ctx) : [],
     backup: hasMembers ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
     notes: [
       ...(hasMembers ? [describeRoles(sortedMembers)] : []),

@@ -52,7 +52,7 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
 
   const chosenNodes = (await resolveNodeSelection(ctx, flags)).toSorted(compareNamesNaturally)
   const inactiveAgents = (flags.agents ? await discoverAgents(ctx) : []).filter(({ standing }) => standing !== 'active')
-  const factsPerNode = await mapParallel(chosenNodes, maxParallelNodes, async node => {
+  const bootFactsPerNode = await mapParallel(chosenNodes, maxParallelNodes, async node => {
     try {
       return { node, ...(await fetchBootFacts(ctx, node)) }
     } catch (error) {
@@ -60,13 +60,13 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
       throw error
     }
   })
-  const reachedHosts = factsPerNode.filter(nodeFacts => nodeFacts !== undefined)
+  const reachedHosts = bootFactsPerNode.filter(bootFacts => bootFacts !== undefined)
   // Without a command, nothing changes the answer, so the others are not even drained.
   const dueHosts = reachedHosts.filter(({ needsReboot }) => command || reboot !== 'if-needed' || needsReboot !== false)
   if (reboot !== 'never') await refuseUnsafeReboots(dueHosts, reboot)
   return {
-    factsByNode: new Map(dueHosts.map(hostFacts => [hostFacts.node, hostFacts])),
-    skippedAgents: chosenNodes.filter((_, index) => factsPerNode[index] === undefined),
+    factsByNode: new Map(dueHosts.map(hostBootFacts => [hostBootFacts.node, hostBootFacts])),
+    skippedAgents: chosenNodes.filter((_, nodeIndex) => bootFactsPerNode[nodeIndex] === undefined),
     work: {
       command,
       reboot,
@@ -81,23 +81,23 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
 function isJumpHost({ file, nodes }: ClusterContext, nodeName: NodeName): boolean {
   const { address, host } = getSshTarget(file, { name: nodeName, address: nodes.get(nodeName)?.address ?? nodeName })
   const jumpSpecParts = file.ssh.jump?.split(/[,@:]/) ?? []
-  return [nodeName, address, host].some(alias => jumpSpecParts.includes(alias))
+  return [nodeName, address, host].some(nodeNameOrAddress => jumpSpecParts.includes(nodeNameOrAddress))
 }
 
 async function refuseUnsafeReboots(
-  hostFacts: readonly (BootFacts & { readonly node: NodeName })[],
+  nodeBootFacts: readonly (BootFacts & { readonly node: NodeName })[],
   rebootMode: RebootMode,
 ): Promise<void> {
-  for (const [bootId, group] of Map.groupBy(hostFacts, ({ bootId }) => bootId)) {
-    const nodesText = formatShortList(group.map(({ node }) => node))
+  for (const [bootId, sameHost] of Map.groupBy(nodeBootFacts, ({ bootId }) => bootId)) {
+    const nodesText = formatShortList(sameHost.map(({ node }) => node))
     if (await isControlHost(bootId))
       throw refusedError(
         `dcosctl runs on ${nodesText}, and never reboots its own host.`,
         'name only the other nodes, or run it on another host',
       )
-    if (group.length > 1) throw refusedError(`${nodesText} share a host, so a reboot would take them down together.`)
+    if (sameHost.length > 1) throw refusedError(`${nodesText} share a host, so a reboot would take them down together.`)
   }
-  const unknownRebootNodes = hostFacts.flatMap(({ node, needsReboot }) => (needsReboot === undefined ? node : []))
+  const unknownRebootNodes = nodeBootFacts.flatMap(({ node, needsReboot }) => (needsReboot === undefined ? node : []))
   if (rebootMode === 'if-needed' && unknownRebootNodes.length > 0)
     throw refusedError(
       `${formatShortList(unknownRebootNodes)} can't tell whether a reboot is needed.`,

@@ -34,16 +34,16 @@ export const runCommandHandler: ActionHandler<'run-command'> = {
   async perform(action, ctx, stepContext) {
     const { node } = action
     const maskSecrets = await sendCommandSecrets(ctx, node, stepContext)
-    const zookeeperUnit = listMasterNames(ctx).includes(node) ? dcosUnits.zookeeper : ''
-    const script = withVariables(runCommandScript, { ...getCommandVariables(action), unit: zookeeperUnit })
-    const log: StepContext['log'] = (line, level) => stepContext.log(maskSecrets(line), level)
+    const zookeeperUnitName = listMasterNames(ctx).includes(node) ? dcosUnits.zookeeper : ''
+    const script = withVariables(runCommandScript, { ...getCommandVariables(action), unit: zookeeperUnitName })
+    const log: StepContext['log'] = (outputLine, logLevel) => stepContext.log(maskSecrets(outputLine), logLevel)
     const result = await runOrReattachNodeScript(ctx, { node, script, label: 'command' }, { ...stepContext, log })
     if (result.state === 'ended' && result.exit === 0) return 'the command has ended with exit 0'
     // The script's own last line only repeats the exit code.
     const tailLines = result.state === 'ended' && result.tail.length > 1 ? result.tail.slice(0, -1) : result.tail
-    const outputSuffix = formatLastScriptOutput({ ...result, tail: tailLines.map(maskSecrets) })
+    const lastOutputText = formatLastScriptOutput({ ...result, tail: tailLines.map(maskSecrets) })
     throw new DcosctlError('FAILED', {
-      what: `${describeScriptFailure('command', result)}.${outputSuffix}`,
+      what: `${describeScriptFailure('command', result)}.${lastOutputText}`,
       next: [`make the command work on ${node}, and a resume runs it again; for another command, abandon this run`],
     })
   },
@@ -60,12 +60,12 @@ async function refuseControlHost(node: NodeName, bootId: string): Promise<void> 
 }
 
 async function fetchBootId(ctx: ClusterContext, node: NodeName): Promise<string> {
-  const output = await runAsRootOnNode(ctx, node, `cat ${bootIdFile}`, {
+  const bootIdOutput = await runAsRootOnNode(ctx, node, `cat ${bootIdFile}`, {
     purpose: 'reading its boot id',
     timeoutMs: 15_000,
   })
-  if (output.trim() === '') throw new OperationError(`${node} did not say its boot id`)
-  return output.trim()
+  if (bootIdOutput.trim() === '') throw new OperationError(`${node} did not say its boot id`)
+  return bootIdOutput.trim()
 }
 
 /** An agent that takes longer is left to the gates. */
@@ -78,18 +78,18 @@ const refusedExit = 4
 export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
   async probe({ node, timeLimit }, ctx, stepContext) {
     const oldBootId = stepContext.nameOf?.(stepContext.part)
-    const query = async () => {
+    const probeOnce = async () => {
       const rebootStepState = await probeNodeScriptState(ctx, node, stepContext)
       if (rebootStepState.state === 'unclear') return rebootStepState
       const isRebootOrdered = rebootStepState.state !== 'absent' && rebootStepState.state !== 'claimed'
       return oldBootId && (isRebootOrdered || (await fetchBootId(ctx, node)) !== oldBootId) ? 'under-way' : 'absent'
     }
-    if (oldBootId === undefined) return query()
+    if (oldBootId === undefined) return probeOnce()
     // It may be booting right now.
     stepContext.log('looking whether it has booted')
-    const probeIfUp = () => query().catch(() => undefined)
+    const probeIfUp = () => probeOnce().catch(() => undefined)
     return (
-      (await pollUntil(timeLimit, probeIfUp, state => state !== undefined || stepContext.signal.aborted)) ?? query()
+      (await pollUntil(timeLimit, probeIfUp, state => state !== undefined || stepContext.signal.aborted)) ?? probeOnce()
     )
   },
 
@@ -130,10 +130,10 @@ async function recordBootIfDue(
     if (needsReboot === undefined) throw new OperationError(`\`needs-restarting -r\` gives no answer on ${node}`)
     if (!needsReboot) return undefined
   }
-  const bootId = await fetchBootId(ctx, node)
-  await refuseControlHost(node, bootId)
-  await stepContext.recordName?.(bootId)
-  return bootId
+  const currentBootId = await fetchBootId(ctx, node)
+  await refuseControlHost(node, currentBootId)
+  await stepContext.recordName?.(currentBootId)
+  return currentBootId
 }
 
 async function waitForBoot(
@@ -150,9 +150,9 @@ async function waitForBoot(
       await removeNodeStep(host, stepName)
       return { isFinal: true }
     }
-    const rebootStep = await getNodeStepState(host, stepName)
-    if (rebootStep.state === 'absent') return { problem: `The order did not reach ${node}.`, isFinal: true }
-    if (rebootStep.state === 'ended' && rebootStep.exit === refusedExit)
+    const rebootStepState = await getNodeStepState(host, stepName)
+    if (rebootStepState.state === 'absent') return { problem: `The order did not reach ${node}.`, isFinal: true }
+    if (rebootStepState.state === 'ended' && rebootStepState.exit === refusedExit)
       return { problem: 'systemd has refused it.', isFinal: true }
     return { problem: 'It has not gone down.', isFinal: false }
   }

@@ -17,7 +17,7 @@ export interface Workload {
 }
 
 const countOn = ({ countByAgentId }: Workload, agentIds: readonly string[]): number =>
-  agentIds.reduce((sum, agentId) => sum + (countByAgentId.get(agentId) ?? 0), 0)
+  agentIds.reduce((instanceCount, agentId) => instanceCount + (countByAgentId.get(agentId) ?? 0), 0)
 
 export const countMissing = ({ wantedCount, healthyCount }: Workload): number => Math.max(0, wantedCount - healthyCount)
 
@@ -73,7 +73,7 @@ export function listObstacles(
   return workloads
     .filter(({ countByAgentId }) => countByAgentId.has(agentId))
     .flatMap(workload => {
-      const description = describeObstacle(workload)
-      return description === undefined ? [] : { name: workload.name, description }
+      const obstacleDescription = describeObstacle(workload)
+      return obstacleDescription === undefined ? [] : { name: workload.name, description: obstacleDescription }
     })
 }

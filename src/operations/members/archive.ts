@@ -51,12 +51,12 @@ async function readAndCheck(ctx: ContextWithClusterFile, { source, sha512 }: Pin
       `${source} is not the archive with this SHA-512: its digest begins ${actualSha512.slice(0, 16)}, not ${sha512.slice(0, 16)}.`,
       'download it again, and take the digest from the .sha512 file of the release',
     )
-  const problem = await findArchiveProblem(archiveBytes, zookeeperVersion).catch(
+  const archiveContentProblem = await findArchiveProblem(archiveBytes, zookeeperVersion).catch(
     (error: unknown) => `it is not a whole .tar.gz (${errorMessage(error)})`,
   )
-  if (problem === undefined) return archiveBytes
+  if (archiveContentProblem === undefined) return archiveBytes
   throw refusedError(
-    `${source} can't be installed: ${problem}.`,
+    `${source} can't be installed: ${archiveContentProblem}.`,
     `take ${getReleaseFolderName(zookeeperVersion)}.tar.gz as Apache has published it`,
   )
 }
@@ -69,18 +69,18 @@ export const getReleaseFolderName = (zookeeperVersion: string): string =>
 export async function findArchiveProblem(archiveBytes: Buffer, wantedVersion: string): Promise<string | undefined> {
   const topFolders = new Set<string>()
   const jarVersions = new Set<string>()
-  let unpackedBytes = 0
+  let unpackedByteCount = 0
   for await (const tarEntry of readTarEntries(Readable.from([archiveBytes]).pipe(createGunzip()))) {
     const { name, type, size = 0 } = tarEntry.header
     tarEntry.resume()
-    const [topFolder = '', ...subPath] = name.split('/').filter(segment => segment !== '' && segment !== '.')
-    if (name.startsWith('/') || [topFolder, ...subPath].includes('..')) return `its entry ${name} leaves the folder`
+    const [topFolder = '', ...subSegments] = name.split('/').filter(segment => segment !== '' && segment !== '.')
+    if (name.startsWith('/') || [topFolder, ...subSegments].includes('..')) return `its entry ${name} leaves the folder`
     if (type !== 'file' && type !== 'directory') return `its entry ${name} is no file or folder, but a ${type}`
-    unpackedBytes += 512 + size
-    if (unpackedBytes > maxUnpackedBytes) return 'it unpacks to more than 1 GiB'
+    unpackedByteCount += 512 + size
+    if (unpackedByteCount > maxUnpackedBytes) return 'it unpacks to more than 1 GiB'
     // macOS adds files that begin with `._`.
     if (topFolder !== '' && !topFolder.startsWith('._')) topFolders.add(topFolder)
-    const [, jarVersion] = /^(?:lib\/)?zookeeper-(\d+\.\d+\.\d+)\.jar$/.exec(subPath.join('/')) ?? []
+    const [, jarVersion] = /^(?:lib\/)?zookeeper-(\d+\.\d+\.\d+)\.jar$/.exec(subSegments.join('/')) ?? []
     if (jarVersion) jarVersions.add(jarVersion)
   }
   if (topFolders.size !== 1) return 'it does not hold exactly one folder'
@@ -91,12 +91,12 @@ export async function findArchiveProblem(archiveBytes: Buffer, wantedVersion: st
 }
 
 async function download({ file }: ContextWithClusterFile, startUrl: URL): Promise<Buffer> {
-  const archiveServer = file.upgrade.archiveServer
+  const archiveServerSettings = file.upgrade.archiveServer
   let currentUrl = new URL(startUrl)
   for (let redirectCount = 0; redirectCount <= maxRedirects; redirectCount++) {
     const requestUrl = new URL(currentUrl)
-    if (archiveServer && currentUrl.origin === new URL(archiveServer.url).origin) {
-      const loginSecret = await readSecret('upgrade.archiveServer.login', archiveServer.login, process.env)
+    if (archiveServerSettings && currentUrl.origin === new URL(archiveServerSettings.url).origin) {
+      const loginSecret = await readSecret('upgrade.archiveServer.login', archiveServerSettings.login, process.env)
       const [user = '', password = ''] = loginSecret.reveal().split(/:(.*)/s, 2)
       Object.assign(requestUrl, { username: encodeURIComponent(user), password: encodeURIComponent(password) })
     }
@@ -116,12 +116,12 @@ async function download({ file }: ContextWithClusterFile, startUrl: URL): Promis
   throw new OperationError(`it redirects more than ${maxRedirects} times`)
 }
 
-async function readBody(body: AsyncIterable<Buffer>): Promise<Buffer> {
+async function readBody(responseBody: AsyncIterable<Buffer>): Promise<Buffer> {
   const chunks: Buffer[] = []
-  let totalBytes = 0
-  for await (const chunk of body) {
-    totalBytes += chunk.length
-    if (totalBytes > maxArchiveBytes) throw new OperationError('it is larger than 256 MiB')
+  let receivedByteCount = 0
+  for await (const chunk of responseBody) {
+    receivedByteCount += chunk.length
+    if (receivedByteCount > maxArchiveBytes) throw new OperationError('it is larger than 256 MiB')
     chunks.push(chunk)
   }
   return Buffer.concat(chunks)

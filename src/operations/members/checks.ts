@@ -39,7 +39,7 @@ import { findVersionStepNeeds } from './version-steps.ts'
 
 export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted, ifDown }, ctx) => {
   const memberNames = listMasterNames(ctx)
-  const peerNames = memberNames.filter(name => name !== node)
+  const peerNames = memberNames.filter(memberName => memberName !== node)
   const wanted = 'all others in sync, and a quorum of them'
   if (ifDown) await waitOutElection(ctx, node)
   const [memberStatuses, runningStepsVerdict] = await Promise.all([
@@ -56,31 +56,31 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
     if (memberStatuses.some(({ name, state }) => name === node && state === 'out')) return { well: true, saw, wanted }
   }
   const quorumProblem = findQuorumProblemWithout(node, memberStatuses)
-  const otherMembers = memberStatuses.filter(({ name }) => name !== node)
-  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, otherMembers)
+  const otherMemberStatuses = memberStatuses.filter(({ name }) => name !== node)
+  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, otherMemberStatuses)
   const observedText = peerNames.length === 0 ? 'it is the only server' : `${peerNames.join(', ')} in sync`
   return (await checkMembersHaveSameData(ctx, node, peerNames, 'restart')) ?? { well: true, saw: observedText, wanted }
 }
 
 /** There is no election unless a quorum of servers runs. */
 async function waitOutElection(ctx: ClusterContext, node: NodeName): Promise<void> {
-  await fetchRolesAfterElection(ctx, listMasterNames(ctx), members => {
-    const running = members.flatMap(member => (member.role === 'is stopped' ? [] : [member.node]))
-    return !members.some(isServing) && running.includes(node) && containsQuorum(listZookeeperVoters(ctx), running)
+  await fetchRolesAfterElection(ctx, listMasterNames(ctx), memberRoles => {
+    const upNodes = memberRoles.flatMap(member => (member.role === 'is stopped' ? [] : [member.node]))
+    return !memberRoles.some(isServing) && upNodes.includes(node) && containsQuorum(listZookeeperVoters(ctx), upNodes)
   })
 }
 
-const listServing = (members: readonly ZookeeperMemberStatus[]): readonly NodeName[] =>
-  members.flatMap(({ name, state }) => (state === 'leads' || state === 'in-sync' ? [name] : []))
+const listServing = (memberStatuses: readonly ZookeeperMemberStatus[]): readonly NodeName[] =>
+  memberStatuses.flatMap(({ name, state }) => (state === 'leads' || state === 'in-sync' ? [name] : []))
 
 export function explainProblem(
   ctx: ClusterContext,
   saw: string,
   wanted: string,
-  members: readonly ZookeeperMemberStatus[],
+  memberStatuses: readonly ZookeeperMemberStatus[],
 ): CheckVerdict {
   const listNamesInState = (...memberStates: readonly string[]) =>
-    members.flatMap(({ name, state }) => (memberStates.includes(state) ? [name] : []))
+    memberStatuses.flatMap(({ name, state }) => (memberStates.includes(state) ? [name] : []))
   const downNames = listNamesInState('out', 'behind')
   const unknown = listNamesInState('unknown')
   if (downNames.length === 0 && unknown.length > 0)
@@ -93,22 +93,22 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
   ctx,
 ) => {
   const expectedText = `${memberNames.join(', ')} in sync${version === undefined ? '' : `, with ${version}`}`
-  const allMembers = await fetchZookeeperMembers(ctx, listMasterNames(ctx))
-  if (unlessNoneServes && allMembers.every(({ state }) => state === 'out'))
+  const allMemberStatuses = await fetchZookeeperMembers(ctx, listMasterNames(ctx))
+  if (unlessNoneServes && allMemberStatuses.every(({ state }) => state === 'out'))
     return { well: true, saw: 'no member serves yet', wanted: expectedText }
-  const checkedMembers = allMembers.filter(({ name, state }) => memberNames.includes(name) || state === 'leads')
+  const checkedMembers = allMemberStatuses.filter(({ name, state }) => memberNames.includes(name) || state === 'leads')
   const quorumProblem = findQuorumProblem(checkedMembers)
   if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, expectedText, checkedMembers)
   const states = await Promise.all(memberNames.map(async name => ({ name, ...(await fetchZookeeperState(ctx, name)) })))
   // A leader with leaderServes=no tells nothing. Among several, it has told its version as a follower.
-  const wrongVersions = states.filter(
+  const offVersionMembers = states.filter(
     state => version !== undefined && state.version !== version && !(state.takesNoClients && memberNames.length > 1),
   )
-  if (wrongVersions.length > 0) {
-    const saw = wrongVersions.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
+  if (offVersionMembers.length > 0) {
+    const saw = offVersionMembers.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
     return { well: false, saw, wanted: expectedText }
   }
-  const znodeComparison = await compareMemberZnodeCounts(ctx, listServing(allMembers))
+  const znodeComparison = await compareMemberZnodeCounts(ctx, listServing(allMemberStatuses))
   const possiblyDivergedNames = znodeComparison.hasMajority ? findDivergedMembers(znodeComparison) : memberNames
   if (hasDivergedMembers(znodeComparison) && possiblyDivergedNames.some(name => memberNames.includes(name))) {
     const suggestion = afterAbandoningRun(suggestDisagreementFix(znodeComparison, znodeComparison.leader))
@@ -182,7 +182,7 @@ export const memberHasSnapshotCheck: GateCheck<'member-has-snapshot'> = async ({
 }
 
 export const versionReadsDataCheck: GateCheck<'version-reads-data'> = async ({ node, version }, ctx) => {
-  const problem = await findDataThatVersionCannotRead(ctx, node, version)
+  const unreadableDataProblem = await findDataThatVersionCannotRead(ctx, node, version)
   const expectedText = `only files that ${version} reads`
-  return { well: problem === undefined, saw: problem ?? expectedText, wanted: expectedText }
+  return { well: unreadableDataProblem === undefined, saw: unreadableDataProblem ?? expectedText, wanted: expectedText }
 }

@@ -18,8 +18,8 @@ const listFileEdits = (plan: DcosPlan): readonly ActionOf<'edit-cluster-file'>[]
 export function addChangingMembers(ctx: ClusterContext, plan: DcosPlan): void {
   const { members = [] } = ctx.file
   for (const { node, edit } of listFileEdits(plan)) {
-    const member = edit?.donor ? applyMemberEdit(members, node, edit) : members.find(({ name }) => name === node)
-    if (member) ctx.setChangingMember?.(member)
+    const editedMember = edit?.donor ? applyMemberEdit(members, node, edit) : members.find(({ name }) => name === node)
+    if (editedMember) ctx.setChangingMember?.(editedMember)
   }
 }
 
@@ -50,10 +50,10 @@ export const editClusterFileHandler: ActionHandler<'edit-cluster-file'> = {
   async perform({ node, edit }, ctx) {
     const clusterFilePath = getClusterFilePath(ctx.file) ?? ''
     const { text, save } = await openForRewrite(clusterFilePath)
-    const newText = editMemberInText(text, node, edit)
-    if (newText !== text) await save(newText)
-    const member = parseMembers(newText).find(({ name }) => name === node)
-    if (member) ctx.setChangingMember?.(member)
-    return `${clusterFilePath} ${member ? 'has' : 'no longer has'} ${node}`
+    const newClusterFileText = editMemberInText(text, node, edit)
+    if (newClusterFileText !== text) await save(newClusterFileText)
+    const editedMember = parseMembers(newClusterFileText).find(({ name }) => name === node)
+    if (editedMember) ctx.setChangingMember?.(editedMember)
+    return `${clusterFilePath} ${editedMember ? 'has' : 'no longer has'} ${node}`
   },
 }

@@ -15,12 +15,12 @@ const editTimeScript = readScript(import.meta, 'scripts/edit-time.sh')
 async function describeEdit(ctx: ClusterContext, node: NodeName): Promise<string | undefined> {
   const variables = { config: getEnsembleMember(ctx, node).config }
   const scriptOptions = { purpose: 'looking for edits', runAs: 'root', variables, timeoutMs: 30_000 } as const
-  const editedAtMs = 1000 * Number((await (await ctx.hosts.host(node)).run(editTimeScript, scriptOptions)).stdout)
-  if (!editedAtMs) return undefined
-  const oldRecord = (await readNodeRecords(ctx, node)).find(({ at }) => Date.parse(at) < editedAtMs)
-  if (!oldRecord) return 'this host has no record of the old values'
+  const configEditedAtMs = 1000 * Number((await (await ctx.hosts.host(node)).run(editTimeScript, scriptOptions)).stdout)
+  if (!configEditedAtMs) return undefined
+  const priorRecord = (await readNodeRecords(ctx, node)).find(({ at }) => Date.parse(at) < configEditedAtMs)
+  if (!priorRecord) return 'this host has no record of the old values'
   const { facts, keyId } = await fetchNodeRecord(ctx, node)
-  const changes = compareNodeFacts(oldRecord.facts, facts, { isPeer: false, hasSameKey: oldRecord.keyId === keyId })
+  const changes = compareNodeFacts(priorRecord.facts, facts, { isPeer: false, hasSameKey: priorRecord.keyId === keyId })
   const texts = changes.filter(({ kind }) => kind === 'setting').map(change => describeFactChange(change, undefined))
   return formatShortList(texts, '; ')
 }
@@ -31,7 +31,7 @@ export async function describeEditedSettings(
   nodes: readonly NodeName[],
 ): Promise<readonly Note[]> {
   const editTexts = await Promise.all(nodes.map(node => describeEdit(ctx, node).catch(() => undefined)))
-  return [...Map.groupBy(nodes, (_, index) => editTexts[index])].flatMap(([editText, group]) =>
+  return [...Map.groupBy(nodes, (_, nodeIndex) => editTexts[nodeIndex])].flatMap(([editText, group]) =>
     editText ? changeNote(`zoo.cfg has changed since ${formatFullList(group.toSorted())} started: ${editText}.`) : [],
   )
 }

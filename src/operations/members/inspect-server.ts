@@ -23,17 +23,17 @@ export interface ClassPathFacts {
 
 /** Returns undefined if the class path does not show an installation from an archive. */
 export function readClassPath(
-  process: Pick<ZookeeperProcess, 'argv' | 'cwd' | 'classPathVariable'>,
+  zookeeperProcess: Pick<ZookeeperProcess, 'argv' | 'cwd' | 'classPathVariable'>,
 ): ClassPathFacts | undefined {
-  const { cwd } = process
-  const classPathEntries = listClassPath(process)
-  const zookeeperJar = classPathEntries.find(entry => /(^|\/)zookeeper-\d[\d.]*\.jar$/.test(entry))
-  const wildcard = classPathEntries.find(entry => /(^|\/)lib\/\*$/.test(entry))
-  const zookeeperEntry = zookeeperJar ?? wildcard
+  const { cwd } = zookeeperProcess
+  const classPathEntries = listClassPath(zookeeperProcess)
+  const zookeeperJarEntry = classPathEntries.find(entry => /(^|\/)zookeeper-\d[\d.]*\.jar$/.test(entry))
+  const libGlob = classPathEntries.find(classPathEntry => /(^|\/)lib\/\*$/.test(classPathEntry))
+  const zookeeperEntry = zookeeperJarEntry ?? libGlob
   if (zookeeperEntry === undefined) return undefined
   const home = dirname(resolve(cwd, zookeeperEntry)).replace(/\/lib$/, '')
   if (zookeeperEntry.includes('/bin/../')) return { home, madeBy: 'script' }
-  return { home, madeBy: wildcard !== undefined && resolve(cwd, wildcard) === `${home}/lib/*` ? 'wildcard' : 'hand' }
+  return { home, madeBy: libGlob !== undefined && resolve(cwd, libGlob) === `${home}/lib/*` ? 'wildcard' : 'hand' }
 }
 
 const inspectScript = readScript(import.meta, 'scripts/inspect-server.sh')
@@ -51,48 +51,48 @@ export interface InspectedServer extends ServerFacts {
 
 /** @throws OperationError or NodeError if it does not serve */
 export async function inspectServer(ctx: ClusterContext, node: NodeName): Promise<InspectedServer> {
-  const [serverState, setup] = await Promise.all([fetchZookeeperState(ctx, node), inspectMemberHost(ctx, node)])
-  const { process } = setup
+  const [serverState, hostSetup] = await Promise.all([fetchZookeeperState(ctx, node), inspectMemberHost(ctx, node)])
+  const { process } = hostSetup
   const { runAs } = getEnsembleMember(ctx, node)
   if (!process) throw new OperationError(`${runAs} runs no ZooKeeper on ${node}`)
   const classPathFacts = readClassPath(process)
-  const jaasPath = setup.properties?.get('java.security.auth.login.config')?.replace(/^=?(file:)?/, '') ?? ''
+  const jaasPath = hostSetup.properties?.get('java.security.auth.login.config')?.replace(/^=?(file:)?/, '') ?? ''
   // An empty entry is the working folder.
   const classFolders = listClassPath(process)
     .filter(classPathEntry => !/(\.jar|\*)$/.test(classPathEntry))
     .map(classPathEntry => resolve(process.cwd, classPathEntry))
-  const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its installation', inspectScript, {
+  const scriptText = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its installation', inspectScript, {
     runAs: { user: runAs },
     variables: {
       pid: process.pid,
-      dataDir: setup.dataDir,
+      dataDir: hostSetup.dataDir,
       jaasFile: jaasPath,
       home: classPathFacts?.home ?? '',
-      configFolder: dirname(setup.config),
+      configFolder: dirname(hostSetup.config),
     },
     args: classFolders,
     timeoutMs: 60_000,
   })
   const getOutputValues = (outputKey: string) =>
-    output.split('\n').flatMap(line => (line.startsWith(`${outputKey} `) ? [line.slice(outputKey.length + 1)] : []))
+    scriptText.split('\n').flatMap(line => (line.startsWith(`${outputKey} `) ? [line.slice(outputKey.length + 1)] : []))
   // A leader with leaderServes=no does not tell its version.
-  const version = serverState.version ?? getOutputValues('jar')[0]
-  if (version === undefined) throw new OperationError(`ZooKeeper on ${node} does not tell its version`)
-  const lacksLogback = getOutputValues('logback').length > 0 && !setup.properties?.has('logback.configurationFile')
+  const zookeeperVersion = serverState.version ?? getOutputValues('jar')[0]
+  if (zookeeperVersion === undefined) throw new OperationError(`ZooKeeper on ${node} does not tell its version`)
+  const lacksLogback = getOutputValues('logback').length > 0 && !hostSetup.properties?.has('logback.configurationFile')
   return {
     node,
-    version,
-    config: setup.config,
+    version: zookeeperVersion,
+    config: hostSetup.config,
     findMentions: folder =>
-      [...setup.settings, ['its command line', process.argv.join(' ')] as const].flatMap(([settingName, value]) =>
+      [...hostSetup.settings, ['its command line', process.argv.join(' ')] as const].flatMap(([settingName, value]) =>
         `${value}/`.includes(`${folder}/`) ? [settingName] : [],
       ),
-    getSetting: settingName => getZookeeperProperty(setup, settingName),
-    portsOfOtherPrograms: parseListeningSockets(output).flatMap(({ isOwn, port }) => (isOwn ? [] : [port])),
+    getSetting: settingName => getZookeeperProperty(hostSetup, settingName),
+    portsOfOtherPrograms: parseListeningSockets(scriptText).flatMap(({ isOwn, port }) => (isOwn ? [] : [port])),
     hasSnapshot: getOutputValues('snapshot').length > 0,
     largestSnapshotKib: getOutputValues('snapshot').reduce((maxKib, kib) => Math.max(maxKib, Number(kib) || 0), 0),
-    mayUseDigestMd5: getOutputValues('digest').length > 0 || setup.properties === undefined,
-    hasHeapLimit: process.argv.some(argument => argument.startsWith('-Xmx')),
+    mayUseDigestMd5: getOutputValues('digest').length > 0 || hostSetup.properties === undefined,
+    hasHeapLimit: process.argv.some(javaArgument => javaArgument.startsWith('-Xmx')),
     foldersWithoutLogback: lacksLogback ? getOutputValues('searched') : undefined,
     installation: classPathFacts && {
       ...classPathFacts,

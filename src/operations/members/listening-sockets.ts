@@ -9,10 +9,10 @@ export interface ListeningSocket {
   readonly mayBeRandom: boolean
 }
 
-export function parseListeningSockets(output: string): readonly ListeningSocket[] {
-  const serverSocketInodes = new Set([...output.matchAll(/^own (\d+)$/gm)].map(([, inode]) => inode))
-  const [, minRandomPort, maxRandomPort] = /^random (\d+)\s+(\d+)/m.exec(output) ?? []
-  return [...output.matchAll(/^listens (\w+):(\w+) (\d+)$/gm)].map(([, rawAddressHex = '', portHex = '', inode]) => {
+export function parseListeningSockets(scriptOut: string): readonly ListeningSocket[] {
+  const serverSocketInodes = new Set([...scriptOut.matchAll(/^own (\d+)$/gm)].map(([, socketInode]) => socketInode))
+  const [, minRandomPort, maxRandomPort] = /^random (\d+)\s+(\d+)/m.exec(scriptOut) ?? []
+  return [...scriptOut.matchAll(/^listens (\w+):(\w+) (\d+)$/gm)].map(([, rawAddressHex = '', portHex = '', inode]) => {
     const port = Number.parseInt(portHex, 16)
     // Java binds an IPv4 address in its IPv6 form.
     const addressHex = rawAddressHex.replace(/^0{16}FFFF0000/, '')

@@ -27,11 +27,11 @@ export async function findUnreadableData(
     for await (const logPart of decodeTransactionLog(await openFile(file))) {
       for (const { transaction } of logPart.kind === 'records' ? logPart.records : []) {
         const { zxid, change, isZk35Plus } = transaction
-        const reason =
+        const unreadableReason =
           isBefore35 && (isZk35Plus || createsNewKind(change))
             ? 'is of a kind that came with 3.5'
             : zxid > (snapshot?.zxid ?? 0n) && hasCreate2InMulti(change) && 'is a multi that it would silently skip'
-        if (reason) return `transaction 0x${zxid.toString(16)} in ${file} ${reason}`
+        if (unreadableReason) return `transaction 0x${zxid.toString(16)} in ${file} ${unreadableReason}`
       }
     }
   if (!snapshot || !isBefore35) return undefined
@@ -42,13 +42,13 @@ export async function findUnreadableData(
   return undefined
 }
 
-const createsNewKind = (change: TxnBody): boolean =>
-  change.kind === 'multi'
-    ? change.subChanges.some(createsNewKind)
-    : change.kind === 'create' && ['container', 'ttl'].includes(change.lifetime.kind)
+const createsNewKind = (txnBody: TxnBody): boolean =>
+  txnBody.kind === 'multi'
+    ? txnBody.subChanges.some(createsNewKind)
+    : txnBody.kind === 'create' && ['container', 'ttl'].includes(txnBody.lifetime.kind)
 
-const hasCreate2InMulti = (change: TxnBody): boolean =>
-  change.kind === 'multi' && change.subChanges.some(subChange => subChange.kind === 'create' && subChange.isCreate2)
+const hasCreate2InMulti = (txnBody: TxnBody): boolean =>
+  txnBody.kind === 'multi' && txnBody.subChanges.some(subChange => subChange.kind === 'create' && subChange.isCreate2)
 
 const hasNewKind = (owner: bigint): boolean => owner === CONTAINER_OWNER || owner >> 40n === 0xff0000n
 
@@ -57,10 +57,10 @@ export async function findDataThatVersionCannotRead(
   node: NodeName,
   zookeeperVersion: string,
 ): Promise<string | undefined> {
-  const { runAs: user, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
+  const { runAs: runAsUser, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
   const host = await ctx.hosts.host(node)
   const listScript = `find "$1/version-2/" "$2/version-2/" -maxdepth 1 -type f -size +0`
-  const runAs = { user }
+  const runAs = { user: runAsUser }
   const fileListing = await runScriptOrThrow(host, 'listing its data', listScript, {
     runAs,
     args: [dataDir, dataLogDir],

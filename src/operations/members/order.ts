@@ -21,7 +21,7 @@ export async function sortMembersByRole(
   ctx: ClusterContext,
   memberNames: readonly NodeName[],
 ): Promise<readonly MemberWithRole[]> {
-  const members = await Promise.all(
+  const membersWithRoles = await Promise.all(
     memberNames.map(node =>
       fetchZookeeperState(ctx, node).then(
         ({ mode, version }) => ({ node, role: mode, version }),
@@ -29,7 +29,7 @@ export async function sortMembersByRole(
       ),
     ),
   )
-  return members.toSorted(
+  return membersWithRoles.toSorted(
     (a, b) => roles.indexOf(a.role) - roles.indexOf(b.role) || compareNamesNaturally(a.node, b.node),
   )
 }
@@ -49,22 +49,22 @@ const maxElectionSeconds = 10
 export const fetchRolesAfterElection = (
   ctx: ClusterContext,
   memberNames: readonly NodeName[],
-  mayBeElecting: (members: readonly MemberWithRole[]) => boolean,
+  mayBeElecting: (membersWithRoles: readonly MemberWithRole[]) => boolean,
 ): Promise<readonly MemberWithRole[]> =>
   pollUntil(
     maxElectionSeconds,
     () => sortMembersByRole(ctx, memberNames),
-    members => !mayBeElecting(members),
+    membersWithRoles => !mayBeElecting(membersWithRoles),
   )
 
-const areAllWaiting = (members: readonly MemberWithRole[]): boolean =>
-  members.length > 1 && members.every(({ role }) => role === 'does not serve')
+const areAllWaiting = (membersWithRoles: readonly MemberWithRole[]): boolean =>
+  membersWithRoles.length > 1 && membersWithRoles.every(({ role }) => role === 'does not serve')
 
 export async function chooseNextMember(candidates: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
-  const [next, ...later] = await fetchRolesAfterElection(ctx, candidates, areAllWaiting)
+  const [next, ...laterRoles] = await fetchRolesAfterElection(ctx, candidates, areAllWaiting)
   if (!next) return { wait: 'no member is waiting' }
-  return { start: next.node, reason: [next.role, ...later.map(({ node, role }) => `${node} ${role}`)].join('; ') }
+  return { start: next.node, reason: [next.role, ...laterRoles.map(({ node, role }) => `${node} ${role}`)].join('; ') }
 }
 
-export const describeRoles = (members: readonly MemberWithRole[]): string =>
-  `Now: ${members.map(({ node, role }) => `${node} ${role}`).join(', ')}. dcosctl asks again at each turn.`
+export const describeRoles = (membersWithRoles: readonly MemberWithRole[]): string =>
+  `Now: ${membersWithRoles.map(({ node, role }) => `${node} ${role}`).join(', ')}. dcosctl asks again at each turn.`

@@ -54,12 +54,12 @@ export async function getRepairOptions(
   memberNames: readonly NodeName[],
   acceptRisk: RiskAcceptanceChecker,
 ): Promise<MemberRolloutOptions> {
-  const allMembers = await sortMembersByRole(ctx, listMasterNames(ctx))
+  const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
   return {
     ...(await getRolloutOptions(ctx, memberNames, acceptRisk)),
     downState: {
-      downNodes: allMembers.filter(isDown).map(({ node }) => node),
-      noMemberServes: allMembers.every(isDown),
+      downNodes: membersWithRoles.filter(isDown).map(({ node }) => node),
+      noMemberServes: membersWithRoles.every(isDown),
     },
   }
 }
@@ -70,7 +70,7 @@ export async function describeInstallCommand(
   nodes: readonly NodeName[],
 ): Promise<readonly Note[]> {
   const allServerTraits = await Promise.all(nodes.map(node => readServerTraits(ctx, node)))
-  const dependentUnits = [...new Set(allServerTraits.flatMap(trait => Object.keys(trait?.dependents ?? {})))]
+  const dependentUnits = [...new Set(allServerTraits.flatMap(traits => Object.keys(traits?.dependents ?? {})))]
   return omitFalse<Note>(
     wayBackNote("The trial has today's programs. dcosctl can't try or roll back what your command installs."),
     dependentUnits.length > 0 &&
@@ -84,10 +84,10 @@ const defaultRestartSeconds = 10
 /** Only the restarts take a time worth telling. */
 export async function addMemberTimeEstimate(plan: DcosPlan, { timeouts }: MemberRolloutOptions): Promise<DcosPlan> {
   const { estimates = [] } = await addTimeEstimates(plan)
-  const defaults = { each: defaultRestartSeconds + timeouts.master.steady }
+  const defaultTiming = { each: defaultRestartSeconds + timeouts.master.steady }
   return {
     ...plan,
-    estimates: estimates.flatMap(each => (each.of === 'members' ? [{ ...each, ...(!each.run && defaults) }] : [])),
+    estimates: estimates.flatMap(each => (each.of === 'members' ? [{ ...each, ...(!each.run && defaultTiming) }] : [])),
   }
 }
 
@@ -101,16 +101,16 @@ export async function planMemberRestart(
   assertSudoIsOn(ctx, 'A restart')
   const install = flags.installCommand === undefined ? undefined : parseInstallCommand(ctx.file, flags.installCommand)
   if (install) await readInstallSecrets(ctx.file)
-  const members = await sortMembersByRole(ctx, memberNames)
-  const servingNodes = members.filter(isServing).map(({ node }) => node)
+  const membersWithRoles = await sortMembersByRole(ctx, memberNames)
+  const servingNodes = membersWithRoles.filter(isServing).map(({ node }) => node)
   const rolloutOptions = await getRepairOptions(ctx, memberNames, createRiskAcceptanceChecker(flags, operatorName))
-  const orderedNodes = members.map(({ node }) => node)
-  const notes = [
+  const orderedNodes = membersWithRoles.map(({ node }) => node)
+  const planNotes = [
     `Reason: ${flags.reason}`,
     ...(await describeEditedSettings(ctx, servingNodes)),
-    describeRoles(members),
+    describeRoles(membersWithRoles),
     ...(await describeLeftOutTrials(ctx, servingNodes)),
     ...(install ? await describeInstallCommand(ctx, servingNodes) : []),
   ]
-  return addMemberTimeEstimate(buildMemberRestartPlan(orderedNodes, notes, rolloutOptions, install), rolloutOptions)
+  return addMemberTimeEstimate(buildMemberRestartPlan(orderedNodes, planNotes, rolloutOptions, install), rolloutOptions)
 }

@@ -29,10 +29,10 @@ const holdsVersionScript = readScript(import.meta, 'scripts/holds-version.sh')
 
 /** Returns what the run has begun to change on each member. A step that was only started may be half done. */
 function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
-  const lanes = plan.stages.flatMap(({ parts }) =>
+  const memberLanes = plan.stages.flatMap(({ parts }) =>
     parts.flatMap(stagePart => (stagePart.kind === 'rolling' && stagePart.id === 'members' ? stagePart.lanes : [])),
   )
-  return lanes.flatMap(({ node, parts }) => {
+  return memberLanes.flatMap(({ node, parts }) => {
     const begun = parts.filter(part => part.kind === 'step').filter(({ id }) => steps.get(id)?.is !== 'not-started')
     const addedSettingLines = begun.flatMap(({ action }) => (action.do === 'add-settings' ? action.lines : []))
     const [switched] = begun.flatMap(({ id, action }) =>
@@ -71,13 +71,13 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
   const memberRollbacks: MemberRollback[] = []
   const unknownVersionNodes: NodeName[] = []
   const changedNames = changedMembers.map(({ node }) => node)
-  for (const member of await sortMembersByRole(ctx, changedNames)) {
-    const { node, version } = member
+  for (const memberWithRole of await sortMembersByRole(ctx, changedNames)) {
+    const { node, version } = memberWithRole
     const { lines = [], switched, planned } = changedMembers.find(changedMember => changedMember.node === node) ?? {}
     if (!switched) {
       // If a later run has upgraded it, it needs the settings.
-      const isOnOldVersion = planned && (await hasOldVersion(ctx, member, planned))
-      if (isOnOldVersion) memberRollbacks.push({ node, lines, programs: undefined, isDown: !isServing(member) })
+      const isOnOldVersion = planned && (await hasOldVersion(ctx, memberWithRole, planned))
+      if (isOnOldVersion) memberRollbacks.push({ node, lines, programs: undefined, isDown: !isServing(memberWithRole) })
       if (isOnOldVersion === undefined) unknownVersionNodes.push(node)
       continue
     }
@@ -143,8 +143,8 @@ async function hasOldVersion(
   if (version !== undefined) return version === from.version
   const variables = { home, version: from.version }
   const runOptions = { purpose: 'finding its version', runAs: 'root', variables, timeoutMs: 60_000 } as const
-  const scriptRun = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, runOptions))
-  const { exit } = (await ignoreMissing(scriptRun, isTransientOutage)) ?? {}
+  const versionCheckPromise = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, runOptions))
+  const { exit } = (await ignoreMissing(versionCheckPromise, isTransientOutage)) ?? {}
   return exit === 0 || exit === 1 ? exit === 0 : undefined
 }
 

@@ -43,18 +43,18 @@ export async function planEnsembleUpgrade(
   flags: EnsembleUpgradeFlags,
   operatorName: string,
 ): Promise<DcosPlan> {
-  const request = parseUpgradeRequest(ctx.file, flags)
+  const upgradeRequest = parseUpgradeRequest(ctx.file, flags)
   await ctx.store()
-  const upgradeOptions = await gatherOptions(ctx, request, flags, operatorName)
+  const upgradeOptions = await gatherOptions(ctx, upgradeRequest, flags, operatorName)
   const planOrigin = {
     command: 'upgrade-ensemble',
-    to: request.to,
-    archive: 'archive' in request ? request.archive : null,
+    to: upgradeRequest.to,
+    archive: 'archive' in upgradeRequest ? upgradeRequest.archive : null,
   } as const
   if (upgradeOptions.members.length === 0) return { ...buildNothingToUpgradePlan(upgradeOptions), madeFrom: planOrigin }
   const backupParts = await planEnsembleBackupParts(ctx, { purpose: 'before-upgrade' })
-  const plan = await addMemberTimeEstimate(buildEnsembleUpgradePlan(upgradeOptions, backupParts), upgradeOptions)
-  return addSigningKeyNoteToPlan(ctx, { ...plan, madeFrom: planOrigin })
+  const upgradePlan = await addMemberTimeEstimate(buildEnsembleUpgradePlan(upgradeOptions, backupParts), upgradeOptions)
+  return addSigningKeyNoteToPlan(ctx, { ...upgradePlan, madeFrom: planOrigin })
 }
 
 /** @throws DcosctlError USAGE or REFUSED */
@@ -69,16 +69,16 @@ export async function planEnsembleRehearsal(ctx: ClusterContext, flags: Ensemble
 
 async function gatherOptions(
   ctx: ClusterContext,
-  request: UpgradeRequest,
+  upgradeRequest: UpgradeRequest,
   flags: EnsembleUpgradeFlags,
   operatorName: string,
 ): Promise<EnsembleUpgradeOptions> {
   assertSudoIsOn(ctx, 'An upgrade')
-  const { to } = request
-  const allMembers = listMasterNames(ctx)
-  const sortedMembers = await sortMembersByRole(ctx, allMembers)
-  const allServers = await Promise.all(sortedMembers.map(({ node }) => inspectOrRefuse(ctx, node)))
-  const serversToUpgrade = allServers.filter(({ version }) => version !== to)
+  const { to } = upgradeRequest
+  const allMemberNames = listMasterNames(ctx)
+  const sortedMembers = await sortMembersByRole(ctx, allMemberNames)
+  const inspectedServers = await Promise.all(sortedMembers.map(({ node }) => inspectOrRefuse(ctx, node)))
+  const serversToUpgrade = inspectedServers.filter(({ version }) => version !== to)
   const acceptRisk = createRiskAcceptanceChecker(flags, operatorName)
   const versions = [...new Set(serversToUpgrade.map(({ version }) => version))]
   const risks = new Map(versions.flatMap(from => checkVersionStep(from, to, acceptRisk)).map(risk => [risk.what, risk]))
@@ -88,46 +88,46 @@ async function gatherOptions(
     assertStartFindsNewJars(ctx, server)
     const { settingLines, needsLogback } = findVersionStepNeeds(server, to)
     const installMethod =
-      'archive' in request
-        ? { archive: request.archive, programs: planProgramSwitch(server, to) }
-        : { command: request.command, timeLimit: request.timeLimit }
+      'archive' in upgradeRequest
+        ? { archive: upgradeRequest.archive, programs: planProgramSwitch(server, to) }
+        : { command: upgradeRequest.command, timeLimit: upgradeRequest.timeLimit }
     return {
       node: server.node,
       fromVersion: server.version,
       zooCfgLines: settingLines,
-      needsLogback: needsLogback && 'archive' in request,
+      needsLogback: needsLogback && 'archive' in upgradeRequest,
       installMethod,
     }
   })
-  await ('archive' in request ? loadArchive(ctx, request.archive, to) : readInstallSecrets(ctx.file))
-  const upToDateNodes = allServers.filter(({ version }) => version === to).map(({ node }) => node)
+  await ('archive' in upgradeRequest ? loadArchive(ctx, upgradeRequest.archive, to) : readInstallSecrets(ctx.file))
+  const upToDateNodes = inspectedServers.filter(({ version }) => version === to).map(({ node }) => node)
   return {
     ...rolloutOptions,
     // A saved plan compares the order of these steps, and another member may lead by then.
-    noUnitNodes: allMembers.filter(node => rolloutOptions.noUnitNodes.includes(node)),
+    noUnitNodes: allMemberNames.filter(node => rolloutOptions.noUnitNodes.includes(node)),
     accepted: [...risks.values(), ...rolloutOptions.accepted],
     to,
     members: memberUpgrades,
-    allMembers,
+    allMembers: allMemberNames,
     copies: listCopyStoreNames(ctx),
     warnings:
-      'archive' in request
+      'archive' in upgradeRequest
         ? mergeByMember(serversToUpgrade, server => warnOfOldFolderInUse(ctx, server, to)).map(getNoteText)
         : omitFalse(
             upToDateNodes.length > 0 &&
-              `Your command is not run on ${formatFullList(upToDateNodes)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${upToDateNodes.length === allServers.length ? '--members' : upToDateNodes.join(' ')} --install-command '…' --reason '…'`,
+              `Your command is not run on ${formatFullList(upToDateNodes)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${upToDateNodes.length === inspectedServers.length ? '--members' : upToDateNodes.join(' ')} --install-command '…' --reason '…'`,
           ),
-    requiredKib: Math.max(...allServers.map(({ largestSnapshotKib }) => largestSnapshotKib)),
+    requiredKib: Math.max(...inspectedServers.map(({ largestSnapshotKib }) => largestSnapshotKib)),
     notes: omitFalse(
       describeRoles(sortedMembers),
-      'archive' in request &&
+      'archive' in upgradeRequest &&
         upToDateNodes.length > 0 &&
         `Not touched, because on ${to} already: ${formatFullList(upToDateNodes)}.`,
       ...mergeByMember(serversToUpgrade, server => [
         ...findVersionStepNeeds(server, to).notes,
-        ...('archive' in request ? describeArchiveUpgrade(server, to) : describeCommandUpgrade(ctx, server)),
+        ...('archive' in upgradeRequest ? describeArchiveUpgrade(server, to) : describeCommandUpgrade(ctx, server)),
       ]),
-      ...('archive' in request ? [] : await describeInstallCommand(ctx, nodesToUpgrade)),
+      ...('archive' in upgradeRequest ? [] : await describeInstallCommand(ctx, nodesToUpgrade)),
       ...(await describeLeftOutTrials(ctx, nodesToUpgrade)),
     ),
   }
@@ -135,9 +135,9 @@ async function gatherOptions(
 
 const inspectOrRefuse = (ctx: ClusterContext, node: NodeName): Promise<InspectedServer> =>
   inspectServer(ctx, node).catch((cause: unknown) => {
-    const message = `An upgrade needs every member: ${errorMessage(cause).replace(/\.$/, '')}.`
+    const refusalMessage = `An upgrade needs every member: ${errorMessage(cause).replace(/\.$/, '')}.`
     throw new DcosctlError('REFUSED', {
-      what: message,
+      what: refusalMessage,
       state: 'Nothing was changed.',
       next: [
         suggest`see why:  dcosctl check`,
@@ -150,9 +150,9 @@ const inspectOrRefuse = (ctx: ClusterContext, node: NodeName): Promise<Inspected
 /** The plan prints the steps of one member, so the notes say on which members each difference is. */
 function mergeByMember(
   servers: readonly InspectedServer[],
-  describeServer: (server: InspectedServer) => readonly Note[],
+  listNotesForServer: (server: InspectedServer) => readonly Note[],
 ): readonly Note[] {
-  const memberNotes = servers.flatMap(server => describeServer(server).map(note => ({ note, node: server.node })))
+  const memberNotes = servers.flatMap(server => listNotesForServer(server).map(note => ({ note, node: server.node })))
   return [...Map.groupBy(memberNotes, ({ note }) => getNoteText(note))].map(([noteText, group]) => {
     const mergedText =
       group.length === servers.length ? noteText : `On ${formatFullList(group.map(({ node }) => node))}: ${noteText}`
@@ -163,12 +163,12 @@ function mergeByMember(
 
 function describeCommandUpgrade(ctx: ClusterContext, { node, installation }: InspectedServer): readonly string[] {
   const { dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
-  const foldersInHome = [...new Set([dataDir, dataLogDir])].filter(
-    folder => installation && folder.startsWith(`${installation.home}/`),
+  const dataFoldersInHome = [...new Set([dataDir, dataLogDir])].filter(
+    dataFolder => installation && dataFolder.startsWith(`${installation.home}/`),
   )
   return omitFalse(
-    foldersInHome.length > 0 &&
-      `The data is inside the installation. Your command must leave it at ${formatFullList(foldersInHome)}.`,
+    dataFoldersInHome.length > 0 &&
+      `The data is inside the installation. Your command must leave it at ${formatFullList(dataFoldersInHome)}.`,
   )
 }
 
@@ -225,20 +225,20 @@ export function planProgramSwitch(
   const { home, realHome, madeBy } = installation
   if (madeBy === 'hand') throw refuse(`its class path names single jars in ${home}, and is not made by bin/zkServer.sh`)
   // A link without a version in its target only puts the folder on another disk.
-  const isLink = installation.isSymlink && /\d\.\d/.test(basename(realHome))
-  const parsedSwitch = programSwitchSchema.safeParse({
+  const isVersionedSymlink = installation.isSymlink && /\d\.\d/.test(basename(realHome))
+  const switchParseResult = programSwitchSchema.safeParse({
     home,
-    isLink,
-    from: { version, folder: isLink ? realHome : `${home}/.dcosctl/${version}` },
+    isLink: isVersionedSymlink,
+    from: { version, folder: isVersionedSymlink ? realHome : `${home}/.dcosctl/${version}` },
     to: {
       version: targetVersion,
-      folder: isLink
+      folder: isVersionedSymlink
         ? `${dirname(realHome).replace(/\/$/, '')}/${getReleaseFolderName(targetVersion)}`
         : `${home}/.dcosctl/${targetVersion}`,
     },
   })
-  if (parsedSwitch.success) return parsedSwitch.data
-  throw refuse(`the path ${isLink ? realHome : home} has unusual characters`)
+  if (switchParseResult.success) return switchParseResult.data
+  throw refuse(`the path ${isVersionedSymlink ? realHome : home} has unusual characters`)
 }
 
 /** Returns the parts of a backup for another plan, without their stage's prefix, which they get again. */
@@ -251,5 +251,5 @@ export async function planEnsembleBackupParts(
     { store: (await ctx.store()).where, encryption: ctx.file.encryption ?? 'none', method: 'files', ...backupOptions },
     getGateTimeouts(ctx.file).cluster,
   )
-  return (backupPlan.stages.at(-1)?.parts ?? []).map(part => ({ ...part, id: basename(part.id) }))
+  return (backupPlan.stages.at(-1)?.parts ?? []).map(backupPart => ({ ...backupPart, id: basename(backupPart.id) }))
 }

@@ -44,8 +44,8 @@ const getSwitchVariables = (programSwitch: ProgramSwitch): ScriptVariables => ({
 })
 
 /** @param keptPaths the data folders and settings, which must not be among the programs */
-export const buildCheckProgramsScript = (programSwitch: ProgramSwitch, keptPaths: readonly string[]): string =>
-  withPrograms(checkProgramsScript, programSwitch, getCheckVariables(programSwitch, keptPaths))
+export const buildCheckProgramsScript = (programSwitch: ProgramSwitch, dataAndConfigPaths: readonly string[]): string =>
+  withPrograms(checkProgramsScript, programSwitch, getCheckVariables(programSwitch, dataAndConfigPaths))
 
 export interface UnpackOptions {
   /** Its path on the member. */
@@ -57,11 +57,11 @@ export interface UnpackOptions {
 
 export const buildUnpackScript = (
   programSwitch: ProgramSwitch,
-  keptPaths: readonly string[],
+  dataAndConfigPaths: readonly string[],
   { archivePath, sha512, isRehearsal = false, removesArchive = false }: UnpackOptions,
 ): string =>
   withPrograms(unpackScript, programSwitch, {
-    ...getCheckVariables(programSwitch, keptPaths),
+    ...getCheckVariables(programSwitch, dataAndConfigPaths),
     unpackScript: withPrograms(isRehearsal ? ownerScripts.rehearseUnpack : ownerScripts.unpack, programSwitch),
     archive: archivePath,
     sha512,

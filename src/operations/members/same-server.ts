@@ -50,14 +50,14 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
   if (run !== info?.run || !text) return { well: true, saw: 'not compared, since it could not be asked before', wanted }
   const oldTraits = serverTraitsSchema.parse(JSON.parse(text))
   const newTraits = await readServerTraits(ctx, node)
-  const differences = newTraits ? listTraitDifferences(oldTraits, newTraits) : ['it does not run']
+  const traitChanges = newTraits ? listTraitDifferences(oldTraits, newTraits) : ['it does not run']
   // What the operator has accepted on one member holds for the others.
   const acceptedDiffs = (info?.listOverridden?.() ?? []).flatMap(({ check, affectedIds = [] }) =>
     check.ask === 'same-server' ? affectedIds : [],
   )
-  const observed = differences.join('; ') || 'nothing has changed'
-  if (onlyReports && differences.length > 0) return { well: true, saw: observed, wanted, warning: observed }
-  if (differences.every(difference => acceptedDiffs.includes(difference))) return { well: true, saw: observed, wanted }
+  const diffText = traitChanges.join('; ') || 'nothing has changed'
+  if (onlyReports && traitChanges.length > 0) return { well: true, saw: diffText, wanted, warning: diffText }
+  if (traitChanges.every(difference => acceptedDiffs.includes(difference))) return { well: true, saw: diffText, wanted }
   const suggestion = suggest`repair that and restart ${node} by hand, or accept it for all members:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: observed, wanted, remedy: suggestion, affected: differences }
+  return { well: false, saw: diffText, wanted, remedy: suggestion, affected: traitChanges }
 }

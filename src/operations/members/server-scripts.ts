@@ -54,8 +54,8 @@ export const getCommandVariables = ({
   secretsFile: installSecretsFile,
 })
 
-export const buildInstallCommandScript = (server: ServerToRestart, command: OperatorCommand): string =>
-  withVariables(installCommandScript, { ...getServerVariables(server), ...getCommandVariables(command) })
+export const buildInstallCommandScript = (server: ServerToRestart, operatorCommand: OperatorCommand): string =>
+  withVariables(installCommandScript, { ...getServerVariables(server), ...getCommandVariables(operatorCommand) })
 
 export interface LogbackOptions {
   /** The file to which the server logs today. Without one, it prints. */
@@ -81,26 +81,26 @@ function buildLogbackSettings({ file }: LogbackOptions): string {
 /** Edits zoo.cfg as the user who can write to its folder. `check` only fails if that is not possible. */
 export const buildEditSettingsScript = (
   zooCfgPath: string,
-  editMode: 'add' | 'remove' | 'set' | 'check',
+  zooCfgEditMode: 'add' | 'remove' | 'set' | 'check',
   settingLines: readonly string[],
   logbackOptions: LogbackOptions | false = false,
 ): string =>
   withVariables(editSettingsScript, {
     config: zooCfgPath,
     editScript: withVariables(editAsOwnerScript, {
-      how: editMode,
+      how: zooCfgEditMode,
       lines: settingLines.join('\n'),
       logback: logbackOptions ? buildLogbackSettings(logbackOptions) : '',
     }),
   })
 
-export function buildChangeSettingsScript(configPath: string, changes: readonly SettingChange[]): string {
+export function buildChangeSettingsScript(zooCfgPath: string, changes: readonly SettingChange[]): string {
   const settingLines = changes.map(({ key, to }) => (to === null ? key : `${key}=${to.replaceAll('\\', '\\\\')}`))
-  return buildEditSettingsScript(configPath, 'set', settingLines)
+  return buildEditSettingsScript(zooCfgPath, 'set', settingLines)
 }
 
-export const buildConfigureScript = (server: ServerToRestart, editScript: string): string =>
-  withVariables(configureScript, { ...getServerVariables(server), editScript })
+export const buildConfigureScript = (server: ServerToRestart, editSettingsScriptText: string): string =>
+  withVariables(configureScript, { ...getServerVariables(server), editScript: editSettingsScriptText })
 
 /** @param isSwitched true if zoo.cfg names the new folders already */
 export const buildDataFilesScript = ({ from, to }: DataMove, usesNewFolders: boolean): string =>
@@ -114,12 +114,12 @@ export const buildDataFilesScript = ({ from, to }: DataMove, usesNewFolders: boo
 
 export const buildMoveDataScript = (
   server: ServerToRestart,
-  editScript: string,
+  editSettingsScriptText: string,
   dataMove: DataMove,
   usesNewFolders: boolean,
 ): string =>
   withVariables(moveDataScript, {
-    ...{ ...getServerVariables(server), user: server.user, editScript },
+    ...{ ...getServerVariables(server), user: server.user, editScript: editSettingsScriptText },
     ...{ oldData: dataMove.from.dataDir, newData: dataMove.to.dataDir, newLog: dataMove.to.dataLogDir },
     filesScript: buildDataFilesScript(dataMove, usesNewFolders),
   })

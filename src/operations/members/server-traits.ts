@@ -32,31 +32,31 @@ const traitsScript = readScript(import.meta, 'scripts/server-traits.sh')
 
 /** Returns undefined if the server does not run. */
 export async function readServerTraits(ctx: ClusterContext, node: NodeName): Promise<ServerTraits | undefined> {
-  const setup = await inspectMemberHost(ctx, node)
-  const { process } = setup
+  const zookeeperSetup = await inspectMemberHost(ctx, node)
+  const { process } = zookeeperSetup
   if (!process) return undefined
-  const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its server', traitsScript, {
+  const scriptOutput = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its server', traitsScript, {
     runAs: 'root',
     variables: { pid: process.pid, unit: getZookeeperServerSettings(ctx, node).unit },
     timeoutMs: 30_000,
   })
   // These are open only while the server leads, or follows.
   const byRole = [
-    ...setup.servers.map(({ quorumPort }) => quorumPort),
-    Number(getZookeeperProperty(setup, 'observerMasterPort')),
+    ...zookeeperSetup.servers.map(({ quorumPort }) => quorumPort),
+    Number(getZookeeperProperty(zookeeperSetup, 'observerMasterPort')),
   ]
   const { clientPort } = getEnsembleMember(ctx, node)
-  const listeningPorts = parseListeningSockets(output)
+  const listeningPorts = parseListeningSockets(scriptOutput)
     .filter(({ isOwn, mayBeRandom, port }) => isOwn && (!mayBeRandom || port === clientPort) && !byRole.includes(port))
     .map(({ port }) => port)
-  const writtenPaths = [...output.matchAll(/^writes (.*)$/gm)].map(([, writtenPath = '']) => writtenPath)
+  const openForWritePaths = [...scriptOutput.matchAll(/^writes (.*)$/gm)].map(([, writtenPath = '']) => writtenPath)
   return {
     options: listJvmOptions(process),
     ports: [...new Set(listeningPorts)],
-    logins: (await offersDigestMd5(ctx, node, setup)) ? ['DIGEST-MD5'] : [],
-    logFiles: writtenPaths.filter(path => !/\/version-2\/|\/hsperfdata_|^\/tmp\/| \(deleted\)$/.test(path)),
+    logins: (await offersDigestMd5(ctx, node, zookeeperSetup)) ? ['DIGEST-MD5'] : [],
+    logFiles: openForWritePaths.filter(path => !/\/version-2\/|\/hsperfdata_|^\/tmp\/| \(deleted\)$/.test(path)),
     dependents: Object.fromEntries(
-      [...output.matchAll(/^dependent (\S+) (.*)$/gm)].map(([, unit, unitStartTime]) => [unit, unitStartTime]),
+      [...scriptOutput.matchAll(/^dependent (\S+) (.*)$/gm)].map(([, unit, unitStartTime]) => [unit, unitStartTime]),
     ),
   }
 }
@@ -83,13 +83,13 @@ const optionsOfScripts =
 
 /** Returns the options with a fingerprint in place of a value that may be secret. */
 export const listJvmOptions = ({ argv, environment }: Pick<ZookeeperProcess, 'argv' | 'environment'>): string[] =>
-  [...argv.slice(1), ...Object.values(environment).flatMap(variableValue => variableValue?.split(/\s+/) ?? [])]
-    .filter(argument => /^[-@]/.test(argument) && !optionsOfScripts.test(argument))
+  [...argv.slice(1), ...Object.values(environment).flatMap(envVariableValue => envVariableValue?.split(/\s+/) ?? [])]
+    .filter(jvmArgument => /^[-@]/.test(jvmArgument) && !optionsOfScripts.test(jvmArgument))
     .map(word =>
       /pass|pwd|secret|digest|token|key=|credential|:\/\/.*@/i.test(word) ? word.replace(/=(.*)/s, hideValue) : word,
     )
 
-const hideValue = (value: string): string => `=***${createHash('sha256').update(value).digest('hex').slice(0, 3)}`
+const hideValue = (secret: string): string => `=***${createHash('sha256').update(secret).digest('hex').slice(0, 3)}`
 
 /** A path may name the installation's version. The name of a log may also hold a pid or a date. */
 const withoutVersions = (optionOrPath: string): string =>
@@ -100,14 +100,14 @@ const withoutNumbers = (logPath: string): string =>
     .replace(/\.current$/, '')
 
 export function listTraitDifferences(before: ServerTraits, current: ServerTraits): readonly string[] {
-  const missing = <T>(items: readonly T[], otherItems: readonly T[], getKey = (item: T): unknown => item) =>
-    [...new Set(items)].filter(item => !otherItems.map(getKey).includes(getKey(item)))
+  const missing = <T>(traitValues: readonly T[], otherTraitValues: readonly T[], getKey = (item: T): unknown => item) =>
+    [...new Set(traitValues)].filter(traitValue => !otherTraitValues.map(getKey).includes(getKey(traitValue)))
   return [
     ...missing(before.options, current.options, withoutVersions).map(option => `it has lost the JVM option ${option}`),
     ...missing(current.options, before.options, withoutVersions).map(option => `it has the new JVM option ${option}`),
     ...missing(before.ports, current.ports).map(closedPort => `it no longer listens on port ${closedPort}`),
     ...missing(current.ports, before.ports).map(newPort => `it now listens on port ${newPort}`),
-    ...missing(before.logins, current.logins).map(mechanism => `it no longer lets clients log in with ${mechanism}`),
+    ...missing(before.logins, current.logins).map(saslMethod => `it no longer lets clients log in with ${saslMethod}`),
     ...missing(before.logFiles, current.logFiles, withoutNumbers).map(logFile => `it no longer writes to ${logFile}`),
     ...Object.entries(before.dependents).flatMap(([dependentUnit, oldStartTime]) =>
       current.dependents[dependentUnit] === oldStartTime

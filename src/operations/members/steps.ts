@@ -49,8 +49,8 @@ const makeOwnFolderScript = readScript(import.meta, 'scripts/make-own-folder.sh'
 
 export function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart {
   const { unit, port } = getZookeeperServerSettings(ctx, node)
-  const { config, runAs: user } = getEnsembleMember(ctx, node)
-  return { unit, clientPort: port, user, config: ctx.setupAtLogin?.get(node)?.config ?? config }
+  const { config, runAs: runAsUser } = getEnsembleMember(ctx, node)
+  return { unit, clientPort: port, user: runAsUser, config: ctx.setupAtLogin?.get(node)?.config ?? config }
 }
 
 /** Runs a script that stops the server, and notes first how it ran. */
@@ -70,16 +70,16 @@ export async function runMaskedScript(
   if (ended.state === 'ended' && ended.exit === 0) return
   if (ended.state === 'lost')
     throw new OperationError(`${ended.reason}, so ZooKeeper may be down on ${script.node}. A resume repeats the step`)
-  const outputSuffix = formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })
-  throw new OperationError(`${describeScriptFailure(script.label, ended)}.${outputSuffix}`)
+  const lastOutputText = formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })
+  throw new OperationError(`${describeScriptFailure(script.label, ended)}.${lastOutputText}`)
 }
 
 export const restartMemberHandler: ActionHandler<'restart-member'> = {
   probe: probeNodeScript,
   async perform({ node }, ctx, stepContext) {
-    const server = getServer(ctx, node)
-    await runRestartScript(ctx, { node, script: buildRestartScript(server), label: 'restart' }, stepContext)
-    return `${server.unit} was restarted`
+    const serverToRestart = getServer(ctx, node)
+    await runRestartScript(ctx, { node, script: buildRestartScript(serverToRestart), label: 'restart' }, stepContext)
+    return `${serverToRestart.unit} was restarted`
   },
 }
 
@@ -87,13 +87,13 @@ export const configureMemberHandler: ActionHandler<'configure-member'> = {
   probe: probeNodeScript,
   async perform({ node, changes, move }, ctx, stepContext) {
     const { config } = getEnsembleMember(ctx, node)
-    const [server, editScript] = [getServer(ctx, node), buildChangeSettingsScript(config, changes)]
-    const settings = move && (await readSettingsFile(ctx, node, config))
-    const hasNewFolders = changes.every(({ key, to }) => !isDataFolderKey(key) || (settings?.get(key) ?? null) === to)
-    const script = move
-      ? buildMoveDataScript(server, editScript, move, hasNewFolders)
-      : buildConfigureScript(server, editScript)
-    await runRestartScript(ctx, { node, script, label: 'change' }, stepContext)
+    const [serverToRestart, editSettingsScript] = [getServer(ctx, node), buildChangeSettingsScript(config, changes)]
+    const oldZooCfg = move && (await readSettingsFile(ctx, node, config))
+    const hasNewFolders = changes.every(({ key, to }) => !isDataFolderKey(key) || (oldZooCfg?.get(key) ?? null) === to)
+    const changeScript = move
+      ? buildMoveDataScript(serverToRestart, editSettingsScript, move, hasNewFolders)
+      : buildConfigureScript(serverToRestart, editSettingsScript)
+    await runRestartScript(ctx, { node, script: changeScript, label: 'change' }, stepContext)
     // The gates go by some settings, such as leaderServes.
     ctx.setupAtLogin?.set(node, await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node)))
     return `${config} was edited, and the server restarted`
@@ -103,8 +103,8 @@ export const configureMemberHandler: ActionHandler<'configure-member'> = {
 export const switchProgramsHandler: ActionHandler<'switch-programs'> = {
   probe: probeNodeScript,
   async perform({ node, programs }, ctx, stepContext) {
-    const script = buildSwitchAndRestartScript(programs, getServer(ctx, node))
-    await runRestartScript(ctx, { node, script, label: `switch to ${programs.to.version}` }, stepContext)
+    const switchScript = buildSwitchAndRestartScript(programs, getServer(ctx, node))
+    await runRestartScript(ctx, { node, script: switchScript, label: `switch to ${programs.to.version}` }, stepContext)
     return `${programs.home} holds ${programs.to.version}`
   },
 }
@@ -115,12 +115,12 @@ export async function sendCommandSecrets(
   node: NodeName,
   stepContext: StepContext,
 ): Promise<(outputLine: string) => string> {
-  const secrets = await readInstallSecrets(ctx.file)
+  const installSecrets = await readInstallSecrets(ctx.file)
   if (!(await hasScriptStarted(ctx, node, stepContext))) {
-    const exportLines = secrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
+    const exportLines = installSecrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
     await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exportLines), { runAs: 'root', mode: 0o600 })
   }
-  const secretLines = secrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
+  const secretLines = installSecrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
   return outputLine => secretLines.reduce((maskedLine, secret) => maskedLine.replaceAll(secret, '***'), outputLine)
 }
 
@@ -138,8 +138,8 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
   async perform(action, ctx, stepContext) {
     const { node, to } = action
     const maskSecrets = await sendCommandSecrets(ctx, node, stepContext)
-    const script = buildInstallCommandScript(getServer(ctx, node), action)
-    await runRestartScript(ctx, { node, script, label: 'installation' }, stepContext, maskSecrets)
+    const installScript = buildInstallCommandScript(getServer(ctx, node), action)
+    await runRestartScript(ctx, { node, script: installScript, label: 'installation' }, stepContext, maskSecrets)
     // As a failed step, and not at the gate, it is tried again by a resume.
     const tryFetchState = () => fetchZookeeperState(ctx, node).catch(() => undefined)
     const serverState =
@@ -159,13 +159,13 @@ export async function uploadToOwnFolder(
   ctx: ClusterContext,
   node: NodeName,
   remotePath: string,
-  content: Readable,
+  contentStream: Readable,
   { signal }: StepContext,
 ): Promise<void> {
   const getHost = () => ctx.hosts.host(node)
   const runOptions = { runAs: 'root', variables: { base: dcosctlDataDirOnNode }, timeoutMs: 30_000 } as const
   await runScriptOrThrow(await getHost(), 'making its folder', makeOwnFolderScript, runOptions)
-  await uploadInChunks([{ host: getHost, runAs: 'root', path: remotePath }], content, signal)
+  await uploadInChunks([{ host: getHost, runAs: 'root', path: remotePath }], contentStream, signal)
 }
 
 /** Brings the archive to root's own folder, and unpacks it from there. */
@@ -175,14 +175,14 @@ async function unpackArchive(
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<string> {
-  const archivePath = `${dcosctlDataDirOnNode}/zookeeper-${getEnsembleMember(ctx, node).clientPort}.tar.gz`
+  const remoteArchivePath = `${dcosctlDataDirOnNode}/zookeeper-${getEnsembleMember(ctx, node).clientPort}.tar.gz`
   if (!(await hasScriptStarted(ctx, node, stepContext))) {
     const archiveBytes = await loadArchive(ctx, archive, programs.to.version)
-    await uploadToOwnFolder(ctx, node, archivePath, Readable.from([archiveBytes]), stepContext)
+    await uploadToOwnFolder(ctx, node, remoteArchivePath, Readable.from([archiveBytes]), stepContext)
   }
-  const unpackOptions = { archivePath, sha512: archive.sha512, isRehearsal, removesArchive: true }
-  const script = buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions)
-  return (await runNodeScriptOrThrow(ctx, { node, script, label: 'unpacking' }, stepContext)).at(-1) ?? ''
+  const unpackOptions = { archivePath: remoteArchivePath, sha512: archive.sha512, isRehearsal, removesArchive: true }
+  const unpackScript = buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions)
+  return (await runNodeScriptOrThrow(ctx, { node, script: unpackScript, label: 'unpacking' }, stepContext)).at(-1) ?? ''
 }
 
 export const stageArchiveHandler: ActionHandler<'stage-archive'> = {
@@ -207,16 +207,16 @@ export const rehearseMemberHandler: ActionHandler<'rehearse-member'> = {
 async function editSettings(
   ctx: ClusterContext,
   node: NodeName,
-  operation: 'add' | 'remove',
-  lines: readonly string[],
+  editMode: 'add' | 'remove',
+  cfgLines: readonly string[],
   logback = false,
 ): Promise<string> {
   const { config } = getEnsembleMember(ctx, node)
-  const script = buildEditSettingsScript(config, operation, lines, logback && (await findLogbackOptions(ctx, node)))
+  const script = buildEditSettingsScript(config, editMode, cfgLines, logback && (await findLogbackOptions(ctx, node)))
   await runScriptOrThrow(await ctx.hosts.host(node), `editing ${config}`, script, { runAs: 'root', timeoutMs: 120_000 })
-  return lines.length === 0
+  return cfgLines.length === 0
     ? 'there is a logback.xml'
-    : `${config} ${operation === 'add' ? 'has' : 'no longer has'} ${lines.map(line => line.split('=')[0]).join(', ')}`
+    : `${config} ${editMode === 'add' ? 'has' : 'no longer has'} ${cfgLines.map(settingLine => settingLine.split('=')[0]).join(', ')}`
 }
 
 /** Both edits replace the file at once, and change nothing if they are repeated. */

@@ -34,33 +34,33 @@ export function parseUpgradeRequest(
   if (to === undefined) throw usageError('Say which version of ZooKeeper to install, and how.', ...ways)
   if (!zookeeperVersionSchema.safeParse(to).success) throw usageError(`--to takes a version such as 3.9.5, not ${to}.`)
   if (archive !== undefined) return { to, archive: { source: parseSource(archive), sha512: parseDigest(sha512 ?? '') } }
-  const commandLine = installCommand ?? clusterFile.upgrade.installCommand
-  if (commandLine === undefined) throw usageError(`Say how ${to} is installed.`, ...ways)
-  return { to, ...parseInstallCommand(clusterFile, commandLine) }
+  const installCommandLine = installCommand ?? clusterFile.upgrade.installCommand
+  if (installCommandLine === undefined) throw usageError(`Say how ${to} is installed.`, ...ways)
+  return { to, ...parseInstallCommand(clusterFile, installCommandLine) }
 }
 
 /** @throws DcosctlError USAGE */
-export function parseInstallCommand(clusterFile: ClusterFile, command: string): InstallCommand {
-  if (!installCommandSchema.safeParse(command).success)
+export function parseInstallCommand(clusterFile: ClusterFile, commandLine: string): InstallCommand {
+  if (!installCommandSchema.safeParse(commandLine).success)
     throw usageError('The install command is empty, has invisible characters, or has more than 4096.')
-  if (/:\/\/[^/\s:@]+:[^/\s@$][^/\s@]*@/.test(command))
+  if (/:\/\/[^/\s:@]+:[^/\s@$][^/\s@]*@/.test(commandLine))
     throw usageError(
       'The install command has a password in a URL. Plan and journal would keep it.',
       suggest`use $PASSWORD there, and add to the cluster file:  upgrade: { secrets: { PASSWORD: { env: PASSWORD } } }`,
     )
-  return { command, timeLimit: Math.max(1, Math.ceil(durationToSeconds(clusterFile.patience.install))) }
+  return { command: commandLine, timeLimit: Math.max(1, Math.ceil(durationToSeconds(clusterFile.patience.install))) }
 }
 
-function parseSource(location: string): string {
-  if (!/^\w+:\/\//.test(location)) return resolve(location)
-  if (/^\w+:\/\/[^/]*@|\?/.test(location))
+function parseSource(urlOrPath: string): string {
+  if (!/^\w+:\/\//.test(urlOrPath)) return resolve(urlOrPath)
+  if (/^\w+:\/\/[^/]*@|\?/.test(urlOrPath))
     throw usageError(
       'The URL of the archive has a login or a query. Plan and journal would keep it.',
       suggest`name the login in the cluster file:  upgrade: { archiveServer: { url: URL, login: { env: LOGIN } } }`,
       'or download the archive, and name the file',
     )
-  if (isWebUrl(location) && webUrlSchema.safeParse(location).success && URL.canParse(location)) return location
-  throw usageError(`${location} is not an http or https URL.`)
+  if (isWebUrl(urlOrPath) && webUrlSchema.safeParse(urlOrPath).success && URL.canParse(urlOrPath)) return urlOrPath
+  throw usageError(`${urlOrPath} is not an http or https URL.`)
 }
 
 /** Also takes the whole line of a .sha512 file. */
@@ -75,8 +75,8 @@ export const readInstallSecrets = ({
   upgrade,
 }: ClusterFile): Promise<readonly { readonly name: string; readonly value: string }[]> =>
   Promise.all(
-    Object.entries(upgrade.secrets ?? {}).map(async ([name, secretSource]) => ({
-      name,
-      value: (await readSecret(`upgrade.secrets.${name}`, secretSource, process.env)).reveal(),
+    Object.entries(upgrade.secrets ?? {}).map(async ([secretVariableName, secretSource]) => ({
+      name: secretVariableName,
+      value: (await readSecret(`upgrade.secrets.${secretVariableName}`, secretSource, process.env)).reveal(),
     })),
   )

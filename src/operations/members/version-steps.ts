@@ -16,7 +16,7 @@ export const knownBugRisk = 'known-bug'
 const stops = [...lastReleases, '3.10.0']
 
 const seriesOf = (version: string): string => version.slice(0, version.lastIndexOf('.'))
-const placeOf = (version: string): number => stops.map(seriesOf).indexOf(seriesOf(version))
+const placeOf = (zookeeperVersion: string): number => stops.map(seriesOf).indexOf(seriesOf(zookeeperVersion))
 
 /** Confluent documents the step from 3.5 to 3.8. Before 3.4.6, a server can't follow 3.5's elections. */
 const isDocumented = (oldVersion: string, newVersion: string): boolean =>
@@ -32,18 +32,18 @@ export function checkVersionStep(from: string, to: string, acceptRisk: RiskAccep
       suggest`to undo an upgrade from an archive:  dcosctl run rollback`,
     )
   const dataLossBugText = describeNewDataLossBug(from, to)
-  const accepted = dataLossBugText ? [acceptRisk(knownBugRisk, `ZooKeeper ${dataLossBugText}.`)] : []
-  if (isDocumented(from, to)) return accepted
+  const bugRisks = dataLossBugText ? [acceptRisk(knownBugRisk, `ZooKeeper ${dataLossBugText}.`)] : []
+  if (isDocumented(from, to)) return bugRisks
   const viaVersions: string[] = []
-  for (let nextVersion: string | undefined = from; nextVersion && !isDocumented(nextVersion, to); ) {
-    const currentVersion: string = nextVersion
-    nextVersion = stops.findLast(
-      version => isOlder(currentVersion, version) && isOlder(version, to) && isDocumented(currentVersion, version),
+  for (let nextStopVersion: string | undefined = from; nextStopVersion && !isDocumented(nextStopVersion, to); ) {
+    const stopVersion: string = nextStopVersion
+    nextStopVersion = stops.findLast(
+      version => isOlder(stopVersion, version) && isOlder(version, to) && isDocumented(stopVersion, version),
     )
-    if (nextVersion) viaVersions.push(nextVersion)
+    if (nextStopVersion) viaVersions.push(nextStopVersion)
   }
   const suggestions = omitFalse(viaVersions.length > 0 && `upgrade to ${viaVersions.join(', then to ')} first`)
-  return [...accepted, acceptRisk('undocumented-path', `${from} to ${to} is not a documented upgrade.`, ...suggestions)]
+  return [...bugRisks, acceptRisk('undocumented-path', `${from} to ${to} is not a documented upgrade.`, ...suggestions)]
 }
 
 /** What decides which settings a running server needs for another version. */
@@ -76,12 +76,12 @@ const wordsOf34 = 'conf,cons,crst,dump,envi,gtmk,isro,mntr,ruok,srst,srvr,stat,s
 
 export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): VersionStepNeeds {
   const { getSetting, foldersWithoutLogback } = serverFacts
-  const crosses = (version: string) => isOlder(serverFacts.version, version) && !isOlder(to, version)
+  const crosses = (milestone: string) => isOlder(serverFacts.version, milestone) && !isOlder(to, milestone)
   const isUnset = (settingName: string) => getSetting(settingName) === undefined
   const isOn = (settingName: string) => getSetting(settingName)?.toLowerCase() === 'true'
 
   const isAdminPortTaken = !isOlder(to, '3.5.0') && serverFacts.portsOfOtherPrograms.includes(8080)
-  const isAdminUnset = isUnset('admin.enableServer') && isUnset('admin.serverPort')
+  const isAdminServerUnset = isUnset('admin.enableServer') && isUnset('admin.serverPort')
   const losesDigestMd5 = serverFacts.mayUseDigestMd5 && ['3.8.5', '3.9.4', '3.9.6'].some(crosses)
   const losesHostnameCheck = isOn('sslQuorum') && crosses('3.9.0')
 
@@ -98,7 +98,7 @@ export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): Vers
       `${to} would no longer answer your monitoring`,
     ],
     [
-      isAdminUnset && (crosses('3.5.0') || isAdminPortTaken),
+      isAdminServerUnset && (crosses('3.5.0') || isAdminPortTaken),
       'admin.enableServer=false',
       isAdminPortTaken ? 'another program has port 8080' : `${to} would open an HTTP server on port 8080`,
     ],
@@ -108,9 +108,9 @@ export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): Vers
       losesDigestMd5 ? `${to} would end logins with DIGEST-MD5` : `${to} would not check the others' host names`,
     ],
   ]
-  const neededSettings = settingRules.filter(([isNeeded]) => isNeeded)
+  const neededSettingRules = settingRules.filter(([isNeeded]) => isNeeded)
   return {
-    settingLines: neededSettings.map(([, settingLine]) => settingLine),
+    settingLines: neededSettingRules.map(([, settingLine]) => settingLine),
     problems: omitFalse(
       losesDigestMd5 && isOn('fips-mode') && `with fips-mode=true, ${to} does not use DIGEST-MD5; set it to false`,
       crosses('3.6.0') && isOn('multiAddress.enabled') && 'multiAddress.enabled splits the ensemble; set it afterwards',
@@ -125,7 +125,7 @@ export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): Vers
         }`,
     ),
     notes: omitFalse(
-      ...neededSettings.map(([, settingLine, reason]) => `${settingLine.split('=')[0]} is set, because ${reason}.`),
+      ...neededSettingRules.map(([, settingLine, reason]) => `${settingLine.split('=')[0]} is set, because ${reason}.`),
       crosses('3.5.0') &&
         !serverFacts.hasHeapLimit &&
         `The zkServer.sh of ${to} limits the heap to 1000 MB. For more, set ZK_SERVER_HEAP in zookeeper-env.sh first.`,

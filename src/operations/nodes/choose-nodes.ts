@@ -27,19 +27,19 @@ export async function resolveNodeSelection(
   const kindAdapter = getClusterKindAdapter(ctx)
   if (names.length === 0 && !masters && !agents) throw kindAdapter.noNodesChosenError()
   // Look in the cluster file first: its masters and agents can be reached without a Mesos leader.
-  const nodeByAlias = indexConfiguredNodes(ctx)
-  const unknownNames = names.filter(name => !nodeByAlias.has(name))
-  for (const name of unknownNames) kindAdapter.assertDiscoverable(ctx, name)
+  const nodeNameByAlias = indexConfiguredNodes(ctx)
+  const unknownNames = names.filter(nameOrAddress => !nodeNameByAlias.has(nameOrAddress))
+  for (const unknownName of unknownNames) kindAdapter.assertDiscoverable(ctx, unknownName)
   const discoveredAgents = agents || unknownNames.length > 0 ? await discoverAgents(ctx) : []
-  for (const { name, address } of discoveredAgents) nodeByAlias.set(name, name).set(address, name)
-  const namedNodes = names.map(name => {
-    const node = nodeByAlias.get(name)
-    if (node !== undefined) return node
-    const lostAgentHint = suggest`if Mesos has lost that agent, add it to the cluster file:  nodes: { ${name}: {} }`
+  for (const { name, address } of discoveredAgents) nodeNameByAlias.set(name, name).set(address, name)
+  const namedNodes = names.map(alias => {
+    const nodeName = nodeNameByAlias.get(alias)
+    if (nodeName !== undefined) return nodeName
+    const lostAgentHint = suggest`if Mesos has lost that agent, add it to the cluster file:  nodes: { ${alias}: {} }`
     throw refusedError(
-      `There is no node ${name} in ${ctx.file.cluster.name}.`,
+      `There is no node ${alias} in ${ctx.file.cluster.name}.`,
       suggest`see all nodes:  dcosctl node list`,
-      ...(isIpv4Address(name) ? [lostAgentHint] : []),
+      ...(isIpv4Address(alias) ? [lostAgentHint] : []),
     )
   })
   const selectedNodes = [
@@ -52,12 +52,12 @@ export async function resolveNodeSelection(
 
 /** Maps the name and the address of each node in the cluster file to its name. */
 function indexConfiguredNodes(ctx: ClusterContext): Map<string, NodeName> {
-  const nodeByAlias = new Map<string, NodeName>()
+  const nodeNameByAlias = new Map<string, NodeName>()
   const agents = Object.keys(ctx.file.nodes)
     .filter(isIpv4Address)
     .map(address => ({ address, name: getAgentName(ctx, { address, id: address }) }))
     .filter(({ address }) => !ctx.file.masters.some(master => master.address === address))
   ctx.addAgents(agents)
-  for (const { name, address } of [...ctx.file.masters, ...agents]) nodeByAlias.set(name, name).set(address, name)
-  return nodeByAlias
+  for (const { name, address } of [...ctx.file.masters, ...agents]) nodeNameByAlias.set(name, name).set(address, name)
+  return nodeNameByAlias
 }

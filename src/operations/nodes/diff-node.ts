@@ -14,17 +14,17 @@ import { resolveNodeSelection } from './choose-nodes.ts'
 export async function reportNodeChanges(
   ctx: ClusterContext,
   nodeAlias: string,
-  peerName: string | undefined,
+  peerAlias: string | undefined,
 ): Promise<CommandReport<NodeComparison>> {
-  const [node = nodeAlias, peer] = await resolveNodeSelection(ctx, {
-    names: peerName === undefined ? [nodeAlias] : [nodeAlias, peerName],
+  const [nodeName = nodeAlias, peer] = await resolveNodeSelection(ctx, {
+    names: peerAlias === undefined ? [nodeAlias] : [nodeAlias, peerAlias],
   })
-  if (peerName !== undefined && peer === undefined) throw refusedError(`${node} can't be compared with itself.`)
-  const comparison = await (peer === undefined ? findNodeChanges(ctx, node) : compareTwoNodes(ctx, node, peer))
+  if (peerAlias !== undefined && peer === undefined) throw refusedError(`${nodeName} can't be compared with itself.`)
+  const comparison = await (peer === undefined ? findNodeChanges(ctx, nodeName) : compareTwoNodes(ctx, nodeName, peer))
   if (!comparison)
     throw refusedError(
-      `This host has no record of ${node}, and no healthy node of its kind was found.`,
-      suggest`compare it with any other node:  dcosctl node diff ${node} --peer NODE`,
+      `This host has no record of ${nodeName}, and no healthy node of its kind was found.`,
+      suggest`compare it with any other node:  dcosctl node diff ${nodeName} --peer NODE`,
     )
   return { text: formatNodeComparison(comparison), json: comparison, error: undefined }
 }
@@ -34,8 +34,8 @@ function formatNodeComparison({ node, peer, at, changes }: NodeComparison): stri
   if (changes.length === 0) return `${node} has no difference from ${baselineText}.`
   return [
     `${node} has ${formatCount(changes.length, 'difference')} from ${baselineText}:`,
-    ...changes.flatMap(change =>
-      wrapText(`  ${describeFactChange(change, peer ?? undefined)}`, defaultWrapColumns, '    '),
+    ...changes.flatMap(factChange =>
+      wrapText(`  ${describeFactChange(factChange, peer ?? undefined)}`, defaultWrapColumns, '    '),
     ),
   ].join('\n')
 }

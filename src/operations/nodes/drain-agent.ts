@@ -17,17 +17,17 @@ export const drainAgentHandler = createStateChangeHandler<ActionOf<'drain-agent'
 )
 
 export const deactivateAgentHandler = createStateChangeHandler(
-  (mesos, { id }) => deactivateMesosAgent(mesos, id),
+  (mesosClient, { id }) => deactivateMesosAgent(mesosClient, id),
   agentStatus => agentStatus !== 'active' && agentStatus !== 'not active',
 )
 
 export const activateAgentHandler = createStateChangeHandler(
-  (mesos, { id }) => reactivateMesosAgent(mesos, id),
+  (mesosClient, { id }) => reactivateMesosAgent(mesosClient, id),
   agentStatus => agentStatus === 'active' || agentStatus === 'not active',
 )
 
 function createStateChangeHandler<A extends Change>(
-  requestChange: (mesos: HttpService, action: A) => Promise<void>,
+  sendChangeRequest: (mesosClient: HttpService, action: A) => Promise<void>,
   isWantedStatus: (agentStatus: AgentStatus) => boolean,
 ): EngineActionHandler<A, ClusterContext> {
   return {
@@ -39,7 +39,7 @@ function createStateChangeHandler<A extends Change>(
 
     async perform(action, ctx) {
       const { mesos } = await fetchAgentStatus(ctx, action.id)
-      await requestChange(mesos, action)
+      await sendChangeRequest(mesos, action)
       const { agentStatus: newStatus } = await fetchAgentStatus(ctx, action.id)
       if (newStatus !== undefined && isWantedStatus(newStatus)) return `${action.node} is ${newStatus}`
       throw new OperationError(`Mesos accepted the request, but ${action.node} is ${newStatus ?? 'not registered'}`)

@@ -38,20 +38,20 @@ export const groupRunningTasks = (
   )
 
 export function assessDrainImpact(
-  agents: readonly { readonly name: NodeName; readonly id: string }[],
+  agentsToDrain: readonly { readonly name: NodeName; readonly id: string }[],
   { tasks, apps, marathon }: RunningTasksAndApps,
 ): readonly DrainImpact[] {
   return [...groupRunningTasks(tasks, marathon)]
     .flatMap(([name, groupTasks]): readonly DrainImpact[] => {
-      const app = apps.find(({ id }) => id === name)
+      const appOrPod = apps.find(({ id }) => id === name)
       const countInstances = (taskSubset: readonly MesosTask[]) =>
         new Set(taskSubset.map(({ id }) => parseMarathonTaskId(id)?.instanceId ?? id)).size
-      const on = agents
+      const on = agentsToDrain
         .map(({ name: node, id }) => ({ node, count: countInstances(groupTasks.filter(({ agent }) => agent === id)) }))
-        .filter(placement => placement.count > 0)
+        .filter(nodeAndCount => nodeAndCount.count > 0)
       if (on.length === 0) return []
-      const { isBound, atLeast = 0 } = readAvailabilityRules(app?.definition)
-      return [{ name, kind: app?.kind ?? 'framework', on, total: countInstances(groupTasks), isBound, atLeast }]
+      const { isBound, atLeast = 0 } = readAvailabilityRules(appOrPod?.definition)
+      return [{ name, kind: appOrPod?.kind ?? 'framework', on, total: countInstances(groupTasks), isBound, atLeast }]
     })
     .toSorted((a, b) => rankRisk(b) - rankRisk(a) || compareNamesNaturally(a.name, b.name))
 }
@@ -91,10 +91,10 @@ const rankRisk = (impact: DrainImpact): number =>
 /** Formats a line such as `/shop/web: 1 of 3 instances; 2 keep running`. */
 export function formatDrainImpact(impact: DrainImpact): string {
   const { name, kind, on, total, isBound, atLeast } = impact
-  const affectedCount = on.reduce((sum, { count }) => sum + count, 0)
+  const drainedInstanceCount = on.reduce((sum, { count }) => sum + count, 0)
   const unitWord = kind === 'framework' ? 'task' : 'instance'
   const perNodeText = formatShortList(on.map(({ node, count }) => `${count} on ${node}`))
-  const countText = total === 1 ? `its only ${unitWord}` : `${affectedCount} of ${formatCount(total, unitWord)}`
+  const countText = total === 1 ? `its only ${unitWord}` : `${drainedInstanceCount} of ${formatCount(total, unitWord)}`
   const summary = `${name}: ${countText}${on.length > 1 ? ` (${perNodeText})` : ''}`
   if (isBound) return `${summary}. DOWN until you activate the agent: its data is there`
   if (countRemaining(impact) === 0) return `${summary}. DOWN until ${total === 1 ? 'it runs' : 'they run'} elsewhere`

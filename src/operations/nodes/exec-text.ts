@@ -3,10 +3,10 @@ import { formatShortList } from '../../base/text/format.ts'
 import { hasExecFailed, type NodeExecResult } from './exec.ts'
 
 /** Prefixes each line with the node's name, as in `m1: text`. */
-export const prefixLinesWithNode = (node: string, output: string): string =>
-  output === ''
+export const prefixLinesWithNode = (node: string, commandOutput: string): string =>
+  commandOutput === ''
     ? ''
-    : output
+    : commandOutput
         .replace(/\n$/, '')
         .split('\n')
         .map(line => `${node}: ${line}\n`)
@@ -19,7 +19,7 @@ export function formatExecFailures(execResults: readonly NodeExecResult[]): stri
   return `Failed on ${failedResults.length} of ${execResults.length} nodes: ${formatShortList(failedResults.map(formatFailure), '; ')}.`
 }
 
-function formatFailure(result: NodeExecResult): string {
-  if ('error' in result) return `${result.node} (${result.error})`
-  return `${result.node} (${result.timedOut ? 'stopped at the time limit' : `exit ${result.exit}`})`
+function formatFailure(execResult: NodeExecResult): string {
+  if ('error' in execResult) return `${execResult.node} (${execResult.error})`
+  return `${execResult.node} (${execResult.timedOut ? 'stopped at the time limit' : `exit ${execResult.exit}`})`
 }

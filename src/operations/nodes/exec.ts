@@ -34,12 +34,12 @@ export async function execOnNodes(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],
   request: NodeExecRequest,
-  onResult: (result: NodeExecResult) => void,
+  onNodeResult: (nodeExecResult: NodeExecResult) => void,
 ): Promise<readonly NodeExecResult[]> {
   return mapParallel(nodes, maxParallelNodes, async node => {
-    const result = await execOn(hosts, node, request)
-    onResult(result)
-    return result
+    const nodeExecResult = await execOn(hosts, node, request)
+    onNodeResult(nodeExecResult)
+    return nodeExecResult
   })
 }
 
@@ -65,7 +65,7 @@ async function execOn(
   }
 }
 
-export const hasExecFailed = (result: NodeExecResult): boolean => 'error' in result || result.exit !== 0
+export const hasExecFailed = (execResult: NodeExecResult): boolean => 'error' in execResult || execResult.exit !== 0
 
 /**
  * Returns the exit code: 0, or 200 plus the number of failed nodes (at most 254). No other dcosctl error or signal uses

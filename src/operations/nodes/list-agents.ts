@@ -15,13 +15,13 @@ import type { ListedNode } from './listed-node.ts'
  * @throws DcosctlError REFUSED if no master leads with a recovered registry
  */
 export async function listAgents(ctx: ClusterContext): Promise<readonly ListedNode[]> {
-  const [knownAgents, maintenanceAgents, lostAgents] = await Promise.all([
+  const [mesosAgents, maintenanceAgents, lostAgents] = await Promise.all([
     discoverAgents(ctx),
     findAgentsInMaintenance(ctx),
     findUnreachableAgents(ctx),
   ])
-  const listedAgents = await mapParallel(knownAgents, maxParallelNodes, agent => describeRegisteredAgent(ctx, agent))
-  const agentByName = new Map(listedAgents.map(agent => [agent.name, agent]))
+  const describedAgents = await mapParallel(mesosAgents, maxParallelNodes, agent => describeRegisteredAgent(ctx, agent))
+  const agentByName = new Map(describedAgents.map(agent => [agent.name, agent]))
   const addIfAbsent = (agent: ListedNode) => void (agentByName.has(agent.name) || agentByName.set(agent.name, agent))
   for (const { node, address } of maintenanceAgents) addIfAbsent(describeMissingAgent(node, address, 'in maintenance'))
   for (const { id, host } of lostAgents)
@@ -30,8 +30,8 @@ export async function listAgents(ctx: ClusterContext): Promise<readonly ListedNo
         ? describeMissingAgent(host.node, host.address, 'unreachable')
         : describeMissingAgent(id, null, 'unreachable'),
     )
-  for (const [address, { name }] of Object.entries(ctx.file.nodes))
-    if (name !== undefined) addIfAbsent(describeMissingAgent(name, address, 'not registered'))
+  for (const [agentAddress, { name }] of Object.entries(ctx.file.nodes))
+    if (name !== undefined) addIfAbsent(describeMissingAgent(name, agentAddress, 'not registered'))
   return [...agentByName.values()].toSorted((a, b) => compareNamesNaturally(a.name, b.name))
 }
 
@@ -44,8 +44,8 @@ async function describeRegisteredAgent(
   return { name, address, role: 'agent', version: dcosVersion, state: standing, leads: [], used: utilization }
 }
 
-const describeMissingAgent = (name: NodeName, address: string | null, state: ListedNode['state']): ListedNode => ({
-  name,
+const describeMissingAgent = (agentName: NodeName, address: string | null, state: ListedNode['state']): ListedNode => ({
+  name: agentName,
   address,
   role: 'agent',
   version: null,

@@ -11,33 +11,33 @@ import type { NodeName } from '../../plan/types.ts'
 import type { ListedNode } from './listed-node.ts'
 
 export async function listMasters(ctx: ClusterContext): Promise<readonly ListedNode[]> {
-  const marathonLeaderAddress = tryFetchMarathonLeaderAddress(ctx)
-  return Promise.all(ctx.file.masters.map(master => listMaster(ctx, master, marathonLeaderAddress)))
+  const marathonLeaderPromise = tryFetchMarathonLeaderAddress(ctx)
+  return Promise.all(ctx.file.masters.map(master => listMaster(ctx, master, marathonLeaderPromise)))
 }
 
 async function listMaster(
   ctx: ClusterContext,
   { name, address }: { readonly name: NodeName; readonly address: string },
-  marathonLeaderAddress: Promise<string | undefined>,
+  marathonLeaderPromise: Promise<string | undefined>,
 ): Promise<ListedNode> {
-  const [statusResult, zookeeperResult, mesosResult] = await Promise.allSettled([
+  const [nodeStatusResult, zookeeperResult, mesosHealthResult] = await Promise.allSettled([
     fetchNodeStatus(ctx, name),
     fetchZookeeperState(ctx, name),
     getMasterHealth(ctx, name),
   ])
   const zookeeperMode = zookeeperResult.status === 'fulfilled' ? zookeeperResult.value.mode : undefined
-  const mesosHealth = mesosResult.status === 'fulfilled' ? mesosResult.value : undefined
-  const leads = listServicesLedByMaster(zookeeperMode, mesosHealth?.standing, (await marathonLeaderAddress) === address)
+  const mesosHealth = mesosHealthResult.status === 'fulfilled' ? mesosHealthResult.value : undefined
+  const leads = listServicesLedByMaster(zookeeperMode, mesosHealth?.standing, (await marathonLeaderPromise) === address)
   const commonFields = { name, address, role: 'master', leads, used: null } as const
-  if (statusResult.status === 'rejected')
-    return { ...commonFields, version: null, state: 'unreachable', reason: errorMessage(statusResult.reason) }
-  const errors = [zookeeperResult, mesosResult].flatMap((serviceResult): unknown[] =>
+  if (nodeStatusResult.status === 'rejected')
+    return { ...commonFields, version: null, state: 'unreachable', reason: errorMessage(nodeStatusResult.reason) }
+  const serviceErrors = [zookeeperResult, mesosHealthResult].flatMap((serviceResult): unknown[] =>
     serviceResult.status === 'rejected' ? [serviceResult.reason] : [],
   )
-  const problems = errors.map(errorMessage)
+  const problems = serviceErrors.map(errorMessage)
   if (mesosHealth?.recovered === false) problems.push('its Mesos master has not recovered its registry')
-  const version = statusResult.value.version ?? null
+  const version = nodeStatusResult.value.version ?? null
   if (problems.length === 0) return { ...commonFields, version, state: 'active' }
-  const isUnreachable = errors.every(isConnectionFailure) && mesosHealth?.recovered !== false
+  const isUnreachable = serviceErrors.every(isConnectionFailure) && mesosHealth?.recovered !== false
   return { ...commonFields, version, state: isUnreachable ? 'unreachable' : 'not active', reason: problems.join('; ') }
 }

@@ -14,19 +14,19 @@ export const markAgentGoneHandler: ActionHandler<'mark-agent-gone'> = {
   },
 
   async perform({ id, host, mayReturn }, ctx) {
-    const returnVerdict = await assessWhetherLostAgentCanReturn(ctx, id, host)
-    if (returnVerdict.kind === 'alive' || (returnVerdict.kind === 'unclear' && !mayReturn))
-      throw new OperationError(`${id} was not marked gone: ${returnVerdict.why}`)
-    if (returnVerdict.kind === 'unknown-to-mesos') return `Mesos no longer knows ${id}`
+    const canReturnVerdict = await assessWhetherLostAgentCanReturn(ctx, id, host)
+    if (canReturnVerdict.kind === 'alive' || (canReturnVerdict.kind === 'unclear' && !mayReturn))
+      throw new OperationError(`${id} was not marked gone: ${canReturnVerdict.why}`)
+    if (canReturnVerdict.kind === 'unknown-to-mesos') return `Mesos no longer knows ${id}`
     const { agents } = await fetchAgents(ctx)
-    if (agents.some(agent => agent.id === id && isAwaitingReregistration(agent)))
+    if (agents.some(registeredAgent => registeredAgent.id === id && isAwaitingReregistration(registeredAgent)))
       throw new OperationError(
         `${id} was not marked gone: Mesos has a new leader that still waits for it, so nobody would replace its tasks`,
       )
-    const mesos = await getMesosLeaderClient(ctx)
-    await markMesosAgentGone(mesos, id)
-    const { gone } = await fetchRegistry(mesos)
-    if (gone.some(agent => agent.id === id)) return `${id} is marked gone`
+    const mesosClient = await getMesosLeaderClient(ctx)
+    await markMesosAgentGone(mesosClient, id)
+    const { gone } = await fetchRegistry(mesosClient)
+    if (gone.some(goneAgent => goneAgent.id === id)) return `${id} is marked gone`
     throw new OperationError(`Mesos accepted the request, but has not marked ${id} gone`)
   },
 }

@@ -28,34 +28,34 @@ export function createMergedJournalReader(
   { nodes, unit, since }: { readonly nodes: readonly NodeName[]; readonly unit: string; readonly since: number },
   listener: MergedJournalListener,
 ) {
-  const cursorByNode = new Map(nodes.map(node => [node, buildJournalctlSinceFlag(since)]))
-  const failingNodes = new Set<NodeName>()
+  const cursorFlagByNode = new Map(nodes.map(node => [node, buildJournalctlSinceFlag(since)]))
+  const unreadableNodes = new Set<NodeName>()
   let heldBackEntries: readonly NodeJournalEntry[] = []
 
   const readJournal = async (node: NodeName): Promise<Answer> => {
     try {
-      return { node, ...(await readNodeJournal(await hosts.host(node), unit, cursorByNode.get(node) ?? '')) }
+      return { node, ...(await readNodeJournal(await hosts.host(node), unit, cursorFlagByNode.get(node) ?? '')) }
     } catch (error) {
       return { node, error: errorMessage(error) }
     }
   }
 
   /** Reports once when a node becomes unreadable, and once when it recovers. */
-  const reportReadStatus = (answer: Answer) => {
-    const { node } = answer
-    if ('error' in answer) {
-      if (!failingNodes.has(node)) listener.note(`The journal of ${node} can't be read: ${answer.error}`)
-      failingNodes.add(node)
+  const reportReadStatus = (nodeRead: Answer) => {
+    const { node } = nodeRead
+    if ('error' in nodeRead) {
+      if (!unreadableNodes.has(node)) listener.note(`The journal of ${node} can't be read: ${nodeRead.error}`)
+      unreadableNodes.add(node)
       return
     }
-    if (failingNodes.delete(node)) listener.note(`The journal of ${node} can be read again.`)
-    if (answer.cut) listener.note(`${node} has more entries; only the newest ${maxJournalEntriesPerRead} are shown.`)
+    if (unreadableNodes.delete(node)) listener.note(`The journal of ${node} can be read again.`)
+    if (nodeRead.cut) listener.note(`${node} has more entries; only the newest ${maxJournalEntriesPerRead} are shown.`)
   }
 
   return {
     /** The nodes that could not be read in the last round. */
     get silent(): readonly NodeName[] {
-      return [...failingNodes]
+      return [...unreadableNodes]
     },
 
     /**
@@ -63,13 +63,13 @@ export function createMergedJournalReader(
      * so entries newer than the earliest node's answer are held back for one round to keep the order. Never longer, or
      * one wrong clock would hide all other nodes' entries.
      */
-    async read(expectsMore: boolean): Promise<void> {
+    async read(willReadAgain: boolean): Promise<void> {
       const readResults = await mapParallel(nodes, maxParallelNodes, readJournal)
       for (const readResult of readResults) reportReadStatus(readResult)
       const batches = readResults.flatMap(readResult => ('error' in readResult ? [] : [readResult]))
-      for (const { node, next } of batches) cursorByNode.set(node, next)
+      for (const { node, next } of batches) cursorFlagByNode.set(node, next)
       const newEntries = batches.flatMap(({ node, entries }) => entries.map(entry => ({ ...entry, node })))
-      const cutoffMicroseconds = expectsMore ? Math.min(...batches.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY
+      const cutoffMicroseconds = willReadAgain ? Math.min(...batches.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY
       const readyEntries = [...heldBackEntries, ...newEntries.filter(({ time }) => time <= cutoffMicroseconds)]
       heldBackEntries = newEntries.filter(({ time }) => time > cutoffMicroseconds)
       listener.entries(readyEntries.toSorted((a, b) => a.time - b.time))
@@ -82,7 +82,7 @@ const maxLinesPerEntry = 1000
 
 /** Formats an entry as `2026-11-20T02:00:00.123Z m1 text`, with that prefix on each of its lines. */
 export function formatJournalEntry({ node, time, text }: NodeJournalEntry): string {
-  const lines = text.split('\n', maxLinesPerEntry + 1)
-  if (lines.length > maxLinesPerEntry) lines[maxLinesPerEntry] = '… the rest of this entry is not shown'
-  return lines.map(line => `${new Date(time / 1000).toISOString()} ${node} ${line}\n`).join('')
+  const messageLines = text.split('\n', maxLinesPerEntry + 1)
+  if (messageLines.length > maxLinesPerEntry) messageLines[maxLinesPerEntry] = '… the rest of this entry is not shown'
+  return messageLines.map(messageLine => `${new Date(time / 1000).toISOString()} ${node} ${messageLine}\n`).join('')
 }

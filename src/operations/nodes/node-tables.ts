@@ -13,8 +13,8 @@ export function formatNodeTables(nodes: readonly ListedNode[], colours: boolean)
   const commonCells = (node: ListedNode) => [node.name, node.address ?? unknown, node.version ?? unknown, state(node)]
   const masters = nodes.filter(({ role }) => role === 'master')
   const agents = nodes.filter(({ role }) => role === 'agent')
-  const masterRows = masters.map(node => [...commonCells(node), formatServiceNames(node.leads)])
-  const agentRows = agents.map(node => [...commonCells(node), ...formatUsageCells(node)])
+  const masterRows = masters.map(masterNode => [...commonCells(masterNode), formatServiceNames(masterNode.leads)])
+  const agentRows = agents.map(agentNode => [...commonCells(agentNode), ...formatUsageCells(agentNode)])
   const reasonLines = masters.flatMap(({ name, reason }) => (reason ? wrapText(`  ${name}: ${reason}`, 80, '  ') : []))
   return [
     formatTable(['master', 'address', 'DC/OS', 'state', 'leads'], masterRows, [11, 15, 8, 12], colours),

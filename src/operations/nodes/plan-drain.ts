@@ -53,14 +53,14 @@ export async function discoverDrainOptions(
       `${inactiveAgent.name} is not active, so Mesos can't end its tasks.`,
       suggestUnitRestart(inactiveAgent.name, 'agent'),
     )
-  const [tasks, { frameworkId, apps: marathonApps }, apps] = await Promise.all([
+  const [mesosTasks, { frameworkId, apps: marathonApps }, appsAndPods] = await Promise.all([
     fetchMesosTasks(await getMesosLeaderClient(ctx)),
     discoverMarathon(ctx),
     fetchLiveApps(ctx),
   ])
-  const impacts = assessDrainImpact(chosenAgents, { tasks, apps, marathon: frameworkId })
+  const drainImpacts = assessDrainImpact(chosenAgents, { tasks: mesosTasks, apps: appsAndPods, marathon: frameworkId })
   const listMovingApps = (node: string) =>
-    impacts.filter(({ on, isBound }) => !isBound && on.some(entry => entry.node === node)).map(({ name }) => name)
+    drainImpacts.filter(({ on, isBound }) => !isBound && on.some(entry => entry.node === node)).map(({ name }) => name)
   return {
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
@@ -68,11 +68,11 @@ export async function discoverDrainOptions(
       name,
       address,
       id,
-      apps: marathonApps.filter(app => listMovingApps(name).includes(app.id)),
-      pods: apps.filter(app => app.kind === 'pod' && listMovingApps(name).includes(app.id)).map(pod => pod.id),
+      apps: marathonApps.filter(marathonApp => listMovingApps(name).includes(marathonApp.id)),
+      pods: appsAndPods.filter(app => app.kind === 'pod' && listMovingApps(name).includes(app.id)).map(pod => pod.id),
     })),
     frameworkId,
-    endingTasks: impacts.map(formatDrainImpact),
+    endingTasks: drainImpacts.map(formatDrainImpact),
     hasOthers: otherAgents.some(({ standing }) => standing === 'active'),
     graceSeconds,
     reason: reason ?? null,
@@ -93,11 +93,11 @@ export async function planNodeActivate(ctx: ClusterContext, agentNames: readonly
       suggest`see how far it is:  dcosctl node list`,
     )
   // Find agents that don't answer over SSH, because Mesos takes minutes to notice that a machine is off.
-  const unreachableNodes = await mapParallel(chosenAgents, maxParallelNodes, async ({ name }) =>
+  const noSshNamesPerAgent = await mapParallel(chosenAgents, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [name] : [],
   )
   return buildActivateAgentsPlan({
-    agentsWithoutSsh: unreachableNodes.flat(),
+    agentsWithoutSsh: noSshNamesPerAgent.flat(),
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
     agents: chosenAgents.map(({ name, id, standing }) => ({ name, id, status: standing })),
@@ -118,21 +118,21 @@ async function selectDrainableAgents(ctx: ClusterContext, agentNames: readonly s
       `${selectedMaster} is a master. Only agents can be drained and activated.`,
       suggest`restart masters one at a time:  dcosctl node restart --masters --reason '…'`,
     )
-  const listedAgents = await discoverAgents(ctx)
-  const missingNode = selectedNodes.find(name => !listedAgents.some(agent => agent.name === name))
-  if (missingNode !== undefined) {
-    await assertNotInMaintenance(ctx, [missingNode])
-    throw refusedError(`${missingNode} is not registered with Mesos.`, suggestUnitRestart(missingNode, 'agent'))
+  const registeredAgents = await discoverAgents(ctx)
+  const unlistedNode = selectedNodes.find(name => !registeredAgents.some(agent => agent.name === name))
+  if (unlistedNode !== undefined) {
+    await assertNotInMaintenance(ctx, [unlistedNode])
+    throw refusedError(`${unlistedNode} is not registered with Mesos.`, suggestUnitRestart(unlistedNode, 'agent'))
   }
-  const chosenAgents = listedAgents.filter(({ name }) => selectedNodes.includes(name))
-  const leader = await findLeadingMaster(ctx)
-  const mesosVersion = await fetchMesosVersion(createNodeServiceHttpClient(ctx, leader, 'mesos'))
-  const outdatedNode = [{ name: leader, version: mesosVersion }, ...chosenAgents].find(node =>
-    isOlderMesosVersion(node.version ?? minDrainMesosVersion, minDrainMesosVersion),
+  const chosenAgents = registeredAgents.filter(({ name }) => selectedNodes.includes(name))
+  const leaderMasterName = await findLeadingMaster(ctx)
+  const leaderMesosVersion = await fetchMesosVersion(createNodeServiceHttpClient(ctx, leaderMasterName, 'mesos'))
+  const outdatedNode = [{ name: leaderMasterName, version: leaderMesosVersion }, ...chosenAgents].find(masterOrAgent =>
+    isOlderMesosVersion(masterOrAgent.version ?? minDrainMesosVersion, minDrainMesosVersion),
   )
   if (outdatedNode)
     throw refusedError(
       `${outdatedNode.name} runs Mesos ${outdatedNode.version}. To drain an agent, Mesos has to be ${minDrainMesosVersion} or newer, as in DC/OS 2.0.`,
     )
-  return { chosenAgents, otherAgents: listedAgents.filter(({ name }) => !selectedNodes.includes(name)) }
+  return { chosenAgents, otherAgents: registeredAgents.filter(({ name }) => !selectedNodes.includes(name)) }
 }

@@ -36,10 +36,10 @@ const mayReturn = 'agent-may-return'
  */
 export async function planForgetAgent(ctx: ClusterContext, id: string, flags: ForgetAgentFlags): Promise<DcosPlan> {
   const lostAgents = await findUnreachableAgents(ctx, flags.identity && resolve(flags.identity))
-  const agent = await findAgent(ctx, id, lostAgents)
-  const host = agent && 'node' in agent.host ? agent.host : null
-  const verdict = await assessWhetherLostAgentCanReturn(ctx, id, host)
-  if (!agent || verdict.kind === 'alive' || verdict.kind === 'marked-gone')
+  const agentToForget = await findAgent(ctx, id, lostAgents)
+  const agentHost = agentToForget && 'node' in agentToForget.host ? agentToForget.host : null
+  const verdict = await assessWhetherLostAgentCanReturn(ctx, id, agentHost)
+  if (!agentToForget || verdict.kind === 'alive' || verdict.kind === 'marked-gone')
     throw cannotForgetError(id, verdict, lostAgents)
   const mesosVersion = await fetchMesosVersion(await getMesosLeaderClient(ctx))
   if (isOlderMesosVersion(mesosVersion, minMarkGoneMesosVersion))
@@ -47,14 +47,14 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
       `${id} can't be removed: this cluster runs Mesos ${mesosVersion}, and that needs ${minMarkGoneMesosVersion} or newer, as in DC/OS 1.11.`,
       'you can leave it: Mesos forgets unreachable agents after two weeks',
     )
-  const acceptedRisks = verdict.kind === 'unclear' ? [requireAcceptance(agent, verdict.why, flags)] : []
+  const acceptedRisks = verdict.kind === 'unclear' ? [requireAcceptance(agentToForget, verdict.why, flags)] : []
   return buildForgetAgentPlan({
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
-    goneAction: { do: 'mark-agent-gone', id, host, mayReturn: acceptedRisks.length > 0 },
-    isAwaitedByMesos: agent.awaitsReregistration,
+    goneAction: { do: 'mark-agent-gone', id, host: agentHost, mayReturn: acceptedRisks.length > 0 },
+    isAwaitedByMesos: agentToForget.awaitsReregistration,
     notes: [
-      `${agent.description}.`,
+      `${agentToForget.description}.`,
       verdict.kind === 'unclear'
         ? lossNote(`Nobody can tell whether it still runs tasks: ${verdict.why}. If it comes back, Mesos kills them.`)
         : 'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
@@ -80,12 +80,12 @@ async function findAgent(
   if (lostAgent) return { ...lostAgent, description: describeUnreachableAgent(lostAgent), awaitsReregistration: false }
   const listed = (await fetchAgents(ctx)).agents.find(agent => agent.id === agentId && agent.standing === 'not active')
   if (!listed || !isIpv4Address(listed.address)) return undefined
-  const node = getAgentName(ctx, listed)
+  const agentNodeName = getAgentName(ctx, listed)
   return {
     id: agentId,
-    host: { node, address: listed.address },
+    host: { node: agentNodeName, address: listed.address },
     awaitsReregistration: isAwaitingReregistration(listed),
-    description: `${node} (${sanitizeName(agentId)}) has lost its connection to Mesos`,
+    description: `${agentNodeName} (${sanitizeName(agentId)}) has lost its connection to Mesos`,
   }
 }
 
@@ -112,10 +112,10 @@ function requireAcceptance(
   { accept, reason }: ForgetAgentFlags,
 ): AcceptedRisk {
   if (accept?.includes(mayReturn) && reason) return { what: mayReturn, by: whoami().user, reason }
-  const hostNote = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
+  const unknownHostNote = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
   throw refusedError(
-    `${agent.description}. It may still run tasks: ${unclearReason}${hostNote}. If it comes back after this, Mesos kills them.`,
-    ...(hostNote ? [suggest`if your backups are encrypted, let dcosctl look there:  --age-identity FILE`] : []),
+    `${agent.description}. It may still run tasks: ${unclearReason}${unknownHostNote}. If it comes back after this, Mesos kills them.`,
+    ...(unknownHostNote ? [suggest`if your backups are encrypted, let dcosctl look there:  --age-identity FILE`] : []),
     suggest`if the machine is gone for good:  dcosctl agent forget ${agent.id} --accept ${mayReturn} --reason '…'`,
   ).withMissingFlags(toAcceptFlag(mayReturn))
 }

@@ -58,7 +58,7 @@ export async function planNodeRestart(
   const selectedNodes = new Set(await resolveNodeSelection(ctx, flags))
   const { file } = ctx
   const allMasters = listMasterNames(ctx)
-  const chosenMasters = allMasters.filter(name => selectedNodes.has(name))
+  const chosenMasters = allMasters.filter(masterName => selectedNodes.has(masterName))
   const acceptedRisks =
     chosenMasters.length > 0 && allMasters.length === 1 ? [requireOutageAcceptance({ ...flags, reason }, userName)] : []
   const [ledServicesByNode, allAgents, marathonFacts] = await Promise.all([
@@ -67,10 +67,10 @@ export async function planNodeRestart(
     discoverMarathon(ctx),
   ])
   const agents = allAgents.filter(({ name }) => selectedNodes.has(name))
-  const inactiveNodes = [...selectedNodes].filter(
+  const inactiveAgentNames = [...selectedNodes].filter(
     name => !chosenMasters.includes(name) && !agents.some(agent => agent.name === name && agent.standing === 'active'),
   )
-  await assertNoRejectedAgent(ctx, inactiveNodes)
+  await assertNoRejectedAgent(ctx, inactiveAgentNames)
   assertAllRegistered(selectedNodes, [...chosenMasters, ...agents.map(({ name }) => name)])
   const taskLossPlan = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, { ...flags, reason }, userName)
   const mastersWithLeads = chosenMasters.map(name => ({ name, leads: ledServicesByNode.get(name) ?? [] }))
@@ -103,11 +103,11 @@ async function assertNoRejectedAgent(ctx: ClusterContext, inactiveNodes: readonl
  * @throws DcosctlError REFUSED
  */
 export function assertAllRegistered(chosenNodes: ReadonlySet<NodeName>, registeredNodes: readonly NodeName[]): void {
-  const missingNode = [...chosenNodes].find(name => !registeredNodes.includes(name))
-  if (missingNode === undefined) return
+  const unregisteredNode = [...chosenNodes].find(name => !registeredNodes.includes(name))
+  if (unregisteredNode === undefined) return
   throw refusedError(
-    `${missingNode} is not registered with Mesos, so dcosctl can't check its return.`,
-    suggest`restart its agent by hand:  dcosctl node exec ${missingNode} --sudo -- systemctl restart ${dcosUnits.agent}`,
+    `${unregisteredNode} is not registered with Mesos, so dcosctl can't check its return.`,
+    suggest`restart its agent by hand:  dcosctl node exec ${unregisteredNode} --sudo -- systemctl restart ${dcosUnits.agent}`,
   )
 }
 
@@ -151,8 +151,8 @@ async function planRestartServiceOnNode(
   operatorName: string,
 ): Promise<DcosPlan> {
   const reason = flags.reason ?? 'it hangs'
-  const [node, ...otherNodes] = await resolveNodeSelection(ctx, flags)
-  if (node === undefined || otherNodes.length > 0) throw usageError('With --service, name one node.')
+  const [node, ...extraSelectedNodes] = await resolveNodeSelection(ctx, flags)
+  if (node === undefined || extraSelectedNodes.length > 0) throw usageError('With --service, name one node.')
   if (listMasterNames(ctx).includes(node) === (service === 'agent'))
     throw usageError(`${node} runs no ${service}.`, 'masters run zookeeper, mesos and marathon; agents run agent')
   // Ignore errors reading the lock: without a quorum, no run can be working under the lock in ZooKeeper.

@@ -40,7 +40,7 @@ const timestampSchema = z.coerce.number().min(0).max(8.64e18)
 const entrySchema = z.object({
   __REALTIME_TIMESTAMP: timestampSchema,
   __CURSOR: z.string(),
-  MESSAGE: messageSchema.nullish().transform(text => text ?? ''),
+  MESSAGE: messageSchema.nullish().transform(messageText => messageText ?? ''),
 })
 
 const afterCursorFlag = '--after-cursor='
@@ -48,7 +48,7 @@ const afterCursorFlag = '--after-cursor='
 /**
  * Returns the `journalctl` argument that continues from the node's time. It is needed until an entry provides a cursor.
  */
-const sinceClock = (microseconds: string): string => `--since=@${Math.floor(Number(microseconds) / 1e6)}`
+const sinceClock = (nodeTimeMicros: string): string => `--since=@${Math.floor(Number(nodeTimeMicros) / 1e6)}`
 
 /** Returns the `journalctl` argument that starts this many seconds ago. */
 export const buildJournalctlSinceFlag = (secondsAgo: number): string => `--since=-${Math.ceil(secondsAgo)}s`
@@ -61,13 +61,13 @@ export async function readNodeJournal(host: Host, unit: string, from: string): P
   const variables = { unit, prefix: dcosUnitPrefix, from, limit: maxJournalEntriesPerRead }
   const options = { variables, timeoutMs: readTimeoutMs, maxOutputBytes: maxBytes }
   const output = await runScriptOrThrow(host, 'reading the journal', readJournalScript, { runAs: 'root', ...options })
-  const [nodeTime = '', ...lines] = output.trimEnd().split('\n', maxJournalEntriesPerRead + 1)
-  const entries = lines.filter(line => line.startsWith('{')).map(line => entrySchema.parse(JSON.parse(line)))
-  const last = entries.at(-1)
+  const [clockText = '', ...outputLines] = output.trimEnd().split('\n', maxJournalEntriesPerRead + 1)
+  const rawEntries = outputLines.filter(line => line.startsWith('{')).map(line => entrySchema.parse(JSON.parse(line)))
+  const last = rawEntries.at(-1)
   return {
-    entries: entries.map(({ __REALTIME_TIMESTAMP: time, MESSAGE: text }) => ({ time, text })),
-    upTo: timestampSchema.parse(nodeTime),
-    next: last ? `${afterCursorFlag}${last.__CURSOR}` : from.startsWith(afterCursorFlag) ? from : sinceClock(nodeTime),
-    cut: entries.length === maxJournalEntriesPerRead && !from.startsWith(afterCursorFlag),
+    entries: rawEntries.map(({ __REALTIME_TIMESTAMP: timeMicros, MESSAGE: text }) => ({ time: timeMicros, text })),
+    upTo: timestampSchema.parse(clockText),
+    next: last ? `${afterCursorFlag}${last.__CURSOR}` : from.startsWith(afterCursorFlag) ? from : sinceClock(clockText),
+    cut: rawEntries.length === maxJournalEntriesPerRead && !from.startsWith(afterCursorFlag),
   }
 }

@@ -23,11 +23,11 @@ export interface TrustNodeResult {
  */
 export async function trustNodeHostKey(
   ctx: ClusterContext,
-  name: string,
+  nodeArg: string,
   fingerprintText: string | undefined,
 ): Promise<TrustNodeResult> {
-  const [node = name] = name === bootstrapHostName ? [] : await resolveNodeSelection(ctx, { names: [name] })
-  const offeredKey = await ctx.hosts.host(node).then(
+  const [node = nodeArg] = nodeArg === bootstrapHostName ? [] : await resolveNodeSelection(ctx, { names: [nodeArg] })
+  const untrustedOfferedKey = await ctx.hosts.host(node).then(
     () => undefined,
     (error: unknown) => {
       const untrustedKey = getUntrustedHostKey(node, error)
@@ -35,7 +35,7 @@ export async function trustNodeHostKey(
       throw error
     },
   )
-  if (!offeredKey) return { node, saved: null }
+  if (!untrustedOfferedKey) return { node, saved: null }
   const instructions = suggest`this on the console of ${node}, or ask whoever installed it:  ${showHostKeysCommand}`
   if (fingerprintText === undefined && !process.stdin.isTTY)
     throw refusedError(
@@ -43,21 +43,21 @@ export async function trustNodeHostKey(
       prefixSuggestion('to see its fingerprints, run ', instructions),
       suggest`then add:  --fingerprint SHA256:…`,
     )
-  const expectedFingerprints =
+  const pastedFingerprintText =
     fingerprintText ??
     (await promptUser(
       [
         ...wrapWithoutBreakingCommand(prefixSuggestion('Run ', instructions)),
-        `Paste its ${formatKeyType(offeredKey.key)} fingerprint: `,
+        `Paste its ${formatKeyType(untrustedOfferedKey.key)} fingerprint: `,
       ].join('\n'),
     ))
-  if (!expectedFingerprints?.split(/\s+/).includes(sshKeyFingerprint(offeredKey.key)))
+  if (!pastedFingerprintText?.split(/\s+/).includes(sshKeyFingerprint(untrustedOfferedKey.key)))
     throw refusedError(
-      `That is not the ${formatKeyType(offeredKey.key)} key of the machine that answers as ${node}.`,
-      `if you copied it right, find out which machine has the address ${offeredKey.host}`,
+      `That is not the ${formatKeyType(untrustedOfferedKey.key)} key of the machine that answers as ${node}.`,
+      `if you copied it right, find out which machine has the address ${untrustedOfferedKey.host}`,
     )
-  await replaceHostKey(offeredKey)
-  return { node, saved: { fingerprint: sshKeyFingerprint(offeredKey.key), file: offeredKey.file } }
+  await replaceHostKey(untrustedOfferedKey)
+  return { node, saved: { fingerprint: sshKeyFingerprint(untrustedOfferedKey.key), file: untrustedOfferedKey.file } }
 }
 
 /** Returns the key type as ssh-keygen prints it, such as `ED25519`. */

@@ -61,7 +61,7 @@ export async function readBackupData(
   { identity, damaged }: BackupAccess,
 ): Promise<BackupData & { readonly applications: ApplicationZnodeCollector }> {
   const { where } = await ctx.store()
-  const pinIfIntact = (objectKind: ObjectContent['kind']) =>
+  const pinObjectIfIntact = (objectKind: ObjectContent['kind']) =>
     manifest.objects.some(object => hasObjectKind(object, objectKind) && !damaged.has(object.name))
       ? pinFirstBackupObjectOfKind(where, manifest, objectKind, { identity }).source
       : undefined
@@ -69,23 +69,23 @@ export async function readBackupData(
   const { content } = object
   const zookeeperFiles = await openZookeeperArchive((await openBackupObjectPinnedByDigest(ctx, source)).plain)
   const zxidBounds = { zxid: BigInt(content.exactAt), fuzzEnd: BigInt(content.fuzzEnd) }
-  const tree = await readExactBackupState(zookeeperFiles, zxidBounds, source)
-  const zookeeperDescription = await describeZookeeper(tree)
+  const exactZookeeperState = await readExactBackupState(zookeeperFiles, zxidBounds, source)
+  const zookeeperDescription = await describeZookeeper(exactZookeeperState)
   if (zookeeperDescription.clusterId !== ctx.file.cluster.id)
     throw refusedError(
       `ZooKeeper in ${manifest.backup} has the cluster id ${zookeeperDescription.clusterId ?? 'none'}, not ${ctx.file.cluster.id}: it had lost its data already.`,
       suggest`choose an earlier backup:  dcosctl backup list`,
     )
-  const bestLogCopy = await findBestLogCopy(ctx, manifest, { identity })
-  const etcdSource = pinIfIntact('etcd')
-  const iamSource = pinIfIntact('iam-database')
-  const mesosStateSource = pinIfIntact('mesos-state')
+  const bestReplicatedLogCopy = await findBestLogCopy(ctx, manifest, { identity })
+  const etcdSource = pinObjectIfIntact('etcd')
+  const iamSource = pinObjectIfIntact('iam-database')
+  const mesosStateSource = pinObjectIfIntact('mesos-state')
   if (iamSource) await summarizeBackedUpIam(ctx, iamSource)
   const frameworks = mesosStateSource ? stateSchema.parse(await readBackupJson(ctx, mesosStateSource)).frameworks : []
   return {
     zookeeper: { source, content, data: zookeeperDescription },
-    applications: await collectApplicationZnodes(tree.state),
-    logs: { source: bestLogCopy.source, data: describeLogs(bestLogCopy.preparedLogs) },
+    applications: await collectApplicationZnodes(exactZookeeperState.state),
+    logs: { source: bestReplicatedLogCopy.source, data: describeLogs(bestReplicatedLogCopy.preparedLogs) },
     etcd: etcdSource && { source: etcdSource, data: describeEtcd(await readEtcdSource(ctx, etcdSource)) },
     iam: iamSource,
     tasks: new Set(frameworks.flatMap(({ tasks }) => tasks.map(({ id }) => id))),
@@ -103,9 +103,9 @@ export async function readBackedUpMasters(
   manifest: Manifest,
   { identity, damaged }: BackupAccess,
 ): Promise<{ readonly installation: InstalledDcos; readonly masters: readonly BackedUpMaster[] }> {
-  const pinnedObjects = pinBackupObjectsOfKind((await ctx.store()).where, manifest, 'node-files', { identity })
+  const pinnedNodeFileObjects = pinBackupObjectsOfKind((await ctx.store()).where, manifest, 'node-files', { identity })
   const masters = await Promise.all(
-    pinnedObjects
+    pinnedNodeFileObjects
       .filter(({ object }) => !damaged.has(object.name))
       .map(async ({ source, object }) => {
         const { files, facts, skipped } = await readMasterArchive(
@@ -118,9 +118,9 @@ export async function readBackedUpMasters(
   const isSameInstallation = (otherInstallation: InstalledDcos | undefined) =>
     otherInstallation?.version === installation?.version && otherInstallation?.packages === installation?.packages
   if (installation && masters.every(master => isSameInstallation(master.installation))) return { installation, masters }
-  const versionTexts = masters.map(master => `${master.node} ${master.installation?.version ?? 'an unknown one'}`)
+  const masterVersionTexts = masters.map(master => `${master.node} ${master.installation?.version ?? 'an unknown one'}`)
   throw refusedError(
-    `The masters in ${manifest.backup} did not run one known version and configuration: ${formatFullList(versionTexts)}.`,
+    `The masters in ${manifest.backup} did not run one known version and configuration: ${formatFullList(masterVersionTexts)}.`,
     suggest`choose a backup from before or after that upgrade:  dcosctl backup list`,
   )
 }

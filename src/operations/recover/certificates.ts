@@ -10,10 +10,10 @@ import type { BackedUpMaster } from './backup-data.ts'
  * Returns true if the file has a certificate for this IPv4 address. It looks for the bytes of that alternative name
  * (RFC 5280, GeneralName), which also finds it in a Java key store: that encrypts only the keys.
  */
-export function hasCertificateFor(file: Buffer, address: string): boolean {
-  const name = Buffer.from([0x87, 4, ...address.split('.').map(Number)])
-  const blocks = [...file.toString('latin1').matchAll(/-----BEGIN CERTIFICATE-----([^-]*)/g)]
-  return [file, ...blocks.map(([, base64 = '']) => Buffer.from(base64, 'base64'))].some(bytes => bytes.includes(name))
+export function hasCertificateFor(file: Buffer, ipv4Address: string): boolean {
+  const name = Buffer.from([0x87, 4, ...ipv4Address.split('.').map(Number)])
+  const pemCerts = [...file.toString('latin1').matchAll(/-----BEGIN CERTIFICATE-----([^-]*)/g)]
+  return [file, ...pemCerts.map(([, base64 = '']) => Buffer.from(base64, 'base64'))].some(bytes => bytes.includes(name))
 }
 
 /** Prints a line for each file: its bytes in base64, or nothing if it is missing. */
@@ -30,7 +30,7 @@ export async function requireNewCertificates(
 ): Promise<readonly NodeName[]> {
   // A new machine may also have got the old address of another master.
   const old = [...formerAddresses, ...ctx.file.masters.map(({ address }) => address)]
-  const masterFindings = await Promise.all(
+  const certFindingsPerMaster = await Promise.all(
     ctx.file.masters.map(async ({ name, address }) => {
       const files = backedUpMasters.find(({ node }) => node === name)?.files ?? []
       // Masters that have only swapped their addresses leave no former one.
@@ -44,7 +44,7 @@ export async function requireNewCertificates(
       return { name, address, paths, missing }
     }),
   )
-  const mastersLackingCerts = masterFindings.filter(({ missing }) => missing.length > 0)
+  const mastersLackingCerts = certFindingsPerMaster.filter(({ missing }) => missing.length > 0)
   if (mastersLackingCerts.length > 0)
     throw refusedError(
       [
@@ -55,5 +55,5 @@ export async function requireNewCertificates(
       ],
       'issue them, and put them at those paths with their keys and trust stores; the recovery keeps what it finds there',
     )
-  return masterFindings.flatMap(({ name, paths }) => (paths.length > 0 ? [name] : []))
+  return certFindingsPerMaster.flatMap(({ name, paths }) => (paths.length > 0 ? [name] : []))
 }

@@ -48,10 +48,10 @@ export async function checkBackupForRecovery(
   const missingKind = requiredKinds.find(
     requiredKind => !used.some(({ name, content }) => content.kind === requiredKind && !damagedObjectNames.has(name)),
   )
-  const damageText = `Backup ${backup} is damaged: ${damageFindings.map(formatDamagedObject).join(', ')}.`
+  const damageSummaryText = `Backup ${backup} is damaged: ${damageFindings.map(formatDamagedObject).join(', ')}.`
   if (missingKind !== undefined || (damageFindings.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
     throw refusedError(
-      damageFindings.length > 0 ? damageText : `${backup} contains no ${missingKind}, which a recovery needs.`,
+      damageFindings.length > 0 ? damageSummaryText : `${backup} contains no ${missingKind}, which a recovery needs.`,
       ...(await findRestoreAlternatives(ctx, restoreAttempt)),
       ...(missingKind === undefined
         ? [suggest`or recover without what is damaged:  --accept ${damagedBackupRisk} --reason '…'`]
@@ -61,7 +61,7 @@ export async function checkBackupForRecovery(
   return {
     damaged: damagedObjectNames,
     warnings: [
-      ...(damageFindings.length > 0 ? [`${damageText} The recovery does without that.`] : []),
+      ...(damageFindings.length > 0 ? [`${damageSummaryText} The recovery does without that.`] : []),
       ...(await checkBackupRestorable(ctx, restoreAttempt, manifest)),
     ],
     accepted: accepted.filter(({ what }) => what === damagedBackupRisk && damageFindings.length > 0),

@@ -21,18 +21,18 @@ import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { listTaskIdsOfInstance } from './describe-data.ts'
 
 export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents }, ctx) => {
-  const listed = (await fetchAgents(ctx)).agents
-  const returnedIds = new Set(
-    listed.filter(agent => !isAwaitingReregistration(agent) && agent.standing !== 'not active').map(({ id }) => id),
+  const allAgents = (await fetchAgents(ctx)).agents
+  const returnedAgentIds = new Set(
+    allAgents.filter(agent => !isAwaitingReregistration(agent) && agent.standing !== 'not active').map(({ id }) => id),
   )
-  const missingNodes = agents.filter(({ id }) => !returnedIds.has(id)).map(({ node }) => node)
+  const missingAgentNames = agents.filter(({ id }) => !returnedAgentIds.has(id)).map(({ node }) => node)
   const expectedText = `${formatCount(agents.length, 'agent')} with the old ids`
-  if (missingNodes[0] === undefined) return { well: true, saw: expectedText, wanted: expectedText }
+  if (missingAgentNames[0] === undefined) return { well: true, saw: expectedText, wanted: expectedText }
   return {
     well: false,
-    saw: `not back: ${formatShortList(missingNodes)}`,
+    saw: `not back: ${formatShortList(missingAgentNames)}`,
     wanted: expectedText,
-    remedy: suggestUnitRestart(missingNodes[0], 'agent'),
+    remedy: suggestUnitRestart(missingAgentNames[0], 'agent'),
   }
 }
 
@@ -46,10 +46,10 @@ async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySet<strin
     const buckets = (await ignoreMissing(session.children(instancesPath), error => error instanceof NoNodeError)) ?? []
     const listChildren = async (parent: string) => (await session.children(parent)).map(name => `${parent}/${name}`)
     const instancePaths = (await Promise.all(buckets.map(bucket => listChildren(`${instancesPath}/${bucket}`)))).flat()
-    const taskIdLists = await mapParallel(instancePaths, maxOpenRequests, async instancePath =>
+    const taskIdsPerInstance = await mapParallel(instancePaths, maxOpenRequests, async instancePath =>
       listTaskIdsOfInstance((await session.get(instancePath)).data),
     )
-    return new Set(taskIdLists.flat())
+    return new Set(taskIdsPerInstance.flat())
   } finally {
     await session.close()
   }
@@ -67,7 +67,7 @@ export const marathonKnowsTasksCheck: GateCheck<'marathon-knows-tasks'> = async 
 
 export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ frameworkId, instances }, ctx) => {
   const { marathon, info } = await findMarathonLeader(ctx)
-  const [apps, frameworks] = await Promise.all([
+  const [appCounts, frameworks] = await Promise.all([
     fetchAppStatuses(marathon),
     getMesosLeaderClient(ctx).then(fetchFrameworks),
   ])
@@ -75,21 +75,21 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
   const otherMarathons = frameworks.filter(
     ({ id, name, state }) => name === marathonFramework?.name && id !== marathonFramework.id && state !== 'removed',
   )
-  const runningCount = apps.reduce((sum, app) => sum + app.tasksRunning, 0)
+  const runningCount = appCounts.reduce((taskCountSoFar, app) => taskCountSoFar + app.tasksRunning, 0)
   // Instances above an app's number were being replaced or scaled down, and don't stay.
-  const configuredCount = apps.reduce((sum, app) => sum + app.instances, 0)
-  const expectedCount = Math.min(instances, configuredCount)
+  const desiredInstanceCount = appCounts.reduce((instanceCountSoFar, app) => instanceCountSoFar + app.instances, 0)
+  const expectedTaskCount = Math.min(instances, desiredInstanceCount)
   const problems = omitFalse(
     frameworkId !== null &&
       info.frameworkId !== frameworkId &&
       `Marathon's framework id is ${info.frameworkId ?? 'none'}`,
     marathonFramework?.state !== 'registered' && 'Marathon has not registered with Mesos',
     otherMarathons.length > 0 && `Mesos has another Marathon: ${formatShortList(otherMarathons.map(({ id }) => id))}`,
-    runningCount < expectedCount && `${runningCount} of ${expectedCount} tasks run`,
+    runningCount < expectedTaskCount && `${runningCount} of ${expectedTaskCount} tasks run`,
   )
-  const wanted = `one Marathon${frameworkId === null ? '' : `, framework ${frameworkId}`}, with ${formatCount(expectedCount, 'task')}`
+  const wanted = `one Marathon${frameworkId === null ? '' : `, framework ${frameworkId}`}, with ${formatCount(expectedTaskCount, 'task')}`
   if (problems.length === 0)
-    return { well: true, saw: `${formatCount(apps.length, 'app')}, ${formatCount(runningCount, 'task')}`, wanted }
+    return { well: true, saw: `${formatCount(appCounts.length, 'app')}, ${formatCount(runningCount, 'task')}`, wanted }
   return {
     well: false,
     saw: problems.join('; '),

@@ -58,19 +58,19 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
   // Positions go back in a restore. So on a master that has outlived the backup, a lower one may still be newer.
   const distrustIfBehind = <D extends SizedData>(
     { node, zookeeper }: SurveyedMaster,
-    copy: DataOnMaster<D> | undefined,
+    nodeCopy: DataOnMaster<D> | undefined,
     backupData: SizedData | undefined,
   ): DataOnMaster<D> | undefined => {
     const hasOutlived = zookeeper && 'data' in zookeeper && zookeeper.data.position >= backup.zookeeper.data.position
-    const isBehind = copy && 'data' in copy && backupData && copy.data.position < backupData.position
-    return hasOutlived && isBehind ? { node, why: 'it is behind the backup: it lags, or was restored since' } : copy
+    const isBehind = nodeCopy && 'data' in nodeCopy && backupData && nodeCopy.data.position < backupData.position
+    return hasOutlived && isBehind ? { node, why: 'it is behind the backup: it lags, or was restored since' } : nodeCopy
   }
   const chooseSource = <D extends SizedData>(
-    getCopy: (master: SurveyedMaster) => DataOnMaster<D> | undefined,
+    getMasterCopy: (master: SurveyedMaster) => DataOnMaster<D> | undefined,
     backupData: SizedData | undefined,
   ) =>
     chooseData(
-      ownMasters.flatMap(master => distrustIfBehind(master, getCopy(master), backupData) ?? []),
+      ownMasters.flatMap(master => distrustIfBehind(master, getMasterCopy(master), backupData) ?? []),
       backupData?.position,
     )
   const isOnlyLagging = (logsCopy: SurveyedMaster['logs']) =>
@@ -83,11 +83,11 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
     logs: chooseSource(({ logs }) => (isOnlyLagging(logs) ? undefined : logs), backup.logs.data),
     etcd: chooseSource(({ etcd }) => etcd, backup.etcd?.data),
   }
-  const versionMismatches = listMastersOfOtherVersion(facts).map(({ node, status }) => `${node} (${status.version})`)
-  if (versionMismatches.length > 0 || (isAccepted(accepted, loseNewerDataRisk) && ownMasters.length > 0)) {
+  const otherVersionLabels = listMastersOfOtherVersion(facts).map(({ node, status }) => `${node} (${status.version})`)
+  if (otherVersionLabels.length > 0 || (isAccepted(accepted, loseNewerDataRisk) && ownMasters.length > 0)) {
     const riskDescription = omitFalse(
-      versionMismatches.length > 0 &&
-        `The backup is of DC/OS ${installation.version}, unlike ${formatFullList(versionMismatches)}, and data fits only the version that wrote it.`,
+      otherVersionLabels.length > 0 &&
+        `The backup is of DC/OS ${installation.version}, unlike ${formatFullList(otherVersionLabels)}, and data fits only the version that wrote it.`,
       `With the backup, everything since ${backup.startedAt} is lost.`,
     ).join(' ')
     const backupChoice = { origin: 'backup', unreadable: undefined } as const
@@ -100,19 +100,19 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
     }
   }
   const labelByKind = { zookeeper: 'ZooKeeper', logs: 'Mesos', etcd: 'etcd' } as const
-  const risks = (['zookeeper', 'logs', 'etcd'] as const).flatMap(dataKind => {
+  const damagedDataRisks = (['zookeeper', 'logs', 'etcd'] as const).flatMap(dataKind => {
     const { origin, unreadable } = choiceByKind[dataKind]
-    const description = `The data of ${labelByKind[dataKind]} may be newer than the backup's, but can't be used on ${unreadable}.`
-    return origin === 'backup' && unreadable !== undefined ? [{ name: loseDamagedDataRisk, description }] : []
+    const riskText = `The data of ${labelByKind[dataKind]} may be newer than the backup's, but can't be used on ${unreadable}.`
+    return origin === 'backup' && unreadable !== undefined ? [{ name: loseDamagedDataRisk, description: riskText }] : []
   })
-  return { ...choiceByKind, goesBack: false, risks }
+  return { ...choiceByKind, goesBack: false, risks: damagedDataRisks }
 }
 
 /** Returns the risk of replacing an IAM database that masters still have, but that does not answer. */
 export function findUsersRisk(facts: RecoveryFacts): readonly Risk[] {
   const nodesWithIamFiles = listOwnMasters(facts).flatMap(({ node, hasIamFiles }) => (hasIamFiles ? [node] : []))
-  const description = `The IAM database on ${formatFullList(nodesWithIamFiles)} can be read only while CockroachDB runs on most masters. It is moved aside, and changes to users since ${facts.backup.startedAt} are lost.`
-  return nodesWithIamFiles.length > 0 ? [{ name: loseNewerUsersRisk, description }] : []
+  const riskDescription = `The IAM database on ${formatFullList(nodesWithIamFiles)} can be read only while CockroachDB runs on most masters. It is moved aside, and changes to users since ${facts.backup.startedAt} are lost.`
+  return nodesWithIamFiles.length > 0 ? [{ name: loseNewerUsersRisk, description: riskDescription }] : []
 }
 
 /** Returns the masters that lack this version, or these packages. */
@@ -135,21 +135,21 @@ export function chooseMasterFiles(
 ): RecoveryOptions['restoreFileActions'] {
   const keepsOwnFiles = ({ clusterId, status, zookeeper }: SurveyedMaster) =>
     clusterId === facts.clusterId && status.version !== undefined && zookeeper !== undefined && !dataSources.goesBack
-  const renamedNodes = facts.backedUpMasters.flatMap(({ node, files }) =>
+  const unknownBackupMasters = facts.backedUpMasters.flatMap(({ node, files }) =>
     files.length > 0 && !facts.masters.some(master => master.node === node) ? [node] : [],
   )
-  if (renamedNodes.length > 0)
+  if (unknownBackupMasters.length > 0)
     throw refusedError(
-      `${facts.backup.name} has the own files of ${formatFullList(renamedNodes)}, and the cluster file has no such master.`,
+      `${facts.backup.name} has the own files of ${formatFullList(unknownBackupMasters)}, and the cluster file has no such master.`,
       'give the masters their old names in the cluster file until they are recovered',
     )
-  const usesTls = facts.backedUpMasters.some(({ files }) =>
+  const usesExhibitorTls = facts.backedUpMasters.some(({ files }) =>
     files.some(({ path }) => `/${path}`.startsWith(`${exhibitorTlsFolder}/`)),
   )
   return facts.masters.flatMap(master => {
     const { node } = master
-    const backedUp = facts.backedUpMasters.find(savedMaster => savedMaster.node === node)
-    if (!backedUp && usesTls && master.clusterId !== facts.clusterId)
+    const backedUp = facts.backedUpMasters.find(backedUpMaster => backedUpMaster.node === node)
+    if (!backedUp && usesExhibitorTls && master.clusterId !== facts.clusterId)
       throw refusedError(
         `Exhibitor uses TLS, and ${facts.backup.name} lacks the certificates of ${node}.`,
         suggest`choose a backup that has nodes/${node}.tar:  dcosctl backup list`,
@@ -167,48 +167,48 @@ export function buildDataSteps(
   facts: RecoveryFacts,
   dataSources: DataSources,
   keepsIam: boolean,
-  appEdits?: ZnodeEdits,
+  applicationZnodeEdits?: ZnodeEdits,
 ): DataSteps {
   const { backup } = facts
   const masters = facts.masters.map(({ node }) => node)
   const hasEtcd = dataSources.etcd.origin === 'survivors' || backup.etcd !== undefined
-  const emptyDatabases = [...(keepsIam ? [] : ['iam' as const]), ...(hasEtcd ? [] : ['etcd' as const])]
+  const databasesToStartEmpty = [...(keepsIam ? [] : ['iam' as const]), ...(hasEtcd ? [] : ['etcd' as const])]
   // A database forms a new cluster only while ZooKeeper lists no members of it (dcos/dcos register.py, etcd_discovery.py).
-  const excludedZnodePaths = emptyDatabases.map(database => (database === 'iam' ? '/cockroach' : '/etcd'))
+  const excludedZnodePaths = databasesToStartEmpty.map(database => (database === 'iam' ? '/cockroach' : '/etcd'))
   const { sample, memberLists } =
     dataSources.zookeeper.origin === 'survivors' ? dataSources.zookeeper.data : backup.zookeeper.data
   const isPathKept = (path: string, roots: readonly string[]) => !roots.some(root => `${path}/`.startsWith(`${root}/`))
   const keptMemberLists = memberLists.filter(({ path }) => isPathKept(path, excludedZnodePaths))
-  const edits = withCurrentMembers(appEdits, keptMemberLists, facts.addresses)
+  const edits = withCurrentMembers(applicationZnodeEdits, keptMemberLists, facts.addresses)
   const containerMarks = supportsContainerZnodes(backup.zookeeper.content.serverVersion) ? 'containers' : 'none'
   const buildSurvivorAction = (
     kind: RestoredDataKind,
-    choice: DataChoice<SizedData>,
+    dataChoice: DataChoice<SizedData>,
   ): ActionOf<'lay-survivor-data'> | undefined =>
-    choice.origin === 'backup'
+    dataChoice.origin === 'backup'
       ? undefined
       : {
           do: 'lay-survivor-data',
           what: kind,
           masters,
-          survivors: choice.nodes,
-          minPosition: formatHex(choice.data.position),
-          image: sha256Hex(`${kind} of ${choice.nodes[0]} at ${choice.data.position}`),
-          room: choice.data.roomKib,
+          survivors: dataChoice.nodes,
+          minPosition: formatHex(dataChoice.data.position),
+          image: sha256Hex(`${kind} of ${dataChoice.nodes[0]} at ${dataChoice.data.position}`),
+          room: dataChoice.data.roomKib,
           ...(kind === 'zookeeper' && { marks: containerMarks, leaveOut: excludedZnodePaths, ...(edits && { edits }) }),
         }
-  const zookeeper = buildSurvivorAction('zookeeper', dataSources.zookeeper)
+  const zkAction = buildSurvivorAction('zookeeper', dataSources.zookeeper)
   const logs = buildSurvivorAction('replicated-log', dataSources.logs)
   const etcd = buildSurvivorAction('etcd', dataSources.etcd)
   const { source, content, data } = backup.zookeeper
-  const positionHex = formatHex(data.position)
+  const backupZxidHex = formatHex(data.position)
   return {
     data: {
-      zookeeperAction: zookeeper ?? {
+      zookeeperAction: zkAction ?? {
         do: 'lay-zookeeper-image',
         masters,
         source,
-        at: positionHex,
+        at: backupZxidHex,
         fuzzEnd: content.fuzzEnd,
         marks: containerMarks,
         leaveOut: excludedZnodePaths,
@@ -221,15 +221,15 @@ export function buildDataSteps(
         (backup.etcd && { do: 'lay-etcd-image', masters, source: backup.etcd.source, room: backup.etcd.data.roomKib }),
     },
     saveActions: masters.flatMap(node => {
-      const kinds = [zookeeper, logs, etcd].flatMap(action => (action?.survivors.includes(node) ? [action.what] : []))
+      const kinds = [zkAction, logs, etcd].flatMap(action => (action?.survivors.includes(node) ? [action.what] : []))
       return kinds.length > 0 ? [{ do: 'save-master-data', node, kinds } as const] : []
     }),
-    startsEmpty: emptyDatabases,
+    startsEmpty: databasesToStartEmpty,
     zookeeperServesCheck: {
       ask: 'restored-data-serves',
       what: 'zookeeper',
       masters,
-      image: zookeeper?.image ?? `${source.sha256}@${positionHex}`,
+      image: zkAction?.image ?? `${source.sha256}@${backupZxidHex}`,
       // The databases create their znodes again.
       sample: sample.filter(({ path }) => isPathKept(path, [...excludedZnodePaths, ...(edits?.leaveOut ?? [])])),
     },

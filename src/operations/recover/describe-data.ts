@@ -45,18 +45,18 @@ export const describeZookeeper = async ({ zxid, state }: InspectedZookeeperState
   memberLists: await readMemberLists(state),
 })
 
-export function describeLogs(logs: PreparedLogs): LogsDescription {
-  const registry = summarizeRegistryInLogs(logs)
-  const registryVariable = logs.get('replicated_log')?.replica.variables.get(registryVariableName)
-  const totalBytes = [...logs.values()]
+export function describeLogs(preparedLogs: PreparedLogs): LogsDescription {
+  const registrySummary = summarizeRegistryInLogs(preparedLogs)
+  const registryVariable = preparedLogs.get('replicated_log')?.replica.variables.get(registryVariableName)
+  const totalLogFileBytes = [...preparedLogs.values()]
     .flatMap(({ files }) => [...files.values()])
-    .reduce((sum, fileBytes) => sum + fileBytes.length, 0)
+    .reduce((byteCountSoFar, fileContent) => byteCountSoFar + fileContent.length, 0)
   return {
-    position: BigInt(getRegistryLogEnd(logs)),
-    roomKib: Math.ceil(totalBytes / 1024) + spareKib,
-    agents: registry?.agents ?? [],
-    outOfService: registry ? listAgentsOutOfService(registry) : [],
-    registry,
+    position: BigInt(getRegistryLogEnd(preparedLogs)),
+    roomKib: Math.ceil(totalLogFileBytes / 1024) + spareKib,
+    agents: registrySummary?.agents ?? [],
+    outOfService: registrySummary ? listAgentsOutOfService(registrySummary) : [],
+    registry: registrySummary,
     leaderId: registryVariable && readRegistryLeaderId(registryVariable),
   }
 }
@@ -108,7 +108,7 @@ export async function summarizeZookeeperTree(tree: Pick<DataTree, 'parentsFirst'
   let clusterId: string | undefined
   let marathonFrameworkId: string | undefined
   const appIds: string[] = []
-  const taskIds = new Set<string>()
+  const marathonTaskIds = new Set<string>()
   for await (const znodeBatch of tree.parentsFirst()) {
     for (const [znodeKey, { data }] of znodeBatch) {
       // Marathon deletes an item by emptying its znode, whose children are its old versions.
@@ -117,10 +117,10 @@ export async function summarizeZookeeperTree(tree: Pick<DataTree, 'parentsFirst'
       const [, marathonCategory, marathonItemId = ''] = marathonItem.exec(znodeKey) ?? []
       if (marathonCategory === 'apps' || marathonCategory === 'pods')
         appIds.push(`/${znodeKeyToPath(marathonItemId).replaceAll('_', '/').replace(/^\//, '')}`)
-      if (marathonCategory === 'instance') for (const taskId of listTaskIdsOfInstance(data)) taskIds.add(taskId)
+      if (marathonCategory === 'instance') for (const taskId of listTaskIdsOfInstance(data)) marathonTaskIds.add(taskId)
       if (marathonCategory === 'framework-id')
         marathonFrameworkId = new RegExp(`${uuid}-\\d+`).exec(Buffer.from(data).toString('latin1'))?.[0]
     }
   }
-  return { clusterId, marathonFrameworkId, appIds, tasks: taskIds }
+  return { clusterId, marathonFrameworkId, appIds, tasks: marathonTaskIds }
 }

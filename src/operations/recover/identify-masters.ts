@@ -18,13 +18,13 @@ interface FailedLogin {
 }
 
 async function listFailedLogins(ctx: ClusterContext): Promise<readonly FailedLogin[]> {
-  const loginAttempts = listMasterNames(ctx).map(node =>
+  const loginFailurePromises = listMasterNames(ctx).map(node =>
     ctx.hosts.host(node).then(
       () => [],
       (error: unknown) => [{ node, error }],
     ),
   )
-  return (await Promise.all(loginAttempts)).flat()
+  return (await Promise.all(loginFailurePromises)).flat()
 }
 
 /**
@@ -42,18 +42,18 @@ export async function trustNewMasterHostKeys(
       ...newKeyNodes.map(node => ({ name: 'fingerprint', value: 'SHA256:…', question: `The fingerprint of ${node}` })),
     )
   const trustResults: TrustNodeResult[] = []
-  const fingerprintText = fingerprints.length > 0 ? fingerprints.join(' ') : undefined
-  for (const node of newKeyNodes) trustResults.push(await trustNodeHostKey(ctx, node, fingerprintText))
+  const joinedFingerprints = fingerprints.length > 0 ? fingerprints.join(' ') : undefined
+  for (const node of newKeyNodes) trustResults.push(await trustNodeHostKey(ctx, node, joinedFingerprints))
   return trustResults
 }
 
 const hasNewHostKey = ({ node, error }: FailedLogin): boolean => getUntrustedHostKey(node, error) !== undefined
 
-const newHostKeysError = (nodes: readonly NodeName[], ...suggestions: readonly Suggestion[]): DcosctlError =>
+const newHostKeysError = (newKeyNodes: readonly NodeName[], ...extraSuggestions: readonly Suggestion[]): DcosctlError =>
   refusedError(
-    `${formatFullList(nodes)} ${nodes.length === 1 ? 'has a new host key' : 'have new host keys'}.`,
+    `${formatFullList(newKeyNodes)} ${newKeyNodes.length === 1 ? 'has a new host key' : 'have new host keys'}.`,
     suggest`to see the fingerprints, run this on the console of each machine:  ${showHostKeysCommand}`,
-    ...suggestions,
+    ...extraSuggestions,
   )
 
 /**
@@ -98,19 +98,19 @@ interface MasterIdentity {
   readonly otherClusterId: string | undefined
 }
 
-export function listIdentityRisks(masters: readonly MasterIdentity[], clusterId: string): readonly Risk[] {
+export function listIdentityRisks(masterIdentities: readonly MasterIdentity[], ownClusterId: string): readonly Risk[] {
   const formatNodesHave = (masterGroup: readonly MasterIdentity[]) =>
     `${formatFullList(masterGroup.map(({ node }) => node))} ${masterGroup.length === 1 ? 'has' : 'have'}`
-  const emptyMasters = masters.filter(({ isEmptyMachine }) => isEmptyMachine)
+  const emptyMasters = masterIdentities.filter(({ isEmptyMachine }) => isEmptyMachine)
   const risks: Risk[] = []
   if (emptyMasters.length > 0) {
-    const description = `${formatNodesHave(emptyMasters)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`
-    risks.push({ name: emptyMachineAcceptFlagValue, description })
+    const emptyMachineRiskText = `${formatNodesHave(emptyMasters)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`
+    risks.push({ name: emptyMachineAcceptFlagValue, description: emptyMachineRiskText })
   }
-  for (const [otherClusterId, masterGroup] of Map.groupBy(masters, ({ otherClusterId }) => otherClusterId)) {
+  for (const [otherClusterId, masterGroup] of Map.groupBy(masterIdentities, ({ otherClusterId }) => otherClusterId)) {
     if (otherClusterId === undefined) continue
-    const description = `${formatNodesHave(masterGroup)} the cluster id ${otherClusterId}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`
-    risks.push({ name: getClusterIdRisk(otherClusterId), description })
+    const otherClusterRiskText = `${formatNodesHave(masterGroup)} the cluster id ${otherClusterId}, not ${ownClusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`
+    risks.push({ name: getClusterIdRisk(otherClusterId), description: otherClusterRiskText })
   }
   return risks
 }

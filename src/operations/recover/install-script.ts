@@ -43,38 +43,38 @@ export async function pinInstallScript(
   const queryAnyMaster = <T>(queryHost: (host: Host) => Promise<T>) =>
     queryNodesUntilOneAnswers(listMasterNames(ctx), async node => queryHost(await ctx.hosts.host(node)))
   const downloadFile = (fileUrl: string) => queryAnyMaster(host => fetchScriptViaNode(host, fileUrl))
-  const throwRefusal = (error: unknown): never => {
+  const refuseDownload = (error: unknown): never => {
     throw refusedError(
       `The masters can't get the installer of DC/OS ${version}: ${errorMessage(error).replace(/\.$/, '')}.`,
       ...suggestions,
     )
   }
-  const scriptText = await downloadFile(scriptUrl).catch(throwRefusal)
+  const scriptText = await downloadFile(scriptUrl).catch(refuseDownload)
   const scriptCommit = parseInstallScriptCommit(scriptText)
-  const shown = redactUrl(scriptUrl)
-  if (scriptCommit === undefined) throw refusedError(`${shown} is not a dcos_install.sh.`, ...suggestions)
+  const safeUrl = redactUrl(scriptUrl)
+  if (scriptCommit === undefined) throw refusedError(`${safeUrl} is not a dcos_install.sh.`, ...suggestions)
   if (scriptCommit !== commit)
-    throw refusedError(`${shown} does not install DC/OS ${version}, which the backup was taken from.`, ...suggestions)
+    throw refusedError(`${safeUrl} does not install DC/OS ${version}, which the backup was taken from.`, ...suggestions)
   const pinnedScript = { url: scriptUrl, sha256: sha256Hex(scriptText) }
   if (packages === undefined && !newMasterList) return { ...pinnedScript, packages }
-  const served = await listInstallerPackages(scriptText, scriptUrl, downloadFile).catch(throwRefusal)
+  const served = await listInstallerPackages(scriptText, scriptUrl, downloadFile).catch(refuseDownload)
   if (newMasterList) {
     if (!settings)
       throw refusedError(
         `${backup.backup} lacks the masters' config.yaml, so an installer with a new master_list can't be checked.`,
         'give the new machines the old addresses',
       )
-    const installerSettings = await queryAnyMaster(host => fetchInstallerSettings(host, served)).catch(throwRefusal)
-    const wrongSettings = listUnwantedChanges(settings, installerSettings, newMasterList)
-    if (wrongSettings.length > 0)
+    const installerSettings = await queryAnyMaster(host => fetchInstallerSettings(host, served)).catch(refuseDownload)
+    const wrongSettingNames = listUnwantedChanges(settings, installerSettings, newMasterList)
+    if (wrongSettingNames.length > 0)
       throw refusedError(
-        `${shown} must have the new master_list, and otherwise the backup's settings. It has a wrong ${formatShortList(wrongSettings)}.`,
+        `${safeUrl} must have the new master_list, and otherwise the backup's settings. It has a wrong ${formatShortList(wrongSettingNames)}.`,
         suggest`in genconf/config.yaml, change only this:  master_list: [${splitCommand(newMasterList.join(', '))}]`,
         ...suggestions,
       )
   } else if (hashPackageIds(served.ids) !== packages)
     throw refusedError(
-      `${shown} installs another configuration than the backup's masters ran: it was generated for another cluster, or from another config.yaml.`,
+      `${safeUrl} installs another configuration than the backup's masters ran: it was generated for another cluster, or from another config.yaml.`,
       ...suggestions,
     )
   return { ...pinnedScript, packages: hashPackageIds(served.ids) }
@@ -85,7 +85,7 @@ function buildBootstrapSuggestions({ backup, objects, encryption }: Manifest, ve
   const identityFlag = encryption === 'none' ? [] : shell`--age-identity FILE`
   return [
     suggest`if the right dcos_install.sh is served elsewhere, add:  --script-url URL`,
-    objects.some(object => hasObjectKind(object, 'bootstrap-genconf'))
+    objects.some(backupObject => hasObjectKind(backupObject, 'bootstrap-genconf'))
       ? suggest`if the bootstrap host is lost, get its folder back, and copy it to a new one:  ${extractCommand} genconf --to FOLDER ${identityFlag}`
       : suggest`if the bootstrap host is lost, write a new genconf/config.yaml from user.config.full.yaml:  ${extractCommand} nodes --to FOLDER ${identityFlag}`,
     suggest`beside that genconf, run the installer of DC/OS ${version}, and serve genconf/serve:  sudo bash dcos_generate_config.sh`,

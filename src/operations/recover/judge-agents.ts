@@ -16,16 +16,16 @@ import { getInstanceUuid, type ZookeeperTreeSummary } from './describe-data.ts'
 import type { AgentTask, SurveyedAgent, SurveyedMaster } from './survey.ts'
 
 /** @throws DcosctlError REFUSED if an agent runs a newer DC/OS than the masters will */
-export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], backupVersion: string): void {
+export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], backupDcosVersion: string): void {
   const upgradedAgentLabels = agents.flatMap(({ node, installation }) =>
-    installation?.version !== undefined && isOlderMesosVersion(backupVersion, installation.version)
+    installation?.version !== undefined && isOlderMesosVersion(backupDcosVersion, installation.version)
       ? [`${node} (${installation.version})`]
       : [],
   )
   if (upgradedAgentLabels.length === 0) return
   throw refusedError(
     [
-      `The backup is of DC/OS ${backupVersion}, and these agents are upgraded already: ${formatShortList(upgradedAgentLabels)}.`,
+      `The backup is of DC/OS ${backupDcosVersion}, and these agents are upgraded already: ${formatShortList(upgradedAgentLabels)}.`,
       'Agents must not be newer than their masters, and they have no way back that keeps their tasks.',
     ],
     suggest`if the masters still work, go forward:  dcosctl upgrade --plan`,
@@ -41,10 +41,10 @@ export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], backupVer
 export function refuseOtherCluster(
   foreignIdMasters: readonly SurveyedMaster[],
   agents: readonly SurveyedAgent[],
-  ourAddresses: ReadonlySet<string>,
+  ourAgentIps: ReadonlySet<string>,
   ourClusterId: string,
 ): void {
-  const addressesWithOurId = new Set(
+  const ourClusterAgentIps = new Set(
     agents.flatMap(({ address, installation }) => (installation?.clusterId === ourClusterId ? [address] : [])),
   )
   const addressSuggestion = 'check the addresses of the masters in the cluster file'
@@ -64,7 +64,7 @@ export function refuseOtherCluster(
         'if you deployed them after the loss, delete them in that Marathon first',
       )
     const agentHosts = logs && 'data' in logs ? logs.data.agents.map(({ hostname }) => hostname) : []
-    const foreignHosts = agentHosts.filter(address => !ourAddresses.has(address) && !addressesWithOurId.has(address))
+    const foreignHosts = agentHosts.filter(address => !ourAgentIps.has(address) && !ourClusterAgentIps.has(address))
     if (foreignHosts.length > 0)
       throw refusedError(
         `${masterLabel} holds agents of another cluster: ${formatShortList(foreignHosts)}.`,
@@ -96,8 +96,8 @@ export function judgeTasks(
 ): TaskVerdict {
   const agentsByCause = Map.groupBy(agents, ({ address, mesos }) => {
     if ('tasks' in mesos && mesos.tasks.length === 0) return undefined
-    const agent = { hostname: address, id: 'id' in mesos ? mesos.id : undefined }
-    return outOfService.find(outOfServiceAgent => isSameAgent(agent, outOfServiceAgent))?.reason
+    const agentIdentity = { hostname: address, id: 'id' in mesos ? mesos.id : undefined }
+    return outOfService.find(outOfServiceAgent => isSameAgent(agentIdentity, outOfServiceAgent))?.reason
   })
   const outOfServiceNotes = [...agentsByCause].flatMap(([outOfServiceReason, agentGroup]) => {
     const agentNames = agentGroup.map(({ node }) => node)
@@ -109,24 +109,24 @@ export function judgeTasks(
     isOfMarathon(task) ? zookeeper.tasks.has(task.id) : (backupTaskIds?.has(task.id) ?? true)
   const keptTasks = tasks.filter(isTaskKnown)
   const unknownTasks = tasks.filter(task => !isTaskKnown(task))
-  const unreachableNodes = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
-  const frameworksText = formatFullList([...new Set(unknownTasks.map(({ framework }) => framework.name))])
-  const lossNotes = omitFalse(
+  const unqueriedAgentNames = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
+  const frameworkNamesText = formatFullList([...new Set(unknownTasks.map(({ framework }) => framework.name))])
+  const newerTaskLossNotes = omitFalse(
     unknownTasks.length > 0 &&
-      `The recovered data does not know ${formatCount(unknownTasks.length, 'task')} of ${frameworksText}: ${formatShortList(unknownTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
-    unreachableNodes.length > 0 &&
+      `The recovered data does not know ${formatCount(unknownTasks.length, 'task')} of ${frameworkNamesText}: ${formatShortList(unknownTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
+    unqueriedAgentNames.length > 0 &&
       backupTaskIds !== undefined &&
-      `${formatShortList(unreachableNodes)} can't be asked. Tasks that have started there since the backup may be ended.`,
+      `${formatShortList(unqueriedAgentNames)} can't be asked. Tasks that have started there since the backup may be ended.`,
   )
   return {
     keptInstanceCount: new Set(keptTasks.filter(isOfMarathon).map(({ id }) => getInstanceUuid(id))).size,
     summaryNotes: [
       `Tasks that keep running: ${keptTasks.length}. Marathon replaces any of its tasks that ended during the outage.`,
-      ...[...outOfServiceNotes, ...lossNotes].map(lossNote),
+      ...[...outOfServiceNotes, ...newerTaskLossNotes].map(lossNote),
     ],
     risks: [
-      ...outOfServiceNotes.map(description => ({ name: taskLossRisk, description })),
-      ...lossNotes.map(description => ({ name: endNewerTasksRisk, description })),
+      ...outOfServiceNotes.map(outOfServiceNote => ({ name: taskLossRisk, description: outOfServiceNote })),
+      ...newerTaskLossNotes.map(taskLossNote => ({ name: endNewerTasksRisk, description: taskLossNote })),
     ],
   }
 }

@@ -33,9 +33,9 @@ async function getCopyScript(
 ): Promise<{ readonly location: ServiceDataLocation; readonly script: string }> {
   // With root as the owner, a script runs as whoever can write to the folder. That works for an old disk in a new
   // machine, too, which has neither the unit nor its user.
-  const asFolderWriter = (location: ServiceDataLocation, script: string) => ({
-    location: { ...location, owner: 'root' },
-    script,
+  const asFolderWriter = (dataLocation: ServiceDataLocation, copyScript: string) => ({
+    location: { ...dataLocation, owner: 'root' },
+    script: copyScript,
   })
   if (kind === 'zookeeper')
     return asFolderWriter(
@@ -102,23 +102,23 @@ export const saveMasterDataHandler: ActionHandler<'save-master-data'> = createNo
  * Returns the state in a snapshot that an abandoned recovery has put in place, and on which no server has started. No log
  * can prove it, but none is needed: dcosctl wrote it whole, with its own znode at the snapshot's zxid.
  */
-async function readUnstartedTree(files: ZookeeperDataFiles): Promise<InspectedZookeeperState | undefined> {
-  const { snapshots, logs } = parseDataFileNames(files.names)
+async function readUnstartedTree(dataFiles: ZookeeperDataFiles): Promise<InspectedZookeeperState | undefined> {
+  const { snapshots, logs } = parseDataFileNames(dataFiles.names)
   const snapshotZxid = snapshots.at(-1)?.zxid
   if (logs.length > 0 || snapshotZxid === undefined || snapshotZxid % 2n ** 32n !== 0n) return undefined
-  const tree = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: snapshotZxid })
+  const tree = await rebuildAndVerifyZookeeperTree(dataFiles, { fuzzEnd: snapshotZxid })
   if (tree.claim !== 'exact') return undefined
   for await (const znodeBatch of tree.state.parentsFirst())
-    if (znodeBatch.some(([path, { czxid }]) => path === dcosctlZnodePath && czxid === snapshotZxid)) return tree
+    if (znodeBatch.some(([znodeKey, { czxid }]) => znodeKey === dcosctlZnodePath && czxid === snapshotZxid)) return tree
   return undefined
 }
 
 /** @throws OperationError unless the files give an exact state up to their last transaction */
-export async function readExactTree(files: ZookeeperDataFiles): Promise<InspectedZookeeperState> {
-  const tree = (await readUnstartedTree(files)) ?? (await rebuildAndVerifyZookeeperTree(files))
+export async function readExactTree(dataFiles: ZookeeperDataFiles): Promise<InspectedZookeeperState> {
+  const tree = (await readUnstartedTree(dataFiles)) ?? (await rebuildAndVerifyZookeeperTree(dataFiles))
   if (tree.claim === 'exact') return tree
   throw new OperationError(tree.claim === 'none' ? tree.reason : `its files are damaged after ${formatHex(tree.zxid)}`)
 }
 
-export const readEtcdDatabase = (chunks: AsyncIterable<Uint8Array>): Promise<Buffer> =>
-  readStreamToBuffer(chunks, maxEtcdSnapshotBytes)
+export const readEtcdDatabase = (databaseStream: AsyncIterable<Uint8Array>): Promise<Buffer> =>
+  readStreamToBuffer(databaseStream, maxEtcdSnapshotBytes)

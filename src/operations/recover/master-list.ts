@@ -10,8 +10,8 @@ import { buildRestoreFileScript } from './restore-master-files.ts'
 export async function fetchMasterList(ctx: ClusterContext, agent: NodeName): Promise<readonly string[] | undefined> {
   const runOptions = { purpose: 'reading the list of masters', args: [masterListFile], timeoutMs: 30_000 }
   try {
-    const listJson = await runAsRootOnNode(ctx, agent, 'head -c 4096 "$1"', runOptions)
-    return z.array(z.ipv4()).max(ctx.file.masters.length).parse(JSON.parse(listJson))
+    const masterListJson = await runAsRootOnNode(ctx, agent, 'head -c 4096 "$1"', runOptions)
+    return z.array(z.ipv4()).max(ctx.file.masters.length).parse(JSON.parse(masterListJson))
   } catch {
     return undefined
   }

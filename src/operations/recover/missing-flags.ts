@@ -26,14 +26,14 @@ export function addKnownNeeds(
   refusal: DcosctlError,
   { backup, hasAgeKey, accepted, confirmWith }: KnownNeeds,
 ): DcosctlError {
-  const asksForFlag = (flagName: string): boolean => refusal.missingFlags.some(({ name }) => name === flagName)
+  const isFlagRequested = (flagName: string): boolean => refusal.missingFlags.some(({ name }) => name === flagName)
   const extraRefusals: DcosctlError[] = []
-  if (asksForFlag('fingerprint') && !isAccepted(accepted, newMachineRisk.name))
+  if (isFlagRequested('fingerprint') && !isAccepted(accepted, newMachineRisk.name))
     extraRefusals.push(risksNotAcceptedError([newMachineRisk], accepted))
-  if (backup && backup.encryption !== 'none' && !hasAgeKey && !asksForFlag('age-identity'))
+  if (backup && backup.encryption !== 'none' && !hasAgeKey && !isFlagRequested('age-identity'))
     extraRefusals.push(missingAgeKeyError(backup.backup))
   const confirmFlags: MissingFlag[] =
-    confirmWith === undefined || asksForFlag('confirm') ? [] : [{ name: 'confirm', value: confirmWith }]
+    confirmWith === undefined || isFlagRequested('confirm') ? [] : [{ name: 'confirm', value: confirmWith }]
   const mergedRefusal = mergeRefusals(refusal, ...extraRefusals)
   return mergedRefusal.withMissingFlags(...mergedRefusal.missingFlags, ...confirmFlags)
 }
@@ -41,7 +41,7 @@ export function addKnownNeeds(
 /** Returns the results of two checks. If both refuse, it throws one refusal for both. */
 export async function bothOrRefuseOnce<A, B>(runFirst: () => Promise<A>, runSecond: () => Promise<B>): Promise<[A, B]> {
   const firstResult = await runFirst().catch(async (error: unknown) => {
-    const laterError: unknown = await runSecond().catch(thrown => thrown)
+    const laterError: unknown = await runSecond().catch(secondCheckError => secondCheckError)
     throw error instanceof DcosctlError && laterError instanceof DcosctlError ? mergeRefusals(error, laterError) : error
   })
   return [firstResult, await runSecond()]

@@ -30,11 +30,11 @@ export function assessAddressChange(
     const notes = [`Point the masters' load balancer at ${formatFullList(current)}. Agents find them only through it.`]
     return { risks: [oldMastersRisk], notes }
   }
-  const unreachedNodes = agents.flatMap(({ node, installation }) => (installation ? [] : [node]))
-  const lossText = `${formatShortList(unreachedNodes)} can't be reached, and won't find the new masters. The tasks there are lost.`
+  const unreachedAgentNames = agents.flatMap(({ node, installation }) => (installation ? [] : [node]))
+  const unreachedAgentsText = `${formatShortList(unreachedAgentNames)} can't be reached, and won't find the new masters. The tasks there are lost.`
   const foundAgentIds = new Set(agents.map(({ mesos }) => ('id' in mesos ? mesos.id : undefined)))
   const idsWithoutAddress = unreachableAgentIds.filter(agentId => !foundAgentIds.has(agentId))
-  const noAddressText = `The registry has no address for ${formatShortList(idsWithoutAddress)}, which it calls unreachable. Add any that runs again under \`nodes\` in the cluster file, or its tasks are lost.`
+  const addresslessAgentsText = `The registry has no address for ${formatShortList(idsWithoutAddress)}, which it calls unreachable. Add any that runs again under \`nodes\` in the cluster file, or its tasks are lost.`
   return {
     risks: [
       oldMastersRisk,
@@ -42,8 +42,8 @@ export function assessAddressChange(
         name: newMasterListRisk,
         description: `The agents that the backup or the cluster file names get the new master_list; any other loses its tasks. DC/OS' vendor does not support changing that list, and dcosctl's tests have only a simulated ${dcosUnits.dns}.`,
       },
-      ...(unreachedNodes.length > 0 ? [{ name: taskLossRisk, description: lossText }] : []),
-      ...(idsWithoutAddress.length > 0 ? [{ name: taskLossRisk, description: noAddressText }] : []),
+      ...(unreachedAgentNames.length > 0 ? [{ name: taskLossRisk, description: unreachedAgentsText }] : []),
+      ...(idsWithoutAddress.length > 0 ? [{ name: taskLossRisk, description: addresslessAgentsText }] : []),
     ],
     notes: [
       `Add agents that are newer than the backup under \`nodes\` in the cluster file first. To bring an agent back later, write ${JSON.stringify(current)} into its ${masterListFile}.`,

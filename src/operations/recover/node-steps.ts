@@ -38,7 +38,7 @@ export const buildHoldScript = ({ hadClusterId }: ActionOf<'hold-master'>, clust
     run: runId,
     holds: heldServices.map(getHoldFile).join(' '),
     zookeeperHold: getHoldFile('zookeeper'),
-    units: [...heldServices.map(service => `${dcosUnits[service]}.service`), setupUnit].join(' '),
+    units: [...heldServices.map(heldService => `${dcosUnits[heldService]}.service`), setupUnit].join(' '),
   })
 
 export const holdMasterHandler: ActionHandler<'hold-master'> = createNodeScriptHandler((action, { file }, runId) =>
@@ -57,7 +57,7 @@ export const buildPrepareFoldersScript = ({ startsEmpty }: ActionOf<'prepare-dat
     zookeeperUnit: zookeeperDataLocation.unit,
     zookeeperRoot: zookeeperDataLocation.root,
     mesosUnit: defaultMesosMasterDataLocation.unit,
-    databases: startsEmpty.map(database => `${databases[database].unit}:${databases[database].root}`).join(' '),
+    databases: startsEmpty.map(dbName => `${databases[dbName].unit}:${databases[dbName].root}`).join(' '),
     aside: `.dcosctl-restore-${escapeUnitName(runId)}`,
     moveAsideScript: readScript(import.meta, 'scripts/move-aside.sh'),
   })

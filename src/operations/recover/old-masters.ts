@@ -56,15 +56,15 @@ export async function findFormerAddresses(
   { identity, lists, replaced }: AddressSources,
 ): Promise<readonly string[]> {
   const currentAddresses = ctx.file.masters.map(({ address }) => address)
-  const backedUp = masterList ?? (await readAddressesInBackup(ctx, manifest, identity))
-  if (backedUp && backedUp.length !== currentAddresses.length)
+  const savedIps = masterList ?? (await readAddressesInBackup(ctx, manifest, identity))
+  if (savedIps && savedIps.length !== currentAddresses.length)
     throw refusedError(
-      `The backup is of ${formatCount(backedUp.length, 'master')}, and the cluster file has ${currentAddresses.length}. DC/OS can't change their number.`,
-      `list ${formatCount(backedUp.length, 'machine')} under \`masters\` in the cluster file`,
+      `The backup is of ${formatCount(savedIps.length, 'master')}, and the cluster file has ${currentAddresses.length}. DC/OS can't change their number.`,
+      `list ${formatCount(savedIps.length, 'machine')} under \`masters\` in the cluster file`,
     )
   // The databases' lists come last, because they also keep masters that were replaced long ago.
-  const oldAddresses = [...new Set([...(backedUp ?? lists.flatMap(({ addresses }) => addresses)), ...replaced])].filter(
-    address => !currentAddresses.includes(address),
+  const oldAddresses = [...new Set([...(savedIps ?? lists.flatMap(({ addresses }) => addresses)), ...replaced])].filter(
+    candidateAddress => !currentAddresses.includes(candidateAddress),
   )
   await refuseAnsweringMasters(ctx, oldAddresses)
   return oldAddresses
@@ -77,18 +77,18 @@ export async function findFormerAddresses(
  */
 export async function findAddressesOnAgents(
   ctx: ClusterContext,
-  agents: readonly NodeName[],
-  knownAddresses: readonly string[],
+  agentNames: readonly NodeName[],
+  formerAddresses: readonly string[],
 ): Promise<readonly string[]> {
-  const lists = await mapParallel(agents, maxParallelNodes, agent => fetchMasterList(ctx, agent))
-  const skippedAddresses = [...knownAddresses, ...ctx.file.masters.map(({ address }) => address)]
-  const others = [...new Set(lists.flatMap(list => list ?? []))].filter(address => !skippedAddresses.includes(address))
+  const lists = await mapParallel(agentNames, maxParallelNodes, agentName => fetchMasterList(ctx, agentName))
+  const excludedAddresses = [...formerAddresses, ...ctx.file.masters.map(({ address }) => address)]
+  const others = [...new Set(lists.flatMap(list => list ?? []))].filter(address => !excludedAddresses.includes(address))
   await refuseAnsweringMasters(ctx, others)
   return others
 }
 
-async function refuseAnsweringMasters(ctx: ClusterContext, addresses: readonly string[]): Promise<void> {
-  const liveAddresses = await listAnsweringMasters(ctx, addresses)
+async function refuseAnsweringMasters(ctx: ClusterContext, formerAddresses: readonly string[]): Promise<void> {
+  const liveAddresses = await listAnsweringMasters(ctx, formerAddresses)
   if (liveAddresses.length > 0)
     throw refusedError(
       `A master still answers at ${formatFullList(liveAddresses)}. It may have newer data than the backup, and agents may follow it.`,
@@ -102,24 +102,24 @@ const masterPorts = [dcosZookeeperServerSettings.port, mesosMasterPort, ...exhib
 /** A login finds a master whose services are stopped. The ports find one that only the cluster's network reaches. */
 async function listAnsweringMasters(ctx: ClusterContext, addresses: readonly string[]): Promise<readonly string[]> {
   if (addresses.length === 0) return []
-  const targets = addresses.flatMap(host => masterPorts.map(port => ({ host, port })))
-  const probe = async (node: string) => {
+  const targets = addresses.flatMap(formerAddress => masterPorts.map(port => ({ host: formerAddress, port })))
+  const probeOn = async (prober: string) => {
     const runOptions = { purpose: 'looking for the old masters', args: targets.map(toProbeArgument), timeoutMs: 30_000 }
-    const probeResults = parseHostNetwork(node, await runAsRootOnNode(ctx, node, probePortsScript, runOptions))
-    return targets.flatMap(target => (probeResults.getOutcome(target) === 'open' ? [target.host] : []))
+    const hostNetwork = parseHostNetwork(prober, await runAsRootOnNode(ctx, prober, probePortsScript, runOptions))
+    return targets.flatMap(hostAndPort => (hostNetwork.getOutcome(hostAndPort) === 'open' ? [hostAndPort.host] : []))
   }
   const oldMastersContext = createClusterContext(
     { ...ctx.file, masters: addresses.map(address => ({ name: address, address })) },
     process.env,
   )
   // It succeeds only with the old host key, the role of a master, and this cluster's id.
-  const tryLogIn = (address: string) =>
-    oldMastersContext.hosts.host(address).then(
-      () => [address],
+  const tryLogIn = (formerAddress: string) =>
+    oldMastersContext.hosts.host(formerAddress).then(
+      () => [formerAddress],
       () => [],
     )
   try {
-    const liveAddresses = (await Promise.all([...listMasterNames(ctx).map(probe), ...addresses.map(tryLogIn)])).flat()
+    const liveAddresses = (await Promise.all([...listMasterNames(ctx).map(probeOn), ...addresses.map(tryLogIn)])).flat()
     return addresses.filter(address => liveAddresses.includes(address))
   } finally {
     await oldMastersContext.close()

@@ -19,7 +19,7 @@ export function listFailedAgentsOfRecovery({ plan, rollings }: RunState): readon
   if (!getRunbookTraits(plan).replacesMasters) return []
   return [...rollings.values()]
     .flatMap(({ lanes }) => [...lanes])
-    .flatMap(([node, { is }]) => (is === 'stopped' && !rollings.get('stop')?.lanes.has(node) ? [node] : []))
+    .flatMap(([laneNode, { is }]) => (is === 'stopped' && !rollings.get('stop')?.lanes.has(laneNode) ? [laneNode] : []))
 }
 
 const isLaneDone = ({ is }: { readonly is: string }): boolean => is === 'finished'
@@ -30,8 +30,8 @@ export function describeHeldServices({ plan, rollings }: RunState): string | und
   const listLanes = (rollingId: string) => [...(rollings.get(rollingId)?.lanes.values() ?? [])]
   const isRollingDone = (rollingId: string) => listLanes(rollingId).length > 0 && listLanes(rollingId).every(isLaneDone)
   if (isRollingDone('open') || listLanes('stop').every(({ is }) => is === 'waiting')) return undefined
-  const servicesText = isRollingDone('start')
+  const heldServicesText = isRollingDone('start')
     ? 'Marathon, Metronome and Admin Router'
     : 'ZooKeeper, Mesos, Marathon and the databases'
-  return `${servicesText} stay stopped on the masters until a recovery has finished. Tasks keep running.`
+  return `${heldServicesText} stay stopped on the masters until a recovery has finished. Tasks keep running.`
 }

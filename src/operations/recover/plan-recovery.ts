@@ -78,55 +78,55 @@ export async function planRecovery(
     accepted,
   }
   const lists = backup.zookeeper.data.memberLists
-  const moved = await findFormerAddresses(ctx, manifest, installation, { identity: access.identity, lists, replaced })
+  const pastIps = await findFormerAddresses(ctx, manifest, installation, { identity: access.identity, lists, replaced })
   const hasStaticList = installation.masterList !== undefined
   const dataSources = chooseDataSources(facts)
   const clusterMayWork = !dataSources.goesBack && hasUntouchedMajority(facts)
-  if (clusterMayWork) await refuseWorkingCluster(ctx, manifest.backup, moved.length > 0)
+  if (clusterMayWork) await refuseWorkingCluster(ctx, manifest.backup, pastIps.length > 0)
 
   const ownMasters = listOwnMasters(facts)
-  const otherMasters = masters.filter(master => !ownMasters.includes(master))
+  const foreignIdMasters = masters.filter(master => !ownMasters.includes(master))
   const backupAgents = [...backup.logs.data.agents, ...backup.logs.data.outOfService]
-  const agentHosts = [...backupAgents.flatMap(({ hostname }) => hostname ?? []), ...listRegisteredHosts(ownMasters)]
-  const agents = await surveyAgents(ctx, [...agentHosts, ...listRegisteredHosts(otherMasters)])
-  refuseOtherCluster(otherMasters, agents, new Set([...agentHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
+  const ourAgentHosts = [...backupAgents.flatMap(({ hostname }) => hostname ?? []), ...listRegisteredHosts(ownMasters)]
+  const agents = await surveyAgents(ctx, [...ourAgentHosts, ...listRegisteredHosts(foreignIdMasters)])
+  refuseOtherCluster(foreignIdMasters, agents, new Set([...ourAgentHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
   refuseUpgradedAgents(agents, installation.version)
   const reached = agents.filter(({ installation }) => installation)
   const agentsWithMasterList = hasStaticList ? reached.map(({ node }) => node) : []
-  const oldAddresses = [...moved, ...(await findAddressesOnAgents(ctx, agentsWithMasterList, moved))]
+  const oldAddresses = [...pastIps, ...(await findAddressesOnAgents(ctx, agentsWithMasterList, pastIps))]
 
-  const zookeeper = dataSources.zookeeper.origin === 'survivors' ? dataSources.zookeeper.data : backup.zookeeper.data
+  const recoveredZk = dataSources.zookeeper.origin === 'survivors' ? dataSources.zookeeper.data : backup.zookeeper.data
   const recoveredLogs = dataSources.logs.origin === 'survivors' ? dataSources.logs.data : backup.logs.data
   const taskVerdict = judgeTasks(agents, {
-    zookeeper,
+    zookeeper: recoveredZk,
     backupTaskIds: dataSources.zookeeper.origin === 'backup' ? backup.tasks : undefined,
     outOfService: dataSources.logs.origin === 'backup' ? recoveredLogs.outOfService : [],
   })
   const restoreFileActions = chooseMasterFiles(
     facts,
     dataSources,
-    await requireNewCertificates(ctx, backedUpMasters, [...moved, ...replaced]),
+    await requireNewCertificates(ctx, backedUpMasters, [...pastIps, ...replaced]),
   )
-  const newMasterList = hasStaticList && moved.length > 0 ? addresses : undefined
+  const newMasterList = hasStaticList && pastIps.length > 0 ? addresses : undefined
   const installScript =
     newMasterList || listMastersToInstall(masters, installation).length > 0
       ? await pinInstallScript(ctx, manifest, installation, scriptUrl, newMasterList)
       : undefined
   const { version, resolvers } = installation
-  const packages = installScript?.packages ?? installation.packages
-  const nodesToInstall = listMastersToInstall(masters, { version, packages })
+  const packagesDigest = installScript?.packages ?? installation.packages
+  const nodesToInstall = listMastersToInstall(masters, { version, packages: packagesDigest })
   const unreachableAgentIds = recoveredLogs.registry?.unreachable.map(({ id }) => id) ?? []
-  const move = assessAddressChange({ oldAddresses, current: addresses, hasStaticList }, agents, unreachableAgentIds)
+  const ipChange = assessAddressChange({ oldAddresses, current: addresses, hasStaticList }, agents, unreachableAgentIds)
   const needsNewList = hasStaticList && oldAddresses.length > 0
   const keepsIam = clusterMayWork && (await isIamAnswering(ctx, ownMasters))
   const dataLossRisks = [...dataSources.risks, ...(keepsIam || dataSources.goesBack ? [] : findUsersRisk(facts))]
   // This also counts for agents that the plan can't know of.
   const mayEndTasks = isAccepted(accepted, endNewerTasksRisk)
-  const otherClusterIds = listOtherClusterIds(masters, agents, cluster.id)
+  const clusterIdFindings = listOtherClusterIds(masters, agents, cluster.id)
   const risks: readonly Risk[] = [
-    ...listIdentityRisks(otherClusterIds.masters, cluster.id),
-    ...otherClusterIds.ofAgents,
-    ...move.risks,
+    ...listIdentityRisks(clusterIdFindings.masters, cluster.id),
+    ...clusterIdFindings.ofAgents,
+    ...ipChange.risks,
     ...dataLossRisks,
     ...taskVerdict.risks,
     ...(mayEndTasks ? [{ name: endNewerTasksRisk, description: '' }] : []),
@@ -144,18 +144,18 @@ export async function planRecovery(
         : undefined,
   )
 
-  const hasTemporaryId = acceptances.some(({ what }) => what.startsWith(getClusterIdRisk('')))
+  const acceptsOtherId = acceptances.some(({ what }) => what.startsWith(getClusterIdRisk('')))
   const plan = buildRecoveryPlan({
     cluster,
     title: `Recover ${cluster.name} from ${manifest.backup}`,
     summaryNotes: [
       ...describeDataSources(facts, dataSources, keepsIam),
-      ...move.risks.map(({ name, description }) => (name === taskLossRisk ? lossNote(description) : description)),
+      ...ipChange.risks.map(({ name, description }) => (name === taskLossRisk ? lossNote(description) : description)),
       ...dataLossRisks.map(({ description }) => lossNote(description)),
       ...taskVerdict.summaryNotes,
     ],
     notes: [
-      ...move.notes,
+      ...ipChange.notes,
       ...describeMasters(facts, nodesToInstall),
       ...describeAgents(agents, recoveredLogs.agents, cluster.id),
       ...(needsNewList ? [] : [describeUnknownAgents(mayEndTasks)]),
@@ -163,7 +163,7 @@ export async function planRecovery(
     ],
     accepted: [...acceptances, ...(appAssessment?.accepted ?? [])],
     version,
-    packages,
+    packages: packagesDigest,
     holds: masters.map(({ node, status }) => ({ do: 'hold-master', node, hadClusterId: status.clusterId ?? null })),
     restoreFileActions,
     installActions: ctx.file.masters.flatMap(({ name: node, address }): RecoveryOptions['installActions'] => {
@@ -176,14 +176,14 @@ export async function planRecovery(
     masterLists: needsNewList ? reached.map(({ node, address }) => ({ do: 'write-master-list', node, address })) : [],
     calico: hasCalico(version) ? { source: backup.etcd?.source } : undefined,
     iam: keepsIam ? undefined : backup.iam,
-    idResets: hasTemporaryId ? reached.map(({ node, address }) => ({ do: 'reset-cluster-id', node, address })) : [],
+    idResets: acceptsOtherId ? reached.map(({ node, address }) => ({ do: 'reset-cluster-id', node, address })) : [],
     agents: agents.flatMap(({ node, address, mesos }) =>
       'id' in mesos && mesos.id !== undefined ? [{ node, address, id: mesos.id }] : [],
     ),
     mayEndTasks,
     marathonCheck: {
       ask: 'marathon-recovered',
-      frameworkId: zookeeper.marathonFrameworkId ?? null,
+      frameworkId: recoveredZk.marathonFrameworkId ?? null,
       instances: taskVerdict.keptInstanceCount,
     },
     timeouts: getGateTimeouts(ctx.file),
@@ -203,7 +203,7 @@ function listOtherClusterIds(masters: readonly SurveyedMaster[], agents: readonl
     ),
   ])
   const agentIdRisks = [...new Set(agents.flatMap(({ installation }) => installation?.clusterId ?? []))]
-    .filter(clusterId => clusterId !== ownId)
+    .filter(agentClusterId => agentClusterId !== ownId)
     .map(clusterId => ({ name: getClusterIdRisk(clusterId), description: `Agents have the cluster id ${clusterId}.` }))
   return { masters: masterIdentities, ofAgents: agentIdRisks }
 }
@@ -215,16 +215,16 @@ const hasUntouchedMajority = (facts: RecoveryFacts): boolean =>
 
 /** @throws DcosctlError REFUSED if Mesos has a leader, since a recovery would stop a cluster that works */
 async function refuseWorkingCluster(ctx: ClusterContext, backupName: string, hasMasterMoved: boolean): Promise<void> {
-  const leader = await findLeadingMaster(ctx).catch(() => undefined)
-  if (leader === undefined) return
+  const mesosLeaderName = await findLeadingMaster(ctx).catch(() => undefined)
+  if (mesosLeaderName === undefined) return
   if (hasMasterMoved)
     throw refusedError(
-      `${leader} leads Mesos, and most masters have their data. A master can't move to a new address while the others run.`,
+      `${mesosLeaderName} leads Mesos, and most masters have their data. A master can't move to a new address while the others run.`,
       suggest`give the new machine the old address, then:  dcosctl node reinstall MASTER --accept ${emptyMachineAcceptFlagValue} --reason '…'`,
       suggest`or take a new backup, and stop all masters to recover from it; add:  --accept ${loseNewerDataRisk} --reason '…'`,
     )
   throw refusedError(
-    `${ctx.file.cluster.name} needs no recovery: most masters have their data, and ${leader} leads Mesos.`,
+    `${ctx.file.cluster.name} needs no recovery: most masters have their data, and ${mesosLeaderName} leads Mesos.`,
     suggest`see what is wrong:  dcosctl status`,
     suggest`to replace one lost master:  dcosctl node reinstall MASTER --accept ${emptyMachineAcceptFlagValue} --reason '…'`,
     suggest`to restore some data:  dcosctl backup show ${backupName}`,
@@ -237,8 +237,8 @@ const iamTimeoutMs = 20_000
 
 async function isIamAnswering(ctx: ClusterContext, masters: readonly SurveyedMaster[]): Promise<boolean> {
   const signal = AbortSignal.timeout(iamTimeoutMs)
-  const checkResults = await Promise.allSettled(
+  const iamCheckResults = await Promise.allSettled(
     masters.map(({ node }) => iamAnswersCheck({ ask: 'iam-answers', node }, ctx, signal)),
   )
-  return checkResults.some(result => result.status === 'fulfilled' && result.value.well)
+  return iamCheckResults.some(iamCheckResult => iamCheckResult.status === 'fulfilled' && iamCheckResult.value.well)
 }

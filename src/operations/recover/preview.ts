@@ -17,13 +17,13 @@ export function describeDataSources(
   dataSources: DataSources,
   keepsIam: boolean,
 ): readonly string[] {
-  const backupText = `from the backup, as of ${backup.startedAt}`
-  const describeChoice = (choice: DataChoice<Positioned>) =>
-    choice.origin === 'backup'
-      ? backupText
-      : `from ${choice.nodes[0]}, which is at least as new as the backup${choice.unreadable === undefined ? '' : `; not usable on ${choice.unreadable}`}`
+  const fromBackupText = `from the backup, as of ${backup.startedAt}`
+  const describeChoice = (dataChoice: DataChoice<Positioned>) =>
+    dataChoice.origin === 'backup'
+      ? fromBackupText
+      : `from ${dataChoice.nodes[0]}, which is at least as new as the backup${dataChoice.unreadable === undefined ? '' : `; not usable on ${dataChoice.unreadable}`}`
   const hasEtcd = backup.etcd !== undefined || dataSources.etcd.origin === 'survivors'
-  const iamText = backup.iam ? backupText : 'not in the backup; if this DC/OS has an IAM database, it starts empty'
+  const iamText = backup.iam ? fromBackupText : 'not in the backup; if this DC/OS has an IAM database, it starts empty'
   return [
     `ZooKeeper, with Marathon's apps and Metronome's jobs: ${describeChoice(dataSources.zookeeper)}.`,
     `Mesos' registry and overlay state: ${describeChoice(dataSources.logs)}.`,
@@ -39,28 +39,28 @@ export function describeMasters(facts: RecoveryFacts, nodesToInstall: readonly N
     return master.clusterId === clusterId ? 'of this cluster' : `installed as the new cluster ${master.clusterId}`
   })
   const emptyMarathonFrameworkIds = new Set(
-    masters.flatMap(({ clusterId: id, zookeeper }) =>
-      id !== clusterId && zookeeper && 'data' in zookeeper ? (zookeeper.data.marathonFrameworkId ?? []) : [],
+    masters.flatMap(({ clusterId: nodeClusterId, zookeeper }) =>
+      nodeClusterId !== clusterId && zookeeper && 'data' in zookeeper ? (zookeeper.data.marathonFrameworkId ?? []) : [],
     ),
   )
   const nodesNotInBackup = masters
-    .filter(({ node }) => !backedUpMasters.some(savedMaster => savedMaster.node === node))
+    .filter(({ node }) => !backedUpMasters.some(backedUpMaster => backedUpMaster.node === node))
     .map(({ node }) => node)
-  const skippedFiles = backedUpMasters.flatMap(({ node, skipped: paths }) => paths.map(path => `/${path} of ${node}`))
+  const skippedLabels = backedUpMasters.flatMap(({ node, skipped: paths }) => paths.map(path => `/${path} of ${node}`))
   return omitFalse<Note>(
     `${[...mastersByState].map(([stateText, masterGroup]) => `${formatFullList(masterGroup.map(({ node }) => node))}: ${stateText}`).join('; ')}.`,
     listMastersOfOtherVersion(facts).length > 0 &&
       `DC/OS documents no downgrade. This is a reinstallation of ${installation.version} with a restore. It was tested from 2.2.1 back to 2.1.1, with real ZooKeeper, Mesos, etcd and CockroachDB, but a simulated installer and Marathon.`,
     ...[...emptyMarathonFrameworkIds].map(
-      frameworkId =>
-        `An empty Marathon has registered as framework ${frameworkId}. It is stopped, and the recovered Mesos does not know it.`,
+      emptyMarathonId =>
+        `An empty Marathon has registered as framework ${emptyMarathonId}. It is stopped, and the recovered Mesos does not know it.`,
     ),
     nodesToInstall.length > 0 &&
       installation.packages === undefined &&
       `The backup does not list its packages, so only the version of the installer is checked, not its configuration.`,
     nodesNotInBackup.length > 0 && `The backup has no files of ${formatFullList(nodesNotInBackup)}.`,
-    skippedFiles.length > 0 &&
-      `Not put back: ${formatShortList(skippedFiles)}. Get them with:  dcosctl backup extract ${backup.name} nodes --to FOLDER`,
+    skippedLabels.length > 0 &&
+      `Not put back: ${formatShortList(skippedLabels)}. Get them with:  dcosctl backup extract ${backup.name} nodes --to FOLDER`,
     stopNote(
       'DC/OS stops on all masters. Its services stay stopped until their data is back, also on a pause or after a reboot. Agents and their tasks are not stopped.',
     ),
@@ -79,14 +79,14 @@ export function describeAgents(
   const formatNames = (agentGroup: readonly SurveyedAgent[]) => formatShortList(agentGroup.map(({ node }) => node))
   const registeredIds = new Set(registeredAgents.map(({ id }) => id))
   const deactivatedHosts = registeredAgents.flatMap(({ hostname, deactivated }) => (deactivated ? [hostname] : []))
-  const newer = agents.filter(({ mesos }) => 'id' in mesos && mesos.id !== undefined && !registeredIds.has(mesos.id))
+  const unlisted = agents.filter(({ mesos }) => 'id' in mesos && mesos.id !== undefined && !registeredIds.has(mesos.id))
   const otherClusterIdAgents = agents.filter(({ installation }) => (installation?.clusterId ?? clusterId) !== clusterId)
   const silentAgentTexts = agents.flatMap(({ node, mesos }) =>
     'why' in mesos ? [`${node} (${mesos.why.replace(/\.$/, '')})`] : [],
   )
   return omitFalse(
-    newer.length > 0 &&
-      `The recovered registry lacks ${formatNames(newer)}. Mesos admits them again, but may give them another overlay subnet than they use. The last check finds that; they then need a drain and a reboot.`,
+    unlisted.length > 0 &&
+      `The recovered registry lacks ${formatNames(unlisted)}. Mesos admits them again, but may give them another overlay subnet than they use. The last check finds that; they then need a drain and a reboot.`,
     deactivatedHosts.length > 0 && describeAgentsWithoutOffers(deactivatedHosts),
     otherClusterIdAgents.length > 0 &&
       `The new cluster id has reached ${formatNames(otherClusterIdAgents)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,

@@ -30,8 +30,8 @@ export interface MasterArchive {
 const maxFiles = 1000
 const maxTotalBytes = 64 * 1024 * 1024
 
-const isListed = (path: string): boolean =>
-  masterOwnFiles.includes(path) || masterOwnFolders.some(folder => path.startsWith(`${folder}/`))
+const isListed = (archivePath: string): boolean =>
+  masterOwnFiles.includes(archivePath) || masterOwnFolders.some(ownFolder => archivePath.startsWith(`${ownFolder}/`))
 
 const isOrdinaryPath = (path: string): boolean => path.split('/').every(name => /^(?!\.\.?$)[\w.@+=,-]+$/.test(name))
 
@@ -45,22 +45,22 @@ export async function readMasterArchive(tarStream: AsyncIterable<unknown>): Prom
   const installFileTextByPath = new Map<string, string>()
   const skippedPaths: string[] = []
   const privateFolders: string[] = []
-  let bytesLeft = maxTotalBytes
+  let remainingByteBudget = maxTotalBytes
   for await (const tarEntry of readTarEntries(tarStream)) {
     const { name, type, mode = 0o600 } = tarEntry.header
-    const path = name.replace(/^\.\//, '').replace(/\/$/, '')
-    const isInstallationFile = installedDcosFiles.includes(path)
+    const entryPath = name.replace(/^\.\//, '').replace(/\/$/, '')
+    const isInstallationFile = installedDcosFiles.includes(entryPath)
     if (fileByPath.size + skippedPaths.length + privateFolders.length > maxFiles)
       throw new OperationError(`the archive of a master has more than ${maxFiles} files to put back`)
-    if (type === 'file' && (isInstallationFile || (isListed(path) && isOrdinaryPath(path)))) {
-      const bytes = await readStreamToBuffer(tarEntry, bytesLeft)
-      bytesLeft -= bytes.length
-      if (isInstallationFile) installFileTextByPath.set(path, bytes.toString('utf8'))
-      else fileByPath.set(path, { path, mode: mode & 0o755, bytes })
+    if (type === 'file' && (isInstallationFile || (isListed(entryPath) && isOrdinaryPath(entryPath)))) {
+      const fileContent = await readStreamToBuffer(tarEntry, remainingByteBudget)
+      remainingByteBudget -= fileContent.length
+      if (isInstallationFile) installFileTextByPath.set(entryPath, fileContent.toString('utf8'))
+      else fileByPath.set(entryPath, { path: entryPath, mode: mode & 0o755, bytes: fileContent })
       continue
     }
-    if (type !== 'directory' && isListed(path)) skippedPaths.push(path)
-    if (type === 'directory' && isListed(`${path}/`) && (mode & 0o001) === 0) privateFolders.push(`${path}/`)
+    if (type !== 'directory' && isListed(entryPath)) skippedPaths.push(entryPath)
+    if (type === 'directory' && isListed(`${entryPath}/`) && (mode & 0o001) === 0) privateFolders.push(`${entryPath}/`)
     for await (const _ of tarEntry);
   }
   // New folders are open to everybody, so a file that only its folder protected must protect itself.

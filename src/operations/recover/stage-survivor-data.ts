@@ -26,18 +26,18 @@ async function openSavedCopy(
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<SavedCopy> {
-  const openStream = () => streamSavedData(ctx, node, action.what, stepContext.run)
+  const openSavedDataStream = () => streamSavedData(ctx, node, action.what, stepContext.run)
   switch (action.what) {
     case 'zookeeper': {
-      const tree = await readExactTree(await openZookeeperArchive(openStream))
-      return { position: tree.zxid, stage: () => stageZookeeperTree(ctx, action, tree, stepContext) }
+      const zookeeperTree = await readExactTree(await openZookeeperArchive(openSavedDataStream))
+      return { position: zookeeperTree.zxid, stage: () => stageZookeeperTree(ctx, action, zookeeperTree, stepContext) }
     }
     case 'replicated-log': {
-      const logs = await readPreparedLogs(openStream())
-      return { ...describeLogs(logs), stage: () => stagePreparedLogs(ctx, action, logs, stepContext) }
+      const preparedLogs = await readPreparedLogs(openSavedDataStream())
+      return { ...describeLogs(preparedLogs), stage: () => stagePreparedLogs(ctx, action, preparedLogs, stepContext) }
     }
     case 'etcd': {
-      const etcdDatabase = await readEtcdDatabase(openStream())
+      const etcdDatabase = await readEtcdDatabase(openSavedDataStream())
       return { ...describeEtcd(etcdDatabase), stage: () => stageEtcdSnapshot(ctx, action, etcdDatabase, stepContext) }
     }
   }

@@ -58,7 +58,7 @@ export async function surveyMasters(ctx: ClusterContext): Promise<readonly Surve
 }
 
 async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<SurveyedMaster> {
-  const [status, dataListing] = await Promise.all([
+  const [nodeStatus, dataKindsOutput] = await Promise.all([
     fetchNodeStatus(ctx, node),
     runAsRootOnNode(ctx, node, listDataKindsScript, {
       purpose: 'listing its data',
@@ -66,7 +66,7 @@ async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<Survey
       timeoutMs: 30_000,
     }),
   ])
-  const { value } = parseKeyValues(dataListing)
+  const { value } = parseKeyValues(dataKindsOutput)
   const readDataCopy = async <D extends Positioned>(
     dataKind: RestoredDataKind,
     describeData: (dataStream: AsyncIterable<Uint8Array>) => Promise<D>,
@@ -74,7 +74,7 @@ async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<Survey
     value(dataKind) === undefined
       ? undefined
       : describeData(streamMasterData(ctx, node, dataKind)).then(
-          description => ({ node, data: description }),
+          dataDescription => ({ node, data: dataDescription }),
           (error: unknown) => ({ node, why: errorMessage(error) }),
         )
   const zookeeperCopy = await readDataCopy('zookeeper', async tarStream =>
@@ -82,11 +82,11 @@ async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<Survey
   )
   const logs = await readDataCopy('replicated-log', async tarStream => describeLogs(await readPreparedLogs(tarStream)))
   const etcdCopy = await readDataCopy('etcd', async dataStream => describeEtcd(await readEtcdDatabase(dataStream)))
-  const treeClusterId = zookeeperCopy && 'data' in zookeeperCopy ? zookeeperCopy.data.clusterId : undefined
+  const zookeeperClusterId = zookeeperCopy && 'data' in zookeeperCopy ? zookeeperCopy.data.clusterId : undefined
   return {
     node,
-    status,
-    clusterId: treeClusterId ?? status.clusterId,
+    status: nodeStatus,
+    clusterId: zookeeperClusterId ?? nodeStatus.clusterId,
     zookeeper: zookeeperCopy,
     logs,
     etcd: etcdCopy,
@@ -106,9 +106,9 @@ export interface SurveyedAgent {
 }
 
 /** @param hostnames the agents' host names in the registries, which on DC/OS are their addresses */
-export function surveyAgents(ctx: ClusterContext, hostnames: readonly string[]): Promise<readonly SurveyedAgent[]> {
-  const addresses = [...new Set([...Object.keys(ctx.file.nodes), ...hostnames])]
-  return mapParallel(addresses, maxParallelNodes, address => surveyAgent(ctx, address))
+export function surveyAgents(ctx: ClusterContext, agentHosts: readonly string[]): Promise<readonly SurveyedAgent[]> {
+  const agentAddresses = [...new Set([...Object.keys(ctx.file.nodes), ...agentHosts])]
+  return mapParallel(agentAddresses, maxParallelNodes, address => surveyAgent(ctx, address))
 }
 
 async function surveyAgent(ctx: ClusterContext, address: string): Promise<SurveyedAgent> {

@@ -44,7 +44,7 @@ interface Search {
   readonly kind: RestoreKind
   /** The backup that can't be restored from the store in use, if its name is known. */
   readonly failedBackup: string | undefined
-  readonly isSuitable: (backup: AssessedBackup) => boolean
+  readonly isSuitable: (assessedBackup: AssessedBackup) => boolean
 }
 
 interface Candidate {
@@ -67,15 +67,15 @@ interface StoreSearchResult {
  */
 export async function findRestoreAlternatives(
   ctx: ClusterContext,
-  { kind, backup: namedBackup, formatCommand }: RestoreAttempt,
-  damagedBackup?: string,
+  { kind, backup: requestedBackupName, formatCommand }: RestoreAttempt,
+  damagedBackupName?: string,
 ): Promise<readonly Suggestion[]> {
   const liveDcosVersions = await fetchDcosVersionsOfMasters(ctx)
-  const isSuitable = (candidate: AssessedBackup) =>
-    candidate.signed.by === 'trusted' &&
-    !lacksRequiredEncryption(ctx.file, candidate.manifest) &&
-    mayBeRestorable(assessBackup(candidate, { running: liveDcosVersions }), kind)
-  const searchCriteria = { kind, failedBackup: damagedBackup ?? namedBackup, isSuitable }
+  const isSuitableBackup = (assessedBackup: AssessedBackup) =>
+    assessedBackup.signed.by === 'trusted' &&
+    !lacksRequiredEncryption(ctx.file, assessedBackup.manifest) &&
+    mayBeRestorable(assessBackup(assessedBackup, { running: liveDcosVersions }), kind)
+  const searchCriteria = { kind, failedBackup: damagedBackupName ?? requestedBackupName, isSuitable: isSuitableBackup }
   const currentStoreName = getStoreName(ctx)
   const searchResults = await Promise.all(
     [currentStoreName, ...listStoreNames(ctx).filter(storeName => storeName !== currentStoreName)].map(storeName =>
@@ -90,15 +90,15 @@ export async function findRestoreAlternatives(
     ),
   )
   // The sort is stable, so among copies of one backup the current store's comes first.
-  const candidates = searchResults
+  const backupCandidates = searchResults
     .flatMap(searchResult => searchResult.candidates)
     .toSorted((a, b) => compareBackupsOldestFirst(b.backup, a.backup))
-  const newestGood = candidates.find(({ backup }) => !backup.problem)
-  const newerFlawed = candidates.find(
+  const newestGood = backupCandidates.find(({ backup }) => !backup.problem)
+  const newerFlawed = backupCandidates.find(
     ({ backup }) => backup.problem && (!newestGood || compareBackupsOldestFirst(backup, newestGood.backup) > 0),
   )
-  const suggestRestoring = (backupLabel: string, { store, backup }: Candidate): Suggestion =>
-    suggestInStore(store, suggest`restore ${backupLabel}:  ${formatCommand(backup.backup)}`)
+  const suggestRestoring = (backupDescription: string, { store, backup }: Candidate): Suggestion =>
+    suggestInStore(store, suggest`restore ${backupDescription}:  ${formatCommand(backup.backup)}`)
   const suggestions = [
     ...searchResults.flatMap(({ store, hasCopy }) => (hasCopy ? `use another store: add  --store ${store}` : [])),
     ...(newestGood ? [suggestRestoring('the newest good backup instead', newestGood)] : []),
@@ -116,13 +116,13 @@ export async function findRestoreAlternatives(
 
 async function searchStore(ctx: ClusterContext, criteria: Search, isOtherStore: boolean): Promise<StoreSearchResult> {
   const storeName = getStoreName(ctx)
-  const catalog = await withStoreTimeLimit(getBackupCatalog(ctx))
+  const backupCatalog = await withStoreTimeLimit(getBackupCatalog(ctx))
   const isCandidate = (entry: AssessedBackup) => entry.backup !== criteria.failedBackup && criteria.isSuitable(entry)
-  const { newest, passedOver } = await findNewestGoodBackup(catalog, isCandidate)
+  const { newest, passedOver } = await findNewestGoodBackup(backupCatalog, isCandidate)
   const flawedBackup = passedOver.flatMap(({ assessed }) => assessed ?? []).find(isCandidate)
   return {
     store: storeName,
-    hasCopy: isOtherStore && (await hasIntactCopy(ctx, catalog, criteria)),
+    hasCopy: isOtherStore && (await hasIntactCopy(ctx, backupCatalog, criteria)),
     candidates: [newest, flawedBackup].flatMap(backup => (backup ? { store: storeName, backup } : [])),
   }
 }
@@ -133,10 +133,10 @@ async function searchStore(ctx: ClusterContext, criteria: Search, isOtherStore: 
  */
 async function hasIntactCopy(
   ctx: ClusterContext,
-  catalog: BackupCatalog,
+  backupCatalog: BackupCatalog,
   { kind, failedBackup, isSuitable }: Search,
 ): Promise<boolean> {
-  const backupCopy = failedBackup === undefined ? undefined : await catalog.get(failedBackup)
+  const backupCopy = failedBackup === undefined ? undefined : await backupCatalog.get(failedBackup)
   if (backupCopy?.kind !== 'whole' || !isSuitable(backupCopy)) return false
   const objects = getObjectsForRestore(backupCopy.manifest, kind)
   return (await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, backupCopy.manifest, objects)).length === 0

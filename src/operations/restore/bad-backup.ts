@@ -28,17 +28,17 @@ import { findRestoreAlternatives, type RestoreAttempt } from './alternatives.ts'
  */
 export async function explainRestoreFailure(
   ctx: ClusterContext,
-  attempt: RestoreAttempt,
+  restoreAttempt: RestoreAttempt,
   manifest: Manifest,
   error: unknown,
 ): Promise<unknown> {
   if (!mayBeDamage(error)) return error
   const store = await ctx.store()
-  const { kind } = attempt
+  const { kind } = restoreAttempt
   const damaged = await findDamagedObjects(store, ctx.file.cluster.name, manifest, getObjectsForRestore(manifest, kind))
   return damaged.length === 0
     ? error
-    : withRestoreAlternatives(ctx, attempt, damageError(manifest, damaged, error), manifest.backup)
+    : withRestoreAlternatives(ctx, restoreAttempt, damageError(manifest, damaged, error), manifest.backup)
 }
 
 const damageError = ({ backup }: Manifest, damagedObjects: readonly DamagedObject[], cause?: unknown): DcosctlError =>
@@ -57,27 +57,27 @@ const damageError = ({ backup }: Manifest, damagedObjects: readonly DamagedObjec
  */
 export async function checkBackupRestorable(
   ctx: ClusterContext,
-  attempt: RestoreAttempt,
+  restoreAttempt: RestoreAttempt,
   manifest: Manifest,
 ): Promise<readonly string[]> {
   const isEmptyBackup = isBackupOfEmptyTree(manifest)
   const emptyTreeWarning = `${manifest.backup} ${emptyTreeText}. It may have been taken after the loss.`
-  if (isEmptyBackup && attempt.kind === 'zookeeper')
-    throw await withRestoreAlternatives(ctx, attempt, refusedError(emptyTreeWarning), manifest.backup)
-  const isAccessDenied = (error: unknown) => error instanceof StoreError && error.kind === 'denied'
-  const catalog = await ignoreMissing(getBackupCatalog(ctx), isAccessDenied)
-  const catalogEntry = await catalog?.get(manifest.backup)
-  if (!catalog || catalogEntry?.kind !== 'whole') return []
-  const { kind } = attempt
+  if (isEmptyBackup && restoreAttempt.kind === 'zookeeper')
+    throw await withRestoreAlternatives(ctx, restoreAttempt, refusedError(emptyTreeWarning), manifest.backup)
+  const isStoreAccessDenied = (error: unknown) => error instanceof StoreError && error.kind === 'denied'
+  const backupCatalog = await ignoreMissing(getBackupCatalog(ctx), isStoreAccessDenied)
+  const catalogEntry = await backupCatalog?.get(manifest.backup)
+  if (!backupCatalog || catalogEntry?.kind !== 'whole') return []
+  const { kind } = restoreAttempt
   const neededObjectNames = getObjectsForRestore(manifest, kind).map(({ name }) => name)
   const lostObjects = catalogEntry.lost.filter(({ object }) => neededObjectNames.includes(object))
   // Refuse only if all needed objects are lost: one copy of the replicated logs is enough.
   if (lostObjects.length > 0 && lostObjects.length === neededObjectNames.length)
-    throw await withRestoreAlternatives(ctx, attempt, damageError(manifest, lostObjects), manifest.backup)
+    throw await withRestoreAlternatives(ctx, restoreAttempt, damageError(manifest, lostObjects), manifest.backup)
   // Compare with earlier backups, ignoring store errors: a problem with another backup must not stop the restore of
   // this one.
   const shrinkages = await ignoreMissing(
-    findShrinkageSinceEarlierBackups(catalog, catalogEntry, ctx.file.checks.limits),
+    findShrinkageSinceEarlierBackups(backupCatalog, catalogEntry, ctx.file.checks.limits),
     error => error instanceof StoreError,
   )
   return omitFalse(
@@ -108,12 +108,12 @@ function mayBeDamage(error: unknown): boolean {
  */
 export async function withRestoreAlternatives(
   ctx: ClusterContext,
-  attempt: RestoreAttempt,
+  restoreAttempt: RestoreAttempt,
   error: DcosctlError,
-  damagedBackup?: string,
+  damagedBackupName?: string,
 ): Promise<DcosctlError> {
   return error.withSuggestions([
-    ...(await findRestoreAlternatives(ctx, attempt, damagedBackup)),
-    ...error.next.map(suggestion => suggestInStore(attempt.store, suggestion)),
+    ...(await findRestoreAlternatives(ctx, restoreAttempt, damagedBackupName)),
+    ...error.next.map(suggestion => suggestInStore(restoreAttempt.store, suggestion)),
   ])
 }

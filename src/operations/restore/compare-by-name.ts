@@ -36,8 +36,8 @@ export const formatNames = (names: readonly string[]): string => toPrintableLine
 
 /** Returns one sentence for each kind of difference, such as `Lost: 2 keys (/a, /b).` */
 export function describeNamedDifferences({ added, lost, changed }: NamedDifferences, noun: string): readonly Note[] {
-  const describeGroup = (label: string, names: readonly string[]) =>
-    names.length > 0 ? [`${label}: ${formatCount(names.length, noun)} (${formatNames(names)}).`] : []
+  const describeGroup = (differenceLabel: string, names: readonly string[]) =>
+    names.length > 0 ? [`${differenceLabel}: ${formatCount(names.length, noun)} (${formatNames(names)}).`] : []
   const notes = [
     ...describeGroup('Added', added).map(changeNote),
     ...[...describeGroup('Lost', lost), ...describeGroup('Changed back', changed)].map(lossNote),

@@ -60,8 +60,8 @@ export function parseOnlyFlag(word: string): RestoreScope {
  */
 export function parseAtFlag(flagValue: string): NonNullable<RestoreOptions['at']> {
   if (/^0x[0-9a-f]{1,16}$/i.test(flagValue)) return { zxid: BigInt(flagValue) }
-  const time = new Date(flagValue)
-  if (/^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}/.test(flagValue) && !Number.isNaN(time.getTime())) return { time }
+  const atTime = new Date(flagValue)
+  if (/^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}/.test(flagValue) && !Number.isNaN(atTime.getTime())) return { time: atTime }
   throw usageError(
     `Unknown value for --at: ${flagValue}.`,
     suggest`use a zxid:  --at 0x10000005d`,
@@ -78,12 +78,12 @@ export type RestorePlanner = (ctx: ClusterContext, manifest: Manifest, options: 
 /** Refuses options that do not apply to this kind of restore. @throws DcosctlError USAGE */
 export function rejectInapplicableRestoreOptions(
   options: RestoreOptions,
-  inapplicableNames: readonly ('at' | 'into' | 'node')[],
+  inapplicableOptions: readonly ('at' | 'into' | 'node')[],
 ): void {
-  const givenFlags = inapplicableNames.filter(option => options[option] !== undefined).map(option => `--${option}`)
-  if (givenFlags.length === 0) return
+  const misusedFlags = inapplicableOptions.filter(option => options[option] !== undefined).map(option => `--${option}`)
+  if (misusedFlags.length === 0) return
   throw usageError(
-    `${givenFlags.join(' and ')} can't be used with --only ${options.scope.kind}.`,
+    `${misusedFlags.join(' and ')} can't be used with --only ${options.scope.kind}.`,
     suggest`see:  dcosctl restore --help`,
   )
 }

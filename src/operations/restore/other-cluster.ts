@@ -17,9 +17,9 @@ import { getRestoreStrategyForClusterKind } from './zookeeper/strategy.ts'
 
 export const otherClusterRisk = 'other-cluster'
 
-export const describeOtherClusterRisk = (otherCluster: string, ownCluster: string): Risk => ({
+export const describeOtherClusterRisk = (otherClusterName: string, ownClusterName: string): Risk => ({
   name: otherClusterRisk,
-  description: `${ownCluster} gets data of ${otherCluster}, with the passwords and addresses in it. Applications that read them may connect to the servers of ${otherCluster}.`,
+  description: `${ownClusterName} gets data of ${otherClusterName}, with the passwords and addresses in it. Applications that read them may connect to the servers of ${otherClusterName}.`,
 })
 
 /**
@@ -58,24 +58,24 @@ const identityZnodes: readonly string[] = [
 
 function refuseIdentityZnodes(destinationPath: string, clusterName: string): void {
   const targetPath = destinationPath.replace(/(?<=.)\/$/, '')
-  const affectedPaths = identityZnodes.filter(path => isAtOrBelow(path, targetPath) || isAtOrBelow(targetPath, path))
-  if (affectedPaths.length === 0) return
+  const hitIdentityPaths = identityZnodes.filter(path => isAtOrBelow(path, targetPath) || isAtOrBelow(targetPath, path))
+  if (hitIdentityPaths.length === 0) return
   throw usageError(
-    `--from can't write to ${targetPath}: ${clusterName} must keep its own ${formatFullList(affectedPaths)}.`,
+    `--from can't write to ${targetPath}: ${clusterName} must keep its own ${formatFullList(hitIdentityPaths)}.`,
     suggest`restore only your application's part:  --only path:/PATH`,
     suggest`or make a copy elsewhere:  --into /PATH`,
   )
 }
 
 /** Returns the id in the named backup, else in the newest one that can be read. */
-async function findClusterId(store: Store, clusterName: string, backupId: string): Promise<string> {
+async function findClusterId(store: Store, clusterName: string, wantedId: string): Promise<string> {
   const backupIds: string[] = []
   for await (const { key } of store.list(`${clusterName}/`)) {
     const [, listedBackupId = '', objectName] = key.split('/')
     if (isBackupId(listedBackupId) && objectName === manifestFileName) backupIds.push(listedBackupId)
   }
-  for (const backup of backupIds.includes(backupId) ? [backupId, ...backupIds] : backupIds.toSorted().toReversed()) {
-    const manifestResult = await readManifest(store, clusterName, backup)
+  for (const triedId of backupIds.includes(wantedId) ? [wantedId, ...backupIds] : backupIds.toSorted().toReversed()) {
+    const manifestResult = await readManifest(store, clusterName, triedId)
     if ('manifest' in manifestResult) return manifestResult.manifest.cluster.id
   }
   throw new DcosctlError('CHECK_FAILED', {
@@ -89,12 +89,12 @@ async function findClusterId(store: Store, clusterName: string, backupId: string
 export function adaptSuggestionsToOtherCluster(error: unknown, otherClusterName: string): unknown {
   const userFacingError = toUserFacingError(error)
   if (!(userFacingError instanceof DcosctlError)) return error
-  const isDcosctlCommand = ([program, firstArgument]: readonly string[], wantedCommand: string): boolean =>
-    program === 'dcosctl' && firstArgument === wantedCommand
-  const addFromFlag = (args: readonly string[]): readonly string[] =>
-    isDcosctlCommand(args, 'restore') && args[2]?.startsWith('-') === false
-      ? args.toSpliced(3, 0, ...shell`--from ${otherClusterName}`.args)
-      : args
+  const isDcosctlCommand = ([program, subcommand]: readonly string[], wantedSubcommand: string): boolean =>
+    program === 'dcosctl' && subcommand === wantedSubcommand
+  const addFromFlag = (suggestedArgs: readonly string[]): readonly string[] =>
+    isDcosctlCommand(suggestedArgs, 'restore') && suggestedArgs[2]?.startsWith('-') === false
+      ? suggestedArgs.toSpliced(3, 0, ...shell`--from ${otherClusterName}`.args)
+      : suggestedArgs
   return userFacingError.withSuggestions(
     userFacingError.next
       .filter(suggestion => !isDcosctlCommand(getSuggestedArgs(suggestion), 'backup'))

@@ -11,9 +11,9 @@ import { getBackupChroot, getEnsembleMembers, parseBackupConnectionString } from
 type Members = NonNullable<ReturnType<typeof getEnsembleMembers>>
 
 /** Returns a text that is the same for the same servers in any order. */
-function identify(members: Members = [], connect: ClusterFile['connect']): string {
-  const addresses = connect?.servers.map(formatZookeeperAddress) ?? members.map(({ address }) => address)
-  return addresses.toSorted().join() + getChroot({ connect })
+function identify(ensembleMembers: Members = [], connect: ClusterFile['connect']): string {
+  const serverAddresses = connect?.servers.map(formatZookeeperAddress) ?? ensembleMembers.map(({ address }) => address)
+  return serverAddresses.toSorted().join() + getChroot({ connect })
 }
 
 const formatPlace = (members: Members = [], connect: ClusterFile['connect']): string =>
@@ -22,22 +22,22 @@ const formatPlace = (members: Members = [], connect: ClusterFile['connect']): st
 export const isBackupFromOtherMembers = (manifest: Manifest, { members, connect }: ClusterFile): boolean =>
   identify(getEnsembleMembers(manifest), parseBackupConnectionString(manifest)) !== identify(members, connect)
 
-export function withDifferentEnsembleWarning(plan: DcosPlan, manifest: Manifest, file: ClusterFile): DcosPlan {
-  if (!isBackupFromOtherMembers(manifest, file)) return plan
-  const [backupChroot, current] = [getBackupChroot(manifest), getChroot(file)].map(formatChroot)
+export function withDifferentEnsembleWarning(plan: DcosPlan, manifest: Manifest, clusterFile: ClusterFile): DcosPlan {
+  if (!isBackupFromOtherMembers(manifest, clusterFile)) return plan
+  const [backupChroot, current] = [getBackupChroot(manifest), getChroot(clusterFile)].map(formatChroot)
   return {
     ...plan,
     summary: {
       title: 'The backup is from other members',
       lines: [
         `taken from: ${formatPlace(getEnsembleMembers(manifest), parseBackupConnectionString(manifest)) || 'DC/OS'}`,
-        `restored into: ${formatPlace(file.masters, file.connect)}`,
+        `restored into: ${formatPlace(clusterFile.masters, clusterFile.connect)}`,
         ...(backupChroot === current ? [] : [`paths were below ${backupChroot}, and are restored below ${current}`]),
         ...(plan.summary?.lines ?? []),
       ],
     },
     // Make the operator confirm with a member's name too: the old and the new ensemble have the same cluster name, so
     // that they share backups.
-    confirmWith: `${file.cluster.name}@${file.masters[0]?.name}`,
+    confirmWith: `${clusterFile.cluster.name}@${clusterFile.masters[0]?.name}`,
   }
 }

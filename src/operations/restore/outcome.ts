@@ -19,11 +19,11 @@ export function describeWhatIsNotRestored(
   restoredKind: RestoreKind,
   { store }: Pick<Extract<PlanCommandLineOptions, { command: 'restore' }>, 'store'>,
 ): readonly Suggestion[] {
-  const backupKinds = wholeKinds.filter(kind => getObjectsForRestore(backup, kind).length > 0)
-  const otherKinds = backupKinds.filter(kind => kind !== restoredKind)
-  if (otherKinds.length === 0 || backupKinds.every(kind => kind === 'zookeeper')) return []
+  const kindsInBackup = wholeKinds.filter(kind => getObjectsForRestore(backup, kind).length > 0)
+  const unrestoredKinds = kindsInBackup.filter(kind => kind !== restoredKind)
+  if (unrestoredKinds.length === 0 || kindsInBackup.every(backupKind => backupKind === 'zookeeper')) return []
   const text = wholeKinds.includes(restoredKind)
-    ? `Not restored: ${formatFullList(otherKinds.map(kind => restoreTargetLabels[kind]))}`
+    ? `Not restored: ${formatFullList(unrestoredKinds.map(kind => restoreTargetLabels[kind]))}`
     : 'Nothing else was restored'
   return [suggest`${text}. See what else the backup holds:  dcosctl backup show ${backup.backup} ${toFlags({ store })}`]
 }

@@ -17,27 +17,27 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
   const groupId = options.scope.kind === 'marathon' ? options.scope.group : '/'
   const { where: storeLocation } = await ctx.store()
-  const source = pinBackupObjectByName(storeLocation, manifest, 'marathon/groups.json', options)
-  const backedUpState = flattenGroupTree(await readBackedUpRootGroup(ctx, source))
+  const groupsJsonObject = pinBackupObjectByName(storeLocation, manifest, 'marathon/groups.json', options)
+  const backedUpState = flattenGroupTree(await readBackedUpRootGroup(ctx, groupsJsonObject))
   const liveState = await fetchLiveMarathonState(ctx)
   const wanted = appsInGroup(backedUpState, groupId)
   if (wanted.length === 0) throw emptyGroupError(manifest.backup, backedUpState, groupId)
   const { cluster } = ctx.file
   const groupChanges = planGroupChanges({ ...backedUpState, apps: wanted }, liveState, options.how, groupId)
   const settings = withEnforceRoleOfGroups(liveState.settings, groupChanges.before)
-  const comparisons = compareApps(wanted, appsInGroup(liveState, groupId), settings)
-  const targetKind = wanted.find(({ id }) => id === groupId)?.kind ?? 'group'
-  return buildDeployAppsPlan(comparisons, {
+  const appDiffs = compareApps(wanted, appsInGroup(liveState, groupId), settings)
+  const appPodOrGroup = wanted.find(({ id }) => id === groupId)?.kind ?? 'group'
+  return buildDeployAppsPlan(appDiffs, {
     cluster,
     mode: options.how,
     risks: options.accepted,
     timeouts: getGateTimeouts(ctx.file),
     runbook: 'restore-marathon',
-    title: `Restore ${groupId === '/' ? 'all Marathon apps' : `the Marathon ${targetKind} ${groupId}`} on ${cluster.name} from ${manifest.backup} (${options.how})`,
+    title: `Restore ${groupId === '/' ? 'all Marathon apps' : `the Marathon ${appPodOrGroup} ${groupId}`} on ${cluster.name} from ${manifest.backup} (${options.how})`,
     sourceLabel: 'the backup',
-    getSource: () => source,
+    getSource: () => groupsJsonObject,
     groups: groupChanges,
-    remarks: predictMarathonRejections(selectAppsToDeploy(wanted, comparisons, options.how), liveState.apps, settings),
+    remarks: predictMarathonRejections(selectAppsToDeploy(wanted, appDiffs, options.how), liveState.apps, settings),
   })
 }
 

@@ -123,19 +123,19 @@ export async function planRestoreFromRequest(
       suggest`see:  dcosctl restore --help`,
     )
   const restorePoint = from.at === null ? undefined : parseAtFlag(from.at)
-  const node = from.node ?? undefined
+  const rebuildNode = from.node ?? undefined
   const options = {
     scope,
     at: restorePoint,
     into: from.into ?? undefined,
     how: from.how,
     skipCountersAbove,
-    node,
+    node: rebuildNode,
     identity: from.identity ?? undefined,
     otherCluster,
     accepted: acceptedRisks,
   }
-  if ((scope.kind !== 'zookeeper' && scope.kind !== 'path') || node !== undefined) rejectApplicationChoices(from)
+  if ((scope.kind !== 'zookeeper' && scope.kind !== 'path') || rebuildNode !== undefined) rejectApplicationChoices(from)
   const rebuildPlan = await planRebuildFromOtherMasters(ctx, from.backup, options)
   if (rebuildPlan) return { ...rebuildPlan, madeFrom: { ...from, backup: null } }
   if (from.backup === null) {
@@ -147,9 +147,9 @@ export async function planRestoreFromRequest(
   }
   const request = { ...from, backup: from.backup }
   if (otherCluster === undefined) return planFromBackup(ctx, ctx, request, options)
-  const ownerContext = await openBackupsOfOtherCluster(ctx, otherCluster, from.backup, options)
+  const backupCtx = await openBackupsOfOtherCluster(ctx, otherCluster, from.backup, options)
   const acceptances = requireAccepted([describeOtherClusterRisk(otherCluster, ctx.file.cluster.name)], acceptedRisks)
-  const plan = await planFromBackup(getContextForOtherCluster(ctx, otherCluster), ownerContext, request, options).catch(
+  const plan = await planFromBackup(getContextForOtherCluster(ctx, otherCluster), backupCtx, request, options).catch(
     (error: unknown) => {
       throw adaptSuggestionsToOtherCluster(error, otherCluster)
     },
@@ -162,12 +162,12 @@ async function planFromBackup(
   ctx: ClusterContext,
   backupOwnerContext: ClusterContext,
   request: RestoreRequest & { readonly backup: string },
-  options: RestoreOptions,
+  restoreOptions: RestoreOptions,
 ): Promise<DcosPlan> {
-  const { scope, accepted: acceptedRisks } = options
+  const { scope, accepted: acceptedRisks } = restoreOptions
   const attempt = toRestoreAttempt(request)
   const { manifest: backup, accepted } = await loadTrustedBackup(backupOwnerContext, request.backup, acceptedRisks, {
-    lacksAgeKey: options.identity === undefined,
+    lacksAgeKey: restoreOptions.identity === undefined,
   }).catch(async (error: unknown) => {
     const failure = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
     throw failure instanceof DcosctlError ? await withRestoreAlternatives(backupOwnerContext, attempt, failure) : error
@@ -176,7 +176,7 @@ async function planFromBackup(
   const iamAcceptances = acceptedRisks.filter(({ what }) => scope.kind === 'iam' && what === unsavedIamAcceptFlagValue)
   const planner = getRestoreStrategyForClusterKind(ctx).plannerOverrides?.[scope.kind] ?? restorePlanners[scope.kind]
   const basePlan = await planner(ctx, backup, {
-    ...options,
+    ...restoreOptions,
     accepted: [...accepted, ...iamAcceptances],
     acceptedRisks,
     forApplications: request,
@@ -203,26 +203,26 @@ const rebuilds: { readonly [W in RestoreScope['kind']]?: Rebuild } = {
 async function planRebuildFromOtherMasters(
   ctx: ClusterContext,
   backupName: string | null,
-  options: RestoreOptions,
+  restoreOptions: RestoreOptions,
 ): Promise<DcosPlan | undefined> {
-  const { node, scope, accepted } = options
-  const planRebuild = node === undefined ? undefined : rebuilds[scope.kind]
-  if (node === undefined || !planRebuild) return undefined
+  const { node, scope, accepted } = restoreOptions
+  const planNodeRebuild = node === undefined ? undefined : rebuilds[scope.kind]
+  if (node === undefined || !planNodeRebuild) return undefined
   assertClusterHasFeature(
     ctx.file,
     'shell',
     '--node',
     ...(ctx.file.masters.length > 2 ? [formatManualRebuild(node)] : []),
   )
-  rejectInapplicableRestoreOptions(options, ['at', 'into'])
+  rejectInapplicableRestoreOptions(restoreOptions, ['at', 'into'])
   const masterNames = listMasterNames(ctx)
   if (!masterNames.includes(node))
     throw refusedError(
       `There is no ${getMasterOrMemberNoun(ctx)} ${node} in ${ctx.file.cluster.name}.`,
       `one of these:  ${masterNames.join(', ')}`,
     )
-  const plan = await planRebuild(ctx, node, accepted)
-  if (backupName === null) return plan
+  const rebuildPlan = await planNodeRebuild(ctx, node, accepted)
+  if (backupName === null) return rebuildPlan
   const unusedBackupNote = `The backup you named (${backupName}) is not used: ${node} gets its data from the other ${getMasterOrMemberNoun(ctx)}s.`
-  return { ...plan, notes: [unusedBackupNote, ...plan.notes] }
+  return { ...rebuildPlan, notes: [unusedBackupNote, ...rebuildPlan.notes] }
 }

@@ -15,17 +15,17 @@ export interface Risk {
  * Returns the acceptances of these risks, for the plan.
  * @throws DcosctlError REFUSED with all risks that are not accepted yet
  */
-export function requireAccepted(risks: readonly Risk[], accepted: readonly AcceptedRisk[]): readonly AcceptedRisk[] {
-  const unacceptedRisks = risks.filter(({ name }) => !isAccepted(accepted, name))
-  if (unacceptedRisks.length === 0) return accepted.filter(({ what }) => risks.some(({ name }) => name === what))
-  throw risksNotAcceptedError(unacceptedRisks, accepted)
+export function requireAccepted(risks: readonly Risk[], acceptances: readonly AcceptedRisk[]): readonly AcceptedRisk[] {
+  const unacceptedRisks = risks.filter(({ name }) => !isAccepted(acceptances, name))
+  if (unacceptedRisks.length === 0) return acceptances.filter(({ what }) => risks.some(({ name }) => name === what))
+  throw risksNotAcceptedError(unacceptedRisks, acceptances)
 }
 
-export function risksNotAcceptedError(openRisks: readonly Risk[], accepted: readonly AcceptedRisk[]): DcosctlError {
+export function risksNotAcceptedError(openRisks: readonly Risk[], acceptances: readonly AcceptedRisk[]): DcosctlError {
   const riskNames = [...new Set(openRisks.map(({ name }) => name))]
-  const acceptFlags = riskNames.map(name => shell`--accept ${name}`)
+  const acceptFlags = riskNames.map(riskName => shell`--accept ${riskName}`)
   return refusedError(
     openRisks.map(({ description }) => description),
-    suggest`if you accept that, add:  ${acceptFlags} ${accepted.length === 0 ? shell`--reason '…'` : []}`,
+    suggest`if you accept that, add:  ${acceptFlags} ${acceptances.length === 0 ? shell`--reason '…'` : []}`,
   ).withMissingFlags(...riskNames.map(riskName => ({ name: 'accept', value: riskName })))
 }

@@ -15,19 +15,19 @@ import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
 
 /** @param topZnodes what `listTopLevelZnodes` returns */
-type PlannerWithTop = (topZnodes: readonly string[] | undefined) => RestorePlanner
+type PlannerWithTop = (topLevelZnodeNames: readonly string[] | undefined) => RestorePlanner
 
 /** Makes a plan begin with the servers and what they hold. Nothing else tells the operator that they are the right ones. */
 const withServersShown =
   (createPlanner: PlannerWithTop): RestorePlanner =>
   async (ctx, manifest, options) => {
-    const topZnodes = await listTopLevelZnodes(ctx)
-    const plan = await createPlanner(topZnodes)(ctx, manifest, options)
-    const serverLines = await Promise.all(ctx.file.masters.map(server => describeServer(ctx, server)))
-    const lines = [...serverLines, describeTop(formatChroot(getChroot(ctx.file)), topZnodes)]
+    const topLevelZnodeNames = await listTopLevelZnodes(ctx)
+    const plan = await createPlanner(topLevelZnodeNames)(ctx, manifest, options)
+    const serverStatusLines = await Promise.all(ctx.file.masters.map(server => describeServer(ctx, server)))
+    const summaryRows = [...serverStatusLines, describeTop(formatChroot(getChroot(ctx.file)), topLevelZnodeNames)]
     return {
       ...plan,
-      summary: { title: "Make sure that these are the right servers: dcosctl can't identify them", lines },
+      summary: { title: "Make sure that these are the right servers: dcosctl can't identify them", lines: summaryRows },
     }
   }
 
@@ -39,23 +39,23 @@ export const planPathRestoreBelowChroot: RestorePlanner = withServersShown(
 
 /** Plans `--only zookeeper` as a restore of the path `/`. Running servers can't be given other files this way. */
 export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
-  (topZnodes = []) =>
+  (topLevelZnodeNames = []) =>
     async (ctx, manifest, options) => {
       rejectInapplicableRestoreOptions(options, ['into', 'node'])
-      const pathCommand = shell`dcosctl restore ${manifest.backup} --only path:`
-      const backedUp = getBackupChroot(manifest)
+      const commandPrefix = shell`dcosctl restore ${manifest.backup} --only path:`
+      const oldChroot = getBackupChroot(manifest)
       const currentChroot = getChroot(ctx.file)
-      if (backedUp !== currentChroot)
+      if (oldChroot !== currentChroot)
         throw refusedError(
-          `${manifest.backup} holds what was below ${formatChroot(backedUp)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(currentChroot)}.`,
-          ...suggestRestoresBetweenChroots(pathCommand, backedUp, currentChroot, options.otherCluster !== undefined),
+          `${manifest.backup} holds what was below ${formatChroot(oldChroot)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(currentChroot)}.`,
+          ...suggestRestoresBetweenChroots(commandPrefix, oldChroot, currentChroot, options.otherCluster !== undefined),
         )
-      if (topZnodes.length > 0)
+      if (topLevelZnodeNames.length > 0)
         throw refusedError(
-          `Through the client port, all of ZooKeeper is restored only into an empty ensemble, and this one has ${formatShortList(topZnodes.map(toPrintableLine))}.`,
+          `Through the client port, all of ZooKeeper is restored only into an empty ensemble, and this one has ${formatShortList(topLevelZnodeNames.map(toPrintableLine))}.`,
           suggest`if a restore was interrupted, see how to go on:  dcosctl status`,
-          suggest`create what is missing:  ${pathCommand}/ --plan`,
-          suggest`or also undo what has changed since:  ${pathCommand}/ --how mirror --plan`,
+          suggest`create what is missing:  ${commandPrefix}/ --plan`,
+          suggest`or also undo what has changed since:  ${commandPrefix}/ --how mirror --plan`,
         )
       return planSubtreeRestore(ctx, manifest, { ...options, scope: { kind: 'path', path: '/' }, how: 'overwrite' })
     },
@@ -63,25 +63,25 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
 
 /** First suggests what leaves each znode at its path on the server, if one chroot is below the other. */
 function suggestRestoresBetweenChroots(
-  pathCommand: ShellCommand,
+  restoreCommandPrefix: ShellCommand,
   backupChroot: string,
   currentChroot: string,
   isOfOtherCluster: boolean,
 ): readonly Suggestion[] {
-  const move = suggest`put all of it below ${formatChroot(currentChroot)}:  ${pathCommand}/ --plan`
+  const moveHint = suggest`put all of it below ${formatChroot(currentChroot)}:  ${restoreCommandPrefix}/ --plan`
   // Where it was may be where production still runs.
-  if (isOfOtherCluster) return [move]
+  if (isOfOtherCluster) return [moveHint]
   if (currentChroot.startsWith(`${backupChroot}/`))
     return [
-      suggest`if it has ${currentChroot}, restore only that:  ${pathCommand}${currentChroot.slice(backupChroot.length)} --into / --plan`,
-      prefixSuggestion('or ', move),
+      suggest`if it has ${currentChroot}, restore only that:  ${restoreCommandPrefix}${currentChroot.slice(backupChroot.length)} --into / --plan`,
+      prefixSuggestion('or ', moveHint),
     ]
   if (backupChroot.startsWith(`${currentChroot}/`))
     return [
-      suggest`put it where it was:  ${pathCommand}/ --into ${backupChroot.slice(currentChroot.length)} --plan`,
-      prefixSuggestion('or ', move),
+      suggest`put it where it was:  ${restoreCommandPrefix}/ --into ${backupChroot.slice(currentChroot.length)} --plan`,
+      prefixSuggestion('or ', moveHint),
     ]
-  return [`to put it where it was, end the connection string with ${backupChroot}`, prefixSuggestion('or ', move)]
+  return [`to put it where it was, end the connection string with ${backupChroot}`, prefixSuggestion('or ', moveHint)]
 }
 
 const describeServer = (

@@ -34,9 +34,9 @@ export const acceptableRisks = [
  * Returns a warning about unknown `--accept` values, or undefined. They have no effect; 0.1.0 accepted them silently.
  */
 export function formatUnknownAcceptValueWarning(acceptValues: readonly string[]): string | undefined {
-  const unknownNames = acceptValues.filter(riskName => !acceptableRisks.includes(riskName))
-  if (unknownNames.length === 0) return undefined
-  return `There is no risk called ${unknownNames.join(' or ')}: this --accept has no effect. Risks are ${acceptableRisks.join(', ')}.`
+  const unknownRiskNames = acceptValues.filter(riskName => !acceptableRisks.includes(riskName))
+  if (unknownRiskNames.length === 0) return undefined
+  return `There is no risk called ${unknownRiskNames.join(' or ')}: this --accept has no effect. Risks are ${acceptableRisks.join(', ')}.`
 }
 
 interface TrustedBackup {
@@ -59,15 +59,15 @@ export async function loadTrustedBackup(
   const store = await ctx.store()
   const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, backupName))
   const signatureStatus = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
-  const risks = [
+  const backupRisks = [
     ...getSignatureRisks(signatureStatus),
     ...(lacksRequiredEncryption(ctx.file, manifest) ? [unencryptedRisk] : []),
   ]
-  const unacceptedRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
+  const unacceptedRisks = backupRisks.filter(({ name }) => !isAccepted(acceptedRisks, name))
   if (unacceptedRisks.length === 0)
-    return { manifest, accepted: acceptedRisks.filter(({ what }) => risks.some(({ name }) => name === what)) }
+    return { manifest, accepted: acceptedRisks.filter(({ what }) => backupRisks.some(({ name }) => name === what)) }
   const acceptFlags = unacceptedRisks.map(({ name }) => shell`--accept ${name}`)
-  const refusal = new DcosctlError('REFUSED', {
+  const untrustedBackupError = new DcosctlError('REFUSED', {
     what: `${manifest.backup} can't be trusted: ${unacceptedRisks.map(({ description }) => description).join('; ')}.`,
     state: `Nothing was changed. Anybody who can write to ${store.where} can make or change backups there.`,
     next: [
@@ -79,8 +79,8 @@ export async function loadTrustedBackup(
     missingFlags: unacceptedRisks.map(({ name }) => ({ name: 'accept', value: name })),
   })
   throw lacksAgeKey && manifest.encryption !== 'none'
-    ? mergeRefusals(refusal, missingAgeKeyError(manifest.backup))
-    : refusal
+    ? mergeRefusals(untrustedBackupError, missingAgeKeyError(manifest.backup))
+    : untrustedBackupError
 }
 
 function getSignatureRisks(signatureStatus: SignatureStatus): readonly Risk[] {

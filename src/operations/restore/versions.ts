@@ -24,10 +24,10 @@ export async function requireMatchingDcosVersion(
   identity: string | undefined,
 ): Promise<CurrentAndBackupDcosVersions> {
   const [now, taken] = await Promise.all([getMastersDcosVersion(ctx), readBackupDcosVersions(ctx, manifest, identity)])
-  const verdict = checkDcosVersionAllowsRestore([now], taken)
-  if (verdict.can !== 'no') return { now, backupVersion: taken[0] }
+  const versionVerdict = checkDcosVersionAllowsRestore([now], taken)
+  if (versionVerdict.can !== 'no') return { now, backupVersion: taken[0] }
   throw refusedError(
-    `${manifest.backup} ${verdict.why}. Both versions must be the same.`,
+    `${manifest.backup} ${versionVerdict.why}. Both versions must be the same.`,
     suggest`see what it can still restore:  dcosctl backup show ${manifest.backup}`,
     suggest`see what the others can restore:  dcosctl backup list`,
   )

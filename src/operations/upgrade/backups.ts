@@ -46,28 +46,28 @@ export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backu
     const earlier = getRecordedName(stepContext, stepContext.part)
     if (earlier !== undefined) {
       const storeLookups = await findBackupInStores(storeContexts, earlier)
-      const existingCopy = storeLookups.find(isCommitted)
-      if (existingCopy) return checkBackup(ctx, await existingCopy.storeCtx.store(), earlier)
+      const committedLookup = storeLookups.find(isCommitted)
+      if (committedLookup) return checkBackup(ctx, await committedLookup.storeCtx.store(), earlier)
       // Delete what the earlier attempt wrote. Ignore failures, because prune deletes incomplete backups later.
       for (const { storeCtx } of storeLookups.filter(({ found }) => found))
         await deleteIncompleteBackup(await storeCtx.store(), getBackupFolder(ctx.file.cluster, earlier)).catch(() => {})
     }
-    const storeFailures: string[] = []
+    const storeFailureMessages: string[] = []
     for (const storeCtx of storeContexts) {
       const { trackedCtx, failure } = trackStoreErrors(storeCtx)
       try {
-        const storeError = storeContexts.length > 1 && (await probeStore(trackedCtx))
-        if (storeError) throw storeError
+        const storeProbeError = storeContexts.length > 1 && (await probeStore(trackedCtx))
+        if (storeProbeError) throw storeProbeError
         return await takeBackupIn(trackedCtx, action, stepContext)
       } catch (error) {
         if (storeContexts.length === 1 || !failure() || error instanceof StepInDoubtError || stepContext.signal.aborted)
           throw error
-        const storeFailure = `store ${getStoreName(storeCtx)} can't be used: ${errorMessage(error)}`
-        storeFailures.push(storeFailure)
-        stepContext.log(storeFailure, 'warning')
+        const storeFailureMessage = `store ${getStoreName(storeCtx)} can't be used: ${errorMessage(error)}`
+        storeFailureMessages.push(storeFailureMessage)
+        stepContext.log(storeFailureMessage, 'warning')
       }
     }
-    throw new OperationError(storeFailures.join('; '))
+    throw new OperationError(storeFailureMessages.join('; '))
   },
 }
 
@@ -124,9 +124,9 @@ interface StoreLookup {
 const isCommitted = ({ found }: StoreLookup): boolean => found !== undefined && ('manifest' in found || !found.missing)
 
 /** Looks in one store after the other, until one has the backup. */
-async function findBackupInStores(contexts: readonly ClusterContext[], name: string): Promise<readonly StoreLookup[]> {
+async function findBackupInStores(storeCtxs: readonly ClusterContext[], name: string): Promise<readonly StoreLookup[]> {
   const lookups: StoreLookup[] = []
-  for (const storeCtx of contexts) {
+  for (const storeCtx of storeCtxs) {
     try {
       lookups.push({ storeCtx, found: await readManifest(await storeCtx.store(), storeCtx.file.cluster.name, name) })
     } catch (error) {
@@ -143,8 +143,8 @@ async function findBackupInStores(contexts: readonly ClusterContext[], name: str
  * up.
  */
 async function planFreshBackup(ctx: ClusterContext, { store, encryption }: ActionOf<'take-second-backup'>) {
-  const plan = await planBackupByMethod(ctx, { store, encryption, mayLack: true }, {}, whoami().user)
-  const backupAction = listActions(plan).find(action => action.do === 'take-backup')
+  const backupPlan = await planBackupByMethod(ctx, { store, encryption, mayLack: true }, {}, whoami().user)
+  const backupAction = listActions(backupPlan).find(plannedAction => plannedAction.do === 'take-backup')
   if (!backupAction) throw new OperationError('the plan of a backup has no step that takes it')
   return backupAction
 }
@@ -160,8 +160,8 @@ async function checkBackup(ctx: ClusterContext, store: Store, backupName: string
   )
   const catalogEntry = await catalog.get(backupName)
   if (!catalogEntry || catalogEntry.kind === 'foreign') throw new OperationError(`${backupName} is not in the store`)
-  const problem = getReasonBackupIsNotGood(catalogEntry)
-  if (problem || catalogEntry.kind !== 'whole') throw new OperationError(`${backupName}: ${problem?.why}`)
+  const notGoodReason = getReasonBackupIsNotGood(catalogEntry)
+  if (notGoodReason || catalogEntry.kind !== 'whole') throw new OperationError(`${backupName}: ${notGoodReason?.why}`)
   if (catalogEntry.gaps.length > 0) throw new OperationError(describeBackupGaps(catalogEntry.manifest).join(' '))
   return `backup ${backupName}: ${catalogEntry.manifest.objects.length} objects, read back and verified`
 }
@@ -176,7 +176,7 @@ export const copyUpgradeBackupToStoresHandler: ActionHandler<'copy-backup'> = {
     const lookups = await findBackupInStores([ctx, ...contextsForStores(ctx, takenBy === undefined ? [] : to)], name)
     const { storeCtx = ctx, found } = lookups.find(isCommitted) ?? {}
     if (!found) {
-      const storeError = lookups.find(lookup => lookup.error)?.error
+      const storeError = lookups.find(storeLookup => storeLookup.error)?.error
       if (!storeError && takenBy !== undefined) return noBackupMessage
       throw storeError ?? new OperationError(`${name} is not in the store`)
     }
@@ -194,11 +194,11 @@ export const copyUpgradeBackupToStoresHandler: ActionHandler<'copy-backup'> = {
 /**
  * Copies a backup from a fallback store to the main store. The main store failed a moment ago, so it is tested first.
  */
-async function copyToMain(sourceContext: ClusterContext, manifest: Manifest): Promise<readonly BackupCopyResult[]> {
-  const storeError = await probeStore(getContextForStore(sourceContext, mainStoreName))
-  return storeError
-    ? [{ ...toFailedCopyResult(mainStoreName, storeError), backup: manifest.backup }]
-    : copyNewBackup(sourceContext, manifest, [mainStoreName])
+async function copyToMain(fallbackStoreCtx: ClusterContext, manifest: Manifest): Promise<readonly BackupCopyResult[]> {
+  const mainStoreError = await probeStore(getContextForStore(fallbackStoreCtx, mainStoreName))
+  return mainStoreError
+    ? [{ ...toFailedCopyResult(mainStoreName, mainStoreError), backup: manifest.backup }]
+    : copyNewBackup(fallbackStoreCtx, manifest, [mainStoreName])
 }
 
 /**

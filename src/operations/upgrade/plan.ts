@@ -52,28 +52,28 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, oper
   const facts = await discoverClusterWithAgents(ctx)
   const store = await ctx.store()
   const script = await fetchUpgradeScript(ctx, facts.masters[0]?.name ?? '', scriptUrl, flags.to)
-  const scriptRisks = checkScript(facts, script, flags, operatorName)
+  const acceptedScriptRisks = checkScript(facts, script, flags, operatorName)
   const isUpgraded = (version: string | undefined): boolean => version === script.to && script.from !== script.to
   const agentsToStop = facts.agents.filter(({ version }) => !isUpgraded(version))
   const taskLossPlan = await planTaskLoss(ctx, { stopped: agentsToStop, reinstalls: true }, flags, operatorName)
-  const plan = buildUpgradePlan(facts, {
+  const basePlan = buildUpgradePlan(facts, {
     script,
     backup: planBackupBeforeChange(facts, { store: store.where, encryption: file.encryption ?? 'none' }),
     copies: listCopyStoreNames(ctx),
     agents: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
     timeouts: getGateTimeouts(file),
-    accepted: [...scriptRisks, ...taskLossPlan.accepted],
+    accepted: [...acceptedScriptRisks, ...taskLossPlan.accepted],
     taskFacts: taskLossPlan.tasks,
     skippedAgents: (await findAgentsInMaintenance(ctx)).map(({ node }) => node),
     unreachable: await findUnreachableIds(ctx),
     ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
   })
-  const upgradedNodes = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
-  const estimatedPlan = await addTimeEstimates(
-    await addSkippedAgentsNote(ctx, plan),
-    new Set(upgradedNodes.map(({ name }) => name)),
+  const alreadyUpgradedNodes = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
+  const planWithTimeEstimates = await addTimeEstimates(
+    await addSkippedAgentsNote(ctx, basePlan),
+    new Set(alreadyUpgradedNodes.map(({ name }) => name)),
   )
-  return addSigningKeyNoteToPlan(ctx, { ...estimatedPlan, madeFrom: { command: 'upgrade', scriptUrl } })
+  return addSigningKeyNoteToPlan(ctx, { ...planWithTimeEstimates, madeFrom: { command: 'upgrade', scriptUrl } })
 }
 
 async function findUnreachableIds(ctx: ClusterContext): Promise<ClusterBaseline['unreachable']> {
@@ -90,16 +90,16 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
   const url = getScriptUrl(ctx, flags)
   if (!webUrlSchema.safeParse(url).success) throw usageError(`${redactUrl(url)} is not an http or https URL.`)
   const masters = listMasterNames(ctx)
-  const [agents, store, upgradeScript] = await Promise.all([
+  const [agents, backupStore, upgradeScript] = await Promise.all([
     discoverAgents(ctx),
     ctx.store(),
     queryNodesUntilOneAnswers(masters, node => fetchUpgradeScript(ctx, node, url, flags.to)).catch((error: unknown) => {
       throw error instanceof AggregateError ? error.errors[0] : error
     }),
   ])
-  const notes: string[] = []
+  const riskNotes: string[] = []
   checkUpgradePath(upgradeScript.from, upgradeScript.to, (riskName, refusalMessage) => {
-    notes.push(`${refusalMessage} The upgrade will need --accept ${riskName}.`)
+    riskNotes.push(`${refusalMessage} The upgrade will need --accept ${riskName}.`)
     return { what: riskName, by: '', reason: '' }
   })
   const agentNames = agents.map(({ name }) => name).toSorted(compareNamesNaturally)
@@ -108,15 +108,15 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
     masters,
     agents: agentNames,
     script: upgradeScript,
-    store: store.where,
-    notes,
+    store: backupStore.where,
+    notes: riskNotes,
     acceptsTaskLoss: flags.accept?.includes(taskLossRisk) === true,
   })
 }
 
 function getScriptUrl({ file }: ClusterContext, flags: UpgradeFlags): string {
-  const url = flags.scriptUrl ?? file.upgrade.scriptUrl
-  if (url) return url
+  const upgradeScriptUrl = flags.scriptUrl ?? file.upgrade.scriptUrl
+  if (upgradeScriptUrl) return upgradeScriptUrl
   throw usageError(
     'Tell dcosctl where the node upgrade script is.',
     suggest`generate it:  dcosctl upgrade prepare --to VERSION --installer PATH`,
@@ -129,35 +129,35 @@ function getScriptUrl({ file }: ClusterContext, flags: UpgradeFlags): string {
 /** Downloads the upgrade script and reads its versions. `to` is the version that the operator expects, if any. */
 async function fetchUpgradeScript(
   ctx: ClusterContext,
-  node: string,
-  url: string,
+  downloadingNode: string,
+  scriptUrl: string,
   to: string | undefined,
 ): Promise<PinnedUpgradeScript> {
   let scriptText: string
   try {
-    scriptText = await fetchScriptViaNode(await ctx.hosts.host(node), url)
+    scriptText = await fetchScriptViaNode(await ctx.hosts.host(downloadingNode), scriptUrl)
   } catch (error) {
     throw new DcosctlError('REFUSED', {
-      what: `${node} can't download the upgrade script: ${errorMessage(error)}.`,
+      what: `${downloadingNode} can't download the upgrade script: ${errorMessage(error)}.`,
       state: 'Nothing was changed.',
-      next: [suggest`try it on a node:  curl -fsI ${redactUrl(url)}`],
+      next: [suggest`try it on a node:  curl -fsI ${redactUrl(scriptUrl)}`],
       cause: error,
     })
   }
   const versions = parseUpgradeScriptVersions(scriptText)
   if (!versions) {
     throw refusedError(
-      `${url} is not a node upgrade script: it contains no versions.`,
+      `${scriptUrl} is not a node upgrade script: it contains no versions.`,
       'generate it again on the bootstrap node, with --generate-node-upgrade-script',
     )
   }
   if (to !== undefined && to !== versions.to) throw refusedError(`The script upgrades to ${versions.to}, not to ${to}.`)
-  const pinnedScript = { url, sha256: sha256Hex(scriptText), ...versions }
+  const pinnedScript = { url: scriptUrl, sha256: sha256Hex(scriptText), ...versions }
   if (versions.from !== versions.to) return pinnedScript
   const packagesHash = hashUpgradeScriptPackageIds(scriptText)
   if (packagesHash !== undefined) return { ...pinnedScript, packages: packagesHash }
   throw refusedError(
-    `${url} installs a new configuration of ${versions.to}, but names no packages: nobody could tell which nodes have it.`,
+    `${scriptUrl} installs a new configuration of ${versions.to}, but names no packages: nobody could tell which nodes have it.`,
     'generate it again on the bootstrap node, with --generate-node-upgrade-script',
   )
 }
@@ -165,25 +165,25 @@ async function fetchUpgradeScript(
 /** Checks that the upgrade script fits the nodes' versions. Returns the risks that the operator accepted. */
 function checkScript(
   { masters, agents }: ClusterFacts,
-  script: PinnedUpgradeScript,
+  upgradeScript: PinnedUpgradeScript,
   flags: UpgradeFlags,
   operatorName: string,
 ): readonly AcceptedRisk[] {
-  const mismatchedNodes = [...masters, ...agents].filter(
-    ({ version }) => version !== script.from && version !== script.to,
+  const offVersionNodes = [...masters, ...agents].filter(
+    ({ version }) => version !== upgradeScript.from && version !== upgradeScript.to,
   )
-  if (mismatchedNodes.length > 0) {
-    const mismatchTexts = mismatchedNodes.map(({ name, version }) => `${name} runs ${version ?? 'an unknown version'}`)
+  if (offVersionNodes.length > 0) {
+    const mismatchTexts = offVersionNodes.map(({ name, version }) => `${name} runs ${version ?? 'an unknown version'}`)
     throw refusedError(
-      `The script upgrades from ${script.from}, but ${formatShortList(mismatchTexts)}.`,
+      `The script upgrades from ${upgradeScript.from}, but ${formatShortList(mismatchTexts)}.`,
       'generate a script for the version that is running now',
     )
   }
   const acceptRisk = createRiskAcceptanceChecker(flags, operatorName)
-  const outageWarning =
+  const singleMasterWarning =
     'There is only one master: while it is upgraded, the cluster has no ZooKeeper, no Mesos leader and no Marathon.'
   return [
-    ...checkUpgradePath(script.from, script.to, acceptRisk),
-    ...(masters.length === 1 ? [acceptRisk('single-master-outage', outageWarning)] : []),
+    ...checkUpgradePath(upgradeScript.from, upgradeScript.to, acceptRisk),
+    ...(masters.length === 1 ? [acceptRisk('single-master-outage', singleMasterWarning)] : []),
   ]
 }

@@ -19,20 +19,20 @@ export interface AcceptRiskFlagValues {
 export type RiskAcceptanceChecker = (
   riskName: string,
   refusalMessage: string,
-  ...suggestions: readonly Suggestion[]
+  ...alternativeSuggestions: readonly Suggestion[]
 ) => AcceptedRisk
 
 export const createRiskAcceptanceChecker =
   (flags: AcceptRiskFlagValues, userName: string): RiskAcceptanceChecker =>
   (riskName, refusalMessage, ...suggestions) => {
-    const priorAcceptance = flags.accepted?.find(acceptance => acceptance.what === riskName)
+    const priorAcceptance = flags.accepted?.find(savedAcceptance => savedAcceptance.what === riskName)
     if (priorAcceptance) return priorAcceptance
     if (flags.accept?.includes(riskName) && flags.reason) return { what: riskName, by: userName, reason: flags.reason }
-    const acceptText = riskName.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
+    const acceptSuggestionLabel = riskName.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
     throw refusedError(
       refusalMessage,
       ...suggestions,
-      suggest`${acceptText}:  --accept ${riskName} --reason '…'`,
+      suggest`${acceptSuggestionLabel}:  --accept ${riskName} --reason '…'`,
     ).withMissingFlags(toAcceptFlag(riskName))
   }
 
@@ -44,7 +44,7 @@ export function checkUpgradePath(from: string, to: string, accept: RiskAcceptanc
   const path = classifyUpgradePath(from, to)
   if (path.path === 'documented') return []
   if (path.path === 'refused') throw refusedError(`${from} to ${to}: ${path.reason}.`)
-  const viaVersions = findIntermediateReleases(from, to)
-  const suggestions = viaVersions.length > 0 ? [`upgrade to ${viaVersions.join(', then to ')} first`] : []
+  const versionsInBetween = findIntermediateReleases(from, to)
+  const suggestions = versionsInBetween.length > 0 ? [`upgrade to ${versionsInBetween.join(', then to ')} first`] : []
   return [accept('undocumented-path', `${from} to ${to} is not a documented upgrade: ${path.reason}.`, ...suggestions)]
 }

@@ -15,10 +15,10 @@ import type { NodeName } from '../../plan/types.ts'
 export async function addSkippedAgentsNote(
   ctx: ClusterContext,
   plan: DcosPlan,
-  offlineAgents: readonly NodeName[] = [],
+  offlineNames: readonly NodeName[] = [],
 ): Promise<DcosPlan> {
   const lostAgents = (await fetchAgents(ctx)).unreachable > 0 ? await findUnreachableAgents(ctx) : []
-  const skippedNames = [...offlineAgents, ...lostAgents.filter(({ deactivated }) => deactivated).map(getLostAgentName)]
+  const skippedNames = [...offlineNames, ...lostAgents.filter(({ deactivated }) => deactivated).map(getLostAgentName)]
   if (skippedNames.length === 0) return plan
   const skippedNote = `Skipped, because out of service and unreachable: ${formatShortList(skippedNames)}.`
   return { ...addNotes(plan, [changeNote(skippedNote)]), reportNotes: [...(plan.reportNotes ?? []), skippedNote] }

@@ -43,20 +43,20 @@ export async function planTaskLoss(
   userName: string,
 ): Promise<{ readonly tasks: TaskFacts; readonly accepted: readonly AcceptedRisk[] }> {
   const allTasks = await fetchTasksFromMaster(await getMesosLeaderClient(ctx))
-  const tasksByAgent = Map.groupBy(
+  const runningTasksByAgent = Map.groupBy(
     allTasks.filter(task => getTaskOutcome(task) === 'running'),
     ({ agentId }) => agentId,
   )
-  const endingTaskLists = await mapParallel(stopped, maxParallelNodes, async ({ name, id, standing }) => {
+  const endingTasksPerAgent = await mapParallel(stopped, maxParallelNodes, async ({ name, id, standing }) => {
     // The gate waits for tasks that are starting. It also asks again a host that does not answer now.
-    const agentTasks = (tasksByAgent.get(id) ?? []).filter(
+    const agentTasks = (runningTasksByAgent.get(id) ?? []).filter(
       ({ state, framework }) => state !== 'TASK_STAGING' || !framework.checkpoints,
     )
     if (standing === 'not active') return []
     return findEndingTasks(ctx, name, agentTasks, reinstalls).catch(() => listEndingTasks(name, agentTasks, undefined))
   })
-  const ending = endingTaskLists.flat()
-  const idsByAgent = new Map([...tasksByAgent].map(([agentId, agentTasks]) => [agentId, toTaskIds(agentTasks)]))
+  const ending = endingTasksPerAgent.flat()
+  const idsByAgent = new Map([...runningTasksByAgent].map(([agentId, agentTasks]) => [agentId, toTaskIds(agentTasks)]))
   const { risks, ...acceptance } = flags.savedPlan ? readAcceptance(flags.savedPlan) : accept(ending, flags, userName)
   return { tasks: { idsByAgent, ending, ...acceptance }, accepted: risks }
 }
@@ -75,20 +75,20 @@ function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, operat
       suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`,
       suggest`or also that of later tasks of these frameworks:  --accept ${laterTaskLossRisk} --reason '…'`,
     ).withMissingFlags(toAcceptFlag(taskLossRisk))
-  const tasksByNode = Map.groupBy(endingTasks, ({ node }) => node)
+  const endingTasksByNode = Map.groupBy(endingTasks, ({ node }) => node)
   return {
     risks: acceptedRiskNames.map(riskName => ({ what: riskName, by: operatorName, reason: flags.reason ?? '' })),
-    accepted: new Map([...tasksByNode].map(([node, group]) => [node, toTaskIds(group.map(({ task }) => task))])),
+    accepted: new Map([...endingTasksByNode].map(([node, group]) => [node, toTaskIds(group.map(({ task }) => task))])),
     acceptedFrameworks: acceptedRiskNames.includes(laterTaskLossRisk) ? listFrameworkIds(endingTasks) : [],
   }
 }
 
 function readAcceptance(savedPlan: DcosPlan): Acceptance {
   const risks = savedPlan.accepted.filter(({ what }) => riskNames.includes(what))
-  const survivalChecks = risks.length > 0 ? listChecks(savedPlan).filter(check => check.ask === 'tasks-survive') : []
+  const taskSurviveChecks = risks.length > 0 ? listChecks(savedPlan).filter(check => check.ask === 'tasks-survive') : []
   return {
     risks,
-    accepted: new Map(survivalChecks.map(({ node, accepted }) => [node, accepted])),
-    acceptedFrameworks: survivalChecks[0]?.acceptedFrameworks ?? [],
+    accepted: new Map(taskSurviveChecks.map(({ node, accepted }) => [node, accepted])),
+    acceptedFrameworks: taskSurviveChecks[0]?.acceptedFrameworks ?? [],
   }
 }

@@ -28,9 +28,9 @@ const repairScript = withVariables(readScript(import.meta, 'scripts/repair.sh'),
 
 export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
   async probe({ node, script }, ctx, stepContext) {
-    const scriptState = await probeNodeScriptState(ctx, node, stepContext)
-    if (scriptState.state === 'running') return 'under-way'
-    if (scriptState.state === 'unclear') return scriptState
+    const upgradeScriptState = await probeNodeScriptState(ctx, node, stepContext)
+    if (upgradeScriptState.state === 'running') return 'under-way'
+    if (upgradeScriptState.state === 'unclear') return upgradeScriptState
     const status = await fetchNodeStatus(ctx, node)
     if (status.brokenSwap) return { unclear: formatInterruptedInstall(node, status.brokenSwap), canRepair: true }
     // A reboot finishes an interrupted installation, but doesn't start the services.
@@ -44,10 +44,10 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
   async perform(action, ctx, stepContext) {
     const { node, role, script } = action
     if ((await probeNodeScriptState(ctx, node, stepContext)).state !== 'running') {
-      const oldStatus = await fetchNodeStatus(ctx, node)
-      if (oldStatus.brokenSwap && !stepContext.mayRepair)
-        throw new StepInDoubtError(formatInterruptedInstall(node, oldStatus.brokenSwap), { canRepair: true })
-      if (!oldStatus.brokenSwap && isInstalled(oldStatus, script) && oldStatus.isStopped) {
+      const statusBeforeScript = await fetchNodeStatus(ctx, node)
+      if (statusBeforeScript.brokenSwap && !stepContext.mayRepair)
+        throw new StepInDoubtError(formatInterruptedInstall(node, statusBeforeScript.brokenSwap), { canRepair: true })
+      if (!statusBeforeScript.brokenSwap && isInstalled(statusBeforeScript, script) && statusBeforeScript.isStopped) {
         await startStoppedServices(ctx, node)
         return `${node} runs ${script.to}; its services were stopped, and were started`
       }
@@ -63,13 +63,13 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
       throw new StepInDoubtError(formatInterruptedInstall(node, status.brokenSwap) + repairSuffix, { canRepair: true })
     }
     if (wasInterrupted && isInstalled(status, script) && status.isStopped) await startStoppedServices(ctx, node)
-    const versionText = `${node} runs ${status.version ?? 'an unknown version'}`
+    const runningVersionMessage = `${node} runs ${status.version ?? 'an unknown version'}`
     const isUpgraded = isInstalled(status, script)
-    if (result.state === 'ended' && result.exit === 0 && isUpgraded) return versionText
-    if (wasInterrupted && isUpgraded) return `${versionText}; its script was interrupted: ${result.reason}`
-    const configNote = status.version === script.to && !isUpgraded ? ' without the new configuration' : ''
+    if (result.state === 'ended' && result.exit === 0 && isUpgraded) return runningVersionMessage
+    if (wasInterrupted && isUpgraded) return `${runningVersionMessage}; its script was interrupted: ${result.reason}`
+    const missingConfigSuffix = status.version === script.to && !isUpgraded ? ' without the new configuration' : ''
     throw new OperationError(
-      `${describeScriptFailure(scriptLabel, result)}, and ${versionText}${configNote}.${formatLastScriptOutput(result)}`,
+      `${describeScriptFailure(scriptLabel, result)}, and ${runningVersionMessage}${missingConfigSuffix}.${formatLastScriptOutput(result)}`,
     )
   },
 }
@@ -95,22 +95,22 @@ async function waitForBootRecovery(
   { signal, log }: StepContext,
 ): Promise<NodeStatus> {
   const startedAtMs = performance.now()
-  let hasLogged = false
+  let hasLoggedWaitWarning = false
   for (;;) {
     const nodeStatus = await fetchNodeStatus(ctx, node)
     if (!nodeStatus.brokenSwap || performance.now() - startedAtMs > setupTimeoutMs) return nodeStatus
-    if (!hasLogged)
+    if (!hasLoggedWaitWarning)
       log(
         `the script was interrupted; waiting up to ${setupTimeoutMs / 1000} s for the boot to finish the installation`,
         'warning',
       )
-    hasLogged = true
+    hasLoggedWaitWarning = true
     await wait(setupPollIntervalMs, undefined, { signal })
   }
 }
 
-const formatInterruptedInstall = (node: string, symptom: string): string =>
-  `the installation of packages was interrupted on ${node} (${symptom}), and its services are stopped. dcosctl can repair it`
+const formatInterruptedInstall = (node: string, brokenSwapSymptom: string): string =>
+  `the installation of packages was interrupted on ${node} (${brokenSwapSymptom}), and its services are stopped. dcosctl can repair it`
 
 /** Returns the variables of cluster/dcos/scripts/node-upgrade-script.sh. */
 export const getDownloadVariables = ({ url, sha256 }: PinnedUpgradeScript): ScriptVariables => ({

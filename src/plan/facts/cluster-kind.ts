@@ -55,8 +55,8 @@ const clusterKinds: RecordByClusterKind<ClusterKindFacts> = {
   },
 }
 
-export const getClusterKindLabelsAndFeatures = (cluster: HasClusterKind): ClusterKindFacts =>
-  selectByClusterKind(cluster, clusterKinds)
+export const getClusterKindLabelsAndFeatures = (clusterWithKind: HasClusterKind): ClusterKindFacts =>
+  selectByClusterKind(clusterWithKind, clusterKinds)
 
 /** Returns the kinds that have the feature, or all if none is needed. */
 export const listClusterKindsWithFeature = (feature: ClusterFeature | undefined): readonly ClusterKindFacts[] =>
@@ -66,9 +66,9 @@ export type WithRequiredClusterFeature<T> = T & { readonly needs?: ClusterFeatur
 
 /** An item that names a feature of its own keeps that. */
 export const markAllAsRequiringFeature = <T>(
-  feature: ClusterFeature,
+  requiredFeature: ClusterFeature,
   items: readonly T[],
-): readonly WithRequiredClusterFeature<T>[] => items.map(item => ({ needs: feature, ...item }))
+): readonly WithRequiredClusterFeature<T>[] => items.map(item => ({ needs: requiredFeature, ...item }))
 
 /** Skips the items that need a feature that the cluster lacks. Removes `needs`, which belongs in no plan or JSON. */
 export const keepItemsSupportedByCluster = <T>(

@@ -32,16 +32,16 @@ export interface ZnodeCountComparison extends MemberComparison {
 }
 
 export function compareZnodeCounts(rounds: readonly ZnodeCountRound[], voters: readonly Voter[]): ZnodeCountComparison {
-  const latest = new Map(rounds.flat().map(sample => [sample.name, sample]))
+  const latest = new Map(rounds.flat().map(countSample => [countSample.name, countSample]))
   const listMemberGaps = (memberA: NodeName, memberB: NodeName) => listGaps(rounds, memberA, memberB)
   // Since 3.5 there is /zookeeper/config, which a member of 3.4 may or may not have.
-  const tolerance = new Set([...latest.values()].map(({ version }) => version?.startsWith('3.4.'))).size > 1 ? 1 : 0
-  const isSame = (memberA: NodeName, b: NodeName) => listMemberGaps(memberA, b).some(gap => Math.abs(gap) <= tolerance)
+  const allowedGap = new Set([...latest.values()].map(({ version }) => version?.startsWith('3.4.'))).size > 1 ? 1 : 0
+  const isSame = (memberA: NodeName, b: NodeName) => listMemberGaps(memberA, b).some(gap => Math.abs(gap) <= allowedGap)
 
   let agreeingSets: (readonly NodeName[])[] = []
   for (const memberName of latest.keys()) {
-    const matchingSets = agreeingSets.filter(memberSet => memberSet.some(peer => isSame(memberName, peer)))
-    agreeingSets = [...agreeingSets.filter(set => !matchingSets.includes(set)), [...matchingSets.flat(), memberName]]
+    const setsToMerge = agreeingSets.filter(agreeingSet => agreeingSet.some(peer => isSame(memberName, peer)))
+    agreeingSets = [...agreeingSets.filter(set => !setsToMerge.includes(set)), [...setsToMerge.flat(), memberName]]
   }
   const allGroups = sortMemberGroups(
     agreeingSets.map(members => ({ members, znodes: Math.max(...members.map(name => latest.get(name)?.znodes ?? 0)) })),
@@ -54,44 +54,44 @@ export function compareZnodeCounts(rounds: readonly ZnodeCountRound[], voters: r
       .find(({ length }) => length >= minSightings)
       ?.at(-1)
 
-  const baseline =
+  const baseGroup =
     allGroups.find(group => allGroups.some(otherGroup => confirmedGap(group, otherGroup) !== undefined)) ?? allGroups[0]
   const outlierGroups = allGroups.flatMap(group => {
-    const gap = baseline && confirmedGap(group, baseline)
-    return baseline && gap !== undefined ? [{ members: group.members, gapText: formatGap(group, baseline, gap) }] : []
+    const gap = baseGroup && confirmedGap(group, baseGroup)
+    return baseGroup && gap !== undefined ? [{ members: group.members, gapText: formatGap(group, baseGroup, gap) }] : []
   })
-  const isConclusive = baseline && (outlierGroups.length > 0 || baseline.members.length > 1 || latest.size === 1)
-  const comparedGroups = isConclusive ? [baseline, ...outlierGroups].map(({ members }) => members) : []
+  const isConclusive = baseGroup && (outlierGroups.length > 0 || baseGroup.members.length > 1 || latest.size === 1)
+  const comparedMemberLists = isConclusive ? [baseGroup, ...outlierGroups].map(({ members }) => members) : []
   return {
-    groups: comparedGroups,
-    hasMajority: comparedGroups.length > 0 && isMajorityGroup(baseline, voters),
+    groups: comparedMemberLists,
+    hasMajority: comparedMemberLists.length > 0 && isMajorityGroup(baseGroup, voters),
     differenceTexts: outlierGroups.map(({ gapText }) => gapText),
     notCompared: [...latest.keys()]
-      .filter(memberName => !comparedGroups.flat().includes(memberName))
-      .map(name => ({ name, reason: 'too many writes to find them at the same zxid' })),
+      .filter(memberName => !comparedMemberLists.flat().includes(memberName))
+      .map(uncomparedName => ({ name: uncomparedName, reason: 'too many writes to find them at the same zxid' })),
     hasAnyGap: allGroups.some(group => allGroups.some(other => listGroupGaps(group, other).flat().length > 0)),
   }
 }
 
 /** Returns how many more znodes `memberA` had than `memberB`, in each round that found them in the same state. */
-function listGaps(rounds: readonly ZnodeCountRound[], memberA: NodeName, memberB: NodeName): readonly number[] {
-  return rounds.flatMap((round, roundIndex) => {
-    const sampleA = round.find(({ name }) => name === memberA)
-    const sampleB = round.find(({ name }) => name === memberB)
+function listGaps(countRounds: readonly ZnodeCountRound[], memberA: NodeName, memberB: NodeName): readonly number[] {
+  return countRounds.flatMap((roundSamples, roundIndex) => {
+    const sampleA = roundSamples.find(({ name }) => name === memberA)
+    const sampleB = roundSamples.find(({ name }) => name === memberB)
     if (!sampleA || !sampleB) return []
     const znodeCountGap = sampleA.znodes - sampleB.znodes
     if (sampleA.zxid === sampleB.zxid) return [znodeCountGap]
     // Until its first write, a new leader reports a zxid that its followers need not have.
-    const leader = round.find(({ isLeader }) => isLeader)
+    const leader = roundSamples.find(({ isLeader }) => isLeader)
     const isNewLeaderIdle =
       leader && (leader.zxid & 0xffff_ffffn) === 0n && sampleA.zxid <= leader.zxid && sampleB.zxid <= leader.zxid
     const isSettled = ({ name, zxid }: ZnodeCountSample) =>
-      rounds[roundIndex - 1]?.some(oldSample => oldSample.name === name && oldSample.zxid === zxid)
+      countRounds[roundIndex - 1]?.some(oldSample => oldSample.name === name && oldSample.zxid === zxid)
     return isNewLeaderIdle && (znodeCountGap === 0 || (isSettled(sampleA) && isSettled(sampleB))) ? [znodeCountGap] : []
   })
 }
 
-function formatGap({ members }: MembersWithSameData, otherGroup: MembersWithSameData, znodeCountGap: number): string {
-  const gapText = `${formatCount(Math.abs(znodeCountGap), 'znode')} ${znodeCountGap < 0 ? 'fewer' : 'more'}`
-  return `${formatFullList(members)} ${members.length === 1 ? 'has' : 'have'} ${gapText} than ${formatFullList(otherGroup.members)} at the same zxid`
+function formatGap({ members }: MembersWithSameData, baseGroup: MembersWithSameData, znodeCountGap: number): string {
+  const fewerOrMoreText = `${formatCount(Math.abs(znodeCountGap), 'znode')} ${znodeCountGap < 0 ? 'fewer' : 'more'}`
+  return `${formatFullList(members)} ${members.length === 1 ? 'has' : 'have'} ${fewerOrMoreText} than ${formatFullList(baseGroup.members)} at the same zxid`
 }

@@ -19,15 +19,15 @@ export function sortByDependencies<T extends ItemWithDependencies>(
 ): readonly T[] {
   const sortedItems: T[] = []
   const visitedIds = new Set<string>()
-  const visitItem = (item: T) => {
+  const addAfterDeps = (item: T) => {
     if (visitedIds.has(item.id)) return
     visitedIds.add(item.id)
     for (const id of item.dependsOn)
-      for (const otherItem of allItems)
-        if (otherItem.id === id || otherItem.id.startsWith(id.endsWith('/') ? id : `${id}/`)) visitItem(otherItem)
+      for (const candidate of allItems)
+        if (candidate.id === id || candidate.id.startsWith(id.endsWith('/') ? id : `${id}/`)) addAfterDeps(candidate)
     sortedItems.push(item)
   }
-  for (const item of items) visitItem(item)
+  for (const item of items) addAfterDeps(item)
   const requestedItems = new Set(items)
   return sortedItems.filter(item => requestedItems.has(item))
 }

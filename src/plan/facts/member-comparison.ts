@@ -33,21 +33,21 @@ export interface MemberComparison {
  * lacks some znodes.
  */
 export const sortMemberGroups = <G extends MembersWithSameData>(
-  groups: readonly G[],
+  agreeingGroups: readonly G[],
   voters: readonly Voter[],
 ): readonly G[] =>
-  groups.toSorted(
+  agreeingGroups.toSorted(
     (a, b) =>
       Number(isMajorityGroup(b, voters)) - Number(isMajorityGroup(a, voters)) ||
       countVotes(b, voters) - countVotes(a, voters) ||
       b.znodes - a.znodes,
   )
 
-export const isMajorityGroup = (group: MembersWithSameData | undefined, voters: readonly Voter[]): boolean =>
-  group !== undefined && containsQuorum(voters, group.members)
+export const isMajorityGroup = (agreeingGroup: MembersWithSameData | undefined, voters: readonly Voter[]): boolean =>
+  agreeingGroup !== undefined && containsQuorum(voters, agreeingGroup.members)
 
 const countVotes = ({ members }: MembersWithSameData, voters: readonly Voter[]): number =>
-  voters.reduce((sum, { name, weight }) => sum + (members.includes(name) ? weight : 0), 0)
+  voters.reduce((voteTotal, { name, weight }) => voteTotal + (members.includes(name) ? weight : 0), 0)
 
 export const hasDivergedMembers = ({ groups }: MemberComparison): boolean => groups.length > 1
 
@@ -59,7 +59,7 @@ export const findDivergedMembers = ({ groups, hasMajority }: MemberComparison): 
 export function sortMembersByAgreement(names: readonly NodeName[], { groups }: MemberComparison): readonly NodeName[] {
   if (groups.length < 2) return names
   const rankMember = (memberName: NodeName) => {
-    const groupIndex = groups.findIndex(group => group.includes(memberName))
+    const groupIndex = groups.findIndex(agreeingMemberNames => agreeingMemberNames.includes(memberName))
     return groupIndex === -1 ? 0.5 : groupIndex
   }
   return names.toSorted((a, b) => rankMember(a) - rankMember(b))
@@ -79,17 +79,17 @@ export const treeComparisonCheckId = 'zookeeper-same-trees'
  * Suggests how to repair ZooKeeper members that have different data.
  * @param leader if diverged, it is rebuilt first, because the other members copy their data from the leader
  */
-export function suggestDisagreementFix(comparison: MemberComparison, leader?: NodeName): Suggestion {
+export function suggestDisagreementFix(comparison: MemberComparison, leaderName?: NodeName): Suggestion {
   const divergedNames = findDivergedMembers(comparison)
-  const firstToFix = divergedNames.find(memberName => memberName === leader) ?? divergedNames[0]
+  const firstMemberToRebuild = divergedNames.find(memberName => memberName === leaderName) ?? divergedNames[0]
   if (comparison.isWithoutShell)
-    return firstToFix === undefined
+    return firstMemberToRebuild === undefined
       ? 'find out which server has the right data, and name only that one in the connection string for a backup'
-      : formatManualRebuild(firstToFix)
-  return firstToFix === undefined
+      : formatManualRebuild(firstMemberToRebuild)
+  return firstMemberToRebuild === undefined
     ? suggest`see what each would lose in a restore of all:  dcosctl restore latest --only zookeeper --plan`
-    : suggest`rebuild ${firstToFix} from the others:  dcosctl restore --only zookeeper --node ${firstToFix}`
+    : suggest`rebuild ${firstMemberToRebuild} from the others:  dcosctl restore --only zookeeper --node ${firstMemberToRebuild}`
 }
 
-export const formatManualRebuild = (member: NodeName): string =>
-  `while the others serve, stop ${member}, move its version-2 folders away, and start it: it copies the leader's data`
+export const formatManualRebuild = (divergedMemberName: NodeName): string =>
+  `while the others serve, stop ${divergedMemberName}, move its version-2 folders away, and start it: it copies the leader's data`

@@ -14,8 +14,8 @@ export type MemberZxidOnDisk =
 
 export type MemberWithReadableDisk = Extract<MemberZxidOnDisk, { epoch: number }>
 
-export const hasReadableMemberDisk = (member: MemberZxidOnDisk): member is MemberWithReadableDisk =>
-  'lastZxid' in member
+export const hasReadableMemberDisk = (memberOnDisk: MemberZxidOnDisk): memberOnDisk is MemberWithReadableDisk =>
+  'lastZxid' in memberOnDisk
 
 /**
  * Sorts like a ZooKeeper election (FastLeaderElection.totalOrderPredicate): by epoch, then by zxid. The order of ties

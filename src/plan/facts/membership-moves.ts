@@ -35,34 +35,34 @@ export const listRunning = ({ listsByNode }: Membership): readonly NodeName[] =>
 
 export function applyMove(membership: Membership, { kind, nodes, list }: Move): Membership {
   const listsByNode = new Map(membership.listsByNode)
-  for (const node of nodes) {
-    if (kind === 'retire') listsByNode.delete(node)
-    else listsByNode.set(node, [list])
+  for (const movedNode of nodes) {
+    if (kind === 'retire') listsByNode.delete(movedNode)
+    else listsByNode.set(movedNode, [list])
   }
   return { ...membership, listsByNode }
 }
 
 /** Returns each list that a server may have during the move, once. */
 export function listListsDuring({ before, list }: MembershipMove): readonly ServerList[] {
-  const lists = [list, ...[...before.listsByNode.values()].flat()]
-  return lists.filter((serverList, index) => lists.findIndex(other => haveSameRoles(other, serverList)) === index)
+  const allLists = [list, ...[...before.listsByNode.values()].flat()]
+  return allLists.filter((serverList, index) => allLists.findIndex(other => haveSameRoles(other, serverList)) === index)
 }
 
 /** Returns the lists with which a server could lead during the move. An observer never does. */
 export function listLeaderLists(move: MembershipMove): readonly ServerList[] {
-  const beforeAndAfter = [move.before, applyMove(move.before, move)]
-  const voterLists = beforeAndAfter.flatMap(({ listsByNode }) =>
-    [...listsByNode].flatMap(([node, nodeLists]) => nodeLists.filter(ownList => isVoter(ownList, node))),
+  const membershipsAroundMove = [move.before, applyMove(move.before, move)]
+  const listsHeldByVoters = membershipsAroundMove.flatMap(({ listsByNode }) =>
+    [...listsByNode].flatMap(([node, nodeServerLists]) => nodeServerLists.filter(ownList => isVoter(ownList, node))),
   )
-  return listListsDuring(move).filter(list => voterLists.some(leaderList => haveSameRoles(leaderList, list)))
+  return listListsDuring(move).filter(list => listsHeldByVoters.some(leaderList => haveSameRoles(leaderList, list)))
 }
 
 /** Returns the servers that must not lead when the restarts begin, since nobody follows a leader that its list lacks. */
 export const listOutgoingVoters = ({ before, list }: MembershipMove): readonly NodeName[] =>
-  listRunning(before).filter(node => isVoter(before.list, node) && !isVoter(list, node))
+  listRunning(before).filter(runningNode => isVoter(before.list, runningNode) && !isVoter(list, runningNode))
 
 export const causesOutage = (move: MembershipMove): boolean =>
   move.kind === 'restart' &&
   [...listOutgoingVoters(move), ...move.nodes].some(
-    node => !keepsQuorumWithout(listLeaderLists(move), listRunning(move.before), node),
+    restartingNode => !keepsQuorumWithout(listLeaderLists(move), listRunning(move.before), restartingNode),
   )

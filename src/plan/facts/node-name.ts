@@ -16,12 +16,12 @@ export interface NodeToName {
  * accepts it; otherwise its address is its name.
  */
 export function assignNodeNames(
-  nodes: readonly NodeToName[],
+  nodesToName: readonly NodeToName[],
   reservedNames: readonly string[],
 ): ReadonlyMap<string, string> {
-  const countByName = new Map<string, number>()
-  for (const { hostname } of nodes) countByName.set(hostname, (countByName.get(hostname) ?? 0) + 1)
+  const hostnameUses = new Map<string, number>()
+  for (const { hostname } of nodesToName) hostnameUses.set(hostname, (hostnameUses.get(hostname) ?? 0) + 1)
   const isNameUsable = (name: string) =>
-    countByName.get(name) === 1 && nodeNamePattern.test(name) && !isIpv4Address(name) && !reservedNames.includes(name)
-  return new Map(nodes.map(({ address, hostname }) => [address, isNameUsable(hostname) ? hostname : address]))
+    hostnameUses.get(name) === 1 && nodeNamePattern.test(name) && !isIpv4Address(name) && !reservedNames.includes(name)
+  return new Map(nodesToName.map(({ address, hostname }) => [address, isNameUsable(hostname) ? hostname : address]))
 }

@@ -8,7 +8,7 @@ export interface Voter {
   readonly weight: number
 }
 
-const sumWeights = (voters: readonly Voter[]): number => voters.reduce((sum, { weight }) => sum + weight, 0)
+const sumWeights = (voters: readonly Voter[]): number => voters.reduce((weightSum, { weight }) => weightSum + weight, 0)
 
 const listGroups = (voters: readonly Voter[]): readonly (readonly Voter[])[] =>
   [...Map.groupBy(voters, ({ group }) => group).values()].filter(group => sumWeights(group) > 0)
@@ -30,12 +30,12 @@ export const hasQuorumWithout = (voters: readonly Voter[], excludedNode: NodeNam
 
 /** Returns how many voters may fail, whichever they are. */
 export function countTolerableFailures(voters: readonly Voter[]): number {
-  const failuresToLoseGroup = listGroups(voters).map(group => {
+  const fatalCountPerGroup = listGroups(voters).map(group => {
     const heaviestFirst = group.toSorted((a, b) => b.weight - a.weight)
     return heaviestFirst.findIndex((_, i) => 2 * sumWeights(heaviestFirst.slice(0, i + 1)) >= sumWeights(group)) + 1
   })
-  const lowestCounts = failuresToLoseGroup.toSorted((a, b) => a - b).slice(0, Math.ceil(failuresToLoseGroup.length / 2))
-  return Math.max(0, lowestCounts.reduce((sum, failureCount) => sum + failureCount, 0) - 1)
+  const lowestCounts = fatalCountPerGroup.toSorted((a, b) => a - b).slice(0, Math.ceil(fatalCountPerGroup.length / 2))
+  return Math.max(0, lowestCounts.reduce((totalFailures, failureCount) => totalFailures + failureCount, 0) - 1)
 }
 
 export const isPlainMajority = (voters: readonly Voter[]): boolean =>

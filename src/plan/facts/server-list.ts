@@ -10,17 +10,17 @@ export const listNames = (servers: readonly { readonly name: NodeName }[]): read
 
 export const withoutServer = (list: ServerList, node: NodeName): ServerList => list.filter(({ name }) => name !== node)
 
-export const withServer = (serverList: ServerList, server: ListedServer): ServerList =>
-  [...withoutServer(serverList, server.name), server].toSorted((a, b) => a.id - b.id)
+export const withServer = (serverList: ServerList, addedServer: ListedServer): ServerList =>
+  [...withoutServer(serverList, addedServer.name), addedServer].toSorted((a, b) => a.id - b.id)
 
 export const isVoter = (servers: ServerList, node: NodeName): boolean => listNames(listVoters(servers)).includes(node)
 
-export const isQuorum = (serverList: ServerList, nodes: readonly NodeName[]): boolean =>
-  containsQuorum(listVoters(serverList), nodes)
+export const isQuorum = (serverList: ServerList, presentServerNames: readonly NodeName[]): boolean =>
+  containsQuorum(listVoters(serverList), presentServerNames)
 
 /** True if clients keep their service while `node` restarts, whichever of these lists the leader has. */
 export function keepsQuorumWithout(lists: readonly ServerList[], nodes: readonly NodeName[], node: NodeName): boolean {
-  const remainingNodes = nodes.filter(name => name !== node)
+  const remainingNodes = nodes.filter(nodeName => nodeName !== node)
   return lists.every(serverList => isQuorum(serverList, remainingNodes))
 }
 
@@ -34,11 +34,11 @@ export const maxVoters = 13
 export function doQuorumsOverlap(lists: readonly ServerList[], countedFollowers: readonly NodeName[] = []): boolean {
   // A leader of 3.4 with groups fails on such an acknowledgement.
   if (lists.some(list => hasGroups(list) && countedFollowers.some(node => !isVoter(list, node)))) return false
-  const canCommit = (nodes: readonly NodeName[]): boolean =>
+  const canCommit = (partitionNodes: readonly NodeName[]): boolean =>
     lists.some(list => {
-      if (!nodes.some(leader => isVoter(list, leader))) return false
-      const countedNodes = nodes.filter(node => isVoter(list, node) || countedFollowers.includes(node))
-      return hasGroups(list) ? isQuorum(list, countedNodes) : 2 * countedNodes.length > listVoters(list).length
+      if (!partitionNodes.some(possibleLeader => isVoter(list, possibleLeader))) return false
+      const ackingNodes = partitionNodes.filter(node => isVoter(list, node) || countedFollowers.includes(node))
+      return hasGroups(list) ? isQuorum(list, ackingNodes) : 2 * ackingNodes.length > listVoters(list).length
     })
   const voterNames = [...new Set(listNames(listVoters(lists.flat())))]
   const voterSubsets = voterNames.reduce<NodeName[][]>((sets, node) => sets.flatMap(set => [set, [...set, node]]), [[]])

@@ -105,7 +105,7 @@ export const listFrameworkIds = (endingTasks: readonly EndingTask[]): string[] =
 
 /** Returns a line for each framework and reason, such as `batch: job-1 on a1 (the framework does not checkpoint)`. */
 export const describeTasks = (endingTasks: readonly EndingTask[]): readonly string[] =>
-  [...Map.groupBy(endingTasks, ({ task, reason }) => `${task.framework.id} ${reason}`).values()].flatMap(group => {
-    const names = formatShortList(group.map(({ task, node }) => `${sanitizeName(task.id)} on ${node}`))
-    return group.slice(0, 1).map(({ task, reason }) => `${sanitizeName(task.framework.name)}: ${names} (${reason})`)
+  [...Map.groupBy(endingTasks, ({ task, reason }) => `${task.framework.id} ${reason}`).values()].flatMap(sameCause => {
+    const names = formatShortList(sameCause.map(({ task, node }) => `${sanitizeName(task.id)} on ${node}`))
+    return sameCause.slice(0, 1).map(({ task, reason }) => `${sanitizeName(task.framework.name)}: ${names} (${reason})`)
   })

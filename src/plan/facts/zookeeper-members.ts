@@ -19,12 +19,12 @@ export const hasFollowerCaughtUp = (followerZxid: bigint, leaderZxid: bigint): b
   followerZxid >= leaderZxid || (leaderZxid & 0xffffffffn) === 0n
 
 /** Describes what is wrong, or returns undefined if one member leads and all others are in sync. */
-export function findQuorumProblem(members: readonly ZookeeperMemberStatus[]): string | undefined {
-  const leaderCount = members.filter(({ state }) => state === 'leads').length
-  const problems = members.flatMap(describeProblem)
-  if (problems.length === 0 && leaderCount !== 1)
-    problems.push(`${leaderCount === 0 ? 'no server leads' : `${leaderCount} servers lead`}`)
-  return problems.length === 0 ? undefined : problems.join('; ')
+export function findQuorumProblem(memberStatuses: readonly ZookeeperMemberStatus[]): string | undefined {
+  const leaderCount = memberStatuses.filter(({ state }) => state === 'leads').length
+  const problemTexts = memberStatuses.flatMap(describeProblem)
+  if (problemTexts.length === 0 && leaderCount !== 1)
+    problemTexts.push(`${leaderCount === 0 ? 'no server leads' : `${leaderCount} servers lead`}`)
+  return problemTexts.length === 0 ? undefined : problemTexts.join('; ')
 }
 
 /** Like `findQuorumProblem`, but ignores `node` unless it is the leader, which it may be until it is stopped. */

@@ -56,7 +56,7 @@ interface BackupJson extends RunOutcomeJson {
 export async function runBackupCommand(
   flags: BackupFlags,
   warn: (warning: string) => void,
-  saveMeasurements: (ctx: ClusterContext) => Promise<void>,
+  saveCheckMeasurements: (ctx: ClusterContext) => Promise<void>,
 ): Promise<CommandReport<BackupJson | ReturnType<typeof toPlanJson>>> {
   const environment = process.env
   const { file, path, warnings } = await loadClusterFile(listConfigLocations(flags.config, environment, process.cwd()))
@@ -72,15 +72,15 @@ export async function runBackupCommand(
   const { result, backup, error } = await backUp(notifyOptions, { ...flags, quiet: isQuiet })
   // The backup is stored and the notifications are sent, so a failure here loses only the measurements.
   if (flags.unattended)
-    await withClusterFromFile(file, saveMeasurements).catch(error =>
+    await withClusterFromFile(file, saveCheckMeasurements).catch(error =>
       warn(`The numbers for dcosctl check --since could not be saved: ${errorMessage(error)}.`),
     )
   const { text, json } = buildRunReport(result)
-  const copyLines = result.stores.copyTargetStores.map(storeName => `Copied to ${storeName}.`)
-  const disagreement = backup && findZookeeperDisagreementInManifest(backup.manifest)
+  const copiedToStoreLines = result.stores.copyTargetStores.map(copyStoreName => `Copied to ${copyStoreName}.`)
+  const zookeeperDisagreement = backup && findZookeeperDisagreementInManifest(backup.manifest)
   return {
-    text: isQuiet ? '' : [text, ...copyLines].join('\n'),
-    json: { ...json, store: result.stores.used, ...(disagreement && { disagreement }) },
+    text: isQuiet ? '' : [text, ...copiedToStoreLines].join('\n'),
+    json: { ...json, store: result.stores.used, ...(zookeeperDisagreement && { disagreement: zookeeperDisagreement }) },
     error,
   }
 }
@@ -110,8 +110,8 @@ async function backUp(
           notifier.sendStart()
           return backUpToFirstWorkingStore(ctx, flags.store, storeCtx => planAndStartBackup(storeCtx, flags, warn))
         })
-      const firstResult = await attemptBackup()
-      return hasLostReadLock(firstResult) ? attemptBackup() : firstResult
+      const firstAttemptResult = await attemptBackup()
+      return hasLostReadLock(firstAttemptResult) ? attemptBackup() : firstAttemptResult
     })
 
     const backupOutcome = await assessAndCopyBackup(file, environment, runResult, warn)
@@ -135,16 +135,16 @@ export async function planAndStartBackup(
   warn: (warning: string) => void,
   startBackupRun: typeof startRun = startRun,
 ): Promise<RunResult> {
-  const runPlan = async (plan: DcosPlan) => {
+  const startPlanWithKey = async (plan: DcosPlan) => {
     await ensureSigningKey(ctx, warn, { isQuiet: flags.unattended ?? false })
     return startBackupRun(ctx, plan, flags)
   }
   const plan = await planBackup(ctx, flags)
   try {
-    return await runPlan(plan)
+    return await startPlanWithKey(plan)
   } catch (error) {
     if (plan.lock !== 'reading' || !(error instanceof ZooKeeperError)) throw error
-    return runPlan(await planBackup(ctx, { ...flags, probeLock: async () => error }))
+    return startPlanWithKey(await planBackup(ctx, { ...flags, probeLock: async () => error }))
   }
 }
 
@@ -193,11 +193,11 @@ interface ZookeeperDataDisagreement {
 }
 
 function findZookeeperDisagreementInManifest(manifest: Manifest): ZookeeperDataDisagreement | undefined {
-  const oddMembers = manifest.objects.flatMap(backupObject =>
+  const divergedMemberNames = manifest.objects.flatMap(backupObject =>
     hasObjectKind(backupObject, 'zookeeper-files') || hasObjectKind(backupObject, 'zookeeper-znodes')
       ? (backupObject.content.oddMembers ?? [])
       : [],
   )
   const hasMajority = !lacksZookeeperMajority(manifest)
-  return hasMajority && oddMembers.length === 0 ? undefined : { hasMajority, oddMembers }
+  return hasMajority && divergedMemberNames.length === 0 ? undefined : { hasMajority, oddMembers: divergedMemberNames }
 }

@@ -33,17 +33,17 @@ export interface BackupRunResult extends RunResult {
  */
 export async function backUpToFirstWorkingStore(
   ctx: ClusterContext,
-  storeName: string | undefined,
+  onlyStoreName: string | undefined,
   takeBackup: (ctx: ClusterContext) => Promise<RunResult>,
 ): Promise<BackupRunResult> {
-  const storeNames = storeName === undefined ? listStoreNames(ctx) : [storeName]
+  const storeNames = onlyStoreName === undefined ? listStoreNames(ctx) : [onlyStoreName]
   const failedStores: FailedStore[] = []
   const buildFailoverResult = (used: string): StoreFailoverResult => ({
     used,
     failedStores: failedStores.filter(({ name }) => name !== used),
     copyTargetStores: storeNames.filter(name => name !== used && !failedStores.some(failure => failure.name === name)),
   })
-  let lastAttempt: { readonly runResult: RunResult; readonly name: string } | undefined
+  let lastFailedRun: { readonly runResult: RunResult; readonly name: string } | undefined
   for (const storeName of storeNames.length > 1 ? storeNames : []) {
     const { trackedCtx, failure } = trackStoreErrors(getContextForStore(ctx, storeName))
     let storeError = await probeStore(trackedCtx)
@@ -51,11 +51,11 @@ export async function backUpToFirstWorkingStore(
       const runResult = await takeBackup(trackedCtx)
       storeError = failure()
       if (!storeError || !hasFailedByItself(runResult)) return { ...runResult, stores: buildFailoverResult(storeName) }
-      lastAttempt = { runResult, name: storeName }
+      lastFailedRun = { runResult, name: storeName }
     }
     failedStores.push({ name: storeName, reason: errorMessage(storeError), remedy: findErrorSuggestion(storeError) })
   }
-  if (lastAttempt) return { ...lastAttempt.runResult, stores: buildFailoverResult(lastAttempt.name) }
+  if (lastFailedRun) return { ...lastFailedRun.runResult, stores: buildFailoverResult(lastFailedRun.name) }
   const [firstStoreName = ''] = storeNames
   const runResult = await takeBackup(getContextForStore(ctx, firstStoreName))
   // If the first store has recovered, the others may have too.

@@ -39,24 +39,24 @@ export const toGoodBackupSummary = ({
   backup,
   started,
   finished,
-  bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0),
+  bytes: objects.reduce((totalBytes, { bytes }) => totalBytes + bytes, 0),
   objects: objects.length,
   level: levels.stored ? 'stored' : 'decoded',
 })
 
 /** Returns a sentence about the newest good backup, for the message about a failed one. Pure. */
 export function describeNewestBackup(
-  newestLookup: NewestBackupLookup,
+  newestBackupLookup: NewestBackupLookup,
   lastHere: GoodBackupSummary | undefined,
   now: Date,
 ): string {
   const ageOf = ({ finished }: GoodBackupSummary) => formatAge(finished, now)
-  if ('unknown' in newestLookup) {
+  if ('unknown' in newestBackupLookup) {
     const localText = lastHere ? `; the last backup from this host is ${lastHere.backup}, ${ageOf(lastHere)} old` : ''
-    return `The age of the newest good backup is unknown (${newestLookup.unknown})${localText}.`
+    return `The age of the newest good backup is unknown (${newestBackupLookup.unknown})${localText}.`
   }
-  if (!newestLookup.good) return `${explainNoGoodBackup(newestLookup).replace(/^t/, 'T')}.`
-  return `The newest good backup is ${newestLookup.good.backup}, ${ageOf(newestLookup.good)} old.`
+  if (!newestBackupLookup.good) return `${explainNoGoodBackup(newestBackupLookup).replace(/^t/, 'T')}.`
+  return `The newest good backup is ${newestBackupLookup.good.backup}, ${ageOf(newestBackupLookup.good)} old.`
 }
 
 /**
@@ -66,6 +66,6 @@ export function describeNewestBackup(
 export function explainNoGoodBackup({ where, passedOver }: Extract<NewestBackupLookup, { where: string }>): string {
   const [firstUntrusted] = passedOver
   if (!firstUntrusted) return `there is no good backup in ${where}`
-  const moreText = passedOver.length > 1 ? `, and ${passedOver.length - 1} more` : ''
-  return `there is no backup in ${where} that can be trusted, but ${firstUntrusted.backup} is there (${firstUntrusted.why})${moreText}`
+  const moreUntrustedSuffix = passedOver.length > 1 ? `, and ${passedOver.length - 1} more` : ''
+  return `there is no backup in ${where} that can be trusted, but ${firstUntrusted.backup} is there (${firstUntrusted.why})${moreUntrustedSuffix}`
 }

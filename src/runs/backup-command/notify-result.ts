@@ -51,7 +51,7 @@ export interface BackupNotifier {
   /** Call this once it is clear that the backup won't be skipped. */
   sendStart(): void
   /** Records and sends the result of a run. Returns no error if a complete new backup is in every store. */
-  sendResult(outcome: BackupOutcome): Promise<DcosctlError | undefined>
+  sendResult(backupOutcome: BackupOutcome): Promise<DcosctlError | undefined>
   /** Records and sends an error that left no result. Returns it as the operator should see it. */
   sendFailure(error: Error): Promise<Error>
   /** Until this is called, a crash of dcosctl is sent as a failure. */
@@ -67,24 +67,24 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   const startedAt = new Date().toISOString()
   const { pid } = process
   const processFingerprint = await getProcessFingerprint(pid)
-  const recordPath = getLastBackupRecordPath(environment, file.cluster.name)
-  const warnNotSaved = (error: unknown): undefined => {
+  const lastBackupRecordPath = getLastBackupRecordPath(environment, file.cluster.name)
+  const warnRecordNotSaved = (error: unknown): undefined => {
     warn(`The result of this backup can't be saved on this host: ${errorMessage(error)}.`)
   }
-  const before = await readLastBackupRecord(recordPath, file.cluster.id).catch(warnNotSaved)
+  const before = await readLastBackupRecord(lastBackupRecordPath, file.cluster.id).catch(warnRecordNotSaved)
   const hangError = options.skipIfPreviousRuns ? await checkPreviousBackupEnded(before, new Date(startedAt)) : undefined
-  const lastSuccess = before?.lastSuccess ?? undefined
-  const previousRun = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
-  const cachedMetrics = await readCachedStoreMetrics(file, environment)
+  const lastGoodLocalBackup = before?.lastSuccess ?? undefined
+  const previousBackup = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
+  const cachedStoreMetrics = await readCachedStoreMetrics(file, environment)
   const startNotice: BackupStartedNotice = {
     cluster: file.cluster,
     host: hostname(),
     started: startedAt,
-    stores: cachedMetrics,
-    ...(previousRun ? { previous: previousRun } : {}),
+    stores: cachedStoreMetrics,
+    ...(previousBackup ? { previous: previousBackup } : {}),
   }
-  const describeNewest = ({ newest }: InspectedStores) => describeNewestBackup(newest, lastSuccess, new Date())
-  let startNoticePromise: Promise<void> = Promise.resolve()
+  const describeNewest = ({ newest }: InspectedStores) => describeNewestBackup(newest, lastGoodLocalBackup, new Date())
+  let startNoticeDelivery: Promise<void> = Promise.resolve()
 
   async function send(
     notice: BackupStartedNotice | BackupEndedNotice,
@@ -98,7 +98,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   async function record(ended: LastBackupRecord['ended'], goodBackup: GoodBackupSummary | undefined): Promise<void> {
     // Keep the record of the hanging backup, or the next scheduled run would start another one.
     if (hangError) return
-    await writeLastBackupRecord(recordPath, {
+    await writeLastBackupRecord(lastBackupRecordPath, {
       format: 'dcosctl-last-backup',
       version: 1,
       clusterId: file.cluster.id,
@@ -106,7 +106,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
       process: processFingerprint ? { pid, mark: processFingerprint } : null,
       ended,
       lastSuccess: goodBackup ?? null,
-    }).catch(warnNotSaved)
+    }).catch(warnRecordNotSaved)
   }
 
   async function recordAndSendEnd(
@@ -115,37 +115,37 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     warnings: readonly string[],
     lastGoodBackup: GoodBackupSummary | undefined,
   ): Promise<void> {
-    const stores = buildStoreMetrics(states, cachedMetrics)
-    const endNotice = buildEndNotification({ ...startNotice, stores }, error, getGoodBackup(newest), warnings)
+    const metrics = buildStoreMetrics(states, cachedStoreMetrics)
+    const endNotice = buildEndNotification({ ...startNotice, stores: metrics }, error, getGoodBackup(newest), warnings)
     const { ended: endedAt, exit, code, what } = endNotice
     await record({ at: endedAt, exit, code, was: getLegacyErrorCode(code), what }, lastGoodBackup)
-    await startNoticePromise // the start notification must go out before the result
+    await startNoticeDelivery // the start notification must go out before the result
     await send(endNotice, lastGoodBackup)
   }
 
-  async function sendResult(outcome: BackupOutcome): Promise<DcosctlError | undefined> {
-    const { result, runError, gapError, warningTexts } = outcome
-    const inspectedStores = await inspectStores(options, outcome)
-    const newestBackup = getGoodBackup(inspectedStores.newest)
-    const storedBackup = newestBackup?.backup === result.run ? newestBackup : undefined
+  async function sendResult(backupOutcome: BackupOutcome): Promise<DcosctlError | undefined> {
+    const { result, runError, gapError, warningTexts } = backupOutcome
+    const inspectedStores = await inspectStores(options, backupOutcome)
+    const newestGoodBackup = getGoodBackup(inspectedStores.newest)
+    const goodBackupOfThisRun = newestGoodBackup?.backup === result.run ? newestGoodBackup : undefined
     let error = gapError && addContextToError(gapError, options)
     if (runError) {
       // After a second Ctrl-C the last bytes may still arrive, unknown to the journal: the backup is there after all.
       const cause =
-        storedBackup && result.outcome.run === 'failed'
+        goodBackupOfThisRun && result.outcome.run === 'failed'
           ? runStoppedAfterBackupError(result.run, result.outcome.stop)
           : runError
       error = addContextToError(cause, options, ...describeFailedStores(result.stores), describeNewest(inspectedStores))
     }
-    await recordAndSendEnd(error, inspectedStores, warningTexts, storedBackup ?? lastSuccess)
+    await recordAndSendEnd(error, inspectedStores, warningTexts, goodBackupOfThisRun ?? lastGoodLocalBackup)
     return error
   }
 
   async function sendFailure(failure: Error): Promise<Error> {
     const inspectedStores = await findNewestGoodBackupInAllStores(file, environment)
-    const needsContext = failure instanceof DcosctlError && failure.code !== 'SKIPPED'
-    const error = needsContext ? addContextToError(failure, options, describeNewest(inspectedStores)) : failure
-    await recordAndSendEnd(error, inspectedStores, [], lastSuccess)
+    const shouldAddErrorContext = failure instanceof DcosctlError && failure.code !== 'SKIPPED'
+    const error = shouldAddErrorContext ? addContextToError(failure, options, describeNewest(inspectedStores)) : failure
+    await recordAndSendEnd(error, inspectedStores, [], lastGoodLocalBackup)
     return error
   }
 
@@ -157,11 +157,11 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   }
 
   if (hangError) throw await sendFailure(hangError)
-  await record(null, lastSuccess)
+  await record(null, lastGoodLocalBackup)
   process.on('uncaughtException', sendCrashAndExit)
   return {
     sendStart() {
-      startNoticePromise = send(startNotice, lastSuccess)
+      startNoticeDelivery = send(startNotice, lastGoodLocalBackup)
     },
     sendResult,
     sendFailure,
@@ -171,8 +171,8 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
 
 type InspectedStores = Awaited<ReturnType<typeof findNewestGoodBackupInAllStores>>
 
-const getGoodBackup = (lookup: NewestBackupLookup): GoodBackupSummary | null | undefined =>
-  'good' in lookup ? lookup.good : undefined
+const getGoodBackup = (newestBackupLookup: NewestBackupLookup): GoodBackupSummary | null | undefined =>
+  'good' in newestBackupLookup ? newestBackupLookup.good : undefined
 
 /**
  * Returns the newest good backup and each store's state. Queries the stores only if this backup's result does not
@@ -185,11 +185,11 @@ async function inspectStores(
   // Accept an unsigned backup: without a usable key it can't be signed, and the run has warned about that.
   if (!backup || (backup.problem && backup.problem.kind !== 'untrusted'))
     return findNewestGoodBackupInAllStores(file, environment)
-  const backupSummary = toGoodBackupSummary(backup)
+  const newBackupSummary = toGoodBackupSummary(backup)
   const isInEveryStore = !gapError && result.stores.copyTargetStores.length === listCopyStoreNames({ file }).length
-  const newest: NewestBackupLookup = { good: backupSummary, where: '', passedOver: [] }
+  const newest: NewestBackupLookup = { good: newBackupSummary, where: '', passedOver: [] }
   if (isInEveryStore)
-    return { newest, states: listStoreNames({ file }).map(name => ({ name, newest: backupSummary, problem: null })) }
+    return { newest, states: listStoreNames({ file }).map(name => ({ name, newest: newBackupSummary, problem: null })) }
   return {
     newest,
     states: file.notify.textfile === undefined ? [] : (await findNewestGoodBackupInAllStores(file, environment)).states,
@@ -200,12 +200,12 @@ async function inspectStores(
 function addContextToError(
   error: DcosctlError,
   { configPath, file }: BackupNotifyOptions,
-  ...backupLines: readonly string[]
+  ...backupStatusLines: readonly string[]
 ): DcosctlError {
   const { code, message, state, next, missingFlags } = error
   const briefError = { ...error.brief, what: error.brief.what.split('\n') }
-  const contextLine = `Host: ${hostname()}. Cluster: ${file.cluster.name}. Cluster file: ${configPath}.`
-  const stateLines = [...(state?.split('\n') ?? []), ...backupLines, contextLine]
+  const hostAndClusterLine = `Host: ${hostname()}. Cluster: ${file.cluster.name}. Cluster file: ${configPath}.`
+  const stateLines = [...(state?.split('\n') ?? []), ...backupStatusLines, hostAndClusterLine]
   return new DcosctlError(code, {
     what: message.split('\n'),
     state: stateLines,
@@ -219,13 +219,13 @@ function addContextToError(
 function buildEndNotification(
   startNotice: BackupStartedNotice,
   failure: Error | undefined,
-  newestBackup: GoodBackupSummary | null | undefined,
+  newestGoodBackup: GoodBackupSummary | null | undefined,
   warnings: readonly string[],
 ): BackupEndedNotice {
-  const baseNotice = { ...startNotice, ended: new Date().toISOString(), newest: newestBackup }
+  const baseNotice = { ...startNotice, ended: new Date().toISOString(), newest: newestGoodBackup }
   if (!failure) {
-    const successMessage = newestBackup
-      ? `New backup of ${startNotice.cluster.name}: ${newestBackup.backup}, ${newestBackup.objects} objects, ${formatBytes(newestBackup.bytes)}.`
+    const successMessage = newestGoodBackup
+      ? `New backup of ${startNotice.cluster.name}: ${newestGoodBackup.backup}, ${newestGoodBackup.objects} objects, ${formatBytes(newestGoodBackup.bytes)}.`
       : `New backup of ${startNotice.cluster.name}.`
     return { ...baseNotice, exit: 0, code: 'DONE', what: [successMessage, ...warnings].join(' '), next: [] }
   }
@@ -237,8 +237,8 @@ function buildEndNotification(
       what: `Internal error: ${errorMessage(failure)}`,
       next: [],
     }
-  const { code, exitCode: exit, message: what, state, next } = failure
-  return { ...baseNotice, exit, code, what, ...(state === undefined ? {} : { state }), next }
+  const { code, exitCode, message: failureMessage, state, next } = failure
+  return { ...baseNotice, exit: exitCode, code, what: failureMessage, ...(state === undefined ? {} : { state }), next }
 }
 
 /** Returns the values that this host has saved, for use during a backup and for a store that does not answer. */
@@ -251,9 +251,9 @@ function readCachedStoreMetrics(file: ClusterFile, environment: NodeJS.ProcessEn
       hasLost: record?.lost !== undefined,
     }
   }
-  const rememberAll = (ctx: ClusterContext) =>
+  const readAllSaved = (ctx: ClusterContext) =>
     Promise.all(listStoreNames(ctx).map(name => readStoreMetrics(ctx, name).catch(() => ({ name }))))
-  return file.notify.textfile === undefined ? Promise.resolve([]) : withClusterFromFile(file, rememberAll, environment)
+  return file.notify.textfile === undefined ? Promise.resolve([]) : withClusterFromFile(file, readAllSaved, environment)
 }
 
 const buildStoreMetrics = (
@@ -263,6 +263,6 @@ const buildStoreMetrics = (
   storeStates.map(({ name, newest, problem }) => {
     if (newest !== undefined)
       return { name, isUp: true, newestAt: newest?.finished ?? null, hasLost: problem?.kind === 'lost' }
-    const cachedForStore = cachedMetrics.find(metrics => metrics.name === name)
-    return { ...cachedForStore, name, isUp: false, newestAt: cachedForStore?.newestAt ?? null }
+    const cachedStoreMetrics = cachedMetrics.find(storeMetrics => storeMetrics.name === name)
+    return { ...cachedStoreMetrics, name, isUp: false, newestAt: cachedStoreMetrics?.newestAt ?? null }
   })

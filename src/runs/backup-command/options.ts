@@ -27,10 +27,10 @@ export function parseBusyPolicy(flags: ScheduledBackupFlags): BusyPolicy {
  * @throws DcosctlError USAGE
  */
 export function getStartDelaySeconds(flags: ScheduledBackupFlags, clusterId: string): number {
-  const startWindow = flags['start-within']
-  return startWindow === undefined
+  const startWithinText = flags['start-within']
+  return startWithinText === undefined
     ? 0
-    : computeStaggerSeconds(clusterId, hostname(), parseDurationFlag('start-within', startWindow))
+    : computeStaggerSeconds(clusterId, hostname(), parseDurationFlag('start-within', startWithinText))
 }
 
 /** Returns true if only failures are printed: with `--quiet`, or by default without a terminal, as in cron. */
@@ -39,6 +39,6 @@ export const isQuietRun = ({ quiet, progress }: RunDisplayFlags): boolean =>
 
 /** Returns a delay that differs by host and cluster. It is the same every night, so that backups stay a day apart. */
 export function computeStaggerSeconds(clusterId: string, hostName: string, maxDelaySeconds: number): number {
-  const hostHash = createHash('sha256').update(`${clusterId}\0${hostName}`).digest()
-  return Math.floor((hostHash.readUInt32BE(0) / 2 ** 32) * maxDelaySeconds)
+  const clusterAndHostHash = createHash('sha256').update(`${clusterId}\0${hostName}`).digest()
+  return Math.floor((clusterAndHostHash.readUInt32BE(0) / 2 ** 32) * maxDelaySeconds)
 }

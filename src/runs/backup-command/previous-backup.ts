@@ -15,8 +15,8 @@ export async function getProcessFingerprint(pid: number): Promise<string | undef
     const bootId = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
     const procStatText = await readFile(`/proc/${pid}/stat`, 'utf8')
     // The name, in parentheses, may itself contain blanks and parentheses.
-    const startTicks = procStatText.slice(procStatText.lastIndexOf(')') + 2).split(' ')[22 - 3]
-    return startTicks === undefined ? undefined : `${bootId} ${startTicks}`
+    const startTimeTicks = procStatText.slice(procStatText.lastIndexOf(')') + 2).split(' ')[22 - 3]
+    return startTimeTicks === undefined ? undefined : `${bootId} ${startTimeTicks}`
   } catch {
     return undefined
   }
@@ -45,18 +45,18 @@ export async function getPreviousBackupState(
  * @throws DcosctlError SKIPPED while the previous backup is running
  */
 export async function checkPreviousBackupEnded(
-  lastRecord: LastBackupRecord | undefined,
+  lastBackupRecord: LastBackupRecord | undefined,
   now: Date,
 ): Promise<DcosctlError | undefined> {
-  if (!lastRecord) return undefined
-  const previousState = await getPreviousBackupState(lastRecord, now)
-  if (previousState.kind !== 'at work' && previousState.kind !== 'hangs') return undefined
-  const { pid } = previousState
-  const stillRunningText = `The backup that started at ${lastRecord.started} on this host (process ${pid}) is still running`
+  if (!lastBackupRecord) return undefined
+  const previousBackupState = await getPreviousBackupState(lastBackupRecord, now)
+  if (previousBackupState.kind !== 'at work' && previousBackupState.kind !== 'hangs') return undefined
+  const { pid } = previousBackupState
+  const stillRunningText = `The backup that started at ${lastBackupRecord.started} on this host (process ${pid}) is still running`
   const state = 'No other backup was started.'
-  if (previousState.kind === 'at work') throw new DcosctlError('SKIPPED', { what: `${stillRunningText}.`, state })
+  if (previousBackupState.kind === 'at work') throw new DcosctlError('SKIPPED', { what: `${stillRunningText}.`, state })
   return new DcosctlError('REFUSED', {
-    what: `${stillRunningText} after ${formatAge(lastRecord.started, now)}. It seems to hang, and no other backup can start.`,
+    what: `${stillRunningText} after ${formatAge(lastBackupRecord.started, now)}. It seems to hang, and no other backup can start.`,
     state,
     next: [
       suggest`see what it waits for:  ps -o pid,etime,stat,wchan:32,args -p ${pid}`,

@@ -35,8 +35,8 @@ async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<Comma
   const { plan, decisions } = prunePlan
   const isQuiet = isQuietRun(flags)
   if (flags.plan || plan.stages.length === 0) {
-    const tableText = flags.plan || !isQuiet ? formatPruneTable(prunePlan, now) : ''
-    return { text: tableText, json: { plan: toPlanJson(plan), decisions, fates: decisions }, error: undefined }
+    const pruneTableText = flags.plan || !isQuiet ? formatPruneTable(prunePlan, now) : ''
+    return { text: pruneTableText, json: { plan: toPlanJson(plan), decisions, fates: decisions }, error: undefined }
   }
   const { startRun } = await import('../../runs/start.ts')
   const { buildRunReport } = await import('../../runs/report.ts')
@@ -46,10 +46,10 @@ async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<Comma
 }
 
 function readBackError(ctx: ClusterContext): DcosctlError | undefined {
-  const failedBackups = getBackupsThatFailedReadBack(ctx)
-  if (failedBackups.length === 0) return undefined
+  const readBackFailures = getBackupsThatFailedReadBack(ctx)
+  if (readBackFailures.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: failedBackups.map(({ backup, message }) => `Backup ${backup} ${message}.`),
+    what: readBackFailures.map(({ backup, message }) => `Backup ${backup} ${message}.`),
     state: 'Older backups were kept in its place. The rest was pruned.',
     next: [
       suggest`take a new backup:  dcosctl backup`,

@@ -39,9 +39,9 @@ export const getLastBackupRecordPath = (
  * Returns the record, or undefined if there is no valid one for this cluster.
  * @throws if the disk fails
  */
-export async function readLastBackupRecord(path: string, clusterId: string): Promise<LastBackupRecord | undefined> {
+export async function readLastBackupRecord(filePath: string, clusterId: string): Promise<LastBackupRecord | undefined> {
   try {
-    const parseResult = lastBackupSchema.safeParse(JSON.parse(await readFile(path, 'utf8')))
+    const parseResult = lastBackupSchema.safeParse(JSON.parse(await readFile(filePath, 'utf8')))
     return parseResult.success && parseResult.data.clusterId === clusterId ? parseResult.data : undefined
   } catch (error) {
     if (error instanceof SyntaxError || hasErrorCode(error, 'ENOENT')) return undefined
@@ -49,7 +49,7 @@ export async function readLastBackupRecord(path: string, clusterId: string): Pro
   }
 }
 
-export async function writeLastBackupRecord(path: string, record: LastBackupRecord): Promise<void> {
-  await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-  await writeFileAtomically(path, `${JSON.stringify(lastBackupSchema.parse(record), undefined, 2)}\n`, 0o600)
+export async function writeLastBackupRecord(recordPath: string, record: LastBackupRecord): Promise<void> {
+  await mkdir(dirname(recordPath), { recursive: true, mode: 0o700 })
+  await writeFileAtomically(recordPath, `${JSON.stringify(lastBackupSchema.parse(record), undefined, 2)}\n`, 0o600)
 }

@@ -65,7 +65,7 @@ async function assessNewBackup(
   environment: NodeJS.ProcessEnv,
   { run, stores }: BackupRunResult,
 ): Promise<{ readonly backup?: AssessedBackup; readonly losses?: readonly BackupShrinkage[] }> {
-  const readAndAssess = async (ctx: ClusterContext) => {
+  const readAndAssessBackup = async (ctx: ClusterContext) => {
     const catalog = await getBackupCatalog(getContextForStore(ctx, stores.used))
     const catalogEntry = await catalog.get(run)
     if (catalogEntry?.kind !== 'whole') return {}
@@ -74,7 +74,7 @@ async function assessNewBackup(
       losses: await findShrinkageSinceEarlierBackups(catalog, catalogEntry, clusterFile.checks.limits).catch(() => []),
     }
   }
-  return withClusterFromFile(clusterFile, readAndAssess, environment).catch(() => ({}))
+  return withClusterFromFile(clusterFile, readAndAssessBackup, environment).catch(() => ({}))
 }
 
 /**
@@ -84,16 +84,16 @@ async function assessNewBackup(
 export async function copyBackupAndReportGaps(
   clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
-  backup: (BackupAssessment & ManifestWithIntegrityInfo) | undefined,
+  newBackup: (BackupAssessment & ManifestWithIntegrityInfo) | undefined,
   stores: StoreFailoverResult,
 ): Promise<DcosctlError | undefined> {
-  if (!backup) {
+  if (!newBackup) {
     const noAnswerMessage =
       'The backup was taken, but the store no longer answers. Whether it lacks something is unknown, and it is in no other store.'
     return incompleteBackupError(clusterFile, [noAnswerMessage], [suggest`look at it:  dcosctl backup list`])
   }
-  const { manifest, problem } = backup
-  const gapSentences = [
+  const { manifest, problem } = newBackup
+  const missingDataSentences = [
     ...describeBackupGaps(manifest),
     ...(lacksZookeeperMajority(manifest)
       ? [`${manifest.backup} may lack data: the ZooKeeper servers disagree, and no majority has the same.`]
@@ -107,7 +107,7 @@ export async function copyBackupAndReportGaps(
   )
   const copies = describeFailedCopies(results)
   const problemTexts = [
-    ...gapSentences.map(gapSentence => `Backup ${gapSentence}`),
+    ...missingDataSentences.map(missingDataSentence => `Backup ${missingDataSentence}`),
     ...describeFailedStores(stores),
     ...(stores.failedStores.length > 0 ? [`Backup ${manifest.backup} went to ${stores.used} instead.`] : []),
     ...copies.what,
@@ -116,7 +116,7 @@ export async function copyBackupAndReportGaps(
   const suggestions = uniqueSuggestions([...stores.failedStores.flatMap(({ remedy }) => remedy ?? []), ...copies.next])
   if (problemTexts.length === 0) return undefined
   return incompleteBackupError(clusterFile, problemTexts, [
-    ...(gapSentences.length > 0
+    ...(missingDataSentences.length > 0
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
       : []),
     ...(copies.what.length + stores.failedStores.length > 0
@@ -137,14 +137,14 @@ async function copyToOtherStores(
   const { backup } = manifest
   if (used !== mainStoreName) await recordPendingCopyToMainStore(ctx, backup)
   const copyResults = await copyNewBackup(getContextForStore(ctx, used), manifest, copyTargetStores)
-  const working = copyResults.flatMap(({ to, status }) => (status === 'copied' ? to : []))
+  const copiedTo = copyResults.flatMap(({ to, status }) => (status === 'copied' ? to : []))
   const caughtUp =
     used === mainStoreName
-      ? await copyMissedBackupsToMainStore(ctx, working, { newBackup: backup }).catch(error => [
+      ? await copyMissedBackupsToMainStore(ctx, copiedTo, { newBackup: backup }).catch(error => [
           toFailedCopyResult(mainStoreName, error),
         ])
       : []
-  return { results: [...copyResults, ...caughtUp], losses: await findAndDescribeLostBackups(ctx, [used, ...working]) }
+  return { results: [...copyResults, ...caughtUp], losses: await findAndDescribeLostBackups(ctx, [used, ...copiedTo]) }
 }
 
 /**

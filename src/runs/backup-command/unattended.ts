@@ -20,7 +20,7 @@ import { getNotificationUrlSources, isSecretSource } from '../notify/notify.ts'
  */
 export async function assertCanRunUnattended(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<void> {
   const secrets = await Promise.all(secretsOf(file).map(([key, source]) => findSecretProblem(key, source, environment)))
-  const problems = [...(await findKeyProblems(file)), ...secrets.flatMap(problem => problem ?? [])]
+  const problems = [...(await findKeyProblems(file)), ...secrets.flatMap(secretProblem => secretProblem ?? [])]
   if (problems.length === 0) {
     if (file.zookeeper.tls) await loadZookeeperTlsContext(file.zookeeper.tls, environment)
     return
@@ -45,9 +45,9 @@ async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {
       .filter(({ name }) => listMastersWithShell({ file }).includes(name))
       .map(({ name, address }) => resolveSshRoute(getSshTarget(file, { name, address }), sshSettings, sshFileCache)),
   )
-  return [...Map.groupBy(sshRoutes.flat(), explainNoUsableKey)].flatMap(([reason, sshTargets]) => {
-    if (reason === undefined) return []
-    const message = `${[...new Set(sshTargets.map(({ name }) => name))].join(', ')}: ${reason}`
+  return [...Map.groupBy(sshRoutes.flat(), explainNoUsableKey)].flatMap(([noUsableKeyReason, targetsWithReason]) => {
+    if (noUsableKeyReason === undefined) return []
+    const message = `${[...new Set(targetsWithReason.map(({ name }) => name))].join(', ')}: ${noUsableKeyReason}`
     const suggestion = suggest`create a key without a passphrase, and name it in ssh.identities:  ssh-keygen -t ed25519 -N '' -f ~/.ssh/dcosctl`
     return { message, suggestion }
   })
@@ -56,19 +56,19 @@ async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {
 function explainNoUsableKey({ identities }: SshTarget): string | undefined {
   if (identities.some(({ key }) => key !== undefined)) return undefined
   if (identities.length === 0) return 'there is no key file, and cron has no SSH agent'
-  const reasons = identities.map(({ file, unusable, isEncrypted }) =>
+  const unusableKeyReasons = identities.map(({ file, unusable, isEncrypted }) =>
     isEncrypted ? `${file} has a passphrase, and cron has no SSH agent` : (unusable ?? file),
   )
-  return reasons.join('; ')
+  return unusableKeyReasons.join('; ')
 }
 
 function secretsOf({ ssh, zookeeper, notify }: ClusterFile): readonly (readonly [key: string, source: SecretSource])[] {
-  const sourceByKey = {
+  const secretByConfigKey = {
     'ssh.sudoPassword': ssh.sudoPassword,
     ...Object.fromEntries(listZookeeperSecretSources(zookeeper)),
     ...getNotificationUrlSources(notify),
   }
-  return Object.entries(sourceByKey).flatMap(([configKey, secretSource]) =>
+  return Object.entries(secretByConfigKey).flatMap(([configKey, secretSource]) =>
     secretSource && isSecretSource(secretSource) ? [[configKey, secretSource]] : [],
   )
 }

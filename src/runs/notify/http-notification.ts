@@ -38,13 +38,13 @@ export async function sendHttpNotification(
   if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
   for (const retryDelayMs of [...retryDelaysMs, undefined]) {
     // Don't log the host name, since even that may be secret.
-    const loggedOperation = {
+    const operationLogEntry = {
       kind: 'http',
       node: '-',
       purpose: `${notification.method} to a notification's address`,
     } as const
     const sendOnce = () => requestOnce(url, notification, timeoutMs, proxyOptions)
-    const responsePromise = runAndLogOperation(loggedOperation, sendOnce, ({ status }) => String(status))
+    const responsePromise = runAndLogOperation(operationLogEntry, sendOnce, ({ status }) => String(status))
     const { trouble, retryAfterMs } = await responsePromise.then(classifyAnswer, error => ({
       trouble: describeFailure(error, timeoutMs, findProxyInUse(urlToDestination(url), proxyOptions)),
       retryAfterMs: 0,
@@ -61,7 +61,7 @@ async function requestOnce(
   timeoutMs: number,
   proxyOptions: ProxyEnvironmentOptions,
 ): Promise<NotificationAnswer> {
-  const isFromServer = (headers: object) => 'retry-after' in headers
+  const isFromServer = (responseHeaders: object) => 'retry-after' in responseHeaders
   const { answer, doubt } = await sendSmallRequest(url, { ...notification, timeoutMs, isFromServer }, proxyOptions)
   if (!doubt) return readAnswer(answer.response)
   answer.discard()
@@ -92,14 +92,14 @@ const bodyTimeoutMs = 1000
 const maxRetryAfterMs = 60_000
 
 async function readAnswer(response: IncomingMessage): Promise<NotificationAnswer> {
-  const bodyTimer = setTimeout(() => response.destroy(), bodyTimeoutMs)
-  const [firstChunk = ''] = await response
+  const bodyTimeoutTimer = setTimeout(() => response.destroy(), bodyTimeoutMs)
+  const [firstBodyChunk = ''] = await response
     .take(1)
     .toArray()
     .catch(() => [])
-  clearTimeout(bodyTimer)
+  clearTimeout(bodyTimeoutTimer)
   response.destroy()
-  return { status: response.statusCode ?? 0, retryAfter: response.headers['retry-after'], body: String(firstChunk) }
+  return { status: response.statusCode ?? 0, retryAfter: response.headers['retry-after'], body: String(firstBodyChunk) }
 }
 
 interface Verdict {
@@ -119,7 +119,7 @@ export function classifyAnswer({ status, retryAfter, body }: NotificationAnswer)
 }
 
 /** The header has seconds or a date (RFC 9110, 10.2.3). */
-function parseRetryAfterMs(retryAfter = ''): number {
-  const requestedMs = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - Date.now()
-  return requestedMs > 0 ? Math.min(requestedMs, maxRetryAfterMs) : 0
+function parseRetryAfterMs(headerValue = ''): number {
+  const requestedDelayMs = /^\d+$/.test(headerValue) ? Number(headerValue) * 1000 : Date.parse(headerValue) - Date.now()
+  return requestedDelayMs > 0 ? Math.min(requestedDelayMs, maxRetryAfterMs) : 0
 }

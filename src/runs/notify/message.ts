@@ -8,20 +8,20 @@ import {
   type NotificationEvent,
 } from './backup-notice.ts'
 
-export function buildWebhookMessage(notice: BackupStartedNotice | BackupEndedNotice) {
-  const { cluster, host, started } = notice
-  const commonFields = { cluster, host, started }
-  const event = getNotificationEvent(notice)
-  if (!('code' in notice))
-    return { format: 1, event, text: `The backup of ${cluster.name} has started on ${host}.`, ...commonFields }
-  const { ended, exit, code, what, state, next, newest } = notice
+export function buildWebhookMessage(backupNotice: BackupStartedNotice | BackupEndedNotice) {
+  const { cluster, host, started } = backupNotice
+  const clusterHostAndStart = { cluster, host, started }
+  const event = getNotificationEvent(backupNotice)
+  if (!('code' in backupNotice))
+    return { format: 1, event, text: `The backup of ${cluster.name} has started on ${host}.`, ...clusterHostAndStart }
+  const { ended, exit, code, what, state, next, newest } = backupNotice
   return {
     format: 1,
     event,
-    text: escapeForChat(describeResult(notice, event)),
-    ...commonFields,
+    text: escapeForChat(describeResult(backupNotice, event)),
+    ...clusterHostAndStart,
     ended,
-    seconds: getElapsedSeconds(notice),
+    seconds: getElapsedSeconds(backupNotice),
     exit,
     code,
     was: getLegacyErrorCode(code),
@@ -46,17 +46,17 @@ const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
  * Escapes a chat message, which may include output from a node. Unescaped, it could form links that hide their target,
  * or notify everyone in the channel (docs.slack.dev "Formatting message text", Markdown).
  */
-export const escapeForChat = (text: string): string =>
-  text
+export const escapeForChat = (chatMessage: string): string =>
+  chatMessage
     .replaceAll(/[&<>]/g, character => entities[character] ?? character)
     .replaceAll('](', '] (')
     .replaceAll(/@(?=(all|channel|everyone|here)\b)/gi, '@ ')
 
 function describeResult(
   { cluster, host, what, state, code, exit }: BackupEndedNotice,
-  event: NotificationEvent,
+  notificationEvent: NotificationEvent,
 ): string {
-  switch (event) {
+  switch (notificationEvent) {
     case 'start':
     case 'success':
       return what

@@ -15,16 +15,16 @@ import {
  */
 export function formatBackupMetrics(
   notice: BackupStartedNotice | BackupEndedNotice,
-  lastLocalBackup: GoodBackupSummary | undefined,
+  lastLocalSuccess: GoodBackupSummary | undefined,
 ): string {
   const { cluster } = notice
   const ended = 'code' in notice ? notice : notice.previous
   // Null means that the store has no good backup. Undefined means that the store did not answer, and this host
   // remembers none.
-  const newestBackup = 'code' in notice && notice.newest !== undefined ? notice.newest : lastLocalBackup
+  const newestBackup = 'code' in notice && notice.newest !== undefined ? notice.newest : lastLocalSuccess
   // Report 0 rather than no value, because an alert on the age would stay silent without one.
   const newestAt = newestBackup === null ? 0 : toEpochSeconds(newestBackup?.finished)
-  const metricRows: readonly (readonly [
+  const backupMetricRows: readonly (readonly [
     name: string,
     help: string,
     value: number | undefined,
@@ -43,9 +43,9 @@ export function formatBackupMetrics(
     [
       'last_success_timestamp_seconds',
       'When the latest successful backup from this host ended.',
-      toEpochSeconds(lastLocalBackup?.finished),
+      toEpochSeconds(lastLocalSuccess?.finished),
     ],
-    ['last_success_duration_seconds', 'How long it took.', lastLocalBackup && getDurationSeconds(lastLocalBackup)],
+    ['last_success_duration_seconds', 'How long it took.', lastLocalSuccess && getDurationSeconds(lastLocalSuccess)],
     ['newest_good_timestamp_seconds', 'When the newest good backup of all stores ended; 0 if there is none.', newestAt],
     ['newest_good_bytes', 'Its size in the store.', newestBackup?.bytes],
     ['newest_good_objects', 'How many objects it has.', newestBackup?.objects],
@@ -57,20 +57,20 @@ export function formatBackupMetrics(
     ],
   ]
   const clusterLabels = { cluster: cluster.name, cluster_id: cluster.id }
-  const storeGauges = storeMetrics.map(([metricSuffix, helpText, readValue]) => ({
-    name: `dcosctl_backup_store_${metricSuffix}`,
+  const storeGauges = storeMetrics.map(([metricNameSuffix, helpText, readStoreMetricValue]) => ({
+    name: `dcosctl_backup_store_${metricNameSuffix}`,
     help: helpText,
     samples: (notice.stores ?? []).flatMap(store => {
-      const value = readValue(store)
+      const value = readStoreMetricValue(store)
       return value === undefined ? [] : { value: Number(value), labels: { ...clusterLabels, store: store.name } }
     }),
   }))
   return formatPrometheusMetrics([
-    ...metricRows.flatMap(([metricSuffix, helpText, metricValue, extraLabels]) =>
+    ...backupMetricRows.flatMap(([metricNameSuffix, helpText, metricValue, extraLabels]) =>
       metricValue === undefined
         ? []
         : {
-            name: `dcosctl_backup_${metricSuffix}`,
+            name: `dcosctl_backup_${metricNameSuffix}`,
             help: helpText,
             samples: [{ value: metricValue, labels: { ...clusterLabels, ...extraLabels } }],
           },
@@ -82,7 +82,7 @@ export function formatBackupMetrics(
 const storeMetrics: readonly (readonly [
   name: string,
   help: string,
-  read: (store: StoreMetrics) => number | boolean | undefined,
+  read: (storeMetricValues: StoreMetrics) => number | boolean | undefined,
 ])[] = [
   [
     'newest_good_timestamp_seconds',

@@ -35,27 +35,27 @@ export interface NotificationOptions {
 /** Sends all notifications in parallel. A failure is part of the result and does not stop the others. */
 export async function sendNotifications(
   notifyConfig: Notify,
-  notice: BackupStartedNotice | BackupEndedNotice,
-  lastLocalBackup: GoodBackupSummary | undefined,
+  backupNotice: BackupStartedNotice | BackupEndedNotice,
+  lastLocalSuccess: GoodBackupSummary | undefined,
   sendOptions: NotificationOptions,
 ): Promise<readonly NotificationDeliveryResult[]> {
-  const event = getNotificationEvent(notice)
+  const event = getNotificationEvent(backupNotice)
   const { webhook, ping, textfile } = notifyConfig
   return Promise.all([
-    ...(webhook?.on.includes(event) ? [sendWebhook(webhook, buildWebhookMessage(notice), sendOptions)] : []),
+    ...(webhook?.on.includes(event) ? [sendWebhook(webhook, buildWebhookMessage(backupNotice), sendOptions)] : []),
     ...(ping && event !== 'skipped' ? [sendPing(ping, event, sendOptions)] : []),
-    ...(textfile === undefined ? [] : [writeTextfile(textfile, formatBackupMetrics(notice, lastLocalBackup))]),
+    ...(textfile === undefined ? [] : [writeTextfile(textfile, formatBackupMetrics(backupNotice, lastLocalSuccess))]),
   ])
 }
 
 /** Sends a test to the webhook and to the ping URL, and checks that the textfile is writable. */
 export function sendTestNotifications(
   { webhook, ping, textfile }: Notify,
-  notice: BackupStartedNotice,
+  testNotice: BackupStartedNotice,
   sendOptions: NotificationOptions,
 ): Promise<readonly NotificationDeliveryResult[]> {
   return Promise.all([
-    ...(webhook ? [sendWebhook(webhook, buildTestMessage(notice), sendOptions)] : []),
+    ...(webhook ? [sendWebhook(webhook, buildTestMessage(testNotice), sendOptions)] : []),
     ...(ping ? [sendTestPing(ping, sendOptions)] : []),
     ...(textfile === undefined ? [] : [testTextfile(textfile)]),
   ])
@@ -77,13 +77,13 @@ export const isSecretSource = (urlSource: UrlOrSecretSource): urlSource is Secre
 
 export const sendWebhook = (
   { url }: NonNullable<Notify['webhook']>,
-  message: { readonly text: string },
+  webhookMessage: { readonly text: string },
   sendOptions: NotificationOptions,
 ) =>
   deliver('the webhook', 'notify.webhook.url', url, sendOptions, secretUrl => ({
     url: secretUrl,
     method: 'POST',
-    jsonBody: buildWebhookBody(secretUrl.reveal(), message),
+    jsonBody: buildWebhookBody(secretUrl.reveal(), webhookMessage),
   }))
 
 /** The URL suffixes that healthchecks.io and similar services use. */
@@ -113,15 +113,15 @@ async function sendTestPing(
   const logDelivery = pingConfig.start === undefined ? await sendPing(pingConfig, 'log', sendOptions) : undefined
   if (logDelivery && logDelivery.trouble === undefined) return logDelivery
   const startDelivery = await sendPing(pingConfig, 'start', sendOptions)
-  const backupSuggestion = suggest`Your monitoring has seen a start, and may raise an alarm if no success follows.\nTake a backup now:  dcosctl backup`
-  return startDelivery.trouble === undefined ? { ...startDelivery, note: backupSuggestion } : startDelivery
+  const takeBackupSuggestion = suggest`Your monitoring has seen a start, and may raise an alarm if no success follows.\nTake a backup now:  dcosctl backup`
+  return startDelivery.trouble === undefined ? { ...startDelivery, note: takeBackupSuggestion } : startDelivery
 }
 
-function appendToPath(secretUrl: Secret, suffix: string): Secret {
-  const url = URL.parse(secretUrl.reveal())
-  if (!url) return secretUrl
-  url.pathname = url.pathname.replace(/\/+$/, '') + suffix
-  return new Secret(url.href)
+function appendToPath(secretUrl: Secret, urlPathSuffix: string): Secret {
+  const revealedUrl = URL.parse(secretUrl.reveal())
+  if (!revealedUrl) return secretUrl
+  revealedUrl.pathname = revealedUrl.pathname.replace(/\/+$/, '') + urlPathSuffix
+  return new Secret(revealedUrl.href)
 }
 
 async function deliver(
@@ -141,19 +141,19 @@ async function deliver(
   }
 }
 
-async function writeTextfile(path: string, metricsText: string): Promise<NotificationDeliveryResult> {
-  const recipientLabel = `the textfile ${path}`
-  return writeFileAtomically(path, metricsText, 0o644).then(
+async function writeTextfile(textfilePath: string, metricsText: string): Promise<NotificationDeliveryResult> {
+  const recipientLabel = `the textfile ${textfilePath}`
+  return writeFileAtomically(textfilePath, metricsText, 0o644).then(
     () => ({ to: recipientLabel, trouble: undefined }),
     (error: unknown) => ({ to: recipientLabel, trouble: errorMessage(error) }),
   )
 }
 
-async function testTextfile(path: string): Promise<NotificationDeliveryResult> {
-  const testPath = path.replace(/\.prom$/, '.test')
-  const { trouble } = await writeTextfile(testPath, '')
-  if (trouble === undefined) await rm(testPath, { force: true })
-  return { to: `the textfile ${path}`, trouble }
+async function testTextfile(textfilePath: string): Promise<NotificationDeliveryResult> {
+  const tempTestFilePath = textfilePath.replace(/\.prom$/, '.test')
+  const { trouble } = await writeTextfile(tempTestFilePath, '')
+  if (trouble === undefined) await rm(tempTestFilePath, { force: true })
+  return { to: `the textfile ${textfilePath}`, trouble }
 }
 
 /**
@@ -176,13 +176,13 @@ export function buildWebhookBody(webhookUrl: string, message: { readonly text: s
   return hostname === 'chat.googleapis.com' ? { text } : message
 }
 
-const adaptiveCard = (text: string) => ({
+const adaptiveCard = (messageText: string) => ({
   contentType: 'application/vnd.microsoft.card.adaptive',
   contentUrl: null,
   content: {
     $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
     type: 'AdaptiveCard',
     version: '1.2',
-    body: [{ type: 'TextBlock', text, wrap: true }],
+    body: [{ type: 'TextBlock', text: messageText, wrap: true }],
   },
 })

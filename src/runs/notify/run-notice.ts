@@ -25,16 +25,16 @@ export async function notifyOfRun(
 ): Promise<void> {
   const eventName = status === 'paused' ? 'run-paused' : 'run-ended'
   if (!webhook?.on.includes(eventName) || listRollouts(plan).length === 0) return
-  const host = hostname()
+  const controlHostName = hostname()
   const chatText = escapeForChat(
-    [`${plan.title}: ${status} on ${host}.`, error?.brief.what, error?.state].filter(Boolean).join('\n'),
+    [`${plan.title}: ${status} on ${controlHostName}.`, error?.brief.what, error?.state].filter(Boolean).join('\n'),
   )
   const payload = {
     format: 1,
     event: eventName,
     text: chatText,
     cluster: plan.cluster,
-    host,
+    host: controlHostName,
     run,
     status,
     exit: error?.exitCode ?? 0,

@@ -27,28 +27,28 @@ const checksOfOtherNodes: readonly Check['ask'][] = [
 
 /** The first hook stands before the lane's gates, since a resume repeats only those directly before a step. */
 export function addHooks(rollingPart: RollingPart<Action, Check>, { hooks }: ClusterFile): RollingPart<Action, Check> {
-  const lanes = rollingPart.lanes.map(({ node, parts }) => {
-    const hookStep = (hook: HookName): Step<Action> => ({
+  const lanesWithHooks = rollingPart.lanes.map(({ node, parts }) => {
+    const toHookStep = (hook: HookName): Step<Action> => ({
       ...step(`${rollingPart.id}/${node}/${hook}`, `Run hooks.${hook} for ${node}`, { do: 'run-hook', node, hook }),
       isHook: true,
     })
     const guardGate = parts.find(
       (part): part is Gate<Check> => part.kind === 'gate' && checksOfOtherNodes.includes(part.check.ask),
     )
-    const before = [...(guardGate ? [{ ...guardGate, id: `${guardGate.id}-for-hook` }] : []), hookStep('beforeNode')]
+    const before = [...(guardGate ? [{ ...guardGate, id: `${guardGate.id}-for-hook` }] : []), toHookStep('beforeNode')]
     return {
       node,
-      parts: [...(hooks?.beforeNode ? before : []), ...parts, ...(hooks?.afterNode ? [hookStep('afterNode')] : [])],
+      parts: [...(hooks?.beforeNode ? before : []), ...parts, ...(hooks?.afterNode ? [toHookStep('afterNode')] : [])],
     }
   })
-  return { ...rollingPart, lanes }
+  return { ...rollingPart, lanes: lanesWithHooks }
 }
 
 /** Shows only the program, since its arguments may hold a token, and a plan is kept. */
 export const describeHooks = ({ hooks }: ClusterFile): readonly string[] =>
   (['beforeNode', 'afterNode'] as const).flatMap(hookName => {
-    const [program, ...args] = hooks?.[hookName]?.trim().split(/\s+/) ?? []
-    const redactedCommand = `${program?.replace(/=.*/, '=')}${args.length > 0 ? ' …' : ''}`
+    const [program, ...programArgs] = hooks?.[hookName]?.trim().split(/\s+/) ?? []
+    const redactedCommand = `${program?.replace(/=.*/, '=')}${programArgs.length > 0 ? ' …' : ''}`
     return program ? `hooks.${hookName} runs \`${redactedCommand}\` on this host, for up to ${hooks?.timeLimit}.` : []
   })
 
@@ -73,11 +73,11 @@ export const runHookHandler: ActionHandler<'run-hook'> = {
     const timeoutSignal = AbortSignal.timeout(Math.ceil(durationToSeconds(hooks.timeLimit) * 1000))
     const { exit, lastLine } = await runInShell(hookCommand, hookEnvironment, AbortSignal.any([signal, timeoutSignal]))
     if (exit === 0) return 'the hook has ended with exit 0'
-    const failureText = timeoutSignal.aborted
+    const howHookEndedText = timeoutSignal.aborted
       ? `was ended after ${hooks.timeLimit} (hooks.timeLimit)`
       : `has ended with exit ${exit}`
     throw new DcosctlError('FAILED', {
-      what: `it ${failureText}.${lastLine && ` Its last output: ${lastLine}`}`,
+      what: `it ${howHookEndedText}.${lastLine && ` Its last output: ${lastLine}`}`,
       next: [`repair hooks.${hook}; a resume runs it as the cluster file has it then`],
     })
   },
@@ -91,9 +91,9 @@ async function runInShell(shellCommand: string, extraEnv: NodeJS.ProcessEnv, sig
   const child = spawn('/bin/sh', ['-c', shellCommand], { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
   const outputStreams = [child.stdout, child.stderr]
   let outputTail = ''
-  for (const stream of outputStreams)
-    stream.on('data', chunk => {
-      outputTail = `${outputTail}${chunk}`.slice(-keptOutputLength)
+  for (const outputStream of outputStreams)
+    outputStream.on('data', outputChunk => {
+      outputTail = `${outputTail}${outputChunk}`.slice(-keptOutputLength)
     })
   const killGroup = (): void => {
     try {
@@ -101,19 +101,19 @@ async function runInShell(shellCommand: string, extraEnv: NodeJS.ProcessEnv, sig
     } catch (error) {
       // Below sudo, it belongs to root.
       child.unref()
-      for (const stream of outputStreams) stream.destroy()
+      for (const outputStream of outputStreams) outputStream.destroy()
       child.emit(
         'error',
         new OperationError(`it still runs as process ${child.pid}, and can't be ended: ${errorMessage(error)}`),
       )
     }
   }
-  const closePromise = new Promise(resolve => child.once('close', resolve))
+  const pipesClosedPromise = new Promise(resolve => child.once('close', resolve))
   signal.addEventListener('abort', killGroup)
   const [exitCode, exitSignal] = await once(child, 'exit').finally(() => signal.removeEventListener('abort', killGroup))
   // What it has left running in the background may keep the pipes open.
-  await Promise.race([closePromise, pause(200)])
-  for (const stream of outputStreams) stream.destroy()
+  await Promise.race([pipesClosedPromise, pause(200)])
+  for (const outputStream of outputStreams) outputStream.destroy()
   const exitCodeOrSignal: number | string = exitCode ?? exitSignal
   return { exit: exitCodeOrSignal, lastLine: toPrintableLine(outputTail.trimEnd().split('\n').at(-1) ?? '') }
 }

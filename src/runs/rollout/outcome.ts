@@ -30,8 +30,8 @@ export function listHostChanges(runState: RunState): readonly HostChange[] {
 
 export const formatHostChanges = (hostChanges: readonly HostChange[]): readonly string[] =>
   [...Map.groupBy(hostChanges, ({ rebooted, changes }) => `${rebooted ? 'rebooted' : 'not rebooted'}, ${changes}`)].map(
-    ([changeText, similarHosts]) =>
-      `${formatShortList(collapseNameRanges(similarHosts.map(({ node }) => node).toSorted(compareNamesNaturally)))}: ${changeText}.`,
+    ([rebootAndChangesText, hostsWithSameChanges]) =>
+      `${formatShortList(collapseNameRanges(hostsWithSameChanges.map(({ node }) => node).toSorted(compareNamesNaturally)))}: ${rebootAndChangesText}.`,
   )
 
 /** Lists the agents that are still drained, and the nodes whose second hook has not run. */
@@ -48,30 +48,30 @@ export function listNodesOutOfService(runState: RunState) {
         listLaneSteps(lane).some(step => isPutBackStep(step) && runState.steps.get(step.id)?.is !== 'finished'),
       )
       .map(({ node }) => node)
-  const drainedNodes = listNodesTakenOut(
+  const stillDrainedNodes = listNodesTakenOut(
     listLanes(runState),
     ({ action }) => action.do === 'drain-agent',
     ({ action }) => action.do === 'activate-agent',
   )
   // Also a node that is gone, since another machine may have its address and its place in a load balancer.
-  const nodesAwaitingHook = listNodesTakenOut(
+  const nodesAwaitingAfterHook = listNodesTakenOut(
     listRollouts(runState.plan).flatMap(({ lanes }) => lanes),
     () => true,
     ({ action }) => 'hook' in action && action.hook === 'afterNode',
   )
   return [
-    ...(drainedNodes.length > 0
+    ...(stillDrainedNodes.length > 0
       ? [
           {
-            state: `Still drained: ${formatShortList(drainedNodes)}.`,
-            suggestion: suggest`give them work again once they are well:  dcosctl node activate ${drainedNodes}`,
+            state: `Still drained: ${formatShortList(stillDrainedNodes)}.`,
+            suggestion: suggest`give them work again once they are well:  dcosctl node activate ${stillDrainedNodes}`,
           },
         ]
       : []),
-    ...(nodesAwaitingHook.length > 0
+    ...(nodesAwaitingAfterHook.length > 0
       ? [
           {
-            state: `hooks.afterNode has not run for ${formatShortList(nodesAwaitingHook)}.`,
+            state: `hooks.afterNode has not run for ${formatShortList(nodesAwaitingAfterHook)}.`,
             suggestion: 'run that hook by hand',
           },
         ]

@@ -10,7 +10,7 @@ import { addZones, describeZones } from './zones.ts'
 export async function applyRolloutSettings(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
   const rolloutParts = listRollouts(plan)
   if (rolloutParts.length === 0) return plan
-  const stages = await Promise.all(
+  const stagesWithSettings = await Promise.all(
     plan.stages.map(async stage => {
       const partPromises = stage.parts.map(async part =>
         part.kind === 'rolling' && rolloutParts.includes(part) ? addHooks(await addZones(ctx, part), ctx.file) : part,
@@ -18,6 +18,6 @@ export async function applyRolloutSettings(ctx: ClusterContext, plan: DcosPlan):
       return { ...stage, parts: await Promise.all(partPromises) }
     }),
   )
-  const zoneNotes = listRollouts({ stages }).flatMap(describeZones).map(stopNote)
-  return addNotes({ ...plan, stages }, [...zoneNotes, ...describeHooks(ctx.file).map(changeNote)])
+  const zoneNotes = listRollouts({ stages: stagesWithSettings }).flatMap(describeZones).map(stopNote)
+  return addNotes({ ...plan, stages: stagesWithSettings }, [...zoneNotes, ...describeHooks(ctx.file).map(changeNote)])
 }

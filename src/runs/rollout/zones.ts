@@ -44,15 +44,15 @@ export async function addZones(
     .filter(([zoneName]) => zoneName !== '')
     .map(([name, zoneAgents]) => ({ name, nodes: zoneAgents.map(agent => agent.name).toSorted(compareNamesNaturally) }))
     .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const zoneByNode = mapNodesToZones({ zones })
-  const nodesWithoutZone = rollingPart.lanes.flatMap(({ node }) => (zoneByNode.has(node) ? [] : node))
+  const zoneNameByNode = mapNodesToZones({ zones })
+  const nodesWithoutZone = rollingPart.lanes.flatMap(({ node }) => (zoneNameByNode.has(node) ? [] : node))
   if (nodesWithoutZone.length > 0)
     throw refusedError(
       `Mesos shows no ${zoneBy === 'fault-domain' ? 'fault domain' : `attribute ${zoneBy.attribute}`} for ${formatShortList(nodesWithoutZone)}.`,
       'give each agent one, or change upgrade.agents.zoneBy in the cluster file',
     )
-  const lanesByZone = Map.groupBy(rollingPart.lanes, ({ node }) => zoneByNode.get(node))
-  return { ...rollingPart, zones, lanes: zones.flatMap(({ name }) => lanesByZone.get(name) ?? []) }
+  const lanesByZoneName = Map.groupBy(rollingPart.lanes, ({ node }) => zoneNameByNode.get(node))
+  return { ...rollingPart, zones, lanes: zones.flatMap(({ name }) => lanesByZoneName.get(name) ?? []) }
 }
 
 /** It is empty for a rollout without zones, whose agents are thus all in the same one. */
@@ -61,9 +61,9 @@ export const mapNodesToZones = ({ zones = [] }: Pick<RollingPart, 'zones'>): Rea
 
 export function describeZones(rollingPart: RollingPart): readonly string[] {
   if (!rollingPart.zones) return []
-  const zoneByNode = mapNodesToZones(rollingPart)
-  const lanesByZone = [...Map.groupBy(rollingPart.lanes, ({ node }) => zoneByNode.get(node))]
+  const zoneNameByNode = mapNodesToZones(rollingPart)
+  const zoneAndLanesPairs = [...Map.groupBy(rollingPart.lanes, ({ node }) => zoneNameByNode.get(node))]
   return [
-    `One zone at a time: ${formatShortList(lanesByZone.map(([zoneName, zoneLanes]) => `${zoneName} (${formatCount(zoneLanes.length, 'agent')})`))}.`,
+    `One zone at a time: ${formatShortList(zoneAndLanesPairs.map(([zoneName, zoneLanes]) => `${zoneName} (${formatCount(zoneLanes.length, 'agent')})`))}.`,
   ]
 }

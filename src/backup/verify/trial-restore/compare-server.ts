@@ -36,7 +36,7 @@ interface CompareOptions {
   readonly expectedTree: DataTree
   /** The last transaction in `state`. */
   readonly zxid: bigint
-  readonly progress?: (comparedCount: number) => void
+  readonly progress?: (comparedZnodeCount: number) => void
 }
 
 const maxReportedDifferences = 20
@@ -51,12 +51,12 @@ const sessionMs = 90_000
  * @throws Error if the server changed its state by itself, or the connection breaks
  */
 export async function compareScratchZookeeperWithBackup(
-  connection: Duplex,
+  serverSocket: Duplex,
   { expectedTree, zxid, progress }: CompareOptions,
 ): Promise<ScratchServerComparison> {
-  const dialTarget = { name: 'the scratch ZooKeeper', connect: async () => connection }
-  const client = await openBatchClient({ endpoints: [dialTarget], timeoutMs: sessionMs, auth: scratchSuperUserAuth })
-  const differences: Difference[] = []
+  const zkEndpoint = { name: 'the scratch ZooKeeper', connect: async () => serverSocket }
+  const client = await openBatchClient({ endpoints: [zkEndpoint], timeoutMs: sessionMs, auth: scratchSuperUserAuth })
+  const firstDiffs: Difference[] = []
   const exclusionLabels = new Set<string>()
   let diffCount = 0
   let comparedCount = 0
@@ -70,8 +70,8 @@ export async function compareScratchZookeeperWithBackup(
         continue
       }
       diffCount++
-      if (differences.length < maxReportedDifferences)
-        differences.push({ path: znodeKeyToPath(znodeKey), saw: `${fieldName} ${actual}`, wanted: expected })
+      if (firstDiffs.length < maxReportedDifferences)
+        firstDiffs.push({ path: znodeKeyToPath(znodeKey), saw: `${fieldName} ${actual}`, wanted: expected })
       return
     }
   }
@@ -86,7 +86,7 @@ export async function compareScratchZookeeperWithBackup(
   } finally {
     await client.close()
   }
-  return { znodes: comparedCount, differences, differing: diffCount, excluded: [...exclusionLabels].sort() }
+  return { znodes: comparedCount, differences: firstDiffs, differing: diffCount, excluded: [...exclusionLabels].sort() }
 }
 
 /** Asks the server for each znode of `backupTree`, many at once. `served` is undefined if the server lacks it. */
@@ -97,27 +97,27 @@ export async function readEachServedZnode(
 ): Promise<void> {
   const limiter = new InFlightRequestLimiter(inFlightLimits)
   for await (const [znodeKey, backupZnode] of backupTree.znodes()) {
-    const znodeCopy = { ...backupZnode, data: backupZnode.data && Buffer.from(backupZnode.data) }
-    const dataBytes = znodeCopy.data?.length ?? 0
+    const backupZnodeCopy = { ...backupZnode, data: backupZnode.data && Buffer.from(backupZnode.data) }
+    const dataBytes = backupZnodeCopy.data?.length ?? 0
     await limiter.waitForCapacity(dataBytes)
     limiter.add(
       dataBytes,
-      readZnode(client, znodeKey || '/').then(servedZnode => onZnode(znodeKey, znodeCopy, servedZnode)),
+      readZnode(client, znodeKey || '/').then(servedZnode => onZnode(znodeKey, backupZnodeCopy, servedZnode)),
     )
   }
   await limiter.drain()
 }
 
 /** Reads a znode from the server. Returns undefined if it does not exist. */
-function readZnode(client: BatchClient, path: ByteString): Promise<Znode | undefined> {
+function readZnode(client: BatchClient, znodePath: ByteString): Promise<Znode | undefined> {
   const { promise, resolve, reject } = Promise.withResolvers<Znode | undefined>()
   let data: Buffer | null = null
-  client.askPath(opCodes.getData, path, (error, dataReply) => {
+  client.askPath(opCodes.getData, znodePath, (error, dataReply) => {
     if (error === 0) data = dataReply.buffer()
   })
-  client.askPath(opCodes.getAcl, path, (error, body) => {
+  client.askPath(opCodes.getAcl, znodePath, (error, body) => {
     if (error === zookeeperErrorCodes.noNode) resolve(undefined)
-    else if (error !== 0) reject(toZookeeperError(error, `read ${path}`, client.why ?? ''))
+    else if (error !== 0) reject(toZookeeperError(error, `read ${znodePath}`, client.why ?? ''))
     else resolve(apiResponseToZnode({ data, acl: readAcl(body), stat: body.bytes.subarray(body.pos, body.end) }))
   })
   return promise
@@ -147,8 +147,8 @@ export function* differingFields(znode: Znode, served: Znode | undefined, rules:
       yield { fieldName, actual: formatStatValue(served[fieldName]), expected: formatStatValue(wantedZnode[fieldName]) }
 }
 
-const formatStatValue = (value: bigint | number): string =>
-  typeof value === 'bigint' ? formatHex(value) : String(value)
+const formatStatValue = (statFieldValue: bigint | number): string =>
+  typeof statFieldValue === 'bigint' ? formatHex(statFieldValue) : String(statFieldValue)
 
 /**
  * Formats an ACL for comparison. ACLs are compared as text, because Java serves each half of a character beyond the BMP
@@ -164,10 +164,10 @@ const configPath = '/zookeeper/config'
  * Returns a label if the field is excluded from the comparison because a server writes it without a transaction:
  * /zookeeper/config at its start (since 3.5), and the counts of quotas (DataTree.addConfigNode, DataTree.setupQuota).
  */
-function exclusionFor(znodeKey: string, field: string): string | undefined {
+function exclusionFor(znodeKey: string, znodeFieldName: string): string | undefined {
   if (znodeKey === configPath) return configPath
-  if (znodeKey === '/zookeeper' && field === 'children') return `${configPath} as a child of /zookeeper`
-  if (field === 'data' && znodeKey.startsWith('/zookeeper/quota/') && znodeKey.endsWith('/zookeeper_stats'))
+  if (znodeKey === '/zookeeper' && znodeFieldName === 'children') return `${configPath} as a child of /zookeeper`
+  if (znodeFieldName === 'data' && znodeKey.startsWith('/zookeeper/quota/') && znodeKey.endsWith('/zookeeper_stats'))
     return 'counts of quotas (zookeeper_stats)'
   return undefined
 }

@@ -46,8 +46,8 @@ async function startLocalScratchServer(
   await writeFile(configPath, buildScratchConfig(options), { mode: 0o600 })
   await rm(join(folder, 'ended'), { force: true })
   const javaCommand = [javaPath, ...buildScratchJavaOptions(options), '-cp', classPath, zookeeperMainClass, configPath]
-  const script = withVariables(supervisorScript, { folder, log: join(folder, scratchLogFileName) })
-  const supervisor = spawn('/bin/sh', ['-c', script, 'dcosctl-drill', 'nice', '-n', '10', ...javaCommand], {
+  const supervisorCommand = withVariables(supervisorScript, { folder, log: join(folder, scratchLogFileName) })
+  const supervisor = spawn('/bin/sh', ['-c', supervisorCommand, 'dcosctl-drill', 'nice', '-n', '10', ...javaCommand], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true, // Ctrl-C goes to dcosctl, which stops the server.
   })
@@ -83,18 +83,18 @@ export async function prepareLocalTrialRestore(
   unpackedFiles: UnpackedFiles,
   zookeeperHome: string | undefined,
 ): Promise<TrialRestoreHost> {
-  const refuse = (reason: string) =>
+  const toRefusal = (reason: string) =>
     refusedError(
       `No scratch ZooKeeper can be started on this host: ${reason}.`,
       suggest`say where it is:  --zookeeper-home DIR`,
       suggest`use a master's own:  dcosctl backup verify --drill-on MASTER`,
     )
   const zookeeperInstall = await findLocalZookeeperInstall(zookeeperHome).catch(error => {
-    throw refuse(errorMessage(error))
+    throw toRefusal(errorMessage(error))
   })
   const heapBytes = estimateScratchHeapMb(unpackedFiles.snapshotBytes) * mebibyte
   if (process.availableMemory() < heapBytes)
-    throw refuse(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(heapBytes)}`)
+    throw toRefusal(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(heapBytes)}`)
   return {
     label: 'on this host',
     start: options => startLocalScratchServer(zookeeperInstall, { ...options, folder: unpackedFiles.folder }),

@@ -103,13 +103,13 @@ export async function waitUntilScratchServerServes(
   server: ScratchServer,
   bytesToLoad: number,
 ): Promise<RunningScratchServer> {
-  const deadlineMs = performance.now() + startupTimeoutMs(bytesToLoad)
+  const startupDeadlineMs = performance.now() + startupTimeoutMs(bytesToLoad)
   for (;;) {
     const serverState = await srvrOf(server)
     if (serverState) return { server, serverVersion: serverState.version ?? 'unknown', zxid: serverState.zxid }
     const exitLogTail = await server.hasEnded()
     if (exitLogTail !== undefined) throw new ScratchServerExitedError(exitLogTail)
-    if (performance.now() > deadlineMs)
+    if (performance.now() > startupDeadlineMs)
       throw new OperationError(
         `the scratch ZooKeeper did not serve within ${Math.round(startupTimeoutMs(bytesToLoad) / 1000)} s`,
       )
@@ -141,8 +141,8 @@ export class ScratchServerExitedError extends OperationError {
 
 /** Returns the log line that explains why the server exited. */
 function lastError(serverLog: string): string {
-  const lines = serverLog.split('\n').filter(line => line.trim() !== '' && !/^\s+at /.test(line))
-  return lines.findLast(line => /exception|error/i.test(line)) ?? lines.at(-1) ?? 'it said nothing'
+  const nonStackLines = serverLog.split('\n').filter(line => line.trim() !== '' && !/^\s+at /.test(line))
+  return nonStackLines.findLast(line => /exception|error/i.test(line)) ?? nonStackLines.at(-1) ?? 'it said nothing'
 }
 
 export const findZookeeperInstallScript = withVariables(readScript(import.meta, 'find-server.sh'), {
@@ -156,9 +156,9 @@ export interface ZookeeperInstall {
 }
 
 /** Parses the output of `findZookeeperInstallScript`. @throws Error if it is malformed */
-export function parseZookeeperInstall(stdout: string): ZookeeperInstall {
-  const [javaPath, classPath] = stdout.split('\n')
+export function parseZookeeperInstall(findScriptStdout: string): ZookeeperInstall {
+  const [javaPath, classPath] = findScriptStdout.split('\n')
   if (!javaPath?.startsWith('/') || !classPath)
-    throw new OperationError(`no java and no class path: ${JSON.stringify(stdout)}`)
+    throw new OperationError(`no java and no class path: ${JSON.stringify(findScriptStdout)}`)
   return { javaPath, classPath }
 }

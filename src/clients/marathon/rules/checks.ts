@@ -13,8 +13,8 @@ const { count, either, flag, int, list, name, object, path, port, portName, requ
   fieldShapeBuilders
 
 export const commandFieldShape = either(
-  command =>
-    command.at('shell').isSet
+  commandField =>
+    commandField.at('shell').isSet
       ? object({ shell: requiredText() })
       : object({ argv: list(text(), { required: true, min: 1 }) }),
   { required: true },
@@ -95,9 +95,9 @@ export function validateAppChecks(draft: DefinitionUnderValidation): void {
       )
   }
   const healthChecks = draft.at('healthChecks')
-  for (const check of healthChecks.items) healthCheck(draft, check)
-  const mesosChecks = healthChecks.items.filter(check => check.at('protocol').text?.startsWith('MESOS'))
-  if (new Set(mesosChecks.map(({ value }) => JSON.stringify(value))).size > 1)
+  for (const healthCheckField of healthChecks.items) healthCheck(draft, healthCheckField)
+  const mesosHealthChecks = healthChecks.items.filter(check => check.at('protocol').text?.startsWith('MESOS'))
+  if (new Set(mesosHealthChecks.map(({ value }) => JSON.stringify(value))).size > 1)
     draft.refuse(
       healthChecks,
       'AppDefinition can contain at most one Mesos health check',
@@ -115,16 +115,16 @@ function checkPort(
   reportedPath = check.path,
 ): void {
   const portIndex = check.at('portIndex').number
-  const ports = getAppPorts(draft).length
-  if (portIndex === undefined ? check.at('port').isSet || ports === 1 : portIndex < ports) return
+  const numPorts = getAppPorts(draft).length
+  if (portIndex === undefined ? check.at('port').isSet || numPorts === 1 : portIndex < numPorts) return
   const suggestion =
-    ports === 0 ? 'give the app a port' : `set "portIndex" to ${ports === 1 ? 0 : `one of 0 to ${ports - 1}`}`
+    numPorts === 0 ? 'give the app a port' : `set "portIndex" to ${numPorts === 1 ? 0 : `one of 0 to ${numPorts - 1}`}`
   draft.refuse(
     check.at('portIndex'),
     `${messageSubject} must address an element of the ports array or container port mappings.`,
     suggestion,
     {
-      message: `The check names ${portIndex === undefined ? 'no port' : `port ${portIndex}`}, and the app has ${['no port', 'only port 0'][ports] ?? `ports 0 to ${ports - 1}`}.`,
+      message: `The check names ${portIndex === undefined ? 'no port' : `port ${portIndex}`}, and the app has ${['no port', 'only port 0'][numPorts] ?? `ports 0 to ${numPorts - 1}`}.`,
       reportedAt: reportedPath,
     },
   )
@@ -133,7 +133,7 @@ function checkPort(
 function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const { text: protocol = '' } = check.at('protocol')
   const hasCommand = check.at('command').isSet
-  const contextText = `in a check by ${protocol}`
+  const whereIgnored = `in a check by ${protocol}`
   if (
     check.at('ipProtocol').text === 'IPv6' &&
     !(protocol.startsWith('MESOS') && draft.at('container', 'type').text === 'DOCKER')
@@ -159,11 +159,11 @@ function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWit
       'add "command": {"value": …}',
       issueCausesHttp500,
     )
-  else if (hasCommand) draft.ignore(check.at('portIndex'), contextText)
+  else if (hasCommand) draft.ignore(check.at('portIndex'), whereIgnored)
   else checkPort(draft, check, 'Health check port indices')
-  if (protocol.endsWith('TCP')) draft.ignore(check.at('path'), contextText)
-  if (/^(HTTPS?|TCP)$/.test(protocol)) draft.ignore(check.at('delaySeconds'), contextText, `use MESOS_${protocol}`, 15)
-  draft.ignore(check.at('ignoreHttp1xx'), contextText, 'remove it', protocol.startsWith('HTTP') ? false : undefined)
+  if (protocol.endsWith('TCP')) draft.ignore(check.at('path'), whereIgnored)
+  if (/^(HTTPS?|TCP)$/.test(protocol)) draft.ignore(check.at('delaySeconds'), whereIgnored, `use MESOS_${protocol}`, 15)
+  draft.ignore(check.at('ignoreHttp1xx'), whereIgnored, 'remove it', protocol.startsWith('HTTP') ? false : undefined)
 }
 
 const getCheckMethods = (check: DefinitionValueWithPath): readonly DefinitionValueWithPath[] =>
@@ -172,15 +172,15 @@ const oneMethodSuggestion = 'write exactly one of "http", "tcp" and "exec"'
 
 function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const argvField = check.at('exec', 'command', 'argv')
-  const [checkMethod, ...otherMethods] = getCheckMethods(check)
-  if (!checkMethod || otherMethods.length > 0)
+  const [methodField, ...extraMethodFields] = getCheckMethods(check)
+  if (!methodField || extraMethodFields.length > 0)
     draft.refuse(
       check,
       'illegal RAML Check: expected one of http, tcp or exec checks',
       oneMethodSuggestion,
       issueCausesHttp500,
     )
-  else if (!check.at('exec').isSet) checkPort(draft, checkMethod, 'check port index')
+  else if (!check.at('exec').isSet) checkPort(draft, methodField, 'check port index')
   if (draft.at('container', 'type').text === 'DOCKER')
     draft.refuse(
       check,
@@ -217,15 +217,15 @@ function readinessChecks(draft: DefinitionUnderValidation, readinessChecksField:
     draft.refuse(readinessChecksField, `got ${items.length}, expected 1 or less`, 'keep one of them', {
       reportedAt: [...path, 'size'],
     })
-  for (const check of items) {
-    const portNameField = check.at('portName')
-    if (!getAppPorts(draft).some(port => port.at('name').text === portNameField.text))
+  for (const readinessCheck of items) {
+    const portNameField = readinessCheck.at('portName')
+    if (!getAppPorts(draft).some(appPort => appPort.at('name').text === portNameField.text))
       draft.refuse(
         portNameField,
         `No port definition reference for portName ${portNameField.text}`,
         'set "portName" to the name of a port',
       )
-    checkTimeout(draft, check)
+    checkTimeout(draft, readinessCheck)
   }
 }
 
@@ -237,10 +237,10 @@ export function validatePodChecks(draft: DefinitionUnderValidation): void {
     checkTimeout(draft, healthCheckField)
     if (getCheckMethods(healthCheckField).length !== 1)
       draft.refuse(healthCheckField, 'Only one of http, tcp, or command may be specified', oneMethodSuggestion)
-    for (const checkedEndpoint of pluckFieldFromEachItem(getCheckMethods(healthCheckField), 'endpoint'))
-      if (!container.at('endpoints').items.some(podEndpoint => podEndpoint.at('name').text === checkedEndpoint.text))
-        draft.refuse(checkedEndpoint, 'contained in the container endpoints', 'add it to "endpoints"', {
-          message: `The container has no endpoint ${checkedEndpoint.text}.`,
+    for (const endpointNameField of pluckFieldFromEachItem(getCheckMethods(healthCheckField), 'endpoint'))
+      if (!container.at('endpoints').items.some(podEndpoint => podEndpoint.at('name').text === endpointNameField.text))
+        draft.refuse(endpointNameField, 'contained in the container endpoints', 'add it to "endpoints"', {
+          message: `The container has no endpoint ${endpointNameField.text}.`,
         })
   }
 }

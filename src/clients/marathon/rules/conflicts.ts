@@ -42,9 +42,9 @@ function* findIdConflicts(appsAndPods: readonly Member[]): Iterable<DefinitionCo
     const clashingGroupId = getAncestorGroupIds(id).find(groupId => kindById.has(groupId))
     if (clashingGroupId === undefined) continue
     const marathonErrorText = `Groups and ${kindById.get(clashingGroupId) === 'app' ? 'Applications' : 'Pods'} may not have the same identifier.`
-    for (const conflictId of [clashingGroupId, id])
+    for (const conflictingId of [clashingGroupId, id])
       yield conflict(
-        conflictId,
+        conflictingId,
         ['id'],
         marathonErrorText,
         suggestion,
@@ -71,12 +71,12 @@ function* findVolumeConflicts(appsAndPods: readonly Member[]): Iterable<Definiti
   for (const sameVolumeUses of byName.values()) {
     const exclusiveUses = sameVolumeUses.filter(({ volume }) => isExclusive(volume))
     for (const { id, volume, name } of sameVolumeUses) {
-      const otherUser = (isExclusive(volume) ? sameVolumeUses : exclusiveUses).find(volumeUse => volumeUse.id !== id)
-      if (otherUser)
+      const clashingUse = (isExclusive(volume) ? sameVolumeUses : exclusiveUses).find(volumeUse => volumeUse.id !== id)
+      if (clashingUse)
         yield conflict(
           id,
           name.path,
-          `Volume name '${name.text}' in ${id} conflicts with volume(s) of same name in app(s): ${otherUser.id}`,
+          `Volume name '${name.text}' in ${id} conflicts with volume(s) of same name in app(s): ${clashingUse.id}`,
           `rename it, or ${getCsiAccessMode(volume) ? 'use an access mode that shares it' : 'write "shared": true'} in both apps`,
         )
     }
@@ -107,14 +107,14 @@ function findDependencyCycle(apps: readonly Member[]): readonly DefinitionConfli
         idsOnStack.delete(currentId)
         idStack.pop()
       } else if (idsOnStack.has(nextId)) {
-        const cycleIds = idStack.slice(idStack.indexOf(nextId)).filter(id => !id.endsWith('/'))
-        return cycleIds.map((id, index) =>
+        const cycleIds = idStack.slice(idStack.indexOf(nextId)).filter(idInCycle => !idInCycle.endsWith('/'))
+        return cycleIds.map((appId, cycleIndex) =>
           conflict(
-            id,
+            appId,
             ['dependencies'],
             'Dependency graph has cyclic dependencies.',
             'remove a dependency, here or in a group',
-            `${id} depends on itself${cycleIds.length > 1 ? `, through ${cycleIds[index + 1] ?? cycleIds[0]}` : ''}.`,
+            `${appId} depends on itself${cycleIds.length > 1 ? `, through ${cycleIds[cycleIndex + 1] ?? cycleIds[0]}` : ''}.`,
           ),
         )
       } else {

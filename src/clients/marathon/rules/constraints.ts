@@ -23,7 +23,7 @@ function mistakeIn(attribute: string | undefined, operator: string, operand: str
   if (attribute === '') return ['illegal constraint specification', 'begin with an attribute, or "hostname"']
   const isValueInteger = /^[+-]?\d+$/.test(operand ?? '') && Math.abs(Number(operand)) < 2 ** 31
   const numberSuggestionAndMessage = ['for example "2"', `${operator} needs a number.`] as const
-  const pattern = ['for example "rack-[1-3]"', `${operator} needs a regular expression.`] as const
+  const regexHelp = ['for example "rack-[1-3]"', `${operator} needs a regular expression.`] as const
   switch (operator) {
     case 'CLUSTER':
       return undefined
@@ -37,8 +37,8 @@ function mistakeIn(attribute: string | undefined, operator: string, operand: str
       return isValueInteger ? undefined : ['MAX_PER requires an integer value', ...numberSuggestionAndMessage]
     case 'LIKE':
     case 'UNLIKE':
-      if (operand === undefined) return ['LIKE and UNLIKE require a non-empty, regular expression value', ...pattern]
-      return isValidJavaRegex(operand) ? undefined : ['is not a valid regular expression', ...pattern]
+      if (operand === undefined) return ['LIKE and UNLIKE require a non-empty, regular expression value', ...regexHelp]
+      return isValidJavaRegex(operand) ? undefined : ['is not a valid regular expression', ...regexHelp]
     case 'IS':
       return /^[\w/.-]*$/.test(operand ?? '') ? undefined : ['IS only supports Mesos text and float values', 'use LIKE']
     default:

@@ -168,17 +168,17 @@ function mesosEngine(draft: DefinitionUnderValidation, container: DefinitionValu
 }
 
 function checkLinuxInfo(draft: DefinitionUnderValidation, linuxInfoField: DefinitionValueWithPath): void {
-  const seccomp = linuxInfoField.at('seccomp')
-  const ipcInfo = linuxInfoField.at('ipcInfo')
-  const hasSeccompProfile = seccomp.at('profileName').isSet
-  if (seccomp.at('unconfined').value === hasSeccompProfile)
+  const seccompField = linuxInfoField.at('seccomp')
+  const ipcInfoField = linuxInfoField.at('ipcInfo')
+  const hasSeccompProfile = seccompField.at('profileName').isSet
+  if (seccompField.at('unconfined').value === hasSeccompProfile)
     draft.refuse(
-      seccomp,
+      seccompField,
       `Seccomp unconfined ${hasSeccompProfile ? 'can NOT be true when Profile is' : 'must be true when Profile is NOT'} defined`,
       'write either "profileName" or "unconfined": true',
     )
-  if (ipcInfo.at('mode').text === 'SHARE_PARENT' && ipcInfo.at('shmSize').isSet)
-    draft.refuse(ipcInfo, 'ipcInfo shmSize can NOT be set when mode is SHARE_PARENT', 'remove "shmSize"')
+  if (ipcInfoField.at('mode').text === 'SHARE_PARENT' && ipcInfoField.at('shmSize').isSet)
+    draft.refuse(ipcInfoField, 'ipcInfo shmSize can NOT be set when mode is SHARE_PARENT', 'remove "shmSize"')
 }
 
 function checkLimits(
@@ -229,11 +229,11 @@ function downloads(draft: DefinitionUnderValidation): void {
 
 export function validatePodContainers(draft: DefinitionUnderValidation): void {
   const { items: containers, path } = draft.at('containers')
-  const seccomp = draft.at('linuxInfo', 'seccomp')
+  const podSeccomp = draft.at('linuxInfo', 'seccomp')
   draft.refuseRepeated(pluckFieldFromEachItem(containers, 'name'), 'container names must be unique', path)
   if (draft.at('user').text === '') draft.refuse(draft.at('user'), 'must not be empty', 'remove it')
-  if (seccomp.isSet)
-    draft.refuse(seccomp, 'Seccomp configuration on executor level is not supported', 'move it into the containers')
+  if (podSeccomp.isSet)
+    draft.refuse(podSeccomp, 'Seccomp configuration on executor level is not supported', 'move it into the containers')
   else checkLinuxInfo(draft, draft.at('linuxInfo'))
   for (const container of containers) {
     const limits = container.at('resourceLimits')

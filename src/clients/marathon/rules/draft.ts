@@ -49,8 +49,8 @@ export class DefinitionUnderValidation {
     else Reflect.set(parentObject, fieldName, newValue)
   }
 
-  fill(field: DefinitionValueWithPath, defaultValue: unknown): void {
-    if (!field.isSet) this.set(field, defaultValue)
+  fill(fieldToFill: DefinitionValueWithPath, defaultValue: unknown): void {
+    if (!fieldToFill.isSet) this.set(fieldToFill, defaultValue)
   }
 
   /** Replaces a field that Marathon ignores with `replacement`, and warns if a different value was written. */
@@ -85,14 +85,14 @@ export class DefinitionUnderValidation {
     }
   }
 
-  needFeature(field: DefinitionValueWithPath, feature: string): void {
-    if (this.settings.features.includes(feature)) return
+  needFeature(field: DefinitionValueWithPath, requiredFeature: string): void {
+    if (this.settings.features.includes(requiredFeature)) return
     this.refuse(
       field,
-      `Feature ${feature} is not enabled. Enable with --enable_features ${feature})`,
-      `use a Marathon with --enable_features ${feature}, or remove it`,
+      `Feature ${requiredFeature} is not enabled. Enable with --enable_features ${requiredFeature})`,
+      `use a Marathon with --enable_features ${requiredFeature}, or remove it`,
       {
-        message: `Marathon refuses ${formatFieldName(field.path)} without the feature ${feature}.`,
+        message: `Marathon refuses ${formatFieldName(field.path)} without the feature ${requiredFeature}.`,
         setting: '--enable_features',
       },
     )
@@ -100,12 +100,12 @@ export class DefinitionUnderValidation {
 }
 
 export const pluckFieldFromEachItem = (
-  items: readonly DefinitionValueWithPath[],
+  listItemNodes: readonly DefinitionValueWithPath[],
   ...pathKeys: readonly string[]
-): readonly DefinitionValueWithPath[] => items.map(item => item.at(...pathKeys)).filter(({ isSet }) => isSet)
+): readonly DefinitionValueWithPath[] => listItemNodes.map(item => item.at(...pathKeys)).filter(({ isSet }) => isSet)
 
 /** Serializes a value with sorted keys, so that equal values give the same text. */
-export const toCanonicalJson = (value: Json | undefined): string => JSON.stringify(sortJsonKeys(value ?? null))
+export const toCanonicalJson = (jsonValue: Json | undefined): string => JSON.stringify(sortJsonKeys(jsonValue ?? null))
 
 /** Formats a number the way Scala prints a Double. */
 export const formatScalaDouble = (number: number): string =>

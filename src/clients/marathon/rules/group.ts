@@ -42,15 +42,15 @@ export function validateGroupDefinition(
       `enforceRole can only be set for top-level groups, and ${id} is not top-level`,
       'remove it',
     )
-  for (const exclusiveField of [original.at('version'), original.at('scaleBy')])
-    if (exclusiveField.isSet && original.fields.length > 1)
-      draft.refuse(exclusiveField, 'not allowed in conjunction with other properties.', 'remove it')
-  for (const dependency of original.at('dependencies').items)
-    if (dependency.text && !/^(\/|\.\.)/.test(dependency.text))
+  for (const versionOrScaleByField of [original.at('version'), original.at('scaleBy')])
+    if (versionOrScaleByField.isSet && original.fields.length > 1)
+      draft.refuse(versionOrScaleByField, 'not allowed in conjunction with other properties.', 'remove it')
+  for (const dependencyField of original.at('dependencies').items)
+    if (dependencyField.text && !/^(\/|\.\.)/.test(dependencyField.text))
       draft.warn(
-        dependency,
-        `Marathon reads this dependency as ${toAbsoluteAppId(dependency.text, id)}.`,
-        `for the group beside it, write "../${dependency.text}"`,
+        dependencyField,
+        `Marathon reads this dependency as ${toAbsoluteAppId(dependencyField.text, id)}.`,
+        `for the group beside it, write "../${dependencyField.text}"`,
       )
   draft.ignore(original.at('pods'), 'in a group', 'give each pod a file of its own, or deploy with dcosctl')
   checkApps(draft, id)

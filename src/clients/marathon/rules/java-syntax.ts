@@ -7,9 +7,9 @@ const javaAtoms = /\\Q.*?(?:\\E|$)|\(\?[a-zU-]+\)|\\[pPxN]\{[^{}]{1,80}\}|\\./gs
 const unknownEscape = /^\\[CEFIJKLMOTUYgijlmoqy]/
 
 /** Returns something that JavaScript reads alike, and that has no bracket or brace. */
-function translateAtom(atom: string): string {
-  if (atom.length > 2 || atom === '\\Q') return '\\d'
-  return '[]{'.includes(atom.charAt(1)) ? `\\x${atom.charCodeAt(1).toString(16)}` : atom
+function translateAtom(javaRegexAtom: string): string {
+  if (javaRegexAtom.length > 2 || javaRegexAtom === '\\Q') return '\\d'
+  return '[]{'.includes(javaRegexAtom.charAt(1)) ? `\\x${javaRegexAtom.charCodeAt(1).toString(16)}` : javaRegexAtom
 }
 
 /**
@@ -38,20 +38,20 @@ const bracketedHost = /^(?:[^@[\]]*@)?\[([\da-f:.]+)(?:%[\w.]+)?\](?::(\d*))?$/i
 
 /** Unlike Node, Java allows leading zeros in an IPv4 address at the end. */
 function isIpv6Authority(authority: string): boolean {
-  const [, ipv6Address = '', port = ''] = bracketedHost.exec(authority) ?? []
-  return isIPv6(ipv6Address.replaceAll(/(?<=\.)0+(?=\d)|(?<=:)0+(?=\d+\.)/g, '')) && Number(port) < 2 ** 31
+  const [, ipv6Address = '', portText = ''] = bracketedHost.exec(authority) ?? []
+  return isIPv6(ipv6Address.replaceAll(/(?<=\.)0+(?=\d)|(?<=:)0+(?=\d+\.)/g, '')) && Number(portText) < 2 ** 31
 }
 
 /** True if java.net.URI accepts the text. */
 export function isValidJavaUri(uri: string): boolean {
-  const [beforeFragment = '', ...fragments] = uri.split('#')
+  const [beforeFragment = '', ...partsAfterHash] = uri.split('#')
   const [schemePrefix = '', scheme] = /^([^/?:]*):/.exec(beforeFragment) ?? []
   const afterScheme = beforeFragment.slice(schemePrefix.length)
-  const [, authority, path = ''] = /^(?:\/\/([^/?]*))?([^?]*)/.exec(afterScheme) ?? []
-  const isIpv6 = isIpv6Authority(authority ?? '')
-  if (fragments.length > 1 || neverInUri.test(isIpv6 ? uri.replace(/%[\w.]+\]/, ']') : uri)) return false
+  const [, authority, uriPath = ''] = /^(?:\/\/([^/?]*))?([^?]*)/.exec(afterScheme) ?? []
+  const hasIpv6Host = isIpv6Authority(authority ?? '')
+  if (partsAfterHash.length > 1 || neverInUri.test(hasIpv6Host ? uri.replace(/%[\w.]+\]/, ']') : uri)) return false
   if (scheme !== undefined && !/^[a-z][a-z\d+.-]*$/i.test(scheme)) return false
   if (scheme !== undefined && !afterScheme.startsWith('/')) return afterScheme !== ''
-  if (afterScheme === '//' && fragments.length === 0) return false
-  return !/[[\]]/.test(isIpv6 ? path : (authority ?? '') + path)
+  if (afterScheme === '//' && partsAfterHash.length === 0) return false
+  return !/[[\]]/.test(hasIpv6Host ? uriPath : (authority ?? '') + uriPath)
 }

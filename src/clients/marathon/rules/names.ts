@@ -56,16 +56,16 @@ const partRule = String.raw`'^(([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])\.)*([a-z0-
  */
 export function makeAppDependenciesAbsolute(draft: DefinitionUnderValidation): void {
   const dependenciesField = draft.at('dependencies')
-  const absoluteIds = dependenciesField.items.map(dependency => {
-    if (dependency.text === undefined) return dependency.value
-    const id = toAbsoluteAppId(dependency.text, draft.group)
+  const absoluteIds = dependenciesField.items.map(dependencyNode => {
+    if (dependencyNode.text === undefined) return dependencyNode.value
+    const id = toAbsoluteAppId(dependencyNode.text, draft.group)
     if (!appIdPattern.test(id))
-      draft.refuse(dependency, `must fully match regular expression ${partRule}`, appIdPattern.advice, {
+      draft.refuse(dependencyNode, `must fully match regular expression ${partRule}`, appIdPattern.advice, {
         message: `${id} is no id.`,
       })
-    rejectReservedIdSuffix(draft, dependency)
-    if (draft.group === undefined && id !== toAbsoluteAppId(dependency.text, `${draft.at('id').text}/..`))
-      draft.warn(dependency, `Marathon reads this dependency as ${id}.`, 'write the whole id, with a leading slash')
+    rejectReservedIdSuffix(draft, dependencyNode)
+    if (draft.group === undefined && id !== toAbsoluteAppId(dependencyNode.text, `${draft.at('id').text}/..`))
+      draft.warn(dependencyNode, `Marathon reads this dependency as ${id}.`, 'write the whole id, with a leading slash')
     return id
   })
   if (absoluteIds.length > 0) draft.set(dependenciesField, absoluteIds)

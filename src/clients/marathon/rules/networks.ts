@@ -82,8 +82,8 @@ export const getAppPorts = (app: Pick<DefinitionValueWithPath, 'at'>): readonly 
 
 /** Returns an app's service ports. Marathon assigns a port to those that are 0. */
 export const getServicePorts = (app: unknown): readonly DefinitionValueWithPath[] =>
-  getAppPorts(new DefinitionValueWithPath(app)).map(portEntry =>
-    portEntry.at(portEntry.path[0] === 'container' ? 'servicePort' : 'port'),
+  getAppPorts(new DefinitionValueWithPath(app)).map(mappingOrDefinition =>
+    mappingOrDefinition.at(mappingOrDefinition.path[0] === 'container' ? 'servicePort' : 'port'),
   )
 
 export function validateAppNetworks(draft: DefinitionUnderValidation): void {
@@ -124,18 +124,18 @@ function translatePorts(draft: DefinitionUnderValidation): void {
   if (!legacyPorts.isSet) return
   const portNumbers = legacyPorts.items.map(({ value }) => value)
   draft.refuseRepeated(legacyPorts.items, 'ports must be unique', [])
-  for (const [index, portField] of legacyPorts.items.entries()) {
+  for (const [portIndex, portField] of legacyPorts.items.entries()) {
     const { number = 0 } = portField
     if (number < 0)
       draft.refuse(portField, `got ${number}, expected 0 or more`, 'write 0 for any port', {
-        reportedAt: ['portDefinitions', index, 'port'],
+        reportedAt: ['portDefinitions', portIndex, 'port'],
       })
     if (number > 65_535)
       draft.warn(portField, `Marathon stores port ${number}, but refuses it in a restore.`, 'write 65535 or less')
   }
   if (
     portDefinitions.isSet &&
-    JSON.stringify(portNumbers) !== JSON.stringify(portDefinitions.items.map(item => item.at('port').value))
+    JSON.stringify(portNumbers) !== JSON.stringify(portDefinitions.items.map(portDef => portDef.at('port').value))
   )
     draft.refuse(
       legacyPorts,
@@ -145,7 +145,7 @@ function translatePorts(draft: DefinitionUnderValidation): void {
     )
   draft.fill(
     portDefinitions,
-    portNumbers.map(port => ({ port, protocol: 'tcp' })),
+    portNumbers.map(portNumber => ({ port: portNumber, protocol: 'tcp' })),
   )
   draft.set(legacyPorts, undefined)
 }
@@ -237,10 +237,10 @@ function mappedPorts(draft: DefinitionUnderValidation, mappings: DefinitionValue
   for (const mapping of mappings.items) checkNetworkNames(draft, mapping)
   const containerField = draft.at('container')
   const portDefinitions = draft.at('portDefinitions')
-  const newMappings = mappings.isSet ? mappings.items.map(({ value }) => value) : [{ ...anyMapping(), name: 'default' }]
-  while (containerField.isSet && newMappings.length < portDefinitions.items.length) newMappings.push(anyMapping())
+  const allMappings = mappings.isSet ? mappings.items.map(({ value }) => value) : [{ ...anyMapping(), name: 'default' }]
+  while (containerField.isSet && allMappings.length < portDefinitions.items.length) allMappings.push(anyMapping())
   draft.fill(containerField, { type: 'MESOS', volumes: [] })
-  draft.set(containerField.at('portMappings'), newMappings)
+  draft.set(containerField.at('portMappings'), allMappings)
   if (networksOf(draft, 'container/bridge').length > 0)
     for (const mapping of draft.at('container', 'portMappings').items) draft.fill(mapping.at('hostPort'), 0)
   // Marathon 1.4 repeated the mappings' service ports in `portDefinitions`. Dropping such a copy loses nothing, so it
@@ -248,11 +248,11 @@ function mappedPorts(draft: DefinitionUnderValidation, mappings: DefinitionValue
   const repeatsServicePorts = portDefinitions.items.every(
     (portDefinition, index) => portDefinition.at('port').value === mappings.at(index, 'servicePort').value,
   )
-  const contextText = "outside the host's network"
+  const whenIgnored = "outside the host's network"
   if (!repeatsServicePorts)
-    for (const at of [portDefinitions, draft.at('ports')]) draft.ignore(at, contextText, 'use "container.portMappings"')
+    for (const at of [portDefinitions, draft.at('ports')]) draft.ignore(at, whenIgnored, 'use "container.portMappings"')
   draft.set(portDefinitions, undefined)
-  draft.ignore(draft.at('requirePorts'), contextText, 'set "hostPort" in the port mappings', false)
+  draft.ignore(draft.at('requirePorts'), whenIgnored, 'set "hostPort" in the port mappings', false)
 }
 
 function checkNetworks(draft: DefinitionUnderValidation): void {
@@ -287,10 +287,10 @@ function nameNetworks(draft: DefinitionUnderValidation): void {
 
 function checkNetworkNames(draft: DefinitionUnderValidation, portEntry: DefinitionValueWithPath): void {
   const known = pluckFieldFromEachItem(draft.at('networks').items, 'name').map(({ text }) => text)
-  const referencedNames = portEntry.at('networkNames').items
-  for (const at of referencedNames)
+  const networkNameFields = portEntry.at('networkNames').items
+  for (const at of networkNameFields)
     if (!known.includes(at.text)) draft.refuse(at, `is not one of (${known.join(',')})`, 'use a name from "networks"')
-  if (networksOf(draft, 'container').length > 1 && portEntry.at('hostPort').isSet && referencedNames.length !== 1)
+  if (networksOf(draft, 'container').length > 1 && portEntry.at('hostPort').isSet && networkNameFields.length !== 1)
     draft.refuse(
       portEntry,
       'networkNames must be a single item list when hostPort is specified and more than 1 container network is defined',
@@ -325,10 +325,10 @@ export function validatePodNetworks(draft: DefinitionUnderValidation): void {
     'endpoint names must be unique across all containers',
     [],
   )
-  for (const portKind of ['container', 'host'])
+  for (const containerOrHost of ['container', 'host'])
     draft.refuseRepeated(
-      pluckFieldFromEachItem(endpoints, `${portKind}Port`),
-      `${portKind} ports must be unique across all containers`,
+      pluckFieldFromEachItem(endpoints, `${containerOrHost}Port`),
+      `${containerOrHost} ports must be unique across all containers`,
       [],
     )
   nameNetworks(draft)

@@ -13,30 +13,30 @@ export function validateReservationsUnchanged(draft: DefinitionUnderValidation):
   const { before } = draft
   if (!before.isSet || (!hasPersistentVolumes(before) && !hasPersistentVolumes(draft))) return
   const isPod = draft.at('containers').isSet
-  const refuse = (node: DefinitionValueWithPath, appReason: string, ofPod: string, ...keys: readonly string[]) =>
+  const refuseEdit = (node: DefinitionValueWithPath, appReason: string, ofPod: string, ...keys: readonly string[]) =>
     draft.refuse(node, isPod ? ofPod : appReason, suggestion, { reportedAt: isPod ? ['pod', 0] : ['app', 0, ...keys] })
   const hasChanged = (getValue: (root: Definition) => unknown) => !isDeepStrictEqual(getValue(before), getValue(draft))
   const podReasonSuffix = 'cannot be updated if a pod has persistent volumes'
   const appReasonPrefix = 'Services with persistent volumes configured may not change'
 
   if (hasChanged(definition => new Set(getVolumesOfType(definition, 'persistent').map(({ value }) => value)))) {
-    const reportedVolume = getVolumesOfType(draft, 'persistent')[0] ?? draft.at()
-    refuse(reportedVolume, 'Persistent volumes can not be changed!', 'persistent volumes cannot be updated')
+    const firstPersistentVolume = getVolumesOfType(draft, 'persistent')[0] ?? draft.at()
+    refuseEdit(firstPersistentVolume, 'Persistent volumes can not be changed!', 'persistent volumes cannot be updated')
   }
   for (const name of ['cpus', 'mem', 'disk', 'gpus'])
     if (hasChanged(definition => sumResource(definition, name)))
-      refuse(draft.at(name), `${appReasonPrefix} resource requirements.`, `${name} ${podReasonSuffix}`, name)
+      refuseEdit(draft.at(name), `${appReasonPrefix} resource requirements.`, `${name} ${podReasonSuffix}`, name)
   if (!isPod && hasChanged(definition => definition.at('requirePorts').value))
-    refuse(draft.at('requirePorts'), `${appReasonPrefix} resource requirements.`, '', 'requirePorts')
+    refuseEdit(draft.at('requirePorts'), `${appReasonPrefix} resource requirements.`, '', 'requirePorts')
   if (changesHostPorts(draft))
-    refuse(getHostPorts(draft)[0] ?? draft.at(), `${appReasonPrefix} host ports.`, `host ports ${podReasonSuffix}`)
+    refuseEdit(getHostPorts(draft)[0] ?? draft.at(), `${appReasonPrefix} host ports.`, `host ports ${podReasonSuffix}`)
   validateRoleUnchanged(draft)
 }
 
 /** A pod reserves for its executor too. Marathon adds decimals exactly, so 0.1 + 0.2 equals 0.3. */
 function sumResource(definition: Definition, resourceName: string): string {
-  const containers = pluckFieldFromEachItem(definition.at('containers').items, 'resources')
-  const blocks = definition.at('containers').isSet ? [definition.at('executorResources'), ...containers] : [definition]
+  const resources = pluckFieldFromEachItem(definition.at('containers').items, 'resources')
+  const blocks = definition.at('containers').isSet ? [definition.at('executorResources'), ...resources] : [definition]
   return blocks.reduce((total, resourceBlock) => total + (resourceBlock.at(resourceName).number ?? 0), 0).toFixed(9)
 }
 
@@ -47,13 +47,13 @@ const getHostPorts = (root: Definition): readonly DefinitionValueWithPath[] => [
 
 function changesHostPorts(draft: DefinitionUnderValidation): boolean {
   const getPortNumbers = (definition: Definition) => getHostPorts(definition).map(({ number = 0 }) => number)
-  const oldPorts = getPortNumbers(draft.before)
+  const oldHostPorts = getPortNumbers(draft.before)
   const newPorts = getPortNumbers(draft)
   // In `portDefinitions`, Marathon first replaces each 0 with a port that the app had from its range.
-  const [rangeStart, rangeEnd] = draft.settings.servicePortRange
-  const freePorts = oldPorts.filter(port => port >= rangeStart && port < rangeEnd && !newPorts.includes(port))
+  const [servicePortMin, rangeEnd] = draft.settings.servicePortRange
+  const freePorts = oldHostPorts.filter(port => port >= servicePortMin && port < rangeEnd && !newPorts.includes(port))
   const assigned = draft.at('portDefinitions').isSet ? newPorts.map(port => port || (freePorts.shift() ?? 0)) : newPorts
-  return !isDeepStrictEqual(new Set(oldPorts), new Set(assigned))
+  return !isDeepStrictEqual(new Set(oldHostPorts), new Set(assigned))
 }
 
 /** Marathon asks for `force` here, which dcosctl never sends. It doesn't look at the apps in the body of a group. */

@@ -55,8 +55,8 @@ export const podSchedulingFieldShapes: FieldShapes = {
   ),
 }
 
-const defaultUpgradeStrategy = (hasVolumes: boolean) =>
-  hasVolumes
+const defaultUpgradeStrategy = (hasStatefulVolumes: boolean) =>
+  hasStatefulVolumes
     ? { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 }
     : { minimumHealthCapacity: 1, maximumOverCapacity: 1 }
 
@@ -68,12 +68,12 @@ function needZero(draft: DefinitionUnderValidation, at: DefinitionValueWithPath,
 const sharedVolumeSuggestion = "write 0: two instances can't share a volume"
 
 export function validateAppScheduling(draft: DefinitionUnderValidation): void {
-  const external = getVolumesOfType(draft, 'external')
+  const extVolumes = getVolumesOfType(draft, 'external')
   // Marathon validates an app that has `residency` as resident, even though it drops that field afterwards.
   const isResident = hasPersistentVolumes(draft) || draft.original.at('residency').isSet
-  if (isResident || external.some(volume => volume.at('external', 'provider').text === 'dvdi'))
+  if (isResident || extVolumes.some(externalVolume => externalVolume.at('external', 'provider').text === 'dvdi'))
     needZero(draft, draft.at('upgradeStrategy', 'maximumOverCapacity'), sharedVolumeSuggestion)
-  draft.fill(draft.at('upgradeStrategy'), defaultUpgradeStrategy(hasPersistentVolumes(draft) || external.length > 0))
+  draft.fill(draft.at('upgradeStrategy'), defaultUpgradeStrategy(hasPersistentVolumes(draft) || extVolumes.length > 0))
   whenUnreachable(draft, draft.at('unreachableStrategy'), isResident && 'resident tasks')
   checkLabels(draft)
 }
@@ -93,12 +93,12 @@ function checkLabels(draft: DefinitionUnderValidation): void {
       for (const [, capacityField] of draft.at('upgradeStrategy').fields)
         needZero(draft, capacityField, 'set it to 0 in "upgradeStrategy", as MARATHON_SINGLE_INSTANCE_APP requires')
   }
-  const migrationVersion = getLabel('DCOS_MIGRATION_API_VERSION')
-  const requiredLabelKeys = ['DCOS_PACKAGE_FRAMEWORK_NAME', 'DCOS_MIGRATION_API_PATH']
-  if (migrationVersion.text && (migrationVersion.text !== 'v1' || requiredLabelKeys.some(name => !getLabel(name).text)))
+  const migrationLabel = getLabel('DCOS_MIGRATION_API_VERSION')
+  const migrationKeys = ['DCOS_PACKAGE_FRAMEWORK_NAME', 'DCOS_MIGRATION_API_PATH']
+  if (migrationLabel.text && (migrationLabel.text !== 'v1' || migrationKeys.some(name => !getLabel(name).text)))
     draft.refuse(
-      migrationVersion,
-      `${requiredLabelKeys.join(' and ')} must be defined when using DCOS_MIGRATION_API_VERSION`,
+      migrationLabel,
+      `${migrationKeys.join(' and ')} must be defined when using DCOS_MIGRATION_API_VERSION`,
       'write "v1", and add both labels',
       issueReportedAtDefinitionRoot,
     )
@@ -106,7 +106,7 @@ function checkLabels(draft: DefinitionUnderValidation): void {
 
 export function validatePodScheduling(draft: DefinitionUnderValidation): void {
   const scalingField = draft.at('scaling')
-  const upgradeStrategy = draft.at('scheduling', 'upgrade')
+  const upgradeField = draft.at('scheduling', 'upgrade')
   const instancesField = scalingField.at('instances')
   if (scalingField.at('kind').text !== 'fixed')
     draft.refuse(scalingField, 'error.expected.jsstring', 'write "kind": "fixed"', {
@@ -115,8 +115,8 @@ export function validatePodScheduling(draft: DefinitionUnderValidation): void {
     })
   if ((instancesField.number ?? 0) < 0)
     draft.refuse(instancesField, `got ${instancesField.number}, expected 0 or more`, 'write 0 to stop it')
-  if (hasPersistentVolumes(draft)) needZero(draft, upgradeStrategy.at('maximumOverCapacity'), sharedVolumeSuggestion)
-  draft.fill(upgradeStrategy, defaultUpgradeStrategy(hasPersistentVolumes(draft)))
+  if (hasPersistentVolumes(draft)) needZero(draft, upgradeField.at('maximumOverCapacity'), sharedVolumeSuggestion)
+  draft.fill(upgradeField, defaultUpgradeStrategy(hasPersistentVolumes(draft)))
   whenUnreachable(
     draft,
     draft.at('scheduling', 'unreachableStrategy'),
@@ -127,20 +127,20 @@ export function validatePodScheduling(draft: DefinitionUnderValidation): void {
 function whenUnreachable(
   draft: DefinitionUnderValidation,
   strategy: DefinitionValueWithPath,
-  residentKindText: string | false,
+  residentWorkloadLabel: string | false,
 ): void {
   const inactiveAfterField = strategy.at('inactiveAfterSeconds')
   const expungeSeconds = strategy.at('expungeAfterSeconds').number ?? 0
   // A pod with a persistent volume needs the exact word.
-  const lacksExactDisabled = residentKindText && draft.at('containers').isSet && strategy.text !== 'disabled'
-  if (strategy.text !== undefined && !lacksExactDisabled) {
+  const podLacksExactDisabled = residentWorkloadLabel && draft.at('containers').isSet && strategy.text !== 'disabled'
+  if (strategy.text !== undefined && !podLacksExactDisabled) {
     if (strategy.text.toLowerCase() !== 'disabled')
       draft.warn(strategy, 'Marathon reads any text here as "disabled".', 'write "disabled", or an object with times')
     draft.set(strategy, 'disabled')
-  } else if (strategy.isSet && residentKindText)
+  } else if (strategy.isSet && residentWorkloadLabel)
     draft.refuse(
       strategy,
-      `unreachableStrategy must be disabled for ${residentKindText}`,
+      `unreachableStrategy must be disabled for ${residentWorkloadLabel}`,
       'write "disabled"',
       issueReportedAtDefinitionRoot,
     )

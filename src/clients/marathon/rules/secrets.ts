@@ -24,9 +24,9 @@ export function validateSecretReference(
   marathonErrorText: string,
   reportedAt = referringField.path,
 ): void {
-  const secretField = referringField.at('secret')
-  if (secretField.text !== undefined && !draft.at('secrets', secretField.text).isSet)
-    draft.refuse(secretField, marathonErrorText, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
+  const secretNameField = referringField.at('secret')
+  if (secretNameField.text !== undefined && !draft.at('secrets', secretNameField.text).isSet)
+    draft.refuse(secretNameField, marathonErrorText, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
 }
 
 export function validateEnvAndSecrets(draft: DefinitionUnderValidation): void {
@@ -34,12 +34,12 @@ export function validateEnvAndSecrets(draft: DefinitionUnderValidation): void {
   if (secretsField.isSet) draft.needFeature(secretsField, 'secrets')
   const containerEnvs = draft.at('containers').items.map(container => container.at('environment'))
   for (const { fields, path } of [secretsField, draft.at('env'), draft.at('environment'), ...containerEnvs])
-    for (const [index, [entryName, entryField]] of fields.entries()) {
-      if (entryName === '')
-        draft.refuse(entryField, 'must not be empty', 'give it a name', {
+    for (const [keyIndex, [envOrSecretName, envOrSecret]] of fields.entries()) {
+      if (envOrSecretName === '')
+        draft.refuse(envOrSecret, 'must not be empty', 'give it a name', {
           message: 'A name is empty.',
-          reportedAt: [...path, 'keys', index],
+          reportedAt: [...path, 'keys', keyIndex],
         })
-      validateSecretReference(draft, entryField, 'references an undefined secret', [...entryField.path, 'secret'])
+      validateSecretReference(draft, envOrSecret, 'references an undefined secret', [...envOrSecret.path, 'secret'])
     }
 }

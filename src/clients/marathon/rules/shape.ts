@@ -42,11 +42,11 @@ export type FieldShape =
   | (Options & { readonly type: 'either'; readonly pick: (field: DefinitionValueWithPath) => Plain })
 
 const simple =
-  (type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', defaultOptions: Options = {}) =>
-  (options: Options = {}): Plain => ({ type, ...defaultOptions, ...options })
+  (fieldType: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', defaultOptions: Options = {}) =>
+  (fieldOptions: Options = {}): Plain => ({ type: fieldType, ...defaultOptions, ...fieldOptions })
 
 const namePattern: TextValidatorWithAdvice = {
-  test: text => /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(text),
+  test: candidateName => /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(candidateName),
   advice: 'use lower-case letters, digits and hyphens, with a letter or digit at both ends',
 }
 
@@ -71,7 +71,7 @@ export const fieldShapeBuilders = {
   set: (itemShape: FieldShape, options: Options = {}): Plain => ({ type: 'list', itemShape, isSet: true, ...options }),
   map: (itemShape: FieldShape, options: Options = {}): Plain => ({ type: 'map', itemShape, ...options }),
   labels: (options: Options = {}): Plain => ({ type: 'map', itemShape: { type: 'text' }, ...options }),
-  object: (fields: FieldShapes, options: Options = {}): Plain => ({ type: 'object', fields, ...options }),
+  object: (subShapes: FieldShapes, options: Options = {}): Plain => ({ type: 'object', fields: subShapes, ...options }),
   either: (pickShape: (field: DefinitionValueWithPath) => Plain, options: Options = {}): FieldShape => ({
     type: 'either',
     pick: pickShape,
@@ -79,19 +79,19 @@ export const fieldShapeBuilders = {
   }),
 }
 
-export const pickFieldShapeForValue = (shape: FieldShape, value: unknown): Plain =>
-  shape.type === 'either' ? shape.pick(new DefinitionValueWithPath(value)) : shape
+export const pickFieldShapeForValue = (shape: FieldShape, fieldValue: unknown): Plain =>
+  shape.type === 'either' ? shape.pick(new DefinitionValueWithPath(fieldValue)) : shape
 
 export const getFieldDefault = (shape: FieldShape, minorVersion: number): Json | undefined =>
   shape.oldDefault && minorVersion < shape.oldDefault[0] ? shape.oldDefault[1] : shape.default
 
 export const isFieldWrittenByMarathon = ({ type }: FieldShape): boolean => type === 'status' || type === 'date'
 
-export const isNullOrEmpty = (value: unknown): boolean =>
-  value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0)
+export const isNullOrEmpty = (rawValue: unknown): boolean =>
+  rawValue === undefined || rawValue === null || (typeof rawValue === 'object' && Object.keys(rawValue).length === 0)
 
-export const isEmptyValueTreatedAsAbsent = (shape: FieldShape, value: unknown): boolean =>
-  (shape.type === 'list' || shape.type === 'map') && !shape.keepsEmpty && isNullOrEmpty(value)
+export const isEmptyValueTreatedAsAbsent = (shape: FieldShape, fieldValue: unknown): boolean =>
+  (shape.type === 'list' || shape.type === 'map') && !shape.keepsEmpty && isNullOrEmpty(fieldValue)
 
 /** For each type: Marathon's name for it, our name for it, and the advice to give. */
 const types = {
@@ -113,8 +113,8 @@ export class DefinitionFieldReader {
   readonly objections: DefinitionIssue[] = []
   readonly #minor: number
 
-  constructor(minorVersion: number) {
-    this.#minor = minorVersion
+  constructor(marathonMinorVersion: number) {
+    this.#minor = marathonMinorVersion
   }
 
   read(declaredShape: FieldShape, at: DefinitionValueWithPath): Json {
@@ -145,7 +145,7 @@ export class DefinitionFieldReader {
       case 'list':
         if (!Array.isArray(value)) return this.#wrongType(at, 'list')
         this.#hasLength(of, at, value.length)
-        return value.map((_, index) => this.read(of.itemShape, at.at(index)))
+        return value.map((_, itemIndex) => this.read(of.itemShape, at.at(itemIndex)))
       case 'map':
         if (!isObject(value)) return this.#wrongType(at, 'map')
         if (of.pattern) for (const [mapKey, mapValue] of at.fields) this.#match(of, mapValue, mapKey)
@@ -158,36 +158,36 @@ export class DefinitionFieldReader {
     }
   }
 
-  readFields(fieldShapes: FieldShapes, parent: DefinitionValueWithPath, isStrict = false): Record<string, Json> {
+  readFields(fieldShapes: FieldShapes, parentObj: DefinitionValueWithPath, isStrict = false): Record<string, Json> {
     const normalizedFields: Record<string, Json> = {}
     const knownFieldNames: string[] = []
     for (const [name, of] of Object.entries(fieldShapes)) {
       if ((of.sinceMinor ?? 0) > this.#minor) continue
       knownFieldNames.push(name)
-      const child = parent.at(name)
-      const given = child.isSet ? child : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), parent, name)
+      const child = parentObj.at(name)
+      const given = child.isSet ? child : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), parentObj, name)
       if (given.isSet) {
-        const value = this.read(of, given)
-        if (!isFieldWrittenByMarathon(of) && (of.default !== undefined || !isEmptyValueTreatedAsAbsent(of, value)))
-          normalizedFields[name] = value
-      } else if (of.required) this.#missing(parent, name, of, isStrict)
+        const normalized = this.read(of, given)
+        if (!isFieldWrittenByMarathon(of) && (of.default !== undefined || !isEmptyValueTreatedAsAbsent(of, normalized)))
+          normalizedFields[name] = normalized
+      } else if (of.required) this.#missing(parentObj, name, of, isStrict)
     }
-    for (const fieldName of isObject(parent.value) ? Object.keys(parent.value) : []) {
-      if (knownFieldNames.includes(fieldName)) continue
-      const { path } = parent.at(fieldName)
-      const sinceMinor = fieldShapes[fieldName]?.sinceMinor
+    for (const writtenFieldName of isObject(parentObj.value) ? Object.keys(parentObj.value) : []) {
+      if (knownFieldNames.includes(writtenFieldName)) continue
+      const { path } = parentObj.at(writtenFieldName)
+      const sinceMinor = fieldShapes[writtenFieldName]?.sinceMinor
       const suggestion = sinceMinor === undefined ? 'remove it' : `remove it until you run Marathon 1.${sinceMinor}`
       this.objections.push({
         kind: 'unknown',
         path,
-        message: `Marathon does not know the field ${fieldName}.`,
+        message: `Marathon does not know the field ${writtenFieldName}.`,
         advice: suggestion,
         known: knownFieldNames,
       })
     }
-    if (!isObject(parent.value) && !Object.values(fieldShapes).some(({ required }) => required)) {
-      const message = `${formatFieldName(parent.path)} is not an object, so Marathon takes its defaults instead.`
-      this.objections.push({ kind: 'changed', path: parent.path, message, advice: example(fieldShapes) })
+    if (!isObject(parentObj.value) && !Object.values(fieldShapes).some(({ required }) => required)) {
+      const message = `${formatFieldName(parentObj.path)} is not an object, so Marathon takes its defaults instead.`
+      this.objections.push({ kind: 'changed', path: parentObj.path, message, advice: example(fieldShapes) })
     }
     return normalizedFields
   }
@@ -195,10 +195,10 @@ export class DefinitionFieldReader {
   #missing(parentField: DefinitionValueWithPath, missingName: string, shape: FieldShape, isStrict: boolean): void {
     const parentJson = JSON.stringify(parentField.value)
     const fieldExample = `"${missingName}": ${shape.type === 'word' ? `"${shape.words.join('" or "')}"` : '…'}`
-    const [reason, suggestion] = isObject(parentField.value)
+    const [errorText, suggestion] = isObject(parentField.value)
       ? [`'${missingName}' is undefined on object: ${parentJson}`, `add ${fieldExample}`]
       : [`${parentJson} is not an object`, `write {${fieldExample}}`]
-    this.#malformed(parentField.at(missingName), isStrict ? 'error.path.missing' : reason, 'is missing', suggestion)
+    this.#malformed(parentField.at(missingName), isStrict ? 'error.path.missing' : errorText, 'is missing', suggestion)
   }
 
   #number({ type, min = -Infinity, max = Infinity }: Plain, numberField: DefinitionValueWithPath): Json {
@@ -211,14 +211,14 @@ export class DefinitionFieldReader {
     return number > max ? this.#malformed(numberField, 'error.max', 'is too large', suggestion) : number
   }
 
-  #hasLength({ min = 0, max = Infinity }: Plain, field: DefinitionValueWithPath, length: number): boolean {
-    if (length < min) this.#malformed(field, 'error.minLength', 'is empty', 'fill it in')
-    if (length > max) this.#malformed(field, 'error.maxLength', 'is too long', `use at most ${max} characters`)
-    return length >= min && length <= max
+  #hasLength({ min = 0, max = Infinity }: Plain, field: DefinitionValueWithPath, actualLength: number): boolean {
+    if (actualLength < min) this.#malformed(field, 'error.minLength', 'is empty', 'fill it in')
+    if (actualLength > max) this.#malformed(field, 'error.maxLength', 'is too long', `use at most ${max} characters`)
+    return actualLength >= min && actualLength <= max
   }
 
-  #match({ pattern }: Plain, field: DefinitionValueWithPath, text: string): void {
-    if (pattern && !pattern.test(text))
+  #match({ pattern }: Plain, field: DefinitionValueWithPath, textToMatch: string): void {
+    if (pattern && !pattern.test(textToMatch))
       this.#malformed(field, 'error.pattern', 'has a form that Marathon refuses', pattern.advice)
   }
 

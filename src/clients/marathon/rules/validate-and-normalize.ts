@@ -54,7 +54,7 @@ const common = {
   role: roleFieldShape,
   secrets: secretsFieldShape,
   version: fieldShapeBuilders.date(),
-  ...Object.fromEntries(status.map(statusField => [statusField, fieldShapeBuilders.status()])),
+  ...Object.fromEntries(status.map(statusFieldName => [statusFieldName, fieldShapeBuilders.status()])),
 }
 
 export const fieldShapesByKind: Readonly<Record<AppOrPodKind, FieldShapes>> = {
@@ -119,36 +119,36 @@ export interface NormalizedDefinitionWithIssues {
  * restarted.
  */
 export function validateAndNormalizeDefinition(
-  kind: AppOrPodKind,
+  appOrPodKind: AppOrPodKind,
   rawDefinition: unknown,
   context: DefinitionValidationContext & { readonly asAfterRestart?: true },
 ): NormalizedDefinitionWithIssues {
-  const draft = new DefinitionUnderValidation(fieldShapesByKind[kind], rawDefinition, context)
-  for (const applyRule of [...rules[kind], validateEnvAndSecrets, validateRoles]) applyRule(draft)
+  const draft = new DefinitionUnderValidation(fieldShapesByKind[appOrPodKind], rawDefinition, context)
+  for (const applyRule of [...rules[appOrPodKind], validateEnvAndSecrets, validateRoles]) applyRule(draft)
   if (context.asAfterRestart) {
-    for (const healthCheck of findHealthChecksWithoutPort(draft)) draft.set(healthCheck.at('portIndex'), 0)
+    for (const portlessCheck of findHealthChecksWithoutPort(draft)) draft.set(portlessCheck.at('portIndex'), 0)
     if (draft.at('tty').value === false) draft.set(draft.at('tty'), undefined)
   }
   // Sort last, because the rules report list items by their original index.
-  sortSets(fieldShapesByKind[kind], draft.normalizedFields)
+  sortSets(fieldShapesByKind[appOrPodKind], draft.normalizedFields)
   validateReservationsUnchanged(draft)
   return { definition: draft.normalizedFields, objections: draft.issues }
 }
 
 function sortSets(fieldShapes: FieldShapes, definitionFields: Record<string, Json>): void {
   for (const fieldName of Object.keys(definitionFields)) {
-    const shape = fieldShapes[fieldName]
+    const fieldShape = fieldShapes[fieldName]
     const fieldValue = definitionFields[fieldName]
-    if (shape && typeof fieldValue === 'object') definitionFields[fieldName] = sorted(shape, fieldValue)
+    if (fieldShape && typeof fieldValue === 'object') definitionFields[fieldName] = sorted(fieldShape, fieldValue)
   }
 }
 
-function sorted(declaredShape: FieldShape, value: Json): Json {
-  const shape = pickFieldShapeForValue(declaredShape, value)
-  if (shape.type === 'object' && isObject(value)) sortSets(shape.fields, value)
-  if (shape.type !== 'list' || !Array.isArray(value)) return value
-  const sortedItems = value.map(item => sorted(shape.itemShape, item))
-  if (!shape.isSet || sortedItems.length < 2) return sortedItems
+function sorted(declaredShape: FieldShape, fieldValue: Json): Json {
+  const resolvedShape = pickFieldShapeForValue(declaredShape, fieldValue)
+  if (resolvedShape.type === 'object' && isObject(fieldValue)) sortSets(resolvedShape.fields, fieldValue)
+  if (resolvedShape.type !== 'list' || !Array.isArray(fieldValue)) return fieldValue
+  const sortedItems = fieldValue.map(item => sorted(resolvedShape.itemShape, item))
+  if (!resolvedShape.isSet || sortedItems.length < 2) return sortedItems
   return [...new Map(sortedItems.map(item => [toCanonicalJson(item), item]))]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([, item]) => item)

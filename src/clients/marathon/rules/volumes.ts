@@ -52,12 +52,12 @@ const csi = object({
 
 export const appVolumesFieldShape = list(
   either(volume => {
-    const mountFields = { containerPath: requiredText(), mode: word(['RW', 'RO'], required) }
-    if (volume.at('persistent').isSet) return object({ ...mountFields, persistent })
+    const mountFieldShapes = { containerPath: requiredText(), mode: word(['RW', 'RO'], required) }
+    if (volume.at('persistent').isSet) return object({ ...mountFieldShapes, persistent })
     if (volume.at('external').isSet)
-      return object({ ...mountFields, external: volume.at('external', 'provider').text === 'csi' ? csi : dvdi })
+      return object({ ...mountFieldShapes, external: volume.at('external', 'provider').text === 'csi' ? csi : dvdi })
     if (volume.at('secret').isSet) return object({ containerPath: requiredText(), secret: requiredText() })
-    return object({ ...mountFields, hostPath: requiredText() })
+    return object({ ...mountFieldShapes, hostPath: requiredText() })
   }),
   { default: [] },
 )
@@ -94,25 +94,25 @@ const unknownSecret = 'volume.secret must refer to an existing secret'
 export function validateAppVolumes(draft: DefinitionUnderValidation): void {
   const volumesField = draft.at('container', 'volumes')
   for (const volume of volumesField.items) validateSecretReference(draft, volume, unknownSecret)
-  for (const volume of getVolumesOfType(draft, 'persistent')) {
-    const containerPathField = volume.at('containerPath')
+  for (const persistentVolumeField of getVolumesOfType(draft, 'persistent')) {
+    const containerPathField = persistentVolumeField.at('containerPath')
     if (containerPathField.text?.includes('/'))
       draft.refuse(
         containerPathField,
         'value must not contain "/"',
         'write a name such as "data", and mount that as "hostPath" of a second volume',
       )
-    checkMount(draft, volume, true)
-    persistentVolume(draft, volume.at('persistent'))
+    checkMount(draft, persistentVolumeField, true)
+    persistentVolume(draft, persistentVolumeField.at('persistent'))
   }
   const externalVolumes = getVolumesOfType(draft, 'external')
   // Marathon limits the instances of a single writer only if it has no other kind of CSI volume.
   const isAllSingleWriter = externalVolumes.filter(getCsiAccessMode).every(isSingleWriter)
-  for (const volume of externalVolumes) {
-    const providerField = volume.at('external', 'provider')
-    draft.needFeature(volume, 'external_volumes')
-    if (providerField.text === 'dvdi') dvdiVolume(draft, volume)
-    else if (providerField.text === 'csi' && draft.settings.minor >= 11) csiVolume(draft, volume, isAllSingleWriter)
+  for (const extVolume of externalVolumes) {
+    const providerField = extVolume.at('external', 'provider')
+    draft.needFeature(extVolume, 'external_volumes')
+    if (providerField.text === 'dvdi') dvdiVolume(draft, extVolume)
+    else if (providerField.text === 'csi' && draft.settings.minor >= 11) csiVolume(draft, extVolume, isAllSingleWriter)
     else
       draft.refuse(
         providerField,
@@ -141,28 +141,28 @@ function checkMount(draft: DefinitionUnderValidation, volume: DefinitionValueWit
 const fillType = (draft: DefinitionUnderValidation, persistentField: DefinitionValueWithPath): void =>
   draft.fill(persistentField.at('type'), persistentField.at('profileName').isSet ? 'mount' : 'root')
 
-function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
-  const sizeField = info.at('size')
-  const maxSizeField = info.at('maxSize')
-  const constraints = info.at('constraints')
-  const diskType = info.at('type').text ?? 'root'
+function persistentVolume(draft: DefinitionUnderValidation, diskInfo: DefinitionValueWithPath): void {
+  const sizeField = diskInfo.at('size')
+  const maxSizeField = diskInfo.at('maxSize')
+  const constraints = diskInfo.at('constraints')
+  const diskType = diskInfo.at('type').text ?? 'root'
   if (sizeField.number === 0) draft.refuse(sizeField, 'got 0, expected more than 0', 'write its size in MB')
   if (diskType === 'root' && constraints.items.length > 0)
-    draft.refuse(info, 'Constraints on root volumes are not supported', 'set "type" to "path" or "mount"')
+    draft.refuse(diskInfo, 'Constraints on root volumes are not supported', 'set "type" to "path" or "mount"')
   if (maxSizeField.isSet && diskType !== 'mount')
-    draft.refuse(info, 'Only mount volumes can have maxSize', 'set "type" to "mount"')
+    draft.refuse(diskInfo, 'Only mount volumes can have maxSize', 'set "type" to "mount"')
   if ((maxSizeField.number ?? Infinity) <= (sizeField.number ?? 0))
-    draft.refuse(info, 'Max size must be larger than size', 'raise "maxSize"')
+    draft.refuse(diskInfo, 'Max size must be larger than size', 'raise "maxSize"')
   for (const at of constraints.items) {
-    const [constraintField, operator, pathPattern] = at.items.map(({ text }) => text)
+    const [constrainedAttribute, operator, pathPattern] = at.items.map(({ text }) => text)
     const refuse = (reason: string) => draft.refuse(at, reason, constraintSuggestion, { reportedAt: constraints.path })
-    if (constraintField !== 'path' || pathPattern === undefined) refuse('Unsupported constraint')
+    if (constrainedAttribute !== 'path' || pathPattern === undefined) refuse('Unsupported constraint')
     else if (operator !== 'LIKE' && operator !== 'UNLIKE') refuse(`unknown constraint operator ${operator}`)
     else if (!isValidJavaRegex(pathPattern)) refuse('Invalid regular expression')
     else checkConstraintIsStorable(draft, at)
   }
-  if (info.at('profileName').text === '') draft.refuse(info.at('profileName'), 'must not be empty', 'remove it')
-  fillType(draft, info)
+  if (diskInfo.at('profileName').text === '') draft.refuse(diskInfo.at('profileName'), 'must not be empty', 'remove it')
+  fillType(draft, diskInfo)
 }
 
 const constraintSuggestion = 'write ["path", "LIKE", a regular expression]'
@@ -186,10 +186,10 @@ const rexrayOptions = new Map([
 function dvdiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWithPath): void {
   const nameField = volume.at('external', 'name')
   const size = volume.at('external', 'size')
-  const driverOptions = volume.at('external', 'options')
-  const driverField = driverOptions.at('dvdi/driver')
-  const isDocker = draft.at('container', 'type').text === 'DOCKER'
-  checkMount(draft, volume, !isDocker)
+  const optionsField = volume.at('external', 'options')
+  const driverField = optionsField.at('dvdi/driver')
+  const isDockerContainer = draft.at('container', 'type').text === 'DOCKER'
+  checkMount(draft, volume, !isDockerContainer)
   if (!nameField.text) draft.refuse(nameField, 'must not be empty', 'name the volume')
   if (!label.test(driverField.text ?? ''))
     draft.refuse(
@@ -198,15 +198,15 @@ function dvdiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWit
       'for example "options": {"dvdi/driver": "rexray"}',
       { reportedAt: [...volume.path, 'external', 'options("dvdi/driver")'] },
     )
-  for (const [optionKey, optionField] of driverOptions.fields) {
+  for (const [optionKey, optionField] of optionsField.fields) {
     const valuePattern = driverField.text === 'rexray' ? rexrayOptions.get(optionKey) : undefined
     if (!optionName.test(optionKey)) draft.refuse(optionField, 'is no name of an option', 'begin it with "dvdi/"')
-    else if (isDocker && optionKey !== 'dvdi/driver')
+    else if (isDockerContainer && optionKey !== 'dvdi/driver')
       draft.refuse(optionField, 'must only contain dvdi/driver', 'remove it, or use "type": "MESOS"')
     else if (valuePattern?.test(optionField.text ?? '') === false)
       draft.refuse(optionField, `must match ${valuePattern.source}`, 'correct or remove it')
   }
-  if (isDocker && size.isSet) draft.refuse(size, 'must be undefined for Docker containers', 'remove it')
+  if (isDockerContainer && size.isSet) draft.refuse(size, 'must be undefined for Docker containers', 'remove it')
   else if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in GiB, or remove it')
   if ((draft.at('instances').number ?? 1) > 1)
     draft.refuse(
@@ -237,9 +237,9 @@ function csiVolume(
   volume: DefinitionValueWithPath,
   isAllSingleWriter: boolean,
 ): void {
-  const capability = volume.at('external', 'options', 'capability')
-  const accessModeField = capability.at('accessMode')
-  const accessTypeField = capability.at('accessType')
+  const capabilityField = volume.at('external', 'options', 'capability')
+  const accessModeField = capabilityField.at('accessMode')
+  const accessTypeField = capabilityField.at('accessType')
   const instancesField = draft.at('instances')
   const { text: accessMode = '' } = accessModeField
   const isWritable = volume.at('mode').text === 'RW'
@@ -252,9 +252,9 @@ function csiVolume(
     )
   else if (accessTypeField.text !== 'block' && accessTypeField.text !== 'mount')
     draft.refuse(accessTypeField, 'is invalid', 'write "block" or "mount"', issueCausesHttp500)
-  else if (accessTypeField.text === 'mount' && !capability.at('fsType').isSet)
+  else if (accessTypeField.text === 'mount' && !capabilityField.at('fsType').isSet)
     draft.refuse(
-      capability,
+      capabilityField,
       'fsType must be specified with mount access type CSI volumes.',
       'add "fsType"',
       issueCausesHttp500,
@@ -271,16 +271,16 @@ function csiVolume(
 
 export function validatePodVolumes(draft: DefinitionUnderValidation): void {
   const { items: volumes, path } = draft.at('volumes')
-  const volumeNames = pluckFieldFromEachItem(volumes, 'name')
-  const mountNames = draft
+  const volumeNameFields = pluckFieldFromEachItem(volumes, 'name')
+  const mountNameFields = draft
     .at('containers')
     .items.flatMap(container => pluckFieldFromEachItem(container.at('volumeMounts').items, 'name'))
-  draft.refuseRepeated(volumeNames, 'volume names must be unique', path)
-  for (const mountName of mountNames)
-    if (!volumeNames.some(({ text }) => text === mountName.text))
-      draft.refuse(mountName, 'Referenced Volume in VolumeMount should exist', 'add it to "volumes"')
+  draft.refuseRepeated(volumeNameFields, 'volume names must be unique', path)
+  for (const mountNameField of mountNameFields)
+    if (!volumeNameFields.some(({ text }) => text === mountNameField.text))
+      draft.refuse(mountNameField, 'Referenced Volume in VolumeMount should exist', 'add it to "volumes"')
   for (const volume of volumes) {
-    if (!mountNames.some(({ text }) => text === volume.at('name').text))
+    if (!mountNameFields.some(({ text }) => text === volume.at('name').text))
       draft.refuse(
         volume,
         'volume must be referenced by at least one container',

@@ -57,8 +57,8 @@ export class ApplicableLines {
   }
 
   /** @throws SshConfigLineError, or the error of a file that can't be read */
-  static async find(configPath: string, destination: SshDestination, files: SshFileCache): Promise<ApplicableLines> {
-    const applicableLines = new ApplicableLines(configPath, destination, files)
+  static async find(configPath: string, destination: SshDestination, cache: SshFileCache): Promise<ApplicableLines> {
+    const applicableLines = new ApplicableLines(configPath, destination, cache)
     await applicableLines.#readFile(configPath, true, 0)
     applicableLines.#finalHostName = applicableLines.hostName
     if (applicableLines.#wantsFinalPass) await applicableLines.#readFile(configPath, true, 0)
@@ -84,20 +84,20 @@ export class ApplicableLines {
 
   get #writtenHostName(): string {
     const { host } = this.#destination
-    return this.valueOf('hostname')?.replaceAll(/%[h%]/g, token => (token === '%h' ? host : '%')) ?? host
+    return this.valueOf('hostname')?.replaceAll(/%[h%]/g, hostToken => (hostToken === '%h' ? host : '%')) ?? host
   }
 
   async #readFile(configPath: string, outerBlockApplies: BlockApplies, includeDepth: number): Promise<void> {
     const { lines, untrusted } = await this.#fileCache.readConfig(configPath)
     if (outerBlockApplies !== false) this.untrustedFile ??= untrusted
     let blockApplies = outerBlockApplies
-    for (const line of lines) {
-      this.#wantsFinalPass ||= requestsFinalPass(line)
-      if (line.keyword === 'host' || line.keyword === 'match') {
-        const innerApplies = outerBlockApplies !== false && this.#evaluateBlock(line)
-        blockApplies = innerApplies === true ? outerBlockApplies : innerApplies
-      } else if (line.keyword === 'include') await this.#include(line, blockApplies, includeDepth + 1)
-      else if (blockApplies !== false) this.#apply(line, blockApplies)
+    for (const configLine of lines) {
+      this.#wantsFinalPass ||= requestsFinalPass(configLine)
+      if (configLine.keyword === 'host' || configLine.keyword === 'match') {
+        const doesHostOrMatchApply = outerBlockApplies !== false && this.#evaluateBlock(configLine)
+        blockApplies = doesHostOrMatchApply === true ? outerBlockApplies : doesHostOrMatchApply
+      } else if (configLine.keyword === 'include') await this.#include(configLine, blockApplies, includeDepth + 1)
+      else if (blockApplies !== false) this.#apply(configLine, blockApplies)
     }
   }
 
@@ -135,18 +135,18 @@ export class ApplicableLines {
     }
   }
 
-  async #findIncluded(rawPattern: string, addNote: (noteText: string) => void): Promise<readonly string[]> {
+  async #findIncluded(rawInclude: string, addNote: (noteText: string) => void): Promise<readonly string[]> {
     const { host: hostAlias, port = Number(this.valueOf('port') ?? 22) } = this.#destination
     const values = { hostAlias, host: this.#finalHostName ?? this.#writtenHostName, port, user: this.user }
-    const pattern = expandTilde(expandPathTokens(rawPattern, values, token => addNote(`dcosctl can't expand ${token}`)))
+    const pattern = expandTilde(expandPathTokens(rawInclude, values, token => addNote(`dcosctl can't expand ${token}`)))
     if (isAbsolute(pattern)) return this.#fileCache.glob(pattern)
     // Releases up to 0.4 looked only beside the configuration, so that place stays first.
-    const defaultFolder = expandTilde('~/.ssh')
+    const userSshFolder = expandTilde('~/.ssh')
     const configFolder = resolve(dirname(this.#configPath))
-    const siblingFiles = configFolder === defaultFolder ? [] : await this.#fileCache.glob(`${configFolder}/${pattern}`)
-    if (siblingFiles.length === 0) return this.#fileCache.glob(`${defaultFolder}/${pattern}`)
-    addNote(`dcosctl takes ${rawPattern} from ${configFolder}, and ssh from ~/.ssh; write the whole path`)
-    return siblingFiles
+    const localMatches = configFolder === userSshFolder ? [] : await this.#fileCache.glob(`${configFolder}/${pattern}`)
+    if (localMatches.length === 0) return this.#fileCache.glob(`${userSshFolder}/${pattern}`)
+    addNote(`dcosctl takes ${rawInclude} from ${configFolder}, and ssh from ~/.ssh; write the whole path`)
+    return localMatches
   }
 
   #apply(line: SshConfigLine, blockApplies: true | UndecidedBlock): void {
@@ -190,8 +190,8 @@ export class ApplicableLines {
 
   /** Notes any mistake in the line, and returns false if that leaves nothing to use. */
   #isUsable(line: SshConfigLine): boolean {
-    const syntaxError = findMistake(line)
-    if (syntaxError) this.note(line, syntaxError)
+    const syntaxErrorText = findMistake(line)
+    if (syntaxErrorText) this.note(line, syntaxErrorText)
     return Boolean(line.args[0])
   }
 }
@@ -200,8 +200,8 @@ export class ApplicableLines {
 function normalizeHost(host: string, family: string | undefined): string {
   if (isIPv6(host))
     return host.includes('%') || family === 'inet' ? host : new SocketAddress({ address: host, family: 'ipv6' }).address
-  const isIPv4 = /^[\d.]*\d$/.test(host) && family !== 'inet6'
-  return (isIPv4 && URL.parse(`http://${host}`)?.hostname) || host.toLowerCase()
+  const looksLikeIpv4 = /^[\d.]*\d$/.test(host) && family !== 'inet6'
+  return (looksLikeIpv4 && URL.parse(`http://${host}`)?.hostname) || host.toLowerCase()
 }
 
 const takesOneValue = /^(hostname|user|port|identityfile|identityagent|identitiesonly|hostkeyalias)$/
@@ -215,10 +215,10 @@ const validValues: ReadonlyMap<string, RegExp> = new Map([
 
 /** Finds a mistake for which ssh refuses a whole configuration. It is a warning: releases up to 0.4 accepted it. */
 function findMistake({ keyword, name, args, hasUnclosedQuote }: SshConfigDirective): string | undefined {
-  const [value] = args
+  const [firstArg] = args
   if (hasUnclosedQuote) return `a quote after ${name} is not closed`
-  if (!value) return `${name} has no value`
+  if (!firstArg) return `${name} has no value`
   if (args.length > 1 && takesOneValue.test(keyword))
     return `${name} takes one value; put quotes around one with spaces`
-  return validValues.get(keyword)?.test(value) === false ? `'${value}' is not a value of ${name}` : undefined
+  return validValues.get(keyword)?.test(firstArg) === false ? `'${firstArg}' is not a value of ${name}` : undefined
 }

@@ -4,12 +4,12 @@ import { readdir } from 'node:fs/promises'
 
 /** Returns the existing paths that match an absolute pattern, in byte order. */
 export async function globPaths(pattern: string): Promise<readonly string[]> {
-  let paths = ['']
+  let foundPaths = ['']
   for (const segment of pattern.split('/').slice(1)) {
-    const matches = paths.map(async folder => (await findNames(folder, segment)).map(name => `${folder}/${name}`))
-    paths = (await Promise.all(matches)).flat()
+    const matches = foundPaths.map(async folder => (await findNames(folder, segment)).map(name => `${folder}/${name}`))
+    foundPaths = (await Promise.all(matches)).flat()
   }
-  return paths.filter(path => existsSync(path)).sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
+  return foundPaths.filter(path => existsSync(path)).sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
 }
 
 async function findNames(folder: string, globSegment: string): Promise<readonly string[]> {
@@ -19,8 +19,8 @@ async function findNames(folder: string, globSegment: string): Promise<readonly 
   return entryNames.filter(name => segmentRegex.test(name) && (!name.startsWith('.') || globSegment.startsWith('.')))
 }
 
-function toExpression(globToken: string, negation: string | undefined, bracketBody: string | undefined): string {
-  if (bracketBody !== undefined) return `[${negation ? '^' : ''}${bracketBody.replaceAll(/[\\\]^]/g, '\\$&')}]`
+function toExpression(globToken: string, bracketNegation: string | undefined, bracketBody: string | undefined): string {
+  if (bracketBody !== undefined) return `[${bracketNegation ? '^' : ''}${bracketBody.replaceAll(/[\\\]^]/g, '\\$&')}]`
   if (globToken === '*') return '.*'
   return globToken === '?' ? '.' : globToken.slice(-1).replace(/\W/, '\\$&')
 }

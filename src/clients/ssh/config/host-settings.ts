@@ -41,7 +41,7 @@ export async function resolveSshHostSettings(
   const lines = await ApplicableLines.find(configPath, destination, fileCache)
   const { first } = lines
   const proxyCommandLine = isNone(first.get('proxycommand')?.args) ? undefined : first.get('proxycommand')
-  for (const line of first.values()) checkLine(line, lines, proxyCommandLine !== undefined)
+  for (const effectiveLine of first.values()) checkLine(effectiveLine, lines, proxyCommandLine !== undefined)
   const portLine = first.get('port')
   const loginTokenValues = {
     hostAlias: destination.host,
@@ -52,24 +52,24 @@ export async function resolveSshHostSettings(
   }
   const jumpLine = first.get('proxyjump') ?? (proxyCommandLine ? undefined : first.get('proxycommand'))
   const proxyJump = jumpLine && { jumpHosts: readJumpHosts(jumpLine, loginTokenValues), location: jumpLine.location }
-  const lastJumpText = proxyJump?.jumpHosts.at(-1)
-  const values = { ...loginTokenValues, jumpHost: lastJumpText && parseJumpHost(lastJumpText).host }
+  const lastJumpHostText = proxyJump?.jumpHosts.at(-1)
+  const allTokens = { ...loginTokenValues, jumpHost: lastJumpHostText && parseJumpHost(lastJumpHostText).host }
   const expandPaths = (line: SshConfigLine) =>
-    line.args.map(path => expandPathTokens(path, values, token => lines.note(line, `dcosctl can't expand ${token}`)))
+    line.args.map(path => expandPathTokens(path, allTokens, token => lines.note(line, `dcosctl can't expand ${token}`)))
   const identityAgentLine = first.get('identityagent')
-  const knownHostsLine = first.get('userknownhostsfile')
-  const identityFiles = [...lines.identityFiles].flatMap(expandPaths)
+  const userKnownHostsLine = first.get('userknownhostsfile')
+  const identityPaths = [...lines.identityFiles].flatMap(expandPaths)
   return {
-    ...values,
+    ...allTokens,
     hasExplicitUser: destination.user !== undefined || first.has('user'),
     addressFamily: ({ inet: 4, inet6: 6 } as const)[lines.valueOf('addressfamily')?.toLowerCase() ?? ''],
-    identityFiles: identityFiles.length > 0 ? [...new Set(identityFiles.filter(file => !isNone([file])))] : undefined,
+    identityFiles: identityPaths.length > 0 ? [...new Set(identityPaths.filter(file => !isNone([file])))] : undefined,
     identitiesOnly: /^(yes|true)$/i.test(lines.valueOf('identitiesonly') ?? ''),
     identityAgent: identityAgentLine && expandPaths(identityAgentLine)[0],
     certificateFile: lines.valueOf('certificatefile'),
     proxyJump,
-    proxyCommand: proxyCommandLine && buildProxyCommand(proxyCommandLine, values, lines.untrustedFile),
-    userKnownHostsFiles: knownHostsLine && expandPaths(knownHostsLine),
+    proxyCommand: proxyCommandLine && buildProxyCommand(proxyCommandLine, allTokens, lines.untrustedFile),
+    userKnownHostsFiles: userKnownHostsLine && expandPaths(userKnownHostsLine),
     globalKnownHostsFiles: first.get('globalknownhostsfile')?.args,
     notes: lines.notes,
   }
@@ -81,12 +81,12 @@ const isNone = (args: readonly string[] | undefined): boolean => args?.join().to
 function checkLine(line: SshConfigLine, lines: ApplicableLines, hasProxyCommand: boolean): void {
   const { keyword, name, args } = line
   const [firstArg = ''] = args
-  const suggestion = keyword === 'proxyusefdpass' && !hasProxyCommand ? undefined : refusedKeywords[keyword]
-  if (suggestion && !offValue.test(firstArg))
-    throw new SshConfigLineError(line, `dcosctl does not support ${name}`, suggestion)
-  const keywordRule = unsupportedKeywords.get(keyword)
-  if (keywordRule && !keywordRule.agreesWith?.test(firstArg))
-    lines.note(line, `dcosctl does not follow ${name}`, keywordRule.affectedPhase)
+  const refusalSuggestion = keyword === 'proxyusefdpass' && !hasProxyCommand ? undefined : refusedKeywords[keyword]
+  if (refusalSuggestion && !offValue.test(firstArg))
+    throw new SshConfigLineError(line, `dcosctl does not support ${name}`, refusalSuggestion)
+  const unsupportedKeywordRule = unsupportedKeywords.get(keyword)
+  if (unsupportedKeywordRule && !unsupportedKeywordRule.agreesWith?.test(firstArg))
+    lines.note(line, `dcosctl does not follow ${name}`, unsupportedKeywordRule.affectedPhase)
   // Whether ssh expands them depends on its version, and some gateways need `%` in the user name.
   if (keyword === 'user' && /%|\$\{/.test(firstArg)) lines.note(line, 'dcosctl expands no tokens in User', 'login')
 }
@@ -94,15 +94,15 @@ function checkLine(line: SshConfigLine, lines: ApplicableLines, hasProxyCommand:
 function readJumpHosts(line: SshConfigLine, tokenValues: SshTokenValues): readonly string[] {
   if (isNone(line.args)) return []
   const expand = (jump: string) => jump.replaceAll(/%([%hnpr])/g, (_, token) => getTokenValue(token, tokenValues) ?? '')
-  const rawJumps = line.args.join('').replace(/#.*/, '').split(',')
-  const jumpHosts = rawJumps.filter(jump => jump !== '').map(jump => (jump.startsWith('ssh://') ? jump : expand(jump)))
+  const jumpSpecs = line.args.join('').replace(/#.*/, '').split(',')
+  const jumpHosts = jumpSpecs.filter(jump => jump !== '').map(jump => (jump.startsWith('ssh://') ? jump : expand(jump)))
   parseAt(line, () => jumpHosts.map(parseJumpHost))
   return jumpHosts
 }
 
-function parseAt<T>(line: SshConfigLine, parse: () => T): T {
+function parseAt<T>(line: SshConfigLine, parseLineValue: () => T): T {
   try {
-    return parse()
+    return parseLineValue()
   } catch (error) {
     throw new SshConfigLineError(line, errorMessage(error), 'correct that line')
   }

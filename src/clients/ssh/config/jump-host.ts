@@ -12,13 +12,13 @@ export interface JumpHost {
  * Parses `host`, `user@host:port`, `[v6]:port` or `ssh://user@host:port`. The user may contain `@`.
  * @throws OperationError
  */
-export function parseJumpHost(jumpText: string): JumpHost {
+export function parseJumpHost(jumpHostSpec: string): JumpHost {
   const { scheme, user, bracketed, name, port } =
     /^(?<scheme>ssh:\/\/)?(?:(?<user>.+)@)?(?:\[(?<bracketed>[^\]@]+)\]|(?<name>[^:@/]+))(?::(?<port>[^:@/]*))?\/?$/.exec(
-      jumpText,
+      jumpHostSpec,
     )?.groups ?? {}
   const host = bracketed ?? name
-  if (!host) throw new OperationError(`'${jumpText}' is not a jump host: write user@host:port`)
+  if (!host) throw new OperationError(`'${jumpHostSpec}' is not a jump host: write user@host:port`)
   return {
     host,
     user: scheme && user ? percentDecoded(user.replace(/;.*/, '')) : user,

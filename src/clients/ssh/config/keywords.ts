@@ -1,6 +1,6 @@
 // What dcosctl does with each keyword of ssh_config(5). Keywords are in lower case.
 
-const words = (wordList: string): readonly string[] => wordList.trim().split(/\s+/)
+const words = (spaceSeparatedWords: string): readonly string[] => spaceSeparatedWords.trim().split(/\s+/)
 
 /** These decide which machine is reached, as whom, and by which host key. dcosctl does not guess their value. */
 export const decisiveKeywords: ReadonlySet<string> = new Set(
@@ -26,8 +26,8 @@ interface UnsupportedKeyword {
   readonly agreesWith?: RegExp
 }
 
-const unsupported = (keywordText: string, affectedPhase: SshConcern, agreesWith?: RegExp) =>
-  words(keywordText).map(keyword => [keyword, { affectedPhase, ...(agreesWith && { agreesWith }) }] as const)
+const unsupported = (spaceSeparatedKeywords: string, affectedPhase: SshConcern, agreesWith?: RegExp) =>
+  words(spaceSeparatedKeywords).map(keyword => [keyword, { affectedPhase, ...(agreesWith && { agreesWith }) }] as const)
 
 export const offValue = /^(no|false|none)$/i
 

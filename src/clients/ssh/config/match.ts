@@ -43,11 +43,11 @@ export const requestsFinalPass = (line: SshConfigLine): boolean =>
 function parseCriteria({ args }: SshConfigLine): readonly Criterion[] {
   const remainingArgs = args.filter(word => word !== '=')
   const criteria: Criterion[] = []
-  for (let word = remainingArgs.shift(); word !== undefined; word = remainingArgs.shift()) {
-    const [, negation, rawName = '', inlineValue] = /^(!?)([^=]*)(?:=(.*))?$/s.exec(word) ?? []
-    const name = rawName.toLowerCase()
+  for (let criterionWord = remainingArgs.shift(); criterionWord !== undefined; criterionWord = remainingArgs.shift()) {
+    const [, negationMark, rawCriterionName = '', inlineValue] = /^(!?)([^=]*)(?:=(.*))?$/s.exec(criterionWord) ?? []
+    const name = rawCriterionName.toLowerCase()
     const patterns = /^(all|canonical|final)$/.test(name) ? '' : inlineValue || remainingArgs.shift()?.replace(/^=/, '')
-    criteria.push({ name, isNegated: negation === '!', patterns })
+    criteria.push({ name, isNegated: negationMark === '!', patterns })
   }
   return criteria
 }

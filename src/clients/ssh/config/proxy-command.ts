@@ -24,10 +24,10 @@ const plainUser = /^\w[\w.@-]*$/
 export function buildProxyCommand(
   line: SshConfigLine,
   tokenValues: SshTokenValues,
-  untrusted: UntrustedSshFile | undefined,
+  unsafeFile: UntrustedSshFile | undefined,
 ): ProxyCommand {
-  if (untrusted) throw new SshConfigLineError(line, `ProxyCommand is not run: ${untrusted.reason}`, untrusted.remedy)
-  const command = line.rawValue.replaceAll(/%(.?)/g, (tokenText, tokenLetter: string) => {
+  if (unsafeFile) throw new SshConfigLineError(line, `ProxyCommand is not run: ${unsafeFile.reason}`, unsafeFile.remedy)
+  const expandedCommand = line.rawValue.replaceAll(/%(.?)/g, (tokenText, tokenLetter: string) => {
     const tokenValue = /[%hknpr]/.test(tokenLetter) ? getTokenValue(tokenLetter, tokenValues) : undefined
     if (tokenValue === undefined)
       throw new SshConfigLineError(line, `ProxyCommand has no token ${tokenText}`, 'write %% for a percent sign')
@@ -38,5 +38,5 @@ export function buildProxyCommand(
       `if that name is right, give it a Host block whose ProxyCommand has no ${tokenText}`,
     )
   })
-  return { command, fileAndLine: line.location }
+  return { command: expandedCommand, fileAndLine: line.location }
 }

@@ -39,10 +39,10 @@ export function getTokenValue(tokenLetter: string, tokenValues: SshTokenValues):
 /** Expands a path, except for a leading `~/`. What can't be expanded stays in place, and is passed to `onUnknown`. */
 export function expandPathTokens(path: string, values: SshTokenValues, onUnknown: (tokenText: string) => void): string {
   return path.replaceAll(/^~[^/]+|%(.?)|\$\{([^}]*)\}/g, (tokenText, letter?: string, envName?: string) => {
-    const ownHome = () => (tokenText === `~${userInfo().username}` ? expandTilde('~') : undefined)
-    const expansion =
-      letter !== undefined ? getTokenValue(letter, values) : envName !== undefined ? process.env[envName] : ownHome()
-    if (expansion === undefined) onUnknown(tokenText)
-    return expansion ?? tokenText
+    const getOwnHome = () => (tokenText === `~${userInfo().username}` ? expandTilde('~') : undefined)
+    const tokenValue =
+      letter !== undefined ? getTokenValue(letter, values) : envName !== undefined ? process.env[envName] : getOwnHome()
+    if (tokenValue === undefined) onUnknown(tokenText)
+    return tokenValue ?? tokenText
   })
 }

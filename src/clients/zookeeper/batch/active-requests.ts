@@ -10,12 +10,12 @@ export class InFlightRequestLimiter {
     this.#limits = limits
   }
 
-  add(byteCount: number, completion: Promise<void>): void {
-    const guardedCompletion = completion.catch((error: unknown) => {
+  add(requestByteCount: number, requestPromise: Promise<void>): void {
+    const neverRejectingPromise = requestPromise.catch((error: unknown) => {
       this.#firstFailure ??= { error }
     })
-    this.#all.push({ byteCount, completion: guardedCompletion })
-    this.#bytes += byteCount
+    this.#all.push({ byteCount: requestByteCount, completion: neverRejectingPromise })
+    this.#bytes += requestByteCount
   }
 
   /** Waits until another request of this size fits. @throws the first error, after all requests have ended */

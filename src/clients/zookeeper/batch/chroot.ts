@@ -10,13 +10,13 @@ import { statBytes } from './stat.ts'
 /** Returns the prefix for all paths: the chroot's bytes, which is empty if there is none. */
 export const toChrootPrefix = (chroot = ''): ByteString => Buffer.from(chroot).toString('latin1')
 
-const addChroot = (chrootPrefix: ByteString, path: ByteString): ByteString =>
-  path === '/' && chrootPrefix !== '' ? chrootPrefix : `${chrootPrefix}${path}`
+const addChroot = (chrootPrefix: ByteString, chrootRelativePath: ByteString): ByteString =>
+  chrootRelativePath === '/' && chrootPrefix !== '' ? chrootPrefix : `${chrootPrefix}${chrootRelativePath}`
 
 /** Returns the path as seen from the chroot, or undefined if it is outside. */
-export function stripChroot(prefix: ByteString, path: ByteString): ByteString | undefined {
-  if (path === prefix) return '/'
-  return path.startsWith(prefix) && path[prefix.length] === '/' ? path.slice(prefix.length) : undefined
+export function stripChroot(chrootPath: ByteString, path: ByteString): ByteString | undefined {
+  if (path === chrootPath) return '/'
+  return path.startsWith(chrootPath) && path[chrootPath.length] === '/' ? path.slice(chrootPath.length) : undefined
 }
 
 const saslOpCode = 102
@@ -29,34 +29,34 @@ const createRequests: ReadonlySet<number> = new Set([
 ])
 
 /** Skips the fields that follow the path in a request. @throws TypeError for an unknown kind of request */
-function skipRequestFields(opCode: number, reader: JuteReader): void {
+function skipRequestFields(opCode: number, requestReader: JuteReader): void {
   if (createRequests.has(opCode)) {
-    reader.buffer()
-    reader.acls()
-    reader.int()
-    if (opCode === opCodes.createTtl) reader.long()
+    requestReader.buffer()
+    requestReader.acls()
+    requestReader.int()
+    if (opCode === opCodes.createTtl) requestReader.long()
     return
   }
   switch (opCode) {
     case opCodes.setData:
-      reader.buffer()
-      reader.int()
+      requestReader.buffer()
+      requestReader.int()
       return
     case opCodes.setAcl:
-      reader.acls()
-      reader.int()
+      requestReader.acls()
+      requestReader.int()
       return
     case opCodes.delete:
     case opCodes.check:
     case opCodes.addWatch:
     case opCodes.removeWatches:
-      reader.int()
+      requestReader.int()
       return
     case opCodes.exists:
     case opCodes.getData:
     case opCodes.getChildren:
     case opCodes.getChildren2:
-      reader.boolean()
+      requestReader.boolean()
       return
     case opCodes.getAcl:
     case opCodes.sync:
@@ -68,19 +68,19 @@ function skipRequestFields(opCode: number, reader: JuteReader): void {
 
 /** Copies the bytes that `skipFields` passes. */
 function copySkipped(reader: JuteReader, writer: FrameWriter, skipFields: () => void): void {
-  const startOffset = reader.pos
+  const skipStartOffset = reader.pos
   skipFields()
-  writer.raw(reader.bytes.subarray(startOffset, reader.pos))
+  writer.raw(reader.bytes.subarray(skipStartOffset, reader.pos))
 }
 
 /** Copies a multi's headers, and calls `copyPart` after each but the last. */
-function copyMulti(reader: JuteReader, writer: FrameWriter, copyOperation: (opCode: number) => void): void {
+function copyMulti(reader: JuteReader, writer: FrameWriter, copyOperationBody: (opCode: number) => void): void {
   for (;;) {
     const opCode = reader.int()
-    const isLast = reader.boolean()
-    writer.int(opCode).boolean(isLast).int(reader.int())
-    if (isLast) return
-    copyOperation(opCode)
+    const isEndOfMulti = reader.boolean()
+    writer.int(opCode).boolean(isEndOfMulti).int(reader.int())
+    if (isEndOfMulti) return
+    copyOperationBody(opCode)
   }
 }
 
@@ -99,31 +99,31 @@ export class ChrootTranslator {
     writeBody(scratchWriter)
     if (requestsWithoutPath.has(opCode)) return scratchWriter.take()
     const reader = new JuteReader(scratchWriter.take())
-    const copyOperation = (partOpCode: number) => {
+    const copyRequestOperation = (subOpCode: number) => {
       scratchWriter.string(addChroot(this.#chrootPrefix, reader.string()))
-      copySkipped(reader, scratchWriter, () => skipRequestFields(partOpCode, reader))
+      copySkipped(reader, scratchWriter, () => skipRequestFields(subOpCode, reader))
     }
-    if (opCode === opCodes.multi || opCode === opCodes.multiRead) copyMulti(reader, scratchWriter, copyOperation)
-    else copyOperation(opCode)
+    if (opCode === opCodes.multi || opCode === opCodes.multiRead) copyMulti(reader, scratchWriter, copyRequestOperation)
+    else copyRequestOperation(opCode)
     return scratchWriter.take()
   }
 
   /** Returns a successful response, with the names of created znodes as seen from the chroot. */
-  decodeResponse(opCode: number, reader: JuteReader): JuteReader {
-    if (opCode !== opCodes.multi && !createRequests.has(opCode)) return reader
+  decodeResponse(opCode: number, responseReader: JuteReader): JuteReader {
+    if (opCode !== opCodes.multi && !createRequests.has(opCode)) return responseReader
     const writer = this.#scratchWriter
     writer.take()
-    const copyOperation = (partOpCode: number) => {
+    const copyOperationResult = (partOpCode: number) => {
       if (createRequests.has(partOpCode)) {
-        const createdPath = reader.string()
+        const createdPath = responseReader.string()
         writer.string(stripChroot(this.#chrootPrefix, createdPath) ?? createdPath)
       }
-      copySkipped(reader, writer, () => {
-        reader.pos += countFixedResponseBytes(partOpCode)
+      copySkipped(responseReader, writer, () => {
+        responseReader.pos += countFixedResponseBytes(partOpCode)
       })
     }
-    if (opCode === opCodes.multi) copyMulti(reader, writer, copyOperation)
-    else copyOperation(opCode)
+    if (opCode === opCodes.multi) copyMulti(responseReader, writer, copyOperationResult)
+    else copyOperationResult(opCode)
     return new JuteReader(writer.take())
   }
 }

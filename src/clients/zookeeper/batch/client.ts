@@ -65,16 +65,16 @@ const flushThresholdBytes = 64 * 1024
  * @throws NoZookeeperServerError, ZookeeperRefusedError
  */
 export async function openBatchClient(options: BatchClientOptions): Promise<BatchClient> {
-  const { endpoints: servers, timeoutMs, auth } = options
+  const { endpoints: serverEndpoints, timeoutMs, auth } = options
   const failureMessages: string[] = []
   let firstRefusalError: ZookeeperRefusedError | undefined
-  for (const server of servers) {
+  for (const server of serverEndpoints) {
     const attemptStartMs = performance.now()
     let client: BatchClient | undefined
     try {
       client = new BatchClient(await dialServer(server, timeoutMs / 3), server.name, timeoutMs, auth)
-      const timeoutError = () => new OperationError(`no answer to the handshake within ${Math.round(timeoutMs / 3)} ms`)
-      await withTimeLimit(timeoutMs / 3, client.sessionOpened, timeoutError)
+      const makeTimeout = () => new OperationError(`no answer to the handshake within ${Math.round(timeoutMs / 3)} ms`)
+      await withTimeLimit(timeoutMs / 3, client.sessionOpened, makeTimeout)
       client.enterChroot(options.chroot)
       return client
     } catch (error) {
@@ -119,10 +119,10 @@ export class BatchClient {
   #translator: ChrootTranslator | undefined
   onWatchEvent: WatchEventHandler | undefined
 
-  constructor(socket: Duplex, serverName: string, timeoutMs: number, digestCredentials: Secret | undefined) {
+  constructor(socket: Duplex, serverName: string, sessionTimeoutMs: number, digestCredentials: Secret | undefined) {
     this.#socket = socket
     this.to = serverName
-    this.#sessionTimeoutMs = timeoutMs
+    this.#sessionTimeoutMs = sessionTimeoutMs
     this.#usesDigestAuth = digestCredentials !== undefined
     this.sessionOpened = this.#openResolvers.promise
     this.sessionOpened.catch(() => {}) // Avoids an unhandled rejection if `openBatchClient` has stopped waiting.
@@ -133,9 +133,9 @@ export class BatchClient {
     })
     socket.on('end', () => this.drop('closed by the server'))
     socket.on('close', () => this.drop('closed'))
-    this.#keepaliveTimer = setInterval(() => this.#look(), Math.max(50, timeoutMs / 12))
+    this.#keepaliveTimer = setInterval(() => this.#look(), Math.max(50, sessionTimeoutMs / 12))
     this.#keepaliveTimer.unref()
-    this.#writer.begin().int(0).long(0n).int(timeoutMs).long(0n).buffer(Buffer.alloc(16)).boolean(false).end()
+    this.#writer.begin().int(0).long(0n).int(sessionTimeoutMs).long(0n).buffer(Buffer.alloc(16)).boolean(false).end()
     if (digestCredentials) {
       this.#writer
         .begin()
@@ -170,11 +170,11 @@ export class BatchClient {
       onReply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
       return
     }
-    const translatedBody = this.#translator?.encodeRequest(opCode, writeBody)
+    const chrootedRequestBody = this.#translator?.encodeRequest(opCode, writeBody)
     this.#xid = (this.#xid % 0x7fff_ffff) + 1
     this.#pendingRequests.push({ xid: this.#xid, type: opCode, sentAtMs: performance.now(), onReply })
     this.#writer.begin().int(this.#xid).int(opCode)
-    if (translatedBody) this.#writer.raw(translatedBody)
+    if (chrootedRequestBody) this.#writer.raw(chrootedRequestBody)
     else writeBody(this.#writer)
     this.#writer.end()
     if (this.#writer.pendingByteCount >= flushThresholdBytes) this.send()
@@ -218,9 +218,9 @@ export class BatchClient {
     this.#isClosing = true
     if (this.why === undefined) {
       const buildTimeoutError = () => new OperationError('no answer to the end of the session')
-      const closeRequest = this.call(opCodes.closeSession, 'close', () => {})
+      const closeSessionPromise = this.call(opCodes.closeSession, 'close', () => {})
       // If the server does not answer, the session will expire anyway.
-      await withTimeLimit(this.#sessionTimeoutMs / 6, closeRequest, buildTimeoutError).catch(() => {})
+      await withTimeLimit(this.#sessionTimeoutMs / 6, closeSessionPromise, buildTimeoutError).catch(() => {})
     }
     this.drop('closed here')
   }
@@ -257,24 +257,24 @@ export class BatchClient {
   }
 
   /** Calls `queueMoreRequests` now and after each chunk of responses, until `completion` settles. @throws if `completion` rejects */
-  async pumpRequests(queueMoreRequests: () => void, completion: Promise<void>): Promise<void> {
+  async pumpRequests(queueMoreRequests: () => void, allWorkDonePromise: Promise<void>): Promise<void> {
     // If the last reply's handler throws, no other request is left to report the dropped connection.
-    const connectionLoss = Promise.withResolvers<never>()
-    this.#onDropped = connectionLoss.reject
+    const dropResolvers = Promise.withResolvers<never>()
+    this.#onDropped = dropResolvers.reject
     this.#onData = queueMoreRequests
     try {
       queueMoreRequests()
-      await Promise.race([completion, connectionLoss.promise])
+      await Promise.race([allWorkDonePromise, dropResolvers.promise])
     } finally {
       this.#onDropped = () => {}
       this.#onData = () => {}
     }
   }
 
-  #grant(handshakeFrame: Buffer): void {
-    if (!isHandshakeResponse(handshakeFrame))
+  #grant(handshakeResponseFrame: Buffer): void {
+    if (!isHandshakeResponse(handshakeResponseFrame))
       throw new ZookeeperProtocolError('it did not answer the handshake as ZooKeeper does')
-    const grantedTimeoutMs = handshakeFrame.readInt32BE(8)
+    const grantedTimeoutMs = handshakeResponseFrame.readInt32BE(8)
     if (grantedTimeoutMs <= 0) throw new ZookeeperProtocolError('it granted no session')
     this.#sessionTimeoutMs = grantedTimeoutMs
     this.#hasSession = true
@@ -283,16 +283,16 @@ export class BatchClient {
 
   /** Handles one response. The frame starts with its length, xid, zxid and error code. */
   #answer(responseFrame: Buffer, nowMs: number): void {
-    const xid = responseFrame.readInt32BE(4)
+    const responseXid = responseFrame.readInt32BE(4)
     const zxid = responseFrame.readBigInt64BE(8)
     const error = responseFrame.readInt32BE(16)
-    if (xid === reservedXids.ping) return
-    if (xid === reservedXids.watch) {
+    if (responseXid === reservedXids.ping) return
+    if (responseXid === reservedXids.watch) {
       this.#notify(new JuteReader(responseFrame, 20))
       return
     }
     if (zxid > 0n) this.zxid = zxid
-    if (xid === reservedXids.auth) {
+    if (responseXid === reservedXids.auth) {
       if (error !== 0) {
         this.#openResolvers.reject(digestRefusedError())
         this.drop('authentication failed')
@@ -300,8 +300,8 @@ export class BatchClient {
       return
     }
     const pendingRequest = this.#pendingRequests[this.#answeredCount]
-    if (pendingRequest?.xid !== xid)
-      throw new ZookeeperProtocolError(`an answer to request ${xid}, wanted ${pendingRequest?.xid ?? 'none'}`)
+    if (pendingRequest?.xid !== responseXid)
+      throw new ZookeeperProtocolError(`an answer to request ${responseXid}, wanted ${pendingRequest?.xid ?? 'none'}`)
     const reader = new JuteReader(responseFrame, 20)
     const body = error === 0 && this.#translator ? this.#translator.decodeResponse(pendingRequest.type, reader) : reader
     this.#pendingRequests[this.#answeredCount++] = undefined

@@ -25,8 +25,8 @@ export class FrameWriter {
   /** Returns what was written, and starts again with new memory. */
   take(): Buffer {
     const writtenBytes = this.#buffer.subarray(0, this.#offset)
-    const unusedBuffer = this.#buffer.subarray(this.#offset)
-    this.#buffer = unusedBuffer.length < 4096 ? Buffer.allocUnsafe(firstBytes) : unusedBuffer
+    const remainingFreeBuffer = this.#buffer.subarray(this.#offset)
+    this.#buffer = remainingFreeBuffer.length < 4096 ? Buffer.allocUnsafe(firstBytes) : remainingFreeBuffer
     this.#offset = 0
     return writtenBytes
   }
@@ -45,9 +45,9 @@ export class FrameWriter {
     return this
   }
 
-  boolean(flag: boolean): this {
+  boolean(booleanValue: boolean): this {
     this.#reserve(1)
-    this.#buffer[this.#offset++] = flag ? 1 : 0
+    this.#buffer[this.#offset++] = booleanValue ? 1 : 0
     return this
   }
 
@@ -73,9 +73,9 @@ export class FrameWriter {
     return this
   }
 
-  #reserve(extraBytes: number): void {
-    if (this.#offset + extraBytes <= this.#buffer.length) return
-    const largerBuffer = Buffer.allocUnsafe(Math.max(this.#buffer.length * 2, this.#offset + extraBytes, firstBytes))
+  #reserve(neededBytes: number): void {
+    if (this.#offset + neededBytes <= this.#buffer.length) return
+    const largerBuffer = Buffer.allocUnsafe(Math.max(this.#buffer.length * 2, this.#offset + neededBytes, firstBytes))
     this.#buffer.copy(largerBuffer, 0, 0, this.#offset)
     this.#buffer = largerBuffer
   }

@@ -33,13 +33,13 @@ export interface MultiReadResult<T> {
 export function readZnodesAtOnce<T>(
   client: BatchClient,
   paths: readonly ByteString[],
-  onAnswer: () => T,
+  captureStateAtAnswer: () => T,
 ): Promise<MultiReadResult<T>> {
   const { promise, resolve, reject } = Promise.withResolvers<MultiReadResult<T>>()
   client.ask(opCodes.multiRead, encodeRequest(paths), (errorCode, bodyReader, zxid) => {
     if (errorCode !== 0) return reject(toZookeeperError(errorCode, `read of ${paths.length} znodes`, client.why ?? ''))
     try {
-      resolve({ zxid, znodes: paths.map(path => readPart(bodyReader, path)), atAnswer: onAnswer() })
+      resolve({ zxid, znodes: paths.map(path => readPart(bodyReader, path)), atAnswer: captureStateAtAnswer() })
     } catch (error) {
       reject(error)
     }
@@ -68,13 +68,13 @@ const encodeRequest = (paths: readonly ByteString[]) => (writer: FrameWriter) =>
 const toFailedRead = (path: ByteString, error: number): ReadZnode => ({ path, error, data: null, stat: Buffer.of() })
 
 function readPart(reader: JuteReader, path: ByteString): ReadZnode {
-  const opCode = reader.int()
-  const isEnd = reader.boolean()
-  const errorCode = reader.int()
-  if (!isEnd && opCode === opCodes.error && errorCode !== 0) return toFailedRead(path, reader.int())
-  const data = opCode === opCodes.getData ? reader.buffer() : undefined
-  if (isEnd || data === undefined || reader.left < statBytes)
+  const partOpCode = reader.int()
+  const isEndOfMulti = reader.boolean()
+  const headerErrorCode = reader.int()
+  if (!isEndOfMulti && partOpCode === opCodes.error && headerErrorCode !== 0) return toFailedRead(path, reader.int())
+  const znodeData = partOpCode === opCodes.getData ? reader.buffer() : undefined
+  if (isEndOfMulti || znodeData === undefined || reader.left < statBytes)
     throw new ZookeeperProtocolError(`the answer to a multiRead lacks ${path}`)
   reader.pos += statBytes
-  return { path, error: 0, data, stat: reader.bytes.subarray(reader.pos - statBytes, reader.pos) }
+  return { path, error: 0, data: znodeData, stat: reader.bytes.subarray(reader.pos - statBytes, reader.pos) }
 }

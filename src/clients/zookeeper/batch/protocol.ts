@@ -35,9 +35,9 @@ export const reservedXids = { watch: -1, ping: -2, auth: -4 } as const
 
 export const readAcl = (reader: JuteReader): readonly Acl[] => reader.acls() ?? []
 
-export function writeAcl(writer: FrameWriter, acl: readonly Acl[]): FrameWriter {
-  writer.int(acl.length)
-  for (const { perms, scheme, id } of acl) writer.int(perms).string(scheme).string(id)
+export function writeAcl(writer: FrameWriter, aclEntries: readonly Acl[]): FrameWriter {
+  writer.int(aclEntries.length)
+  for (const { perms, scheme, id } of aclEntries) writer.int(perms).string(scheme).string(id)
   return writer
 }
 
@@ -50,11 +50,11 @@ export function findFirstFailedOpInMulti(
 ): { readonly opIndex: number; readonly errorCode: number } | undefined {
   for (let opIndex = 0; ; opIndex++) {
     const opCode = reader.int()
-    const isLast = reader.boolean()
+    const isEndOfMulti = reader.boolean()
     const error = reader.int()
-    if (isLast || opCode !== -1) return undefined
-    const errorCode = reader.int()
-    if (errorCode !== 0 && errorCode !== runtimeInconsistency) return { opIndex, errorCode: errorCode || error }
+    if (isEndOfMulti || opCode !== -1) return undefined
+    const opErrorCode = reader.int()
+    if (opErrorCode !== 0 && opErrorCode !== runtimeInconsistency) return { opIndex, errorCode: opErrorCode || error }
   }
 }
 

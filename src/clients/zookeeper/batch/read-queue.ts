@@ -28,8 +28,8 @@ export class ZnodeReadQueue {
   /** `dataSize` is the size that the znode's data had when it was last seen. */
   add(path: ByteString, dataSize: number, onRead: QueuedRead['onRead']): void {
     const requestSize = requestBytesPerZnode + this.#client.chroot.length + path.length
-    const hasRoom = this.#requestBytes + requestSize <= maxRequestBytes && this.#dataBytes + dataSize <= maxDataBytes
-    if (!hasRoom || this.size === maxZnodes) this.flush()
+    const fitsBatch = this.#requestBytes + requestSize <= maxRequestBytes && this.#dataBytes + dataSize <= maxDataBytes
+    if (!fitsBatch || this.size === maxZnodes) this.flush()
     this.#queuedReads.push({ path, onRead })
     this.#requestBytes += requestSize
     this.#dataBytes += dataSize

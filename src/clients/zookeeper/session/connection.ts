@@ -48,7 +48,7 @@ export interface SessionOptions extends SocketClientOptions {
 interface PendingRequest {
   readonly sentAt: number
   /** The library forgets a request whose response it could not read, so we keep this callback to fail it. */
-  fail(failure: { readonly code: number }): void
+  fail(zookeeperFailure: { readonly code: number }): void
 }
 
 /**
@@ -165,15 +165,15 @@ export class SessionConnection {
     }
     const sentAt = this.clock.monotonic()
     const { promise, resolve, reject } = Promise.withResolvers<T>()
-    const onSettled = () => {
+    const removePendingRequest = () => {
       this.#pendingRequests.delete(pendingRequest)
       this.#wake()
     }
     const pendingRequest: PendingRequest = {
       sentAt,
-      fail: failure => {
-        onSettled()
-        const error = this.#end ?? toZookeeperError(failure.code, label, this.socketClient.closeReason)
+      fail: zookeeperFailure => {
+        removePendingRequest()
+        const error = this.#end ?? toZookeeperError(zookeeperFailure.code, label, this.socketClient.closeReason)
         reject(error)
         // The server closes the session after this answer.
         if (error instanceof ZookeeperRefusedError) this.end({ kind: 'closed' }, error)
@@ -185,7 +185,7 @@ export class SessionConnection {
     try {
       request.send(this.socketClient.client, {
         done: responseValue => {
-          onSettled()
+          removePendingRequest()
           const answeredAt = this.clock.monotonic()
           this.#lease = renewLeaseOnResponse(this.#lease, { sentAt, answeredAt, isCommitted: isWrite }, this.#timeoutMs)
           resolve(responseValue)
@@ -193,7 +193,7 @@ export class SessionConnection {
         failed: pendingRequest.fail,
       })
     } catch (error) {
-      onSettled()
+      removePendingRequest()
       throw error
     }
     return withTimeLimit(
@@ -208,10 +208,10 @@ export class SessionConnection {
     const deadlineMs = this.clock.monotonic() + timeLimitMs
     await this.#until(() => this.#pendingRequests.size === 0 || this.#state.kind !== 'connected', timeLimitMs)
     if (this.#state.kind !== 'connected' || this.#pendingRequests.size > 0) return
-    const chunkCountBefore = this.#receivedChunkCount
+    const chunkCountBeforeClose = this.#receivedChunkCount
     this.#isClosing = true
     this.socketClient.client.close()
-    const isCloseFinished = () => this.#receivedChunkCount > chunkCountBefore || this.#state.kind !== 'connected'
+    const isCloseFinished = () => this.#receivedChunkCount > chunkCountBeforeClose || this.#state.kind !== 'connected'
     await this.#until(isCloseFinished, deadlineMs - this.clock.monotonic())
   }
 
@@ -260,8 +260,8 @@ export class SessionConnection {
         continue
       }
       // Log only new reasons, because servers that are down are retried ten times a second.
-      const isNews = this.#serverRotation.putLast(server, errorMessage(connectError))
-      if (isNews && !this.#end) logFailedConnectionAttempt(server, 'opening a session', attemptStartMs, connectError)
+      const isNewFail = this.#serverRotation.putLast(server, errorMessage(connectError))
+      if (isNewFail && !this.#end) logFailedConnectionAttempt(server, 'opening a session', attemptStartMs, connectError)
       if (connectError instanceof ZookeeperRefusedError) firstRefusalError ??= connectError
       if (!this.#serverRotation.haveAllFailed) continue
       // An open session goes on trying: the servers that let it in may come back.
@@ -274,20 +274,20 @@ export class SessionConnection {
 
   /** Tries one server. Returns undefined once the session is open, otherwise the reason for the failure. */
   async #try(server: ZookeeperEndpoint): Promise<Error | undefined> {
-    const timeLimitMs = this.#timeoutMs * handshakeFraction
-    const deadlineMs = this.clock.monotonic() + timeLimitMs
-    const socket = await dialServer(server, timeLimitMs)
+    const attemptLimitMs = this.#timeoutMs * handshakeFraction
+    const deadlineMs = this.clock.monotonic() + attemptLimitMs
+    const socket = await dialServer(server, attemptLimitMs)
     if (this.#end) {
       socket.destroy()
       return new OperationError('closed here')
     }
     const { promise, resolve } = Promise.withResolvers<Error | undefined>()
-    const sentAtMs = this.clock.monotonic()
-    this.#pendingHandshake = { server, sentAt: sentAtMs, endHandshake: resolve }
+    const handshakeSentAtMs = this.clock.monotonic()
+    this.#pendingHandshake = { server, sentAt: handshakeSentAtMs, endHandshake: resolve }
     this.socketClient.attach(socket)
-    const timeoutError = () => new OperationError(`no answer to the handshake within ${Math.round(timeLimitMs)} ms`)
+    const timeoutError = () => new OperationError(`no answer to the handshake within ${Math.round(attemptLimitMs)} ms`)
     try {
-      return await withTimeLimit(deadlineMs - sentAtMs, promise, timeoutError)
+      return await withTimeLimit(deadlineMs - handshakeSentAtMs, promise, timeoutError)
     } catch (error) {
       this.socketClient.drop(errorMessage(error))
       throw error
@@ -297,21 +297,21 @@ export class SessionConnection {
   }
 
   #granted(grantedTimeoutMs: number): void {
-    const handshake = this.#pendingHandshake
-    if (!handshake) return
+    const pendingHandshake = this.#pendingHandshake
+    if (!pendingHandshake) return
     this.#timeoutMs = grantedTimeoutMs
-    this.#lease = renewLeaseOnHandshake(this.#lease, handshake.sentAt)
+    this.#lease = renewLeaseOnHandshake(this.#lease, pendingHandshake.sentAt)
     this.#sentAt = this.clock.monotonic()
-    this.#lastServer = handshake.server
+    this.#lastServer = pendingHandshake.server
     this.#connectedAtMs = performance.now()
     this.#requestCount = 0
     this.#serverRotation.granted()
-    this.#setState({ kind: 'connected', serverName: handshake.server.name })
-    handshake.endHandshake(undefined)
+    this.#setState({ kind: 'connected', serverName: pendingHandshake.server.name })
+    pendingHandshake.endHandshake(undefined)
   }
 
   #gone(lossReason: string, refusedError: ZookeeperRefusedError | undefined): void {
-    for (const request of [...this.#pendingRequests]) request.fail({ code: zookeeperErrorCodes.connectionLoss })
+    for (const lostRequest of [...this.#pendingRequests]) lostRequest.fail({ code: zookeeperErrorCodes.connectionLoss })
     this.#pendingHandshake?.endHandshake(refusedError ?? new OperationError(lossReason))
     if (this.#end || this.#state.kind !== 'connected') return
     this.#logDisconnect(this.#isClosing ? 'closed' : formatConnectionLoss(lossReason))
@@ -330,11 +330,11 @@ export class SessionConnection {
   #look(): void {
     if (this.#state.kind !== 'connected') return
     const nowMs = this.clock.monotonic()
-    const [oldestRequest] = this.#pendingRequests
-    const silenceMs = nowMs - Math.max(this.#lastReceivedMs, oldestRequest?.sentAt ?? nowMs)
-    if (oldestRequest && silenceMs > this.#timeoutMs * silenceFraction) {
+    const [oldestPendingRequest] = this.#pendingRequests
+    const silenceMs = nowMs - Math.max(this.#lastReceivedMs, oldestPendingRequest?.sentAt ?? nowMs)
+    if (oldestPendingRequest && silenceMs > this.#timeoutMs * silenceFraction) {
       this.socketClient.drop(`silent for ${Math.round(nowMs - this.#lastReceivedMs)} ms`)
-    } else if (!oldestRequest && nowMs - this.#sentAt > this.#timeoutMs * pingAfterFraction) {
+    } else if (!oldestPendingRequest && nowMs - this.#sentAt > this.#timeoutMs * pingAfterFraction) {
       // Ignore the result: `gone` reports a lost connection, and nobody waits for the ping itself.
       this.ask(pingRequest, this.#timeoutMs).catch(() => {})
     }

@@ -17,9 +17,9 @@ export function parseDirectives(saslMessage: Buffer): ReadonlyMap<string, string
   const directiveMatches = [...messageText.matchAll(/[\s,]*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]*))/gy)]
   return new Map(
     directiveMatches
-      .map(([, directiveName = '', quotedValue, plainValue = '']): [string, string] => [
+      .map(([, directiveName = '', quotedValue, unquotedValue = '']): [string, string] => [
         directiveName.toLowerCase(),
-        quotedValue?.replaceAll(/\\(.)/g, '$1') ?? plainValue,
+        quotedValue?.replaceAll(/\\(.)/g, '$1') ?? unquotedValue,
       ])
       .reverse(),
   )

@@ -56,9 +56,9 @@ export class NoZookeeperServerError extends ZooKeeperError {}
 /** The connection was lost. If `sent` is false, the request had no effect. Otherwise its outcome is unknown. */
 export class ZookeeperConnectionLostError extends ZooKeeperError {
   readonly wasRequestSent: boolean
-  constructor(message: string, wasSent: boolean, cause?: unknown) {
+  constructor(message: string, wasRequestSent: boolean, cause?: unknown) {
     super(message, cause)
-    this.wasRequestSent = wasSent
+    this.wasRequestSent = wasRequestSent
   }
 }
 
@@ -178,16 +178,16 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
 ])
 
 /** Converts an error code to an error. `requestLabel` names the request, for example `create /a`. */
-export function toZookeeperError(error: number, requestLabel: string, lossReason: string): ZooKeeperError {
+export function toZookeeperError(error: number, requestLabel: string, connectionLossReason: string): ZooKeeperError {
   if (error === zookeeperErrorCodes.connectionLoss)
-    return new ZookeeperConnectionLostError(`${requestLabel}: the connection was lost (${lossReason})`, true)
-  const [errorText, createError] = answers.get(error) ?? [`error ${error}, which is newer than this dcosctl`, readLog]
+    return new ZookeeperConnectionLostError(`${requestLabel}: the connection was lost (${connectionLossReason})`, true)
+  const [answerText, createError] = answers.get(error) ?? [`error ${error}, which is newer than this dcosctl`, readLog]
   if (error === zookeeperErrorCodes.noAuth && requestLabel.startsWith('setAcl '))
     return new NoAuthError(
-      `${requestLabel}: ZooKeeper answered ${errorText}; only the admin right lets a user change an ACL`,
+      `${requestLabel}: ZooKeeper answered ${answerText}; only the admin right lets a user change an ACL`,
       adminSuggestion,
     )
-  return createError(`${requestLabel}: ZooKeeper answered ${errorText}`)
+  return createError(`${requestLabel}: ZooKeeper answered ${answerText}`)
 }
 
 /** A TLS alert does not say what the server dislikes. The connection adds what it knows of its own certificate. */
@@ -196,15 +196,15 @@ export const clientCertificateFaults = new WeakMap<Error, { readonly what: strin
 /** Returns the refusal that an error of a connection stands for, or undefined if the connection just failed. */
 export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
   if (error instanceof ZookeeperRefusedError) return error
-  const errorCode = error instanceof Error && 'code' in error ? String(error.code) : ''
-  const tlsAlert = /^ERR_SSL_.*ALERT_(\w+)$/.exec(errorCode)?.[1]?.toLowerCase().replaceAll('_', ' ')
-  if (tlsAlert === undefined || tlsAlert === 'internal error') return undefined
-  const fault = error instanceof Error && /certificate|unknown ca/.test(tlsAlert) && clientCertificateFaults.get(error)
+  const nodeJsErrorCode = error instanceof Error && 'code' in error ? String(error.code) : ''
+  const alertText = /^ERR_SSL_.*ALERT_(\w+)$/.exec(nodeJsErrorCode)?.[1]?.toLowerCase().replaceAll('_', ' ')
+  if (alertText === undefined || alertText === 'internal error') return undefined
+  const fault = error instanceof Error && /certificate|unknown ca/.test(alertText) && clientCertificateFaults.get(error)
   if (fault)
-    return new ZookeeperTlsError(`the server refused the TLS connection (${tlsAlert}): ${fault.what}`, fault.remedy)
+    return new ZookeeperTlsError(`the server refused the TLS connection (${alertText}): ${fault.what}`, fault.remedy)
   return new ZookeeperTlsError(
-    `the server refused the TLS connection (${tlsAlert})`,
-    tlsAlert === 'protocol version'
+    `the server refused the TLS connection (${alertText})`,
+    alertText === 'protocol version'
       ? suggest`let the servers offer TLS 1.2 or newer:  ssl.enabledProtocols`
       : suggest`name a client certificate that the servers trust in the cluster file:  zookeeper.tls.cert`,
   )

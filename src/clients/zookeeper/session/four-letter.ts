@@ -52,11 +52,11 @@ export const sendMntrCommand = async (socket: Duplex, timeoutMs: number): Promis
 async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', timeoutMs: number): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   const responseChunks: Buffer[] = []
-  let byteCount = 0
+  let bytesRead = 0
   socket.on('data', (chunk: Buffer) => {
     responseChunks.push(chunk)
-    byteCount += chunk.length
-    if (byteCount > maxResponseBytes)
+    bytesRead += chunk.length
+    if (bytesRead > maxResponseBytes)
       reject(new OperationError(`${word}: the answer is longer than ${maxResponseBytes} bytes`))
   })
   const onEnd = () => resolve(Buffer.concat(responseChunks).toString('utf8'))
@@ -65,7 +65,7 @@ async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', timeout
   socket.on('error', reject)
   socket.write(word)
   try {
-    const late = () => new OperationError(`${word}: no whole answer within ${timeoutMs} ms (${byteCount} bytes came)`)
+    const late = () => new OperationError(`${word}: no whole answer within ${timeoutMs} ms (${bytesRead} bytes came)`)
     return checkResponse(word, await withTimeLimit(timeoutMs, promise, late))
   } finally {
     socket.destroy()
@@ -73,19 +73,19 @@ async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', timeout
 }
 
 /** Throws for the error texts of apache/zookeeper `AbstractFourLetterCommand.ZK_NOT_SERVING` and `NopCommand`. */
-function checkResponse(word: string, response: string): string {
+function checkResponse(command: string, response: string): string {
   if (response.includes('not currently serving requests'))
     throw new ZookeeperNotServingError('ZooKeeper is up but has no quorum')
   if (response.includes('is not in the whitelist'))
-    throw new FourLetterWordRefusedError(`the server does not answer ${word}: it is not in its whitelist`)
-  if (response.trim() === '') throw new OperationError(`${word}: the server closed the connection without an answer`)
+    throw new FourLetterWordRefusedError(`the server does not answer ${command}: it is not in its whitelist`)
+  if (response.trim() === '') throw new OperationError(`${command}: the server closed the connection without an answer`)
   return response
 }
 
 /** Parses lines that consist of a key, a tab and a value. */
-export const parseMntr = (text: string): MntrCounters =>
+export const parseMntr = (mntrResponse: string): MntrCounters =>
   new Map(
-    text
+    mntrResponse
       .split('\n')
       .flatMap(line => (line.includes('\t') ? [[line.split('\t')[0] ?? '', line.split('\t')[1]?.trim() ?? '']] : [])),
   )
@@ -95,19 +95,19 @@ export const parseMntr = (text: string): MntrCounters =>
  * @throws Error if the answer is not from ZooKeeper
  */
 export function parseSrvr(srvrResponse: string): ZookeeperServerState {
-  const readField = (fieldName: string) => new RegExp(`^${fieldName}:(.*)$`, 'mi').exec(srvrResponse)?.[1]?.trim()
+  const readSrvrField = (fieldName: string) => new RegExp(`^${fieldName}:(.*)$`, 'mi').exec(srvrResponse)?.[1]?.trim()
   const buildMissingError = (fieldName: string) =>
     new OperationError(`srvr: no ${fieldName} in the answer, which begins ${JSON.stringify(srvrResponse.slice(0, 80))}`)
-  const zxidText = readField('Zxid')
+  const zxidText = readSrvrField('Zxid')
   if (zxidText === undefined || !/^(0x[0-9a-f]+|-1)$/i.test(zxidText)) throw buildMissingError('zxid')
-  const serverMode = modes.find(knownMode => knownMode === readField('Mode'))
+  const serverMode = modes.find(candidateMode => candidateMode === readSrvrField('Mode'))
   if (serverMode === undefined) throw buildMissingError('mode')
-  const znodeCount = Number(readField('Node count'))
+  const znodeCount = Number(readSrvrField('Node count'))
   // Keep only the numbers of the version: Debian's 3.8.0 answers `3.8.0-${mvngit.commit.id}, built on …`.
   return {
     mode: serverMode,
     zxid: BigInt(zxidText),
-    version: /^\d+\.\d+\.\d+/.exec(readField('Zookeeper version') ?? '')?.[0],
+    version: /^\d+\.\d+\.\d+/.exec(readSrvrField('Zookeeper version') ?? '')?.[0],
     ...(znodeCount >= 0 && { znodes: znodeCount }),
   }
 }

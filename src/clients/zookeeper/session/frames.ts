@@ -19,14 +19,14 @@ export class FrameSplitter {
   push(chunk: Buffer): Buffer[] {
     this.#chunks.push(chunk)
     this.#byteCount += chunk.length
-    const frames: Buffer[] = []
+    const completeFrames: Buffer[] = []
     for (let length = this.#wanted(); length !== undefined && this.#byteCount >= length; length = this.#wanted()) {
-      const joinedBytes = this.#joined()
-      frames.push(joinedBytes.subarray(0, length))
-      this.#chunks = [joinedBytes.subarray(length)]
+      const bufferedBytes = this.#joined()
+      completeFrames.push(bufferedBytes.subarray(0, length))
+      this.#chunks = [bufferedBytes.subarray(length)]
       this.#byteCount -= length
     }
-    return frames
+    return completeFrames
   }
 
   /** Length of the next frame, once it is known. */
@@ -36,9 +36,9 @@ export class FrameSplitter {
     const leadingBytes = firstChunk !== undefined && firstChunk.length >= 4 ? firstChunk : this.#joined()
     const payloadLength = leadingBytes.readInt32BE(0)
     if (payloadLength < 0 || payloadLength > maxFrameBytes) {
-      const previewText = leadingBytes.subarray(0, 16).toString('latin1')
+      const first16BytesText = leadingBytes.subarray(0, 16).toString('latin1')
       throw new ZookeeperProtocolError(
-        `it answered ${JSON.stringify(previewText)}, which is not ZooKeeper's protocol (or an answer over 64 MiB)`,
+        `it answered ${JSON.stringify(first16BytesText)}, which is not ZooKeeper's protocol (or an answer over 64 MiB)`,
       )
     }
     return payloadLength + 4

@@ -43,12 +43,12 @@ export function renewLeaseOnResponse(
 ): SessionLease {
   const { sentAt, answeredAt, isCommitted } = response
   const { heardSince, fresh } = lease
-  const isReportDue = fresh !== undefined && sentAt - fresh.answeredAt >= sessionTimeoutMs * reportFraction
-  const reportedRequest = isReportDue ? fresh : lease.reportedRequest
+  const isFreshNowReported = fresh !== undefined && sentAt - fresh.answeredAt >= sessionTimeoutMs * reportFraction
+  const reportedRequest = isFreshNowReported ? fresh : lease.reportedRequest
   return {
     heardSince: isCommitted && reportedRequest ? Math.max(heardSince, reportedRequest.sentAt) : heardSince,
     reportedRequest,
-    fresh: isReportDue || !fresh ? { sentAt, answeredAt } : fresh,
+    fresh: isFreshNowReported || !fresh ? { sentAt, answeredAt } : fresh,
   }
 }
 

@@ -46,6 +46,6 @@ export function toNodeZookeeperClientOp(multiOp: MultiOp): Op {
 }
 
 export function toZnodeStat({ version, czxid, ephemeralOwner }: ClientStat): ZnodeStat {
-  const ownerHex = ephemeralOwner.toString('hex')
-  return { version, czxid: czxid.readBigUInt64BE(), ephemeralOwner: /^0+$/.test(ownerHex) ? undefined : ownerHex }
+  const sessionHex = ephemeralOwner.toString('hex')
+  return { version, czxid: czxid.readBigUInt64BE(), ephemeralOwner: /^0+$/.test(sessionHex) ? undefined : sessionHex }
 }

@@ -11,7 +11,7 @@ export interface SessionRequest<T> {
   readonly label: string
   /** Whether an answer means that a quorum has committed a change. */
   readonly isWrite: boolean
-  send(client: Client, callback: RequestCallback<T>): void
+  send(libraryClient: Client, callback: RequestCallback<T>): void
 }
 
 /** A cheap read that keeps the session alive. */

@@ -13,16 +13,16 @@ import { FrameSplitter, isHandshakeResponse } from './frames.ts'
 const saslOpCode = 102
 const uri = 'zookeeper/zk-sasl-md5'
 
-function encodeRequest(xid: number, saslToken: Buffer): Buffer {
-  const header = Buffer.alloc(16)
-  for (const [index, headerField] of [12 + saslToken.length, xid, saslOpCode, saslToken.length].entries())
-    header.writeInt32BE(headerField, index * 4)
-  return Buffer.concat([header, saslToken])
+function encodeRequest(xid: number, saslTokenBytes: Buffer): Buffer {
+  const requestHeader = Buffer.alloc(16)
+  for (const [index, headerInt32] of [12 + saslTokenBytes.length, xid, saslOpCode, saslTokenBytes.length].entries())
+    requestHeader.writeInt32BE(headerInt32, index * 4)
+  return Buffer.concat([requestHeader, saslTokenBytes])
 }
 
 /** Returns the token of a response, or undefined for an error. The frame has a length, xid, zxid, error and token. */
-const decodeToken = (frame: Buffer): Buffer | undefined =>
-  frame.length >= 24 && frame.readInt32BE(16) === 0 ? frame.subarray(24) : undefined
+const decodeToken = (saslResponseFrame: Buffer): Buffer | undefined =>
+  saslResponseFrame.length >= 24 && saslResponseFrame.readInt32BE(16) === 0 ? saslResponseFrame.subarray(24) : undefined
 
 /**
  * Yields each request of the login, and takes its response.
@@ -37,14 +37,14 @@ function* logIn(credentials: SaslCredentials): Generator<Buffer, void, Buffer> {
       'ZooKeeper offers no SASL login with DIGEST-MD5: it has no SASL users, is in FIPS mode, or uses Kerberos, which dcosctl does not support',
       'from 3.9.6 on, DIGEST-MD5 needs fips-mode=false in zoo.cfg; otherwise remove zookeeper.sasl from the cluster file',
     )
-  const serverProofToken = decodeToken(yield encodeRequest(2, digestAnswer.response))
+  const rspauthToken = decodeToken(yield encodeRequest(2, digestAnswer.response))
   // With allowSaslFailedClients, a failed login gets an empty token and no error.
-  if (!serverProofToken?.length)
+  if (!rspauthToken?.length)
     throw new AuthFailedError(
       `ZooKeeper did not accept the SASL user ${credentials.user} with this password`,
       "compare zookeeper.sasl in the cluster file with the Server section of the servers' JAAS file",
     )
-  if (parseDirectives(serverProofToken).get('rspauth') !== digestAnswer.rspauth)
+  if (parseDirectives(rspauthToken).get('rspauth') !== digestAnswer.rspauth)
     throw new AuthFailedError(
       'The server accepted the SASL login, but does not know the password itself',
       'make sure that this port belongs to your ZooKeeper',
@@ -74,23 +74,23 @@ export async function isDigestMd5Offered(socket: Duplex, timeoutMs: number): Pro
       resolve()
     }
   })
-  for (const eventName of ['end', 'close', 'error']) socket.on(eventName, () => resolve())
+  for (const closeEventName of ['end', 'close', 'error']) socket.on(closeEventName, () => resolve())
   socket.write(handshake)
   const buildNoSessionError = () => new OperationError('ZooKeeper opened no session')
   await withTimeLimit(timeoutMs, promise, buildNoSessionError).finally(() => socket.destroy())
-  const [sessionFrame, saslFrame] = receivedFrames
-  if (!sessionFrame) throw buildNoSessionError()
-  const challenge = saslFrame && decodeToken(saslFrame)
-  return challenge !== undefined && parseDirectives(challenge).get('algorithm') === 'md5-sess'
+  const [handshakeResponse, saslResponseFrame] = receivedFrames
+  if (!handshakeResponse) throw buildNoSessionError()
+  const saslChallenge = saslResponseFrame && decodeToken(saslResponseFrame)
+  return saslChallenge !== undefined && parseDirectives(saslChallenge).get('algorithm') === 'md5-sess'
 }
 
 /** Wraps a new connection. If the login fails, the result is destroyed with an AuthFailedError. */
 export function withSaslLogin(socket: Duplex, credentials: SaslCredentials): Duplex {
-  const loginGenerator = logIn(credentials)
-  const sendSplitter = new FrameSplitter()
-  const receiveSplitter = new FrameSplitter()
+  const saslLoginSteps = logIn(credentials)
+  const outgoingFrameSplitter = new FrameSplitter()
+  const incomingSplitter = new FrameSplitter()
   /** What the client wrote after its handshake. */
-  const heldFrames: Buffer[] = []
+  const framesHeldUntilLogin: Buffer[] = []
   let hasSentHandshake = false
   let handshakeResponse: Buffer | undefined
   let isLoginDone = false
@@ -100,8 +100,8 @@ export function withSaslLogin(socket: Duplex, credentials: SaslCredentials): Dup
     write(sentChunk: Buffer, _, onWritten) {
       if (isLoginDone) return socket.write(sentChunk) ? onWritten() : void socket.once('drain', onWritten)
       // Both clients write whole frames.
-      heldFrames.push(...sendSplitter.push(sentChunk))
-      if (!hasSentHandshake) socket.write(heldFrames.shift())
+      framesHeldUntilLogin.push(...outgoingFrameSplitter.push(sentChunk))
+      if (!hasSentHandshake) socket.write(framesHeldUntilLogin.shift())
       hasSentHandshake = true
       onWritten()
     },
@@ -111,27 +111,27 @@ export function withSaslLogin(socket: Duplex, credentials: SaslCredentials): Dup
     },
   })
 
-  function receive(frame: Buffer): void {
-    if (isLoginDone) return void wrappedSocket.push(frame)
-    handshakeResponse ??= frame
+  function receive(receivedFrame: Buffer): void {
+    if (isLoginDone) return void wrappedSocket.push(receivedFrame)
+    handshakeResponse ??= receivedFrame
     // The client itself reports an expired session, or an answer that is not ZooKeeper's.
     const isSessionGranted = isHandshakeResponse(handshakeResponse) && handshakeResponse.readInt32BE(8) > 0
-    const loginRequest = isSessionGranted ? loginGenerator.next(frame).value : undefined
-    if (loginRequest) return void socket.write(loginRequest)
+    const nextSaslRequest = isSessionGranted ? saslLoginSteps.next(receivedFrame).value : undefined
+    if (nextSaslRequest) return void socket.write(nextSaslRequest)
     isLoginDone = true
-    if (isSessionGranted) for (const heldFrame of heldFrames) socket.write(heldFrame)
+    if (isSessionGranted) for (const heldFrame of framesHeldUntilLogin) socket.write(heldFrame)
     wrappedSocket.push(handshakeResponse)
   }
 
   socket.on('data', (receivedChunk: Buffer) => {
     try {
       if (isLoginDone) wrappedSocket.push(receivedChunk)
-      else if (!wrappedSocket.destroyed) for (const frame of receiveSplitter.push(receivedChunk)) receive(frame)
+      else if (!wrappedSocket.destroyed) for (const frame of incomingSplitter.push(receivedChunk)) receive(frame)
     } catch (error) {
       wrappedSocket.destroy(error instanceof Error ? error : undefined)
     }
   })
   socket.on('error', error => wrappedSocket.destroy(error))
-  for (const eventName of ['end', 'close']) socket.on(eventName, () => wrappedSocket.push(null))
+  for (const closeEventName of ['end', 'close']) socket.on(closeEventName, () => wrappedSocket.push(null))
   return wrappedSocket
 }

@@ -12,13 +12,13 @@ export function withSecondTry(firstSocket: Duplex, reconnect: () => Promise<Dupl
   /** Undefined between the two. */
   let currentSocket: Duplex | undefined
   /** What the client has written. Undefined once the server has answered. */
-  let sentChunks: Buffer[] | undefined = []
+  let chunksToReplay: Buffer[] | undefined = []
 
   const wrapper = new Duplex({
     read: () => void currentSocket?.resume(),
     write(sentChunk: Buffer, _, onWritten) {
-      sentChunks?.push(sentChunk)
-      if (currentSocket?.write(sentChunk) === false && !sentChunks) currentSocket.once('drain', onWritten)
+      chunksToReplay?.push(sentChunk)
+      if (currentSocket?.write(sentChunk) === false && !chunksToReplay) currentSocket.once('drain', onWritten)
       else onWritten()
     },
     final(onFinished) {
@@ -34,7 +34,7 @@ export function withSecondTry(firstSocket: Duplex, reconnect: () => Promise<Dupl
   function use(newSocket: Duplex): void {
     function end(error?: Error): void {
       if (currentSocket !== newSocket || wrapper.destroyed) return
-      if (!sentChunks || findRefusal(error)) return void (error ? wrapper.destroy(error) : wrapper.push(null))
+      if (!chunksToReplay || findRefusal(error)) return void (error ? wrapper.destroy(error) : wrapper.push(null))
       currentSocket = undefined
       newSocket.destroy()
       if (newSocket === firstSocket) reconnect().then(use, (reconnectError: Error) => wrapper.destroy(reconnectError))
@@ -42,12 +42,12 @@ export function withSecondTry(firstSocket: Duplex, reconnect: () => Promise<Dupl
     }
     currentSocket = newSocket.on('error', end)
     if (wrapper.destroyed) return void newSocket.destroy()
-    for (const eventName of ['end', 'close']) newSocket.on(eventName, () => end())
+    for (const closeEventName of ['end', 'close']) newSocket.on(closeEventName, () => end())
     newSocket.on('data', (receivedChunk: Buffer) => {
-      sentChunks = undefined
+      chunksToReplay = undefined
       if (!wrapper.push(receivedChunk)) newSocket.pause()
     })
-    for (const sentChunk of sentChunks ?? []) newSocket.write(sentChunk)
+    for (const sentChunk of chunksToReplay ?? []) newSocket.write(sentChunk)
   }
 
   use(firstSocket)

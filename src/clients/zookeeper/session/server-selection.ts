@@ -55,9 +55,9 @@ export class ServerRotation {
 /** Connects to a server within the time limit. A connection that arrives too late is destroyed. */
 export async function dialServer(server: ZookeeperEndpoint, timeoutMs: number): Promise<Duplex> {
   const buildTimeoutError = () => new OperationError(`no connection within ${Math.round(timeoutMs)} ms`)
-  return withTimeLimit(timeoutMs, server.connect(timeoutMs), buildTimeoutError, lateSocket => {
-    lateSocket.on('error', () => {})
-    lateSocket.destroy()
+  return withTimeLimit(timeoutMs, server.connect(timeoutMs), buildTimeoutError, socketAfterTimeout => {
+    socketAfterTimeout.on('error', () => {})
+    socketAfterTimeout.destroy()
   })
 }
 
@@ -67,13 +67,13 @@ export async function dialServer(server: ZookeeperEndpoint, timeoutMs: number): 
  */
 export const logFailedConnectionAttempt = (
   { name }: ZookeeperEndpoint,
-  purpose: string,
-  startMs: number,
+  attemptPurpose: string,
+  attemptStartMs: number,
   error: unknown,
 ): void =>
   logOperation(
-    { kind: 'zk', node: name, purpose },
-    startMs,
+    { kind: 'zk', node: name, purpose: attemptPurpose },
+    attemptStartMs,
     error instanceof OperationError ? `failed: ${error.message.split(':')[0]}` : formatErrorForLog(error),
   )
 

@@ -22,10 +22,10 @@ import type { SessionCredentials } from './socket-client.ts'
  * @throws NoZookeeperServerError with each server's answer
  */
 export async function openZookeeperSession(options: SessionOptions): Promise<ZookeeperSession> {
-  const connection = new SessionConnection(options)
-  const session = new ZookeeperSession(connection)
+  const sessionConnection = new SessionConnection(options)
+  const session = new ZookeeperSession(sessionConnection)
   try {
-    await connection.connected(options.timeoutMs)
+    await sessionConnection.connected(options.timeoutMs)
     return session
   } catch (error) {
     session.detach()
@@ -55,8 +55,8 @@ const into =
 
 const commit =
   (multiOps: readonly MultiOp[]): SessionRequest<void>['send'] =>
-  (client, callback) => {
-    const transaction = client.transaction()
+  (libraryClient, callback) => {
+    const transaction = libraryClient.transaction()
     transaction.ops.push(...multiOps.map(toNodeZookeeperClientOp))
     transaction.commit(error => (error ? callback.failed(error) : callback.done()))
   }
@@ -101,7 +101,7 @@ export class ZookeeperSession {
   }
 
   /** Subscribes to state changes, and returns a function that unsubscribes. */
-  listen(stateListener: (state: SessionState) => void): () => void {
+  listen(stateListener: (newState: SessionState) => void): () => void {
     return this.#connection.listen(stateListener)
   }
 
@@ -109,18 +109,18 @@ export class ZookeeperSession {
    * Returns a znode's data and stat.
    * @throws NoNodeError, NoAuthError
    */
-  get(path: string): Promise<{ readonly data: Buffer; readonly stat: ZnodeStat }> {
-    return this.#read(`get ${path}`, (client, callback) =>
-      client.getData(path, (error, data, stat) =>
-        error ? callback.failed(error) : callback.done({ data: data ?? Buffer.alloc(0), stat: toZnodeStat(stat) }),
+  get(znodePath: string): Promise<{ readonly data: Buffer; readonly stat: ZnodeStat }> {
+    return this.#read(`get ${znodePath}`, (client, callback) =>
+      client.getData(znodePath, (error, znodeData, stat) =>
+        error ? callback.failed(error) : callback.done({ data: znodeData ?? Buffer.alloc(0), stat: toZnodeStat(stat) }),
       ),
     )
   }
 
-  exists(path: string): Promise<ZnodeStat | undefined> {
-    return this.#read(`exists ${path}`, (client, requestCallback) =>
-      client.exists(path, (error, stat) =>
-        error ? requestCallback.failed(error) : requestCallback.done(stat ? toZnodeStat(stat) : undefined),
+  exists(znodePath: string): Promise<ZnodeStat | undefined> {
+    return this.#read(`exists ${znodePath}`, (client, requestCallback) =>
+      client.exists(znodePath, (error, rawStat) =>
+        error ? requestCallback.failed(error) : requestCallback.done(rawStat ? toZnodeStat(rawStat) : undefined),
       ),
     )
   }
@@ -131,9 +131,9 @@ export class ZookeeperSession {
   }
 
   /** Creates a znode that anybody may read and change. @throws NodeExistsError, NoNodeError (for the parent), NoAuthError */
-  create(path: string, data: Buffer, createMode: CreateMode): Promise<string> {
-    return this.#change(`create ${path}`, (client, requestCallback) =>
-      client.create(path, data, worldAnyoneAcl, getCreateModeFlag(createMode), into(requestCallback)),
+  create(znodePath: string, znodeData: Buffer, createMode: CreateMode): Promise<string> {
+    return this.#change(`create ${znodePath}`, (client, requestCallback) =>
+      client.create(znodePath, znodeData, worldAnyoneAcl, getCreateModeFlag(createMode), into(requestCallback)),
     )
   }
 
@@ -146,9 +146,9 @@ export class ZookeeperSession {
   }
 
   /** Applies all changes atomically. @throws the error of the first change that failed */
-  multi(multiOps: readonly MultiOp[], timeoutMs?: number, requestLabel?: string): Promise<void> {
-    const defaultLabel = `multi (${multiOps.map(multiOp => `${Object.keys(multiOp)[0]} ${getMultiOpPath(multiOp)}`).join(', ')})`
-    return this.#change(requestLabel ?? defaultLabel, commit(multiOps), timeoutMs)
+  multi(multiOps: readonly MultiOp[], requestTimeoutMs?: number, requestLabel?: string): Promise<void> {
+    const defaultRequestLabel = `multi (${multiOps.map(multiOp => `${Object.keys(multiOp)[0]} ${getMultiOpPath(multiOp)}`).join(', ')})`
+    return this.#change(requestLabel ?? defaultRequestLabel, commit(multiOps), requestTimeoutMs)
   }
 
   /**

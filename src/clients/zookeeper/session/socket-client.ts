@@ -42,7 +42,7 @@ export interface SocketClientEvents {
 }
 
 // The library throws for the codes that ZooKeeper has added since 3.3. `toZookeeperError` has the words.
-Exception.create = code => Object.assign(new Error(`error ${code}`), { code, getCode: () => code })
+Exception.create = zkCode => Object.assign(new Error(`error ${zkCode}`), { code: zkCode, getCode: () => zkCode })
 
 /** `ConnectionManager.STATES.CONNECTING`: the next frame is the answer to a handshake. */
 const connecting = 1
@@ -67,10 +67,10 @@ export class ZookeeperSocketClient {
     connectionManager.connect = () => {}
     if (chroot) connectionManager.chrootPath = chroot
     if (resume) connectionManager.zxid = Buffer.from(resume.lastZxid, 'hex')
-    this.client.on('state', clientState => {
-      if (clientState.code === State.SYNC_CONNECTED.code) eventHandlers.onGranted(this.client.getSessionTimeout())
-      if (clientState.code === State.EXPIRED.code) eventHandlers.onExpired()
-      if (clientState.code === State.AUTH_FAILED.code) eventHandlers.onAuthFailed()
+    this.client.on('state', libraryState => {
+      if (libraryState.code === State.SYNC_CONNECTED.code) eventHandlers.onGranted(this.client.getSessionTimeout())
+      if (libraryState.code === State.EXPIRED.code) eventHandlers.onExpired()
+      if (libraryState.code === State.AUTH_FAILED.code) eventHandlers.onAuthFailed()
     })
   }
 
@@ -108,11 +108,11 @@ export class ZookeeperSocketClient {
       if (!isCurrentSocket()) return
       this.#eventHandlers.onDataReceived()
       try {
-        for (const frame of frameSplitter.push(chunk)) {
-          if (!hasHandshakeResponse && !isHandshakeResponse(frame))
+        for (const responseFrame of frameSplitter.push(chunk)) {
+          if (!hasHandshakeResponse && !isHandshakeResponse(responseFrame))
             throw new ZookeeperProtocolError('it did not answer the handshake as ZooKeeper does')
           hasHandshakeResponse = true
-          connectionManager.onSocketData(frame)
+          connectionManager.onSocketData(responseFrame)
           if (!isCurrentSocket()) return
         }
       } catch (error) {
@@ -135,10 +135,10 @@ export class ZookeeperSocketClient {
     this.#closeReason = dropReason
     socket.destroy()
     const manager = this.client.connectionManager
-    const unsent = []
-    for (let packet = manager.packetQueue.shift(); packet; packet = manager.packetQueue.shift()) unsent.push(packet)
+    const unsentReqs = []
+    for (let packet = manager.packetQueue.shift(); packet; packet = manager.packetQueue.shift()) unsentReqs.push(packet)
     manager.onSocketClosed(false)
-    for (const { callback } of unsent)
+    for (const { callback } of unsentReqs)
       callback(Object.assign(new Error('never sent'), { code: zookeeperErrorCodes.connectionLoss }))
     this.#eventHandlers.onDisconnected(dropReason, refusedError)
   }

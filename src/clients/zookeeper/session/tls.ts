@@ -28,13 +28,13 @@ export async function startTls(plainSocket: Duplex, { context, hostNames, timeou
   plainSocket.on('error', () => {})
   const { checkServerIdentity, connect } = await import('node:tls')
   if (!plainSocket.readable) throw new TlsHangUpError('the server closed the connection before the TLS handshake')
-  const servername = hostNames.find(hostName => !isIP(hostName))
+  const sniServerName = hostNames.find(hostName => !isIP(hostName))
   const tlsSocket = connect({
     socket: plainSocket,
     secureContext: context,
     // Set explicitly, so that NODE_TLS_REJECT_UNAUTHORIZED can't turn it off.
     rejectUnauthorized: true,
-    ...(servername !== undefined && { servername }),
+    ...(sniServerName !== undefined && { servername: sniServerName }),
     checkServerIdentity: (_, serverCertificate) =>
       hostNames.some(hostName => !checkServerIdentity(hostName, serverCertificate))
         ? undefined
@@ -48,9 +48,9 @@ export async function startTls(plainSocket: Duplex, { context, hostNames, timeou
     plainSocket.destroy()
     reject(new TlsHangUpError('closed'))
   })
-  const timeoutError = new OperationError(`no answer within ${Math.round(timeoutMs)} ms`)
+  const handshakeTimeoutError = new OperationError(`no answer within ${Math.round(timeoutMs)} ms`)
   try {
-    await withTimeLimit(timeoutMs, promise, () => timeoutError)
+    await withTimeLimit(timeoutMs, promise, () => handshakeTimeoutError)
     return tlsSocket
   } catch (error) {
     tlsSocket.destroy()
@@ -59,7 +59,7 @@ export async function startTls(plainSocket: Duplex, { context, hostNames, timeou
       findRefusal(error) ??
       (tlsSocket.authorizationError
         ? untrustedError(error)
-        : new (error === timeoutError ? OperationError : TlsHangUpError)(
+        : new (error === handshakeTimeoutError ? OperationError : TlsHangUpError)(
             `the TLS handshake did not finish, as on a port without TLS: ${errorMessage(error)}`,
           ))
     )
@@ -84,9 +84,9 @@ function findLikelyFault({ subject, issuer, validFromDate, validToDate, keyUsage
   }
 }
 
-const wrongNameError = ({ subjectaltname, subject }: PeerCertificate, hostNames: readonly string[]) =>
+const wrongNameError = ({ subjectaltname, subject }: PeerCertificate, expectedHostNames: readonly string[]) =>
   new ZookeeperTlsError(
-    `the server's certificate is for ${(subjectaltname ?? `CN=${subject?.CN ?? ''}`).slice(0, 200)}, not for ${hostNames.join(' or ')}`,
+    `the server's certificate is for ${(subjectaltname ?? `CN=${subject?.CN ?? ''}`).slice(0, 200)}, not for ${expectedHostNames.join(' or ')}`,
     suggest`if that is the right server, set its name in the cluster file:  zookeeper.tls.serverName`,
   )
 

@@ -56,10 +56,10 @@ export class ZnodeChangeLog {
   }
 
   #entryOf(path: ByteString, isNew: boolean): ZnodeChanges {
-    const knownChanges = this.#changesByPath.get(path)
-    if (knownChanges) return knownChanges
-    const newChanges = { dataChangeCount: 0, childChangeCount: 0, isNew, wasDeleted: false, isGone: false }
-    this.#changesByPath.set(path, newChanges)
-    return newChanges
+    const existingPathChanges = this.#changesByPath.get(path)
+    if (existingPathChanges) return existingPathChanges
+    const emptyPathChanges = { dataChangeCount: 0, childChangeCount: 0, isNew, wasDeleted: false, isGone: false }
+    this.#changesByPath.set(path, emptyPathChanges)
+    return emptyPathChanges
   }
 }

@@ -20,8 +20,8 @@ export class CompressedLineBuffer {
   #pendingBytes = 0
   #lineCount = 0
 
-  constructor(maxHeldBytes = defaultMaxHeldBytes) {
-    this.#maxHeldBytes = maxHeldBytes
+  constructor(maxInMemoryBytes = defaultMaxHeldBytes) {
+    this.#maxHeldBytes = maxInMemoryBytes
   }
 
   get lineCount(): number {
@@ -47,20 +47,20 @@ export class CompressedLineBuffer {
   }
 
   /** Streams the wanted lines, once. */
-  async *bytes(isWanted: (lineIndex: number) => boolean): AsyncGenerator<Uint8Array> {
+  async *bytes(keepLine: (lineIndex: number) => boolean): AsyncGenerator<Uint8Array> {
     try {
       this.#flush()
       let index = 0
-      for (let storedPiece = this.#pieces.shift(); storedPiece; storedPiece = this.#pieces.shift()) {
-        const compressedBytes = Buffer.isBuffer(storedPiece) ? storedPiece : this.#file.read(storedPiece)
+      for (let heldOrSpilled = this.#pieces.shift(); heldOrSpilled; heldOrSpilled = this.#pieces.shift()) {
+        const compressedBytes = Buffer.isBuffer(heldOrSpilled) ? heldOrSpilled : this.#file.read(heldOrSpilled)
         const text = await decompress(compressedBytes, { chunkSize: 2 * pieceBytes })
-        let keptBytes = 0
+        let keptSize = 0
         for (let start = 0; start < text.length; ) {
           const end = text.indexOf(newline, start) + 1
-          if (isWanted(index++)) keptBytes += keptBytes === start ? end - start : text.copy(text, keptBytes, start, end)
+          if (keepLine(index++)) keptSize += keptSize === start ? end - start : text.copy(text, keptSize, start, end)
           start = end
         }
-        if (keptBytes > 0) yield text.subarray(0, keptBytes)
+        if (keptSize > 0) yield text.subarray(0, keptSize)
       }
     } finally {
       this.discard()

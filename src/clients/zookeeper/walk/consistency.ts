@@ -30,10 +30,10 @@ export function toCopyConsistency(
   orphanPaths: readonly ByteString[],
   lastZxid: bigint,
 ): CopyConsistency {
-  const changedPaths = [...new Set([...unproven, ...orphanPaths])]
-  if (changedPaths.length === 0) return { claim: 'exact', zxid }
-  if (changedPaths.length <= maxListedChangedZnodes) return { claim: 'except', zxid, changedPaths }
-  return { claim: 'fuzzy', first: firstZxid, last: lastZxid, changedPaths: changedPaths.length }
+  const unprovenPaths = [...new Set([...unproven, ...orphanPaths])]
+  if (unprovenPaths.length === 0) return { claim: 'exact', zxid }
+  if (unprovenPaths.length <= maxListedChangedZnodes) return { claim: 'except', zxid, changedPaths: unprovenPaths }
+  return { claim: 'fuzzy', first: firstZxid, last: lastZxid, changedPaths: unprovenPaths.length }
 }
 
 export class ConsistencyTracker {

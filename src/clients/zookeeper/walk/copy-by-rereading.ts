@@ -13,11 +13,11 @@ export async function copyByRereading(client: BatchClient, copy: ZnodeCopy, sign
   const { first, last } = await copy.read(client, ['/'])
   if (first === last) return { firstZxid: first, zxid: last, unproven: [], unchecked: 0 }
   let zxid = last
-  for (let pass = 1; ; pass++) {
+  for (let passNum = 1; ; passNum++) {
     signal.throwIfAborted()
     const recheckResult = await findChangedZnodes(client, copy)
     const unproven = [...recheckResult.changed, ...recheckResult.gone]
-    if (unproven.length === 0 || pass === maxRecheckPasses) return { firstZxid: first, zxid, unproven, unchecked: 0 }
+    if (unproven.length === 0 || passNum === maxRecheckPasses) return { firstZxid: first, zxid, unproven, unchecked: 0 }
     for (const gonePath of recheckResult.gone) copy.remove(gonePath)
     await copy.read(client, recheckResult.changed)
     zxid = client.zxid

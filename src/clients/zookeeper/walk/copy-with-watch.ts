@@ -98,7 +98,7 @@ export class WatchedCopier {
           return { firstZxid, zxid: cut.zxid, unproven: [...cut.missedPaths, ...suspects], unchecked }
         // This lists their children too, and so fails if one of them is hidden from us.
         await this.#copy.read(this.#client, suspects)
-        for (const path of suspects) this.#stalePaths.add(path)
+        for (const suspectPath of suspects) this.#stalePaths.add(suspectPath)
       }
     } finally {
       this.#client.onWatchEvent = undefined
@@ -108,17 +108,17 @@ export class WatchedCopier {
   async #findCut(): Promise<Cut> {
     const { minRounds, maxRounds, timeoutMs } = this.#cutLimits
     const cutDeadlineMs = performance.now() + timeoutMs
-    for (let cutRound = 1; ; cutRound++) {
+    for (let cutAttempt = 1; ; cutAttempt++) {
       await this.#catchUp()
-      const cut = await this.#tryCut()
-      this.#stalePaths = new Set(cut.missedPaths)
-      for (const path of cut.missedPaths) {
-        if (!this.#copy.has(path) && sequentialName.test(path)) continue
-        this.#missedPaths.add(path)
-        this.#warm(path, this.#cutLimits.maxZnodesAtOnce)
+      const attemptedCut = await this.#tryCut()
+      this.#stalePaths = new Set(attemptedCut.missedPaths)
+      for (const missedPath of attemptedCut.missedPaths) {
+        if (!this.#copy.has(missedPath) && sequentialName.test(missedPath)) continue
+        this.#missedPaths.add(missedPath)
+        this.#warm(missedPath, this.#cutLimits.maxZnodesAtOnce)
       }
-      const isLastRound = cutRound >= maxRounds || (cutRound >= minRounds && performance.now() > cutDeadlineMs)
-      if (cut.missedPaths.size === 0 || isLastRound) return cut
+      const isLastCutAttempt = cutAttempt >= maxRounds || (cutAttempt >= minRounds && performance.now() > cutDeadlineMs)
+      if (attemptedCut.missedPaths.size === 0 || isLastCutAttempt) return attemptedCut
     }
   }
 
@@ -129,65 +129,65 @@ export class WatchedCopier {
       const changesByPath = this.#changeLog.take()
       const unread = this.#applyDeletions(changesByPath)
       await this.#copy.read(this.#client, [...unread], { isShallow: true, onZnode: ({ path }) => unread.delete(path) })
-      for (const path of unread) this.#copy.remove(path)
+      for (const vanishedPath of unread) this.#copy.remove(vanishedPath)
       if (catchUpPass === maxCatchUpPasses || this.#changeLog.changesByPath.size * 2 >= changesByPath.size) return
     }
   }
 
   /** Removes the znodes that are gone, and returns the others that the copy does not have as they are now. */
   #applyDeletions(changesByPath: ChangesByPath): Set<ByteString> {
-    const unreadPaths = this.#stalePaths
+    const pathsToReread = this.#stalePaths
     this.#stalePaths = new Set()
     for (const [path, { isGone, dataChangeCount, childChangeCount }] of changesByPath) {
       if (isGone) {
         this.#copy.remove(path)
         if (!this.#missedPaths.has(path)) this.#changeScoreByPath.delete(path)
-        unreadPaths.delete(path)
+        pathsToReread.delete(path)
         continue
       }
-      unreadPaths.add(path)
+      pathsToReread.add(path)
       if (dataChangeCount + childChangeCount > 1) this.#warm(path, dataChangeCount + childChangeCount)
     }
-    return unreadPaths
+    return pathsToReread
   }
 
-  #warm(path: ByteString, addedHeat: number): void {
-    this.#changeScoreByPath.set(path, (this.#changeScoreByPath.get(path) ?? 0) + addedHeat)
+  #warm(path: ByteString, addedChangeScore: number): void {
+    this.#changeScoreByPath.set(path, (this.#changeScoreByPath.get(path) ?? 0) + addedChangeScore)
   }
 
   /** Reads the busy znodes in one request, whose answer is the cut. Then reads what else had changed before it. */
   async #tryCut(): Promise<Cut> {
-    const cutPaths = [dcosctlZnodePath, ...this.#chooseBusyZnodes()]
+    const multiReadPaths = [dcosctlZnodePath, ...this.#chooseBusyZnodes()]
     // The log is taken at the very answer: the events behind it in the same packet are later than the cut.
-    const pendingRead = readZnodesAtOnce(this.#client, cutPaths, () => this.#changeLog.take())
+    const cutReadPromise = readZnodesAtOnce(this.#client, multiReadPaths, () => this.#changeLog.take())
     // multiRead gives no ACLs. These requests leave in the same packet, so a write rarely comes between.
-    const pendingAcls = cutPaths.map(path =>
+    const aclPromises = multiReadPaths.map(path =>
       this.#missedPaths.has(path) ? readAclIfVisible(this.#client, path) : undefined,
     )
-    const [{ zxid, znodes, atAnswer }, [, ...freshAcls]] = await Promise.all([pendingRead, Promise.all(pendingAcls)])
+    const [{ zxid, znodes, atAnswer }, [, ...freshAcls]] = await Promise.all([cutReadPromise, Promise.all(aclPromises)])
     const missedPaths = this.#applyDeletions(atAnswer)
-    const [dcosctlZnode, ...busyZnodes] = znodes
-    for (const [index, znode] of busyZnodes.entries()) {
-      if (znode.error === 0 && this.#putWithKnownAcl(znode, freshAcls[index])) missedPaths.delete(znode.path)
+    const [dcosctlZnodeRead, ...busyZnodeReads] = znodes
+    for (const [busyZnodeIndex, znode] of busyZnodeReads.entries()) {
+      if (znode.error === 0 && this.#putWithKnownAcl(znode, freshAcls[busyZnodeIndex])) missedPaths.delete(znode.path)
       else if (this.#copy.has(znode.path)) missedPaths.add(znode.path)
     }
     await this.#copy.read(this.#client, [...missedPaths], {
       isShallow: true,
       onZnode: ({ path, stat }) => {
         // setACL fires no event, so it could lie between the cut and this answer.
-        const isAclOld = readAclVersion(stat) === 0 || hasSameAcl(this.#copy.get(path), stat)
-        if (isAclOld && !this.#changeLog.changesByPath.has(path)) missedPaths.delete(path)
+        const isAclUnchanged = readAclVersion(stat) === 0 || hasSameAcl(this.#copy.get(path), stat)
+        if (isAclUnchanged && !this.#changeLog.changesByPath.has(path)) missedPaths.delete(path)
       },
     })
-    return { zxid, missedPaths, hasDcosctlZnode: dcosctlZnode?.error !== zookeeperErrorCodes.noNode }
+    return { zxid, missedPaths, hasDcosctlZnode: dcosctlZnodeRead?.error !== zookeeperErrorCodes.noNode }
   }
 
   /** Returns false if neither the copy nor `freshAcl` has the ACL that belongs to this stat. */
   #putWithKnownAcl({ path, data, stat }: ReadZnode, freshAcl: VersionedAcl | undefined): boolean {
     const copiedZnode = this.#copy.get(path)
-    const acl = [copiedZnode, freshAcl].find(knownAcl => hasSameAcl(knownAcl, stat))?.acl
-    if (!acl) return false
-    if (!copiedZnode || !isStatAsExpected(copiedZnode, stat)) this.#copy.put({ path, data, acl, stat })
+    const matchingAcl = [copiedZnode, freshAcl].find(aclCandidate => hasSameAcl(aclCandidate, stat))?.acl
+    if (!matchingAcl) return false
+    if (!copiedZnode || !isStatAsExpected(copiedZnode, stat)) this.#copy.put({ path, data, acl: matchingAcl, stat })
     return true
   }
 
@@ -195,18 +195,18 @@ export class WatchedCopier {
   #chooseBusyZnodes(): readonly ByteString[] {
     const hottestPaths = [...this.#changeScoreByPath].sort(([, a], [, b]) => b - a).map(([path]) => path)
     for (const path of hottestPaths.splice(this.#cutLimits.maxZnodesAtOnce)) this.#changeScoreByPath.delete(path)
-    const chosenPaths: ByteString[] = []
+    const chosenBusyPaths: ByteString[] = []
     let requestBytesLeft = maxRequestBytes
     let responseBytesLeft = maxResponseBytes
     for (const path of new Set([...hottestPaths, ...this.#changeLog.changesByPath.keys()])) {
-      if (chosenPaths.length === this.#cutLimits.maxZnodesAtOnce || responseBytesLeft <= 0) break
-      const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
-      if (!(this.#copy.has(path) || this.#missedPaths.has(path)) || requestBytes > requestBytesLeft) continue
-      chosenPaths.push(path)
-      requestBytesLeft -= requestBytes
+      if (chosenBusyPaths.length === this.#cutLimits.maxZnodesAtOnce || responseBytesLeft <= 0) break
+      const pathRequestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
+      if (!(this.#copy.has(path) || this.#missedPaths.has(path)) || pathRequestBytes > requestBytesLeft) continue
+      chosenBusyPaths.push(path)
+      requestBytesLeft -= pathRequestBytes
       responseBytesLeft -= this.#copy.getDataBytes(path)
     }
-    return chosenPaths
+    return chosenBusyPaths
   }
 
   /** Finds the znodes whose stat the events do not explain: their ACL was set, or they have children hidden from us. */
@@ -224,8 +224,8 @@ export class WatchedCopier {
 
 type VersionedAcl = Pick<CopiedZnode, 'acl' | 'czxid' | 'aversion'>
 
-const hasSameAcl = (knownAcl: VersionedAcl | undefined, stat: Buffer): boolean =>
-  knownAcl?.czxid === readCzxid(stat) && knownAcl.aversion === readAclVersion(stat)
+const hasSameAcl = (knownAcl: VersionedAcl | undefined, rawStat: Buffer): boolean =>
+  knownAcl?.czxid === readCzxid(rawStat) && knownAcl.aversion === readAclVersion(rawStat)
 
 /** Returns undefined for any error and for a masked ACL. The znode is then read again, which reports them. */
 async function readAclIfVisible(client: BatchClient, path: ByteString): Promise<VersionedAcl | undefined> {

@@ -24,7 +24,7 @@ export interface ZnodeApiDump extends ZnodeTotals {
 }
 
 /** Runs `work` with a new session, and closes it afterwards. */
-export type WithBatchClient = <T>(useClient: (client: BatchClient) => Promise<T>) => Promise<T>
+export type WithBatchClient = <T>(useClient: (batchClient: BatchClient) => Promise<T>) => Promise<T>
 
 export interface ZnodeDumpOptions {
   /** False if the server is known to have no recursive watches. By default it is asked. */

@@ -21,18 +21,18 @@ export interface ZnodeRecheckResult {
 }
 
 /** True if the stat differs from the copy's by exactly these changes. */
-export function isStatAsExpected(copiedZnode: CopiedZnode, stat: Buffer, changes?: Readonly<ZnodeChanges>): boolean {
-  const liveZnode = apiResponseToZnode({ data: null, acl: [], stat })
+export function isStatAsExpected(copiedZnode: CopiedZnode, newStat: Buffer, changes?: Readonly<ZnodeChanges>): boolean {
+  const liveZnodeStat = apiResponseToZnode({ data: null, acl: [], stat: newStat })
   const { dataChangeCount = 0, childChangeCount = 0 } = changes ?? {}
-  const createdChildCount = liveZnode.cversion - copiedZnode.cversion
-  const deletedChildCount = createdChildCount - (liveZnode.children - copiedZnode.children)
+  const createdChildCount = liveZnodeStat.cversion - copiedZnode.cversion
+  const deletedChildCount = createdChildCount - (liveZnodeStat.children - copiedZnode.children)
   return (
-    liveZnode.czxid === copiedZnode.czxid &&
-    liveZnode.aversion === copiedZnode.aversion &&
-    ((liveZnode.version - copiedZnode.version) | 0) === dataChangeCount &&
+    liveZnodeStat.czxid === copiedZnode.czxid &&
+    liveZnodeStat.aversion === copiedZnode.aversion &&
+    ((liveZnodeStat.version - copiedZnode.version) | 0) === dataChangeCount &&
     ((createdChildCount + deletedChildCount) | 0) === childChangeCount &&
-    (dataChangeCount > 0 || liveZnode.mzxid === copiedZnode.mzxid) &&
-    (childChangeCount > 0 || liveZnode.pzxid === copiedZnode.pzxid)
+    (dataChangeCount > 0 || liveZnodeStat.mzxid === copiedZnode.mzxid) &&
+    (childChangeCount > 0 || liveZnodeStat.pzxid === copiedZnode.pzxid)
   )
 }
 
@@ -80,17 +80,17 @@ export async function findChangedZnodes(
   }
   const checkZnode = (path: ByteString) => {
     pendingZnodeCount++
-    const dataSize = znodeCopy.getDataBytes(path)
-    if (hasMultiRead && dataSize <= maxRereadBytes) return readQueue.add(path, dataSize, compareWithCopy)
+    const dataByteCount = znodeCopy.getDataBytes(path)
+    if (hasMultiRead && dataByteCount <= maxRereadBytes) return readQueue.add(path, dataByteCount, compareWithCopy)
     client.askPath(opCodes.exists, path, (errorCode, body, zxid) =>
       compareWithCopy({ path, error: errorCode, stat: body.bytes.subarray(body.pos, body.pos + statBytes) }, zxid),
     )
   }
   const sendMoreRequests = () => {
     while (hasMorePaths && client.freeRequestSlots > 0 && pendingZnodeCount < maxPendingZnodes) {
-      const nextPath = pathIterator.next()
-      if (nextPath.done) hasMorePaths = false
-      else checkZnode(nextPath.value)
+      const nextPathResult = pathIterator.next()
+      if (nextPathResult.done) hasMorePaths = false
+      else checkZnode(nextPathResult.value)
     }
     if (!hasMorePaths) readQueue.flush()
     client.send()

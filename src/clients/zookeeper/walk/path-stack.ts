@@ -37,10 +37,10 @@ export class PathStack {
     const count = reader.int()
     if (count <= 0) return
     if (count > reader.left) throw new ZookeeperProtocolError(`${count} children of ${parent} in ${reader.left} bytes`)
-    const namesOffset = reader.pos
+    const namesStartOffset = reader.pos
     const offsets = new Uint32Array(count + 1)
-    for (let index = 1; index <= count; index++) offsets[index] = reader.text().end - namesOffset
-    const bytes = Buffer.from(reader.bytes.subarray(namesOffset, reader.pos))
+    for (let nameIndex = 1; nameIndex <= count; nameIndex++) offsets[nameIndex] = reader.text().end - namesStartOffset
+    const bytes = Buffer.from(reader.bytes.subarray(namesStartOffset, reader.pos))
     this.#entries.push({ parentPathPrefix: parent === '/' ? '/' : `${parent}/`, bytes, offsets, remainingCount: count })
   }
 

@@ -57,7 +57,7 @@ const raw = (text: string): ByteString => Buffer.from(text, 'utf8').toString('la
  */
 export async function parseZnodeApiDump(
   dumpStream: AsyncIterable<Uint8Array>,
-  onZnode: (znode: BackedUpZnode, stat: ZnodeApiDumpStat) => void,
+  onZnode: (znode: BackedUpZnode, dumpStat: ZnodeApiDumpStat) => void,
 ): Promise<ZnodeApiDumpHeader> {
   let header: ZnodeApiDumpHeader | undefined
   let lineNumber = 0
@@ -86,21 +86,21 @@ export async function parseZnodeApiDump(
   if (!header) throw new DamagedZnodeDumpError('it has no first line')
   if (seenPaths.size !== header.znodes)
     throw new DamagedZnodeDumpError(`${seenPaths.size} znodes, the first line says ${header.znodes}: it was cut off`)
-  for (const path of seenPaths) {
-    const parentPath = path.slice(0, path.lastIndexOf('/')) || '/'
-    if (!seenPaths.has(parentPath)) throw new DamagedZnodeDumpError(`${path} without ${parentPath}`)
+  for (const dumpedPath of seenPaths) {
+    const parentPath = dumpedPath.slice(0, dumpedPath.lastIndexOf('/')) || '/'
+    if (!seenPaths.has(parentPath)) throw new DamagedZnodeDumpError(`${dumpedPath} without ${parentPath}`)
   }
   return header
 }
 
 function parsed<T>(lineSchema: z.ZodType<T>, line: string, lineNumber: number): T {
-  let parsedLine: unknown
+  let lineJson: unknown
   try {
-    parsedLine = JSON.parse(line)
+    lineJson = JSON.parse(line)
   } catch {
     throw new DamagedZnodeDumpError(`line ${lineNumber} is not JSON`)
   }
-  const parseResult = lineSchema.safeParse(parsedLine)
+  const parseResult = lineSchema.safeParse(lineJson)
   if (parseResult.success) return parseResult.data
   throw new DamagedZnodeDumpError(`line ${lineNumber}: ${z.prettifyError(parseResult.error).replaceAll('\n', ' ')}`)
 }
@@ -113,19 +113,19 @@ const maxLineBytes = 128 * 1024 * 1024
  * @throws DamagedZnodeDumpError if the last line is incomplete
  */
 async function* linesOf(byteStream: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  let heldChunks: Uint8Array[] = []
-  let heldByteCount = 0
+  let partialLineChunks: Uint8Array[] = []
+  let partialLineBytes = 0
   for await (const chunk of byteStream) {
     let lineStart = 0
     for (let lineEnd = chunk.indexOf(10); lineEnd >= 0; lineEnd = chunk.indexOf(10, lineStart)) {
-      yield Buffer.concat([...heldChunks, chunk.subarray(lineStart, lineEnd)]).toString('utf8')
-      heldChunks = []
-      heldByteCount = 0
+      yield Buffer.concat([...partialLineChunks, chunk.subarray(lineStart, lineEnd)]).toString('utf8')
+      partialLineChunks = []
+      partialLineBytes = 0
       lineStart = lineEnd + 1
     }
-    if (lineStart < chunk.length) heldChunks.push(chunk.subarray(lineStart))
-    heldByteCount += chunk.length - lineStart
-    if (heldByteCount > maxLineBytes) throw new DamagedZnodeDumpError(`a line is longer than ${maxLineBytes} bytes`)
+    if (lineStart < chunk.length) partialLineChunks.push(chunk.subarray(lineStart))
+    partialLineBytes += chunk.length - lineStart
+    if (partialLineBytes > maxLineBytes) throw new DamagedZnodeDumpError(`a line is longer than ${maxLineBytes} bytes`)
   }
-  if (heldChunks.length > 0) throw new DamagedZnodeDumpError('its last line has no end: it was cut off')
+  if (partialLineChunks.length > 0) throw new DamagedZnodeDumpError('its last line has no end: it was cut off')
 }

@@ -25,14 +25,14 @@ export class SpillFile {
     const cipher = createCipheriv(algorithm, this.#encryptionKey, nonce)
     const ciphertext = Buffer.concat([cipher.update(plaintext), cipher.final()])
     const fileOffset = this.#fileSizeBytes
-    const length = ciphertext.length
+    const ciphertextLength = ciphertext.length
     try {
-      if (writeSync(this.#open(), ciphertext, 0, length, fileOffset) < length) return undefined
+      if (writeSync(this.#open(), ciphertext, 0, ciphertextLength, fileOffset) < ciphertextLength) return undefined
     } catch {
       return undefined
     }
-    this.#fileSizeBytes += length
-    return { offset: fileOffset, length, nonce, authTag: cipher.getAuthTag() }
+    this.#fileSizeBytes += ciphertextLength
+    return { offset: fileOffset, length: ciphertextLength, nonce, authTag: cipher.getAuthTag() }
   }
 
   /** @throws Error if the file does not hold what was written */

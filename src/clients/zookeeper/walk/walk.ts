@@ -67,14 +67,14 @@ export async function walkZnodes(
   const readQueue = new ZnodeReadQueue(client)
   const { promise, resolve, reject } = Promise.withResolvers<void>()
 
-  const handleError = (operationName: string, path: ByteString, errorCode: number): void => {
+  const handleError = (failedRequestName: string, path: ByteString, errorCode: number): void => {
     if (errorCode === zookeeperErrorCodes.noNode) bounds.changed(path)
     else if (errorCode === zookeeperErrorCodes.noAuth) unreadablePaths.push(path)
     else if (errorCode === zookeeperErrorCodes.connectionLoss) {
       reject(
         new ZookeeperConnectionLostError(`the connection to ${client.to} was lost at ${path} (${client.why})`, true),
       )
-    } else reject(toZookeeperError(errorCode, `${operationName} ${path}`, client.why ?? ''))
+    } else reject(toZookeeperError(errorCode, `${failedRequestName} ${path}`, client.why ?? ''))
   }
 
   function gotData(path: ByteString, stat: Buffer): void {
@@ -83,27 +83,27 @@ export async function walkZnodes(
   }
 
   function readInTwoRequests(path: ByteString): void {
-    let data: Buffer | null = null
-    let stat: Buffer | undefined
+    let znodeData: Buffer | null = null
+    let statWithData: Buffer | undefined
     client.askPath(opCodes.getData, path, (errorCode, bodyReader, responseZxid) => {
       bounds.heard(responseZxid)
       if (errorCode !== 0) return handleError('get', path, errorCode)
-      data = bodyReader.buffer()
-      stat = bodyReader.bytes.subarray(bodyReader.pos, bodyReader.pos + statBytes)
-      gotData(path, stat)
+      znodeData = bodyReader.buffer()
+      statWithData = bodyReader.bytes.subarray(bodyReader.pos, bodyReader.pos + statBytes)
+      gotData(path, statWithData)
     })
     client.askPath(opCodes.getAcl, path, (errorCode, bodyReader, responseZxid) => {
       bounds.heard(responseZxid)
-      if (stat === undefined) return // The request for its data already failed.
+      if (statWithData === undefined) return // The request for its data already failed.
       if (errorCode !== 0) return handleError('getAcl', path, errorCode)
       const acl = readAcl(bodyReader)
-      const laterStat = bodyReader.bytes.subarray(bodyReader.end - statBytes, bodyReader.end)
-      if (!haveSameAcl(stat, laterStat)) {
+      const statWithAcl = bodyReader.bytes.subarray(bodyReader.end - statBytes, bodyReader.end)
+      if (!haveSameAcl(statWithData, statWithAcl)) {
         bounds.changed(path)
         pendingPaths.push(path)
         return
       }
-      onZnode({ path, data, acl, stat })
+      onZnode({ path, data: znodeData, acl, stat: statWithData })
     })
   }
 
@@ -112,18 +112,18 @@ export async function walkZnodes(
     client.askPath(opCodes.getAcl, path, (errorCode, bodyReader, responseZxid) => {
       bounds.heard(responseZxid)
       if (errorCode !== 0) return handleError('getAcl', path, errorCode)
-      const stat = bodyReader.bytes.subarray(bodyReader.end - statBytes, bodyReader.end)
+      const statWithAcl = bodyReader.bytes.subarray(bodyReader.end - statBytes, bodyReader.end)
       const acl = readAcl(bodyReader)
-      readQueue.add(path, readDataLength(stat), ({ error, data, stat: laterStat }, responseZxid) => {
+      readQueue.add(path, readDataLength(statWithAcl), ({ error, data, stat: statWithData }, responseZxid) => {
         bounds.heard(responseZxid)
         if (error !== 0) return handleError('get', path, error)
-        if (!haveSameAcl(stat, laterStat)) {
+        if (!haveSameAcl(statWithAcl, statWithData)) {
           bounds.changed(path)
           // Two requests in one packet leave a busy znode less time to change again.
           return readInTwoRequests(path)
         }
-        gotData(path, laterStat)
-        onZnode({ path, data, acl, stat: laterStat })
+        gotData(path, statWithData)
+        onZnode({ path, data, acl, stat: statWithData })
       })
     })
   }

@@ -49,37 +49,37 @@ export class ZnodeCopy {
   }
 
   get(path: ByteString): CopiedZnode | undefined {
-    const handle = this.#znodeTable.findKey(path)
-    return handle === 0 ? undefined : this.#znodeTable.znode(handle)
+    const znodeHandle = this.#znodeTable.findKey(path)
+    return znodeHandle === 0 ? undefined : this.#znodeTable.znode(znodeHandle)
   }
 
   getDataBytes(path: ByteString): number {
-    const handle = this.#znodeTable.findKey(path)
-    return handle === 0 ? 0 : this.#readRecord(handle).dataBytes
+    const znodeHandle = this.#znodeTable.findKey(path)
+    return znodeHandle === 0 ? 0 : this.#readRecord(znodeHandle).dataBytes
   }
 
   *paths(): Generator<ByteString> {
-    for (const handle of this.#znodeTable.handles()) yield this.#znodeTable.key(handle)
+    for (const znodeHandle of this.#znodeTable.handles()) yield this.#znodeTable.key(znodeHandle)
   }
 
   put(znode: WalkedZnode): void {
     const { path, data, acl, stat } = znode
-    const table = this.#znodeTable
+    const znodeTable = this.#znodeTable
     this.remove(path)
     this.#recordBuffer.writeUInt32BE(this.#jsonLines.add(formatApiZnodeLine(znode)), 0)
     this.#recordBuffer.writeUInt32BE(data?.length ?? 0, 4)
     const pathSpan = new ByteSpan(Buffer.from(path, 'latin1'), 0, path.length)
-    const handle = table.add(pathSpan, new ByteSpan(this.#recordBuffer, 0, recordBytes), acl)
-    const { bytes, start } = table.stat(handle)
+    const newZnodeHandle = znodeTable.add(pathSpan, new ByteSpan(this.#recordBuffer, 0, recordBytes), acl)
+    const { bytes, start } = znodeTable.stat(newZnodeHandle)
     stat.copy(bytes, start, 0, sharedStatBytes)
-    table.setPzxid(handle, readPzxid(stat))
-    table.setCversion(handle, readCreatedChildCount(stat))
-    table.addChildren(handle, readChildCount(stat))
+    znodeTable.setPzxid(newZnodeHandle, readPzxid(stat))
+    znodeTable.setCversion(newZnodeHandle, readCreatedChildCount(stat))
+    znodeTable.addChildren(newZnodeHandle, readChildCount(stat))
   }
 
   remove(path: ByteString): void {
-    const handle = this.#znodeTable.findKey(path)
-    if (handle !== 0) this.#znodeTable.remove(handle)
+    const znodeHandle = this.#znodeTable.findKey(path)
+    if (znodeHandle !== 0) this.#znodeTable.remove(znodeHandle)
   }
 
   /**
@@ -91,31 +91,31 @@ export class ZnodeCopy {
     rootPaths: readonly ByteString[],
     { onZnode, ...walkOptions }: Partial<Omit<WalkOptions, 'isWanted'>> = {},
   ): Promise<ConsistencyTracker> {
-    const maskedPaths: ByteString[] = []
+    const pathsWithMaskedAcl: ByteString[] = []
     const { bounds, unreadable } = await walkZnodes(client, rootPaths, {
       ...walkOptions,
       isWanted: path => path !== dcosctlZnodePath && !this.has(path),
       onZnode: znode => {
-        if (hasMaskedAclPasswordDigest(znode.acl)) maskedPaths.push(znode.path)
+        if (hasMaskedAclPasswordDigest(znode.acl)) pathsWithMaskedAcl.push(znode.path)
         onZnode?.(znode)
         this.put(znode)
       },
     })
     if (unreadable.length > 0)
       throw new UnreadableZnodesError(`${formatPaths(unreadable)} can't be read (NoAuth)`, logInSuggestion)
-    if (maskedPaths.length > 0)
+    if (pathsWithMaskedAcl.length > 0)
       throw new UnreadableZnodesError(
-        `the ACL of ${formatPaths(maskedPaths)} can't be read whole: ZooKeeper shows its digests only to a user with the admin right`,
+        `the ACL of ${formatPaths(pathsWithMaskedAcl)} can't be read whole: ZooKeeper shows its digests only to a user with the admin right`,
         adminSuggestion,
       )
     return bounds
   }
 
   /** Returns the znodes whose stat counts other children than the copy has. The root has `omittedChildCount` more. */
-  findWrongChildCounts(omittedChildCount: number): readonly ByteString[] {
+  findWrongChildCounts(omittedRootChildCount: number): readonly ByteString[] {
     const table = this.#znodeTable
     const childCountByHandle = new Int32Array(table.handlesEnd)
-    childCountByHandle[table.findKey('/')] = omittedChildCount
+    childCountByHandle[table.findKey('/')] = omittedRootChildCount
     for (const path of this.paths()) {
       const parentHandle = path === '/' ? 0 : table.findKey(getParentZnodePath(path))
       childCountByHandle[parentHandle] = (childCountByHandle[parentHandle] ?? 0) + 1
@@ -129,35 +129,35 @@ export class ZnodeCopy {
     const orphanPaths = this.paths()
       .filter(path => !this.has(getParentZnodePath(path)))
       .toArray()
-    for (const path of orphanPaths) this.remove(path)
+    for (const orphanPath of orphanPaths) this.remove(orphanPath)
     return orphanPaths.length === 0 ? [] : [...orphanPaths, ...this.removeOrphans()]
   }
 
   summarize(): { readonly totals: ZnodeTotals; readonly largest: LargestZnode } {
     const totals = { znodes: this.#znodeTable.size, dataBytes: 0, ephemerals: 0 }
     let largestZnode: LargestZnode = { key: '', dataBytes: 0 }
-    for (const handle of this.#znodeTable.handles()) {
-      const { dataBytes } = this.#readRecord(handle)
+    for (const znodeHandle of this.#znodeTable.handles()) {
+      const { dataBytes } = this.#readRecord(znodeHandle)
       totals.dataBytes += dataBytes
-      if (this.#znodeTable.ephemeralOwner(handle) !== 0n) totals.ephemerals++
-      if (dataBytes > largestZnode.dataBytes) largestZnode = { key: this.#znodeTable.key(handle), dataBytes }
+      if (this.#znodeTable.ephemeralOwner(znodeHandle) !== 0n) totals.ephemerals++
+      if (dataBytes > largestZnode.dataBytes) largestZnode = { key: this.#znodeTable.key(znodeHandle), dataBytes }
     }
     return { totals, largest: largestZnode }
   }
 
   /** Streams one line for each znode, once. The stream does not keep the table in memory. */
   takeLines(): AsyncGenerator<Uint8Array> {
-    const isCurrentByLine = new Uint8Array(this.#jsonLines.lineCount)
-    for (const handle of this.#znodeTable.handles()) isCurrentByLine[this.#readRecord(handle).line] = 1
-    return this.#jsonLines.bytes(isMarkedIn(isCurrentByLine))
+    const isCurrentByLineIndex = new Uint8Array(this.#jsonLines.lineCount)
+    for (const znodeHandle of this.#znodeTable.handles()) isCurrentByLineIndex[this.#readRecord(znodeHandle).line] = 1
+    return this.#jsonLines.bytes(isMarkedIn(isCurrentByLineIndex))
   }
 
   discard(): void {
     this.#jsonLines.discard()
   }
 
-  #readRecord(handle: ZnodeHandle): { readonly line: number; readonly dataBytes: number } {
-    const record = this.#znodeTable.data(handle)
+  #readRecord(znodeHandle: ZnodeHandle): { readonly line: number; readonly dataBytes: number } {
+    const record = this.#znodeTable.data(znodeHandle)
     if (!record) throw new TypeError('a copied znode has no record')
     return { line: record.bytes.readUInt32BE(record.start), dataBytes: record.bytes.readUInt32BE(record.start + 4) }
   }

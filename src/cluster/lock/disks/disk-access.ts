@@ -42,15 +42,15 @@ export interface DiskLockStateOfAllMasters {
  * @throws DcosctlError REFUSED if a lock can't be parsed
  */
 export const readDiskLocks = (ctx: DiskLockContext): Promise<DiskLockStateOfAllMasters> =>
-  queryDisks(ctx, listMastersWithShell(ctx), async master => runLockScript(ctx, master, readDiskLockScript, {}))
+  queryDisks(ctx, listMastersWithShell(ctx), async masterName => runLockScript(ctx, masterName, readDiskLockScript, {}))
 
 /**
  * Refreshes the lock with this text on every master that has it.
  * @throws DcosctlError REFUSED
  */
 export const refreshDiskLocks = (ctx: DiskLockContext, lockText: string): Promise<DiskLockStateOfAllMasters> =>
-  queryDisks(ctx, listMastersWithShell(ctx), async master =>
-    runLockScript(ctx, master, refreshDiskLockScript, { expected: lockText }),
+  queryDisks(ctx, listMastersWithShell(ctx), async masterName =>
+    runLockScript(ctx, masterName, refreshDiskLockScript, { expected: lockText }),
   )
 
 export interface DiskLockChange {
@@ -72,12 +72,12 @@ export interface DiskLockChange {
  */
 export const changeDiskLocks = (
   ctx: DiskLockContext,
-  changes: readonly DiskLockChange[],
+  diskLockChanges: readonly DiskLockChange[],
 ): Promise<DiskLockStateOfAllMasters> => {
-  const changeByMaster = new Map(changes.map(change => [change.master, change]))
-  return queryDisks(ctx, [...changeByMaster.keys()], async master => {
-    const { from = '', to = '', token, releasedRunId = '' } = changeByMaster.get(master) ?? {}
-    return runLockScript(ctx, master, changeDiskLockScript, {
+  const changeByMaster = new Map(diskLockChanges.map(diskLockChange => [diskLockChange.master, diskLockChange]))
+  return queryDisks(ctx, [...changeByMaster.keys()], async masterName => {
+    const { from = '', to = '', token, releasedRunId = '' } = changeByMaster.get(masterName) ?? {}
+    return runLockScript(ctx, masterName, changeDiskLockScript, {
       expected: from,
       next: to,
       remember: token ? `${token.token} ${token.run}` : '',
@@ -89,55 +89,55 @@ export const changeDiskLocks = (
 async function queryDisks(
   ctx: DiskLockContext,
   masterNames: readonly NodeName[],
-  queryMaster: (master: NodeName) => Promise<string>,
+  queryMaster: (masterName: NodeName) => Promise<string>,
 ): Promise<DiskLockStateOfAllMasters> {
-  const masterAnswers = await Promise.all(
-    masterNames.map(async master => {
+  const outputOrErrorPerDisk = await Promise.all(
+    masterNames.map(async masterName => {
       try {
-        return { master, output: await queryMaster(master) }
+        return { master: masterName, output: await queryMaster(masterName) }
       } catch (error) {
-        return { master, why: errorMessage(error) }
+        return { master: masterName, why: errorMessage(error) }
       }
     }),
   )
   return {
     masters: listMastersWithShell(ctx).length,
-    reached: masterAnswers.flatMap(({ master, output }) =>
+    reached: outputOrErrorPerDisk.flatMap(({ master, output }) =>
       output === undefined ? [] : [parseDiskState(master, output)],
     ),
-    unreached: masterAnswers.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, reason: why }])),
+    unreached: outputOrErrorPerDisk.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, reason: why }])),
   }
 }
 
 async function runLockScript(
   { hosts }: DiskLockContext,
   master: NodeName,
-  script: string,
-  variables: ScriptVariables,
+  lockScript: string,
+  scriptVariables: ScriptVariables,
 ): Promise<string> {
   const host = await hosts.host(master)
-  const output = await runScriptOrThrow(host, 'asking for the claim', script, {
+  const lockScriptOutput = await runScriptOrThrow(host, 'asking for the claim', lockScript, {
     runAs: 'root',
-    variables: { base: dcosctlDataDirOnNode, ...variables },
+    variables: { base: dcosctlDataDirOnNode, ...scriptVariables },
     timeoutMs,
   })
-  if (output.endsWith('end=look\n')) return output
+  if (lockScriptOutput.endsWith('end=look\n')) return lockScriptOutput
   throw new NodeProtocolError(master, { what: `the answer of ${master} about the claim on its disk was cut short` })
 }
 
-function parseDiskState(master: NodeName, output: string): MasterDiskLockState {
+function parseDiskState(master: NodeName, lockScriptOutput: string): MasterDiskLockState {
   const getValues = (key: string) =>
-    output.split('\n').flatMap(line => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []))
-  const [lockText] = getValues('claim')
+    lockScriptOutput.split('\n').flatMap(line => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []))
+  const [lockJson] = getValues('claim')
   return {
     master,
     fencingToken: Number(getValues('token')[0]) || 0,
     releasedRuns: getValues('released'),
     // Use the absolute age, since the clock may have been set back.
     lock:
-      lockText === undefined
+      lockJson === undefined
         ? undefined
-        : { text: lockText, node: parseDiskLock(master, lockText), ageSeconds: Math.abs(Number(getValues('age')[0])) },
+        : { text: lockJson, node: parseDiskLock(master, lockJson), ageSeconds: Math.abs(Number(getValues('age')[0])) },
   }
 }
 

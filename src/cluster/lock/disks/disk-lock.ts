@@ -55,21 +55,21 @@ const maxBackoffMs = 600
  * @throws ClusterLockedError, LockRaceError if a race has no winner, NoMajorityError, or REFUSED if an existing lock
  * can't be read
  */
-export async function acquireDiskLock(ctx: DiskLockContext, options: NewDiskLockOptions): Promise<HeldDiskLock> {
-  const { run, kind, runbook, cluster, who, now, zkToken = 0, quorum = 'majority' } = options
-  const lockedAt = now().toISOString()
-  for (let attempt = 1; ; attempt++) {
+export async function acquireDiskLock(ctx: DiskLockContext, lockOptions: NewDiskLockOptions): Promise<HeldDiskLock> {
+  const { run, kind, runbook, cluster, who, now, zkToken = 0, quorum = 'majority' } = lockOptions
+  const lockedAtIso = now().toISOString()
+  for (let attemptNumber = 1; ; attemptNumber++) {
     const disks = await readDiskLocks(ctx)
-    const neededCount = countRequiredDisks(disks, quorum)
-    const otherLocks = listValidDiskLocks(disks).filter(({ node }) => node.run !== run)
-    if (otherLocks.some(({ node }) => node.state !== 'taking')) throw lockedOnDisksError(otherLocks)
-    if (attempt > maxAttempts) throw new LockRaceError(otherLocks, disks)
+    const disksNeeded = countRequiredDisks(disks, quorum)
+    const rivalLocks = listValidDiskLocks(disks).filter(({ node }) => node.run !== run)
+    if (rivalLocks.some(({ node }) => node.state !== 'taking')) throw lockedOnDisksError(rivalLocks)
+    if (attemptNumber > maxAttempts) throw new LockRaceError(rivalLocks, disks)
     const highestToken = Math.max(getHighestFencingTokenOnDisks(disks), zkToken)
     // A read-only run does not lock out others, so it needs no new token.
     const token = kind === 'changing' ? highestToken + 1 : Math.max(highestToken, 1)
-    const record = { format: 1, cluster, run, runbook, kind, who, since: lockedAt, state: 'taking', token } as const
-    const freeDisks = disks.reached.filter(({ master }) => !otherLocks.some(otherLock => otherLock.master === master))
-    const heldLock = freeDisks.length >= neededCount ? await writeLock(ctx, freeDisks, record, neededCount) : undefined
+    const record = { format: 1, cluster, run, runbook, kind, who, since: lockedAtIso, state: 'taking', token } as const
+    const freeDisks = disks.reached.filter(({ master }) => !rivalLocks.some(rivalLock => rivalLock.master === master))
+    const heldLock = freeDisks.length >= disksNeeded ? await writeLock(ctx, freeDisks, record, disksNeeded) : undefined
     if (heldLock) return heldLock
     await pause(Math.random() * maxBackoffMs)
   }
@@ -79,8 +79,8 @@ export async function acquireDiskLock(ctx: DiskLockContext, options: NewDiskLock
  * Returns how many masters' disks must hold the lock.
  * @throws NoMajorityError if too few masters answer
  */
-function countRequiredDisks(diskStates: DiskLockStateOfAllMasters, enough: NewDiskLockOptions['quorum']): number {
-  if (enough === 'reachable' && diskStates.reached.length > 0) return diskStates.reached.length
+function countRequiredDisks(diskStates: DiskLockStateOfAllMasters, quorumRule: NewDiskLockOptions['quorum']): number {
+  if (quorumRule === 'reachable' && diskStates.reached.length > 0) return diskStates.reached.length
   const majorityCount = getQuorumSize(diskStates.masters)
   if (diskStates.reached.length < majorityCount) throw new NoMajorityError(diskStates)
   return majorityCount
@@ -91,27 +91,27 @@ async function writeLock(
   ctx: DiskLockContext,
   unlockedDisks: DiskLockStateOfAllMasters['reached'],
   record: DiskLockRecord,
-  neededCount: number,
+  requiredDiskCount: number,
 ): Promise<HeldDiskLock | undefined> {
   const { run, token, kind } = record
-  const [takingText, runningText] = [serializeDiskLock(record), serializeDiskLock({ ...record, state: 'running' })]
+  const [takingLockJson, runningText] = [serializeDiskLock(record), serializeDiskLock({ ...record, state: 'running' })]
   const disksAfterClaim = await changeDiskLocks(
     ctx,
-    unlockedDisks.map(({ master, lock }) => ({ master, from: lock?.text ?? '', to: takingText })),
+    unlockedDisks.map(({ master, lock }) => ({ master, from: lock?.text ?? '', to: takingLockJson })),
   )
-  const claimedDisks = filterDisksWithLock(disksAfterClaim, takingText)
-  if (claimedDisks.length >= neededCount) {
-    const tokenField = kind === 'changing' ? { token: { token, run } } : {}
+  const claimedDisks = filterDisksWithLock(disksAfterClaim, takingLockJson)
+  if (claimedDisks.length >= requiredDiskCount) {
+    const fencingTokenField = kind === 'changing' ? { token: { token, run } } : {}
     const disksAfterConfirm = await changeDiskLocks(
       ctx,
-      claimedDisks.map(({ master }) => ({ master, from: takingText, to: runningText, ...tokenField })),
+      claimedDisks.map(({ master }) => ({ master, from: takingLockJson, to: runningText, ...fencingTokenField })),
     )
-    if (filterDisksWithLock(disksAfterConfirm, runningText).length >= neededCount)
-      return createHeldLock(ctx, { ...record, state: 'running' }, neededCount)
+    if (filterDisksWithLock(disksAfterConfirm, runningText).length >= requiredDiskCount)
+      return createHeldLock(ctx, { ...record, state: 'running' }, requiredDiskCount)
   }
   await removeLocks(
     ctx,
-    unlockedDisks.flatMap(({ master }) => [takingText, runningText].map(text => ({ master, from: text, to: '' }))),
+    unlockedDisks.flatMap(({ master }) => [takingLockJson, runningText].map(text => ({ master, from: text, to: '' }))),
   )
   return undefined
 }
@@ -120,18 +120,18 @@ async function writeLock(
  * Removes a lock from the disks, in one round per expected text, since a disk may hold it in the state `taking` or
  * `running`.
  */
-async function removeLocks(ctx: DiskLockContext, changes: readonly DiskLockChange[]): Promise<void> {
-  const changesByOldText = Map.groupBy(changes, ({ from }) => from)
-  for (const roundChanges of changesByOldText.values()) await changeDiskLocks(ctx, roundChanges)
+async function removeLocks(ctx: DiskLockContext, lockRemovals: readonly DiskLockChange[]): Promise<void> {
+  const changesByOldText = Map.groupBy(lockRemovals, ({ from }) => from)
+  for (const removalsOfRound of changesByOldText.values()) await changeDiskLocks(ctx, removalsOfRound)
 }
 
 /**
  * Takes the lock again for a run of this workstation, after a pause or a crash.
  * @throws LockNotHeldError, NoMajorityError, or ClusterLockedError if another run, workstation or live process has it
  */
-export const resumeDiskLock = (ctx: DiskLockContext, options: DiskLockOptions): Promise<HeldLock> =>
-  takeOver(ctx, options, claims => {
-    const { who } = options
+export const resumeDiskLock = (ctx: DiskLockContext, diskLockOptions: DiskLockOptions): Promise<HeldLock> =>
+  takeOver(ctx, diskLockOptions, claims => {
+    const { who } = diskLockOptions
     const otherHostLocks = claims.filter(({ node }) => node.who.host !== who.host)
     if (otherHostLocks.length > 0) throw lockedOnDisksError(otherHostLocks, 'It was started on another host.')
     const driven = claims.find(
@@ -141,8 +141,8 @@ export const resumeDiskLock = (ctx: DiskLockContext, options: DiskLockOptions): 
   })
 
 /** Takes over an inactive run of another workstation. @throws LockNotHeldError, NoMajorityError, ClusterLockedError */
-export const adoptDiskLock = (ctx: DiskLockContext, options: DiskLockOptions): Promise<HeldLock> =>
-  takeOver(ctx, options, assertNotActive)
+export const adoptDiskLock = (ctx: DiskLockContext, diskLockOptions: DiskLockOptions): Promise<HeldLock> =>
+  takeOver(ctx, diskLockOptions, assertNotActive)
 
 function assertNotActive(diskLocks: ReturnType<typeof listValidDiskLocks>): void {
   if (diskLocks.some(isDiskLockActive))
@@ -152,37 +152,37 @@ function assertNotActive(diskLocks: ReturnType<typeof listValidDiskLocks>): void
 async function takeOver(
   ctx: DiskLockContext,
   { run, who, zkToken = 0 }: DiskLockOptions,
-  checkLocks: (ownLocks: ReturnType<typeof listValidDiskLocks>) => void,
+  assertMayTakeOver: (ownLocks: ReturnType<typeof listValidDiskLocks>) => void,
 ): Promise<HeldLock> {
   const diskStates = await readDiskLocks(ctx)
   const diskLocks = listValidDiskLocks(diskStates)
-  const otherClaims = diskLocks.filter(({ node }) => node.run !== run)
-  if (otherClaims.length > 0) throw lockedOnDisksError(otherClaims)
-  const ownClaims = diskLocks.filter(({ node }) => node.run === run)
-  checkLocks(ownClaims)
-  const newestClaim = ownClaims.toSorted((a, b) => b.node.token - a.node.token)[0]
-  if (!newestClaim)
+  const otherRunLocks = diskLocks.filter(({ node }) => node.run !== run)
+  if (otherRunLocks.length > 0) throw lockedOnDisksError(otherRunLocks)
+  const ownRunLocks = diskLocks.filter(({ node }) => node.run === run)
+  assertMayTakeOver(ownRunLocks)
+  const newestOwnLock = ownRunLocks.toSorted((a, b) => b.node.token - a.node.token)[0]
+  if (!newestOwnLock)
     throw diskStates.unreached.length > 0 && diskStates.reached.length < getQuorumSize(diskStates.masters)
       ? new NoMajorityError(diskStates)
       : new LockNotHeldError(run)
-  const neededCount = countRequiredDisks(diskStates, 'majority')
+  const requiredDiskCount = countRequiredDisks(diskStates, 'majority')
   const token = Math.max(getHighestFencingTokenOnDisks(diskStates), zkToken) + 1
-  const lockRecord: DiskLockRecord = { ...newestClaim.node, who, state: 'running', token }
-  const text = serializeDiskLock(lockRecord)
-  const disksAfter = await changeDiskLocks(
+  const newLockRecord: DiskLockRecord = { ...newestOwnLock.node, who, state: 'running', token }
+  const text = serializeDiskLock(newLockRecord)
+  const disksAfterTakeOver = await changeDiskLocks(
     ctx,
     diskStates.reached.map(({ master, lock }) => ({ master, from: lock?.text ?? '', to: text, token: { token, run } })),
   )
-  const claimedDisks = filterDisksWithLock(disksAfter, text)
-  if (claimedDisks.length >= neededCount) return createHeldLock(ctx, lockRecord, neededCount)
+  const claimedDisks = filterDisksWithLock(disksAfterTakeOver, text)
+  if (claimedDisks.length >= requiredDiskCount) return createHeldLock(ctx, newLockRecord, requiredDiskCount)
   // Someone else resumed the run at the same moment, so undo our change on the disks that we reached first.
   const oldTextByMaster = new Map(diskStates.reached.map(({ master, lock }) => [master, lock?.text ?? '']))
   await changeDiskLocks(
     ctx,
     claimedDisks.map(({ master }) => ({ master, from: text, to: oldTextByMaster.get(master) ?? '' })),
   )
-  const rivalLocks = listValidDiskLocks(disksAfter).filter(({ text: lockText }) => lockText !== text)
-  throw rivalLocks.length > 0 ? lockedOnDisksError(rivalLocks) : new NoMajorityError(disksAfter)
+  const rivalLocks = listValidDiskLocks(disksAfterTakeOver).filter(({ text: diskLockJson }) => diskLockJson !== text)
+  throw rivalLocks.length > 0 ? lockedOnDisksError(rivalLocks) : new NoMajorityError(disksAfterTakeOver)
 }
 
 /**
@@ -191,17 +191,17 @@ async function takeOver(
  */
 export async function releaseDiskLockOfLostRun(ctx: DiskLockContext, runId: string): Promise<boolean> {
   const diskStates = await readDiskLocks(ctx)
-  const lockedDisks = diskStates.reached.filter(({ lock }) => lock?.node.run === runId)
-  if (lockedDisks.length === 0) return false
+  const disksLockedByRun = diskStates.reached.filter(({ lock }) => lock?.node.run === runId)
+  if (disksLockedByRun.length === 0) return false
   assertNotActive(listValidDiskLocks(diskStates).filter(({ node }) => node.run === runId))
   countRequiredDisks(diskStates, 'majority')
-  const disksAfter = await changeDiskLocks(
+  const disksAfterRelease = await changeDiskLocks(
     ctx,
     diskStates.reached
       .filter(({ lock }) => lock === undefined || lock.node.run === runId)
       .map(({ master, lock }) => ({ master, from: lock?.text ?? '', to: '', releasedRunId: runId })),
   )
-  const remainingLocks = listValidDiskLocks(disksAfter).filter(({ node }) => node.run === runId)
+  const remainingLocks = listValidDiskLocks(disksAfterRelease).filter(({ node }) => node.run === runId)
   if (remainingLocks.length > 0) throw lockedOnDisksError(remainingLocks, 'Its process was active a moment ago.')
   return true
 }
@@ -212,10 +212,10 @@ export async function releaseDiskLockOfLostRun(ctx: DiskLockContext, runId: stri
  */
 export async function refuseIfLockedOnDisks(
   ctx: DiskLockContext,
-  tolerated: 'nobody' | 'a paused run' = 'nobody',
+  allowedRun: 'nobody' | 'a paused run' = 'nobody',
 ): Promise<{ readonly token: number }> {
   const disks = await readDiskLocks(ctx)
-  const others = listConfirmedDiskLocks(disks).filter(({ node }) => tolerated === 'nobody' || node.state === 'running')
+  const others = listConfirmedDiskLocks(disks).filter(({ node }) => allowedRun === 'nobody' || node.state === 'running')
   if (others.length > 0) throw lockedOnDisksError(others)
   return { token: getHighestFencingTokenOnDisks(disks) }
 }
@@ -228,23 +228,23 @@ function createHeldLock(ctx: DiskLockContext, initialRecord: DiskLockRecord, nee
   const rewriteLock = async (newLockText: string, releasedRunId?: string): Promise<void> => {
     if (hold.lossSignal.aborted) throw hold.lossSignal.reason
     const oldLockText = serializeDiskLock(currentRecord)
-    const disksAfter = await changeDiskLocks(
+    const disksAfterRewrite = await changeDiskLocks(
       ctx,
-      ctx.file.masters.map(({ name: master }) => ({
-        master,
+      ctx.file.masters.map(({ name: masterName }) => ({
+        master: masterName,
         from: oldLockText,
         to: newLockText,
         ...(releasedRunId === undefined ? {} : { releasedRunId }),
       })),
     )
-    const writtenCount = disksAfter.reached.filter(({ lock }) => (lock?.text ?? '') === newLockText).length
-    if (writtenCount >= needed) return
-    const failureTexts = disksAfter.unreached.map(({ master, reason }) => `${master}: ${reason}`)
-    const otherLock = listValidDiskLocks(disksAfter).find(({ node }) => node.run !== run)
+    const rewrittenDiskCount = disksAfterRewrite.reached.filter(({ lock }) => (lock?.text ?? '') === newLockText).length
+    if (rewrittenDiskCount >= needed) return
+    const unreachedMasterTexts = disksAfterRewrite.unreached.map(({ master, reason }) => `${master}: ${reason}`)
+    const otherRunLock = listValidDiskLocks(disksAfterRewrite).find(({ node }) => node.run !== run)
     throw new LockLostError(
-      otherLock
-        ? `run ${otherLock.node.run} has it`
-        : `too few masters could be reached: ${failureTexts.join('; ') || 'it is no longer there'}`,
+      otherRunLock
+        ? `run ${otherRunLock.node.run} has it`
+        : `too few masters could be reached: ${unreachedMasterTexts.join('; ') || 'it is no longer there'}`,
       run,
     )
   }

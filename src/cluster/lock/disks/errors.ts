@@ -13,14 +13,14 @@ const listMasters = (diskLocks: readonly { readonly master: string }[]): string 
 
 /** Creates the error for a lock that another run holds. */
 export function lockedOnDisksError(diskLocks: readonly DiskLockOnMaster[], reason?: string): ClusterLockedError {
-  const newestClaim = diskLocks.toSorted((a, b) => b.node.token - a.node.token)[0]
-  if (!newestClaim) return new ClusterLockedError(undefined, undefined, reason)
-  const { node } = newestClaim
-  const holderClaims = diskLocks.filter(claim => claim.node.run === node.run)
+  const newestDiskLock = diskLocks.toSorted((a, b) => b.node.token - a.node.token)[0]
+  if (!newestDiskLock) return new ClusterLockedError(undefined, undefined, reason)
+  const { node } = newestDiskLock
+  const holderDiskLocks = diskLocks.filter(diskLock => diskLock.node.run === node.run)
   const { kind: _, ...sharedFields } = node
   const { format, run, who, since, token } = node
-  const holder = holderClaims.some(isDiskLockActive) ? ({ format, run, who, since, token } as const) : undefined
-  const where = `The lock is on the disk${holderClaims.length > 1 ? 's' : ''} of ${listMasters(holderClaims)}.`
+  const holder = holderDiskLocks.some(isDiskLockActive) ? ({ format, run, who, since, token } as const) : undefined
+  const where = `The lock is on the disk${holderDiskLocks.length > 1 ? 's' : ''} of ${listMasters(holderDiskLocks)}.`
   const state = node.state === 'paused' ? 'paused' : 'running'
   return new ClusterLockedError({ ...sharedFields, state }, holder, reason === undefined ? where : `${where} ${reason}`)
 }
@@ -29,11 +29,11 @@ export function lockedOnDisksError(diskLocks: readonly DiskLockOnMaster[], reaso
 export class LockRaceError extends DcosctlError {
   constructor(rivalLocks: readonly DiskLockOnMaster[], { masters, reached }: DiskLockStateOfAllMasters) {
     const [rival] = rivalLocks
-    const rivalText = rival
+    const rivalRunText = rival
       ? `run ${rival.node.run} of ${rival.node.who.user}@${rival.node.who.host} is taking it, or was interrupted while doing so (on ${listMasters(rivalLocks)})`
       : 'another run was taking it at the same time'
     super('LOCKED', {
-      what: `The lock must be written to the disks of ${getQuorumSize(masters)} of ${masters} masters, and that failed (${reached.length} can be reached): ${rivalText}.`,
+      what: `The lock must be written to the disks of ${getQuorumSize(masters)} of ${masters} masters, and that failed (${reached.length} can be reached): ${rivalRunText}.`,
       state: 'Nothing was changed; this run removed its own part of the lock.',
       next: [
         'try again in a minute',

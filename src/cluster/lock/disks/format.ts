@@ -20,15 +20,15 @@ export const serializeDiskLock = (lockRecord: DiskLockRecord): string => JSON.st
  * Parses the text of a master's claim.json.
  * @throws DcosctlError REFUSED if this version of dcosctl can't read it
  */
-export function parseDiskLock(master: string, lockJson: string): DiskLockRecord {
+export function parseDiskLock(masterName: string, lockJson: string): DiskLockRecord {
   try {
     return diskLockSchema.parse(JSON.parse(lockJson))
-  } catch (cause) {
+  } catch (parseError) {
     throw new DcosctlError('REFUSED', {
-      what: `/var/lib/dcosctl/claim/claim.json on ${master} was not written by this version of dcosctl.`,
+      what: `/var/lib/dcosctl/claim/claim.json on ${masterName} was not written by this version of dcosctl.`,
       state: 'Somebody else may be working on this cluster. Nothing was changed.',
       next: ['use the version of dcosctl that wrote it, or ask whoever works on this cluster before removing it'],
-      cause,
+      cause: parseError,
     })
   }
 }

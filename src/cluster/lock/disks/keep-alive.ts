@@ -30,7 +30,7 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
   readonly hold: LockHandle
   stop(): void
 } {
-  const lossController = new AbortController()
+  const lockLossController = new AbortController()
   let isRefreshing = false
 
   /**
@@ -38,20 +38,20 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
    * @throws LockLostError if it is certainly lost
    */
   const confirmLockHeld = (diskStates: DiskLockStateOfAllMasters): true | undefined => {
-    if (lossController.signal.aborted) throw lossController.signal.reason
-    const heldCount = filterDisksWithLock(diskStates, text).length
-    if (heldCount >= enough) return true
+    if (lockLossController.signal.aborted) throw lockLossController.signal.reason
+    const disksWithOurLockCount = filterDisksWithLock(diskStates, text).length
+    if (disksWithOurLockCount >= enough) return true
     const disksWithoutOurLock = diskStates.reached.filter(({ lock }) => lock?.text !== text)
-    if (heldCount + diskStates.unreached.length >= enough) return undefined
-    const otherLock = disksWithoutOurLock.find(({ lock }) => lock !== undefined)?.lock?.node
+    if (disksWithOurLockCount + diskStates.unreached.length >= enough) return undefined
+    const otherRunLockRecord = disksWithoutOurLock.find(({ lock }) => lock !== undefined)?.lock?.node
     const error = new LockLostError(
-      otherLock
-        ? `run ${otherLock.run} holds it on the masters' disks now, by ${otherLock.who.user}@${otherLock.who.host}`
+      otherRunLockRecord
+        ? `run ${otherRunLockRecord.run} holds it on the masters' disks now, by ${otherRunLockRecord.who.user}@${otherRunLockRecord.who.host}`
         : `it is gone from the disks of ${disksWithoutOurLock.map(({ master }) => master).join(' and ')}`,
       run,
     )
     stop()
-    lossController.abort(error)
+    lockLossController.abort(error)
     throw error
   }
 
@@ -84,15 +84,15 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
     stop,
     hold: {
       token,
-      lossSignal: lossController.signal,
+      lossSignal: lockLossController.signal,
       async assertHeld() {
         const deadlineMs = performance.now() + requestTimeoutMs
         for (;;) {
           const diskStates = await refreshDiskLocks(ctx, text)
           if (confirmLockHeld(diskStates)) return copyToUnlockedDisks(diskStates)
           if (performance.now() > deadlineMs) {
-            const failuresText = diskStates.unreached.map(({ master, reason }) => `${master}: ${reason}`).join('; ')
-            throw new LockLostError(`a majority of the masters can't be reached to check it: ${failuresText}`, run)
+            const unreachedText = diskStates.unreached.map(({ master, reason }) => `${master}: ${reason}`).join('; ')
+            throw new LockLostError(`a majority of the masters can't be reached to check it: ${unreachedText}`, run)
           }
           await pause(pollIntervalMs)
         }

@@ -13,12 +13,12 @@ export interface DiskLockOnMaster extends DiskLockWithAge {
  * lock or holding a read lock.
  */
 export function listValidDiskLocks({ reached }: DiskLockStateOfAllMasters): readonly DiskLockOnMaster[] {
-  const releasedRuns = new Set(reached.flatMap(disk => disk.releasedRuns))
-  return reached.flatMap(({ master, lock }) => (lock && !isDead(lock, releasedRuns) ? [{ master, ...lock }] : []))
+  const releasedRunIds = new Set(reached.flatMap(diskState => diskState.releasedRuns))
+  return reached.flatMap(({ master, lock }) => (lock && !isDead(lock, releasedRunIds) ? [{ master, ...lock }] : []))
 }
 
-function isDead({ node, ageSeconds }: DiskLockWithAge, releasedRuns: ReadonlySet<string>): boolean {
-  if (releasedRuns.has(node.run)) return true
+function isDead({ node, ageSeconds }: DiskLockWithAge, releasedRunIds: ReadonlySet<string>): boolean {
+  if (releasedRunIds.has(node.run)) return true
   return ageSeconds > deadAfterSeconds && (node.kind === 'reading' || node.state === 'taking')
 }
 
@@ -35,5 +35,5 @@ export const getHighestFencingTokenOnDisks = ({ reached }: DiskLockStateOfAllMas
 /** Returns the disks that hold a lock with exactly this text. */
 export const filterDisksWithLock = (
   { reached }: DiskLockStateOfAllMasters,
-  lockText: string,
-): readonly MasterDiskLockState[] => reached.filter(({ lock }) => lock?.text === lockText)
+  lockJson: string,
+): readonly MasterDiskLockState[] => reached.filter(({ lock }) => lock?.text === lockJson)

@@ -9,13 +9,13 @@ import type { LockState } from './lock-state.ts'
  * died
  */
 export async function assertNoActiveRun(fetchLockState: () => Promise<LockState>): Promise<void> {
-  let orphanedToken: number | undefined
+  let tokenSeenWithNoHolder: number | undefined
   for (;;) {
     const { claim, holder } = await fetchLockState()
     if (claim?.node.state !== 'running') return
     if (holder) throw new ClusterBusyError(claim.node)
-    if (claim.node.token === orphanedToken) throw new ClusterLockedError(claim.node, undefined, deadProcessNote)
-    orphanedToken = claim.node.token
+    if (claim.node.token === tokenSeenWithNoHolder) throw new ClusterLockedError(claim.node, undefined, deadProcessNote)
+    tokenSeenWithNoHolder = claim.node.token
   }
 }
 

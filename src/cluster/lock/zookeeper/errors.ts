@@ -11,24 +11,24 @@ export class ClusterLockedError extends DcosctlError {
   readonly claim: LockRecord | undefined
   readonly holder: LockHolderRecord | undefined
 
-  constructor(claim: LockRecord | undefined, holder: LockHolderRecord | undefined, reason?: string) {
+  constructor(lockRecord: LockRecord | undefined, holderRecord: LockHolderRecord | undefined, reason?: string) {
     super('LOCKED', {
-      what: `${claim ? describeLock(claim) : 'The cluster is locked, but not by a run'}${describeHolder(holder)}.${reason ? ` ${reason}` : ''}`,
+      what: `${lockRecord ? describeLock(lockRecord) : 'The cluster is locked, but not by a run'}${describeHolder(holderRecord)}.${reason ? ` ${reason}` : ''}`,
       state: 'Nothing was changed by this command.',
       next: [suggest`see who holds the lock:  dcosctl status`],
     })
     this.name = 'ClusterLockedError'
-    this.claim = claim
-    this.holder = holder
+    this.claim = lockRecord
+    this.holder = holderRecord
   }
 }
 
 const describeLock = ({ run, runbook, who, since, state }: LockRecord): string =>
   `Run ${run} (${runbook}) by ${who.user}@${who.host} has held the lock on this cluster since ${since} and is ${state}`
 
-const describeHolder = (holder: LockHolderRecord | undefined): string =>
-  holder
-    ? `; ${formatProcess(holder.who)} has been working on it since ${holder.since}`
+const describeHolder = (holderRecord: LockHolderRecord | undefined): string =>
+  holderRecord
+    ? `; ${formatProcess(holderRecord.who)} has been working on it since ${holderRecord.since}`
     : '; no process is working on it now'
 
 /** The run holds no lock that could be resumed. */
@@ -63,14 +63,14 @@ export class LockUnconfirmedError extends DcosctlError {
 export class ClusterBusyError extends DcosctlError {
   readonly claim: LockRecord
 
-  constructor(claim: LockRecord) {
+  constructor(activeLockRecord: LockRecord) {
     super('LOCKED', {
-      what: `${describeLock(claim)}. This command can only run at the same time while that run is paused.`,
+      what: `${describeLock(activeLockRecord)}. This command can only run at the same time while that run is paused.`,
       state: 'Nothing was changed by this command.',
       next: ['try again when that run is paused or has ended'],
     })
     this.name = 'ClusterBusyError'
-    this.claim = claim
+    this.claim = activeLockRecord
   }
 }
 

@@ -67,8 +67,8 @@ export type LockRecord = Readonly<z.infer<typeof claim>>
 export type LockHolderRecord = Readonly<z.infer<typeof holder>>
 export type ReadLockRecord = Readonly<z.infer<typeof reading>>
 
-export const encodeLockRecord = (record: LockRecord | LockHolderRecord | ReadLockRecord): Buffer =>
-  Buffer.from(`${JSON.stringify(record)}\n`)
+export const encodeLockRecord = (lockZnodeRecord: LockRecord | LockHolderRecord | ReadLockRecord): Buffer =>
+  Buffer.from(`${JSON.stringify(lockZnodeRecord)}\n`)
 
 /**
  * Parses the content of /dcosctl/claim.
@@ -86,7 +86,7 @@ export const parseLockHolderRecord = (bytes: Buffer): LockHolderRecord => read(l
  */
 export const parseReadLockRecord = (bytes: Buffer): ReadLockRecord => read(lockZnodePaths.reading, reading, bytes)
 
-export const encodeFencingTokenCounter = (token: number): Buffer => Buffer.from(`${token}\n`)
+export const encodeFencingTokenCounter = (fencingToken: number): Buffer => Buffer.from(`${fencingToken}\n`)
 
 /**
  * Parses the number in /dcosctl/token.
@@ -106,9 +106,9 @@ function read<T>(znodePath: string, schema: z.ZodType<T>, znodeData: Buffer): T 
   } catch {
     throw unreadableZnodeError(znodePath, 'is not JSON')
   }
-  const formatResult = z.object({ format: z.number() }).safeParse(parsedJson)
-  if (formatResult.success && formatResult.data.format !== 1) {
-    throw unreadableZnodeError(znodePath, `has format ${formatResult.data.format}, this dcosctl knows format 1`)
+  const formatFieldParse = z.object({ format: z.number() }).safeParse(parsedJson)
+  if (formatFieldParse.success && formatFieldParse.data.format !== 1) {
+    throw unreadableZnodeError(znodePath, `has format ${formatFieldParse.data.format}, this dcosctl knows format 1`)
   }
   const parseResult = schema.safeParse(parsedJson)
   if (!parseResult.success)
@@ -119,9 +119,9 @@ function read<T>(znodePath: string, schema: z.ZodType<T>, znodeData: Buffer): T 
   return parseResult.data
 }
 
-function unreadableZnodeError(path: string, problemText: string): DcosctlError {
+function unreadableZnodeError(znodePath: string, problemText: string): DcosctlError {
   return new DcosctlError('REFUSED', {
-    what: `ZooKeeper's ${path} ${problemText}.`,
+    what: `ZooKeeper's ${znodePath} ${problemText}.`,
     state: 'Somebody else may be working on this cluster. Nothing was changed.',
     next: ['use the version of dcosctl that wrote it, or ask whoever works on this cluster before removing it'],
   })

@@ -41,9 +41,9 @@ export function keepZookeeperLockAlive({ session, clock, runId, token, ownership
   let provedAt = clock.monotonic()
   let isVerifying = false
 
-  const lose = (lossReason: string, cause?: unknown): LockLostError => {
+  const lose = (lossReason: string, lossCause?: unknown): LockLostError => {
     stop()
-    const error = new LockLostError(lossReason, runId, cause)
+    const error = new LockLostError(lossReason, runId, lossCause)
     lost.abort(error)
     return error
   }
@@ -71,7 +71,7 @@ export function keepZookeeperLockAlive({ session, clock, runId, token, ownership
     throwIfLost()
   }
 
-  const onTick = () => {
+  const verifyLockIfDue = () => {
     if (clock.monotonic() >= session.aliveUntil) lose('no quorum has confirmed it for nearly a session time-out')
     if (lost.signal.aborted || isVerifying || clock.monotonic() - provedAt < session.timeoutMs * verifyIntervalFraction)
       return
@@ -82,15 +82,15 @@ export function keepZookeeperLockAlive({ session, clock, runId, token, ownership
         isVerifying = false
       })
   }
-  const verifyTimer = setInterval(onTick, Math.max(10, session.timeoutMs * tickIntervalFraction))
+  const verifyTimer = setInterval(verifyLockIfDue, Math.max(10, session.timeoutMs * tickIntervalFraction))
   verifyTimer.unref()
-  const stopListening = session.listen(({ kind }) => {
+  const removeSessionListener = session.listen(({ kind }) => {
     if (kind === 'expired') lose('the ZooKeeper session has expired')
     if (kind === 'closed') lose('the ZooKeeper session was closed')
   })
   function stop(): void {
     clearInterval(verifyTimer)
-    stopListening()
+    removeSessionListener()
   }
 
   return {

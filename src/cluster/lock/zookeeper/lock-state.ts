@@ -45,8 +45,8 @@ export async function listReadLocks(session: ZookeeperSession): Promise<readonly
   await session.sync()
   const runIds = (await ignoreNoNode(session.children(lockZnodePaths.reading))) ?? []
   const znodes = await Promise.all(runIds.map(runId => ignoreNoNode(session.get(`${lockZnodePaths.reading}/${runId}`))))
-  return znodes.flatMap(znode => (znode ? [parseReadLockRecord(znode.data)] : []))
+  return znodes.flatMap(readLockZnode => (readLockZnode ? [parseReadLockRecord(readLockZnode.data)] : []))
 }
 
-export const ignoreNoNode = <T>(promise: Promise<T>): Promise<T | undefined> =>
-  ignoreMissing(promise, error => error instanceof NoNodeError)
+export const ignoreNoNode = <T>(zookeeperRequest: Promise<T>): Promise<T | undefined> =>
+  ignoreMissing(zookeeperRequest, error => error instanceof NoNodeError)

@@ -28,21 +28,21 @@ interface ReadLock {
  */
 export async function acquireReadLock(options: ZookeeperLockOptions & { readonly runbook: string }): Promise<ReadLock> {
   const { session, clock, run, runbook, who, now } = options
-  const lockPath = `${lockZnodePaths.reading}/${run}`
+  const readLockZnodePath = `${lockZnodePaths.reading}/${run}`
   await createLockZnodes(session)
   try {
     await session.create(
-      lockPath,
+      readLockZnodePath,
       encodeLockRecord({ format: 1, run, runbook, who, since: now().toISOString() }),
       'ephemeral',
     )
   } catch (error) {
     if (!(error instanceof NodeExistsError)) throw error
-    const existingZnode = await ignoreNoNode(session.get(lockPath))
-    if (existingZnode?.stat.ephemeralOwner !== session.id)
-      throw new ReadLockAlreadyHeldError(run, existingZnode && parseReadLockRecord(existingZnode.data))
+    const existingReadLockZnode = await ignoreNoNode(session.get(readLockZnodePath))
+    if (existingReadLockZnode?.stat.ephemeralOwner !== session.id)
+      throw new ReadLockAlreadyHeldError(run, existingReadLockZnode && parseReadLockRecord(existingReadLockZnode.data))
   }
-  const removeLockZnode = async () => void (await ignoreNoNode(session.delete(lockPath, anyVersion)))
+  const removeLockZnode = async () => void (await ignoreNoNode(session.delete(readLockZnodePath, anyVersion)))
   try {
     await assertNoActiveRun(() => readLockState(session))
     const { token } = await readFencingToken(session)
@@ -51,7 +51,7 @@ export async function acquireReadLock(options: ZookeeperLockOptions & { readonly
       clock,
       runId: run,
       token,
-      ownershipChecks: [{ check: lockPath, version: anyVersion }],
+      ownershipChecks: [{ check: readLockZnodePath, version: anyVersion }],
     })
     return {
       hold: lockHandle,

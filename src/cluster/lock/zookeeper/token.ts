@@ -12,14 +12,14 @@ export interface FencingTokenCounter {
 
 /** Creates dcosctl's persistent znodes if they are missing. */
 export async function createLockZnodes(session: ZookeeperSession): Promise<void> {
-  for (const [path, initialData] of [
+  for (const [lockZnodePath, initialZnodeData] of [
     [lockZnodePaths.rootPath, Buffer.alloc(0)],
     [lockZnodePaths.token, encodeFencingTokenCounter(0)],
     [lockZnodePaths.reading, Buffer.alloc(0)],
   ] as const) {
-    if (await session.exists(path)) continue
+    if (await session.exists(lockZnodePath)) continue
     try {
-      await session.create(path, initialData, 'persistent')
+      await session.create(lockZnodePath, initialZnodeData, 'persistent')
     } catch (error) {
       if (!(error instanceof NodeExistsError)) throw error
     }
@@ -39,12 +39,12 @@ export async function readFencingToken(session: ZookeeperSession): Promise<Fenci
 export async function incrementFencingToken(
   session: ZookeeperSession,
   { token, version }: FencingTokenCounter,
-  otherOperations: readonly MultiOp[],
+  otherMultiOps: readonly MultiOp[],
 ): Promise<FencingTokenCounter> {
   const nextCounter = { token: token + 1, version: version + 1 }
   await session.multi([
     { set: lockZnodePaths.token, data: encodeFencingTokenCounter(nextCounter.token), version },
-    ...otherOperations,
+    ...otherMultiOps,
   ])
   return nextCounter
 }

@@ -33,12 +33,12 @@ export interface ZookeeperLockOptions {
  * @throws ClusterLockedError, or DcosctlError REFUSED if an existing lock can't be read
  */
 export async function acquireZookeeperLock(
-  options: ZookeeperLockOptions & Pick<LockRecord, 'runbook' | 'cluster' | 'restores'>,
+  lockOptions: ZookeeperLockOptions & Pick<LockRecord, 'runbook' | 'cluster' | 'restores'>,
 ): Promise<HeldLock> {
-  await createLockZnodes(options.session)
-  return becomeDriver(options, ({ claim, holder }) => {
+  await createLockZnodes(lockOptions.session)
+  return becomeDriver(lockOptions, ({ claim, holder }) => {
     if (claim || holder) throw new ClusterLockedError(claim?.node, holder?.node)
-    const { run, runbook, cluster, restores, who, now } = options
+    const { run, runbook, cluster, restores, who, now } = lockOptions
     return { format: 1, cluster, run, runbook, restores, who, since: now().toISOString(), state: 'running', token: 0 }
   })
 }
@@ -50,12 +50,12 @@ export async function acquireZookeeperLock(
  * @throws LockNotHeldError, or ClusterLockedError if another run, workstation or process has it
  */
 export async function resumeZookeeperLock(
-  options: ZookeeperLockOptions & { readonly oldSessionTimeoutMs: number },
+  lockOptions: ZookeeperLockOptions & { readonly oldSessionTimeoutMs: number },
 ): Promise<HeldLock> {
-  const { session, clock, run, who, oldSessionTimeoutMs } = options
-  const deadlineMs = clock.monotonic() + oldSessionTimeoutMs
+  const { session, clock, run, who, oldSessionTimeoutMs } = lockOptions
+  const oldSessionDeadlineMs = clock.monotonic() + oldSessionTimeoutMs
   await createLockZnodes(session)
-  return becomeDriver(options, ({ claim, holder }) => {
+  return becomeDriver(lockOptions, ({ claim, holder }) => {
     if (!claim) throw new LockNotHeldError(run)
     if (claim.node.run !== run) throw new ClusterLockedError(claim.node, holder?.node)
     if (claim.node.who.host !== who.host) {
@@ -69,16 +69,16 @@ export async function resumeZookeeperLock(
       session.detach()
       throw new ClusterLockedError(claim.node, holder.node, `Process ${pid} on this host is still working on it.`)
     }
-    if (clock.monotonic() >= deadlineMs) throw new ClusterLockedError(claim.node, holder.node)
+    if (clock.monotonic() >= oldSessionDeadlineMs) throw new ClusterLockedError(claim.node, holder.node)
     return 'wait'
   })
 }
 
 /** Takes over an inactive run of another workstation. @throws LockNotHeldError, ClusterLockedError */
-export async function adoptZookeeperLock(options: ZookeeperLockOptions): Promise<HeldLock> {
-  const { session, run } = options
+export async function adoptZookeeperLock(lockOptions: ZookeeperLockOptions): Promise<HeldLock> {
+  const { session, run } = lockOptions
   await createLockZnodes(session)
-  return becomeDriver(options, ({ claim, holder }) => {
+  return becomeDriver(lockOptions, ({ claim, holder }) => {
     if (!claim) throw new LockNotHeldError(run)
     if (claim.node.run !== run) throw new ClusterLockedError(claim.node, holder?.node)
     if (holder && holder.stat.ephemeralOwner !== session.id) {
@@ -104,12 +104,12 @@ async function becomeDriver(
   for (;;) {
     const tokenCounter = await readFencingToken(session)
     const lockState = await readLockState(session)
-    const decision = decideLockRecord(lockState)
-    if (decision === 'wait') {
+    const lockOrWait = decideLockRecord(lockState)
+    if (lockOrWait === 'wait') {
       await pause(retryIntervalMs)
       continue
     }
-    const lockRecord: LockRecord = { ...decision, who: options.who, state: 'running', token: tokenCounter.token + 1 }
+    const lockRecord: LockRecord = { ...lockOrWait, who: options.who, state: 'running', token: tokenCounter.token + 1 }
     try {
       return createHeldLock(
         options,
@@ -144,13 +144,13 @@ function buildDriverChanges(
 }
 
 /** Returns true if the write succeeded despite the error, because only the reply was lost. False means try again. */
-async function isOurs({ session, run }: ZookeeperLockOptions, record: LockRecord, error: unknown): Promise<boolean> {
+async function isOurs({ session, run }: ZookeeperLockOptions, ourLock: LockRecord, error: unknown): Promise<boolean> {
   if (error instanceof BadVersionError || error instanceof NodeExistsError || error instanceof NoNodeError) return false
   if (!(error instanceof ZookeeperConnectionLostError && error.wasRequestSent)) throw error
-  const { claim, holder } = await readLockState(session).catch((cause: unknown) => {
-    throw new LockUnconfirmedError(run, cause)
+  const { claim, holder } = await readLockState(session).catch((lockReadError: unknown) => {
+    throw new LockUnconfirmedError(run, lockReadError)
   })
-  return claim?.node.token === record.token && holder?.stat.ephemeralOwner === session.id
+  return claim?.node.token === ourLock.token && holder?.stat.ephemeralOwner === session.id
 }
 
 function createHeldLock(
@@ -167,10 +167,10 @@ function createHeldLock(
   const { lockHandle, stopKeepAlive } = keepZookeeperLockAlive({ session, clock, runId: run, token, ownershipChecks })
 
   /** Applies the changes only if we are still the driver. Safe to repeat after a lost connection. */
-  const asDriver = async (operations: readonly MultiOp[], isDone: (lockState: LockState) => boolean): Promise<void> => {
+  const asDriver = async (zkMultiOps: readonly MultiOp[], isDone: (lockState: LockState) => boolean): Promise<void> => {
     for (;;) {
       try {
-        return await session.multi([tokenVersionCheck, ...operations])
+        return await session.multi([tokenVersionCheck, ...zkMultiOps])
       } catch (error) {
         if (error instanceof ZookeeperConnectionLostError && !lockHandle.lossSignal.aborted) {
           const lockState = await readLockState(session).catch(ignoreConnectionLost)
@@ -184,9 +184,9 @@ function createHeldLock(
       }
     }
   }
-  const write = (record: LockRecord): MultiOp => ({
+  const write = (newLockRecord: LockRecord): MultiOp => ({
     set: lockZnodePaths.claim,
-    data: encodeLockRecord(record),
+    data: encodeLockRecord(newLockRecord),
     version: anyVersion,
   })
   const holderRemoval: MultiOp = { remove: lockZnodePaths.holder, version: anyVersion }

@@ -37,8 +37,8 @@ export const scaleAppHandler: ActionHandler<'scale-app'> = {
     if (liveApp && getInstanceCount('app', liveApp) !== instances)
       stepContext.log(`deployment ${await setAppInstanceCount(marathon, liveApp, instances)}`)
     await waitForAppDeployments(ctx, action, stepContext)
-    const scaledApp = await fetchCurrentDefinition(marathon, 'app', id)
-    if (!scaledApp || getInstanceCount('app', scaledApp) !== instances)
+    const appAfterScaling = await fetchCurrentDefinition(marathon, 'app', id)
+    if (!appAfterScaling || getInstanceCount('app', appAfterScaling) !== instances)
       throw new OperationError(`${id} was not scaled to ${instances}`)
     return `${id} has ${instances} instances`
   },
@@ -84,11 +84,11 @@ export const removeAppHandler: ActionHandler<'remove-app'> = {
     const liveApp = await fetchCurrentDefinition(marathon, kind, id)
     const deploymentIds = await findDeploymentsAffecting(marathon, kind, id)
     if (!liveApp) return deploymentIds.length > 0 ? 'under-way' : 'in-place'
-    const matchesPlan =
+    const isUnchangedSincePlan =
       was === null
         ? getAppLabel(liveApp, blueGreenReplacedVersionLabel) !== undefined
         : getDefinitionVersion(liveApp) === was
-    if (matchesPlan) return 'absent'
+    if (isUnchangedSincePlan) return 'absent'
     return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(liveApp)) }
   },
 

@@ -23,9 +23,9 @@ export const putGroupHandler: ActionHandler<'put-group'> = {
   },
 }
 
-function describeIfNotEmpty(group: MarathonGroup): string | undefined {
-  const [firstApp] = listAppsAndPods(group)
-  return firstApp && `the group ${group.id} is not empty: it has ${firstApp.id}. Make a new plan`
+function describeIfNotEmpty(marathonGroup: MarathonGroup): string | undefined {
+  const [firstAppOrPod] = listAppsAndPods(marathonGroup)
+  return firstAppOrPod && `the group ${marathonGroup.id} is not empty: it has ${firstAppOrPod.id}. Make a new plan`
 }
 
 export const removeGroupHandler: ActionHandler<'remove-group'> = {

@@ -19,12 +19,12 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 
 export const appsDeployedAndHealthyCheck: GateCheck<'apps-settled'> = async ({ apps, pods }, ctx) => {
   const { marathon } = await findMarathonLeader(ctx)
-  const appProblems = await describeUnhealthyApps(marathon, { apps, pods })
+  const unhealthyTexts = await describeUnhealthyApps(marathon, { apps, pods })
   const expected = 'all instances healthy, no deployment running'
-  if (appProblems.length === 0) return { well: true, saw: `${apps.length + pods.length} running`, wanted: expected }
+  if (unhealthyTexts.length === 0) return { well: true, saw: `${apps.length + pods.length} running`, wanted: expected }
   return {
     well: false,
-    saw: formatShortList(appProblems, '; '),
+    saw: formatShortList(unhealthyTexts, '; '),
     wanted: expected,
     remedy: suggest`find out why:  dcos marathon app show ID`,
   }
@@ -40,15 +40,15 @@ export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
   const [newTasks, oldTasks, ...balancerTasks] = await Promise.all([
     fetchRunningTasks(marathon, app),
     drained === null ? [] : fetchRunningTasks(marathon, drained),
-    ...balancers.map(balancerId => fetchRunningTasks(marathon, balancerId)),
+    ...balancers.map(marathonLbAppId => fetchRunningTasks(marathon, marathonLbAppId)),
   ])
-  const trafficReports = await Promise.all(
+  const trafficPerBalancer = await Promise.all(
     (await findBalancerServices(ctx, balancerTasks.flat())).map(balancer => readTraffic(balancer, newTasks, oldTasks)),
   )
-  const servingReports = trafficReports.filter(({ servesEitherApp }) => servesEitherApp)
+  const servingBalancerReports = trafficPerBalancer.filter(({ servesEitherApp }) => servesEitherApp)
   const wanted = `${instances} of ${app} get traffic${drained === null ? '' : `, nothing is left on ${drained}`}`
-  if (servingReports.length === 0) return { well: false, saw: `no Marathon-LB sends traffic to ${app}`, wanted }
-  const trafficProblems = servingReports.flatMap(({ balancerLabel, up, oldInUse, connections, hasOld }) => [
+  if (servingBalancerReports.length === 0) return { well: false, saw: `no Marathon-LB sends traffic to ${app}`, wanted }
+  const trafficProblems = servingBalancerReports.flatMap(({ balancerLabel, up, oldInUse, connections, hasOld }) => [
     ...(up < instances ? [`${balancerLabel} sends traffic to ${up} of ${app}`] : []),
     ...(oldInUse > 0 ? [`${balancerLabel} still sends traffic to ${oldInUse} of ${drained}`] : []),
     ...(oldInUse === 0 && connections > 0 ? [`${balancerLabel} has ${connections} connections to ${drained}`] : []),
@@ -62,9 +62,9 @@ export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
  * Returns a client for each Marathon-LB task.
  * @throws Error if a task runs on an agent that Mesos does not list
  */
-async function findBalancerServices(ctx: ClusterContext, balancerTasks: Tasks): Promise<readonly HttpService[]> {
+async function findBalancerServices(ctx: ClusterContext, marathonLbTasks: Tasks): Promise<readonly HttpService[]> {
   const agents = await discoverAgents(ctx)
-  return balancerTasks.map(({ agent, host }) => {
+  return marathonLbTasks.map(({ agent, host }) => {
     const hostingAgent = agents.find(({ id }) => id === agent)
     if (!hostingAgent) throw new OperationError(`the agent of the Marathon-LB on ${host} is not registered`)
     return createNodeServiceHttpClient(ctx, hostingAgent.name, 'balancer')
@@ -74,21 +74,21 @@ async function findBalancerServices(ctx: ClusterContext, balancerTasks: Tasks): 
 async function readTraffic(balancer: HttpService, newTasks: Tasks, oldTasks: Tasks) {
   const [haproxyServers, hasOld] = await Promise.all([fetchHaproxyServers(balancer), hasOldHaproxyProcess(balancer)])
   const listServersPerTask = (tasks: Tasks) =>
-    tasks.map(task => findTaskServers(haproxyServers, task)).filter(taskServers => taskServers.length > 0)
-  const oldServers = listServersPerTask(oldTasks).flat()
+    tasks.map(task => findTaskServers(haproxyServers, task)).filter(taskHaproxyServers => taskHaproxyServers.length > 0)
+  const oldTaskHaproxyServers = listServersPerTask(oldTasks).flat()
   return {
     balancerLabel: balancer.label,
     hasOld,
     /** True if this Marathon-LB serves either app. Each one serves only the app groups that it was started for. */
-    servesEitherApp: listServersPerTask(newTasks).length + oldServers.length > 0,
+    servesEitherApp: listServersPerTask(newTasks).length + oldTaskHaproxyServers.length > 0,
     up: listServersPerTask(newTasks).filter(taskServers => taskServers.every(({ state }) => state === 'up')).length,
-    oldInUse: oldServers.filter(({ state }) => state !== 'out').length,
-    connections: oldServers.reduce((sum, { connectionCount }) => sum + connectionCount, 0),
+    oldInUse: oldTaskHaproxyServers.filter(({ state }) => state !== 'out').length,
+    connections: oldTaskHaproxyServers.reduce((sum, { connectionCount }) => sum + connectionCount, 0),
   }
 }
 
 const findTaskServers = (servers: readonly HaproxyServer[], { host, ports }: Tasks[number]): readonly HaproxyServer[] =>
-  servers.filter(server => ports.some(port => isHaproxyServerForTask(server, host, port)))
+  servers.filter(haproxyServer => ports.some(taskPort => isHaproxyServerForTask(haproxyServer, host, taskPort)))
 
 export const waitForCanaryApprovalCheck: GateCheck<'operator-agrees'> = async ({ app, canary, instances, of }) => ({
   well: false,

@@ -36,11 +36,11 @@ export function compareApps(
   liveApps: readonly AppOrPod[],
   marathonSettings: MarathonSettings,
 ): readonly ComparedApp[] {
-  const liveById = new Map(liveApps.map(liveApp => [liveApp.id, liveApp]))
-  const desiredIds = new Set(desiredApps.map(({ id }) => id))
+  const liveAppById = new Map(liveApps.map(liveApp => [liveApp.id, liveApp]))
+  const desiredAppIds = new Set(desiredApps.map(({ id }) => id))
   return [
-    ...desiredApps.map(desiredApp => compare(desiredApp, liveById.get(desiredApp.id), marathonSettings)),
-    ...liveApps.filter(({ id }) => !desiredIds.has(id)).map(toSurplus),
+    ...desiredApps.map(desiredApp => compare(desiredApp, liveAppById.get(desiredApp.id), marathonSettings)),
+    ...liveApps.filter(({ id }) => !desiredAppIds.has(id)).map(toSurplus),
   ]
 }
 
@@ -63,10 +63,10 @@ function compare(
       `remove or rename the ${liveApp.kind}, then make a new plan`,
     )
   const changedFields = diffDefinitionFields(kind, definition, liveApp.definition, marathonSettings)
-  const status = changedFields.length === 0 ? 'same' : 'differs'
+  const comparisonStatus = changedFields.length === 0 ? 'same' : 'differs'
   return {
     ...baseComparison,
-    status,
+    status: comparisonStatus,
     fields: changedFields,
     version: getDefinitionVersion(liveApp.definition),
     instancesNow: getInstanceCount(kind, liveApp.definition),
@@ -90,17 +90,17 @@ export function planGroupChanges(
   desiredState: AppsAndGroups,
   live: MarathonAppsGroupsAndSettings,
   mode: RestoreMode,
-  scope = '/',
+  scopeId = '/',
 ): GroupChangesAroundDeployment {
-  const current = new Map(live.groups.map(group => [group.id, group]))
-  const ancestorIds = new Set(desiredState.apps.flatMap(({ id }) => getAncestorGroupIds(id)))
+  const current = new Map(live.groups.map(liveGroup => [liveGroup.id, liveGroup]))
+  const appGroupIds = new Set(desiredState.apps.flatMap(({ id }) => getAncestorGroupIds(id)))
   const desiredGroupsById = new Map(desiredState.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
   const mayChangeGroup = (id: string) =>
-    current.has(id) ? mode !== 'merge' && isWithinGroup(id, scope) : ancestorIds.has(id) || isWithinGroup(id, scope)
+    current.has(id) ? mode !== 'merge' && isWithinGroup(id, scopeId) : appGroupIds.has(id) || isWithinGroup(id, scopeId)
   const defaultRoleGroupIds = findGroupsGettingDefaultRole(desiredState, live)
   const before: MarathonGroupChange[] = []
   const after: MarathonGroupChange[] = []
-  for (const id of [...new Set([...ancestorIds, ...desiredGroupsById.keys()])].filter(mayChangeGroup).toSorted()) {
+  for (const id of [...new Set([...appGroupIds, ...desiredGroupsById.keys()])].filter(mayChangeGroup).toSorted()) {
     const hasRole = isTopLevelId(id) && supportsAppRoles(live.settings)
     const desired: GroupSettings = { ...desiredGroupsById.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
     const isNewGroup = !current.has(id)
@@ -109,20 +109,20 @@ export function planGroupChanges(
     // their role, but can only be created with it while the setting is off.
     const relaxesRole = hasRole && defaultRoleGroupIds.has(id) && (isNewGroup || desired.enforceRole !== undefined)
     const interimEnforceRole = relaxesRole ? false : (desired.enforceRole ?? now.enforceRole)
-    if (interimEnforceRole !== now.enforceRole || (isNewGroup && !ancestorIds.has(id)))
+    if (interimEnforceRole !== now.enforceRole || (isNewGroup && !appGroupIds.has(id)))
       before.push({ id, isNew: isNewGroup, ...(hasRole ? { enforceRole: interimEnforceRole === true } : {}) })
     // Set dependencies last: combined with those of the old apps, they could form a cycle.
-    const changedFields = diffGroupSettings(desired, { ...now, enforceRole: interimEnforceRole })
-    if (changedFields.length > 0)
+    const changedSettingNames = diffGroupSettings(desired, { ...now, enforceRole: interimEnforceRole })
+    if (changedSettingNames.length > 0)
       after.push({
         id,
         isNew: false,
-        ...(changedFields.includes('enforceRole') ? { enforceRole: true } : {}),
-        ...(changedFields.includes('dependencies') ? { dependencies: desired.dependencies ?? [] } : {}),
+        ...(changedSettingNames.includes('enforceRole') ? { enforceRole: true } : {}),
+        ...(changedSettingNames.includes('dependencies') ? { dependencies: desired.dependencies ?? [] } : {}),
       })
   }
   const isSurplus = (id: string) =>
-    mode === 'mirror' && id !== '/' && isWithinGroup(id, scope) && !desiredGroupsById.has(id) && !ancestorIds.has(id)
+    mode === 'mirror' && id !== '/' && isWithinGroup(id, scopeId) && !desiredGroupsById.has(id) && !appGroupIds.has(id)
   return { before, after, removed: [...current.keys()].filter(id => isSurplus(id) && !isSurplus(getParentGroupId(id))) }
 }
 
@@ -150,21 +150,21 @@ export function predictMarathonRejections(
   settings: MarathonSettings,
 ): readonly string[] {
   const liveById = new Map(liveApps.map(({ id, definition }) => [id, definition]))
-  const ids = new Set(appsToDeploy.map(({ id }) => id))
+  const deployIds = new Set(appsToDeploy.map(({ id }) => id))
   const rejections = [
     ...appsToDeploy.flatMap(({ kind, id, definition }) =>
       validateAndNormalizeDefinition(kind, toSubmittableDefinition(definition), { settings, before: liveById.get(id) })
         .objections.filter(objection => isRejectedByMarathon(objection) && (objection.since ?? 0) <= settings.minor)
         .map(issue => ({ ...issue, id })),
     ),
-    ...findDefinitionConflicts([...liveApps.filter(({ id }) => !ids.has(id)), ...appsToDeploy]).filter(({ id }) =>
-      ids.has(id),
+    ...findDefinitionConflicts([...liveApps.filter(({ id }) => !deployIds.has(id)), ...appsToDeploy]).filter(({ id }) =>
+      deployIds.has(id),
     ),
   ]
   const breakingIssue = rejections.find(({ kind }) => kind === 'breaks')
   if (breakingIssue) throw refusedError(`${breakingIssue.id}: ${breakingIssue.message}`, breakingIssue.advice)
-  const notes = rejections.slice(0, maxRejectionsShown).map(({ id, message }) => `Expect ${id} to fail. ${message}`)
+  const planNotes = rejections.slice(0, maxRejectionsShown).map(({ id, message }) => `Expect ${id} to fail. ${message}`)
   return rejections.length > maxRejectionsShown
-    ? [...notes, `Expect ${formatCount(rejections.length - maxRejectionsShown, 'more refusal')}.`]
-    : notes
+    ? [...planNotes, `Expect ${formatCount(rejections.length - maxRejectionsShown, 'more refusal')}.`]
+    : planNotes
 }

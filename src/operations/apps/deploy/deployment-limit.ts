@@ -18,15 +18,15 @@ const pollIntervalMs = 2_000
  * change the app meanwhile.
  */
 export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly within: number }>(
-  handler: EngineActionHandler<A, ClusterContext>,
+  wrappedHandler: EngineActionHandler<A, ClusterContext>,
 ): EngineActionHandler<A, ClusterContext> => ({
-  ...handler,
+  ...wrappedHandler,
   async perform(action, ctx, stepContext) {
     const startedAtMs = performance.now()
     let lastLimitMessage = ''
     for (;;) {
       try {
-        return await handler.perform(action, ctx, stepContext)
+        return await wrappedHandler.perform(action, ctx, stepContext)
       } catch (error) {
         if (!(error instanceof TooManyDeploymentsError)) throw error
       }
@@ -35,15 +35,15 @@ export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly
       if (state !== lastLimitMessage) stepContext.log(state)
       lastLimitMessage = state
       await wait(pollIntervalMs, undefined, { signal: stepContext.signal })
-      const probeResult = await handler.probe(action, ctx, stepContext)
+      const probeResult = await wrappedHandler.probe(action, ctx, stepContext)
       if (typeof probeResult === 'object') throw new OperationError(probeResult.unclear)
     }
   },
 })
 
-async function describeDeploymentLimit(marathon: HttpService) {
-  const deployments = await fetchDeployments(marathon)
-  const waitingDeployments = await findWaitingDeployments(marathon, deployments)
+async function describeDeploymentLimit(marathonClient: HttpService) {
+  const deployments = await fetchDeployments(marathonClient)
+  const waitingDeployments = await findWaitingDeployments(marathonClient, deployments)
   const waitReasonsText = formatDeploymentWaitReasons(waitingDeployments)
   return {
     state: `Marathon runs ${deployments.length} deployments and allows no more${waitReasonsText}`,

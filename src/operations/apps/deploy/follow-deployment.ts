@@ -22,9 +22,9 @@ export class DeploymentStalledError extends OperationError {
   readonly progressMessage: string
   readonly deployments: readonly string[]
 
-  constructor(message: string, deploymentIds: readonly string[]) {
-    super(`${message}. It continues, and \`dcosctl run resume\` waits for it`)
-    this.progressMessage = message
+  constructor(progressMessage: string, deploymentIds: readonly string[]) {
+    super(`${progressMessage}. It continues, and \`dcosctl run resume\` waits for it`)
+    this.progressMessage = progressMessage
     this.deployments = deploymentIds
   }
 }
@@ -35,10 +35,10 @@ export class DeploymentStalledError extends OperationError {
  */
 export async function waitForAppDeployments(
   ctx: ClusterContext,
-  app: OneApp,
+  appKindIdAndTimeout: OneApp,
   { signal, log }: StepContext,
 ): Promise<void> {
-  const { kind, id, within } = app
+  const { kind, id, within } = appKindIdAndTimeout
   const startedAtMs = performance.now()
   let lastLoggedText = ''
   const logIfChanged = (statusText: string) => {
@@ -60,7 +60,7 @@ export async function waitForAppDeployments(
     }
     if (performance.now() - startedAtMs > within * 1000) {
       const waitReasons = await getWaitReasons(ctx, deploymentIds).catch(() => [])
-      throw timeoutError(app, deploymentIds, [lastLoggedText, ...waitReasons].join('; '))
+      throw timeoutError(appKindIdAndTimeout, deploymentIds, [lastLoggedText, ...waitReasons].join('; '))
     }
     await wait(pollIntervalMs, undefined, { signal })
   }
@@ -68,8 +68,8 @@ export async function waitForAppDeployments(
 
 async function getWaitReasons(ctx: ClusterContext, deploymentIds: readonly string[]): Promise<readonly string[]> {
   const { marathon } = await findMarathonLeader(ctx)
-  const deployments = (await fetchDeployments(marathon)).filter(({ id }) => deploymentIds.includes(id))
-  return (await findWaitingDeployments(marathon, deployments)).map(({ waitReason }) => waitReason)
+  const awaitedDeployments = (await fetchDeployments(marathon)).filter(({ id }) => deploymentIds.includes(id))
+  return (await findWaitingDeployments(marathon, awaitedDeployments)).map(({ waitReason }) => waitReason)
 }
 
 const timeoutError = ({ id, within }: OneApp, deploymentIds: readonly string[], lastStatusText: string): Error =>

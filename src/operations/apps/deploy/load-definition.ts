@@ -44,22 +44,22 @@ export async function loadDesiredApp(
 ): Promise<AppOrPod> {
   if ('package' in source)
     return { kind, id: appId, definition: await renderAppFromPlannedPackage(ctx, source, appId), dependsOn: [] }
-  const sourceApps =
+  const appsInSource =
     'file' in source ? await readAppsFromFile(source) : listAppsAndPods(await readBackedUpRootGroup(ctx, source))
-  const app = sourceApps.find(sourceApp => sourceApp.kind === kind && sourceApp.id === appId)
-  if (app) return app
+  const desiredApp = appsInSource.find(sourceApp => sourceApp.kind === kind && sourceApp.id === appId)
+  if (desiredApp) return desiredApp
   throw new OperationError(`${describeSource(source)} has no ${kind} ${appId}`)
 }
 
 export const readBackedUpRootGroup = async (ctx: ClusterContext, backupObject: PinnedBackupObject) =>
   marathonGroupSchema.parse(await readBackupJson(ctx, backupObject))
 
-const describeSource = (source: Exclude<AppDefinitionSource, CosmosPackageSource>): string =>
-  'file' in source ? source.file : `${source.object} of ${source.backup}`
+const describeSource = (definitionSource: Exclude<AppDefinitionSource, CosmosPackageSource>): string =>
+  'file' in definitionSource ? definitionSource.file : `${definitionSource.object} of ${definitionSource.backup}`
 
-async function readAppsFromFile({ file, sha256: expectedHash }: Extract<AppDefinitionSource, { file: string }>) {
+async function readAppsFromFile({ file, sha256: plannedSha256 }: Extract<AppDefinitionSource, { file: string }>) {
   const decodedText = await readTextFile(file, maxDefinitionFileBytes)
-  if (hashDefinitionFile(decodedText) !== expectedHash)
+  if (hashDefinitionFile(decodedText) !== plannedSha256)
     throw new OperationError(`${file} was changed after the plan was made. Make a new plan`)
   const document = parseDefinitionFile(file, decodedText)
   if ('says' in document) throw new OperationError(`${file} can't be used, line ${document.line}: ${document.says}`)
@@ -85,12 +85,12 @@ export function parseAppsAndGroups(parsedDocument: unknown, filePath: string): A
   const groups = groupDefinitions.map(readGroupSettings)
   const badGroup = groups.find(({ dependencies = [] }) => dependencies.some(id => !appIdSchema.safeParse(id).success))
   if (badGroup) throw usageError(`A dependency of ${badGroup.id} in ${filePath} is no id.`)
-  const apps = appDefinitions.map(definition => {
+  const appsAndPods = appDefinitions.map(definition => {
     const { data } = appDefinitionSchema.safeParse(toDefinitionWithAbsoluteIds(definition))
     if (!data) throw usageError(`${definition.id} in ${filePath} has a value that JSON does not know.`, lintSuggestion)
     return { kind: definition.kind, id: definition.id, definition: data }
   })
-  return { apps: addOwnAndInheritedDependencies(apps, groups), groups }
+  return { apps: addOwnAndInheritedDependencies(appsAndPods, groups), groups }
 }
 
 /**
@@ -110,13 +110,13 @@ function readStoredOptions(appDefinition: AppDefinition): Secret {
  * Reads package options from a JSON file.
  * @throws DcosctlError USAGE, without quoting the file's contents
  */
-async function readOptionsFile(file: string): Promise<Secret> {
-  const optionsJson = await readValidTextFile(file, maxDefinitionFileBytes).catch(error => {
-    throw usageError(`${file} can't be read: ${errorMessage(error)}.`)
+async function readOptionsFile(filePath: string): Promise<Secret> {
+  const optionsJson = await readValidTextFile(filePath, maxDefinitionFileBytes).catch(error => {
+    throw usageError(`${filePath} can't be read: ${errorMessage(error)}.`)
   })
-  if (!(await stat(file)).isFile()) throw usageError(`${file} must be a regular file: the run reads it again.`)
+  if (!(await stat(filePath)).isFile()) throw usageError(`${filePath} must be a regular file: the run reads it again.`)
   if (isObject(tryParseJson(optionsJson))) return new Secret(optionsJson)
-  throw usageError(`${file} is not a JSON object.`, 'write it as for `dcos package install --options`')
+  throw usageError(`${filePath} is not a JSON object.`, 'write it as for `dcos package install --options`')
 }
 
 /** Renders the app for a package version. `optionsPath` is the absolute path of options that replace the stored ones. */
@@ -147,16 +147,16 @@ export const formatPackageNameAndVersion = ({ name, version }: CosmosPackageSour
  */
 async function renderAppFromPlannedPackage(
   ctx: ClusterContext,
-  planned: CosmosPackageSource,
+  plannedPkg: CosmosPackageSource,
   appId: string,
 ): Promise<AppDefinition> {
   const liveApp = await fetchCurrentDefinition((await findMarathonLeader(ctx)).marathon, 'app', appId)
   if (!liveApp) throw new OperationError(`${appId} is not there any more`)
-  const { definition, source } = await renderAppFromPackage(ctx, liveApp, planned.package, planned.options?.file)
+  const { definition, source } = await renderAppFromPackage(ctx, liveApp, plannedPkg.package, plannedPkg.options?.file)
   const stalePlanSuffix = 'was changed after the plan was made. Make a new plan'
-  if (source.sha256 !== planned.sha256)
-    throw new OperationError(`the package ${formatPackageNameAndVersion(planned.package)} ${stalePlanSuffix}`)
-  if (source.options?.sha256 !== planned.options?.sha256)
-    throw new OperationError(`${planned.options?.file} ${stalePlanSuffix}`)
+  if (source.sha256 !== plannedPkg.sha256)
+    throw new OperationError(`the package ${formatPackageNameAndVersion(plannedPkg.package)} ${stalePlanSuffix}`)
+  if (source.options?.sha256 !== plannedPkg.options?.sha256)
+    throw new OperationError(`${plannedPkg.options?.file} ${stalePlanSuffix}`)
   return definition
 }

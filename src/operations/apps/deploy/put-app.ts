@@ -31,9 +31,9 @@ export const putAppHandler: ActionHandler<'put-app'> = {
     const { current, changedFields, underWay } = await readState(action, ctx)
     if (changedFields.length === 0) return underWay.length > 0 ? 'under-way' : 'in-place'
     if (isHalfDone(current, changedFields)) return underWay.length > 0 ? 'under-way' : 'absent'
-    const isExpected =
+    const isUnedited =
       after === undefined ? getDefinitionVersion(current) === was : current && getInstanceCount(kind, current) === 0
-    return isExpected ? 'absent' : { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
+    return isUnedited ? 'absent' : { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
   },
 
   async perform(action, ctx, stepContext) {
@@ -58,8 +58,8 @@ async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepCont
   const { marathon, settings, wanted, current, changedFields } = await readState(action, ctx)
   let deploymentId: string | undefined
   if (changedFields.length > 0) {
-    const definition = await buildDefinitionToSend(action, marathon, wanted)
-    deploymentId = await createOrReplaceAppOrPod(marathon, action.kind, definition, current, settings)
+    const definitionToSend = await buildDefinitionToSend(action, marathon, wanted)
+    deploymentId = await createOrReplaceAppOrPod(marathon, action.kind, definitionToSend, current, settings)
   }
   if (deploymentId) stepContext.log(`deployment ${deploymentId}`)
   await waitForAppDeployments(ctx, action, stepContext).catch(error =>
@@ -70,13 +70,13 @@ async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepCont
 
 async function buildDefinitionToSend(
   { after }: PutApp,
-  marathon: HttpService,
+  marathonClient: HttpService,
   desiredApp: AppDefinition,
 ): Promise<AppDefinition> {
   const definition = toSubmittableDefinition(desiredApp)
   return after === undefined
     ? definition
-    : labelAsNewerForMarathonLb(definition, await fetchCurrentDefinition(marathon, 'app', after), new Date())
+    : labelAsNewerForMarathonLb(definition, await fetchCurrentDefinition(marathonClient, 'app', after), new Date())
 }
 
 const describeSource = ({ source }: PutApp): string =>
@@ -87,39 +87,39 @@ const describeSource = ({ source }: PutApp): string =>
  * @throws Error that says what was done
  */
 export async function rollBackStalledDeploymentAndThrow(
-  deploymentId: string | undefined,
+  ownDeploymentId: string | undefined,
   ctx: ClusterContext,
   error: unknown,
 ): Promise<never> {
   if (
     !(error instanceof DeploymentStalledError) ||
-    deploymentId === undefined ||
-    !error.deployments.includes(deploymentId)
+    ownDeploymentId === undefined ||
+    !error.deployments.includes(ownDeploymentId)
   )
     throw error
   const { marathon } = await findMarathonLeader(ctx)
-  await rollBackDeployment(marathon, deploymentId)
+  await rollBackDeployment(marathon, ownDeploymentId)
   throw new OperationError(`${error.progressMessage}. Marathon rolls it back`)
 }
 
 async function readState({ kind, id, source }: PutApp, ctx: ClusterContext) {
   const { marathon } = await findMarathonLeader(ctx)
-  const [{ definition: desiredApp }, liveApp, underWay, settings] = await Promise.all([
+  const [{ definition: desiredApp }, liveApp, deploymentIds, settings] = await Promise.all([
     loadDesiredApp(ctx, source, kind, id),
     fetchCurrentDefinition(marathon, kind, id),
     findDeploymentsAffecting(marathon, kind, id),
     fetchMarathonSettingsForApp(marathon, id),
   ])
   const changedFields = liveApp ? diffDefinitionFields(kind, desiredApp, liveApp, settings) : ['it is not there']
-  return { marathon, settings, wanted: desiredApp, current: liveApp, changedFields, underWay }
+  return { marathon, settings, wanted: desiredApp, current: liveApp, changedFields, underWay: deploymentIds }
 }
 
 /** Returns Marathon's version of a definition, which changes with every update. */
 export const getDefinitionVersion = (definition: AppDefinition | undefined): string | null =>
   typeof definition?.version === 'string' ? definition.version : null
 
-export const formatAppChangedSincePlanMessage = (id: string, oldVersion: string | null, now: string | null): string =>
-  `${id} was changed after the plan was made: ${formatVersion(oldVersion)} then, ${formatVersion(now)} now. ` +
+export const formatAppChangedSincePlanMessage = (id: string, versionThen: string | null, now: string | null): string =>
+  `${id} was changed after the plan was made: ${formatVersion(versionThen)} then, ${formatVersion(now)} now. ` +
   'Make a new plan to see the difference'
 
 const formatVersion = (version: string | null): string => (version === null ? 'not there' : `version ${version}`)

@@ -31,9 +31,9 @@ export function labelAsNewerForMarathonLb(
   // Read the start time label as UTC. It is written without a time zone, because otherwise Marathon-LB can't compare it
   // with a missing date.
   const olderStartMs = Date.parse(`${(olderApp && getAppLabel(olderApp, haproxyDeploymentStartedAtLabel)) ?? ''}Z`)
-  const date = new Date(Math.max(now.getTime(), Number.isNaN(olderStartMs) ? 0 : olderStartMs + 1000))
+  const startAt = new Date(Math.max(now.getTime(), Number.isNaN(olderStartMs) ? 0 : olderStartMs + 1000))
   const labels = isObject(desiredApp.labels) ? desiredApp.labels : {}
-  return { ...desiredApp, labels: { ...labels, [haproxyDeploymentStartedAtLabel]: date.toISOString().slice(0, -1) } }
+  return { ...desiredApp, labels: { ...labels, [haproxyDeploymentStartedAtLabel]: startAt.toISOString().slice(0, -1) } }
 }
 
 export interface TemporaryBlueGreenApp {
@@ -53,12 +53,12 @@ export function buildTemporaryBlueGreenDefinition(
   { id, instances, oldVersion }: TemporaryBlueGreenApp,
 ): AppDefinition {
   const { portDefinitions, container, ...otherFields } = desiredApp
-  const portLabels = getServicePorts(normalizeDefinition('app', liveApp)).map(({ number: servicePort }, index) => [
+  const haproxyLabels = getServicePorts(normalizeDefinition('app', liveApp)).map(({ number: servicePort }, index) => [
     `HAPROXY_${index}_PORT`,
     String(servicePort),
   ])
-  const labels = {
-    ...Object.fromEntries(portLabels),
+  const mergedLabels = {
+    ...Object.fromEntries(haproxyLabels),
     ...(isObject(otherFields.labels) ? otherFields.labels : {}),
     [blueGreenReplacedVersionLabel]: oldVersion,
   }
@@ -66,7 +66,7 @@ export function buildTemporaryBlueGreenDefinition(
     ...otherFields,
     id,
     instances,
-    labels,
+    labels: mergedLabels,
     ...(Array.isArray(portDefinitions)
       ? { portDefinitions: portDefinitions.map(portDefinition => withAutoPort(portDefinition, 'port')) }
       : {}),

@@ -23,9 +23,9 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
     if (getDefinitionVersion(old) !== was)
       return { unclear: formatAppChangedSincePlanMessage(beside, was, getDefinitionVersion(old)) }
     if (!current) return underWay.length > 0 ? 'under-way' : 'absent'
-    const changedFields = diffDefinitionFields('app', desiredSpec, current, settings)
-    if (changedFields.length > 0)
-      return { unclear: `${id} is there already, and differs from the file: ${changedFields.join(', ')}` }
+    const differingFieldNames = diffDefinitionFields('app', desiredSpec, current, settings)
+    if (differingFieldNames.length > 0)
+      return { unclear: `${id} is there already, and differs from the file: ${differingFieldNames.join(', ')}` }
     return underWay.length > 0 ? 'under-way' : 'in-place'
   },
 
@@ -34,8 +34,8 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
     const { marathon, settings, old, current, desiredSpec, underWay } = await readState(action, ctx)
     let deploymentId: string | undefined
     if (!current && underWay.length === 0) {
-      const definition = labelAsNewerForMarathonLb(desiredSpec, old, new Date())
-      deploymentId = await createOrReplaceAppOrPod(marathon, 'app', definition, undefined, settings)
+      const labeledDefinition = labelAsNewerForMarathonLb(desiredSpec, old, new Date())
+      deploymentId = await createOrReplaceAppOrPod(marathon, 'app', labeledDefinition, undefined, settings)
     }
     if (deploymentId) stepContext.log(`deployment ${deploymentId}`)
     await waitForAppDeployments(ctx, action, stepContext).catch(error =>
@@ -49,15 +49,15 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
 
 async function readState({ id, beside, instances, was, source }: ActionOf<'start-beside'>, ctx: ClusterContext) {
   const { marathon } = await findMarathonLeader(ctx)
-  const [{ definition }, oldApp, newVersionApp, deploymentIds, settings] = await Promise.all([
+  const [{ definition }, oldLiveApp, newVersionApp, deploymentIds, settings] = await Promise.all([
     loadDesiredApp(ctx, source, 'app', beside),
     fetchCurrentDefinition(marathon, 'app', beside),
     fetchCurrentDefinition(marathon, 'app', id),
     findDeploymentsAffecting(marathon, 'app', id),
     fetchMarathonSettingsForApp(marathon, id),
   ])
-  if (!oldApp) throw new OperationError(`${beside} is not there any more`)
+  if (!oldLiveApp) throw new OperationError(`${beside} is not there any more`)
   const normalizedSpec = normalizeDefinition('app', definition, settings)
-  const desiredSpec = buildTemporaryBlueGreenDefinition(normalizedSpec, oldApp, { id, instances, oldVersion: was })
-  return { marathon, settings, old: oldApp, current: newVersionApp, underWay: deploymentIds, desiredSpec }
+  const desiredSpec = buildTemporaryBlueGreenDefinition(normalizedSpec, oldLiveApp, { id, instances, oldVersion: was })
+  return { marathon, settings, old: oldLiveApp, current: newVersionApp, underWay: deploymentIds, desiredSpec }
 }

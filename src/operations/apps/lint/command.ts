@@ -42,9 +42,9 @@ import { marathonValidationRules } from './rules/marathon.ts'
 
 type Result = Pick<LintResult, 'findings' | 'workloads'>
 
-const merge = (results: readonly Result[]): Result => ({
-  findings: results.flatMap(({ findings }) => findings),
-  workloads: results.reduce((workloadCount, { workloads }) => workloadCount + workloads, 0),
+const merge = (lintResults: readonly Result[]): Result => ({
+  findings: lintResults.flatMap(({ findings }) => findings),
+  workloads: lintResults.reduce((workloadCount, { workloads }) => workloadCount + workloads, 0),
 })
 
 interface Options {
@@ -69,10 +69,10 @@ export async function lintAppFiles(
       suggest`or check what runs:  dcosctl apps lint --live`,
     )
   const fileResults: Result[] = []
-  for await (const source of readLintSources(paths, await readLintExceptions(exceptions))) {
-    if ('says' in source) fileResults.push(reportUnparsableFile(source))
-    else if (isEmptyDefinitionFile(source)) fileResults.push(reportEmptyFile(source.file))
-    else fileResults.push(lintDefinitions(fix ? await fixFile(source) : source, source.exceptions, liveCluster))
+  for await (const lintFile of readLintSources(paths, await readLintExceptions(exceptions))) {
+    if ('says' in lintFile) fileResults.push(reportUnparsableFile(lintFile))
+    else if (isEmptyDefinitionFile(lintFile)) fileResults.push(reportEmptyFile(lintFile.file))
+    else fileResults.push(lintDefinitions(fix ? await fixFile(lintFile) : lintFile, lintFile.exceptions, liveCluster))
   }
   const mergedResult = merge(fileResults)
   const emptyFiles = mergedResult.findings.filter(({ rule }) => rule === emptyFileRule.id).map(({ file }) => file)
@@ -84,15 +84,15 @@ export async function lintAppFiles(
  * Applies the automatic fixes to the file on disk.
  * @throws DcosctlError USAGE if it is a pipe
  */
-async function fixFile(source: LintSourceFile): Promise<LintSourceFile> {
-  const { fixes } = lintDefinitions(source, source.exceptions)
-  const fixedSource = fixes.length > 0 ? applyLintFixes(source, fixes) : undefined
-  if (!fixedSource) return source
-  const realPath = await realpath(source.file)
-  const stats = await stat(realPath)
-  if (!stats.isFile()) throw usageError(`${source.file} is not a file, so --fix can't correct it.`)
-  await writeFileAtomically(realPath, encodeText(fixedSource.text, fixedSource.encoding), stats.mode & 0o777)
-  return { ...source, ...fixedSource }
+async function fixFile(lintSourceFile: LintSourceFile): Promise<LintSourceFile> {
+  const { fixes } = lintDefinitions(lintSourceFile, lintSourceFile.exceptions)
+  const fixedSource = fixes.length > 0 ? applyLintFixes(lintSourceFile, fixes) : undefined
+  if (!fixedSource) return lintSourceFile
+  const realPath = await realpath(lintSourceFile.file)
+  const fileStats = await stat(realPath)
+  if (!fileStats.isFile()) throw usageError(`${lintSourceFile.file} is not a file, so --fix can't correct it.`)
+  await writeFileAtomically(realPath, encodeText(fixedSource.text, fixedSource.encoding), fileStats.mode & 0o777)
+  return { ...lintSourceFile, ...fixedSource }
 }
 
 /** Lints the files against the cluster's agents, or all running apps if no files are given. */
@@ -123,9 +123,9 @@ export function lintFindingsError(findings: readonly LintFinding[], minSeverity:
     isSeverityAtLeast(rule === marathonValidationRules.cluster.id ? 'note' : severity, minSeverity),
   )
   if (failingFindings.length === 0) return undefined
-  const countText = failingFindings.length === 1 ? 'is 1 finding' : `are ${failingFindings.length} findings`
+  const findingCountPhrase = failingFindings.length === 1 ? 'is 1 finding' : `are ${failingFindings.length} findings`
   return new DcosctlError('CHECK_FAILED', {
-    what: `There ${countText} of severity ${minSeverity}${minSeverity === 'error' ? '' : ' or worse'}.`,
+    what: `There ${findingCountPhrase} of severity ${minSeverity}${minSeverity === 'error' ? '' : ' or worse'}.`,
   })
 }
 
@@ -134,10 +134,10 @@ export function explainLintRule(ruleId: string): LintRuleInfo {
   const matchingRule = allLintRules.find(rule => rule.id === ruleId)
   if (matchingRule) return { id: matchingRule.id, severity: matchingRule.severity, why: matchingRule.why }
   const ruleIds = allLintRules.map(rule => rule.id)
-  const closestId = findClosestWord(ruleId, ruleIds)
+  const closestRuleId = findClosestWord(ruleId, ruleIds)
   throw usageError(
     `There is no rule ${ruleId}.`,
-    ...(closestId === undefined ? [] : [suggest`did you mean this?  dcosctl apps lint --explain ${closestId}`]),
+    ...(closestRuleId === undefined ? [] : [suggest`did you mean this?  dcosctl apps lint --explain ${closestRuleId}`]),
     `one of: ${ruleIds.join(', ')}`,
   )
 }
@@ -154,11 +154,11 @@ async function* readLintSources(
   paths: readonly string[],
   baseExceptions: LintExceptions,
 ): AsyncGenerator<LintSourceFile | UnparsableFile> {
-  for (const path of paths) {
-    const findExceptions = createExceptionsLookup(path)
-    for await (const file of iterateDefinitionFiles([path])) {
-      const exceptions = mergeLintExceptions(baseExceptions, await findExceptions(dirname(file.file)))
-      yield 'says' in file ? file : { ...file, exceptions }
+  for (const fileOrFolderPath of paths) {
+    const findFolderExceptions = createExceptionsLookup(fileOrFolderPath)
+    for await (const definitionFile of iterateDefinitionFiles([fileOrFolderPath])) {
+      const exceptions = mergeLintExceptions(baseExceptions, await findFolderExceptions(dirname(definitionFile.file)))
+      yield 'says' in definitionFile ? definitionFile : { ...definitionFile, exceptions }
     }
   }
 }
@@ -167,14 +167,14 @@ async function* readLintSources(
  * Returns a function that looks up the lint exceptions of a folder and its parents, up to the path that the user named.
  * A file that somebody else put higher up must not hide findings.
  */
-function createExceptionsLookup(namedPath: string): (folder: string) => Promise<LintExceptions> {
+function createExceptionsLookup(userGivenPath: string): (folder: string) => Promise<LintExceptions> {
   const exceptionsByFolder = new Map<string, LintExceptions>()
   const findExceptions = async (folder: string): Promise<LintExceptions> => {
     const cachedExceptions = exceptionsByFolder.get(folder)
     if (cachedExceptions) return cachedExceptions
     const ownExceptions = await readFolderExceptions(folder)
     // Stop at the path that the user named. The relative path is `..` if `named` is a file in this folder.
-    const isTop = ['', '..'].includes(relative(namedPath, folder))
+    const isTop = ['', '..'].includes(relative(userGivenPath, folder))
     const exceptions = isTop ? ownExceptions : mergeLintExceptions(ownExceptions, await findExceptions(dirname(folder)))
     exceptionsByFolder.set(folder, exceptions)
     return exceptions
@@ -197,11 +197,11 @@ const readLintExceptions = async (path: string | undefined): Promise<LintExcepti
   path === undefined ? noLintExceptions : parseLintExceptions((await readDefinitionText(path)).text, path)
 
 async function fetchLiveMarathonAndAgents(ctx: ClusterContext): Promise<LiveMarathonAndAgents> {
-  const [marathonState, agents] = await Promise.all([
+  const [marathonState, agentCapacities] = await Promise.all([
     fetchLiveMarathonState(ctx),
     getMesosLeaderClient(ctx).then(fetchAgentCapacities),
   ])
-  return { ...marathonState, agents }
+  return { ...marathonState, agents: agentCapacities }
 }
 
 /** Returns a running app as it would appear in a file, without the fields that Marathon adds. */

@@ -19,23 +19,23 @@ export function createConstraintFilter(
 ): (agent: AgentCapacity) => boolean {
   const { field, operator, value } = constraint
   if (!isKnownField(field) || [field, operator, value ?? ''].some(hasTemplatePlaceholder)) return () => true
-  const getFieldValue = (agent: AgentCapacity) => getAgentHostnameOrAttribute(agent, field)
+  const getAgentValue = (agent: AgentCapacity) => getAgentHostnameOrAttribute(agent, field)
   switch (operator.toUpperCase()) {
     case 'LIKE':
     case 'UNLIKE': {
-      const matchingValues = findMatchingValues(constraint, agents)
+      const matchingAgentValues = findMatchingValues(constraint, agents)
       const hasNotTimedOut = !hasConstraintRegexTimedOut(constraint, agents)
       const isLike = operator.toUpperCase() === 'LIKE'
-      if (!matchingValues) return agent => hasNotTimedOut && (!isLike || getFieldValue(agent) !== undefined)
-      return agent => matchingValues.has(getFieldValue(agent)) === isLike
+      if (!matchingAgentValues) return agent => hasNotTimedOut && (!isLike || getAgentValue(agent) !== undefined)
+      return agent => matchingAgentValues.has(getAgentValue(agent)) === isLike
     }
     case 'IS':
-      return agent => getFieldValue(agent) === value
+      return agent => getAgentValue(agent) === value
     case 'CLUSTER':
       return agent =>
-        getFieldValue(agent) !== undefined && (value === undefined || value === '' || getFieldValue(agent) === value)
+        getAgentValue(agent) !== undefined && (value === undefined || value === '' || getAgentValue(agent) === value)
     default:
-      return agent => getFieldValue(agent) !== undefined
+      return agent => getAgentValue(agent) !== undefined
   }
 }
 
@@ -43,21 +43,21 @@ export function createConstraintFilter(
  * True if agents can be checked against this constraint field. False for `@` fields other than `@hostname`: Mesos
  * doesn't list regions and zones among the attributes.
  */
-const isKnownField = (field: string): boolean => !field.startsWith('@') || field === '@hostname'
+const isKnownField = (fieldName: string): boolean => !fieldName.startsWith('@') || fieldName === '@hostname'
 
-export const isHostnameField = (field: string): boolean => field === 'hostname' || field === '@hostname'
+export const isHostnameField = (fieldName: string): boolean => fieldName === 'hostname' || fieldName === '@hostname'
 
-export const getAgentHostnameOrAttribute = (agent: AgentCapacity, field: string): string | undefined =>
-  isHostnameField(field) ? agent.hostname : agent.attributes[field]
+export const getAgentHostnameOrAttribute = (agent: AgentCapacity, constraintField: string): string | undefined =>
+  isHostnameField(constraintField) ? agent.hostname : agent.attributes[constraintField]
 
 /** Returns the agents' values that match the regex, or undefined if only Java knows its syntax or it took too long. */
 function findMatchingValues(
   { field, value }: ConstraintWithoutLocation,
   agents: readonly AgentCapacity[],
 ): ReadonlySet<string | undefined> | undefined {
-  const agentValues = agents.flatMap(agent => getAgentHostnameOrAttribute(agent, field) ?? [])
-  const pattern = compilePattern(value)
-  return pattern ? matchRegexWithTimeout(pattern, agentValues, agents) : undefined
+  const agentFieldValues = agents.flatMap(agent => getAgentHostnameOrAttribute(agent, field) ?? [])
+  const constraintRegex = compilePattern(value)
+  return constraintRegex ? matchRegexWithTimeout(constraintRegex, agentFieldValues, agents) : undefined
 }
 
 const compilePattern = (regexText: string | undefined): RegExp | undefined => {
@@ -73,8 +73,8 @@ export function hasConstraintRegexTimedOut(
   { operator, value }: ConstraintWithoutLocation,
   agents: readonly AgentCapacity[],
 ): boolean {
-  const pattern = /LIKE$/i.test(operator) ? compilePattern(value) : undefined
-  return pattern !== undefined && hasPatternTimedOut(pattern, agents)
+  const constraintRegex = /LIKE$/i.test(operator) ? compilePattern(value) : undefined
+  return constraintRegex !== undefined && hasPatternTimedOut(constraintRegex, agents)
 }
 
 /**
@@ -83,14 +83,14 @@ export function hasConstraintRegexTimedOut(
  */
 export function countDistinctValuesNeeded({ field, operator, value }: PlacementConstraint, instances: number): number {
   if (!isKnownField(field)) return 0
-  const numericValue = Number.parseInt(value ?? '', 10)
+  const constraintNumber = Number.parseInt(value ?? '', 10)
   switch (operator.toUpperCase()) {
     case 'UNIQUE':
       return instances
     case 'MAX_PER':
-      return numericValue > 0 ? Math.ceil(instances / numericValue) : 1
+      return constraintNumber > 0 ? Math.ceil(instances / constraintNumber) : 1
     case 'GROUP_BY':
-      return numericValue > 0 ? Math.min(instances, numericValue) : 1
+      return constraintNumber > 0 ? Math.min(instances, constraintNumber) : 1
     default:
       return 1
   }
@@ -123,19 +123,19 @@ const hasPatternTimedOut = (pattern: RegExp, agents: Agents): boolean =>
 /** Returns the matching names, or undefined if this pattern timed out or too many others did. */
 export function matchRegexWithTimeout(
   pattern: RegExp,
-  agentValues: readonly string[],
+  agentFieldValues: readonly string[],
   agents: Agents,
 ): ReadonlySet<string> | undefined {
-  const timedOutPatterns = slowPatternsByAgents.get(agents) ?? new Set()
-  if (timedOutPatterns.has(pattern.source) || timedOutPatterns.size >= maxSlowPatterns) return undefined
+  const timedOutPatternSources = slowPatternsByAgents.get(agents) ?? new Set()
+  if (timedOutPatternSources.has(pattern.source) || timedOutPatternSources.size >= maxSlowPatterns) return undefined
   const matchingValues = new Set<string>()
-  Object.assign(job, { pattern, names: new Set(agentValues), found: matchingValues })
+  Object.assign(job, { pattern, names: new Set(agentFieldValues), found: matchingValues })
   try {
     script.runInContext(context, { timeout: matchTimeoutMs })
     return matchingValues
   } catch (error) {
     if (!hasErrorCode(error, 'ERR_SCRIPT_EXECUTION_TIMEOUT')) throw error
-    slowPatternsByAgents.set(agents, timedOutPatterns.add(pattern.source))
+    slowPatternsByAgents.set(agents, timedOutPatternSources.add(pattern.source))
     return undefined
   }
 }

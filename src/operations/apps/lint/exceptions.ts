@@ -32,18 +32,18 @@ export const mergeLintExceptions = (exceptions: LintExceptions, otherExceptions:
  * Parses an exceptions file.
  * @throws DcosctlError USAGE with the line of the first mistake
  */
-export function parseLintExceptions(text: string, path: string): LintExceptions {
-  const refuse = (lineNumber: number, message: string) =>
-    usageError(`${path} can't be used, line ${lineNumber}: ${message}`, `edit ${path}, then try again`)
-  const sizeProblem = findYamlTooLargeProblem(text)
+export function parseLintExceptions(yamlText: string, path: string): LintExceptions {
+  const refuse = (lineNumber: number, problemMessage: string) =>
+    usageError(`${path} can't be used, line ${lineNumber}: ${problemMessage}`, `edit ${path}, then try again`)
+  const sizeProblem = findYamlTooLargeProblem(yamlText)
   if (sizeProblem !== undefined) throw refuse(1, sizeProblem)
-  const document = parseYamlWithLocations(text)
+  const document = parseYamlWithLocations(yamlText)
   if ('problems' in document) throw refuse(document.problems[0]?.line ?? 1, document.problems[0]?.says ?? 'it is empty')
   if (document.value === null) throw refuse(1, 'it is empty')
   const schemaResult = exceptionsSchema.safeParse(document.value)
   if (!schemaResult.success) {
-    const [issue] = schemaResult.error.issues
-    throw refuse(document.lineOf(issue?.path ?? []), issue?.message ?? 'its structure is not as expected')
+    const [schemaIssue] = schemaResult.error.issues
+    throw refuse(document.lineOf(schemaIssue?.path ?? []), schemaIssue?.message ?? 'its structure is not as expected')
   }
   const { exceptions } = schemaResult.data
   return {

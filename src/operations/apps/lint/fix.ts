@@ -16,21 +16,21 @@ export interface LintFix {
 export function applyLintFixes(source: DefinitionFile, fixes: readonly LintFix[]): DefinitionFile | undefined {
   const { file, text, encoding } = source
   const resolvedFixes = fixes.map(fix => (fix.quotesValue ? { ...fix, value: getLiteralAt(source, fix.path) } : fix))
-  const edits = resolvedFixes.flatMap(({ path, name, value }) => {
-    const nameRange = source.nameRangeOf(path)
+  const textEdits = resolvedFixes.flatMap(({ path, name, value }) => {
+    const fieldNameRange = source.nameRangeOf(path)
     const valueRange = source.rangeOf(path)
     return [
-      ...(name !== undefined && nameRange ? [{ range: nameRange, replacement: name }] : []),
+      ...(name !== undefined && fieldNameRange ? [{ range: fieldNameRange, replacement: name }] : []),
       ...(value !== undefined && valueRange ? [{ range: valueRange, replacement: value }] : []),
     ]
   })
   const textPieces: string[] = []
-  let copiedUpTo = 0
-  for (const { range, replacement } of edits.toSorted((a, b) => a.range[0] - b.range[0])) {
-    textPieces.push(text.slice(copiedUpTo, range[0]), JSON.stringify(replacement))
-    copiedUpTo = range[1]
+  let copiedUpToOffset = 0
+  for (const { range, replacement } of textEdits.toSorted((a, b) => a.range[0] - b.range[0])) {
+    textPieces.push(text.slice(copiedUpToOffset, range[0]), JSON.stringify(replacement))
+    copiedUpToOffset = range[1]
   }
-  const fixedText = [...textPieces, text.slice(copiedUpTo)].join('')
+  const fixedText = [...textPieces, text.slice(copiedUpToOffset)].join('')
   const reparsed = parseDefinitions(file, fixedText)
   if ('problems' in reparsed || !isDeepStrictEqual(deepCopy(reparsed.value), withFixes(source.value, resolvedFixes)))
     return undefined
@@ -38,25 +38,25 @@ export function applyLintFixes(source: DefinitionFile, fixes: readonly LintFix[]
 }
 
 /** Returns the source text of a number or boolean; undefined for anything else, such as an anchor. */
-function getLiteralAt({ text, rangeOf }: DefinitionFile, path: ValuePath): string | undefined {
-  const literal = text.slice(...(rangeOf(path) ?? [0, 0]))
-  return /^[\w.+-]+$/.test(literal) ? literal : undefined
+function getLiteralAt({ text, rangeOf }: DefinitionFile, valuePath: ValuePath): string | undefined {
+  const literalSourceText = text.slice(...(rangeOf(valuePath) ?? [0, 0]))
+  return /^[\w.+-]+$/.test(literalSourceText) ? literalSourceText : undefined
 }
 
 /** Copies a value so that no parts are shared, as they are with YAML anchors. */
 const deepCopy = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
 
 function withFixes(documentValue: unknown, fixes: readonly LintFix[]): unknown {
-  const fixedCopy = deepCopy(documentValue)
+  const fixedDocument = deepCopy(documentValue)
   const above = (path: ValuePath) =>
-    Object(path.slice(0, -1).reduce<unknown>((container, key) => Reflect.get(Object(container), key), fixedCopy))
+    Object(path.slice(0, -1).reduce<unknown>((container, key) => Reflect.get(Object(container), key), fixedDocument))
   for (const fix of fixes) if (fix.value !== undefined) Reflect.set(above(fix.path), fix.path.at(-1) ?? '', fix.value)
   // Rename fields last, because the paths of the values use the old names.
   for (const { path, name } of fixes) {
-    const [parent, oldName = ''] = [above(path), path.at(-1)]
+    const [parentObject, oldFieldName = ''] = [above(path), path.at(-1)]
     if (name === undefined) continue
-    Reflect.set(parent, name, Reflect.get(parent, oldName))
-    Reflect.deleteProperty(parent, oldName)
+    Reflect.set(parentObject, name, Reflect.get(parentObject, oldFieldName))
+    Reflect.deleteProperty(parentObject, oldFieldName)
   }
-  return fixedCopy
+  return fixedDocument
 }

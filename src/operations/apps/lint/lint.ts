@@ -42,10 +42,10 @@ export interface LintResult {
 const maxFindings = 1_000_000
 
 const reportWholeFile = (
-  { id: rule, severity }: LintRuleInfo,
+  { id: ruleId, severity }: LintRuleInfo,
   { file, line, message, suggestion }: Pick<LintFinding, 'file' | 'line' | 'message' | 'suggestion'>,
 ): LintResult => ({
-  findings: [{ rule, severity, app: '', file, line, path: '', message, suggestion }],
+  findings: [{ rule: ruleId, severity, app: '', file, line, path: '', message, suggestion }],
   fixes: [],
   workloads: 0,
 })
@@ -58,9 +58,9 @@ export const reportUnparsableFile = ({ file, line, says }: UnparsableFile): Lint
     suggestion: 'correct it, then check again',
   })
 
-export const reportEmptyFile = (file: string): LintResult =>
+export const reportEmptyFile = (filePath: string): LintResult =>
   reportWholeFile(emptyFileRule, {
-    file,
+    file: filePath,
     line: 1,
     message: 'The file is empty.',
     suggestion: 'write its definition again, or remove the file',
@@ -73,21 +73,21 @@ export const reportEmptyFile = (file: string): LintResult =>
 export function lintDefinitions(
   source: LintSource,
   exceptions: LintExceptions,
-  cluster?: LiveMarathonAndAgents,
+  liveCluster?: LiveMarathonAndAgents,
 ): LintResult {
   const rootValue = new DefinitionValueWithPath(source.value)
   const definitions = findDefinitions(rootValue)
-  const workloads = definitions.filter(definition => definition.kind !== 'group')
+  const appAndPodDefinitions = definitions.filter(definition => definition.kind !== 'group')
   const findings: LintFinding[] = []
   const fixes: LintFix[] = []
   const addFinding = (
     appId: string,
-    { id: rule, severity }: LintRuleInfo,
+    { id: ruleId, severity }: LintRuleInfo,
     { field, message, suggestion, fixes: problemFixes = [] }: LintProblem,
   ) => {
-    if (exceptions.allow(rule, appId)) return
+    if (exceptions.allow(ruleId, appId)) return
     findings.push({
-      rule,
+      rule: ruleId,
       severity,
       app: appId,
       file: source.file,
@@ -100,17 +100,17 @@ export function lintDefinitions(
     if (findings.length > maxFindings)
       throw usageError(`${source.file} has more than a million findings.`, 'check fewer apps at a time')
   }
-  for (const validationIssue of findMarathonValidationIssues(definitions, cluster)) {
-    const ruleAndProblem = validationIssueToLintProblem(validationIssue, cluster)
+  for (const validationIssue of findMarathonValidationIssues(definitions, liveCluster)) {
+    const ruleAndProblem = validationIssueToLintProblem(validationIssue, liveCluster)
     if (ruleAndProblem) addFinding(validationIssue.owner.id, ...ruleAndProblem)
   }
   // One at a time: together they would take more memory than the file.
-  for (const workload of workloads.values().map(normalizeAppOrPod))
+  for (const normalizedAppOrPod of appAndPodDefinitions.values().map(normalizeAppOrPod))
     for (const rule of riskLintRules)
-      for (const problem of rule.find(workload, cluster)) addFinding(workload.id, rule, problem)
+      for (const problem of rule.find(normalizedAppOrPod, liveCluster)) addFinding(normalizedAppOrPod.id, rule, problem)
   return {
     findings: findings.toSorted((a, b) => a.line - b.line),
     fixes,
-    workloads: workloads.length || definitions.length,
+    workloads: appAndPodDefinitions.length || definitions.length,
   }
 }

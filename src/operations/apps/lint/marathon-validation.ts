@@ -31,7 +31,7 @@ export function* findMarathonValidationIssues(
     for (const group of groupDefinitions)
       yield* locateObjections(group, validateGroupDefinition(group.top.value, { settings, groupId: group.group }))
 
-  const runningById = indexRunningApps(cluster)
+  const runningAppById = indexRunningApps(cluster)
   const fileApps = appDefinitions
     .filter(({ id }) => id !== '')
     .map(definition => ({ ...definition, definition: toDefinitionWithAbsoluteIds(definition) }))
@@ -40,33 +40,33 @@ export function* findMarathonValidationIssues(
   // Skip the conflict search when possible: most files can't conflict, and there may be thousands.
   const mayConflict = appsWithDependencies.some(
     ({ id, kind, top, dependsOn }) =>
-      runningById.get(id)?.kind !== kind || dependsOn.length > 0 || getVolumesOfType(top, 'external').length > 0,
+      runningAppById.get(id)?.kind !== kind || dependsOn.length > 0 || getVolumesOfType(top, 'external').length > 0,
   )
-  const otherApps = mayConflict ? [...runningById.values()].filter(({ id, kind }) => kindById.get(id) !== kind) : []
+  const otherApps = mayConflict ? [...runningAppById.values()].filter(({ id, kind }) => kindById.get(id) !== kind) : []
   const conflicts = Map.groupBy(findDefinitionConflicts([...otherApps, ...appsWithDependencies]), ({ id }) => id)
   for (const definition of appDefinitions) {
     const { id, top } = definition
-    const groupId = isApiResponse ? undefined : definition.group
-    const kind = groupId !== undefined && top.path.at(-2) === 'apps' ? 'app' : definition.kind
-    const { objections } = validateAndNormalizeDefinition(kind, top.value, {
+    const parentGroupId = isApiResponse ? undefined : definition.group
+    const appOrPodKind = parentGroupId !== undefined && top.path.at(-2) === 'apps' ? 'app' : definition.kind
+    const { objections } = validateAndNormalizeDefinition(appOrPodKind, top.value, {
       settings,
-      groupId,
-      before: runningById.get(id)?.definition,
+      groupId: parentGroupId,
+      before: runningAppById.get(id)?.definition,
     })
     // A top-level group's name is also a role, so a placeholder there leaves role checks undecided.
-    const isOpen = ({ setting }: DefinitionIssue) =>
+    const isUnsure = ({ setting }: DefinitionIssue) =>
       setting !== undefined && hasTemplatePlaceholder(getAncestorGroupIds(id)[0] ?? '')
-    yield* locateObjections(definition, [...objections.filter(issue => !isOpen(issue)), ...(conflicts.get(id) ?? [])])
+    yield* locateObjections(definition, [...objections.filter(issue => !isUnsure(issue)), ...(conflicts.get(id) ?? [])])
   }
 }
 
 const indexes = new WeakMap<LiveMarathonAndAgents, ReadonlyMap<string, AppOrPod>>()
 
-function indexRunningApps(cluster: LiveMarathonAndAgents | undefined): ReadonlyMap<string, AppOrPod> {
-  if (!cluster) return new Map()
-  const appById = indexes.get(cluster) ?? new Map(cluster.apps.map(app => [app.id, app]))
-  indexes.set(cluster, appById)
-  return appById
+function indexRunningApps(liveCluster: LiveMarathonAndAgents | undefined): ReadonlyMap<string, AppOrPod> {
+  if (!liveCluster) return new Map()
+  const runningAppById = indexes.get(liveCluster) ?? new Map(liveCluster.apps.map(app => [app.id, app]))
+  indexes.set(liveCluster, runningAppById)
+  return runningAppById
 }
 
 const portRelatedFields = ['container', 'healthChecks', 'readinessChecks', 'check']
@@ -85,11 +85,11 @@ const fieldsByPlaceholder: readonly (readonly [place: RegExp, fields: readonly s
 ]
 
 function undecidedFields({ top, group }: FoundDefinition, issues: readonly DefinitionIssue[]): ReadonlySet<string> {
-  const places = issues
+  const issuePaths = issues
     .filter(({ path }) => hasTemplatePlaceholder(top.at(...path).text ?? ''))
     .map(({ path }) => path.join('.'))
   return new Set([
-    ...fieldsByPlaceholder.flatMap(([pattern, fields]) => (places.some(path => pattern.test(path)) ? fields : [])),
+    ...fieldsByPlaceholder.flatMap(([pattern, fields]) => (issuePaths.some(path => pattern.test(path)) ? fields : [])),
     ...(hasTemplatePlaceholder(group ?? '') ? ['dependencies'] : []),
   ])
 }
@@ -103,11 +103,11 @@ function locateObjections(
   issues: readonly DefinitionIssue[],
 ): readonly LocatedValidationIssue[] {
   const getFieldKey = ({ path }: DefinitionIssue) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
-  const malformedFields = new Set(issues.filter(({ kind }) => kind === 'malformed').map(getFieldKey))
-  const placeholderFields = undecidedFields(owner, issues)
+  const malformedFieldKeys = new Set(issues.filter(({ kind }) => kind === 'malformed').map(getFieldKey))
+  const placeholderFieldNames = undecidedFields(owner, issues)
   const isFollowUpIssue = (issue: DefinitionIssue) =>
     !['malformed', 'unknown', 'breaks'].includes(issue.kind) &&
-    (malformedFields.has(getFieldKey(issue)) || placeholderFields.has(String(issue.path[0] ?? '')))
+    (malformedFieldKeys.has(getFieldKey(issue)) || placeholderFieldNames.has(String(issue.path[0] ?? '')))
   const isFromPlaceholder = ({ kind, at, path, reason }: LocatedValidationIssue) => {
     // This one has a rule of its own: people expect Mesos to fill in a URI, as the shell does a command.
     if (reason === invalidUriReason) return false

@@ -21,20 +21,20 @@ interface Requirements {
 }
 
 const getRequirements = (
-  workload: NormalizedAppOrPod,
-  cluster: LiveMarathonAndAgents,
-  constraints = workload.constraints,
+  appOrPod: NormalizedAppOrPod,
+  liveCluster: LiveMarathonAndAgents,
+  constraints = appOrPod.constraints,
 ): Requirements => ({
   constraints: constraints.map(({ field, operator, value }) => ({ field, operator, value })),
-  roles: getUsableResourceRoles(workload, cluster),
+  roles: getUsableResourceRoles(appOrPod, liveCluster),
 })
 
 /** Returns the agents that satisfy the constraints, whatever their size. */
 export const findAgentsMatchingConstraints = (
-  workload: NormalizedAppOrPod,
-  cluster: LiveMarathonAndAgents,
+  appOrPod: NormalizedAppOrPod,
+  liveCluster: LiveMarathonAndAgents,
   constraints?: readonly PlacementConstraint[],
-) => allowed(getRequirements(workload, cluster, constraints), cluster.agents)
+) => allowed(getRequirements(appOrPod, liveCluster, constraints), liveCluster.agents)
 
 /** Returns the agents that satisfy the constraints and are large enough for one instance. */
 export const findAgentsThatFitOneInstance = (workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents) =>
@@ -54,12 +54,12 @@ const largeEnough = memoizePerAgentList(
 )
 
 const allowed = memoizePerAgentList(maxCachedCandidates, ({ constraints, roles }: Requirements, agents) => {
-  const filters = constraints.map(constraint => createConstraintFilter(constraint, agents))
-  return offering(roles, agents).filter(({ agent }) => filters.every(allowsAgent => allowsAgent(agent)))
+  const agentPredicates = constraints.map(constraint => createConstraintFilter(constraint, agents))
+  return offering(roles, agents).filter(({ agent }) => agentPredicates.every(allowsAgent => allowsAgent(agent)))
 })
 
-const offering = memoizePerAgentList(maxCachedCapacities, (roles: readonly string[], agents) =>
-  agents.map((agent): Candidate => ({ agent, capacity: sumResourcesForRoles(agent, roles) })),
+const offering = memoizePerAgentList(maxCachedCapacities, (resourceRoles: readonly string[], agents) =>
+  agents.map((agent): Candidate => ({ agent, capacity: sumResourcesForRoles(agent, resourceRoles) })),
 )
 
 /**
@@ -82,9 +82,9 @@ export const listResourceRequests = (
   ...(resourceName === 'disk' ? persistentVolumes.map(volume => volume.at('persistent', 'size')) : []),
 ]
 
-export function sumResourceRequests(workload: NormalizedAppOrPod): AgentResourceAmounts {
+export function sumResourceRequests(appOrPod: NormalizedAppOrPod): AgentResourceAmounts {
   const sumResource = (resourceName: keyof AgentResourceAmounts) =>
-    listResourceRequests(workload, resourceName).reduce((sum, { number = 0 }) => sum + number, 0)
+    listResourceRequests(appOrPod, resourceName).reduce((requestTotal, { number = 0 }) => requestTotal + number, 0)
   return { cpus: sumResource('cpus'), mem: sumResource('mem'), disk: sumResource('disk'), gpus: sumResource('gpus') }
 }
 
@@ -108,23 +108,23 @@ type Agents = readonly AgentCapacity[]
  * exceed `maxItems` items.
  */
 function memoizePerAgentList<Question, Item>(
-  maxItems: number,
+  maxCachedItemCount: number,
   computeItems: (query: Question, agents: Agents) => readonly Item[],
 ) {
   const cacheByAgents = new WeakMap<Agents, { itemsByQuery: Map<string, readonly Item[]>; itemCount: number }>()
   return (query: Question, agents: Agents): readonly Item[] => {
-    const cache = cacheByAgents.get(agents) ?? { itemsByQuery: new Map(), itemCount: 0 }
-    cacheByAgents.set(agents, cache)
+    const agentListCache = cacheByAgents.get(agents) ?? { itemsByQuery: new Map(), itemCount: 0 }
+    cacheByAgents.set(agents, agentListCache)
     const cacheKey = JSON.stringify(query)
-    const cachedList = cache.itemsByQuery.get(cacheKey)
+    const cachedList = agentListCache.itemsByQuery.get(cacheKey)
     if (cachedList) return cachedList
     const computedItems = computeItems(query, agents)
-    cache.itemCount += computedItems.length
-    if (cache.itemCount > maxItems) {
-      cache.itemsByQuery.clear()
-      cache.itemCount = computedItems.length
+    agentListCache.itemCount += computedItems.length
+    if (agentListCache.itemCount > maxCachedItemCount) {
+      agentListCache.itemsByQuery.clear()
+      agentListCache.itemCount = computedItems.length
     }
-    cache.itemsByQuery.set(cacheKey, computedItems)
+    agentListCache.itemsByQuery.set(cacheKey, computedItems)
     return computedItems
   }
 }
@@ -138,16 +138,16 @@ const ownRoles = (
 
 /** Returns the app's accepted resource roles, without those that Marathon would refuse. */
 export function getUsableResourceRoles(
-  workload: NormalizedAppOrPod,
-  cluster: LiveMarathonAndAgents,
+  appOrPod: NormalizedAppOrPod,
+  liveCluster: LiveMarathonAndAgents,
 ): readonly string[] {
-  const { acceptedRoles, persistentVolumes } = workload
-  const workloadRoles = ownRoles(workload, cluster)
-  const validRoles = acceptedRoles.items.flatMap(({ text }) =>
-    text === '*' || (text !== undefined && workloadRoles?.includes(text) !== false) ? text : [],
+  const { acceptedRoles, persistentVolumes } = appOrPod
+  const appOwnRoles = ownRoles(appOrPod, liveCluster)
+  const validAcceptedRoles = acceptedRoles.items.flatMap(({ text }) =>
+    text === '*' || (text !== undefined && appOwnRoles?.includes(text) !== false) ? text : [],
   )
   // Fall back to the role `*`, the default in DC/OS (dcos/dcos packages/marathon/extra/marathon.sh).
-  const usableRoles = validRoles.length > 0 ? validRoles : ['*']
+  const usableRoles = validAcceptedRoles.length > 0 ? validAcceptedRoles : ['*']
   // Persistent volumes are reserved for the app's own role, along with its other resources.
-  return persistentVolumes.length > 0 ? [...new Set([...usableRoles, ...(workloadRoles ?? [])])] : usableRoles
+  return persistentVolumes.length > 0 ? [...new Set([...usableRoles, ...(appOwnRoles ?? [])])] : usableRoles
 }

@@ -38,7 +38,7 @@ export interface LiveMarathonAndAgents extends MarathonAppsGroupsAndSettings {
 
 export interface LintRule extends LintRuleInfo {
   /** Returns the problems in one workload. `cluster` is only set with `--live`. */
-  find(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents | undefined): readonly LintProblem[]
+  find(appOrPod: NormalizedAppOrPod, liveCluster: LiveMarathonAndAgents | undefined): readonly LintProblem[]
 }
 
 /** Builds a rule's `find` from a function that checks one container. */

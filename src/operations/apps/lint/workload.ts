@@ -41,7 +41,7 @@ export const normalizeAppOrPod = ({ kind, id, top }: AppPodOrGroupDefinition): N
 
 const isPersistent = (volume: DefinitionValueWithPath): boolean => volume.at('persistent').isSet
 
-function appToWorkload(definition: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
+function appToWorkload(definition: DefinitionValueWithPath, appId: string): NormalizedAppOrPod {
   const container: AppOrPodContainer = {
     definition,
     image: definition.at('container', 'docker', 'image'),
@@ -51,15 +51,15 @@ function appToWorkload(definition: DefinitionValueWithPath, id: string): Normali
     artifactUris: [...definition.at('fetch').items.map(artifact => artifact.at('uri')), ...definition.at('uris').items],
     healthChecks: definition.at('healthChecks').items,
   }
-  const constraints = definition.at('constraints').items.map(constraintValue => ({
-    source: constraintValue,
-    field: constraintValue.at(0).text ?? '',
-    operator: constraintValue.at(1).text ?? '',
-    value: constraintValue.at(2).text,
+  const constraints = definition.at('constraints').items.map(constraintField => ({
+    source: constraintField,
+    field: constraintField.at(0).text ?? '',
+    operator: constraintField.at(1).text ?? '',
+    value: constraintField.at(2).text,
   }))
   return {
     kind: 'app',
-    id,
+    id: appId,
     top: definition,
     constraints,
     resourceBlocks: [definition],
@@ -72,37 +72,37 @@ function appToWorkload(definition: DefinitionValueWithPath, id: string): Normali
   }
 }
 
-function podToWorkload(podValue: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
-  const containers = podValue.at('containers').items.map(
+function podToWorkload(podDefinition: DefinitionValueWithPath, podId: string): NormalizedAppOrPod {
+  const containers = podDefinition.at('containers').items.map(
     (podContainer): AppOrPodContainer => ({
       definition: podContainer,
       image: podContainer.at('image', 'id'),
       memoryMb: podContainer.at('resources', 'mem'),
       commands: [podContainer.at('exec', 'command', 'shell'), ...podContainer.at('exec', 'command', 'argv').items],
-      envVariables: [...podValue.at('environment').fields, ...podContainer.at('environment').fields],
+      envVariables: [...podDefinition.at('environment').fields, ...podContainer.at('environment').fields],
       artifactUris: podContainer.at('artifacts').items.map(artifact => artifact.at('uri')),
       healthChecks: podContainer.at('healthCheck').isSet ? [podContainer.at('healthCheck')] : [],
     }),
   )
-  const scheduling = podValue.at('scheduling')
-  const placement = scheduling.at('placement')
-  const constraints = placement.at('constraints').items.map(constraintValue => ({
-    source: constraintValue,
-    field: constraintValue.at('fieldName').text ?? '',
-    operator: constraintValue.at('operator').text ?? '',
-    value: constraintValue.at('value').text,
+  const schedulingField = podDefinition.at('scheduling')
+  const placementField = schedulingField.at('placement')
+  const constraints = placementField.at('constraints').items.map(constraintField => ({
+    source: constraintField,
+    field: constraintField.at('fieldName').text ?? '',
+    operator: constraintField.at('operator').text ?? '',
+    value: constraintField.at('value').text,
   }))
   return {
     kind: 'pod',
-    id,
-    top: podValue,
+    id: podId,
+    top: podDefinition,
     constraints,
     containers,
-    instances: podValue.at('scaling', 'instances'),
-    upgradeStrategy: scheduling.at('upgrade'),
-    role: podValue.at('role'),
-    acceptedRoles: placement.at('acceptedResourceRoles'),
+    instances: podDefinition.at('scaling', 'instances'),
+    upgradeStrategy: schedulingField.at('upgrade'),
+    role: podDefinition.at('role'),
+    acceptedRoles: placementField.at('acceptedResourceRoles'),
     resourceBlocks: containers.map(container => container.definition.at('resources')),
-    persistentVolumes: podValue.at('volumes').items.filter(isPersistent),
+    persistentVolumes: podDefinition.at('volumes').items.filter(isPersistent),
   }
 }

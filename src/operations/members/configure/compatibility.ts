@@ -15,8 +15,8 @@ const getTickMs = (settings: ZooSettings): number => Number(settings.get('tickTi
 const peerRules: readonly PeerRule[] = [
   {
     disputedTopic: 'TLS',
-    canFollow: (followerSettings, leader) =>
-      isOn(leader, 'portUnification') || isOn(followerSettings, 'sslQuorum') === isOn(leader, 'sslQuorum'),
+    canFollow: (followerSettings, leaderConfig) =>
+      isOn(leaderConfig, 'portUnification') || isOn(followerSettings, 'sslQuorum') === isOn(leaderConfig, 'sslQuorum'),
     suggestion: 'take three runs on all members: set portUnification=true, change sslQuorum, unset portUnification',
   },
   {
@@ -30,7 +30,7 @@ const peerRules: readonly PeerRule[] = [
   },
   {
     disputedTopic: 'the election',
-    canFollow: (follower, leader) => (follower.get('electionAlg') ?? '3') === (leader.get('electionAlg') ?? '3'),
+    canFollow: (followerCfg, leader) => (followerCfg.get('electionAlg') ?? '3') === (leader.get('electionAlg') ?? '3'),
     suggestion: 'to change electionAlg, stop all members and edit their files',
   },
   {
@@ -60,12 +60,12 @@ function applyChanges({ settings, changes }: MemberSettings): ZooSettings {
  * Returns the rules that two members would break at some point of a rolling restart, in whichever order it goes. Two
  * that break a rule now may be repaired, so only their end counts.
  */
-export function listBrokenPeerRules(members: readonly MemberSettings[]): readonly PeerRule[] {
-  const memberPairs = members
+export function listBrokenPeerRules(memberSettings: readonly MemberSettings[]): readonly PeerRule[] {
+  const memberPairs = memberSettings
     .filter(({ changes }) => changes.length > 0)
-    .flatMap(member => members.filter(peer => peer !== member).map(peer => ({ member, peer })))
+    .flatMap(member => memberSettings.filter(peerSettings => peerSettings !== member).map(peer => ({ member, peer })))
   return peerRules.filter(({ canFollow }) => {
-    const areCompatible = (one: ZooSettings, other: ZooSettings) => canFollow(one, other) && canFollow(other, one)
+    const areCompatible = (one: ZooSettings, peerCfg: ZooSettings) => canFollow(one, peerCfg) && canFollow(peerCfg, one)
     return memberPairs.some(
       ({ member, peer }) =>
         !areCompatible(applyChanges(member), applyChanges(peer)) ||

@@ -16,14 +16,14 @@ const consequences: readonly (readonly [RegExp, KeyNote])[] = [
 
 /** @throws DcosctlError REFUSED for a change that deletes znodes */
 export function listConsequences(changes: readonly SettingChange[]): readonly KeyNote[] {
-  const isTrueValue = (settingValue: string | null) => settingValue?.toLowerCase() === 'true'
+  const isSetToTrue = (settingValue: string | null) => settingValue?.toLowerCase() === 'true'
   for (const { key, from, to } of changes)
-    if (['extendedTypesEnabled', 'emulate353TTLNodes'].includes(key) && isTrueValue(from) && !isTrueValue(to))
+    if (['extendedTypesEnabled', 'emulate353TTLNodes'].includes(key) && isSetToTrue(from) && !isSetToTrue(to))
       throw refusedError(
         `Without ${key}, ZooKeeper deletes znodes that have a TTL, as if their session had ended.`,
         'if you have none, edit zoo.cfg yourself, and use `dcosctl node restart --members`',
       )
-  return consequences.flatMap(([settingPattern, note]) =>
-    changes.some(({ key, to }) => settingPattern.test(`${key}=${to ?? ''}`)) ? note : [],
+  return consequences.flatMap(([settingPattern, consequenceNote]) =>
+    changes.some(({ key, to }) => settingPattern.test(`${key}=${to ?? ''}`)) ? consequenceNote : [],
   )
 }

@@ -17,12 +17,12 @@ export async function planDataMove(
   ctx: ClusterContext,
   node: NodeName,
   currentSettings: ZooSettings,
-  desired: WantedSettings,
+  wantedCfg: WantedSettings,
 ): Promise<DataMove | undefined> {
   const { dataDir, dataLogDir = dataDir, runAs: user, config, unit = '' } = getEnsembleMember(ctx, node)
-  const newDataDir = desired.get('dataDir') ?? dataDir
-  const keepsLogDir = currentSettings.has('dataLogDir') && !desired.has('dataLogDir')
-  const to = { dataDir: newDataDir, dataLogDir: keepsLogDir ? dataLogDir : (desired.get('dataLogDir') ?? newDataDir) }
+  const newDataDir = wantedCfg.get('dataDir') ?? dataDir
+  const keepsLogDir = currentSettings.has('dataLogDir') && !wantedCfg.has('dataLogDir')
+  const to = { dataDir: newDataDir, dataLogDir: keepsLogDir ? dataLogDir : (wantedCfg.get('dataLogDir') ?? newDataDir) }
   if (to.dataDir === dataDir && to.dataLogDir === dataLogDir) return undefined
   const host = await ctx.hosts.host(node)
   const folderMoves = [

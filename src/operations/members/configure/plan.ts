@@ -43,8 +43,8 @@ export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, 
   if (!reason && !flags.plan)
     throw usageError('A change of settings needs a reason, for the journal.', suggest`say why:  --reason '…'`)
   assertSudoIsOn(ctx, 'A change of settings')
-  const nodes = await resolveNodeSelection(ctx, flags)
-  const memberChanges = await Promise.all(nodes.map(node => compareWithDisk(ctx, node, wantedSettings)))
+  const selectedNodes = await resolveNodeSelection(ctx, flags)
+  const memberChanges = await Promise.all(selectedNodes.map(node => compareWithDisk(ctx, node, wantedSettings)))
   const unchangedNodes = memberChanges.flatMap(({ node, changes }) => (changes.length === 0 ? node : []))
   const warnings = omitFalse(
     ...warnOfUnknownKeys(wantedSettings),
@@ -59,13 +59,13 @@ export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, 
   return { ...plan, reportNotes: [...(plan.reportNotes ?? []), ...warnings] }
 }
 
-async function compareWithDisk(ctx: ClusterContext, node: NodeName, wanted: WantedSettings): Promise<MemberChanges> {
+async function compareWithDisk(ctx: ClusterContext, node: NodeName, wantedCfg: WantedSettings): Promise<MemberChanges> {
   const diskSettings = await fetchSettings(ctx, node)
-  const changes = [...wanted]
-    .map(([key, newValue]) => ({ key, from: diskSettings.get(key) ?? null, to: newValue }))
+  const settingChanges = [...wantedCfg]
+    .map(([settingKey, newValue]) => ({ key: settingKey, from: diskSettings.get(settingKey) ?? null, to: newValue }))
     .filter(({ from, to }) => from !== to)
   const usesTlsPort = Number(diskSettings.get('secureClientPort')) === getEnsembleMember(ctx, node).clientPort
-  for (const { key, from } of changes) {
+  for (const { key, from } of settingChanges) {
     if (usesTlsPort && key.startsWith('secureClientPort'))
       throw refusedError(
         `dcosctl itself uses the ${key} of ${node}, and this command can't change it in the cluster file.`,
@@ -76,8 +76,8 @@ async function compareWithDisk(ctx: ClusterContext, node: NodeName, wanted: Want
         suggest`edit it by hand, then:  dcosctl node restart ${node} --reason '…'`,
       )
   }
-  const dataMove = await planDataMove(ctx, node, diskSettings, wanted)
-  return { node, changes, ...(dataMove && { move: dataMove }) }
+  const dataMove = await planDataMove(ctx, node, diskSettings, wantedCfg)
+  return { node, changes: settingChanges, ...(dataMove && { move: dataMove }) }
 }
 
 /** @throws DcosctlError REFUSED */
@@ -86,15 +86,15 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
   const originalPlan = parsePlan(state.plan)
   if (originalPlan.cluster.id !== ctx.file.cluster.id) throw refusedError(`Run ${run} belongs to another ensemble.`)
   addChangingMembers(ctx, originalPlan)
-  const startedActions = listSteps(originalPlan).flatMap(({ id, action }) =>
+  const startedConfigActions = listSteps(originalPlan).flatMap(({ id, action }) =>
     action.do === 'configure-member' && steps.get(id)?.is !== 'not-started' ? action : [],
   )
   const reverseChanges = await Promise.all(
-    startedActions.map(async ({ node, changes, move }) => {
-      const unexpectedValues = listForeignEdits(await fetchSettings(ctx, node), changes)
-      if (unexpectedValues.length > 0)
+    startedConfigActions.map(async ({ node, changes, move }) => {
+      const foreignEditTexts = listForeignEdits(await fetchSettings(ctx, node), changes)
+      if (foreignEditTexts.length > 0)
         throw refusedError(
-          `The settings of ${node} have changed since run ${run}: ${formatFullList(unexpectedValues)}.`,
+          `The settings of ${node} have changed since run ${run}: ${formatFullList(foreignEditTexts)}.`,
           suggest`roll back the later run first; see:  dcosctl run list`,
         )
       // Even if somebody has put the old file back, the server may still run with the new values.
@@ -130,26 +130,26 @@ async function planChanges(
   memberChanges: readonly MemberChanges[],
   { notes, acceptRisk, wantsBackup }: ChangeOptions,
 ): Promise<DcosPlan> {
-  const getNodeChanges = (node: NodeName) => memberChanges.find(member => member.node === node)?.changes ?? []
+  const getNodeChanges = (node: NodeName) => memberChanges.find(nodeChanges => nodeChanges.node === node)?.changes ?? []
   const consequenceNotes = listConsequences(memberChanges.flatMap(({ changes }) => changes))
-  const allMembers = await sortMembersByRole(ctx, listMasterNames(ctx))
+  const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
   // While a member can't be reached, the gates let none stop that serves.
-  const brokenRules = listBrokenPeerRules(
+  const brokenPeerRules = listBrokenPeerRules(
     [...(ctx.setupAtLogin ?? [])].map(([node, { settings }]) => ({ settings, changes: getNodeChanges(node) })),
   )
-  if (brokenRules.length > 0)
+  if (brokenPeerRules.length > 0)
     throw refusedError(
-      `Changed and unchanged members would disagree on ${formatFullList(brokenRules.map(({ disputedTopic }) => disputedTopic))}, and could not form a quorum.`,
-      ...brokenRules.map(({ suggestion }) => suggestion),
+      `Changed and unchanged members would disagree on ${formatFullList(brokenPeerRules.map(({ disputedTopic }) => disputedTopic))}, and could not form a quorum.`,
+      ...brokenPeerRules.map(({ suggestion }) => suggestion),
     )
-  const changedMembers = allMembers.filter(({ node }) => getNodeChanges(node).length > 0)
+  const changedMembers = membersWithRoles.filter(({ node }) => getNodeChanges(node).length > 0)
   const changedNodes = changedMembers.map(({ node }) => node)
   const servingNodes = changedMembers.filter(isServing).map(({ node }) => node)
   // A setting may be what brings a member back, and a backup must not delay that.
-  const takesBackup = wantsBackup && changedNodes.length > 0 && allMembers.every(isServing)
+  const takesBackup = wantsBackup && changedNodes.length > 0 && membersWithRoles.every(isServing)
   const repairOptions = await getRepairOptions(ctx, changedNodes, acceptRisk)
   const plan = buildConfigurePlan(
-    changedNodes.flatMap(node => memberChanges.filter(member => member.node === node)),
+    changedNodes.flatMap(node => memberChanges.filter(nodeChanges => nodeChanges.node === node)),
     {
       ...repairOptions,
       allMembers: listMasterNames(ctx),
@@ -157,7 +157,7 @@ async function planChanges(
       notes: [
         ...consequenceNotes,
         ...notes,
-        describeRoles(allMembers),
+        describeRoles(membersWithRoles),
         ...(await describeLeftOutTrials(ctx, servingNodes)),
       ],
     },

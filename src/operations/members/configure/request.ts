@@ -53,13 +53,13 @@ function findProblem(settingKey: string, settingValue: string | null): string | 
 export function parseWantedSettings(assignments: readonly string[], removedKeys: readonly string[]): WantedSettings {
   const keyValuePairs = [
     ...assignments.map(assignment => {
-      const [, key = '', value = ''] = /^([^=]*)=(.*)$/s.exec(assignment) ?? []
-      return [key.trim(), value.trim()] as const
+      const [, settingKey = '', settingValue = ''] = /^([^=]*)=(.*)$/s.exec(assignment) ?? []
+      return [settingKey.trim(), settingValue.trim()] as const
     }),
     ...removedKeys.map(removedKey => [removedKey, null] as const),
   ]
   // What was typed is not repeated, since it may hold a password.
-  if (keyValuePairs.length === 0 || keyValuePairs.some(([key]) => !settingKeySchema.safeParse(key).success))
+  if (keyValuePairs.length === 0 || keyValuePairs.some(([keyName]) => !settingKeySchema.safeParse(keyName).success))
     throw usageError(
       'Name each change as --set KEY=VALUE or --unset KEY.',
       suggest`for example:  --set autopurge.purgeInterval=1`,
@@ -74,9 +74,9 @@ export function parseWantedSettings(assignments: readonly string[], removedKeys:
 }
 
 export const warnOfUnknownKeys = (wantedSettings: WantedSettings): readonly string[] =>
-  [...wantedSettings].flatMap(([key, value]) => {
-    if (value === null || isKnownKey(key)) return []
-    const closestKey = findClosestWord(key.replace(/^zookeeper\./, ''), knownKeys)
+  [...wantedSettings].flatMap(([settingKey, settingValue]) => {
+    if (settingValue === null || isKnownKey(settingKey)) return []
+    const closestKey = findClosestWord(settingKey.replace(/^zookeeper\./, ''), knownKeys)
     const typoSuggestion = closestKey ? ` Did you mean ${closestKey}?` : ''
-    return `Warning: dcosctl does not know ${key}, and ZooKeeper ignores unknown keys.${typoSuggestion}`
+    return `Warning: dcosctl does not know ${settingKey}, and ZooKeeper ignores unknown keys.${typoSuggestion}`
   })

@@ -30,15 +30,15 @@ export async function readSettingsFile(ctx: ClusterContext, node: NodeName, zooC
 }
 
 /** Describes the keys that have neither their old nor their new value. */
-export const listForeignEdits = (settings: ZooSettings, changes: readonly SettingChange[]): readonly string[] =>
+export const listForeignEdits = (diskSettings: ZooSettings, changes: readonly SettingChange[]): readonly string[] =>
   changes
-    .filter(({ key, from, to }) => ![from, to].includes(settings.get(key) ?? null))
-    .map(({ key }) => `${key} is ${settings.get(key) ?? 'not set'}`)
+    .filter(({ key, from, to }) => ![from, to].includes(diskSettings.get(key) ?? null))
+    .map(({ key }) => `${key} is ${diskSettings.get(key) ?? 'not set'}`)
 
 export const memberHasSettingsCheck: GateCheck<'member-has-settings'> = async ({ node, changes }, ctx) => {
   const expectedText = 'the values of the plan'
-  const unexpectedValues = listForeignEdits(await fetchSettings(ctx, node), changes)
-  if (unexpectedValues.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
+  const foreignEditTexts = listForeignEdits(await fetchSettings(ctx, node), changes)
+  if (foreignEditTexts.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
   const suggestion = `see what else writes zoo.cfg on ${node}, such as Ansible or its start script, and make the change there`
-  return { well: false, saw: unexpectedValues.join(', '), wanted: expectedText, remedy: suggestion }
+  return { well: false, saw: foreignEditTexts.join(', '), wanted: expectedText, remedy: suggestion }
 }

@@ -39,8 +39,8 @@ function withMembers(ctx: ClusterContext, memberRoles: readonly MemberRole[]): C
 const pickServers = (serverList: ServerList, nodes: readonly NodeName[]): ServerList =>
   serverList.filter(({ name }) => nodes.includes(name))
 
-const lacksQuorum = (roles: readonly MemberWithRole[]): boolean =>
-  !roles.some(isServing) && roles.some(({ role }) => role === 'does not serve')
+const lacksQuorum = (memberRoles: readonly MemberWithRole[]): boolean =>
+  !memberRoles.some(isServing) && memberRoles.some(({ role }) => role === 'does not serve')
 
 /**
  * Leaves out those that can't be reached while nobody serves. If the leader is lost between two lists, the next restart
@@ -48,7 +48,7 @@ const lacksQuorum = (roles: readonly MemberWithRole[]): boolean =>
  */
 async function listNodesToCheck(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly NodeName[]> {
   const loginResults = await Promise.allSettled(nodes.map(node => ctx.hosts.host(node)))
-  const reachedNodes = nodes.filter((_, index) => loginResults[index]?.status === 'fulfilled')
+  const reachedNodes = nodes.filter((_, nodeIndex) => loginResults[nodeIndex]?.status === 'fulfilled')
   const failure = loginResults.find(loginResult => loginResult.status === 'rejected')
   if (failure && !lacksQuorum(await fetchRolesAfterElection(ctx, reachedNodes, lacksQuorum))) throw failure.reason
   return reachedNodes
@@ -97,16 +97,16 @@ interface ServerStates {
 }
 
 async function fetchServerStates(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<ServerStates> {
-  const roles = await fetchRolesAfterElection(ctx, nodes, lacksQuorum)
-  const currentRoles = roles.map(({ node, role }) => ({ name: node, isObserver: role === 'observer' }))
-  const members = await fetchZookeeperMembers(withMembers(ctx, currentRoles), nodes)
+  const memberRoles = await fetchRolesAfterElection(ctx, nodes, lacksQuorum)
+  const currentRoles = memberRoles.map(({ node, role }) => ({ name: node, isObserver: role === 'observer' }))
+  const memberStatuses = await fetchZookeeperMembers(withMembers(ctx, currentRoles), nodes)
   const isWaitingByIndex = await Promise.all(
-    members.map(({ name, state }) => state === 'out' && isWaitingForQuorum(ctx, name)),
+    memberStatuses.map(({ name, state }) => state === 'out' && isWaitingForQuorum(ctx, name)),
   )
   return {
-    members,
-    servingVoters: roles.flatMap(member => (isServing(member) && member.role !== 'observer' ? member.node : [])),
-    waitingNodes: listNames(members.filter((_, index) => isWaitingByIndex[index])),
+    members: memberStatuses,
+    servingVoters: memberRoles.flatMap(member => (isServing(member) && member.role !== 'observer' ? member.node : [])),
+    waitingNodes: listNames(memberStatuses.filter((_, memberIndex) => isWaitingByIndex[memberIndex])),
   }
 }
 
@@ -120,16 +120,16 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
     fetchServerStates(ctx, reachedNodes),
     checkNoRunningSteps(
       ctx,
-      reachedNodes.filter(name => name !== node),
+      reachedNodes.filter(reachedName => reachedName !== node),
       'pass',
     ),
   ])
   if (runningStepsVerdict) return runningStepsVerdict
   const isNodeDown = members.some(({ name, state }) => name === node && state === 'out')
-  const expectedMembers = members.filter(({ name }) => !waitingNodes.includes(name) && !(isNodeDown && name === node))
+  const membersDueToServe = members.filter(({ name }) => !waitingNodes.includes(name) && !(isNodeDown && name === node))
   // This also finds a leader that the plan takes for dead, since then none of these leads.
-  const quorumProblem = expectedMembers.length > 0 ? findQuorumProblem(expectedMembers) : undefined
-  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, expectedMembers)
+  const quorumProblem = membersDueToServe.length > 0 ? findQuorumProblem(membersDueToServe) : undefined
+  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, membersDueToServe)
   if (isNodeDown) return { well: true, saw: `${node} does not serve anyway`, wanted }
   if (servingVoters.includes(node) && !isOutageAccepted && !keepsQuorumWithout(lists, servingVoters, node))
     return {
@@ -138,20 +138,20 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
       wanted,
       remedy: suggest`after an election, they need ${node} to have their list; accept seconds of outage:  ${gateOverrideCommandTemplate}`,
     }
-  const peerNames = listNames(expectedMembers).filter(name => name !== node)
+  const peerNames = listNames(membersDueToServe).filter(name => name !== node)
   return (await checkMembersHaveSameData(ctx, node, peerNames, 'restart')) ?? { well: true, saw: wanted, wanted }
 }
 
 export const serverHasJoinedCheck: GateCheck<'server-has-joined'> = async ({ node, nodes, list }, ctx) => {
   const wanted = `${node} in sync`
   const { members, servingVoters, waitingNodes } = await fetchServerStates(ctx, nodes)
-  const leader = members.find(({ state }) => state === 'leads')
+  const leaderStatus = members.find(({ state }) => state === 'leads')
   // A server joins once a quorum of its own list follows a voter of that list.
-  const canJoin = isQuorum(list, servingVoters) && isVoter(list, leader?.name ?? '')
+  const canJoin = isQuorum(list, servingVoters) && isVoter(list, leaderStatus?.name ?? '')
   if (waitingNodes.includes(node) && !canJoin) return { well: true, saw: `${node} waits for the others`, wanted }
-  const nodeAndLeader = members.filter(member => member.name === node || member === leader)
-  const quorumProblem = findQuorumProblem(nodeAndLeader)
+  const nodeAndLeaderStatuses = members.filter(member => member.name === node || member === leaderStatus)
+  const quorumProblem = findQuorumProblem(nodeAndLeaderStatuses)
   return quorumProblem === undefined
     ? { well: true, saw: wanted, wanted }
-    : explainProblem(ctx, quorumProblem, wanted, nodeAndLeader)
+    : explainProblem(ctx, quorumProblem, wanted, nodeAndLeaderStatuses)
 }

@@ -41,22 +41,22 @@ const secretFileKeyPattern = /(Store\.(location|passwordPath)|ssl\.(key|trust)St
 
 /** @throws DcosctlError REFUSED */
 export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promise<DonorInstallation> {
-  const member = getEnsembleMember(ctx, donor)
-  const { runAs: user, unit = '', config, dataDir, dataLogDir = dataDir } = member
+  const donorMember = getEnsembleMember(ctx, donor)
+  const { runAs: runAsUser, unit = '', config, dataDir, dataLogDir = dataDir } = donorMember
   const { process, settings, properties = new Map<string, string>() } = await inspectMemberHost(ctx, donor)
-  if (!process) throw refusedError(`${user} runs no ZooKeeper on ${donor}.`)
+  if (!process) throw refusedError(`${runAsUser} runs no ZooKeeper on ${donor}.`)
   const toPath = (rawPath: string): string => resolve(process.cwd, rawPath.replace(/^=?(file:)?/, ''))
   // Kafka has its jars in libs.
   const installFolder = readClassPath(process)?.home.replace(/\/libs$/, '') ?? ''
-  const logFolders = [...properties].flatMap(([key, value]) => (/\.logs?\.dir$/.test(key) ? toPath(value) : []))
+  const logFolders = [...properties].flatMap(([propKey, value]) => (/\.logs?\.dir$/.test(propKey) ? toPath(value) : []))
   const commandLinePaths = process.argv
-    .filter(argument => /^(-javaagent:|-D(?!.*\.(log|out|pid)$)|\/\S*\/java$)/.test(argument))
-    .flatMap(argument => argument.split(/[=:,]/).filter(argumentPart => argumentPart.startsWith('/')))
+    .filter(javaArgument => /^(-javaagent:|-D(?!.*\.(log|out|pid)$)|\/\S*\/java$)/.test(javaArgument))
+    .flatMap(javaArgument => javaArgument.split(/[=:,]/).filter(argumentPart => argumentPart.startsWith('/')))
   const { value, getValues } = parseKeyValues(
     await runScriptOrThrow(await ctx.hosts.host(donor), 'looking at its installation', describeScript, {
       runAs: 'root',
-      variables: { unit, config, home: installFolder, user, mentioned: commandLinePaths.join('\n') },
-      args: [dataDir, dataLogDir, process.cwd, ...logFolders].filter(path => path !== '/'),
+      variables: { unit, config, home: installFolder, user: runAsUser, mentioned: commandLinePaths.join('\n') },
+      args: [dataDir, dataLogDir, process.cwd, ...logFolders].filter(folderPath => folderPath !== '/'),
       timeoutMs: 60_000,
     }),
   )
@@ -64,26 +64,26 @@ export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promis
   const copiedPaths = [...programPaths, ...getValues('setting'), ...getValues('unit')]
   const otherFiles = getValues('required')
     .map(toPath)
-    .filter(path => !copiedPaths.some(copiedPath => `${path}/`.startsWith(`${copiedPath}/`)))
-  const secretFiles = [...properties, ...settings].flatMap(
-    ([settingKey, path]) => (secretFileKeyPattern.test(settingKey) && path) || [],
+    .filter(requiredPath => !copiedPaths.some(copiedPath => `${requiredPath}/`.startsWith(`${copiedPath}/`)))
+  const secretFilePaths = [...properties, ...settings].flatMap(
+    ([settingKey, settingValue]) => (secretFileKeyPattern.test(settingKey) && settingValue) || [],
   )
-  const folders = [...new Set(getValues('folder'))].map(folderLine => {
+  const foldersToCreate = [...new Set(getValues('folder'))].map(folderLine => {
     const [mode = '', owner, ...pathWords] = folderLine.split(' ')
-    return { path: pathWords.join(' '), owner: owner === user ? 'user' : 'root', mode: mode.slice(-3) } as const
+    return { path: pathWords.join(' '), owner: owner === runAsUser ? 'user' : 'root', mode: mode.slice(-3) } as const
   })
   const linkTarget = value('link')
   const copy = {
-    folders: folders.toSorted((a, b) => a.path.length - b.path.length),
+    folders: foldersToCreate.toSorted((a, b) => a.path.length - b.path.length),
     ...(linkTarget && { link: { path: installFolder, target: linkTarget } }),
-    files: [...new Set(getValues('setting')), ...(unit ? [] : [getMemberStartScriptPath(member)])],
-    unitFiles: [...new Set(getValues('unit'))].filter(path => !getValues('setting').includes(path)),
-    requiredFiles: [...new Set(secretFiles.map(toPath))],
+    files: [...new Set(getValues('setting')), ...(unit ? [] : [getMemberStartScriptPath(donorMember)])],
+    unitFiles: [...new Set(getValues('unit'))].filter(unitFilePath => !getValues('setting').includes(unitFilePath)),
+    requiredFiles: [...new Set(secretFilePaths.map(toPath))],
   }
   const allPaths = [
     ...programPaths,
     ...otherFiles,
-    ...folders.map(({ path }) => path),
+    ...foldersToCreate.map(({ path }) => path),
     ...copy.files,
     ...copy.unitFiles,
     ...copy.requiredFiles,
@@ -101,11 +101,11 @@ export const installZookeeperHandler: ActionHandler<'install-zookeeper'> = {
   async perform(action, ctx, stepContext) {
     const { node } = action
     const maskSecrets = await sendCommandSecrets(ctx, node, stepContext)
-    const script = withVariables(installScript, {
+    const installScriptText = withVariables(installScript, {
       ...getServerVariables(getServer(ctx, node)),
       ...getCommandVariables(action),
     })
-    await runMaskedScript(ctx, { node, script, label: 'installation' }, stepContext, maskSecrets)
+    await runMaskedScript(ctx, { node, script: installScriptText, label: 'installation' }, stepContext, maskSecrets)
     return 'the command has ended with exit 0'
   },
 }
@@ -117,8 +117,8 @@ export const copyInstallationHandler: ActionHandler<'copy-installation'> = {
     return probeResult === 'in-place' ? 'under-way' : probeResult
   },
   async perform({ node, donor, copy }, ctx, stepContext) {
-    const member = getEnsembleMember(ctx, node)
-    const { runAs: user, dataDir, config } = member
+    const newMember = getEnsembleMember(ctx, node)
+    const { runAs: runAsUser, dataDir, config } = newMember
     const [filesTar, unitArchivePath] = [`${dcosctlDataDirOnNode}/installation.tar`, `${dcosctlDataDirOnNode}/unit.tar`]
     const transferFiles = async (paths: readonly string[], runAs: RunAs, archivePath: string): Promise<void> => {
       const variables = { excluded: (runAs === 'root' ? [] : [...keyFilePatterns, ...copy.requiredFiles]).join('\n') }
@@ -132,19 +132,19 @@ export const copyInstallationHandler: ActionHandler<'copy-installation'> = {
       )
     }
     if (!(await hasScriptStarted(ctx, node, stepContext))) {
-      await transferFiles(copy.files, { user }, filesTar)
+      await transferFiles(copy.files, { user: runAsUser }, filesTar)
       await transferFiles(copy.unitFiles, 'root', unitArchivePath)
     }
-    const script = withVariables(unpackScript, {
-      ...{ user, dataDir, archive: filesTar, unitArchive: unitArchivePath, unit: getServer(ctx, node).unit },
+    const unpackScriptText = withVariables(unpackScript, {
+      ...{ user: runAsUser, dataDir, archive: filesTar, unitArchive: unitArchivePath, unit: getServer(ctx, node).unit },
       ...{ link: copy.link?.path ?? '', linkTarget: copy.link?.target ?? '' },
       folders: copy.folders.map(({ path, owner, mode }) => `${path} ${owner} ${mode}`).join('\n'),
       files: copy.files.join('\n'),
       unitFiles: copy.unitFiles.join('\n'),
     })
-    await runNodeScriptOrThrow(ctx, { node, script, label: 'unpacking' }, stepContext)
-    if (member.unit === undefined)
-      await installUnitForHandStartedServer(await ctx.hosts.host(node), member, config, undefined)
+    await runNodeScriptOrThrow(ctx, { node, script: unpackScriptText, label: 'unpacking' }, stepContext)
+    if (newMember.unit === undefined)
+      await installUnitForHandStartedServer(await ctx.hosts.host(node), newMember, config, undefined)
     return `${node} has the installation of ${donor}`
   },
 }

@@ -15,18 +15,18 @@ import type { NodeName } from '../../../plan/types.ts'
 const listClientsScript = readScript(import.meta, 'scripts/list-clients.sh')
 
 /** The kernel prints each 32 bits with the lowest byte first, and Java has IPv4 addresses in their IPv6 form. */
-function decodeAddress(hex: string): string {
-  const bytes = Buffer.from(hex.replace(/^0{16}FFFF0000/, ''), 'hex').swap32()
-  return bytes.length === 4 ? bytes.join('.') : normalizeHost(bytes.toString('hex').replaceAll(/.{4}\B/g, '$&:'))
+function decodeAddress(addressHex: string): string {
+  const ipBytes = Buffer.from(addressHex.replace(/^0{16}FFFF0000/, ''), 'hex').swap32()
+  return ipBytes.length === 4 ? ipBytes.join('.') : normalizeHost(ipBytes.toString('hex').replaceAll(/.{4}\B/g, '$&:'))
 }
 
 /** Returns a sentence, or nothing if it has no clients. It asks the kernel, since servers refuse `cons` by default. */
 export async function describeClients(ctx: ClusterContext, node: NodeName): Promise<readonly string[]> {
   const { clientPort, secureClientPort } = ctx.setupAtLogin?.get(node) ?? {}
-  const args = [getEnsembleMember(ctx, node).clientPort, clientPort, secureClientPort].flatMap(
-    port => port?.toString() ?? [],
+  const clientPortArgs = [getEnsembleMember(ctx, node).clientPort, clientPort, secureClientPort].flatMap(
+    clientPortNumber => clientPortNumber?.toString() ?? [],
   )
-  const options = { runAs: 'root', args, timeoutMs: 30_000 } as const
+  const options = { runAs: 'root', args: clientPortArgs, timeoutMs: 30_000 } as const
   const output = await runScriptOrThrow(await ctx.hosts.host(node), 'listing its clients', listClientsScript, options)
   const clientAddresses = new Set(output.match(/^([\dA-F]{8}|[\dA-F]{32})$/gm)?.map(decodeAddress))
   return clientAddresses.size > 0 ? [`${node} has clients on ${formatShortList([...clientAddresses].toSorted())}.`] : []
@@ -42,13 +42,13 @@ export async function assertServerIsDead(
   const targets = [...new Set([host, ctx.nodes.get(name)?.address ?? host])].map(host => ({ host, port: electionPort }))
   const options = { runAs: 'login', args: targets.map(toProbeArgument), timeoutMs: 30_000 } as const
   const output = await runScriptOrThrow(await ctx.hosts.host(probingNode), 'trying its port', probePortsScript, options)
-  const probeOutcomes = targets.map(parseHostNetwork(probingNode, output).getOutcome)
-  if (probeOutcomes.includes(undefined))
+  const electionPortOutcomes = targets.map(parseHostNetwork(probingNode, output).getOutcome)
+  if (electionPortOutcomes.includes(undefined))
     throw refusedError(
       `dcosctl can't log in to ${name}, and ${probingNode} could not try whether it is dead.`,
       `${probingNode} needs timeout, and a bash that has /dev/tcp`,
     )
-  if (probeOutcomes.includes('open'))
+  if (electionPortOutcomes.includes('open'))
     throw refusedError(
       `dcosctl can't log in to ${name}, but its ZooKeeper still answers ${probingNode}.`,
       suggest`stop it yourself, or see why the login fails:  dcosctl node exec ${name} -- true`,

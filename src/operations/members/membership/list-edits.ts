@@ -25,19 +25,19 @@ export function listServerListEdits(settings: ZooSettings, newList: ServerList):
   // The line of a server that is alone was never used, and may say localhost.
   const changedServers = newList.filter(
     ({ id, isObserver }) =>
-      oldServers.length === 1 || !oldServers.some(old => old.id === id && old.isObserver === isObserver),
+      oldServers.length === 1 || !oldServers.some(oldLine => oldLine.id === id && oldLine.isObserver === isObserver),
   )
   return [
-    ...[...settings.keys()].filter(key => listKeyPattern.test(key) && !isKeyKept(key)),
+    ...[...settings.keys()].filter(settingKey => listKeyPattern.test(settingKey) && !isKeyKept(settingKey)),
     ...changedServers.map(formatServerLine),
-    ...[...groupKeys].flatMap(([key, value]) => (settings.get(key) === value ? [] : `${key}=${value}`)),
+    ...[...groupKeys].flatMap(([groupKey, value]) => (settings.get(groupKey) === value ? [] : `${groupKey}=${value}`)),
   ]
 }
 
 /** A standalone server starts without these. The values are those of ZooKeeper's sample file. */
 export const listMissingQuorumSettings = (settings: ZooSettings): readonly string[] =>
-  Object.entries({ initLimit: 10, syncLimit: 5 }).flatMap(([key, defaultValue]) =>
-    settings.has(key) ? [] : `${key}=${defaultValue}`,
+  Object.entries({ initLimit: 10, syncLimit: 5 }).flatMap(([settingKey, defaultValue]) =>
+    settings.has(settingKey) ? [] : `${settingKey}=${defaultValue}`,
   )
 
 /** ZooKeeper takes the version of a list from the name of its file. With the donor's, no other list replaces it. */
@@ -48,18 +48,18 @@ export const getNewDynamicFile = (configPath: string, { dynamicConfig }: Zookeep
 export function listFirstStartEdits(
   donorSettings: ZooSettings,
   serverList: ServerList,
-  address: string,
+  newMemberAddress: string,
   dynamicConfigPath: string | undefined,
 ): readonly string[] {
-  const addressEdits = [...donorSettings].flatMap(([key, host]) =>
-    /(PortAddress|\.serverAddress|\.httpHost)$/.test(key) && !isWildcardAddress(host) && !isLoopbackHost(host)
-      ? `${key}=${address}`
+  const addressEdits = [...donorSettings].flatMap(([settingKey, host]) =>
+    /(PortAddress|\.serverAddress|\.httpHost)$/.test(settingKey) && !isWildcardAddress(host) && !isLoopbackHost(host)
+      ? `${settingKey}=${newMemberAddress}`
       : [],
   )
   return [
     'peerType',
     ...addressEdits,
-    ...[...donorSettings.keys()].filter(key => listKeyPattern.test(key)),
+    ...[...donorSettings.keys()].filter(settingKey => listKeyPattern.test(settingKey)),
     ...(dynamicConfigPath ? [`dynamicConfigFile=${dynamicConfigPath}`] : formatServerList(serverList)),
   ]
 }

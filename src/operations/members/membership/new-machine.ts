@@ -41,25 +41,25 @@ export async function identifyMachine(ctx: ClusterContext, host: string, donor: 
   if (!hostNameSchema.safeParse(host).success)
     throw usageError(`${host} is no host name or address. A new machine gets the SSH user and the ports of ${donor}.`)
   const { port, user, jump } = getEnsembleMember(ctx, donor)
-  const pool = openOtherHost(ctx.file, { name: host, address: host, host, port, user, jumpHosts: jump }, process.env)
+  const sshPool = openOtherHost(ctx.file, { name: host, address: host, host, port, user, jumpHosts: jump }, process.env)
   try {
-    const machineHost = await pool.host(host)
-    const [{ addresses }, hostname, resolved] = await Promise.all([
+    const machineHost = await sshPool.host(host)
+    const [{ addresses }, machineHostname, resolved] = await Promise.all([
       listZookeeperProcesses(machineHost, 'login'),
       readHostName(machineHost),
       resolveOnMember(ctx, donor, host),
     ])
-    const address = [resolved ?? '', ...addresses].find(candidate => isIPv4(candidate) && addresses.includes(candidate))
+    const address = [resolved ?? '', ...addresses].find(ipAddress => isIPv4(ipAddress) && addresses.includes(ipAddress))
     if (address === undefined) throw refusedError(`${host} has no IPv4 address, by which dcosctl knows a member.`)
-    const knownNode = [...ctx.nodes.values()].find(node => node.address === address)
+    const knownNode = [...ctx.nodes.values()].find(clusterNode => clusterNode.address === address)
     return (
       knownNode ?? {
         address,
-        name: assignNodeNames([{ address, hostname }], [...ctx.nodes.keys()]).get(address) ?? address,
+        name: assignNodeNames([{ address, hostname: machineHostname }], [...ctx.nodes.keys()]).get(address) ?? address,
       }
     )
   } finally {
-    await pool.close()
+    await sshPool.close()
   }
 }
 
@@ -98,8 +98,8 @@ export async function planNewMachine(
   installCommand: InstallCommand | undefined,
 ): Promise<NewMachine> {
   const machineFacts = await inspectMachine(ctx, node, zookeeperJarPath, programPaths)
-  const peerAddresses = await Promise.all(peerHosts.map(peerHost => resolveOnMember(ctx, node, peerHost)))
-  const unresolvedHosts = peerHosts.filter((_, index) => peerAddresses[index] === undefined)
+  const resolvedPeerAddresses = await Promise.all(peerHosts.map(peerHost => resolveOnMember(ctx, node, peerHost)))
+  const unresolvedHosts = peerHosts.filter((_, peerIndex) => resolvedPeerAddresses[peerIndex] === undefined)
   const missingSoftware = installCommand
     ? []
     : omitFalse(
@@ -139,13 +139,13 @@ export const machineIsEmptyCheck: GateCheck<'machine-is-empty'> = async ({ node 
 }
 
 export const machineHasFilesCheck: GateCheck<'machine-has-files'> = async ({ node, paths }, ctx) => {
-  const { runAs: user } = getEnsembleMember(ctx, node)
-  const unreadablePaths = await listUnreadable(ctx, node, paths, { user })
-  const expectedText = `files that ${user} can read`
+  const { runAs: runAsUser } = getEnsembleMember(ctx, node)
+  const unreadablePaths = await listUnreadable(ctx, node, paths, { user: runAsUser })
+  const expectedText = `files that ${runAsUser} can read`
   if (unreadablePaths.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
   return {
     well: false,
-    saw: `${user} can't read ${formatFullList(unreadablePaths)}`,
+    saw: `${runAsUser} can't read ${formatFullList(unreadablePaths)}`,
     wanted: expectedText,
     remedy: `put them on ${node}`,
   }

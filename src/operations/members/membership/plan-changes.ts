@@ -50,11 +50,11 @@ export async function planChanges(
   operatorName: string,
 ): Promise<DcosPlan> {
   const zookeeperVersions = memberRoles.flatMap(({ version }) => version ?? [])
-  const isVersion34 = zookeeperVersions.some(countsUnlistedFollowers)
+  const hasVersion34 = zookeeperVersions.some(countsUnlistedFollowers)
   // Files that are edited already have that risk, and the restarts end it.
   const isEditedByHand = changes.some(({ kind }) => kind === 'apply')
   const moves = orderMembershipChanges(
-    { ...initial, canReconfig: initial.canReconfig && !isVersion34, countsUnlisted: isVersion34 && !isEditedByHand },
+    { ...initial, canReconfig: initial.canReconfig && !hasVersion34, countsUnlisted: hasVersion34 && !isEditedByHand },
     changes,
   )
   const restartedNodes = [...setups.keys()].filter(node =>
@@ -70,8 +70,8 @@ export async function planChanges(
   const finalServerList = changes.reduce(getListAfter, initial.list)
   const leavers = listNames(initial.list).filter(node => !listNames(finalServerList).includes(node))
   const unreachableNodes = leavers.filter(node => !ctx.setupAtLogin?.has(node))
-  for (const server of initial.list)
-    if (unreachableNodes.includes(server.name)) await assertServerIsDead(ctx, donor, server)
+  for (const listedServer of initial.list)
+    if (unreachableNodes.includes(listedServer.name)) await assertServerIsDead(ctx, donor, listedServer)
   const deadLeavingNodes = leavers.filter(node => !setups.has(node))
   const clientWarnings = (
     await Promise.all(leavers.filter(node => setups.has(node)).map(node => describeClients(ctx, node)))
@@ -102,7 +102,7 @@ export async function planChanges(
     ...describeNewList(ctx, initial.list, finalServerList),
     ...[...new Set(leavers.map(node => describeLeaver(ctx, node, unreachableNodes.includes(node))))].map(changeNote),
   ]
-  const notes = omitFalse<Note>(
+  const planNotes = omitFalse<Note>(
     ...risks.map(({ name, text }) => lossNote(`${text} This needs --accept ${name}.`)),
     ...deadLeavingNodes.map(node =>
       changeNote(
@@ -121,7 +121,7 @@ export async function planChanges(
     !isEditedByHand && changeNote('If Ansible or Puppet writes zoo.cfg, pause it, and make the change there too.'),
     ...(restartedNodes.length === 0 ? [stopNote('No server that stays is restarted.')] : []),
     ...buildMemberRolloutNotes(rolloutOptions).slice(restartedNodes.length === 0 || moves.some(causesOutage) ? 1 : 0),
-    isVersion34 &&
+    hasVersion34 &&
       isEditedByHand &&
       'A leader of 3.4 counts followers that its list lacks, so finish this run without delay.',
     flags.reason !== undefined && `Reason: ${flags.reason}`,
@@ -129,7 +129,7 @@ export async function planChanges(
     ...(await describeLeftOutTrials(ctx, restartedNodes)),
   )
   const plan = buildMembershipPlan(moves, {
-    ...{ ...rolloutOptions, title, notes, donorNode: donor, newMachines, unreachableNodes, standaloneNode },
+    ...{ ...rolloutOptions, title, notes: planNotes, donorNode: donor, newMachines, unreachableNodes, standaloneNode },
     editsByNode: new Map([...editsByNode, ...(standaloneNode ? [[standaloneNode, { id: 1 }] as const] : [])]),
     backupSteps: [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))],
   })
@@ -137,16 +137,16 @@ export async function planChanges(
   return addSigningKeyNoteToPlan(ctx, await prepareClusterFileEdits(ctx, { ...plan, reportNotes }))
 }
 
-export function describeListEdits(oldList: ServerList, newList: ServerList): readonly Note[] {
-  const [oldLines, newLines] = [oldList.length > 1 ? formatServerList(oldList) : [], formatServerList(newList)]
+export function describeListEdits(oldServers: ServerList, newList: ServerList): readonly Note[] {
+  const [oldLines, newLines] = [oldServers.length > 1 ? formatServerList(oldServers) : [], formatServerList(newList)]
   return [
     ...oldLines.flatMap(line => (newLines.includes(line) ? [] : `- ${line}`)),
     ...newLines.flatMap(line => (oldLines.includes(line) ? [] : `+ ${line}`)),
   ].map(changeNote)
 }
 
-function describeNewList(ctx: ClusterContext, oldList: ServerList, newList: ServerList): readonly Note[] {
-  const [oldConnectString, newConnectString] = [oldList, newList].map(serverList =>
+function describeNewList(ctx: ClusterContext, oldServerList: ServerList, newServerList: ServerList): readonly Note[] {
+  const [oldConnectString, newConnectString] = [oldServerList, newServerList].map(serverList =>
     serverList
       .map(
         ({ name, host, clientHost = ctx.setupAtLogin?.get(name)?.clientHost ?? host }) =>
@@ -154,12 +154,12 @@ function describeNewList(ctx: ClusterContext, oldList: ServerList, newList: Serv
       )
       .join(','),
   )
-  const voterCount = listVoters(newList).length
+  const voterCount = listVoters(newServerList).length
   return omitFalse(
     oldConnectString !== newConnectString && `Old connection string: ${oldConnectString}`,
     oldConnectString !== newConnectString && `New connection string: ${newConnectString}`,
     voterCount % 2 === 0 &&
-      !hasGroups(newList) &&
+      !hasGroups(newServerList) &&
       `Warning: ${voterCount} voters survive no more failures than ${voterCount - 1}.`,
   ).map(changeNote)
 }

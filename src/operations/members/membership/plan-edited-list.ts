@@ -42,15 +42,15 @@ async function findEditedSetup(ctx: ClusterContext): Promise<ZookeeperSetup | un
   const { members = [] } = ctx.file
   await Promise.allSettled(members.map(({ name }) => ctx.hosts.host(name)))
   for (const { name } of members) {
-    const setup = ctx.setupAtLogin?.get(name)
-    if (!setup || setup.pendingEdit !== undefined) continue
-    const { servers } = setup
+    const memberSetup = ctx.setupAtLogin?.get(name)
+    if (!memberSetup || memberSetup.pendingEdit !== undefined) continue
+    const { servers } = memberSetup
     const hasNewRole = servers.some(serverLine =>
       members.some(({ id, observer = false }) => id === serverLine.id && observer !== serverLine.isObserver),
     )
-    if (hasNewRole || describeSettingsDifference(setup, members) !== undefined) return setup
+    if (hasNewRole || describeSettingsDifference(memberSetup, members) !== undefined) return memberSetup
     // The cluster file has no groups.
-    if (hasGroups(servers) && !haveSameRoles(servers, (await findRunningList(ctx, name)) ?? servers)) return setup
+    if (hasGroups(servers) && !haveSameRoles(servers, (await findRunningList(ctx, name)) ?? servers)) return memberSetup
   }
   return undefined
 }
@@ -74,7 +74,7 @@ export async function planEditedList(
   const stayers = [...survey.setups].filter(([node]) => !leavingNodes.includes(node))
   if (stayers.some(([, setup]) => !haveSameRoles(setup.servers, servers)))
     throw refusedError(
-      `The files disagree: ${stayers.map(([node, setup]) => `${node} has ${describeServerRoles(setup.servers)}`).join('; ')}.`,
+      `The files disagree: ${stayers.map(([node, stayingSetup]) => `${node} has ${describeServerRoles(stayingSetup.servers)}`).join('; ')}.`,
       'give all members the same list, and repeat this command',
       'after an abandoned `node add` or `node remove`, repeat that one',
     )
@@ -93,32 +93,32 @@ export async function planEditedList(
   const runningListByNode = new Map(
     await Promise.all([...survey.setups.keys()].map(async node => [node, await findRunningList(ctx, node)] as const)),
   )
-  const getRunning = (node: NodeName, knownServers: ServerList): ServerList => {
+  const getLiveList = (node: NodeName, knownServers: ServerList): ServerList => {
     const runningServers = runningListByNode.get(node)
     return runningServers ? nameServerLines(runningServers, knownServers) : savedList
   }
-  for (const [node] of stayers) assertSafeInOneRound(getRunning(node, savedList), nameServerLines(servers, savedList))
+  for (const [node] of stayers) assertSafeInOneRound(getLiveList(node, savedList), nameServerLines(servers, savedList))
 
   const joiningServers = await Promise.all(
     servers.filter(line => !keptLines.includes(line)).map(line => findStartedServer(ctx, line, servers, survey.donor)),
   )
-  const known = [...savedList, ...joiningServers.map(({ server }) => server)]
-  const editedList = nameServerLines(servers, known)
+  const allServers = [...savedList, ...joiningServers.map(({ server }) => server)]
+  const editedServerList = nameServerLines(servers, allServers)
   const listsByNode = new Map<NodeName, readonly ServerList[]>([
     ...[...survey.setups].map(
-      ([node, setup]) => [node, [getRunning(node, known), nameServerLines(setup.servers, known)]] as const,
+      ([node, setup]) => [node, [getLiveList(node, allServers), nameServerLines(setup.servers, allServers)]] as const,
     ),
-    ...joiningServers.map(({ server }) => [server.name, [editedList]] as const),
+    ...joiningServers.map(({ server }) => [server.name, [editedServerList]] as const),
   ])
   const editsByNode = new Map<NodeName, MemberEdit>(joiningServers.map(({ server, edit }) => [server.name, edit]))
-  for (const { name, isObserver } of editedList)
+  for (const { name, isObserver } of editedServerList)
     if (savedList.some(oldServer => oldServer.name === name && oldServer.isObserver !== isObserver))
       editsByNode.set(name, { observer: isObserver })
-  const runningList = getRunning(survey.donor, known)
-  const oldList = savedList.map(server => runningList.find(({ name }) => name === server.name) ?? server)
+  const donorRunningList = getLiveList(survey.donor, allServers)
+  const oldServerList = savedList.map(server => donorRunningList.find(({ name }) => name === server.name) ?? server)
   const listChange = {
-    initial: { list: oldList, listsByNode, canReconfig: false },
-    changes: [{ kind: 'apply', list: editedList }] as const,
+    initial: { list: oldServerList, listsByNode, canReconfig: false },
+    changes: [{ kind: 'apply', list: editedServerList }] as const,
   }
   return planChanges(
     ctx,
@@ -129,9 +129,9 @@ export async function planEditedList(
   )
 }
 
-function assertSafeInOneRound(runningList: ServerList, newList: ServerList): void {
-  if (listVoters(newList).length <= maxVoters && doQuorumsOverlap([runningList, newList])) return
-  const editTexts = describeListEdits(runningList, newList).map(getNoteText)
+function assertSafeInOneRound(runningServerList: ServerList, newList: ServerList): void {
+  if (listVoters(newList).length <= maxVoters && doQuorumsOverlap([runningServerList, newList])) return
+  const editTexts = describeListEdits(runningServerList, newList).map(getNoteText)
   throw refusedError(
     [
       'The files differ so much from what runs that restarts could form two quorums:',
@@ -149,8 +149,8 @@ async function findStartedServer(
   editedServers: readonly ZooCfgServer[],
   donor: NodeName,
 ): Promise<{ readonly server: ListedServer; readonly edit: MemberEdit }> {
-  const { id, host, isObserver: observer } = serverLine
-  const refuse = (problem: string): never => {
+  const { id, host, isObserver } = serverLine
+  const refuseWith = (problem: string): never => {
     throw refusedError(
       `The files have the new line ${formatServerLine(toListedServer(host, serverLine))}, but ${problem.replace(/\.$/, '')}.`,
       `set up ZooKeeper there like on ${donor}, with myid ${id} and the same list; start it, and repeat this command`,
@@ -159,23 +159,23 @@ async function findStartedServer(
   }
   // The operator knows the new host's key as those of the others: by name, or by address.
   const sshHost = getEnsembleMember(ctx, donor).host ? host : ((await resolveOnMember(ctx, donor, host)) ?? host)
-  const { name, address } = await identifyMachine(ctx, sshHost, donor).catch(error => refuse(errorMessage(error)))
+  const { name, address } = await identifyMachine(ctx, sshHost, donor).catch(error => refuseWith(errorMessage(error)))
   const { members = [] } = ctx.file
-  if (members.some(existingMember => existingMember.name === name)) refuse(`that machine is ${name}`)
+  if (members.some(existingMember => existingMember.name === name)) refuseWith(`that machine is ${name}`)
   const memberEdit = {
     donor,
     address,
     ...(sshHost !== address && { host }),
     id,
     ...(host !== address && { knownAs: [host] }),
-    observer,
+    observer: isObserver,
   }
   const newMember = applyMemberEdit(members, name, memberEdit)
   ctx.setChangingMember?.(newMember)
-  if (!(await sortMembersByRole(ctx, [name])).every(isServing)) refuse('ZooKeeper does not serve there')
-  const setup = await inspectMemberHost(ctx, name).catch(error => refuse(errorMessage(error)))
-  const mismatches = await compareWithMember(await ctx.hosts.host(name), 'root', newMember, setup)
-  if (mismatches.length > 0) refuse(mismatches.join('; '))
-  if (!haveSameRoles(setup.servers, editedServers)) refuse(`its own file has ${describeServerRoles(setup.servers)}`)
+  if (!(await sortMembersByRole(ctx, [name])).every(isServing)) refuseWith('ZooKeeper does not serve there')
+  const setup = await inspectMemberHost(ctx, name).catch(error => refuseWith(errorMessage(error)))
+  const setupMismatches = await compareWithMember(await ctx.hosts.host(name), 'root', newMember, setup)
+  if (setupMismatches.length > 0) refuseWith(setupMismatches.join('; '))
+  if (!haveSameRoles(setup.servers, editedServers)) refuseWith(`its own file has ${describeServerRoles(setup.servers)}`)
   return { server: toListedServer(name, serverLine), edit: memberEdit }
 }

@@ -88,14 +88,14 @@ export async function planMembershipChange(
 }
 
 function describeChange(joinerNames: readonly NodeName[], leaverNames: readonly NodeName[], cluster: string): string {
-  const [addedText, removedText] = [formatFullList(joinerNames), formatFullList(leaverNames)]
-  if (leaverNames.length === 0) return `Add ${addedText} to ${cluster}`
-  if (joinerNames.length === 0) return `Remove ${removedText} from ${cluster}`
-  return `Replace ${removedText} of ${cluster} with ${addedText === removedText ? 'an empty machine' : addedText}`
+  const [joinersText, leaversText] = [formatFullList(joinerNames), formatFullList(leaverNames)]
+  if (leaverNames.length === 0) return `Add ${joinersText} to ${cluster}`
+  if (joinerNames.length === 0) return `Remove ${leaversText} from ${cluster}`
+  return `Replace ${leaversText} of ${cluster} with ${joinersText === leaversText ? 'an empty machine' : joinersText}`
 }
 
-const findMemberName = ({ file: { members = [] } }: ClusterContext, alias: string): NodeName | undefined =>
-  members.find(({ name, address, host, knownAs = [] }) => [name, address, host, ...knownAs].includes(alias))?.name
+const findMemberName = ({ file: { members = [] } }: ClusterContext, nameOrHost: string): NodeName | undefined =>
+  members.find(({ name, address, host, knownAs = [] }) => [name, address, host, ...knownAs].includes(nameOrHost))?.name
 
 async function findJoiners(
   ctx: ClusterContext,
@@ -112,7 +112,7 @@ async function findJoiners(
   for (const host of request.add) {
     const { name, address } =
       ctx.nodes.get(findMemberName(ctx, host) ?? '') ?? (await identifyMachine(ctx, host, donor))
-    const listed = list.find(server => server.name === name)
+    const listed = list.find(listedServer => listedServer.name === name)
     const id = firstFreeId + joinerByName.size
     if (listed && listed === replacedServer) {
       if (setups.has(name))
@@ -139,12 +139,12 @@ async function findJoiners(
       const memberEdit = { donor, address, ...(host !== address && { host }), id, observer: isObserver }
       ctx.setChangingMember?.(applyMemberEdit(members, name, memberEdit))
       // A server listens where its own name leads, which is 127.0.1.1 on many machines.
-      const addresses = await Promise.all([...setups.keys(), name].map(node => resolveOnMember(ctx, node, host)))
-      const isNameUsable = host !== address && addresses.every(resolvedAddress => resolvedAddress === address)
-      const server = moveServer({ ...donorServer, name, id, isObserver, group, weight }, isNameUsable ? host : address)
+      const resolvedIps = await Promise.all([...setups.keys(), name].map(node => resolveOnMember(ctx, node, host)))
+      const isHostUsable = host !== address && resolvedIps.every(resolvedAddress => resolvedAddress === address)
+      const server = moveServer({ ...donorServer, name, id, isObserver, group, weight }, isHostUsable ? host : address)
       joinerByName.set(name, {
         change: { kind: 'add', server },
-        edit: { ...memberEdit, ...(isNameUsable && { knownAs: [host] }) },
+        edit: { ...memberEdit, ...(isHostUsable && { knownAs: [host] }) },
       })
     }
   }
@@ -159,8 +159,8 @@ async function findJoiners(
 
 type Role = Pick<ListedServer, 'isObserver' | 'group' | 'weight'>
 
-function chooseRole(servers: ServerList, { observer = false, group }: MembershipRequest): Role {
-  const groupIds = [...new Set(listVoters(servers).map(server => server.group))]
+function chooseRole(serverList: ServerList, { observer = false, group }: MembershipRequest): Role {
+  const groupIds = [...new Set(listVoters(serverList).map(server => server.group))]
   const chosenGroup = group ?? (groupIds.length === 1 || observer ? groupIds[0] : undefined)
   if (chosenGroup !== undefined && groupIds.includes(chosenGroup))
     return { isObserver: observer, group: chosenGroup, weight: 1 }
@@ -185,10 +185,10 @@ async function planNewMachines(
   ctx: ClusterContext,
   { donor, list, setups }: EnsembleSurvey,
   newNodes: readonly NodeName[],
-  installCommand: string | undefined,
+  installCommandText: string | undefined,
 ): Promise<readonly NewMachine[]> {
   if (newNodes.length === 0) return []
-  const parsedCommand = installCommand === undefined ? undefined : parseInstallCommand(ctx.file, installCommand)
+  const parsedCommand = installCommandText === undefined ? undefined : parseInstallCommand(ctx.file, installCommandText)
   if (parsedCommand) await readInstallSecrets(ctx.file)
   const donorInstallation = await inspectDonor(ctx, donor)
   const peerHosts = list.flatMap(({ name, host }) => (setups.has(name) ? host : []))

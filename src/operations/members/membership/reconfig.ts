@@ -24,19 +24,19 @@ interface RunningList {
 
 async function readRunningList(client: BatchClient): Promise<RunningList> {
   await client.sync()
-  const reply = await client.call(opCodes.getData, `getData ${configPath}`, requestWriter =>
+  const getDataReply = await client.call(opCodes.getData, `getData ${configPath}`, requestWriter =>
     requestWriter.string(configPath).boolean(false),
   )
-  const dynamicConfig = parseZooCfg(reply.buffer()?.toString() ?? '')
+  const dynamicConfig = parseZooCfg(getDataReply.buffer()?.toString() ?? '')
   const [versionHex = '0'] = /^[0-9a-f]{1,16}$/.exec(dynamicConfig.get('version') ?? '') ?? []
   return { servers: parseZooCfgServers(dynamicConfig), version: BigInt(`0x${versionHex}`) }
 }
 
-export const fetchRunningList = (ctx: ClusterContext, nodes: readonly NodeName[]): Promise<RunningList> =>
-  withBatchClient(ctx, readRunningList, { masters: nodes })
+export const fetchRunningList = (ctx: ClusterContext, serversToAsk: readonly NodeName[]): Promise<RunningList> =>
+  withBatchClient(ctx, readRunningList, { masters: serversToAsk })
 
 /** A reconfig needs the right to write that znode. A server checks the right before the version, which no znode has. */
-export const mayReconfig = (ctx: ClusterContext, nodes: readonly NodeName[]): Promise<boolean> =>
+export const mayReconfig = (ctx: ClusterContext, serversToAsk: readonly NodeName[]): Promise<boolean> =>
   withBatchClient(
     ctx,
     client =>
@@ -46,7 +46,7 @@ export const mayReconfig = (ctx: ClusterContext, nodes: readonly NodeName[]): Pr
           .buffer(null)
           .int(2 ** 31 - 1),
       ),
-    { masters: nodes },
+    { masters: serversToAsk },
   ).then(
     () => true,
     (error: unknown) => {
@@ -63,23 +63,23 @@ export const reconfigHandler: ActionHandler<'reconfig'> = {
   probe: async () => 'absent',
   async perform({ nodes, from, to }, ctx, { signal }) {
     // A new server tells its own list.
-    const oldNodes = nodes.filter(node => from.some(({ name }) => name === node))
+    const existingNodes = nodes.filter(node => from.some(({ name }) => name === node))
     const sendReconfig = async (client: BatchClient): Promise<void> => {
       const { servers, version } = await readRunningList(client)
       if (haveSameRoles(servers, to)) return
       if (!haveSameRoles(servers, from))
         throw new OperationError(`ZooKeeper runs with ${describeServerRoles(servers)}, which the plan does not expect`)
       // Only a request with the whole list may have groups.
-      const newListText = formatServerList(to).join(',')
+      const newServerListText = formatServerList(to).join(',')
       await client.call(opCodes.reconfig, 'reconfig', requestWriter =>
-        requestWriter.buffer(null).buffer(null).string(newListText).long(version),
+        requestWriter.buffer(null).buffer(null).string(newServerListText).long(version),
       )
     }
     await ignoreMissing(
-      withBatchClient(ctx, sendReconfig, { masters: oldNodes, signal }),
+      withBatchClient(ctx, sendReconfig, { masters: existingNodes, signal }),
       error => error instanceof ZookeeperConnectionLostError,
     )
-    const tryFetchList = () => fetchRunningList(ctx, oldNodes).catch(() => undefined)
+    const tryFetchList = () => fetchRunningList(ctx, existingNodes).catch(() => undefined)
     const runningList = await pollUntil(handOverSeconds, tryFetchList, list => list !== undefined || signal.aborted)
     if (runningList && haveSameRoles(runningList.servers, to)) return `ZooKeeper runs with ${describeServerRoles(to)}`
     throw new OperationError('ZooKeeper has not confirmed the new list. A resume looks again')

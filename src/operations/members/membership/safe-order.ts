@@ -42,9 +42,9 @@ function isSafe(move: MembershipMove): boolean {
   return doQuorumsOverlap(listLeaderLists(move), before.countsUnlisted ? possibleFollowers : [])
 }
 
-function addStates(initialMembership: Membership, moves: readonly Move[]): readonly MembershipMove[] {
-  return moves
-    .map((move, index) => ({ ...move, before: moves.slice(0, index).reduce(applyMove, initialMembership) }))
+function addStates(initialMembership: Membership, plainMoves: readonly Move[]): readonly MembershipMove[] {
+  return plainMoves
+    .map((move, index) => ({ ...move, before: plainMoves.slice(0, index).reduce(applyMove, initialMembership) }))
     .filter(({ nodes }) => nodes.length > 0)
 }
 
@@ -54,26 +54,26 @@ export function orderMembershipChanges(
   changes: readonly MembershipChange[],
 ): readonly MembershipMove[] {
   const leavingNodes = changes.flatMap(change => (change.kind === 'remove' ? change.node : []))
-  const moves: MembershipMove[] = []
+  const orderedMoves: MembershipMove[] = []
   let membership = initialMembership
   for (const change of changes) {
-    const newList = getListAfter(membership.list, change)
-    const routes = listRoutes(membership, change, newList, leavingNodes).map(route => addStates(membership, route))
+    const listAfter = getListAfter(membership.list, change)
+    const routes = listRoutes(membership, change, listAfter, leavingNodes).map(route => addStates(membership, route))
     const safeMoves = routes.find(candidateMoves => candidateMoves.every(isSafe))
     if (!safeMoves)
       throw refusedError(
         'With these groups, weights and lists, restarts could split the ensemble into two quorums.',
         'let dcosctl use reconfig: it needs reconfigEnabled=true, and a login that may write /zookeeper/config',
       )
-    moves.push(...safeMoves)
-    membership = { ...safeMoves.reduce(applyMove, membership), list: newList }
+    orderedMoves.push(...safeMoves)
+    membership = { ...safeMoves.reduce(applyMove, membership), list: listAfter }
   }
-  return moves
+  return orderedMoves
 }
 
-export function getListAfter(oldList: ServerList, change: MembershipChange): ServerList {
+export function getListAfter(oldServerList: ServerList, change: MembershipChange): ServerList {
   if (change.kind === 'apply') return change.list
-  return change.kind === 'remove' ? withoutServer(oldList, change.node) : withServer(oldList, change.server)
+  return change.kind === 'remove' ? withoutServer(oldServerList, change.node) : withServer(oldServerList, change.server)
 }
 
 const asObserver = (server: ListedServer): ListedServer => ({ ...server, isObserver: true })
@@ -87,23 +87,23 @@ function listRoutes(
 ): readonly (readonly Move[])[] {
   const joiningServer = change.kind === 'add' || change.kind === 'refill' ? change.server : undefined
   const joinerNames = listNames(joiningServer ? [joiningServer] : [])
-  const oldList = joiningServer ? withoutServer(membership.list, joiningServer.name) : membership.list
+  const listWithoutJoiner = joiningServer ? withoutServer(membership.list, joiningServer.name) : membership.list
   const stayers = listRunning(membership).filter(node => listNames(list).includes(node) && !joinerNames.includes(node))
   const restart = (nodes: readonly NodeName[], newList: ServerList): Move => ({ kind: 'restart', nodes, list: newList })
   const promoteMove: Move = { ...restart(joinerNames, list), isPromotion: true }
-  const buildStart = (firstList: ServerList): Move => ({
+  const buildStart = (firstStartServerList: ServerList): Move => ({
     kind: 'start',
-    nodes: joinerNames.filter(node => !membership.listsByNode.has(node)),
-    list: firstList,
+    nodes: joinerNames.filter(joinerName => !membership.listsByNode.has(joinerName)),
+    list: firstStartServerList,
   })
-  assertCanServe(change.kind === 'refill' ? oldList : list, [...stayers, ...joinerNames])
+  assertCanServe(change.kind === 'refill' ? listWithoutJoiner : list, [...stayers, ...joinerNames])
   if (change.kind === 'refill')
     return [[buildStart(withServer(list, { ...asObserver(change.server), id: change.unusedServerId })), promoteMove]]
   // A server that is alone takes no observer. But the new one is no quorum without it.
-  if (oldList.length === 1) return [[buildStart(list), restart(stayers, list)]]
+  if (listWithoutJoiner.length === 1) return [[buildStart(list), restart(stayers, list)]]
 
-  const leavingNodes = listNames(oldList).filter(node => !listNames(list).includes(node))
-  const observerStartMoves = joiningServer ? [buildStart(withServer(oldList, asObserver(joiningServer)))] : []
+  const leavingNodes = listNames(listWithoutJoiner).filter(node => !listNames(list).includes(node))
+  const observerStartMoves = joiningServer ? [buildStart(withServer(listWithoutJoiner, asObserver(joiningServer)))] : []
   const retireMove: Move = { kind: 'retire', nodes: leavingNodes, list }
   if (membership.canReconfig && isQuorum(list, stayers))
     return [[...observerStartMoves, { kind: 'reconfig', nodes: [...stayers, ...joinerNames], list }, retireMove]]
@@ -116,22 +116,22 @@ function listRoutes(
       suggest`or remove it first:  dcosctl node remove ${[...downNodes, ...allLeavingNodes.filter(node => !membership.listsByNode.has(node))]}`,
     )
   const rolloutMoves = [...(joiningServer?.isObserver ? [] : [promoteMove]), restart(stayers, list)]
-  const zeroWeightList = (joiningServer ? list : oldList).map(server =>
+  const zeroWeightList = (joiningServer ? list : listWithoutJoiner).map(server =>
     [...joinerNames, ...leavingNodes].includes(server.name) ? { ...server, weight: 0 } : server,
   )
-  const routes = [
+  const directRoutes = [
     [...observerStartMoves, ...rolloutMoves, retireMove],
     [...observerStartMoves, restart(stayers, zeroWeightList), retireMove, ...rolloutMoves],
   ]
   // An abandoned run may have left different lists.
-  return [...routes, ...routes.map(route => [restart(listRunning(membership), membership.list), ...route])]
+  return [...directRoutes, ...directRoutes.map(route => [restart(listRunning(membership), membership.list), ...route])]
 }
 
-function assertCanServe(servers: ServerList, runningNodes: readonly NodeName[]): void {
-  const voterCount = listVoters(servers).length
+function assertCanServe(serverListAfter: ServerList, runningNodes: readonly NodeName[]): void {
+  const voterCount = listVoters(serverListAfter).length
   if (voterCount < 2 || voterCount > maxVoters)
     throw refusedError(`dcosctl works with 2 to ${maxVoters} voters, and this change would leave ${voterCount}.`)
-  if (!isQuorum(servers, runningNodes))
+  if (!isQuorum(serverListAfter, runningNodes))
     throw refusedError(
       `After this change, ${formatFullList(runningNodes)} would be no quorum.`,
       suggest`repair or remove the servers that are down first; see them:  dcosctl status`,

@@ -23,26 +23,26 @@ async function buildSetListScript(
   ctx: ClusterContext,
   { node, list, donor }: ActionOf<'set-server-list'>,
 ): Promise<string> {
-  const { config, dataDir, address, runAs: user, unit } = getEnsembleMember(ctx, node)
+  const { config, dataDir, address, runAs: runAsUser, unit } = getEnsembleMember(ctx, node)
   const myid = list.find(({ name }) => name === node)?.id
   if (myid === undefined) throw new OperationError(`the list of the plan lacks ${node}`)
-  const [settings, setup] = await Promise.all([
+  const [zooCfgSettings, donorOrOwnSetup] = await Promise.all([
     readSettingsFile(ctx, node, config),
     inspectMemberHost(ctx, donor ?? node),
   ])
-  const dynamicPath = donor ? getNewDynamicFile(config, setup) : setup.dynamicConfig
-  const staticEdits = dynamicPath ? [] : listServerListEdits(settings, list)
-  const configEdits = donor ? listFirstStartEdits(settings, list, address, dynamicPath) : staticEdits
+  const dynamicCfgPath = donor ? getNewDynamicFile(config, donorOrOwnSetup) : donorOrOwnSetup.dynamicConfig
+  const staticEdits = dynamicCfgPath ? [] : listServerListEdits(zooCfgSettings, list)
+  const zooCfgEdits = donor ? listFirstStartEdits(zooCfgSettings, list, address, dynamicCfgPath) : staticEdits
   const dynamicEdits =
-    dynamicPath && !donor ? listServerListEdits(await readSettingsFile(ctx, node, dynamicPath), list) : []
+    dynamicCfgPath && !donor ? listServerListEdits(await readSettingsFile(ctx, node, dynamicCfgPath), list) : []
   return withVariables(setListScript, {
     ...getServerVariables(getServer(ctx, node)),
-    ...{ user, dataDir, myid, enablesUnit: String(donor !== undefined && unit !== undefined) },
-    newFile: (donor && dynamicPath) ?? '',
+    ...{ user: runAsUser, dataDir, myid, enablesUnit: String(donor !== undefined && unit !== undefined) },
+    newFile: (donor && dynamicCfgPath) ?? '',
     newText: formatServerList(list).join('\n'),
-    editScript: buildEditSettingsScript(config, 'set', [...listMissingQuorumSettings(settings), ...configEdits]),
+    editScript: buildEditSettingsScript(config, 'set', [...listMissingQuorumSettings(zooCfgSettings), ...zooCfgEdits]),
     editDynamicScript:
-      dynamicPath && dynamicEdits.length > 0 ? buildEditSettingsScript(dynamicPath, 'set', dynamicEdits) : '',
+      dynamicCfgPath && dynamicEdits.length > 0 ? buildEditSettingsScript(dynamicCfgPath, 'set', dynamicEdits) : '',
   })
 }
 
@@ -53,8 +53,8 @@ export const setServerListHandler: ActionHandler<'set-server-list'> = {
     const isScriptStarted = await hasScriptStarted(ctx, node, stepContext)
     if (onlyIfLeading && !isScriptStarted && (await sortMembersByRole(ctx, [node]))[0]?.role === 'follower')
       return 'it follows'
-    const script = isScriptStarted ? '' : await buildSetListScript(ctx, action)
-    await runNodeScriptOrThrow(ctx, { node, script, label: 'restart' }, stepContext)
+    const setListScriptText = isScriptStarted ? '' : await buildSetListScript(ctx, action)
+    await runNodeScriptOrThrow(ctx, { node, script: setListScriptText, label: 'restart' }, stepContext)
     ctx.setupAtLogin?.set(node, await inspectMemberHost(ctx, node))
     if (action.donor && ctx.file.ssh.sudoPassword)
       await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node), 'login').catch(error =>
@@ -71,8 +71,8 @@ export const retireServerHandler: ActionHandler<'retire-server'> = {
   probe: probeNodeScript,
   async perform({ node }, ctx, stepContext) {
     const { dataDir, runAs: user } = getEnsembleMember(ctx, node)
-    const script = withVariables(retireScript, { ...getServerVariables(getServer(ctx, node)), dataDir, user })
-    await runNodeScriptOrThrow(ctx, { node, script, label: 'stop' }, stepContext)
+    const retireScriptText = withVariables(retireScript, { ...getServerVariables(getServer(ctx, node)), dataDir, user })
+    await runNodeScriptOrThrow(ctx, { node, script: retireScriptText, label: 'stop' }, stepContext)
     return `it is stopped and disabled; its data stays in ${dataDir}`
   },
 }

@@ -28,19 +28,19 @@ export async function surveyEnsemble(ctx: ClusterContext, leavingNodes: readonly
   assertSudoIsOn(ctx, 'A change of members')
   const { members = [] } = ctx.file
   const memberRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
-  const leader = memberRoles.find(({ role }) => role === 'leader' || role === 'standalone')
-  if (!leader)
+  const leaderMember = memberRoles.find(({ role }) => role === 'leader' || role === 'standalone')
+  if (!leaderMember)
     throw refusedError(
       'Members can change only while they have a quorum, and a leader that dcosctl reaches.',
       suggest`see what is wrong:  dcosctl status`,
     )
-  const leaderServerList = ctx.setupAtLogin?.get(leader.node)?.servers ?? []
+  const leaderServerList = ctx.setupAtLogin?.get(leaderMember.node)?.servers ?? []
   const setupByNode = new Map(
     listMasterNames(ctx).flatMap(node => {
-      const [setup, member] = [ctx.setupAtLogin?.get(node), memberRoles.find(memberRole => memberRole.node === node)]
-      if (!setup || !member) return []
-      const waitsForList = member.role === 'does not serve' && !haveSameRoles(setup.servers, leaderServerList)
-      return isServing(member) || waitsForList ? [[node, setup] as const] : []
+      const [setup, roleEntry] = [ctx.setupAtLogin?.get(node), memberRoles.find(memberRole => memberRole.node === node)]
+      if (!setup || !roleEntry) return []
+      const isWaitingForNewList = roleEntry.role === 'does not serve' && !haveSameRoles(setup.servers, leaderServerList)
+      return isServing(roleEntry) || isWaitingForNewList ? [[node, setup] as const] : []
     }),
   )
   for (const [node, { pendingEdit, servers, settings }] of setupByNode) {
@@ -68,16 +68,16 @@ function findListedServer(member: EnsembleMember, serverLines: readonly ZooCfgSe
   const rankLine = (serverLine: ZooCfgServer): number => (serverLine.isObserver ? -1 : serverLine.weight)
   const [bestLine] = serverLines.filter(candidate => candidate.id === id).toSorted((a, b) => rankLine(b) - rankLine(a))
   if (bestLine) return toListedServer(name, isOwnHost(bestLine.host) ? { ...bestLine, host } : bestLine)
-  const [template] = serverLines
+  const [anyLine] = serverLines
   const lineDefaults = { quorumPort: 2888, electionPort: 3888, group: 0, weight: 1 }
-  return moveServer({ ...(template ? toListedServer(name, template) : lineDefaults), name, id, host, isObserver }, host)
+  return moveServer({ ...(anyLine ? toListedServer(name, anyLine) : lineDefaults), name, id, host, isObserver }, host)
 }
 
 export function toListedServer(
-  name: NodeName,
+  memberName: NodeName,
   { line: _, clientHost, clientPort, ...serverFields }: ZooCfgServer,
 ): ListedServer {
-  return { name, ...serverFields, ...(clientHost && { clientHost }), ...(clientPort && { clientPort }) }
+  return { name: memberName, ...serverFields, ...(clientHost && { clientHost }), ...(clientPort && { clientPort }) }
 }
 
 /** Returns the same line for another host. */
@@ -88,8 +88,8 @@ export const moveServer = (server: ListedServer, newHost: string): ListedServer 
 })
 
 /** Names the lines of a server's list, and gives them the hosts under which the others know them. */
-export const nameServerLines = (servers: readonly ZooCfgServer[], knownServers: ServerList): ServerList =>
-  servers.map(serverLine => {
+export const nameServerLines = (zooCfgServerLines: readonly ZooCfgServer[], knownServers: ServerList): ServerList =>
+  zooCfgServerLines.map(serverLine => {
     const { name = serverLine.host, host = serverLine.host } = knownServers.find(({ id }) => id === serverLine.id) ?? {}
     return toListedServer(name, { ...serverLine, host })
   })

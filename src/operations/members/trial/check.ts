@@ -35,9 +35,9 @@ export const membersCanStartCheck: GateCheck<'members-can-start'> = async ({ mem
       ...(await tryMember(ctx, memberTrial, maxBytes / members.length, signal)),
     })),
   )
-  const verdict = judgeTrials(trialResults)
-  if (verdict.well || !members.some(({ changes }) => changes)) return verdict
-  return { ...verdict, remedy: suggestAbandoningRun('to try other values, end this run:') }
+  const trialVerdict = judgeTrials(trialResults)
+  if (trialVerdict.well || !members.some(({ changes }) => changes)) return trialVerdict
+  return { ...trialVerdict, remedy: suggestAbandoningRun('to try other values, end this run:') }
 }
 
 async function tryMember(
@@ -48,7 +48,7 @@ async function tryMember(
 ): Promise<TrialResult> {
   const { node, programs } = memberTrial
   const { live, isDown } = await fetchZookeeperState(ctx, node).then(
-    liveState => ({ live: liveState, isDown: false }),
+    liveServerState => ({ live: liveServerState, isDown: false }),
     (error: unknown) => ({ live: undefined, isDown: provesServiceDown(error) }),
   )
   // Nothing may keep a member down, unless other programs would serve less than its files hold.
@@ -75,8 +75,8 @@ async function prepareChanges(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { config } = getEnsembleMember(ctx, node)
-  const logOptions = logback && (await findLogbackOptions(ctx, node))
-  const scripts = lines.length > 0 || logOptions ? [buildEditSettingsScript(config, 'add', lines, logOptions)] : []
+  const logbackOpts = logback && (await findLogbackOptions(ctx, node))
+  const scripts = lines.length > 0 || logbackOpts ? [buildEditSettingsScript(config, 'add', lines, logbackOpts)] : []
   if (changes) scripts.push(buildChangeSettingsScript(config, changes))
   if (!programs) return scripts
   if (archive) {
@@ -94,7 +94,7 @@ async function prepareChanges(
 
 /** Members with the same text share it. */
 const mergeTexts = (texts: readonly (readonly [NodeName, string])[], format: (nodes: string, text: string) => string) =>
-  [...Map.groupBy(texts, ([, text]) => text)].map(([text, sameTextPairs]) =>
+  [...Map.groupBy(texts, ([, sharedText]) => sharedText)].map(([text, sameTextPairs]) =>
     format(formatFullList(sameTextPairs.map(([node]) => node)), text),
   )
 
@@ -111,16 +111,16 @@ export function judgeTrials(trialResults: readonly (TrialResult & { readonly nod
       remedy: 'the live servers still run; fix their Java, programs or settings',
       affected: failures.map(([node]) => node),
     }
-  const passedTrials = trialResults.filter(result => result.kind === 'passed')
-  const untriedAspects = passedTrials.flatMap(({ node, untried }) => untried.map(aspect => [node, aspect] as const))
-  const triedNote = passedTrials.length > 0 ? [`tried on ${formatFullList(passedTrials.map(({ node }) => node))}`] : []
+  const passedTrials = trialResults.filter(trialResult => trialResult.kind === 'passed')
+  const untriedNodeAspects = passedTrials.flatMap(({ node, untried }) => untried.map(aspect => [node, aspect] as const))
+  const triedNotes = passedTrials.length > 0 ? [`tried on ${formatFullList(passedTrials.map(({ node }) => node))}`] : []
   const untriedNotes = [
-    ...mergeTexts(untriedAspects, (nodesText, aspect) => `not tried on ${nodesText}: ${aspect}`),
+    ...mergeTexts(untriedNodeAspects, (nodesText, aspect) => `not tried on ${nodesText}: ${aspect}`),
     ...mergeTexts(listWithReasons('left-out'), (nodesText, reason) => `not tried on ${nodesText}: ${reason}`),
   ]
   return {
     well: true,
-    saw: [...triedNote, ...untriedNotes].join('; '),
+    saw: [...triedNotes, ...untriedNotes].join('; '),
     wanted: expectedText,
     ...(untriedNotes.length > 0 && { warning: untriedNotes.join('; ') }),
   }
@@ -133,8 +133,8 @@ export async function describeLeftOutTrials(
 ): Promise<readonly string[]> {
   const skipReasonsPerNode = await Promise.all(
     nodes.map(async node => {
-      const reason = await inspectHostForTrial(ctx, node).then(({ skipReason }) => skipReason, errorMessage)
-      return reason === undefined ? [] : [[node, reason.replace(/\.$/, '')] as const]
+      const trialSkipReason = await inspectHostForTrial(ctx, node).then(({ skipReason }) => skipReason, errorMessage)
+      return trialSkipReason === undefined ? [] : [[node, trialSkipReason.replace(/\.$/, '')] as const]
     }),
   )
   return mergeTexts(skipReasonsPerNode.flat(), (names, reason) => `The trial start is left out on ${names}: ${reason}.`)

@@ -47,15 +47,15 @@ export interface TrialPreconditions {
 }
 
 export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): Promise<TrialPreconditions> {
-  const [host, setup] = await Promise.all([ctx.hosts.host(node), inspectMemberHost(ctx, node)])
-  const { unit: unitName = '', runAs, start: startCommand } = getEnsembleMember(ctx, node)
-  const { process, dataDir, dataLogDir } = setup
-  const output = await runScriptOrThrow(host, 'looking at its next start', inspectScript, {
+  const [host, zookeeperSetup] = await Promise.all([ctx.hosts.host(node), inspectMemberHost(ctx, node)])
+  const { unit: unitName = '', runAs, start: configuredStartLine } = getEnsembleMember(ctx, node)
+  const { process, dataDir, dataLogDir } = zookeeperSetup
+  const rawReport = await runScriptOrThrow(host, 'looking at its next start', inspectScript, {
     runAs: 'root',
     variables: { unit: unitName, user: runAs, pid: process?.pid ?? '', dataDir, dataLogDir },
     timeoutMs: 60_000,
   })
-  const linesBySection = Map.groupBy([...output.matchAll(/^(\w+) (\S*) (.*)$/gm)], ([, sectionKind, , sectionKey]) =>
+  const linesBySection = Map.groupBy([...rawReport.matchAll(/^(\w+) (\S*) (.*)$/gm)], ([, sectionKind, , sectionKey]) =>
     `${sectionKind} ${sectionKey}`.trim(),
   )
   const readSections = (sectionName: string) =>
@@ -68,18 +68,18 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
     ...(accountName ? Object.entries({ USER: accountName, LOGNAME: accountName, HOME: homeFolder, SHELL: shell }) : []),
   ]
   const systemdVersion = Number(/\d+/.exec(readSection('systemd'))?.[0] ?? 219)
-  const readUnit = (unitId: string): readonly UnitFacts[] =>
-    parseShownUnits(readSection(`unit ${unitId}`)).map(unit => ({
-      ...{ unit, defaultEnvironment, systemdVersion, unitText: readSection(`files ${unitId}`) },
-      readEnvironmentFiles: filePattern => readSections(`file ${filePattern}`),
+  const readUnitFacts = (unitId: string): readonly UnitFacts[] =>
+    parseShownUnits(readSection(`unit ${unitId}`)).map(shownUnit => ({
+      ...{ unit: shownUnit, defaultEnvironment, systemdVersion, unitText: readSection(`files ${unitId}`) },
+      readEnvironmentFiles: environmentFilePattern => readSections(`file ${environmentFilePattern}`),
     }))
-  const [unitFacts] = readUnit(unitName)
-  const neededUnits = readSections('needed').flatMap(neededUnitName => readUnit(neededUnitName))
+  const [unitFacts] = readUnitFacts(unitName)
+  const neededUnits = readSections('needed').flatMap(neededUnitName => readUnitFacts(neededUnitName))
   const serverStart = unitFacts
     ? describeStartByUnit(unitFacts, neededUnits)
-    : startCommand === undefined && process
+    : configuredStartLine === undefined && process
       ? describeStartByHand(runAs, process.cwd, parseAssignments(readSection('environment'), '\0'), process.argv)
-      : describeStartByHand(runAs, '/', defaultEnvironment, ['/bin/sh', '-c', startCommand ?? ''])
+      : describeStartByHand(runAs, '/', defaultEnvironment, ['/bin/sh', '-c', configuredStartLine ?? ''])
   const unsupportedSetting = unitFacts && findSettingNotImitated(unitFacts)
   const preTouchesHeap = process?.argv.includes('-XX:+AlwaysPreTouch') ?? false
   const { memoryLimitBytes, shortageMessage } = measureSpace(
@@ -88,11 +88,11 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
     preTouchesHeap,
   )
   return {
-    setup,
+    setup: zookeeperSetup,
     skipReason:
       (readSection('lacks').split('\n')[0] || undefined) ??
       (unsupportedSetting && `its unit has ${unsupportedSetting}=, which a trial can't imitate`) ??
-      (unitFacts || process || startCommand !== undefined ? shortageMessage : 'it is stopped, and has no unit'),
+      (unitFacts || process || configuredStartLine !== undefined ? shortageMessage : 'it is stopped, and has no unit'),
     failure: unitFacts && [unitFacts, ...neededUnits].map(findWhyUnitDoesNotStart).find(reason => reason !== undefined),
     start: serverStart,
     memoryLimitBytes,
@@ -102,9 +102,9 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
 }
 
 const parseAssignments = (assignmentsText: string, separator: string): readonly (readonly [string, string])[] =>
-  assignmentsText.split(separator).flatMap(line => {
-    const [variableName = '', value] = line.split(/=(.*)/s)
-    return value === undefined ? [] : [[variableName, value] as const]
+  assignmentsText.split(separator).flatMap(assignment => {
+    const [variableName = '', variableValue] = assignment.split(/=(.*)/s)
+    return variableValue === undefined ? [] : [[variableName, variableValue] as const]
   })
 
 /**
@@ -117,18 +117,18 @@ export function measureSpace(
   isScratchInMemory: boolean,
   preTouchesHeap: boolean,
 ): { readonly memoryLimitBytes: number; readonly shortageMessage: string | undefined } {
-  const [available = 0, live = 0, free = 0, files = 0, snapshot = 0] = sizes.split(/\s+/).map(kib => Number(kib) * 1024)
+  const [memBytes = 0, live = 0, free = 0, files = 0, snapshot = 0] = sizes.split(/\s+/).map(kib => Number(kib) * 1024)
   const neededDiskBytes = 2 * files + snapshot + newLogsBytes
   const heapBytes = Math.max(estimateScratchHeapMb(snapshot) * mebibyte, preTouchesHeap ? live : 0)
   const neededMemoryBytes = heapBytes + overheadBytes + (isScratchInMemory ? neededDiskBytes : 0)
-  const findShortage = (resourceText: string, actualBytes: number, neededBytes: number) =>
-    actualBytes >= neededBytes
+  const describeShortage = (resourceText: string, availableBytes: number, neededBytes: number) =>
+    availableBytes >= neededBytes
       ? undefined
-      : `it has ${formatBytes(actualBytes)} ${resourceText}, and a trial needs ${formatBytes(neededBytes)}`
+      : `it has ${formatBytes(availableBytes)} ${resourceText}, and a trial needs ${formatBytes(neededBytes)}`
   return {
-    memoryLimitBytes: Math.min(available - reservedMemoryBytes, 2 * Math.max(neededMemoryBytes, live + overheadBytes)),
+    memoryLimitBytes: Math.min(memBytes - reservedMemoryBytes, 2 * Math.max(neededMemoryBytes, live + overheadBytes)),
     shortageMessage:
-      findShortage('of memory available', available, neededMemoryBytes + reservedMemoryBytes) ??
-      findShortage('free in /var/tmp', free, neededDiskBytes + reservedDiskBytes),
+      describeShortage('of memory available', memBytes, neededMemoryBytes + reservedMemoryBytes) ??
+      describeShortage('free in /var/tmp', free, neededDiskBytes + reservedDiskBytes),
   }
 }

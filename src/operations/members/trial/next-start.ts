@@ -77,21 +77,21 @@ const homePaths = ['/home', '/root']
 
 function listCommands(unitFacts: UnitFacts): readonly StartCommand[] {
   const { unit, unitText, defaultEnvironment, systemdVersion } = unitFacts
-  const environment = new Map([
+  const unitEnvironment = new Map([
     ...defaultEnvironment,
     ...unit.environment,
     ...unit.environmentFiles.flatMap(({ path }) =>
-      unitFacts.readEnvironmentFiles(path).flatMap(fileText => parseEnvironmentFile(fileText, systemdVersion)),
+      unitFacts.readEnvironmentFiles(path).flatMap(envFileText => parseEnvironmentFile(envFileText, systemdVersion)),
     ),
   ])
   const [, optionalPrefix, workingFolder = '/'] = /^([-!])?(.+)$/.exec(unit.get('WorkingDirectory')) ?? []
   // systemd 219 prints it as a decimal number.
   const umask = unit.get('UMask').replace(/^[1-9]\d*$/, decimalUmask => Number(decimalUmask).toString(8))
   return unit.commands.map(command => {
-    const { argv, isPrivileged } = resolveCommandLine(command, unitText, environment)
+    const { argv, isPrivileged } = resolveCommandLine(command, unitText, unitEnvironment)
     const startsServer = command.setting === 'ExecStart' && unit.get('Type') !== 'oneshot'
     return {
-      script: buildCommandScript(environment, workingFolder, argv, {
+      script: buildCommandScript(unitEnvironment, workingFolder, argv, {
         trialUmask: umask || '022',
         trialMayLackFolder: String(optionalPrefix !== undefined),
         trialKind: command.mayFail ? 'optional' : startsServer ? 'server' : 'required',
@@ -112,11 +112,11 @@ export function describeStartByUnit(unitFacts: UnitFacts, neededUnits: readonly 
   const paths = (...settingNames: readonly string[]) =>
     settingNames.flatMap(setting => unit.get(setting).split(' ')).flatMap(path => path.replace(/^[-+]+/, '') || [])
   const systemdFolders = Object.entries(folderSettings).flatMap(([folderKind, baseFolder]) =>
-    paths(`${folderKind}Directory`).map(relativePath => `${baseFolder}/${relativePath}`),
+    paths(`${folderKind}Directory`).map(relativeFolderPath => `${baseFolder}/${relativeFolderPath}`),
   )
-  const commands = listCommands(unitFacts)
+  const unitCommands = listCommands(unitFacts)
   const oneshotCommands = neededUnits.filter(isRootsTask).flatMap(listCommands)
-  const homeProtection = unit.get('ProtectHome')
+  const protectHomeMode = unit.get('ProtectHome')
   const isDaemon = ['forking', 'oneshot'].includes(unit.get('Type'))
   return {
     user: unit.get('User') || 'root',
@@ -129,7 +129,7 @@ export function describeStartByUnit(unitFacts: UnitFacts, neededUnits: readonly 
     ownFolders: systemdFolders,
     readOnly: [
       ...(protectedSystemPaths[unit.get('ProtectSystem')] ?? []),
-      ...(homeProtection === 'read-only' ? homePaths : []),
+      ...(protectHomeMode === 'read-only' ? homePaths : []),
       ...paths('ReadOnlyPaths', 'ReadOnlyDirectories'),
     ],
     writable: [
@@ -137,25 +137,25 @@ export function describeStartByUnit(unitFacts: UnitFacts, neededUnits: readonly 
       ...(unit.get('PrivateTmp') === 'yes' ? ['/tmp', '/var/tmp'] : []),
       ...paths('ReadWritePaths', 'ReadWriteDirectories'),
     ],
-    hidden: [...(homeProtection === 'yes' ? homePaths : []), ...paths('InaccessiblePaths', 'InaccessibleDirectories')],
+    hidden: [...(protectHomeMode === 'yes' ? homePaths : []), ...paths('InaccessiblePaths', 'InaccessibleDirectories')],
     before: [
       ...oneshotCommands.map(({ script }) => ({ script, isPrivileged: true })),
       ...listConditions(unitText),
       ...listOutputFiles(unitText),
-      ...commands.slice(0, -1),
+      ...unitCommands.slice(0, -1),
     ],
     unitsNotTried: neededUnits.filter(neededUnit => !isRootsTask(neededUnit)).map(({ unit }) => unit.get('Id')),
-    startCommand: commands.at(-1) ?? { script: 'echo the unit has no ExecStart; exit 1', isPrivileged: false },
+    startCommand: unitCommands.at(-1) ?? { script: 'echo the unit has no ExecStart; exit 1', isPrivileged: false },
     kind: unit.get('RemainAfterExit') === 'yes' && !isDaemon ? 'either' : isDaemon ? 'daemon' : 'foreground',
   }
 }
 
 const listConditions = (unitFileText: string): readonly StartCommand[] =>
-  Object.entries(conditionTests).flatMap(([conditionName, testFlag]) =>
+  Object.entries(conditionTests).flatMap(([conditionName, shellTest]) =>
     [`ConditionPath${conditionName}`, `AssertPath${conditionName}`].flatMap(setting =>
       listUnitFileValues(unitFileText, setting).flatMap(value => {
         const [, negation, path] = /^(!?)(\/[^%]*)$/.exec(value) ?? []
-        return path ? [requirePath(`${negation} ${testFlag}`, path, `${setting}=${value} of the unit is not met`)] : []
+        return path ? [requirePath(`${negation} ${shellTest}`, path, `${setting}=${value} of the unit is not met`)] : []
       }),
     ),
   )
@@ -163,9 +163,9 @@ const listConditions = (unitFileText: string): readonly StartCommand[] =>
 /** systemd opens them as root, and creates no folder for them. */
 const listOutputFiles = (unitFileText: string): readonly StartCommand[] =>
   ['StandardOutput', 'StandardError'].flatMap(setting => {
-    const [, folder] =
+    const [, logFolder] =
       /^(?:file|append|truncate):(\/[^%]*)\/[^/]+$/.exec(listUnitFileValues(unitFileText, setting).at(-1) ?? '') ?? []
-    return folder ? [requirePath('-d', folder, `${setting}= of the unit needs the folder ${folder}`)] : []
+    return logFolder ? [requirePath('-d', logFolder, `${setting}= of the unit needs the folder ${logFolder}`)] : []
   })
 
 const requirePath = (testExpression: string, path: string, failureMessage: string): StartCommand => ({
@@ -178,10 +178,10 @@ export const describeStartByHand = (
   user: string,
   workingFolder: string,
   environment: readonly (readonly [string, string])[],
-  argv: readonly string[],
+  serverArgv: readonly string[],
 ): ServerStart => ({
   ...{ user, group: '', groups: '', limits: [], ownFolders: [], readOnly: [], writable: [], hidden: [], before: [] },
-  startCommand: { script: buildCommandScript(new Map(environment), workingFolder, argv), isPrivileged: false },
+  startCommand: { script: buildCommandScript(new Map(environment), workingFolder, serverArgv), isPrivileged: false },
   kind: 'foreground',
   unitsNotTried: [],
 })
@@ -192,10 +192,10 @@ const buildCommandScript = (
   environment: ReadonlyMap<string, string>,
   workingFolder: string,
   argv: readonly string[],
-  runOptions = asServer,
+  trialRunVariables = asServer,
 ): string =>
   withVariables(runCommandScript, {
-    ...runOptions,
+    ...trialRunVariables,
     trialVariables: [...environment]
       .flatMap(([name, variableValue]) => (/^[A-Za-z_]\w*$/.test(name) ? [shellQuote(`${name}=${variableValue}`)] : []))
       .join(' '),

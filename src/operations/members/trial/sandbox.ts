@@ -52,9 +52,9 @@ export class Sandbox {
   readonly folder: string
   #leaseRenewalTimer: NodeJS.Timeout | undefined
 
-  private constructor(host: Host, folder: string, signal: AbortSignal) {
+  private constructor(host: Host, trialFolder: string, signal: AbortSignal) {
     this.#host = host
-    this.folder = folder
+    this.folder = trialFolder
     this.#signal = signal
   }
 
@@ -76,7 +76,7 @@ export class Sandbox {
   ): Promise<void> {
     const { config, dataDir, dataLogDir, process, servers, clientHost, secureClientHost } = setup
     const livePid = String(process?.pid ?? '')
-    const variables = {
+    const trialVariables = {
       ...{ folderInTrial, config, dataDir, dataLogDir, livePid, kind: start.kind, limits: start.limits.join(' ') },
       ...{ ownFolders: start.ownFolders.join('\n'), hidden: start.hidden.join('\n') },
       ...{ readOnly: start.readOnly.join('\n'), writable: start.writable.join('\n') },
@@ -84,27 +84,27 @@ export class Sandbox {
       memoryKib: String(Math.floor((memoryLimitBytes * 0.9) / 1024)),
       diskKib: String(reservedDiskBytes / 2 / 1024),
     }
-    const padIndex = (index: number) => String(index).padStart(3, '0')
+    const padIndex = (scriptIndex: number) => String(scriptIndex).padStart(3, '0')
     const toScriptFile = (fileName: string, { script, isPrivileged }: StartCommand) => [
       isPrivileged ? `${fileName}.root` : fileName,
       script,
     ]
     const scriptFiles = [
-      ['variables', withVariables('', variables)],
+      ['variables', withVariables('', trialVariables)],
       ['supervise', scripts.supervise],
       ['isolate', scripts.isolate],
       ['init-trial', scripts.init],
       ['launch', scripts.launch],
-      ...changeScripts.map((changeScript, index) => [`prepare-${padIndex(index)}`, changeScript]),
-      ...start.before.map((command, index) => toScriptFile(`before-${padIndex(index)}`, command)),
+      ...changeScripts.map((changeScript, scriptIndex) => [`prepare-${padIndex(scriptIndex)}`, changeScript]),
+      ...start.before.map((command, commandIndex) => toScriptFile(`before-${padIndex(commandIndex)}`, command)),
       toScriptFile('start', start.startCommand),
     ]
     const unitOptions =
       systemdVersion >= 232
         ? `-p MemoryMax=${memoryLimitBytes} -p MemorySwapMax=0 -p CPUWeight=1 -p IOWeight=1`
         : `-p MemoryLimit=${memoryLimitBytes}`
-    const hosts = [...servers.flatMap(server => [server.host, server.clientHost]), clientHost, secureClientHost]
-    const hostNames = [...new Set(hosts)].filter(hostName => /^\w[\w.-]*$/.test(hostName ?? '')).join(' ')
+    const configHosts = [...servers.flatMap(server => [server.host, server.clientHost]), clientHost, secureClientHost]
+    const hostNames = [...new Set(configHosts)].filter(hostName => /^\w[\w.-]*$/.test(hostName ?? '')).join(' ')
     const { user, group, groups } = start
     const beginVariables = { unit: this.#systemdUnit, unitOptions, hostNames, user, group, groups, livePid }
     await this.#run('starting a trial', scripts.begin, beginVariables, scriptFiles.flat())
@@ -153,13 +153,13 @@ export class Sandbox {
     for (;;) await this.#look([0], false, 50, failureText)
   }
 
-  async #wait(ports: readonly number[], isDaemon: boolean): Promise<readonly ListeningSocket[]> {
+  async #wait(waitPorts: readonly number[], isDaemon: boolean): Promise<readonly ListeningSocket[]> {
     const isStalled = createStallDetector()
     for (;;) {
-      const { state, sockets, activity } = await this.#look(ports, isDaemon)
+      const { state, sockets, activity } = await this.#look(waitPorts, isDaemon)
       if (state === 'ready' || state === 'listening') return sockets
       if (!isStalled(activity)) continue
-      const missing = ports.find(wantedPort => !sockets.some(({ port }) => port === wantedPort))
+      const missing = waitPorts.find(wantedPort => !sockets.some(({ port }) => port === wantedPort))
       await this.fail(
         missing ? `does not listen on port ${missing}` : 'has a start command that never returns, as its unit expects',
       )
@@ -168,21 +168,21 @@ export class Sandbox {
 
   async #look(ports: readonly number[], isDaemon: boolean, maxWaitTenths = 50, failureText = 'ends at its start') {
     const hexPorts = ports.map(port => port.toString(16).toUpperCase().padStart(4, '0')).join(' ')
-    const output = await this.#run('watching a trial', scripts.wait, {
+    const waitScriptOutput = await this.#run('watching a trial', scripts.wait, {
       ports: hexPorts,
       mustReturn: String(isDaemon),
       maxTenths: maxWaitTenths,
     })
-    const [, trialState = '', stateDetail = ''] = /^state (\S*) ?(.*)$/m.exec(output) ?? []
+    const [, trialState = '', stateDetail = ''] = /^state (\S*) ?(.*)$/m.exec(waitScriptOutput) ?? []
     if (trialState === 'left-out') throw new TrialLeftOutError(stateDetail)
     if (trialState === 'ended') {
-      const quote = quoteServerError([...output.matchAll(/^log (.*)$/gm)].map(([, logLine = '']) => logLine))
+      const quote = quoteServerError([...waitScriptOutput.matchAll(/^log (.*)$/gm)].map(([, logLine = '']) => logLine))
       if (isCausedByIsolation(quote)) throw new TrialLeftOutError(`its start needs the network or systemd (${quote})`)
       if (stateDetail === '137' && !quote.includes('OutOfMemory')) throw new TrialLeftOutError('it was killed')
       throw new TrialFailedError(quote === '' ? `${failureText}, without a message` : `${failureText}: ${quote}`)
     }
-    const cpuActivity = /^activity (\d+) (\d+)$/m.exec(output)?.slice(1).map(Number)
-    return { state: trialState, sockets: parseListeningSockets(output), activity: cpuActivity }
+    const cpuActivity = /^activity (\d+) (\d+)$/m.exec(waitScriptOutput)?.slice(1).map(Number)
+    return { state: trialState, sockets: parseListeningSockets(waitScriptOutput), activity: cpuActivity }
   }
 
   /** Returns the copy of the data, as a tar. */
@@ -194,10 +194,10 @@ export class Sandbox {
     return this.#host.stream(scripts.streamData, { ...streamOptions, purpose: "reading a trial's data" })
   }
 
-  connect(address: string, port: number): Promise<Duplex> {
+  connect(trialServerAddress: string, trialServerPort: number): Promise<Duplex> {
     const relayOptions = {
       runAs: 'root',
-      variables: { dir: this.folder, address, port },
+      variables: { dir: this.folder, address: trialServerAddress, port: trialServerPort },
       idleTimeoutMs: 2 * timeoutMs,
     } as const
     return this.#host.converse(scripts.relay, { ...relayOptions, purpose: 'connecting to a trial' })
@@ -213,9 +213,9 @@ export class Sandbox {
     await runScriptOrThrow(this.#host, 'removing a trial', scripts.end, runOptions)
   }
 
-  #run(purpose: string, script: string, more: ScriptVariables = {}, args: readonly string[] = []): Promise<string> {
-    const variables = { dir: this.folder, ...more }
-    const runOptions = { runAs: 'root', variables, args, timeoutMs, signal: this.#signal } as const
+  #run(purpose: string, script: string, moreVars: ScriptVariables = {}, args: readonly string[] = []): Promise<string> {
+    const scriptVariables = { dir: this.folder, ...moreVars }
+    const runOptions = { runAs: 'root', variables: scriptVariables, args, timeoutMs, signal: this.#signal } as const
     return runScriptOrThrow(this.#host, purpose, script, runOptions)
   }
 }
@@ -223,10 +223,10 @@ export class Sandbox {
 /** The function takes the processor time of the trial so far, and the number of its threads that want to run. */
 function createStallDetector(): (cpuActivity: readonly number[] | undefined) => boolean {
   let lastCpuTicks = 0
-  let lastBusyMs = performance.now()
+  let lastBusyAtMs = performance.now()
   return ([cpuTicks = 0, busyThreadCount = 1] = []) => {
-    if (busyThreadCount > 0 || Math.abs(cpuTicks - lastCpuTicks) > idleTicks) lastBusyMs = performance.now()
+    if (busyThreadCount > 0 || Math.abs(cpuTicks - lastCpuTicks) > idleTicks) lastBusyAtMs = performance.now()
     lastCpuTicks = cpuTicks
-    return performance.now() - lastBusyMs > maxIdleSeconds * 1000
+    return performance.now() - lastBusyAtMs > maxIdleSeconds * 1000
   }
 }

@@ -13,8 +13,8 @@ import type { Znode } from '../../../formats/zookeeper/tree.ts'
 const endOfAllLogs = 0x7fff_ffffn << 32n
 
 /** @throws OperationError */
-export async function readTreeOfCopy(tarStream: AsyncIterable<Uint8Array>, maxBytes: number): Promise<DataTree> {
-  const loadResult = await loadTreeLikeServer(await loadDataFilesInMemory(tarStream, maxBytes), endOfAllLogs)
+export async function readTreeOfCopy(dataCopyTar: AsyncIterable<Uint8Array>, maxBytes: number): Promise<DataTree> {
+  const loadResult = await loadTreeLikeServer(await loadDataFilesInMemory(dataCopyTar, maxBytes), endOfAllLogs)
   if ('why' in loadResult) throw new OperationError(loadResult.why)
   return loadResult.state
 }
@@ -40,9 +40,9 @@ export async function compareServedTree(
   let znodeCount = 0
   let diffCount = 0
   let firstDifferenceText: string | undefined
-  await readEachServedZnode(client, expectedTree, (znodeKey, znode, servedZnode) => {
+  await readEachServedZnode(client, expectedTree, (znodeKey, fileZnode, servedZnode) => {
     znodeCount++
-    const difference = /^\/zookeeper(\/|$)/.test(znodeKey) ? undefined : describeZnodeDifference(znode, servedZnode)
+    const difference = /^\/zookeeper(\/|$)/.test(znodeKey) ? undefined : describeZnodeDifference(fileZnode, servedZnode)
     if (difference === undefined) return
     diffCount++
     firstDifferenceText ??= `${znodeKeyToPath(znodeKey)} ${difference}`

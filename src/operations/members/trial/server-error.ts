@@ -27,14 +27,14 @@ export function quoteServerError(log: readonly string[]): string {
   )
   const error = exceptions.findLast(line => !line.startsWith('Caused by'))
   // The cause of a NoClassDefFoundError only repeats the class.
-  const causeLine =
+  const rootCauseLine =
     error?.includes('NoClassDefFound') && exceptions.at(-1)?.includes('ClassNotFound') ? error : exceptions.at(-1)
-  const linesToQuote = error ? [error, causeLine ?? error] : errorLines.length > 0 ? errorLines : relevantLines
+  const linesToQuote = error ? [error, rootCauseLine ?? error] : errorLines.length > 0 ? errorLines : relevantLines
   return [...new Set(linesToQuote.map(shorten))].slice(-2).join(': ')
 }
 
-const shorten = (line: string): string =>
-  line
+const shorten = (logLine: string): string =>
+  logLine
     .trim()
     .replace(/^(Caused by: |Exception in thread \S+ )/, '')
     .replaceAll(/\b(?:[a-z]\w*\.){1,9}(?:\w+\$)?(?=[A-Z]\w*(Exception|Error)\b)/g, '')

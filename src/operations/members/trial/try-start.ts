@@ -40,23 +40,23 @@ export type TrialResult =
 class OtherTreeError extends TrialFailedError {}
 
 /** A failure counts if it repeats, since the files of a running server can be copied at a bad moment. */
-export async function tryStart(ctx: ClusterContext, request: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
-  const firstResult = await tryOnce(ctx, request, signal)
+export async function tryStart(ctx: ClusterContext, trialOrder: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
+  const firstResult = await tryOnce(ctx, trialOrder, signal)
   if (firstResult.kind !== 'failed') return firstResult
-  const retryResult = await tryOnce(ctx, request, signal)
+  const retryResult = await tryOnce(ctx, trialOrder, signal)
   return retryResult.kind === 'left-out' ? firstResult : retryResult
 }
 
-async function tryOnce(ctx: ClusterContext, trialRequest: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
-  const preconditions = await inspectHostForTrial(ctx, trialRequest.node)
+async function tryOnce(ctx: ClusterContext, trialOrder: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
+  const preconditions = await inspectHostForTrial(ctx, trialOrder.node)
   if (preconditions.failure !== undefined)
     return { kind: 'failed', reason: `can't be started: ${preconditions.failure}`, losesData: false }
   if (preconditions.skipReason !== undefined) return { kind: 'left-out', reason: preconditions.skipReason }
-  const host = await ctx.hosts.host(trialRequest.node)
+  const host = await ctx.hosts.host(trialOrder.node)
   const sandbox = await Sandbox.create(host, signal)
   try {
-    await sandbox.prepare(preconditions, await trialRequest.listChanges(host, sandbox.folder))
-    return { kind: 'passed', untried: await runTrial(ctx, trialRequest, preconditions, host, sandbox) }
+    await sandbox.prepare(preconditions, await trialOrder.listChanges(host, sandbox.folder))
+    return { kind: 'passed', untried: await runTrial(ctx, trialOrder, preconditions, host, sandbox) }
   } catch (error) {
     if (error instanceof TrialLeftOutError) return { kind: 'left-out', reason: error.message }
     if (!(error instanceof TrialFailedError)) throw error
@@ -80,36 +80,36 @@ async function runTrial(
 ): Promise<readonly string[]> {
   const { setup, start } = preconditions
   const { clientPort } = getEnsembleMember(ctx, node)
-  const ownServer = setup.servers.find(({ id }) => id === setup.myid)
+  const ownZooEntry = setup.servers.find(({ id }) => id === setup.myid)
   const isDaemon = start.kind === 'daemon'
 
   // A server that looks for a leader writes no data, so the files can be read meanwhile.
   const [treeOrError, electionPhaseSockets] = await Promise.all([
     sandbox
       .streamData()
-      .then(tarStream => readTreeOfCopy(tarStream, maxDataBytes))
+      .then(trialDataTar => readTreeOfCopy(trialDataTar, maxDataBytes))
       .catch(errorMessage),
-    ownServer?.electionPort ? sandbox.start([clientPort, ownServer.electionPort], isDaemon) : [],
+    ownZooEntry?.electionPort ? sandbox.start([clientPort, ownZooEntry.electionPort], isDaemon) : [],
   ])
-  if (ownServer && hasRetreatedToLoopback(ownServer.electionPort, electionPhaseSockets, preconditions.liveSockets))
+  if (ownZooEntry && hasRetreatedToLoopback(ownZooEntry.electionPort, electionPhaseSockets, preconditions.liveSockets))
     throw new TrialFailedError(
-      `listens for the other members on loopback only, to which ${ownServer.host} resolves there`,
+      `listens for the other members on loopback only, to which ${ownZooEntry.host} resolves there`,
     )
-  await sandbox.start([clientPort], isDaemon && !ownServer, listOnlyVoterLines(ownServer?.line))
+  await sandbox.start([clientPort], isDaemon && !ownZooEntry, listOnlyVoterLines(ownZooEntry?.line))
   const trialContext = throughSandbox(ctx, host, sandbox)
-  const trialState = await waitUntilServing(trialContext, node, sandbox)
+  const trialSrvrState = await waitUntilServing(trialContext, node, sandbox)
   const takenPort = findTakenPort([...electionPhaseSockets, ...(await sandbox.listSockets())], preconditions, liveState)
   if (takenPort) throw new TrialFailedError(`needs port ${takenPort}, which another program has`)
-  if (trialState.mode === 'standalone' && liveState?.mode === 'standalone' && trialState.zxid < liveState.zxid)
+  if (trialSrvrState.mode === 'standalone' && liveState?.mode === 'standalone' && trialSrvrState.zxid < liveState.zxid)
     throw new OtherTreeError(
-      `has files that end at zxid ${formatHex(trialState.zxid)}, and serves ${formatHex(liveState.zxid)} now`,
+      `has files that end at zxid ${formatHex(trialSrvrState.zxid)}, and serves ${formatHex(liveState.zxid)} now`,
     )
 
-  const hasDigestMd5 = await offersDigestMd5(trialContext, node, setup)
-  if (hasOtherPrograms && liveState && !hasDigestMd5 && (await offersDigestMd5(ctx, node, setup)))
+  const trialHasDigestMd5 = await offersDigestMd5(trialContext, node, setup)
+  if (hasOtherPrograms && liveState && !trialHasDigestMd5 && (await offersDigestMd5(ctx, node, setup)))
     throw new TrialFailedError('no longer lets clients log in with DIGEST-MD5')
   const untestedFeatures = omitFalse(
-    !hasDigestMd5 && setup.properties?.has('java.security.auth.login.config') === true && 'logins with Kerberos',
+    !trialHasDigestMd5 && setup.properties?.has('java.security.auth.login.config') === true && 'logins with Kerberos',
     ['sslQuorum', 'quorum.auth.enableSasl'].some(settingName => getZookeeperProperty(setup, settingName) === 'true') &&
       'TLS and logins between the members',
   )
@@ -162,8 +162,8 @@ async function tryLoginAndTree(
 }
 
 /** Nobody else can reach the trial, so dcosctl may read all znodes. ZooKeeper 3.4 runs a single voter as standalone. */
-const listOnlyVoterLines = (ownLine: string | undefined): readonly string[] => [
-  ...(ownLine === undefined ? [] : [ownLine.replace(/:observer\b/i, ':participant'), 'standaloneEnabled=false']),
+const listOnlyVoterLines = (serverLine: string | undefined): readonly string[] => [
+  ...(serverLine === undefined ? [] : [serverLine.replace(/:observer\b/i, ':participant'), 'standaloneEnabled=false']),
   'leaderServes=yes',
   'skipACL=yes',
 ]
@@ -207,10 +207,10 @@ function findTakenPort(
     ? Number(getZookeeperProperty(setup, 'admin.serverPort') ?? 8080)
     : 0
   return trialSockets.find(
-    socket =>
-      !socket.mayBeRandom &&
-      socket.port !== optionalAdminPort &&
-      liveSockets.some(liveSocket => !liveSocket.isOwn && isSameEndpoint(socket, liveSocket)),
+    trialSocket =>
+      !trialSocket.mayBeRandom &&
+      trialSocket.port !== optionalAdminPort &&
+      liveSockets.some(liveSocket => !liveSocket.isOwn && isSameEndpoint(trialSocket, liveSocket)),
   )?.port
 }
 

@@ -26,13 +26,13 @@ export async function findExhibitorTlsFilesInBackup(
   ageIdentity: string | undefined,
 ): Promise<PinnedBackupObject> {
   const store = await ctx.store()
-  const archiveName = `nodes/${node}.tar`
+  const nodeTarName = `nodes/${node}.tar`
   const { newest } = await findNewestBackup(ctx, ({ manifest }) =>
-    manifest.objects.some(({ name }) => name.startsWith(archiveName)),
+    manifest.objects.some(({ name }) => name.startsWith(nodeTarName)),
   )
-  const source = newest && pinBackupObjectByName(store.where, newest.manifest, archiveName, { identity: ageIdentity })
-  const tlsFiles = source && (await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain()))
-  if (source && exhibitorKeyStores.every(keyStoreName => tlsFiles?.has(keyStoreName))) return source
+  const nodeTar = newest && pinBackupObjectByName(store.where, newest.manifest, nodeTarName, { identity: ageIdentity })
+  const tlsFiles = nodeTar && (await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, nodeTar)).plain()))
+  if (nodeTar && exhibitorKeyStores.every(keyStoreName => tlsFiles?.has(keyStoreName))) return nodeTar
   throw refusedError(
     `Exhibitor uses TLS on the other masters. ${node} lacks its files for that, and ${newest ? `so does backup ${newest.backup}` : 'no recent signed backup has them'}.`,
     `copy them to ${exhibitorTlsFolder} on ${node}, and try again`,
@@ -47,11 +47,11 @@ const maxFileBytes = 1024 * 1024
  * Extracts Exhibitor's TLS files from a tar archive. Takes only the known file names, because an archive made on a node
  * is not trusted.
  */
-export async function extractTlsFiles(tarStream: AsyncIterable<unknown>): Promise<ReadonlyMap<string, Buffer>> {
+export async function extractTlsFiles(nodeFilesTar: AsyncIterable<unknown>): Promise<ReadonlyMap<string, Buffer>> {
   const bytesByFileName = new Map<string, Buffer>()
-  for await (const entry of readTarEntries(tarStream)) {
+  for await (const entry of readTarEntries(nodeFilesTar)) {
     const name = tlsFileNames.find(
-      fileName => entry.header.name.replace(/^(\.\/)?/, '/') === `${exhibitorTlsFolder}/${fileName}`,
+      tlsFileName => entry.header.name.replace(/^(\.\/)?/, '/') === `${exhibitorTlsFolder}/${tlsFileName}`,
     )
     if (name && entry.header.type === 'file') bytesByFileName.set(name, await readStreamToBuffer(entry, maxFileBytes))
     else for await (const _ of entry);
@@ -72,7 +72,7 @@ export const restoreExhibitorTlsHandler: ActionHandler<'restore-exhibitor-tls'> 
   probe: async ({ node }, ctx) => ((await fetchNodeDcosInventory(ctx, node)).hasTls ? 'in-place' : 'absent'),
 
   async perform({ node, source }, ctx) {
-    const bytesByName = await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain())
+    const tlsBytesByFileName = await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain())
     const runAsRoot = (script: string) =>
       runAsRootOnNode(ctx, node, script, {
         purpose: "installing Exhibitor's certificates",
@@ -82,12 +82,12 @@ export const restoreExhibitorTlsHandler: ActionHandler<'restore-exhibitor-tls'> 
     await runAsRoot(makeFolderScript)
     const host = await ctx.hosts.host(node)
     // Write the files as root. Exhibitor's unit gives the key stores to its group, which may not exist yet.
-    for (const [fileName, fileBytes] of bytesByName)
-      await host.put(`${stagingFolder}/${fileName}`, fileBytes, {
+    for (const [tlsFileName, fileBytes] of tlsBytesByFileName)
+      await host.put(`${stagingFolder}/${tlsFileName}`, fileBytes, {
         runAs: 'root',
-        mode: fileName.endsWith('-cert.pem') ? 0o644 : 0o600,
+        mode: tlsFileName.endsWith('-cert.pem') ? 0o644 : 0o600,
       })
     await runAsRoot(placeFolderScript)
-    return `${bytesByName.size} files from backup ${source.backup}`
+    return `${tlsBytesByFileName.size} files from backup ${source.backup}`
   },
 }

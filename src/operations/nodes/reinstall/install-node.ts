@@ -38,8 +38,8 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
     const { state } = await probeNodeScriptState(ctx, node, stepContext)
     if (!action.inRecovery && (state === 'absent' || state === 'claimed'))
       await recheckInstallerMatchesMasters(ctx, action)
-    const script = buildInstallScript(action, `${oldInstallDir}/${stepContext.run}.${stepContext.attempt}`)
-    const outcome = await runOrReattachNodeScript(ctx, { node, script, label: scriptLabel }, stepContext)
+    const installScript = buildInstallScript(action, `${oldInstallDir}/${stepContext.run}.${stepContext.attempt}`)
+    const outcome = await runOrReattachNodeScript(ctx, { node, script: installScript, label: scriptLabel }, stepContext)
     if (outcome.state !== 'ended' || outcome.exit !== 0)
       throw new OperationError(`${describeScriptFailure(scriptLabel, outcome)}.${formatLastScriptOutput(outcome)}`)
     if (await isInstalled(ctx, action)) return `${node} runs ${version}`
@@ -80,7 +80,7 @@ interface ServedScript {
  * True if `matchingCount` is at least half of the masters. Half is enough, because a reconfiguration may have stopped at the
  * very master that is being reinstalled.
  */
-const isEnough = (matchingCount: number, masterCount: number): boolean => matchingCount * 2 >= masterCount
+const isEnough = (matchingMasterCount: number, masterCount: number): boolean => matchingMasterCount * 2 >= masterCount
 
 /**
  * Returns the SHA-256 of the script's packages, and the masters that run others.
@@ -89,8 +89,8 @@ const isEnough = (matchingCount: number, masterCount: number): boolean => matchi
 export async function requireInstallerMatchesMasters(
   ctx: ClusterContext,
   { url, scriptText, viaMaster }: ServedScript,
-  masters: readonly MasterPackages[],
-  masterCount = masters.length,
+  packagesPerMaster: readonly MasterPackages[],
+  masterCount = packagesPerMaster.length,
 ): Promise<{ readonly packages: string; readonly differingMasters: readonly NodeName[] }> {
   const host = await ctx.hosts.host(viaMaster)
   const packages = await hashInstallerPackageIds(scriptText, url, listUrl => fetchScriptViaNode(host, listUrl)).catch(
@@ -102,8 +102,8 @@ export async function requireInstallerMatchesMasters(
       )
     },
   )
-  const differingMasters = masters.filter(master => master.packages !== packages).map(({ name }) => name)
-  if (isEnough(masters.length - differingMasters.length, masterCount)) return { packages, differingMasters }
+  const differingMasters = packagesPerMaster.filter(master => master.packages !== packages).map(({ name }) => name)
+  if (isEnough(packagesPerMaster.length - differingMasters.length, masterCount)) return { packages, differingMasters }
   throw refusedError(
     `${url} installs other packages than those on ${formatFullList(differingMasters)}: it was generated for another cluster, or from another config.yaml.`,
     suggest`serve the bundle that the masters run; if dcosctl prepared it:  dcosctl upgrade finish`,
@@ -117,14 +117,14 @@ export async function requireInstallerMatchesMasters(
  */
 async function recheckInstallerMatchesMasters(ctx: ClusterContext, action: ActionOf<'install-node'>): Promise<void> {
   const { node, url } = action
-  const peers = listMasterNames(ctx).filter(name => name !== node)
+  const peers = listMasterNames(ctx).filter(masterName => masterName !== node)
   const results = await Promise.allSettled(peers.map(async name => ({ name, ...(await fetchNodeStatus(ctx, name)) })))
-  const masterStatuses = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
+  const masterStatuses = results.flatMap(statusFetch => (statusFetch.status === 'fulfilled' ? [statusFetch.value] : []))
   const viaMaster = masterStatuses[0]?.name
   if (viaMaster === undefined || !isEnough(masterStatuses.length, peers.length))
     throw results.find(result => result.status === 'rejected')?.reason ?? new OperationError('there is no other master')
-  const scriptText = await fetchScriptViaNode(await ctx.hosts.host(viaMaster), url)
-  if (sha256Hex(scriptText) !== action.sha256)
+  const installScript = await fetchScriptViaNode(await ctx.hosts.host(viaMaster), url)
+  if (sha256Hex(installScript) !== action.sha256)
     throw refusedError(`${url} is not the script that the plan pinned.`, 'serve that script again')
-  await requireInstallerMatchesMasters(ctx, { url, scriptText, viaMaster }, masterStatuses, peers.length)
+  await requireInstallerMatchesMasters(ctx, { url, scriptText: installScript, viaMaster }, masterStatuses, peers.length)
 }

@@ -62,12 +62,12 @@ export async function planNodeReinstall(
     accept?.includes(emptyMachineAcceptFlagValue) && reason ? [{ what: emptyMachineAcceptFlagValue, by, reason }] : []
   if (acceptedRisks.length > 0) ctx.mayBeEmpty?.add(node)
   const masterNames = listMasterNames(ctx)
-  const otherMasters = masterNames.filter(master => master !== node)
+  const otherMasters = masterNames.filter(masterName => masterName !== node)
   const isMaster = masterNames.includes(node)
   if (isMaster) await assertOthersHealthy(ctx, node, otherMasters)
   const inventory = await fetchNodeDcosInventory(ctx, node)
   const role = determineRole(inventory, isMaster, flags.agent)
-  const peers = await Promise.all(otherMasters.map(master => fetchNodeDcosInventory(ctx, master)))
+  const peers = await Promise.all(otherMasters.map(otherMasterName => fetchNodeDcosInventory(ctx, otherMasterName)))
   const { script, packages, differingMasters } = await pinScript(ctx, peers, flags['script-url'])
   const reinstallOptions: ReinstallOptions = {
     cluster: ctx.file.cluster,
@@ -92,15 +92,15 @@ export async function planNodeReinstall(
   }
   if (!isMaster) return planAgentReinstall(ctx, inventory, reinstallOptions, identity)
   const lacking = [...new Set(peers.flatMap(peer => peer.ownFiles))].filter(path => !inventory.ownFiles.includes(path))
-  const lossLines = omitFalse(
+  const masterLossLines = omitFalse(
     ...reinstallOptions.lossLines,
     !inventory.hasZookeeper &&
       `Its own copy of the cluster's data, unless you first mount its disk. It gets a new one from ${formatFullList(otherMasters)}.`,
     ...lacking.map(path => `What you put into ${path}. Other masters have it; see nodes/${node}.tar in a backup.`),
   )
-  const needsTlsFiles = !inventory.hasTls && peers.some(otherMaster => otherMaster.hasTls)
+  const needsTlsFiles = !inventory.hasTls && peers.some(peerInventory => peerInventory.hasTls)
   return buildReinstallMasterPlan(
-    { ...reinstallOptions, lossLines },
+    { ...reinstallOptions, lossLines: masterLossLines },
     {
       tls: needsTlsFiles ? await findExhibitorTlsFilesInBackup(ctx, node, identity) : undefined,
       workingAgents: (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active'),
@@ -125,30 +125,30 @@ async function assertOthersHealthy(ctx: ClusterContext, node: NodeName, others: 
 function determineRole(
   { name, roles }: NodeDcosInventory,
   isMaster: boolean,
-  agentFlag: ReinstallFlags['agent'],
+  agentKindFlag: ReinstallFlags['agent'],
 ): ActionOf<'install-node'>['role'] {
-  if (isMaster && agentFlag) throw usageError(`${name} is a master. Leave out --agent.`)
+  if (isMaster && agentKindFlag) throw usageError(`${name} is a master. Leave out --agent.`)
   if (isMaster) return 'master'
-  const agentKind = roles.length === 0 ? agentFlag : roles.includes('slave_public') ? 'public' : 'private'
+  const agentKind = roles.length === 0 ? agentKindFlag : roles.includes('slave_public') ? 'public' : 'private'
   if (!agentKind)
     throw usageError(
       `${name} no longer says which kind of agent it was.`,
       suggest`add:  --agent private`,
       suggest`or:  --agent public`,
     )
-  if (agentFlag && agentFlag !== agentKind)
-    throw refusedError(`${name} is a ${agentKind} agent. Mesos would not accept it as a ${agentFlag} one.`)
+  if (agentKindFlag && agentKindFlag !== agentKind)
+    throw refusedError(`${name} is a ${agentKind} agent. Mesos would not accept it as a ${agentKindFlag} one.`)
   return agentKind === 'public' ? 'slave_public' : 'slave'
 }
 
-async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventory[], urlFlag: string | undefined) {
-  const [firstMaster] = masters
-  if (!firstMaster?.version || !firstMaster.commit || masters.some(({ commit }) => commit !== firstMaster.commit)) {
-    const versionTexts = masters.map(
+async function pinScript(ctx: ClusterContext, inventories: readonly NodeDcosInventory[], urlFlag: string | undefined) {
+  const [firstMaster] = inventories
+  if (!firstMaster?.version || !firstMaster.commit || inventories.some(({ commit }) => commit !== firstMaster.commit)) {
+    const masterVersionTexts = inventories.map(
       ({ name, version, commit }) => `${name} runs ${(commit && version) ?? 'an unknown one'}`,
     )
     throw refusedError(
-      `The masters have to run one version, but ${formatFullList(versionTexts)}.`,
+      `The masters have to run one version, but ${formatFullList(masterVersionTexts)}.`,
       'finish their upgrade first',
       `or ${manualReinstallSuggestion}`,
     )
@@ -160,7 +160,7 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventor
   const urlSuggestion = suggest`say where the dcos_install.sh of ${version} is served:  --script-url URL`
   if (!webUrlSchema.safeParse(url).success) throw usageError(`${url} is not an http or https URL.`, urlSuggestion)
   // The script runs as root, so a single master must not be able to choose its URL.
-  if (!urlFlag && masters.some(master => master.bootstrapUrl !== bootstrapUrl))
+  if (!urlFlag && inventories.some(masterInventory => masterInventory.bootstrapUrl !== bootstrapUrl))
     throw refusedError('The masters name different bootstrap hosts.', urlSuggestion)
   const scriptText = await fetchScriptViaNode(await ctx.hosts.host(name), url).catch((error: unknown) => {
     throw refusedError(
@@ -177,24 +177,24 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventor
       suggest`if you have just upgraded the masters:  dcosctl upgrade finish`,
       prefixSuggestion('or ', urlSuggestion),
     )
-  const packageMatch = await requireInstallerMatchesMasters(ctx, { url, scriptText, viaMaster: name }, masters)
-  return { script: { version, url, sha256: sha256Hex(scriptText), resolvers }, ...packageMatch }
+  const packageComparison = await requireInstallerMatchesMasters(ctx, { url, scriptText, viaMaster: name }, inventories)
+  return { script: { version, url, sha256: sha256Hex(scriptText), resolvers }, ...packageComparison }
 }
 
 /** Plans an agent's reinstallation, and what happens to its tasks, data and id. */
 async function planAgentReinstall(
   ctx: ClusterContext,
   inventory: NodeDcosInventory,
-  options: ReinstallOptions,
+  reinstallOptions: ReinstallOptions,
   ageIdentityFile: string | undefined,
 ): Promise<DcosPlan> {
-  const { node, address } = options.installAction
-  const mesos = await getMesosLeaderClient(ctx)
+  const { node, address } = reinstallOptions.installAction
+  const mesosClient = await getMesosLeaderClient(ctx)
   const [{ agents }, lostAgents, version, reservations] = await Promise.all([
     fetchAgents(ctx),
     findUnreachableAgents(ctx, ageIdentityFile && resolve(ageIdentityFile)),
-    fetchMesosVersion(mesos),
-    fetchReservations(mesos),
+    fetchMesosVersion(mesosClient),
+    fetchReservations(mesosClient),
   ])
   const agentsAtAddress = agents.filter(agent => agent.address === address)
   const oldIds = [...agentsAtAddress, ...lostAgents.filter(({ host }) => 'address' in host && host.address === address)]
@@ -209,37 +209,37 @@ async function planAgentReinstall(
     isRunning && [version, liveAgent.version ?? version].every(each => !isOlderMesosVersion(each, minDrainMesosVersion))
   const drainOptions = canDrain ? await discoverDrainOptions(ctx, { names: [node] }) : undefined
   const activeId = isRunning && liveAgent.standing === 'active' ? liveAgent.id : undefined
-  const isNew = inventory.agentId === undefined
+  const lacksId = inventory.agentId === undefined
   const canMarkGone = !isOlderMesosVersion(version, minMarkGoneMesosVersion)
-  const unknownHostCount = lostAgents.filter(({ host }) => 'unknown' in host).length
+  const hostlessAgentCount = lostAgents.filter(({ host }) => 'unknown' in host).length
   return buildReinstallAgentPlan(
     {
-      ...options,
+      ...reinstallOptions,
       lossLines: omitFalse(
-        isNew &&
+        lacksId &&
           'Its id, tasks, reservations and persistent volumes. If they are on a disk that is not mounted, mount it first.',
         ...lostVolumeIds.map(volumeId => `The volume ${sanitizeName(volumeId)}.`),
-        (isNew || !inventory.hasPrograms) &&
+        (lacksId || !inventory.hasPrograms) &&
           !inventory.ownFiles.includes(agentSettingsFiles.attributes) &&
           `Its attributes, unless you first write them to ${agentSettingsFiles.attributes}.`,
-        ...(drainOptions?.endingTasks ?? []).map(impactText => `Tasks of ${impactText}.`),
+        ...(drainOptions?.endingTasks ?? []).map(drainImpactText => `Tasks of ${drainImpactText}.`),
         drainOptions?.hasOthers === false && 'NO OTHER AGENT is active: nothing can start elsewhere.',
-        !isNew &&
+        !lacksId &&
           !drainOptions &&
           `Tasks that still run there may end: ${isRunning ? 'its Mesos is too old to drain it' : "it can't be drained while it is down"}.`,
-        ...options.lossLines,
+        ...reinstallOptions.lossLines,
       ),
       notes: omitFalse<Note>(
-        ...options.notes,
-        isNew
+        ...reinstallOptions.notes,
+        lacksId
           ? changeNote(`${node} gets a new id, and takes tasks at once.`)
           : changeNote(`${node} keeps its id and its persistent volumes.`),
-        !isNew && !activeId && `If it was drained, it stays drained until you run \`dcosctl node activate ${node}\`.`,
-        isNew && !canMarkGone && `Mesos ${version} forgets the old id only after two weeks.`,
-        isNew &&
+        !lacksId && !activeId && `If it was drained, it stays drained until you run \`dcosctl node activate ${node}\`.`,
+        lacksId && !canMarkGone && `Mesos ${version} forgets the old id only after two weeks.`,
+        lacksId &&
           canMarkGone &&
-          unknownHostCount > 0 &&
-          `Mesos has lost ${formatCount(unknownHostCount, 'agent')} whose host is not known. If ${node} is among them, use \`dcosctl agent forget\` afterwards.`,
+          hostlessAgentCount > 0 &&
+          `Mesos has lost ${formatCount(hostlessAgentCount, 'agent')} whose host is not known. If ${node} is among them, use \`dcosctl agent forget\` afterwards.`,
       ),
     },
     { drainOptions, activeId, oldAgentIds: canMarkGone ? oldIds : [] },

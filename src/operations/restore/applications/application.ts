@@ -84,7 +84,7 @@ export interface Application {
   /** The pattern of the ephemeral znodes that its running servers have. */
   readonly serverZnodePattern: string
   /** Returns the name of the server that owns such a znode. */
-  nameServer(serverZnodePath: string, znodes: ApplicationZnodes): string
+  nameServer(serverZnodePath: string, installationZnodes: ApplicationZnodes): string
   /** Set if a restore under running servers loses data, and is refused. */
   readonly mustBeStopped?: {
     /** What happens otherwise. */

@@ -23,15 +23,15 @@ type Problem = Pick<CheckVerdict, 'saw'> & { readonly remedy: Suggestion }
 const planAgain = suggest`make a new plan, after:  dcosctl run abandon --reason '…'`
 
 export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async ({ applications }, ctx, signal) => {
-  const namesText = formatFullList(applications.map(({ name }) => name))
-  const wanted = `${namesText} stopped`
+  const appNames = formatFullList(applications.map(({ name }) => name))
+  const wanted = `${appNames} stopped`
   try {
     const trees = await readLiveTrees(ctx, applications, signal)
     const [problem] = trees.flatMap(tree => applications.flatMap(application => findProblem(tree, application) ?? []))
-    return problem ? { well: false, wanted, ...problem } : { well: true, wanted, saw: `no server of ${namesText} runs` }
+    return problem ? { well: false, wanted, ...problem } : { well: true, wanted, saw: `no server of ${appNames} runs` }
   } catch (error) {
     if (error instanceof ZookeeperRefusedError) {
-      const suggestion = prefixSuggestion(`let dcosctl log in; or stop ${namesText}, then ZooKeeper, and `, planAgain)
+      const suggestion = prefixSuggestion(`let dcosctl log in; or stop ${appNames}, then ZooKeeper, and `, planAgain)
       return { well: false, unknown: true, wanted, saw: errorMessage(error), remedy: suggestion }
     }
     if (!(error instanceof NoZookeeperServerError)) throw error
@@ -66,19 +66,19 @@ function queryZookeeper(
   applications: readonly StoppedApplication[],
   signal: AbortSignal,
 ): Promise<ApplicationZnodeCollector> {
-  const readTree = async (client: BatchClient) => {
-    const collector = new ApplicationZnodeCollector(knownApplications)
+  const collectServerZnodes = async (client: BatchClient) => {
+    const znodeCollector = new ApplicationZnodeCollector(knownApplications)
     // A client can serve only one walk at a time.
     for (const { id, roots } of applications) {
       const application = findApplication(id)
       const znodePatterns = [application?.serverZnodePattern, application?.mustBeStopped?.startCounter].flatMap(
         pattern => pattern ?? [],
       )
-      await readZnodesByPatterns(client, roots, znodePatterns, collector)
+      await readZnodesByPatterns(client, roots, znodePatterns, znodeCollector)
     }
-    return collector
+    return znodeCollector
   }
-  return withBatchClient(ctx, readTree, { signal })
+  return withBatchClient(ctx, collectServerZnodes, { signal })
 }
 
 const findApplication = (appId: string): Application | undefined => knownApplications.find(app => app.id === appId)
@@ -87,20 +87,20 @@ function findProblem(liveTree: ApplicationZnodeCollector, stoppedApp: StoppedApp
   const { id, name, roots, startCounters } = stoppedApp
   const application = findApplication(id)
   if (!application) return { saw: `this version of dcosctl does not know ${name}`, remedy: planAgain }
-  const counterPath = application.mustBeStopped?.startCounter
+  const startCounterPath = application.mustBeStopped?.startCounter
   const runningServers = [...new Set(roots.flatMap(root => listServers(application, liveTree.get(application, root))))]
   if (runningServers.length > 0)
     return {
       saw: `${name} runs: ${formatShortList(runningServers)}`,
-      remedy: counterPath
+      remedy: startCounterPath
         ? prefixSuggestion(`stop ${name}, and `, planAgain)
         : suggest`stop ${name}, then:  dcosctl run resume`,
     }
-  for (const root of counterPath === undefined ? [] : roots) {
-    const liveCount = parseZnodeCounter(liveTree.get(application, root).get(counterPath ?? '')?.text)
-    const planned = startCounters.find(({ path }) => path === joinZnodePath(root, counterPath ?? ''))
-    if (planned && liveCount !== undefined && !planned.values.includes(liveCount))
-      return { saw: `${name} has run since the plan was made: ${planned.path} is ${liveCount} now`, remedy: planAgain }
+  for (const installationRoot of startCounterPath === undefined ? [] : roots) {
+    const liveStarts = parseZnodeCounter(liveTree.get(application, installationRoot).get(startCounterPath ?? '')?.text)
+    const planned = startCounters.find(({ path }) => path === joinZnodePath(installationRoot, startCounterPath ?? ''))
+    if (planned && liveStarts !== undefined && !planned.values.includes(liveStarts))
+      return { saw: `${name} has run since the plan was made: ${planned.path} is ${liveStarts} now`, remedy: planAgain }
   }
   return undefined
 }

@@ -59,43 +59,43 @@ export interface ApplicationsAssessment {
 
 /** @throws DcosctlError REFUSED with all risks that are not accepted */
 export function assessApplications(
-  facts: ZookeeperRestoreFacts,
-  options: ApplicationOptions,
+  restoreFacts: ZookeeperRestoreFacts,
+  applicationOptions: ApplicationOptions,
   acceptedRisks: readonly AcceptedRisk[],
 ): ApplicationsAssessment {
-  const detectedApps = knownApplications.map(application => ({
+  const installationsByApp = knownApplications.map(application => ({
     application,
-    ...findInstallations(application, facts, options),
+    ...findInstallations(application, restoreFacts, applicationOptions),
   }))
-  const affectedApps = detectedApps.filter(({ installations }) => installations.length > 0)
+  const affectedApps = installationsByApp.filter(({ installations }) => installations.length > 0)
   const stillRunningRisks = affectedApps.flatMap(({ application, installations }) =>
-    findRunningRisk(application, installations, facts),
+    findRunningRisk(application, installations, restoreFacts),
   )
   // All else may look different once the servers have stopped.
   refuseOpenRisks(stillRunningRisks, acceptedRisks)
   const isRunningAccepted = ({ id }: Application) => isAccepted(acceptedRisks, getRunningRiskName(id))
-  const findings = affectedApps.flatMap(({ application, installations }): readonly ApplicationFindings[] => [
-    { risks: askWhetherStopped(application, installations, isRunningAccepted(application), options) },
-    ...application.assess(installations, options),
+  const applicationFindings = affectedApps.flatMap(({ application, installations }): readonly ApplicationFindings[] => [
+    { risks: askWhetherStopped(application, installations, isRunningAccepted(application), applicationOptions) },
+    ...application.assess(installations, applicationOptions),
   ])
-  const risks = [...stillRunningRisks, ...findings.flatMap(({ risks = [] }) => risks)]
+  const risks = [...stillRunningRisks, ...applicationFindings.flatMap(({ risks = [] }) => risks)]
   refuseOpenRisks(risks, acceptedRisks)
   const edits = mergeZnodeEdits(
-    findings.flatMap(({ edits }) => edits ?? []),
-    facts.mode === 'whole' ? affectedApps.flatMap(({ installations }) => installations) : undefined,
+    applicationFindings.flatMap(({ edits }) => edits ?? []),
+    restoreFacts.mode === 'whole' ? affectedApps.flatMap(({ installations }) => installations) : undefined,
   )
   const appsToStop = affectedApps.filter(({ application }) => application.mustBeStopped)
   return {
     ...toNoteFields([
       ...stillRunningRisks.map(({ description }) => lossNote(description)),
-      ...findings.flatMap(({ notes = [] }) => notes),
-      ...detectedApps.flatMap(({ application, unusedCopyRoots }) => describeCopies(application, unusedCopyRoots)),
+      ...applicationFindings.flatMap(({ notes = [] }) => notes),
+      ...installationsByApp.flatMap(({ application, unusedCopyRoots }) => describeCopies(application, unusedCopyRoots)),
     ]),
-    followUps: findings.flatMap(({ followUps = [] }) => followUps),
+    followUps: applicationFindings.flatMap(({ followUps = [] }) => followUps),
     edits,
     stoppedApps: appsToStop
       .filter(({ application }) => !isRunningAccepted(application))
-      .map(({ application, installations }) => toStoppedApplication(application, installations, facts, edits)),
+      .map(({ application, installations }) => toStoppedApplication(application, installations, restoreFacts, edits)),
     accepted: acceptedRisks.filter(
       ({ what }) =>
         risks.some(({ name }) => name === what) ||
@@ -117,22 +117,22 @@ export const addApplicationNotes = (
 
 function findInstallations(
   application: Application,
-  facts: ZookeeperRestoreFacts,
+  restoreFacts: ZookeeperRestoreFacts,
   options: ApplicationOptions,
 ): { readonly installations: readonly RestoredInstallation[]; readonly unusedCopyRoots: readonly string[] } {
-  const { backup, liveTrees, root: top, mode, changedPaths, isToOtherPath } = facts
-  const liveRoots = new Set(liveTrees.flatMap(tree => tree.listRoots(application)))
-  const dcosInstallation = facts.installationById?.get(application.id)
+  const { backup, liveTrees, root: top, mode, changedPaths, isToOtherPath } = restoreFacts
+  const liveRoots = new Set(liveTrees.flatMap(liveTree => liveTree.listRoots(application)))
+  const dcosInstallation = restoreFacts.installationById?.get(application.id)
   const dcosRoots = dcosInstallation ? [dcosInstallation.root] : []
-  const topZnodeNames = listOwnedNames(application)
-  const changedRoots = changedPaths && listRootsOfPaths(changedPaths, topZnodeNames)
+  const ownedZnodeNames = listOwnedNames(application)
+  const changedRoots = changedPaths && listRootsOfPaths(changedPaths, ownedZnodeNames)
   const hasListedDisks = (root: string) => application.hasListedDisks?.(options, backup.get(application, root))
   const isTouched = (root: string) => {
     const overlapsRestore = isAtOrBelow(root, top) || isAtOrBelow(top, root)
     if (!overlapsRestore || (!application.mustBeStopped && root !== '/')) return overlapsRestore
     // A merge that has nothing left to take from the backup may still have topics to take from the disks.
     if (changedRoots && !hasListedDisks(root)) return changedRoots.has(root)
-    return isAtOrBelow(root, top) || topZnodeNames.some(ownedName => isAtOrBelow(top, joinZnodePath(root, ownedName)))
+    return isAtOrBelow(root, top) || ownedZnodeNames.some(ownedName => isAtOrBelow(top, joinZnodePath(root, ownedName)))
   }
   const roots = [...new Set([...backup.listRoots(application), ...liveRoots, ...dcosRoots])].filter(isTouched).sort()
   // Nobody runs on a new copy, unless the operator lists its brokers.
@@ -140,20 +140,20 @@ function findInstallations(
     isToOtherPath && !liveRoots.has(root) && !dcosRoots.includes(root) && !application.hasListedDisks?.(options)
   const isReplacing = mode === 'mirror' || mode === 'whole'
   const installations = roots
-    .filter(root => !isUnusedCopy(root))
+    .filter(installationRoot => !isUnusedCopy(installationRoot))
     // Only a mirror or a whole restore changes an installation that the backup lacks.
     .filter(root => isReplacing || isToOtherPath || dcosRoots.includes(root) || backup.get(application, root).size > 0)
-    .map((root): RestoredInstallation => {
-      const [liveZnodes = new Map(), ...otherMembersZnodes] = liveTrees.map(tree => tree.get(application, root))
+    .map((appRoot): RestoredInstallation => {
+      const [liveZnodes = new Map(), ...otherMembersZnodes] = liveTrees.map(tree => tree.get(application, appRoot))
       return {
-        root,
-        stopInstruction: root === dcosInstallation?.root ? dcosInstallation.stop : undefined,
-        backup: backup.get(application, root),
+        root: appRoot,
+        stopInstruction: appRoot === dcosInstallation?.root ? dcosInstallation.stop : undefined,
+        backup: backup.get(application, appRoot),
         live: liveZnodes,
         isLiveDisputed: otherMembersZnodes.some(otherZnodes => !isSameZnodes(liveZnodes, otherZnodes)),
         mode,
-        covers: relativePath => isAtOrBelow(joinZnodePath(root, relativePath), top),
-        restoreStartPath: isAtOrBelow(root, top) ? '' : top.slice(root === '/' ? 1 : root.length + 1),
+        covers: relativePath => isAtOrBelow(joinZnodePath(appRoot, relativePath), top),
+        restoreStartPath: isAtOrBelow(appRoot, top) ? '' : top.slice(appRoot === '/' ? 1 : appRoot.length + 1),
       }
     })
   return { installations, unusedCopyRoots: roots.filter(isUnusedCopy) }
@@ -185,7 +185,7 @@ function findRunningRisk(
 ): readonly ApplicationRisk[] {
   const { id, name, mustBeStopped } = application
   const listRunningServers = ({ root }: RestoredInstallation) =>
-    liveTrees.flatMap(tree => listServers(application, tree.get(application, root)))
+    liveTrees.flatMap(liveTree => listServers(application, liveTree.get(application, root)))
   const running = mustBeStopped ? installations.filter(installation => listRunningServers(installation).length > 0) : []
   if (running.length === 0) return []
   const serversText = [...new Set(running.flatMap(listRunningServers))].join(', ')
@@ -216,11 +216,11 @@ function askWhetherStopped(
       : []
   if (unverifiedInstallations.length === 0) return []
   const serverNames = [...new Set(unverifiedInstallations.flatMap(({ backup }) => listServers(application, backup)))]
-  const serversNote = serverNames.length > 0 ? ` At the time of the backup it had ${serverNames.join(', ')}.` : ''
+  const backupServersNote = serverNames.length > 0 ? ` At the time of the backup it had ${serverNames.join(', ')}.` : ''
   return [
     {
       name: getIsStoppedRiskName(id),
-      description: `Is ${name} stopped? ZooKeeper does not show whether it uses the data at ${formatRoots(unverifiedInstallations)} now.${serversNote}`,
+      description: `Is ${name} stopped? ZooKeeper does not show whether it uses the data at ${formatRoots(unverifiedInstallations)} now.${backupServersNote}`,
       suggestions: [suggest`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
       safeFlag: { name: 'accept', value: getIsStoppedRiskName(id) },
     },
@@ -249,21 +249,21 @@ function toStoppedApplication(
   application: Application,
   installations: readonly RestoredInstallation[],
   { liveTrees }: ZookeeperRestoreFacts,
-  edits: ZnodeEdits | undefined,
+  znodeEdits: ZnodeEdits | undefined,
 ): StoppedApplication {
   const { id, name, mustBeStopped } = application
-  const counterPath = mustBeStopped?.startCounter
+  const startCounterPath = mustBeStopped?.startCounter
   return {
     id,
     name,
     roots: installations.map(({ root }) => root),
     mayBeUnreadable: liveTrees.length === 0,
     startCounters: installations.flatMap(installation => {
-      if (counterPath === undefined) return []
-      const path = joinZnodePath(installation.root, counterPath)
+      if (startCounterPath === undefined) return []
+      const path = joinZnodePath(installation.root, startCounterPath)
       const restoredText =
-        edits?.set.find(edit => edit.path === path)?.data ?? getRestoredZnode(installation, counterPath)?.text
-      const current = liveTrees.map(tree => tree.get(application, installation.root).get(counterPath)?.text)
+        znodeEdits?.set.find(edit => edit.path === path)?.data ?? getRestoredZnode(installation, startCounterPath)?.text
+      const current = liveTrees.map(tree => tree.get(application, installation.root).get(startCounterPath)?.text)
       return [{ path, values: [...new Set([...current, restoredText].flatMap(text => parseZnodeCounter(text) ?? []))] }]
     }),
   }

@@ -33,17 +33,17 @@ export const clickhouseApplication: Application = {
   },
   assess(tableInstallations) {
     const rootsText = formatShortList(tableInstallations.map(({ root }) => root))
-    const riskDescription = `This restores the metadata of ${formatCount(tableInstallations.length, 'ClickHouse table')} (${rootsText}). ${describeNewerParts(tableInstallations)} ClickHouse moves such parts to detached/, so their rows are missing from the table. If they are many, it does not start until force_restore_data is set.`
+    const lostPartsRiskText = `This restores the metadata of ${formatCount(tableInstallations.length, 'ClickHouse table')} (${rootsText}). ${describeNewerParts(tableInstallations)} ClickHouse moves such parts to detached/, so their rows are missing from the table. If they are many, it does not start until force_restore_data is set.`
     return [
       {
         notes: [
-          lossNote(riskDescription),
+          lossNote(lostPartsRiskText),
           `ClickHouse 21.7 and later can instead rebuild lost metadata from the parts, and keep all rows: ${rebuildMetadata}.`,
         ],
         risks: [
           {
             name: applicationRisks.loseClickhouseParts,
-            description: riskDescription,
+            description: lostPartsRiskText,
             suggestions: [
               suggest`to keep all rows, leave these paths out. If they are lost, run on each replica (21.7 and later):  ${rebuildMetadata}`,
               'or, before 21.7, create the replicated table again and attach its parts',
@@ -59,13 +59,13 @@ export const clickhouseApplication: Application = {
   },
 }
 
-function describeNewerParts(tables: readonly RestoredInstallation[]): string {
-  if (!tables.every(({ live }) => hasMarkers(clickhouseApplication, live)))
+function describeNewerParts(tableInstallations: readonly RestoredInstallation[]): string {
+  if (!tableInstallations.every(({ live }) => hasMarkers(clickhouseApplication, live)))
     return 'It lacks all parts that were written since the backup.'
-  const lostPartNames = tables.flatMap(table => [
+  const lostPartNames = tableInstallations.flatMap(tableInstallation => [
     ...new Set(
-      listMatchingPaths(table.live, parts)
-        .filter(path => !getRestoredZnode(table, path))
+      listMatchingPaths(tableInstallation.live, parts)
+        .filter(partZnodePath => !getRestoredZnode(tableInstallation, partZnodePath))
         .map(getZnodeName),
     ),
   ])

@@ -14,9 +14,9 @@ export function mergeZnodeEdits(
   editSets: readonly Partial<ZnodeEdits>[],
   installations: readonly RestoredInstallation[] | undefined,
 ): ZnodeEdits | undefined {
-  const setDataEdits = editSets.flatMap(edits => edits.set ?? [])
-  const leftOutPaths = editSets.flatMap(edits => edits.leaveOut ?? [])
-  const keptPaths = new Set(editSets.flatMap(edits => edits.keep ?? []))
+  const setDataEdits = editSets.flatMap(editSet => editSet.set ?? [])
+  const leftOutPaths = editSets.flatMap(editSet => editSet.leaveOut ?? [])
+  const keptPaths = new Set(editSets.flatMap(editSet => editSet.keep ?? []))
   for (const { root, backup, live } of installations ?? []) {
     const isKept = (relativePath: string) => isAtOrBelowAny(joinZnodePath(root, relativePath), keptPaths)
     for (const [relativePath, { text }] of live)
@@ -33,5 +33,5 @@ export function mergeZnodeEdits(
 }
 
 /** Returns the data to write by path, parents first. Kafka's parent znodes have null, not empty data. */
-export const toEditedZnodeData = (edits: ZnodeEdits | undefined): ReadonlyMap<ByteString, Buffer | null> =>
-  new Map(edits?.set.map(({ path, data }) => [pathToByteString(path), data === '' ? null : Buffer.from(data)]))
+export const toEditedZnodeData = (znodeEdits: ZnodeEdits | undefined): ReadonlyMap<ByteString, Buffer | null> =>
+  new Map(znodeEdits?.set.map(({ path, data }) => [pathToByteString(path), data === '' ? null : Buffer.from(data)]))

@@ -22,7 +22,7 @@ export const dcosInstallations: ReadonlyMap<string, KnownInstallation> = new Map
 )
 
 /** Returns warnings for the services that have no file here, and that write at, above or below `root`. */
-export const warnOfDcosServices = (root: ByteString, descendantPaths: Iterable<ByteString>): readonly string[] =>
-  findZnodeInUseWarnings(root, descendantPaths).map(({ path, contents, first }) =>
+export const warnOfDcosServices = (restoreRoot: ByteString, descendantPaths: Iterable<ByteString>): readonly string[] =>
+  findZnodeInUseWarnings(restoreRoot, descendantPaths).map(({ path, contents, first }) =>
     formatStopFirstNote(znodeKeyToPath(path), contents, first),
   )

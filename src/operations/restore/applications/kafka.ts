@@ -72,25 +72,25 @@ function refuseListOfOtherCluster(
   installations: readonly RestoredInstallation[],
   logDirReports: readonly KafkaLogDirReport[],
 ): void {
-  const ids = installations.flatMap(kafka => getRestoredClusterId(kafka) ?? [])
+  const ids = installations.flatMap(kafkaInstallation => getRestoredClusterId(kafkaInstallation) ?? [])
   const listedIds = [...new Set(logDirReports.map(({ clusterId }) => clusterId))]
   if (ids.length === 0 || listedIds.length === 0 || listedIds.some(id => id === undefined || ids.includes(id))) return
-  const host = logDirReports[0]?.source?.host
+  const brokerHost = logDirReports[0]?.source?.host
   throw refusedError(
-    `The listed brokers${host === undefined ? '' : ` on ${host}`} have the cluster id ${formatShortList(listedIds.map(String))}, but the restored Kafka has ${formatShortList(ids)}. They would not start on it.`,
+    `The listed brokers${brokerHost === undefined ? '' : ` on ${brokerHost}`} have the cluster id ${formatShortList(listedIds.map(String))}, but the restored Kafka has ${formatShortList(ids)}. They would not start on it.`,
     suggest`if this backup was taken after the loss, choose an older one:  dcosctl backup list`,
-    host === undefined
+    brokerHost === undefined
       ? 'or list the replicas of the brokers that belong to it'
       : 'or give --kafka-brokers only the hosts and folders that belong to it',
   )
 }
 
-function describeNewClusterId(kafka: RestoredInstallation): ApplicationFindings {
-  const backupClusterId = readKafkaClusterId(kafka.backup)
-  const liveClusterId = readKafkaClusterId(kafka.live)
-  if (liveClusterId === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
-  const note = `${nameKafka(kafka.root)} gets the cluster id ${backupClusterId} in place of ${liveClusterId}. Only brokers with that id in their meta.properties start.`
-  return { notes: [note] }
+function describeNewClusterId(installation: RestoredInstallation): ApplicationFindings {
+  const backupClusterId = readKafkaClusterId(installation.backup)
+  const liveClusterId = readKafkaClusterId(installation.live)
+  if (liveClusterId === undefined || isSameKafkaCluster(installation) || !installation.covers('cluster/id')) return {}
+  const clusterIdChangeNote = `${nameKafka(installation.root)} gets the cluster id ${backupClusterId} in place of ${liveClusterId}. Only brokers with that id in their meta.properties start.`
+  return { notes: [clusterIdChangeNote] }
 }
 
 function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): readonly ApplicationFindings[] {
@@ -116,13 +116,13 @@ const belongsToCluster = ({ clusterId }: KafkaLogDirReport, wantedClusterId: str
   clusterId === undefined || clusterId === wantedClusterId
 
 const listOwnReports = (kafka: RestoredInstallation, options: ApplicationOptions): readonly KafkaLogDirReport[] =>
-  options.kafkaLogDirReports.filter(report => belongsToCluster(report, getRestoredClusterId(kafka)))
+  options.kafkaLogDirReports.filter(logDirReport => belongsToCluster(logDirReport, getRestoredClusterId(kafka)))
 
 const describeListedFolders = (logDirReports: readonly KafkaLogDirReport[]): ApplicationFindings => ({
   notes: [...Map.groupBy(logDirReports, ({ brokerId }) => brokerId)].flatMap(([brokerId, brokerReports]) => {
     const host = brokerReports[0]?.source?.host
-    const paths = brokerReports.map(({ source }) => source?.path)
-    return host === undefined ? [] : `Broker ${brokerId} on ${host} is stopped. Its log.dirs are ${paths.join(',')}.`
+    const dirPaths = brokerReports.map(({ source }) => source?.path)
+    return host === undefined ? [] : `Broker ${brokerId} on ${host} is stopped. Its log.dirs are ${dirPaths.join(',')}.`
   }),
 })
 
@@ -130,15 +130,15 @@ const describeListedFolders = (logDirReports: readonly KafkaLogDirReport[]): App
 function selectKafkaReplicas(kafka: RestoredInstallation, options: ApplicationOptions): readonly KafkaLogDirReport[] {
   const logDirReports = listOwnReports(kafka, options)
   const lastRanMs = [...(isSameKafkaCluster(kafka) ? kafka.live : [])]
-    .filter(([path]) => path === 'controller_epoch' || path.startsWith('brokers/'))
+    .filter(([relativePath]) => relativePath === 'controller_epoch' || relativePath.startsWith('brokers/'))
     .reduce((latestMs, [, { mtimeMs }]) => Math.max(latestMs, mtimeMs), options.backupTimeMs)
   refuseOldReplicaReport(logDirReports, lastRanMs, options.nowMs)
   return logDirReports
 }
 
 /** Refuses a restore by path that would leave out what must fit the restored part. */
-function refuseUnsafeScope(kafka: RestoredInstallation): void {
-  const { root, backup, live, mode, restoreStartPath } = kafka
+function refuseUnsafeScope(kafkaInstallation: RestoredInstallation): void {
+  const { root, backup, live, mode, restoreStartPath } = kafkaInstallation
   const formatOnlyFlag = (relativePath: string) => shell`--only ${`path:${joinZnodePath(root, relativePath)}`}`
   const [, topicPath] = /^(brokers\/topics\/[^/]+)\/./.exec(restoreStartPath) ?? []
   if (topicPath !== undefined)
@@ -146,14 +146,14 @@ function refuseUnsafeScope(kafka: RestoredInstallation): void {
       `${joinZnodePath(root, restoreStartPath)} is a part of a Kafka topic, and must fit the rest of it.`,
       suggest`restore the topic:  ${formatOnlyFlag(topicPath)}`,
     )
-  const isOtherCluster = readKafkaClusterId(live) !== undefined && !isSameKafkaCluster(kafka)
+  const isOtherCluster = readKafkaClusterId(live) !== undefined && !isSameKafkaCluster(kafkaInstallation)
   if (mode === 'merge' && isOtherCluster)
     throw refusedError(
       `${nameKafka(root)} has the cluster id ${readKafkaClusterId(live)} now, and ${readKafkaClusterId(backup)} in the backup. A broker makes a new id when it finds none.`,
       suggest`to replace it, use:  ${formatOnlyFlag('')} --how overwrite`,
     )
   const hasOldProducerIds = (readLastProducerId(live) ?? -1n) < (readLastProducerId(backup) ?? -1n)
-  if (restoreStartPath.startsWith('brokers') && (!isLiveKafkaCurrent(kafka) || hasOldProducerIds))
+  if (restoreStartPath.startsWith('brokers') && (!isLiveKafkaCurrent(kafkaInstallation) || hasOldProducerIds))
     throw refusedError(
       `${nameKafka(root)} has lost more than its topics: its cluster id, its controller's epoch or its last producer id is missing or old.`,
       suggest`restore all of it:  ${formatOnlyFlag('')}`,
@@ -162,9 +162,9 @@ function refuseUnsafeScope(kafka: RestoredInstallation): void {
 
 function leaveOutPendingRequests({ root, backup, covers }: RestoredInstallation): ApplicationFindings {
   const leaveOut = pendingRequests
-    .flatMap(pattern => listMatchingPaths(backup, pattern))
+    .flatMap(requestPathPattern => listMatchingPaths(backup, requestPathPattern))
     .filter(covers)
-    .map(path => joinZnodePath(root, path))
+    .map(relativeRequestPath => joinZnodePath(root, relativeRequestPath))
   if (leaveOut.length === 0) return {}
   return { edits: { leaveOut }, notes: [`Not restored, or Kafka would carry them out again: ${leaveOut.join(', ')}.`] }
 }

@@ -34,20 +34,20 @@ const askToStop = ({ root, stopInstruction, live }: RestoredInstallation): strin
 
 /** Marathon deletes an item by emptying its znode. */
 const listInstances = (znodes: ApplicationZnodes): ReadonlySet<string> =>
-  new Set(listMatchingPaths(znodes, instances).filter(path => znodes.get(path)?.text))
+  new Set(listMatchingPaths(znodes, instances).filter(instanceZnodePath => znodes.get(instanceZnodePath)?.text))
 
-const countMissing = (paths: ReadonlySet<string>, otherPaths: ReadonlySet<string>): number =>
-  [...paths].filter(path => !otherPaths.has(path)).length
+const countMissing = (instancePaths: ReadonlySet<string>, otherInstancePaths: ReadonlySet<string>): number =>
+  [...instancePaths].filter(instancePath => !otherInstancePaths.has(instancePath)).length
 
 function describeInstances({ backup, live }: RestoredInstallation): readonly Note[] {
   if (live.size === 0) return []
-  const backupInstances = listInstances(backup)
-  const liveInstances = listInstances(live)
-  const started = countMissing(liveInstances, backupInstances)
-  const endedCount = countMissing(backupInstances, liveInstances)
+  const backupInstancePaths = listInstances(backup)
+  const liveInstancePaths = listInstances(live)
+  const started = countMissing(liveInstancePaths, backupInstancePaths)
+  const endedInstanceCount = countMissing(backupInstancePaths, liveInstancePaths)
   return omitFalse<Note>(
     started > 0 &&
       lossNote(`${started} instances were started since then. Marathon will not know them and will kill their tasks.`),
-    endedCount > 0 && `${endedCount} instances have ended since then. Marathon will start them again.`,
+    endedInstanceCount > 0 && `${endedInstanceCount} instances have ended since then. Marathon will start them again.`,
   )
 }

@@ -17,7 +17,7 @@ export const mesosApplication: Application = {
   znodes: ['log_replicas/*', 'overlay_log_replicas'],
   serverZnodePattern: 'log_replicas/*',
   // The data is the address of a process, such as log-replica(1)@10.0.0.11:5050.
-  nameServer: (path, znodes) => znodes.get(path)?.text?.split('@')[1] ?? getZnodeName(path),
+  nameServer: (replicaPath, znodes) => znodes.get(replicaPath)?.text?.split('@')[1] ?? getZnodeName(replicaPath),
   // After a whole restore the masters elect a leader again by themselves.
   assess: installations =>
     installations
@@ -38,10 +38,10 @@ export const mesosApplication: Application = {
  * A restored member of a replicated log would count towards the quorum, but never answer.
  * @throws DcosctlError REFUSED for a path in a list of members
  */
-export function refuseMesosLogMembers(path: string): void {
-  if (mesosLogReplicaZnodePaths.some(root => isAtOrBelow(path, root)))
+export function refuseMesosLogMembers(restorePath: string): void {
+  if (mesosLogReplicaZnodePaths.some(logReplicasPath => isAtOrBelow(restorePath, logReplicasPath)))
     throw refusedError(
-      `${path} lists the members of Mesos' replicated log. The masters write it themselves, so it can't be restored.`,
+      `${restorePath} lists the members of Mesos' replicated log. The masters write it themselves, so it can't be restored.`,
       suggest`restore the log itself:  dcosctl restore BACKUP --only replicated-log`,
     )
 }

@@ -32,8 +32,8 @@ export const toApplicationChoices = (flags: ApplicationFlags): ApplicationChoice
 })
 
 /** @throws DcosctlError USAGE if one was given */
-export function rejectApplicationChoices(choices: ApplicationChoices): void {
-  const { exact, keepKafkaMessages, kafkaBrokers, kafkaReplicas } = choices
+export function rejectApplicationChoices(applicationChoices: ApplicationChoices): void {
+  const { exact, keepKafkaMessages, kafkaBrokers, kafkaReplicas } = applicationChoices
   if (exact || keepKafkaMessages || kafkaBrokers !== undefined || kafkaReplicas !== undefined)
     throw usageError(
       '--exact, --kafka-brokers, --kafka-replicas and --keep-kafka-messages are only for restoring znodes from a backup.',

@@ -19,25 +19,25 @@ import { ApplicationZnodeCollector, joinZnodePath, leadsToPattern, listOwnedName
 /** @param onEphemeral called with the path and the session of every ephemeral znode */
 export async function collectApplicationZnodes(
   tree: Pick<DataTree, 'parentsFirst' | 'rules'>,
-  onEphemeral?: (path: ByteString, sessionId: bigint) => void,
+  onEphemeral?: (znodeKey: ByteString, sessionId: bigint) => void,
 ): Promise<ApplicationZnodeCollector> {
-  const collector = new ApplicationZnodeCollector(knownApplications)
-  for await (const batch of tree.parentsFirst()) {
-    for (const [znodeKey, { data, ephemeralOwner, mtime }] of batch) {
+  const znodeCollector = new ApplicationZnodeCollector(knownApplications)
+  for await (const znodeBatch of tree.parentsFirst()) {
+    for (const [znodeKey, { data, ephemeralOwner, mtime }] of znodeBatch) {
       const sessionId = getClientVisibleOwner(ephemeralOwner, tree.rules)
       if (sessionId !== 0n) onEphemeral?.(znodeKey, sessionId)
-      collector.add(znodeKeyToPath(znodeKey), () => ({
+      znodeCollector.add(znodeKeyToPath(znodeKey), () => ({
         text: data?.toString() ?? '',
         isEphemeral: sessionId !== 0n,
         mtimeMs: mtime,
       }))
     }
   }
-  return collector
+  return znodeCollector
 }
 
-export const addWalkedZnode = (collector: ApplicationZnodeCollector, { path, data, stat }: WalkedZnode): void =>
-  collector.add(znodeKeyToPath(path), () => ({
+export const addWalkedZnode = (znodeCollector: ApplicationZnodeCollector, { path, data, stat }: WalkedZnode): void =>
+  znodeCollector.add(znodeKeyToPath(path), () => ({
     text: data?.toString() ?? '',
     isEphemeral: readEphemeralOwner(stat) !== 0n,
     mtimeMs: readMtime(stat),
@@ -50,18 +50,18 @@ export function addUnreadableZnodes(to: ApplicationZnodeCollector, paths: readon
 /** Reads the live znodes that match these patterns below each root. */
 export async function readZnodesByPatterns(
   pipe: BatchClient,
-  roots: readonly string[],
+  installationRoots: readonly string[],
   patterns: readonly string[],
   collector: ApplicationZnodeCollector,
 ): Promise<void> {
-  const prefixes = new Set(roots.map(root => (root === '/' ? '' : pathToByteString(root))))
+  const rootKeys = new Set(installationRoots.map(root => (root === '/' ? '' : pathToByteString(root))))
   const topLevelNames = [...new Set(patterns.map(pattern => pattern.split('/')[0] ?? ''))]
   const isWanted = (path: ByteString) =>
     [...path.matchAll(/\//g)].some(
       ({ index }) =>
-        prefixes.has(path.slice(0, index)) && patterns.some(pattern => leadsToPattern(path.slice(index + 1), pattern)),
+        rootKeys.has(path.slice(0, index)) && patterns.some(pattern => leadsToPattern(path.slice(index + 1), pattern)),
     )
-  const from = roots.flatMap(root => topLevelNames.map(name => pathToByteString(joinZnodePath(root, name))))
+  const from = installationRoots.flatMap(root => topLevelNames.map(name => pathToByteString(joinZnodePath(root, name))))
   const { unreadable } = await walkZnodes(pipe, from, { isWanted, onZnode: znode => addWalkedZnode(collector, znode) })
   addUnreadableZnodes(collector, unreadable)
 }
@@ -69,17 +69,17 @@ export async function readZnodesByPatterns(
 /** Reads the live znodes of the installations that `path` is a part of. */
 export async function readEnclosingInstallations(
   client: BatchClient,
-  path: string,
-  collector: ApplicationZnodeCollector,
+  restorePath: string,
+  znodeCollector: ApplicationZnodeCollector,
 ): Promise<void> {
-  const pathSegments = path.split('/')
-  const listRoots = (application: Application) =>
-    pathSegments.flatMap((segment, index) =>
-      listOwnedNames(application).includes(segment) ? [pathSegments.slice(0, index).join('/') || '/'] : [],
+  const pathSegments = restorePath.split('/')
+  const listEnclosingRoots = (application: Application) =>
+    pathSegments.flatMap((segment, segmentIndex) =>
+      listOwnedNames(application).includes(segment) ? [pathSegments.slice(0, segmentIndex).join('/') || '/'] : [],
     )
   for (const application of knownApplications) {
-    const roots = listRoots(application)
-    if (roots.length > 0) await readZnodesByPatterns(client, roots, application.znodes, collector)
+    const roots = listEnclosingRoots(application)
+    if (roots.length > 0) await readZnodesByPatterns(client, roots, application.znodes, znodeCollector)
   }
 }
 
@@ -89,14 +89,14 @@ export async function readEnclosingInstallations(
  */
 export async function readLiveInstallations(
   ctx: ClusterContext,
-  backupTree: ApplicationZnodeCollector,
+  backupZnodes: ApplicationZnodeCollector,
 ): Promise<readonly ApplicationZnodeCollector[]> {
-  const appsToStop = knownApplications.filter(app => app.mustBeStopped && backupTree.listRoots(app).length > 0)
+  const appsToStop = knownApplications.filter(app => app.mustBeStopped && backupZnodes.listRoots(app).length > 0)
   if (appsToStop.length === 0) return []
   const collector = new ApplicationZnodeCollector(knownApplications)
-  const readPromise = withBatchClient(ctx, async client => {
-    for (const app of appsToStop) await readZnodesByPatterns(client, backupTree.listRoots(app), app.znodes, collector)
+  const liveZnodesPromise = withBatchClient(ctx, async client => {
+    for (const app of appsToStop) await readZnodesByPatterns(client, backupZnodes.listRoots(app), app.znodes, collector)
     return [collector]
   })
-  return (await ignoreMissing(readPromise, error => error instanceof NoZookeeperServerError)) ?? []
+  return (await ignoreMissing(liveZnodesPromise, error => error instanceof NoZookeeperServerError)) ?? []
 }

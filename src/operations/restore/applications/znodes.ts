@@ -6,12 +6,12 @@ import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import type { Application, ApplicationZnode, ApplicationZnodes, RestoredInstallation } from './application.ts'
 
-export const joinZnodePath = (root: string, subpath: string): string =>
-  subpath === '' ? root : `${root === '/' ? '' : root}/${subpath}`
+export const joinZnodePath = (rootPath: string, subpath: string): string =>
+  subpath === '' ? rootPath : `${rootPath === '/' ? '' : rootPath}/${subpath}`
 
 /** True if the path matches the pattern, or leads to paths that do. */
-export function leadsToPattern(path: string, pattern: string): boolean {
-  const names = path.split('/')
+export function leadsToPattern(relativePath: string, pattern: string): boolean {
+  const names = relativePath.split('/')
   const globParts = pattern.split('/')
   return names.length <= globParts.length && names.every((name, i) => globParts[i] === '*' || globParts[i] === name)
 }
@@ -19,14 +19,14 @@ export function leadsToPattern(path: string, pattern: string): boolean {
 /** Returns the paths that match a pattern, in which `*` is any name. */
 export function listMatchingPaths(znodes: ApplicationZnodes, pattern: string): readonly string[] {
   const patternRegex = new RegExp(`^${pattern.replaceAll('*', '[^/]+')}$`)
-  return [...znodes.keys()].filter(path => patternRegex.test(path)).sort()
+  return [...znodes.keys()].filter(relativePath => patternRegex.test(relativePath)).sort()
 }
 
 export const getZnodeName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
 /** Returns the names of the children of a root that belong to the application. */
 export const listOwnedNames = ({ znodes }: Application): readonly string[] => [
-  ...new Set(znodes.map(pattern => pattern.split('/')[0] ?? '')),
+  ...new Set(znodes.map(znodePattern => znodePattern.split('/')[0] ?? '')),
 ]
 
 export const parseZnodeCounter = (text = ''): number | undefined => (/^\d{1,10}$/.test(text) ? Number(text) : undefined)
@@ -37,8 +37,8 @@ export const hasMarkers = ({ markerPaths }: Application, znodes: ApplicationZnod
 /** Returns the names of the servers that have registered. One whose znode can't be read counts too. */
 export const listServers = (application: Application, znodes: ApplicationZnodes): readonly string[] =>
   listMatchingPaths(znodes, application.serverZnodePattern)
-    .filter(path => znodes.get(path)?.isEphemeral || znodes.get(path)?.text === undefined)
-    .map(path => application.nameServer(path, znodes))
+    .filter(serverPath => znodes.get(serverPath)?.isEphemeral || znodes.get(serverPath)?.text === undefined)
+    .map(serverZnodePath => application.nameServer(serverZnodePath, znodes))
 
 /** Returns a znode as it would be after a restore without edits. */
 export function getRestoredZnode(
@@ -59,12 +59,12 @@ export const formatNamesForNote = (names: readonly string[], separator = ', '): 
 /** Returns the warning for an application that would write its memory over the restored znodes. */
 export function formatStopFirstNote(
   root: string,
-  ownerText: string,
+  contentsDescription: string,
   stopInstruction: string,
-  servers: readonly string[] = [],
+  runningServerNames: readonly string[] = [],
 ): string {
-  const runningText = servers.length > 0 ? ` It runs on ${formatShortList(servers)}.` : ''
-  return `${root} is ${ownerText}. Stop this first, or it will overwrite the restored data: ${stopInstruction}.${runningText}`
+  const runsOnSentence = runningServerNames.length > 0 ? ` It runs on ${formatShortList(runningServerNames)}.` : ''
+  return `${root} is ${contentsDescription}. Stop this first, or it will overwrite the restored data: ${stopInstruction}.${runsOnSentence}`
 }
 
 const noZnodes: ApplicationZnodes = new Map()
@@ -76,21 +76,21 @@ export class ApplicationZnodeCollector {
   readonly #znodesByApp = new Map<Application, Map<string, Map<string, ApplicationZnode>>>()
   readonly #wantsRoot: (root: string) => boolean
 
-  constructor(applications: readonly Application[], wantsRoot: (root: string) => boolean = () => true) {
+  constructor(applications: readonly Application[], isRootWanted: (root: string) => boolean = () => true) {
     for (const application of applications) {
       this.#znodesByApp.set(application, new Map())
       for (const ownedName of listOwnedNames(application))
         this.#appsByOwnedName.set(ownedName, [...(this.#appsByOwnedName.get(ownedName) ?? []), application])
     }
     this.#ownedNamePattern = new RegExp(`/(${[...this.#appsByOwnedName.keys()].join('|')})(?=/|$)`, 'g')
-    this.#wantsRoot = wantsRoot
+    this.#wantsRoot = isRootWanted
   }
 
   /** @param readZnode called only if the znode is kept */
-  add(path: string, readZnode: () => ApplicationZnode): void {
-    for (const { 1: ownedName = '', index } of path.matchAll(this.#ownedNamePattern)) {
-      const root = path.slice(0, index) || '/'
-      const subpath = path.slice(index + 1)
+  add(znodePath: string, readZnode: () => ApplicationZnode): void {
+    for (const { 1: ownedName = '', index } of znodePath.matchAll(this.#ownedNamePattern)) {
+      const root = znodePath.slice(0, index) || '/'
+      const subpath = znodePath.slice(index + 1)
       if (!this.#wantsRoot(root)) continue
       for (const application of this.#appsByOwnedName.get(ownedName) ?? []) {
         const znodesByRoot = this.#znodesByApp.get(application)
@@ -117,8 +117,8 @@ export class ApplicationZnodeCollector {
 /** Lists each session with one of its znodes: `0x1000a (/shop/lock)`. */
 export const formatSessions = (sessionByPath: ReadonlyMap<ByteString, bigint>): string =>
   formatShortList(
-    [...Map.groupBy([...sessionByPath.keys()].sort(), path => sessionByPath.get(path) ?? 0n)].map(
-      ([sessionId, [firstPath = '', ...otherPaths]]) =>
-        `${formatHex(BigInt.asUintN(64, sessionId))} (${znodeKeyToPath(firstPath)}${otherPaths.length > 0 ? ` and ${otherPaths.length} more` : ''})`,
+    [...Map.groupBy([...sessionByPath.keys()].sort(), znodeKey => sessionByPath.get(znodeKey) ?? 0n)].map(
+      ([sessionId, [firstZnodeKey = '', ...otherZnodeKeys]]) =>
+        `${formatHex(BigInt.asUintN(64, sessionId))} (${znodeKeyToPath(firstZnodeKey)}${otherZnodeKeys.length > 0 ? ` and ${otherZnodeKeys.length} more` : ''})`,
     ),
   )

@@ -28,19 +28,19 @@ const notFound = /^\{"errorCode":100,/
 /** @throws OperationError if etcd's answer does not tell */
 async function findDockerNetwork(
   ctx: ClusterContext,
-  master: NodeName,
+  masterName: NodeName,
 ): Promise<'calico-is-off' | 'found' | 'missing'> {
-  const host = await ctx.hosts.host(master)
+  const host = await ctx.hosts.host(masterName)
   const runOptions = {
     runAs: 'root',
     variables: { address: host.address, key: dockerNetworksEtcdKey, calicoEnabledFile },
     timeoutMs: 30_000,
   } as const
-  const output = await runScriptOrThrow(host, "asking etcd for Docker's networks", networksScript, runOptions)
-  if (output.trim() === 'off') return 'calico-is-off'
-  const networkKeys = notFound.test(output) ? [] : parseEtcdV2Keys(output)
-  if (!networkKeys) throw new OperationError(`etcd on ${master} does not list Docker's networks`)
-  return networkKeys.some(({ value }) => value?.includes('"name":"calico"')) ? 'found' : 'missing'
+  const etcdAnswerText = await runScriptOrThrow(host, "asking etcd for Docker's networks", networksScript, runOptions)
+  if (etcdAnswerText.trim() === 'off') return 'calico-is-off'
+  const dockerNetworkEntries = notFound.test(etcdAnswerText) ? [] : parseEtcdV2Keys(etcdAnswerText)
+  if (!dockerNetworkEntries) throw new OperationError(`etcd on ${masterName} does not list Docker's networks`)
+  return dockerNetworkEntries.some(({ value }) => value?.includes('"name":"calico"')) ? 'found' : 'missing'
 }
 
 const restartScript = readScript(import.meta, 'scripts/restart-running.sh')
@@ -61,34 +61,34 @@ export const restartCalicoHandler: ActionHandler<'restart-calico'> = {
   probe: async () => 'absent',
 
   async perform({ node }, ctx, { signal }) {
-    const networkStatus = await findDockerNetwork(ctx, node)
-    if (networkStatus === 'calico-is-off') return 'Calico is turned off'
-    if (networkStatus === 'missing') await letAgentCreateNetwork(ctx)
-    const nodes = [...listMasterNames(ctx), ...(await discoverAgents(ctx)).map(({ name }) => name)]
+    const dockerNetworkStatus = await findDockerNetwork(ctx, node)
+    if (dockerNetworkStatus === 'calico-is-off') return 'Calico is turned off'
+    if (dockerNetworkStatus === 'missing') await letAgentCreateNetwork(ctx)
+    const allNodeNames = [...listMasterNames(ctx), ...(await discoverAgents(ctx)).map(({ name }) => name)]
     // One agent that is out of reach must not keep the run from ending.
-    const failedNodes = await mapParallel(nodes, maxParallelNodes, nodeName =>
+    const failedNodes = await mapParallel(allNodeNames, maxParallelNodes, nodeName =>
       restartOn(ctx, nodeName, signal).then(
         () => [],
         () => [nodeName],
       ),
-    ).then(failureLists => failureLists.flat())
+    ).then(failedNameLists => failedNameLists.flat())
     signal.throwIfAborted()
-    const summary = `on ${formatCount(nodes.length - failedNodes.length, 'node')}`
+    const summary = `on ${formatCount(allNodeNames.length - failedNodes.length, 'node')}`
     return failedNodes.length === 0 ? summary : `${summary}; NOT on ${formatShortList(failedNodes)}: restart it there`
   },
 }
 
 export const calicoNetworkCheck: GateCheck<'calico-network'> = async ({ node }, ctx) => {
-  const expected = "Docker's network calico in etcd"
+  const wantedText = "Docker's network calico in etcd"
   const networkStatus = await findDockerNetwork(ctx, node)
   if (networkStatus !== 'missing')
-    return { well: true, saw: networkStatus === 'found' ? 'it is in etcd' : 'Calico is turned off', wanted: expected }
+    return { well: true, saw: networkStatus === 'found' ? 'it is in etcd' : 'Calico is turned off', wanted: wantedText }
   const wasNetworkCreated = await withZookeeperSession(ctx, session => session.exists(calicoNetworkCreatedZnode))
-  if (!wasNetworkCreated) return { well: true, saw: 'it never had one', wanted: expected }
+  if (!wasNetworkCreated) return { well: true, saw: 'it never had one', wanted: wantedText }
   return {
     well: false,
     saw: 'no agent has created it yet',
-    wanted: expected,
+    wanted: wantedText,
     remedy: suggest`see why:  dcosctl node logs --agents --unit ${calicoDockerPluginUnit}`,
   }
 }

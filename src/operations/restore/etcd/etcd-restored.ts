@@ -27,10 +27,10 @@ async function findProblem(ctx: ClusterContext, node: NodeName, runId: string): 
   const staged = swapState?.hasCommitMark ? parseStagedEtcd(swapState.laid) : undefined
   if (!staged) return 'lacks the restored data'
   // A read goes through the leader, so it succeeds only on a member that is part of a quorum.
-  const liveRange = await readEtcdRange(ctx, node, ...countOnlyFlags)
-  if (liveRange.clusterId !== staged.clusterId) return 'is a member of another etcd cluster than the restored one'
-  if (liveRange.revision < staged.revision)
-    return `is at revision ${liveRange.revision}, before the restored ${staged.revision}`
+  const liveKeyRange = await readEtcdRange(ctx, node, ...countOnlyFlags)
+  if (liveKeyRange.clusterId !== staged.clusterId) return 'is a member of another etcd cluster than the restored one'
+  if (liveKeyRange.revision < staged.revision)
+    return `is at revision ${liveKeyRange.revision}, before the restored ${staged.revision}`
   // Clients may have written since, so count the keys as they were at the restored revision.
   const then = await readEtcdRange(ctx, node, ...countOnlyFlags, `--rev=${staged.revision}`).catch((error: unknown) => {
     if (errorMessage(error).includes('has been compacted')) return undefined

@@ -34,7 +34,7 @@ export async function readEtcdRange(
   ...etcdctlFlags: readonly string[]
 ): Promise<LiveEtcdRange> {
   const host = await ctx.hosts.host(node)
-  const output = await runScriptOrThrow(host, 'asking etcd', etcdctlScript, {
+  const etcdctlOutput = await runScriptOrThrow(host, 'asking etcd', etcdctlScript, {
     runAs: 'root',
     variables: { address: host.address },
     args: ['get', '', '--from-key', ...etcdctlFlags],
@@ -42,14 +42,14 @@ export async function readEtcdRange(
     maxOutputBytes: maxAnswerBytes,
   })
   // The id has 64 bits, which JSON.parse would round.
-  const clusterId = /"cluster_id":(\d+)/.exec(output)?.[1]
+  const etcdClusterId = /"cluster_id":(\d+)/.exec(etcdctlOutput)?.[1]
   // The message of a SyntaxError would quote its input, which may be a secret value.
-  const response = rangeAnswer.safeParse(tryParseJson(output)).data
-  if (!response || !clusterId) throw new OperationError(`etcdctl on ${node} printed something other than keys`)
+  const response = rangeAnswer.safeParse(tryParseJson(etcdctlOutput)).data
+  if (!response || !etcdClusterId) throw new OperationError(`etcdctl on ${node} printed something other than keys`)
   const valueByKey = new Map(
     response.kvs.map(({ key, value }) => [Buffer.from(key, 'base64').toString('latin1'), Buffer.from(value, 'base64')]),
   )
-  return { clusterId, revision: response.header.revision, keyCount: response.count, keys: valueByKey }
+  return { clusterId: etcdClusterId, revision: response.header.revision, keyCount: response.count, keys: valueByKey }
 }
 
 /** The flags with which `readEtcdRange` only counts the keys. */

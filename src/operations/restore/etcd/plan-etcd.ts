@@ -16,29 +16,29 @@ import { countOnlyFlags, type LiveEtcdRange, readEtcdRange } from './live-etcd.t
 import { readEtcdSource } from './stage-etcd-data.ts'
 
 /** Returns the free KiB that a master needs: the snapshot, the member's copy of it, and two log files of 64 MB. */
-export const getEtcdRequiredKib = (snapshotBytes: number): number => 2 * Math.ceil(snapshotBytes / 1024) + 192 * 1024
+export const getEtcdRequiredKib = (snapshotLength: number): number => 2 * Math.ceil(snapshotLength / 1024) + 192 * 1024
 
-export const planEtcdRestore: RestorePlanner = async (ctx, manifest, options) => {
-  rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
-  const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, manifest, 'etcd', options)
-  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, options.identity)
+export const planEtcdRestore: RestorePlanner = async (ctx, manifest, restoreOptions) => {
+  rejectInapplicableRestoreOptions(restoreOptions, ['at', 'into', 'node'])
+  const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, manifest, 'etcd', restoreOptions)
+  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, restoreOptions.identity)
   const [snapshotBytes, liveEtcd] = await Promise.all([readEtcdSource(ctx, source), readCurrentEtcd(ctx)])
-  const masters = listMasterNames(ctx)
-  const timeouts = getGateTimeouts(ctx.file)
+  const masterNames = listMasterNames(ctx)
+  const gateTimeouts = getGateTimeouts(ctx.file)
   const requiredKib = getEtcdRequiredKib(snapshotBytes.length)
   return buildRestoreEtcdPlan({
     cluster: ctx.file.cluster,
-    masters,
+    masters: masterNames,
     version: dcosVersions.now,
     minKib: requiredKib,
-    accepted: options.accepted,
-    timeouts,
-    stageAction: { do: 'lay-etcd-image', masters, source, room: requiredKib },
+    accepted: restoreOptions.accepted,
+    timeouts: gateTimeouts,
+    stageAction: { do: 'lay-etcd-image', masters: masterNames, source, room: requiredKib },
     notes: [
       ...previewEtcdRestore(manifest.started, summarizeEtcdSnapshot(snapshotBytes), liveEtcd),
       formatRestoreVersionNote(dcosVersions),
       stopNote(
-        `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(timeouts.master.within)}.`,
+        `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(gateTimeouts.master.within)}.`,
       ),
       calicoForgetsAddressesNote,
       wayBackNote(
@@ -56,15 +56,15 @@ const maxComparedKeys = 100_000
 /** Reads the member with the highest revision. A serializable read works without a quorum. */
 async function readCurrentEtcd(ctx: ClusterContext): Promise<CurrentEtcd> {
   const local = '--consistency=s'
-  const memberResults = await Promise.allSettled(
+  const memberReadResults = await Promise.allSettled(
     listMasterNames(ctx).map(async node => ({ node, ...(await readEtcdRange(ctx, node, local, ...countOnlyFlags)) })),
   )
-  const [newest] = memberResults
-    .flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
+  const [newest] = memberReadResults
+    .flatMap(memberReadResult => (memberReadResult.status === 'fulfilled' ? [memberReadResult.value] : []))
     .toSorted((a, b) => b.revision - a.revision)
-  if (!newest) return { reason: errorMessage(memberResults.find(result => result.status === 'rejected')?.reason) }
-  const countOnly = { revision: newest.revision, keyCount: newest.keyCount }
-  return newest.keyCount > maxComparedKeys ? countOnly : readEtcdRange(ctx, newest.node, local).catch(() => countOnly)
+  if (!newest) return { reason: errorMessage(memberReadResults.find(result => result.status === 'rejected')?.reason) }
+  const keyStats = { revision: newest.revision, keyCount: newest.keyCount }
+  return newest.keyCount > maxComparedKeys ? keyStats : readEtcdRange(ctx, newest.node, local).catch(() => keyStats)
 }
 
 /** The running etcd. `keys` is missing if there are too many to compare. */
@@ -74,12 +74,12 @@ type CurrentEtcd =
 
 /** Describes what a restore of etcd would change. Values are compared, but never shown. Pure. */
 function previewEtcdRestore(
-  takenAt: string,
+  backupStartedAt: string,
   snapshotSummary: Pick<EtcdSnapshotSummary, 'revision' | 'keys'>,
   liveEtcd: CurrentEtcd,
 ): readonly Note[] {
   const summaryNote = lossNote(
-    `The snapshot is from ${takenAt}: ${formatCount(snapshotSummary.keys.size, 'key')} at revision ${snapshotSummary.revision}. Everything written to etcd since then is lost.`,
+    `The snapshot is from ${backupStartedAt}: ${formatCount(snapshotSummary.keys.size, 'key')} at revision ${snapshotSummary.revision}. Everything written to etcd since then is lost.`,
   )
   if ('reason' in liveEtcd)
     return [summaryNote, `The current etcd can't be read (${liveEtcd.reason}), so the differences are unknown.`]

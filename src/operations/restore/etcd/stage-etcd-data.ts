@@ -20,8 +20,8 @@ import { type DataStagingRequest, probeStagedDataOnMasters } from '../swap/stage
 import { getDefaultSwappedServiceAndFolders, getSwapDataFolder } from '../swap/swap-targets.ts'
 
 /** Returns the bytes of the database to restore, with or without the trailing digest. */
-export async function readEtcdSource(ctx: ClusterContext, source: PinnedBackupObject): Promise<Buffer> {
-  const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
+export async function readEtcdSource(ctx: ClusterContext, etcdBackupObject: PinnedBackupObject): Promise<Buffer> {
+  const { plain } = await openBackupObjectPinnedByDigest(ctx, etcdBackupObject)
   return readSnapshotFromEtcdArchive(plain())
 }
 
@@ -29,9 +29,9 @@ const buildMemberScript = readScript(import.meta, 'scripts/build-member.sh')
 
 /** Peers talk TLS in open DC/OS too (dcos/dcos packages/etcd/extra/systemd/etcd.sh). */
 function describeMember({ file }: ClusterContext, node: NodeName): { readonly name: string; readonly peerUrl: string } {
-  const address = file.masters.find(({ name }) => name === node)?.address
-  if (address === undefined) throw new OperationError(`${node} is no master in the cluster file`)
-  return { name: `etcd-${address}`, peerUrl: `https://${address}:2380` }
+  const masterAddress = file.masters.find(({ name }) => name === node)?.address
+  if (masterAddress === undefined) throw new OperationError(`${node} is no master in the cluster file`)
+  return { name: `etcd-${masterAddress}`, peerUrl: `https://${masterAddress}:2380` }
 }
 
 export const stageEtcdDataHandler: ActionHandler<'lay-etcd-image'> = {
@@ -50,12 +50,12 @@ export async function stageEtcdSnapshot(
   stepContext: StepContext,
 ): Promise<string> {
   const { revision, keys, hasDigest } = summarizeEtcdSnapshot(snapshotBytes)
-  const members = masters.map(node => describeMember(ctx, node))
-  const initialCluster = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')
+  const etcdMembers = masters.map(node => describeMember(ctx, node))
+  const initialClusterFlag = etcdMembers.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')
   // A token of its own gives the restored cluster a new id, so that members with the old data can never join it.
   const clusterToken = `dcosctl-${stepContext.run}`
-  const peerUrls = members.map(({ peerUrl }) => peerUrl)
-  const clusterId = computeEtcdClusterId(peerUrls, clusterToken)
+  const peerUrls = etcdMembers.map(({ peerUrl }) => peerUrl)
+  const newEtcdClusterId = computeEtcdClusterId(peerUrls, clusterToken)
   await runOnEachMaster(masters, node =>
     runSwapScript(ctx, node, 'etcd', stepContext, prepareStagingFolderScript, { requiredKib: room }),
   )
@@ -64,21 +64,21 @@ export async function stageEtcdSnapshot(
   const runAs = getDefaultSwappedServiceAndFolders('etcd')
   const uploadTargets = masters.map(node => ({ host: () => ctx.hosts.host(node), runAs, path: snapshotPath }))
   const uploadResult = await uploadInChunks(uploadTargets, bytesToStream(snapshotBytes), stepContext.signal)
-  const stagedDataMarker = `image=${image} epoch=none bytes=${uploadResult.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
+  const stagedDataMarker = `image=${image} epoch=none bytes=${uploadResult.bytes} cluster=${newEtcdClusterId} revision=${revision} keys=${keys.size}`
   await runOnEachMaster(masters, node => {
     const { name, peerUrl } = describeMember(ctx, node)
-    const buildScript = withVariables(buildMemberScript, {
+    const buildMemberScriptText = withVariables(buildMemberScript, {
       folder: stagingFolder,
       etcdctl: etcdctlPath,
       sha256: uploadResult.sha256,
-      members: initialCluster,
+      members: initialClusterFlag,
       name,
       peerUrl,
       clusterToken,
       lacksOwnDigest: String(!hasDigest),
     })
     return runSwapScript(ctx, node, 'etcd', stepContext, buildStagedDataScript, {
-      buildScript,
+      buildScript: buildMemberScriptText,
       description: stagedDataMarker,
     })
   })
@@ -89,6 +89,6 @@ export async function stageEtcdSnapshot(
 export function parseStagedEtcd(
   stagedDataMarker: string,
 ): { readonly clusterId: string; readonly revision: number; readonly keys: number } | undefined {
-  const [, clusterId, revision, keyCount] = / cluster=(\d+) revision=(\d+) keys=(\d+)$/.exec(stagedDataMarker) ?? []
-  return clusterId === undefined ? undefined : { clusterId, revision: Number(revision), keys: Number(keyCount) }
+  const [, clusterId, revisionText, keyCount] = / cluster=(\d+) revision=(\d+) keys=(\d+)$/.exec(stagedDataMarker) ?? []
+  return clusterId === undefined ? undefined : { clusterId, revision: Number(revisionText), keys: Number(keyCount) }
 }

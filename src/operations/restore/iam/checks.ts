@@ -19,13 +19,13 @@ export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, signal)
 }
 
 export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source }, ctx, signal) => {
-  const [backupDump, liveDump] = await Promise.all([
+  const [backupDumpSummary, liveDumpSummary] = await Promise.all([
     summarizeBackedUpIam(ctx, source),
     summarizeCurrentIam(ctx, node, signal),
   ])
-  const wanted = `the ${formatCount(backupDump.rowHashByUid.size, 'user')} and all other rows of the backup`
-  const changedTables = listDifferentTables(backupDump, liveDump)
-  const usersText = formatCount(liveDump.rowHashByUid.size, 'user')
+  const wanted = `the ${formatCount(backupDumpSummary.rowHashByUid.size, 'user')} and all other rows of the backup`
+  const changedTables = listDifferentTables(backupDumpSummary, liveDumpSummary)
+  const usersText = formatCount(liveDumpSummary.rowHashByUid.size, 'user')
   if (changedTables.length === 0) return { well: true, saw: `${usersText}; every table is as in the backup`, wanted }
   return {
     well: false,

@@ -12,8 +12,8 @@ import { compareByName } from '../compare-by-name.ts'
 const maxDumpBytes = 256 * 1024 * 1024
 
 /** Returns the whole dump, so that no byte is used before its digest has been checked. */
-export async function readBackedUpIamDump(ctx: ClusterContext, source: PinnedBackupObject): Promise<Buffer> {
-  const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
+export async function readBackedUpIamDump(ctx: ClusterContext, iamBackupObject: PinnedBackupObject): Promise<Buffer> {
+  const { plain } = await openBackupObjectPinnedByDigest(ctx, iamBackupObject)
   return readStreamToBuffer(plain(), maxDumpBytes)
 }
 
@@ -30,12 +30,12 @@ export async function summarizeCurrentIam(
   signal?: AbortSignal,
 ): Promise<IamDumpSummary> {
   const dumpBytes = await readStreamToBuffer(await openIamDump(ctx, node, signal), maxDumpBytes)
-  const summary = summarizeIamDump(dumpBytes.toString())
-  if (!summary.hashByTable.has('users')) throw new OperationError('the IAM database has no table of users')
-  return summary
+  const dumpSummary = summarizeIamDump(dumpBytes.toString())
+  if (!dumpSummary.hashByTable.has('users')) throw new OperationError('the IAM database has no table of users')
+  return dumpSummary
 }
 
-export function listDifferentTables(backupDump: IamDumpSummary, liveDump: IamDumpSummary): readonly string[] {
-  const { added, lost, changed } = compareByName(backupDump.hashByTable, liveDump.hashByTable)
+export function listDifferentTables(backupDumpSummary: IamDumpSummary, liveDump: IamDumpSummary): readonly string[] {
+  const { added, lost, changed } = compareByName(backupDumpSummary.hashByTable, liveDump.hashByTable)
   return [...added, ...lost, ...changed].sort()
 }

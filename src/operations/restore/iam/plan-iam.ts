@@ -18,14 +18,14 @@ import { unsavedIamAcceptFlagValue } from '../trusted-backup.ts'
 import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
 import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
 
-export const planIamRestore: RestorePlanner = async (ctx, manifest, options) => {
-  rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
-  const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, manifest, 'iam-database', options)
-  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, options.identity)
-  const backupDump = await summarizeBackedUpIam(ctx, source)
+export const planIamRestore: RestorePlanner = async (ctx, manifest, restoreOptions) => {
+  rejectInapplicableRestoreOptions(restoreOptions, ['at', 'into', 'node'])
+  const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, manifest, 'iam-database', restoreOptions)
+  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, restoreOptions.identity)
+  const backupDumpSummary = await summarizeBackedUpIam(ctx, source)
   const { node, liveDump } = await findMasterWithDatabase(ctx)
   const skipsDump = 'reason' in liveDump
-  if (skipsDump && !isAccepted(options.accepted, unsavedIamAcceptFlagValue))
+  if (skipsDump && !isAccepted(restoreOptions.accepted, unsavedIamAcceptFlagValue))
     throw refusedError(
       `The current IAM database can't be dumped, so it can't be saved before the restore: ${liveDump.reason}.`,
       suggest`see why:  ${buildNodeLogsCommand('iamDatabase')}`,
@@ -38,9 +38,9 @@ export const planIamRestore: RestorePlanner = async (ctx, manifest, options) => 
     source,
     skipsDump,
     timeouts: getGateTimeouts(ctx.file),
-    accepted: options.accepted.filter(({ what }) => skipsDump || what !== unsavedIamAcceptFlagValue),
+    accepted: restoreOptions.accepted.filter(({ what }) => skipsDump || what !== unsavedIamAcceptFlagValue),
     notes: omitFalse<Note>(
-      ...previewIamRestore(manifest.started, backupDump, liveDump),
+      ...previewIamRestore(manifest.started, backupDumpSummary, liveDump),
       formatRestoreVersionNote(dcosVersions),
       stopNote(
         'Bouncer and Admin Router are restarted on one master at a time. Requests through that master fail meanwhile. Tasks keep running.',
@@ -68,25 +68,25 @@ async function findMasterWithDatabase(
 
 /** Describes what the restore would change. It names users and tables, and shows no values. */
 function previewIamRestore(
-  takenAt: string,
-  backupDump: IamDumpSummary,
-  liveDump: IamDumpSummary | { readonly reason: string },
+  backupStartedAt: string,
+  backupDumpSummary: IamDumpSummary,
+  liveSummary: IamDumpSummary | { readonly reason: string },
 ): readonly Note[] {
   const summaryNote = lossNote(
-    `The dump is from ${takenAt}: ${formatCount(backupDump.rowHashByUid.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
+    `The dump is from ${backupStartedAt}: ${formatCount(backupDumpSummary.rowHashByUid.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
   )
-  if ('reason' in liveDump)
+  if ('reason' in liveSummary)
     return [
       summaryNote,
-      wayBackNote(`The current database can't be read (${liveDump.reason}). It is replaced WITHOUT being saved.`),
+      wayBackNote(`The current database can't be read (${liveSummary.reason}). It is replaced WITHOUT being saved.`),
     ]
-  const otherChangedTables = listDifferentTables(backupDump, liveDump).filter(table => table !== 'users')
+  const otherChangedTables = listDifferentTables(backupDumpSummary, liveSummary).filter(table => table !== 'users')
   return omitFalse<Note>(
     summaryNote,
-    `The database now has ${formatCount(liveDump.rowHashByUid.size, 'user')}.`,
-    ...describeNamedDifferences(compareByName(backupDump.rowHashByUid, liveDump.rowHashByUid), 'user'),
+    `The database now has ${formatCount(liveSummary.rowHashByUid.size, 'user')}.`,
+    ...describeNamedDifferences(compareByName(backupDumpSummary.rowHashByUid, liveSummary.rowHashByUid), 'user'),
     otherChangedTables.length > 0 && changeNote(`Other tables that change: ${formatNames(otherChangedTables)}.`),
-    backupDump.signingKeyHash !== liveDump.signingKeyHash &&
+    backupDumpSummary.signingKeyHash !== liveSummary.signingKeyHash &&
       changeNote('The backup has another key for signing login tokens, so everybody must log in again.'),
   )
 }

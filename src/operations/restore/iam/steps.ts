@@ -22,8 +22,8 @@ export const saveIamHandler: ActionHandler<'save-iam'> = {
   probe: probeNodeScript,
   async perform({ node }, ctx, stepContext) {
     const { run } = stepContext
-    const script = buildSaveIamScript(run)
-    await runNodeScriptOrThrow(ctx, { node, script, label: 'dump of the IAM database' }, stepContext)
+    const saveIamScript = buildSaveIamScript(run)
+    await runNodeScriptOrThrow(ctx, { node, script: saveIamScript, label: 'dump of the IAM database' }, stepContext)
     return `${getSavedIamDumpPath(run)} on ${node}`
   },
 }
@@ -36,8 +36,8 @@ export const restoreIamHandler: ActionHandler<'restore-iam'> = {
     // A script that has started owns the uploaded file, and is only followed.
     const isScriptStarted = state !== 'absent' && state !== 'claimed'
     const dumpSha256 = isScriptStarted ? '' : await uploadDump(action, ctx, stepContext)
-    const script = buildRestoreIamScript(stepContext.run, dumpSha256, !unsaved)
-    await runNodeScriptOrThrow(ctx, { node, script, label: 'restore of the IAM database' }, stepContext)
+    const restoreScript = buildRestoreIamScript(stepContext.run, dumpSha256, !unsaved)
+    await runNodeScriptOrThrow(ctx, { node, script: restoreScript, label: 'restore of the IAM database' }, stepContext)
     await disarmRestartTimer(await ctx.hosts.host(node), getCleanUpTimerName(stepContext))
     return `the database of ${source.backup} was loaded on ${node}`
   },
@@ -69,13 +69,13 @@ async function uploadDump(
 export const reloadIamHandler: ActionHandler<'reload-iam'> = {
   probe: probeNodeScript,
   async perform({ node }, ctx, stepContext) {
-    const script = buildReloadIamScript(stepContext.run)
+    const reloadIamScript = buildReloadIamScript(stepContext.run)
     const outputLines = await runNodeScriptOrThrow(
       ctx,
-      { node, script, label: 'restart of Bouncer and Admin Router' },
+      { node, script: reloadIamScript, label: 'restart of Bouncer and Admin Router' },
       stepContext,
     )
-    const units = outputLines.flatMap(line => /^restarting (\S+)$/.exec(line)?.[1] ?? [])
+    const units = outputLines.flatMap(outputLine => /^restarting (\S+)$/.exec(outputLine)?.[1] ?? [])
     return units.length > 0 ? `restarted ${units.join(' and ')}` : 'neither runs, so nothing was restarted'
   },
 }

@@ -7,30 +7,30 @@ import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { readBackedUpJobs } from './put-job.ts'
 
-export const planMetronomeRestore: RestorePlanner = async (ctx, manifest, options) => {
-  rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
+export const planMetronomeRestore: RestorePlanner = async (ctx, manifest, restoreOptions) => {
+  rejectInapplicableRestoreOptions(restoreOptions, ['at', 'into', 'node'])
   const { where: storeLocation } = await ctx.store()
-  const source = pinBackupObjectByName(storeLocation, manifest, 'metronome/jobs.json', options)
+  const source = pinBackupObjectByName(storeLocation, manifest, 'metronome/jobs.json', restoreOptions)
   const backedUpJobs = await readBackedUpJobs(ctx, source)
   const { metronome } = await findMetronomeLeader(ctx)
   const liveJobs = await fetchAllJobs(metronome)
-  const { how, accepted } = options
+  const { how, accepted } = restoreOptions
   return buildRestoreJobsPlan(compareJobs(backedUpJobs, liveJobs), { cluster: ctx.file.cluster, source, how, accepted })
 }
 
 function compareJobs(backedUpJobs: readonly MetronomeJob[], liveJobs: readonly MetronomeJob[]): readonly ComparedJob[] {
-  const liveById = new Map(liveJobs.map(liveJob => [liveJob.id, liveJob]))
-  const backedUpIds = new Set(backedUpJobs.map(({ id }) => id))
-  const extraJobs = liveJobs.filter(({ id }) => !backedUpIds.has(id))
+  const liveJobById = new Map(liveJobs.map(liveJob => [liveJob.id, liveJob]))
+  const backedUpJobIds = new Set(backedUpJobs.map(({ id }) => id))
+  const liveOnlyJobs = liveJobs.filter(({ id }) => !backedUpJobIds.has(id))
   return [
-    ...backedUpJobs.map(backedUpJob => compareJob(backedUpJob, liveById.get(backedUpJob.id))),
-    ...extraJobs.map(extraJob => ({
-      id: extraJob.id,
+    ...backedUpJobs.map(backedUpJob => compareJob(backedUpJob, liveJobById.get(backedUpJob.id))),
+    ...liveOnlyJobs.map(liveOnlyJob => ({
+      id: liveOnlyJob.id,
       is: 'surplus' as const,
       fields: [],
-      was: hashJobAndSchedules(extraJob),
+      was: hashJobAndSchedules(liveOnlyJob),
       enabledScheduleIds: [],
-      dependsOn: getDependencyIds(extraJob),
+      dependsOn: getDependencyIds(liveOnlyJob),
     })),
   ].toSorted((a, b) => (a.id < b.id ? -1 : 1))
 }

@@ -23,31 +23,31 @@ import type { PinnedBackupObject } from '../../../plan/actions.ts'
 export const putJobHandler: ActionHandler<'put-job'> = {
   async probe({ id, source, was }, ctx) {
     const { metronome } = await findMetronomeLeader(ctx)
-    const desiredJob = await readBackedUpJob(ctx, source, id)
+    const backedUpJob = await readBackedUpJob(ctx, source, id)
     const liveJob = await fetchJob(metronome, id)
     if (!liveJob)
       return was.length === 0 ? 'absent' : { unclear: `${id} was there when the plan was made, and is gone` }
-    if (diffJobs(desiredJob, liveJob).length === 0) return 'in-place'
-    return isEachJobPartOldOrRestored(liveJob, desiredJob, was) ? 'absent' : { unclear: formatJobChanged(id) }
+    if (diffJobs(backedUpJob, liveJob).length === 0) return 'in-place'
+    return isEachJobPartOldOrRestored(liveJob, backedUpJob, was) ? 'absent' : { unclear: formatJobChanged(id) }
   },
 
   async perform({ id, source }, ctx, { signal }) {
     const { metronome } = await findMetronomeLeader(ctx)
-    const desiredJob = await readBackedUpJob(ctx, source, id)
+    const backedUpJob = await readBackedUpJob(ctx, source, id)
     const liveJob = await fetchJob(metronome, id)
     signal.throwIfAborted()
-    if (!liveJob) await sendJobChange(metronome, 'POST', '/v1/jobs', toSubmittableJob(desiredJob))
-    else if (!isSameJobSpec(desiredJob, liveJob))
-      await sendJobChange(metronome, 'PUT', jobPath(id), toSubmittableJob(desiredJob))
-    await putSchedules(desiredJob, liveJob, (method, schedulePath, body) => {
+    if (!liveJob) await sendJobChange(metronome, 'POST', '/v1/jobs', toSubmittableJob(backedUpJob))
+    else if (!isSameJobSpec(backedUpJob, liveJob))
+      await sendJobChange(metronome, 'PUT', jobPath(id), toSubmittableJob(backedUpJob))
+    await putSchedules(backedUpJob, liveJob, (httpMethod, schedulePath, scheduleBody) => {
       signal.throwIfAborted()
-      return sendJobChange(metronome, method, `${jobPath(id)}/schedules${schedulePath}`, body)
+      return sendJobChange(metronome, httpMethod, `${jobPath(id)}/schedules${schedulePath}`, scheduleBody)
     })
     const updatedJob = await fetchJob(metronome, id)
-    const differences = updatedJob ? diffJobs(desiredJob, updatedJob) : ['it is not there']
+    const differences = updatedJob ? diffJobs(backedUpJob, updatedJob) : ['it is not there']
     if (differences.length > 0)
       throw new OperationError(`${id} in Metronome differs from the backup: ${differences.join(', ')}`)
-    return `${id} matches the backup, schedules: ${desiredJob.schedules.length}`
+    return `${id} matches the backup, schedules: ${backedUpJob.schedules.length}`
   },
 }
 
@@ -72,20 +72,20 @@ const formatJobChanged = (jobId: string): string =>
 
 const jobPath = (jobId: string): string => `/v1/jobs/${encodeURIComponent(jobId)}`
 
-type Send = (method: 'POST' | 'PUT' | 'DELETE', schedulePath: string, body?: object) => Promise<void>
+type Send = (httpMethod: 'POST' | 'PUT' | 'DELETE', schedulePath: string, scheduleBody?: object) => Promise<void>
 
 /**
  * Makes a job's schedules match the backup. Deletes extra schedules first, because Metronome allows only one per job
  * (dcos/metronome JobScheduleController).
  */
-async function putSchedules(desiredJob: MetronomeJob, liveJob: MetronomeJob | undefined, send: Send): Promise<void> {
-  const oldSchedules: ReturnType<typeof getJobSchedules> = liveJob ? getJobSchedules(liveJob) : new Map()
-  const newSchedules = getJobSchedules(desiredJob)
+async function putSchedules(backedUpJob: MetronomeJob, liveJob: MetronomeJob | undefined, send: Send): Promise<void> {
+  const liveScheduleById: ReturnType<typeof getJobSchedules> = liveJob ? getJobSchedules(liveJob) : new Map()
+  const backedUpScheduleById = getJobSchedules(backedUpJob)
   const toSchedulePath = (scheduleId: string) => `/${encodeURIComponent(scheduleId)}`
-  for (const id of oldSchedules.keys()) if (!newSchedules.has(id)) await send('DELETE', toSchedulePath(id))
-  for (const [id, schedule] of newSchedules) {
-    if (!oldSchedules.has(id)) await send('POST', '', schedule)
-    else if (!isSameJobSchedule(schedule, oldSchedules.get(id))) await send('PUT', toSchedulePath(id), schedule)
+  for (const id of liveScheduleById.keys()) if (!backedUpScheduleById.has(id)) await send('DELETE', toSchedulePath(id))
+  for (const [id, schedule] of backedUpScheduleById) {
+    if (!liveScheduleById.has(id)) await send('POST', '', schedule)
+    else if (!isSameJobSchedule(schedule, liveScheduleById.get(id))) await send('PUT', toSchedulePath(id), schedule)
   }
 }
 

@@ -36,33 +36,33 @@ import { describeTaskLoss, previewLogRebuild, previewLogRestore, summarizeRegist
  */
 const spareSpaceKib = 64 * 1024
 
-export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, options) => {
-  rejectInapplicableRestoreOptions(options, ['at', 'into'])
-  const { source, preparedLogs, plainBytes } = await findBestLogCopy(ctx, manifest, options)
-  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, options.identity)
-  const masters = listMasterNames(ctx)
-  const timeouts = getGateTimeouts(ctx.file)
+export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, restoreOptions) => {
+  rejectInapplicableRestoreOptions(restoreOptions, ['at', 'into'])
+  const { source, preparedLogs, plainBytes } = await findBestLogCopy(ctx, manifest, restoreOptions)
+  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, restoreOptions.identity)
+  const masterNames = listMasterNames(ctx)
+  const gateTimeouts = getGateTimeouts(ctx.file)
   const requiredFreeKib = Math.ceil(plainBytes / 1024) + spareSpaceKib
   const liveRegistry = await getMesosLeaderClient(ctx)
     .then(fetchRegistry)
     .catch((error: unknown) => ({ reason: errorMessage(error) }))
   const backupRegistry = summarizeRegistryInLogs(preparedLogs)
   const taskLossTexts = backupRegistry ? describeTaskLoss(backupRegistry, liveRegistry) : []
-  const risks = taskLossTexts.map(description => ({ name: taskLossRisk, description }))
+  const taskLossRisks = taskLossTexts.map(taskLossText => ({ name: taskLossRisk, description: taskLossText }))
   return buildRestoreReplicatedLogsPlan({
     cluster: ctx.file.cluster,
-    masters,
+    masters: masterNames,
     version: dcosVersions.now,
     minKib: requiredFreeKib,
-    accepted: [...options.accepted, ...requireAccepted(risks, options.acceptedRisks ?? [])],
-    timeouts,
-    stageAction: { do: 'lay-log-image', masters, source, room: requiredFreeKib },
+    accepted: [...restoreOptions.accepted, ...requireAccepted(taskLossRisks, restoreOptions.acceptedRisks ?? [])],
+    timeouts: gateTimeouts,
+    stageAction: { do: 'lay-log-image', masters: masterNames, source, room: requiredFreeKib },
     notes: [
       ...taskLossTexts.map(lossNote),
       ...previewLogRestore({ takenAt: manifest.started, preparedLogs, liveRegistry }),
       formatRestoreVersionNote(dcosVersions),
       stopNote(
-        `The Mesos masters are stopped for a short time. ${taskLossTexts.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(timeouts.master.within)}.`,
+        `The Mesos masters are stopped for a short time. ${taskLossTexts.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(gateTimeouts.master.within)}.`,
       ),
       wayBackNote(
         'The old logs are kept on each master in .dcosctl-restore-RUN/old, next to the new ones. Delete them when you no longer need them.',
@@ -80,24 +80,24 @@ export async function planReplicatedLogRebuild(
   node: string,
   acceptedRisks: RestoreOptions['accepted'],
 ): Promise<DcosPlan> {
-  const sourceNodes = listMasterNames(ctx).filter(masterName => masterName !== node)
-  if (sourceNodes.length === 0)
+  const sourceMasterNames = listMasterNames(ctx).filter(masterName => masterName !== node)
+  if (sourceMasterNames.length === 0)
     throw refusedError(
       `${node} is the only master: empty logs would be a new, empty registry.`,
       suggest`restore the copy of a backup:  dcosctl restore BACKUP --only replicated-log`,
     )
-  await requireFullLogs(ctx, node, sourceNodes)
-  const timeouts = getGateTimeouts(ctx.file)
+  await requireFullLogs(ctx, node, sourceMasterNames)
+  const gateTimeouts = getGateTimeouts(ctx.file)
   return buildRebuildReplicatedLogsPlan({
     cluster: ctx.file.cluster,
     masters: [node],
-    sourceNodes,
+    sourceNodes: sourceMasterNames,
     version: await getMastersDcosVersion(ctx),
     minKib: spareSpaceKib,
     accepted: acceptedRisks,
-    timeouts,
+    timeouts: gateTimeouts,
     stageAction: { do: 'lay-log-image', masters: [node], source: null, room: spareSpaceKib },
-    notes: previewLogRebuild(node, sourceNodes),
+    notes: previewLogRebuild(node, sourceMasterNames),
   })
 }
 
@@ -106,10 +106,10 @@ export async function planReplicatedLogRebuild(
  * @throws DcosctlError REFUSED if emptying one more log would lose the registry
  */
 async function requireFullLogs(ctx: ClusterContext, node: string, otherMasters: readonly string[]): Promise<void> {
-  const recoveryStates = await Promise.all(
+  const registryRecoveryStates = await Promise.all(
     otherMasters.map(async name => ({ name, recovered: (await getMasterHealth(ctx, name)).recovered })),
   )
-  const unrecoveredMasters = recoveryStates.filter(({ recovered }) => !recovered).map(({ name }) => name)
+  const unrecoveredMasters = registryRecoveryStates.filter(({ recovered }) => !recovered).map(({ name }) => name)
   if (canRecoverEmptyReplicatedLogs(otherMasters.length - unrecoveredMasters.length, otherMasters.length + 1)) return
   throw refusedError(
     `${unrecoveredMasters.join(' and ')} ${unrecoveredMasters.length === 1 ? 'has' : 'have'} no log to fill ${node} from.`,
@@ -134,22 +134,22 @@ export async function findBestLogCopy(
 ): Promise<Copy> {
   const store = await ctx.store()
   const logCopies: Copy[] = []
-  const failures: { readonly objectName: string; readonly error: unknown }[] = []
+  const copyReadFailures: { readonly objectName: string; readonly error: unknown }[] = []
   for (const { source, object } of pinBackupObjectsOfKind(store.where, manifest, 'replicated-logs', options)) {
     try {
       const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
       const preparedLogs = await readPreparedLogs(plain())
       logCopies.push({ source, preparedLogs, plainBytes: object.plainBytes })
     } catch (error) {
-      failures.push({ objectName: source.object, error })
+      copyReadFailures.push({ objectName: source.object, error })
     }
   }
   const [bestCopy] = logCopies.toSorted((a, b) => getRegistryLogEnd(b.preparedLogs) - getRegistryLogEnd(a.preparedLogs))
   if (bestCopy) return bestCopy
   throw new DcosctlError('REFUSED', {
-    what: `No copy of the replicated logs in ${manifest.backup} can be restored: ${failures.map(({ objectName, error }) => `${objectName}: ${errorMessage(error)}`).join('; ')}.`,
+    what: `No copy of the replicated logs in ${manifest.backup} can be restored: ${copyReadFailures.map(({ objectName, error }) => `${objectName}: ${errorMessage(error)}`).join('; ')}.`,
     state: 'Nothing was changed.',
     next: [suggest`see from which backups they can be restored:  dcosctl backup list`],
-    cause: failures[0]?.error,
+    cause: copyReadFailures[0]?.error,
   })
 }

@@ -29,10 +29,10 @@ export function summarizeRegistryInLogs(preparedLogs: PreparedLogs): RegistrySum
 /** Names the agents that the restore takes out of service. One that is idle now may have tasks by then. */
 export function describeTaskLoss(backupRegistry: RegistrySummary, registry: CurrentRegistry): readonly string[] {
   const [liveAgents, alreadyOut] = 'reason' in registry ? [[], []] : [registry.agents, listAgentsOutOfService(registry)]
-  const affectedAgents = listAgentsOutOfService(backupRegistry)
+  const newlyOutAgents = listAgentsOutOfService(backupRegistry)
     .map(agent => ({ ...agent, hostname: agent.hostname ?? liveAgents.find(({ id }) => id === agent.id)?.hostname }))
-    .filter(agent => !alreadyOut.some(otherAgent => isSameAgent(agent, otherAgent)))
-  return [...Map.groupBy(affectedAgents, ({ reason }) => reason)].map(([reason, agentGroup]) =>
+    .filter(agent => !alreadyOut.some(alreadyOutAgent => isSameAgent(agent, alreadyOutAgent)))
+  return [...Map.groupBy(newlyOutAgents, ({ reason }) => reason)].map(([reason, agentGroup]) =>
     describeAgentsOutOfService(
       reason,
       agentGroup.map(({ hostname, id = '' }) => hostname ?? id),
@@ -40,8 +40,8 @@ export function describeTaskLoss(backupRegistry: RegistrySummary, registry: Curr
   )
 }
 
-export const describeAgentsOutOfService = (reason: string, agentNames: readonly string[]): string =>
-  `All tasks end on ${formatShortList(agentNames)}, which the backup has as ${reason}.`
+export const describeAgentsOutOfService = (outOfServiceReason: string, agentNames: readonly string[]): string =>
+  `All tasks end on ${formatShortList(agentNames)}, which the backup has as ${outOfServiceReason}.`
 
 export const describeAgentsWithoutOffers = (agentNames: readonly string[]): string =>
   `Deactivated in the restored registry, and given no new tasks until \`dcosctl node activate\`: ${formatShortList(agentNames)}.`
@@ -58,11 +58,11 @@ export function previewLogRestore({ takenAt, preparedLogs, liveRegistry }: LogRe
   )
 }
 
-function describeRegistry(takenAt: string, backup: RegistrySummary, liveRegistry: CurrentRegistry): readonly Note[] {
+function describeRegistry(backupTime: string, backup: RegistrySummary, liveRegistry: CurrentRegistry): readonly Note[] {
   const { agents, gone, quotas, weights, minimumCapabilities } = backup
   return omitFalse<Note>(
     lossNote(
-      `The registry is from ${takenAt}: ${agents.length} agents, ${gone.length} marked gone, ${quotas.length} quotas, ${weights.length} weights. Everything Mesos recorded since then is lost.`,
+      `The registry is from ${backupTime}: ${agents.length} agents, ${gone.length} marked gone, ${quotas.length} quotas, ${weights.length} weights. Everything Mesos recorded since then is lost.`,
     ),
     ...('reason' in liveRegistry
       ? [`The current registry can't be read (${liveRegistry.reason}), so the differences are unknown.`]
@@ -74,27 +74,27 @@ function describeRegistry(takenAt: string, backup: RegistrySummary, liveRegistry
 
 function describeAgentChanges({ agents, gone }: RegistrySummary, liveRegistry: RegistrySummary): readonly string[] {
   const toIdSet = (agentList: readonly { readonly id: string }[]) => new Set(agentList.map(({ id }) => id))
-  const backupIds = toIdSet(agents)
-  const liveIds = toIdSet(liveRegistry.agents)
-  const idsNotInBackup = [...liveIds].filter(id => !backupIds.has(id))
-  const backupOnlyAgents = agents.filter(({ id }) => !liveIds.has(id))
-  const noLongerGoneIds = [...toIdSet(liveRegistry.gone)].filter(id => !toIdSet(gone).has(id))
-  const listDeactivatedHosts = (agentList: typeof agents, otherAgents: typeof agents) => {
-    const activeIds = toIdSet(otherAgents.filter(({ deactivated }) => !deactivated))
+  const backupAgentIds = toIdSet(agents)
+  const liveAgentIds = toIdSet(liveRegistry.agents)
+  const liveOnlyAgentIds = [...liveAgentIds].filter(agentId => !backupAgentIds.has(agentId))
+  const backupOnlyAgents = agents.filter(({ id }) => !liveAgentIds.has(id))
+  const newlyGoneAgentIds = [...toIdSet(liveRegistry.gone)].filter(agentId => !toIdSet(gone).has(agentId))
+  const listDeactivatedHosts = (agentList: typeof agents, otherRegistryAgents: typeof agents) => {
+    const activeIds = toIdSet(otherRegistryAgents.filter(({ deactivated }) => !deactivated))
     return agentList.flatMap(({ id, hostname, deactivated }) => (deactivated && activeIds.has(id) ? [hostname] : []))
   }
   const deactivatedHosts = listDeactivatedHosts(agents, liveRegistry.agents)
   const activated = listDeactivatedHosts(liveRegistry.agents, agents)
   return omitFalse(
-    idsNotInBackup.length + backupOnlyAgents.length === 0
-      ? `The registry has the same ${liveIds.size} agents as now.`
-      : `${idsNotInBackup.length} current agents are not in it and will register again. ${backupOnlyAgents.length} agents in it are not registered now (${formatShortList(backupOnlyAgents.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
-    idsNotInBackup.length > 0 &&
+    liveOnlyAgentIds.length + backupOnlyAgents.length === 0
+      ? `The registry has the same ${liveAgentIds.size} agents as now.`
+      : `${liveOnlyAgentIds.length} current agents are not in it and will register again. ${backupOnlyAgents.length} agents in it are not registered now (${formatShortList(backupOnlyAgents.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
+    liveOnlyAgentIds.length > 0 &&
       'Agents that register again may get another overlay subnet than they use. The last check finds them; they then need a drain and a reboot.',
     deactivatedHosts.length > 0 && describeAgentsWithoutOffers(deactivatedHosts),
     activated.length > 0 && `Deactivated or drained since then, and given tasks again: ${formatShortList(activated)}.`,
-    noLongerGoneIds.length > 0 &&
-      `${noLongerGoneIds.length} agents have been marked gone since then, and can register again: ${formatShortList(noLongerGoneIds)}.`,
+    newlyGoneAgentIds.length > 0 &&
+      `${newlyGoneAgentIds.length} agents have been marked gone since then, and can register again: ${formatShortList(newlyGoneAgentIds)}.`,
   )
 }
 

@@ -33,15 +33,15 @@ export const stageReplicatedLogsHandler: ActionHandler<'lay-log-image'> = {
 export async function stagePreparedLogs(
   ctx: ClusterContext,
   { masters, room, image }: Pick<DataStagingRequest, 'masters' | 'room' | 'image'>,
-  logs: PreparedLogs,
+  preparedLogs: PreparedLogs,
   stepContext: StepContext,
 ): Promise<string> {
   const stagingRequest = { what: 'replicated-log', masters, room, image, epoch: undefined } as const
-  const stagedByteCount = await stageDataOnMasters(ctx, stagingRequest, listFiles(logs), stepContext)
-  return `${logs.size === 0 ? 'ready' : formatBytes(stagedByteCount)} on ${masters.join(', ')}`
+  const stagedByteCount = await stageDataOnMasters(ctx, stagingRequest, listFiles(preparedLogs), stepContext)
+  return `${preparedLogs.size === 0 ? 'ready' : formatBytes(stagedByteCount)} on ${masters.join(', ')}`
 }
 
-async function* listFiles(logs: PreparedLogs): AsyncGenerator<FileToStage> {
-  for (const [logName, { files }] of logs)
+async function* listFiles(preparedLogs: PreparedLogs): AsyncGenerator<FileToStage> {
+  for (const [logName, { files }] of preparedLogs)
     for (const [fileName, fileBytes] of files) yield { path: `${logName}/${fileName}`, bytes: bytesToStream(fileBytes) }
 }

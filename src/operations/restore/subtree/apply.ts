@@ -86,12 +86,12 @@ export async function applySubtreeDiff(
 ): Promise<void> {
   const { lockFence, size = defaultMultiBatchLimits, signal, onProgress, onApplied } = options
   const { acls } = subtreeDiff
-  const changeCount = countChanges(subtreeDiff)
-  let doneCount = 0
-  const reportProgress = (changes: readonly AppliedChange[]) => {
-    for (const change of changes) onApplied?.(change)
-    doneCount += changes.length
-    onProgress?.(doneCount, changeCount)
+  const totalChangeCount = countChanges(subtreeDiff)
+  let appliedChangeCount = 0
+  const reportProgress = (appliedChanges: readonly AppliedChange[]) => {
+    for (const change of appliedChanges) onApplied?.(change)
+    appliedChangeCount += appliedChanges.length
+    onProgress?.(appliedChangeCount, totalChangeCount)
   }
   const multiLimiter = new InFlightRequestLimiter(maxMultisInFlight)
   for (const batch of batchZnodeChanges(listChanges(subtreeDiff, options), size)) {
@@ -108,14 +108,14 @@ export async function applySubtreeDiff(
   for (const { path, acl, version } of acls) {
     signal?.throwIfAborted()
     await aclLimiter.waitForCapacity(0)
-    const setAclRequest = client.call(opCodes.setAcl, `setAcl ${path}`, requestWriter => {
+    const setAclPromise = client.call(opCodes.setAcl, `setAcl ${path}`, requestWriter => {
       requestWriter.string(path)
       writeAcl(requestWriter, acl)
       requestWriter.int(version)
     })
     aclLimiter.add(
       0,
-      setAclRequest.then(
+      setAclPromise.then(
         () => reportProgress([{ kind: 'acl' }]),
         (error: Error) => Promise.reject(wrapIfConflict(path, error)),
       ),
@@ -133,8 +133,8 @@ function* listChanges(
 ): Generator<ZnodeChange> {
   const temporaryAcl = buildAclForUnfinishedRestore(hasCredentials)
   for (const { znode, needsTemporaryAcl } of creates) {
-    const kind = supportsContainers ? znode.kind : 'persistent'
-    yield { kind: 'create', znode: { ...znode, kind }, acl: needsTemporaryAcl ? temporaryAcl : znode.acl }
+    const znodeKind = supportsContainers ? znode.kind : 'persistent'
+    yield { kind: 'create', znode: { ...znode, kind: znodeKind }, acl: needsTemporaryAcl ? temporaryAcl : znode.acl }
   }
   for (const { znode, version } of sets) yield { kind: 'set', path: znode.path, data: znode.data, version }
   for (const { path, size } of counters) for (let left = size; left > 0; left--) yield { kind: 'count', parent: path }
@@ -147,24 +147,24 @@ async function commit(
   lockFence: LockFenceZnode | undefined,
 ): Promise<void> {
   const [firstChange] = changes
-  const fenceCheck: readonly ZnodeChange[] = lockFence ? [{ kind: 'check', ...lockFence }] : []
-  const operations = [...fenceCheck, ...changes]
+  const lockFenceCheckOps: readonly ZnodeChange[] = lockFence ? [{ kind: 'check', ...lockFence }] : []
+  const multiOperations = [...lockFenceCheckOps, ...changes]
   const label = `multi of ${changes.length} changes from ${firstChange ? getZnodeChangePath(firstChange) : 'a check'} on`
   const { promise, resolve, reject } = Promise.withResolvers<void>()
-  const writeRequest = (writer: Parameters<Parameters<BatchClient['ask']>[1]>[0]) => {
-    const bytesBefore = writer.pendingByteCount
-    for (const change of operations) encodeZnodeChangeAsMultiOp(writer, change)
+  const writeMultiRequest = (writer: Parameters<Parameters<BatchClient['ask']>[1]>[0]) => {
+    const pendingBytesBefore = writer.pendingByteCount
+    for (const change of multiOperations) encodeZnodeChangeAsMultiOp(writer, change)
     writeMultiRequestTerminator(writer)
-    const requestBytes = writer.pendingByteCount - bytesBefore
-    if (requestBytes > maxRequestBytes && firstChange)
-      sizeError = new OperationError(
-        `${getZnodeChangePath(firstChange)} makes a request of ${requestBytes} bytes; servers take ${maxRequestBytes}, unless their jute.maxbuffer is raised`,
+    const requestByteCount = writer.pendingByteCount - pendingBytesBefore
+    if (requestByteCount > maxRequestBytes && firstChange)
+      requestTooLargeError = new OperationError(
+        `${getZnodeChangePath(firstChange)} makes a request of ${requestByteCount} bytes; servers take ${maxRequestBytes}, unless their jute.maxbuffer is raised`,
       )
   }
-  let sizeError: Error | undefined
-  pipe.ask(opCodes.multi, writeRequest, (error, replyBody) => {
+  let requestTooLargeError: Error | undefined
+  pipe.ask(opCodes.multi, writeMultiRequest, (error, replyBody) => {
     if (error === zookeeperErrorCodes.connectionLoss) {
-      const cause = sizeError ? { cause: sizeError } : undefined
+      const cause = requestTooLargeError ? { cause: requestTooLargeError } : undefined
       return reject(
         Object.assign(new ZookeeperConnectionLostError(`${label}: the connection was lost (${pipe.why})`, true), cause),
       )
@@ -172,7 +172,7 @@ async function commit(
     if (error !== 0) return reject(toZookeeperError(error, label, ''))
     const failedOp = findFirstFailedOpInMulti(replyBody)
     if (!failedOp) return resolve()
-    reject(toMultiError(operations, failedOp, lockFence))
+    reject(toMultiError(multiOperations, failedOp, lockFence))
   })
   await promise
 }
@@ -182,15 +182,15 @@ function toMultiError(
   { opIndex, errorCode }: { readonly opIndex: number; readonly errorCode: number },
   lockFence: LockFenceZnode | undefined,
 ): Error {
-  let opCount = 0
+  let opCountSoFar = 0
   const failedChange = changes.find(sentChange => {
-    opCount += countMultiOps(sentChange)
-    return opIndex < opCount
+    opCountSoFar += countMultiOps(sentChange)
+    return opIndex < opCountSoFar
   })
   if (!failedChange) return toZookeeperError(errorCode, 'multi', '')
   const failedPath = getZnodeChangePath(failedChange)
-  const cause = toZookeeperError(errorCode, `${failedChange.kind} ${failedPath}`, '')
+  const serverError = toZookeeperError(errorCode, `${failedChange.kind} ${failedPath}`, '')
   if (failedChange.kind === 'check' && failedPath === lockFence?.path)
-    return new WriteAfterLostLockError('another run has the lock, so this one stopped writing', { cause: cause })
-  return wrapIfConflict(failedPath, cause)
+    return new WriteAfterLostLockError('another run has the lock, so this one stopped writing', { cause: serverError })
+  return wrapIfConflict(failedPath, serverError)
 }

@@ -72,18 +72,18 @@ const writeMultiHeader = (writer: FrameWriter, opCode: number): void => void wri
 export const writeMultiRequestTerminator = (writer: FrameWriter): void => void writer.int(-1).boolean(true).int(-1)
 
 function estimateBytes(change: ZnodeChange): number {
-  const headerBytes = 40
+  const opHeaderBytes = 40
   const estimateAclBytes = (aclEntries: readonly Acl[]) =>
-    aclEntries.reduce((sum, { scheme, id }) => sum + 12 + scheme.length + id.length, 0)
+    aclEntries.reduce((byteCountSoFar, { scheme, id }) => byteCountSoFar + 12 + scheme.length + id.length, 0)
   switch (change.kind) {
     case 'create':
-      return headerBytes + change.znode.path.length + (change.znode.data?.length ?? 0) + estimateAclBytes(change.acl)
+      return opHeaderBytes + change.znode.path.length + (change.znode.data?.length ?? 0) + estimateAclBytes(change.acl)
     case 'set':
-      return headerBytes + change.path.length + (change.data?.length ?? 0)
+      return opHeaderBytes + change.path.length + (change.data?.length ?? 0)
     case 'count':
-      return 2 * (headerBytes + change.parent.length + tempChildName.length) + estimateAclBytes(OPEN_ACL)
+      return 2 * (opHeaderBytes + change.parent.length + tempChildName.length) + estimateAclBytes(OPEN_ACL)
     default:
-      return headerBytes + change.path.length
+      return opHeaderBytes + change.path.length
   }
 }
 
@@ -108,20 +108,20 @@ export function* batchZnodeChanges(
   changes: Iterable<ZnodeChange>,
   { maxOpCount, bytes }: MultiBatchLimits,
 ): Generator<ZnodeChangeBatch> {
-  let batch: ZnodeChange[] = []
+  let batchChanges: ZnodeChange[] = []
   let opCount = 0
   let batchBytes = 0
   for (const change of changes) {
     const changeBytes = estimateBytes(change)
-    if (batch.length > 0 && (opCount + countMultiOps(change) > maxOpCount || batchBytes + changeBytes > bytes)) {
-      yield { changes: batch, estimatedBytes: batchBytes }
-      batch = []
+    if (batchChanges.length > 0 && (opCount + countMultiOps(change) > maxOpCount || batchBytes + changeBytes > bytes)) {
+      yield { changes: batchChanges, estimatedBytes: batchBytes }
+      batchChanges = []
       opCount = 0
       batchBytes = 0
     }
-    batch.push(change)
+    batchChanges.push(change)
     opCount += countMultiOps(change)
     batchBytes += changeBytes
   }
-  if (batch.length > 0) yield { changes: batch, estimatedBytes: batchBytes }
+  if (batchChanges.length > 0) yield { changes: batchChanges, estimatedBytes: batchBytes }
 }

@@ -52,7 +52,7 @@ export class SubtreePlanComparer {
     await readEnclosingInstallations(client, this.#targetPath, liveZnodes)
     const { creates, acls, counters } = unedited.difference
     const changedPaths = [...creates, ...acls, ...counters].map(entry => znodeKeyToPath(getDiffEntryPath(entry)))
-    const assessment = assessApplications(
+    const applicationsAssessment = assessApplications(
       {
         backup: this.#backupZnodes,
         liveTrees: [liveZnodes],
@@ -65,12 +65,12 @@ export class SubtreePlanComparer {
       appOptions,
       acceptedRisks,
     )
-    const edits = dcos
-      ? withCurrentMembers(assessment.edits, findMemberLists(subtree.znodes), dcos.masterAddresses)
-      : assessment.edits
-    const applications = { ...assessment, edits }
-    if (!edits) return { ...unedited, applications }
-    const { difference } = await compareSubtree(client, editDesiredSubtree(subtree, edits), modeAndCutoff)
+    const znodeEdits = dcos
+      ? withCurrentMembers(applicationsAssessment.edits, findMemberLists(subtree.znodes), dcos.masterAddresses)
+      : applicationsAssessment.edits
+    const applications = { ...applicationsAssessment, edits: znodeEdits }
+    if (!znodeEdits) return { ...unedited, applications }
+    const { difference } = await compareSubtree(client, editDesiredSubtree(subtree, znodeEdits), modeAndCutoff)
     // The notes name what the first look saw, so a mirror may delete nothing newer.
     return { ...unedited, difference: { ...difference, liveTree: unedited.difference.liveTree }, applications }
   }
@@ -81,9 +81,9 @@ export class SubtreePlanComparer {
   }
 
   /** In a copy, only the subtree itself counts. */
-  #toTargetPath(backupPath: string): string | undefined {
-    if (this.#sourcePath === this.#targetPath) return backupPath
-    if (!isAtOrBelow(backupPath, this.#sourcePath)) return undefined
-    return rebasePath(backupPath, this.#sourcePath, this.#targetPath)
+  #toTargetPath(backedUpZnodePath: string): string | undefined {
+    if (this.#sourcePath === this.#targetPath) return backedUpZnodePath
+    if (!isAtOrBelow(backedUpZnodePath, this.#sourcePath)) return undefined
+    return rebasePath(backedUpZnodePath, this.#sourcePath, this.#targetPath)
   }
 }

@@ -116,13 +116,13 @@ export class SubtreeComparer {
     const ephemeralOwner = readEphemeralOwner(stat)
     if (ephemeralOwner !== 0n) this.#sessionByPath.set(path, ephemeralOwner)
     const wanted = this.#subtree.znodes.get(path)
-    const priorState = { version: readDataVersion(stat), bytesBefore: data?.length ?? 0 }
+    const liveState = { version: readDataVersion(stat), bytesBefore: data?.length ?? 0 }
     if (isTokenOfOtherLock(path, data)) this.#otherLockPaths.add(getParentZnodePath(path))
     if (!wanted) {
       // A quota is the server's setting, so only a mirror that names it deletes it.
       if (this.#subtree.root === '/' && belongsToQuota(path, this.#subtree.chroot)) return
       if (!this.#subtree.ephemerals.has(path))
-        this.#extraZnodes.push({ path, ...priorState, czxid: readCzxid(stat), isEphemeral: ephemeralOwner !== 0n })
+        this.#extraZnodes.push({ path, ...liveState, czxid: readCzxid(stat), isEphemeral: ephemeralOwner !== 0n })
       return
     }
     this.#liveCreatedCountByPath.set(path, readCreatedChildCount(stat))
@@ -137,7 +137,7 @@ export class SubtreeComparer {
     else if (!hasSameAcl && hasMaskedAclPasswordDigest(acl)) this.#maskedAclPaths.push(path)
     else if (!hasSameAcl && this.#rule.mode !== 'merge')
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    if (!isSet && (this.#rule.mode !== 'merge' || wanted.isEdited)) this.#sets.push({ znode: wanted, ...priorState })
+    if (!isSet && (this.#rule.mode !== 'merge' || wanted.isEdited)) this.#sets.push({ znode: wanted, ...liveState })
     if (this.#rule.mode === 'merge' && ((!isSet && !wanted.isEdited) || !(hasSameAcl || isAclOfUnfinishedRestore(acl))))
       this.#diffCount++
   }
@@ -145,33 +145,33 @@ export class SubtreeComparer {
   /** Returns the diff. `unreadablePaths` lists the paths that the walk could not read. */
   result(unreadablePaths: readonly ByteString[], ancestors: readonly AncestorZnodeState[]): SubtreeDiff {
     const unreadablePathSet = new Set(unreadablePaths)
-    const blockedPaths = new Set([...unreadablePathSet, ...this.#blockingEphemerals])
+    const blockedRoots = new Set([...unreadablePathSet, ...this.#blockingEphemerals])
     const missingZnodes = [...this.#subtree.znodes.values()]
-      .filter(({ path }) => !this.#liveCreatedCountByPath.has(path) && !isUnder(blockedPaths, path, this.#subtree.root))
+      .filter(({ path }) => !this.#liveCreatedCountByPath.has(path) && !isUnder(blockedRoots, path, this.#subtree.root))
       .sort((a, b) => (a.path < b.path ? -1 : 1))
     const newZnodes = [...ancestors.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missingZnodes]
     const made = new Map<ByteString, number>()
     for (const { path } of newZnodes) made.set(getParentZnodePath(path), (made.get(getParentZnodePath(path)) ?? 0) + 1)
     const counterGaps: CounterGap[] = []
     for (const { path, createdCount } of this.#subtree.znodes.values()) {
-      if (isUnder(blockedPaths, path, this.#subtree.root)) continue
-      const missingSteps = createdCount - (this.#liveCreatedCountByPath.get(path) ?? 0) - (made.get(path) ?? 0)
-      if (Number.isSafeInteger(missingSteps) && missingSteps > 0) counterGaps.push({ path, size: missingSteps })
+      if (isUnder(blockedRoots, path, this.#subtree.root)) continue
+      const counterGapSize = createdCount - (this.#liveCreatedCountByPath.get(path) ?? 0) - (made.get(path) ?? 0)
+      if (Number.isSafeInteger(counterGapSize) && counterGapSize > 0) counterGaps.push({ path, size: counterGapSize })
     }
     const { counters, skippedCounters } = planCounters(counterGaps, this.#subtree, this.#rule.skipCountersAbove)
     const counterPaths = new Set(counters.map(({ path }) => path))
-    const creates = newZnodes.map(znode => ({
+    const znodeCreations = newZnodes.map(znode => ({
       znode,
       needsTemporaryAcl: (made.has(znode.path) || counterPaths.has(znode.path)) && !canAnyoneChangeChildren(znode.acl),
     }))
-    const deferred = creates.filter(({ needsTemporaryAcl }) => needsTemporaryAcl)
+    const lateAcls = znodeCreations.filter(({ needsTemporaryAcl }) => needsTemporaryAcl)
     const waiting = ancestors.flatMap(({ znode: { path, acl }, is }) =>
       typeof is === 'object' ? [{ path, acl, version: is.temporaryAclVersion }] : [],
     )
-    const acls = [...this.#acls, ...waiting, ...deferred.map(({ znode: { path, acl } }) => ({ path, acl, version: 0 }))]
+    const acls = [...this.#acls, ...waiting, ...lateAcls.map(({ znode: { path, acl } }) => ({ path, acl, version: 0 }))]
     acls.sort((a, b) => (a.path < b.path ? 1 : -1))
     return {
-      creates,
+      creates: znodeCreations,
       sets: this.#sets,
       acls,
       counters,
@@ -185,35 +185,35 @@ export class SubtreeComparer {
 
   #removals(): Pick<SubtreeDiff, 'removes' | 'kept'> {
     const diffCount = this.#diffCount
-    const extraZnodes = this.#extraZnodes.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLockPaths))
+    const liveOnlyZnodes = this.#extraZnodes.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLockPaths))
     if (this.#rule.mode !== 'mirror')
-      return { removes: [], kept: { diffCount, extraCount: extraZnodes.length, later: [], ephemeralCount: 0 } }
+      return { removes: [], kept: { diffCount, extraCount: liveOnlyZnodes.length, later: [], ephemeralCount: 0 } }
     const isNewerThanPlan = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
     const keptPaths = new Set<ByteString>()
     const keepWithParents = (kept: ByteString) => {
       for (let path = kept; path !== '/' && !keptPaths.has(path); path = getParentZnodePath(path)) keptPaths.add(path)
     }
-    for (const znode of extraZnodes) if (znode.isEphemeral || isNewerThanPlan(znode)) keepWithParents(znode.path)
+    for (const znode of liveOnlyZnodes) if (znode.isEphemeral || isNewerThanPlan(znode)) keepWithParents(znode.path)
     for (const lockPath of this.#otherLockPaths) keepWithParents(lockPath)
     // Ephemeral znodes of the backup stay if they exist, and so do their parents.
-    for (const ephemeral of this.#subtree.ephemerals) if (this.#sessionByPath.has(ephemeral)) keepWithParents(ephemeral)
-    const removals = extraZnodes.filter(({ path }) => !keptPaths.has(path)).reverse()
+    for (const ephemPath of this.#subtree.ephemerals) if (this.#sessionByPath.has(ephemPath)) keepWithParents(ephemPath)
+    const znodesToRemove = liveOnlyZnodes.filter(({ path }) => !keptPaths.has(path)).reverse()
     return {
-      removes: removals.map(({ path, version, bytesBefore }) => ({ path, version, bytesBefore })),
+      removes: znodesToRemove.map(({ path, version, bytesBefore }) => ({ path, version, bytesBefore })),
       kept: {
         diffCount,
-        extraCount: extraZnodes.length - removals.length,
-        later: extraZnodes.filter(isNewerThanPlan).map(({ path }) => path),
-        ephemeralCount: extraZnodes.filter(({ isEphemeral }) => isEphemeral).length,
+        extraCount: liveOnlyZnodes.length - znodesToRemove.length,
+        later: liveOnlyZnodes.filter(isNewerThanPlan).map(({ path }) => path),
+        ephemeralCount: liveOnlyZnodes.filter(({ isEphemeral }) => isEphemeral).length,
       },
     }
   }
 }
 
-function isUnder(roots: ReadonlySet<ByteString>, path: ByteString, topPath: ByteString): boolean {
-  if (roots.size === 0) return false
-  for (let ancestor = path; ; ancestor = getParentZnodePath(ancestor)) {
-    if (roots.has(ancestor)) return true
-    if (ancestor === topPath || ancestor === '/') return false
+function isUnder(rootPaths: ReadonlySet<ByteString>, path: ByteString, topPath: ByteString): boolean {
+  if (rootPaths.size === 0) return false
+  for (let ancestorPath = path; ; ancestorPath = getParentZnodePath(ancestorPath)) {
+    if (rootPaths.has(ancestorPath)) return true
+    if (ancestorPath === topPath || ancestorPath === '/') return false
   }
 }

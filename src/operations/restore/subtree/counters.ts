@@ -23,21 +23,21 @@ export interface PlannedCounters {
 
 /** Decides which gaps are closed. */
 export function planCounters(
-  gaps: readonly CounterGap[],
+  counterGaps: readonly CounterGap[],
   { znodes }: DesiredSubtree,
-  maxSteps = Infinity,
+  skipCountersAbove = Infinity,
 ): PlannedCounters {
-  const hasContainers = gaps.some(({ path }) => znodes.get(path)?.kind === 'container')
-  const parentPaths = new Set(hasContainers ? znodes.keys().map(getParentZnodePath) : [])
-  const counterIncrements = gaps.flatMap(({ path, size }) => {
+  const hasContainers = counterGaps.some(({ path }) => znodes.get(path)?.kind === 'container')
+  const pathsWithChildren = new Set(hasContainers ? znodes.keys().map(getParentZnodePath) : [])
+  const counterIncrements = counterGaps.flatMap(({ path, size }) => {
     const znode = znodes.get(path)
-    if (znode?.kind !== 'container' || parentPaths.has(path)) return [{ path, size }]
+    if (znode?.kind !== 'container' || pathsWithChildren.has(path)) return [{ path, size }]
     // Within a minute of its first step, the server deletes an empty container and its counter (ContainerManager.java).
     return size === znode.createdCount ? [{ path, size: 1 }] : []
   })
   return {
-    counters: counterIncrements.filter(({ size }) => size <= maxSteps),
-    skippedCounters: counterIncrements.filter(({ size }) => size > maxSteps),
+    counters: counterIncrements.filter(({ size }) => size <= skipCountersAbove),
+    skippedCounters: counterIncrements.filter(({ size }) => size > skipCountersAbove),
   }
 }
 
@@ -53,18 +53,18 @@ const formatGaps = (gaps: readonly CounterGap[]): string =>
 
 /** Returns the notes of the plan. */
 export function describeCounters({ counters, skippedCounters }: PlannedCounters): readonly string[] {
-  const stepCount = counters.reduce((sum, { size }) => sum + size, 0)
+  const totalIncrementCount = counters.reduce((incrementsSoFar, { size }) => incrementsSoFar + size, 0)
   const notes: string[] = []
-  if (stepCount > 0)
+  if (totalIncrementCount > 0)
     notes.push(
-      `Sequence numbers continue as in the backup. To get there, ${stepCount} temporary znodes are created and deleted below ${formatCount(counters.length, 'parent')}.`,
+      `Sequence numbers continue as in the backup. To get there, ${totalIncrementCount} temporary znodes are created and deleted below ${formatCount(counters.length, 'parent')}.`,
     )
-  if (stepCount > quickSteps) {
-    const logBytes = counters.reduce((sum, { path, size }) => sum + size * (logBytesPerStep + 2 * path.length), 0)
-    const maxIncrement = counters.reduce((max, { size }) => Math.max(max, size), 0)
+  if (totalIncrementCount > quickSteps) {
+    const txnLogBytes = counters.reduce((sum, { path, size }) => sum + size * (logBytesPerStep + 2 * path.length), 0)
+    const largestGapSize = counters.reduce((largestSoFar, { size }) => Math.max(largestSoFar, size), 0)
     notes.push(
-      `THAT TAKES ${formatRoughDuration(stepCount / stepsPerSecond.fast)} TO ${formatRoughDuration(stepCount / stepsPerSecond.slow)}, and writes about ${formatBytes(logBytes)} of log on each server. Keep the clients stopped until it ends. Steps: ${formatGaps(counters)}.`,
-      `If their clients don't mind numbers that start again, leave out the high counters:  --skip-counters-above ${maxIncrement > quickSteps ? quickSteps : 0}`,
+      `THAT TAKES ${formatRoughDuration(totalIncrementCount / stepsPerSecond.fast)} TO ${formatRoughDuration(totalIncrementCount / stepsPerSecond.slow)}, and writes about ${formatBytes(txnLogBytes)} of log on each server. Keep the clients stopped until it ends. Steps: ${formatGaps(counters)}.`,
+      `If their clients don't mind numbers that start again, leave out the high counters:  --skip-counters-above ${largestGapSize > quickSteps ? quickSteps : 0}`,
     )
   }
   if (skippedCounters.length > 0)
@@ -78,19 +78,19 @@ const progressIntervalMs = { least: 3_000, most: 60_000 }
 
 /** Returns a function that logs the progress and the time left: often at first, later once a minute. */
 export function createProgressReporter(
-  log: (text: string) => void,
+  log: (progressLine: string) => void,
   getNowMs: () => number = () => performance.now(),
 ): (doneCount: number, totalCount: number) => void {
   let baseline: { readonly atMs: number; readonly doneCount: number; readonly total: number } | undefined
-  let loggedAtMs = getNowMs()
+  let lastLoggedAtMs = getNowMs()
   return (doneCount, total) => {
     const nowMs = getNowMs()
     // After a conflict the changes are counted again.
     if (baseline?.total !== total || doneCount < baseline.doneCount) baseline = { atMs: nowMs, doneCount, total }
     const elapsedMs = nowMs - baseline.atMs
-    const intervalMs = Math.min(progressIntervalMs.most, Math.max(progressIntervalMs.least, elapsedMs / 10))
-    if (nowMs - loggedAtMs < intervalMs || doneCount === baseline.doneCount) return
-    loggedAtMs = nowMs
+    const logIntervalMs = Math.min(progressIntervalMs.most, Math.max(progressIntervalMs.least, elapsedMs / 10))
+    if (nowMs - lastLoggedAtMs < logIntervalMs || doneCount === baseline.doneCount) return
+    lastLoggedAtMs = nowMs
     const secondsLeft = ((total - doneCount) * elapsedMs) / (doneCount - baseline.doneCount) / 1000
     log(`${doneCount} of ${total} changes done, about ${formatRoughDuration(secondsLeft)} left`)
   }

@@ -64,9 +64,9 @@ export class DesiredSubtreeBuilder {
   #ttlZnodeCount = 0
   #mesosLogMemberCount = 0
 
-  constructor(sourceRoot: ByteString, targetRoot: ByteString, chroot = '', backupChroot = chroot) {
+  constructor(sourceRoot: ByteString, targetRoot: ByteString, targetChroot = '', backupChroot = targetChroot) {
     this.#backupChroot = backupChroot
-    this.#chroot = chroot
+    this.#chroot = targetChroot
     this.#from = sourceRoot
     this.#targetRoot = targetRoot
   }
@@ -78,13 +78,13 @@ export class DesiredSubtreeBuilder {
 
   /** Adds a znode. Its data buffer is kept without copying, so pass a copy if it is a view. */
   add({ path, data, acl, lifetime, createdCount }: BackedUpZnode): void {
-    const kind = lifetime === 'container' ? 'container' : 'persistent'
+    const znodeKind = lifetime === 'container' ? 'container' : 'persistent'
     if (!isAtOrBelow(path, this.#from)) {
       if (this.#from === this.#targetRoot && path !== '/' && lifetime !== 'ephemeral')
-        this.#ancestorByPath.set(path, { path, data, acl, kind, createdCount: 0 })
+        this.#ancestorByPath.set(path, { path, data, acl, kind: znodeKind, createdCount: 0 })
       return
     }
-    if (mesosLogReplicaZnodePaths.some(root => path !== root && isAtOrBelow(path, root))) {
+    if (mesosLogReplicaZnodePaths.some(replicasPath => path !== replicasPath && isAtOrBelow(path, replicasPath))) {
       this.#mesosLogMemberCount++
       return
     }
@@ -98,7 +98,7 @@ export class DesiredSubtreeBuilder {
       return
     }
     if (lifetime === 'ttl') this.#ttlZnodeCount++
-    this.#znodes.set(target, { path: target, data, acl, kind, createdCount })
+    this.#znodes.set(target, { path: target, data, acl, kind: znodeKind, createdCount })
   }
 
   result(): DesiredSubtree {
@@ -126,25 +126,25 @@ const emptyZnode = (path: ByteString): DesiredZnode => ({
 })
 
 export function rebasePath(path: ByteString, oldRoot: ByteString, newRoot: ByteString): ByteString {
-  const suffix = oldRoot === '/' ? (path === '/' ? '' : path) : path.slice(oldRoot.length)
-  return newRoot === '/' ? suffix || '/' : `${newRoot}${suffix}`
+  const pathBelowRoot = oldRoot === '/' ? (path === '/' ? '' : path) : path.slice(oldRoot.length)
+  return newRoot === '/' ? pathBelowRoot || '/' : `${newRoot}${pathBelowRoot}`
 }
 
-export function editDesiredSubtree(subtree: DesiredSubtree, edits: ZnodeEdits | undefined): DesiredSubtree {
-  if (!edits) return subtree
-  const keptPaths = new Set(edits.keep.map(pathToByteString))
-  const droppedPaths = new Set([...keptPaths, ...edits.leaveOut.map(pathToByteString)])
+export function editDesiredSubtree(subtree: DesiredSubtree, znodeEdits: ZnodeEdits | undefined): DesiredSubtree {
+  if (!znodeEdits) return subtree
+  const keptPaths = new Set(znodeEdits.keep.map(pathToByteString))
+  const droppedPaths = new Set([...keptPaths, ...znodeEdits.leaveOut.map(pathToByteString)])
   const znodeByPath = new Map([...subtree.znodes].filter(([path]) => !isAtOrBelowAny(path, droppedPaths)))
   /** A znode that the backup lacks gets the ACL of its parent. */
   function getOrAdd(path: ByteString): DesiredZnode {
-    const znode = znodeByPath.get(path)
-    if (znode) return znode
-    const acl = path === subtree.root ? OPEN_ACL : getOrAdd(getParentKey(path) || '/').acl
-    const newZnode = { path, data: null, acl, kind: 'persistent', createdCount: 0 } as const
+    const existingZnode = znodeByPath.get(path)
+    if (existingZnode) return existingZnode
+    const inheritedAcl = path === subtree.root ? OPEN_ACL : getOrAdd(getParentKey(path) || '/').acl
+    const newZnode = { path, data: null, acl: inheritedAcl, kind: 'persistent', createdCount: 0 } as const
     znodeByPath.set(path, newZnode)
     return newZnode
   }
-  for (const [path, data] of toEditedZnodeData(edits))
-    if (isAtOrBelow(path, subtree.root)) znodeByPath.set(path, { ...getOrAdd(path), data, isEdited: true })
+  for (const [path, editedData] of toEditedZnodeData(znodeEdits))
+    if (isAtOrBelow(path, subtree.root)) znodeByPath.set(path, { ...getOrAdd(path), data: editedData, isEdited: true })
   return { ...subtree, znodes: znodeByPath, keptPaths }
 }

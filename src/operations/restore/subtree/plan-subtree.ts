@@ -47,14 +47,14 @@ export async function planSubtreeRestore(
   const { scope, into, how, accepted } = options
   if (scope.kind !== 'path') throw new TypeError(`asked to plan ${scope.kind}`)
   rejectInapplicableRestoreOptions(options, ['node'])
-  const path = validateZnodePath('--only path:', scope.path)
-  const to = into === undefined ? path : validateZnodePath('--into ', into)
+  const fromPath = validateZnodePath('--only path:', scope.path)
+  const to = into === undefined ? fromPath : validateZnodePath('--into ', into)
   const backupChroot = getBackupChroot(manifest)
   const chroot = getChroot(ctx.file)
-  refuseProtectedPaths(path, to, backupChroot, chroot)
+  refuseProtectedPaths(fromPath, to, backupChroot, chroot)
   const { source, object } = await findZookeeperObject(ctx, manifest, options)
   const counterOptions = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
-  const baseAction = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...counterOptions } as const
+  const baseAction = { source, at: null, path: fromPath, into: to, how, removesUpTo: '0x0', ...counterOptions } as const
   const zxid = await resolveTargetZxid(ctx, source, object, options)
   const appOptions = await loadApplicationOptions(ctx, manifest.started, options.forApplications)
   const comparer = new SubtreePlanComparer(baseAction)
@@ -68,10 +68,10 @@ export async function planSubtreeRestore(
     },
   )
   if (wanted.znodes.size === 0) {
-    const meant = findPathWithoutChroot(path, backupChroot)
+    const relPath = findPathWithoutChroot(fromPath, backupChroot)
     throw refusedError(
-      `${manifest.backup} has nothing to restore at ${path}, in ${of}${wanted.ephemerals.size > 0 ? `: only ${wanted.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
-      ...(meant ? [suggest`paths are below the chroot, so leave out ${backupChroot}:  --only path:${meant}`] : []),
+      `${manifest.backup} has nothing to restore at ${fromPath}, in ${of}${wanted.ephemerals.size > 0 ? `: only ${wanted.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
+      ...(relPath ? [suggest`paths are below the chroot, so leave out ${backupChroot}:  --only path:${relPath}`] : []),
       suggest`see what it holds:  dcosctl backup show ${manifest.backup}`,
     )
   }
@@ -90,7 +90,7 @@ export async function planSubtreeRestore(
       }
   const modeWithoutCutoff = toRestoreModeAndCutoff({ ...baseAction, removesUpTo: formatHex((1n << 63n) - 1n) })
   const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
-  const [{ difference, upTo, applications }, quotas] = await Promise.all([
+  const [{ difference, upTo, applications }, liveQuotas] = await Promise.all([
     withBatchClient(ctx, client =>
       comparer.compare(client, wanted, modeWithoutCutoff, appOptions, options.acceptedRisks ?? [], dcosFacts),
     ),
@@ -98,7 +98,7 @@ export async function planSubtreeRestore(
   ])
   const { edits } = applications
   const restore: SubtreeRestore = { ...baseAction, at: zxid, removesUpTo: formatHex(upTo), ...(edits && { edits }) }
-  const maxBufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
+  const juteMaxBufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
   const previewNotes = previewSubtreeRestore({
     restore,
     desired: wanted,
@@ -106,9 +106,9 @@ export async function planSubtreeRestore(
     subtreeDiff: difference,
     hasCredentials,
     oldestZookeeperVersion,
-    maxBufferBytes: maxBufferLimits.length > 0 ? Math.min(...maxBufferLimits) : defaultMaxBufferBytes,
+    maxBufferBytes: juteMaxBufferLimits.length > 0 ? Math.min(...juteMaxBufferLimits) : defaultMaxBufferBytes,
     warnings: [
-      ...describeExceededQuotas(quotas, difference, chroot),
+      ...describeExceededQuotas(liveQuotas, difference, chroot),
       ...(dcosFacts?.warnings ?? []),
       ...(findPathWithoutChroot(to, chroot) ? [`Paths are below the chroot, so this writes to ${chroot}${to}.`] : []),
     ],
@@ -125,27 +125,27 @@ export async function planSubtreeRestore(
   return addApplicationNotes(plan, applications)
 }
 
-const formatDisagreementNote = (comparison: MemberComparison): string =>
-  `ZooKeeper's members disagree: ${formatDisagreement(comparison)}. This plan compares with ${comparison.hasMajority ? 'the majority' : 'one of them'}, and a restore by path does not make them agree.`
+const formatDisagreementNote = (memberComparison: MemberComparison): string =>
+  `ZooKeeper's members disagree: ${formatDisagreement(memberComparison)}. This plan compares with ${memberComparison.hasMajority ? 'the majority' : 'one of them'}, and a restore by path does not make them agree.`
 
 /**
  * Validates a znode path, and returns it without a trailing slash. Rejects the common mistakes among those that
  * apache/zookeeper PathUtils.validatePath refuses.
  */
-function validateZnodePath(flag: string, path: string): string {
+function validateZnodePath(flagText: string, path: string): string {
   const trimmed = path.length > 1 ? path.replace(/\/$/, '') : path
   const segments = trimmed.split('/').slice(1)
-  const isInvalid =
+  const isInvalidPath =
     !trimmed.startsWith('/') || (trimmed !== '/' && segments.some(name => name === '' || name === '.' || name === '..'))
-  if (!isInvalid) return trimmed
-  throw usageError(`${flag}${path} is not the path of a znode.`, suggest`for example:  --only path:/marathon/state`)
+  if (!isInvalidPath) return trimmed
+  throw usageError(`${flagText}${path} is not the path of a znode.`, suggest`for example:  --only path:/marathon/state`)
 }
 
-function refuseProtectedPaths(sourcePath: string, targetPath: string, ...chroots: readonly string[]): void {
-  for (const [index, checkedPath] of [sourcePath, targetPath].entries()) {
+function refuseProtectedPaths(sourcePath: string, targetPath: string, ...sourceTargetChroots: readonly string[]): void {
+  for (const [chrootIndex, checkedPath] of [sourcePath, targetPath].entries()) {
     const znodeKey = pathToByteString(checkedPath)
     refuseMesosLogMembers(checkedPath)
-    if (checkedPath !== '/' && !isRestorablePath(znodeKey, chroots[index]))
+    if (checkedPath !== '/' && !isRestorablePath(znodeKey, sourceTargetChroots[chrootIndex]))
       throw refusedError(
         `${checkedPath} is ${checkedPath.startsWith('/dcosctl') ? "dcosctl's own" : "the ZooKeeper server's own"}, and is never restored.`,
       )
@@ -155,12 +155,12 @@ function refuseProtectedPaths(sourcePath: string, targetPath: string, ...chroots
 async function findZookeeperObject(
   ctx: ClusterContext,
   backup: Manifest,
-  options: RestoreOptions,
+  restoreOptions: RestoreOptions,
 ): Promise<DigestPinnedBackupObject<'zookeeper-files' | 'zookeeper-znodes'>> {
   const { where } = await ctx.store()
-  const kinds = ['zookeeper-files', 'zookeeper-znodes'] as const
-  const kind = kinds.find(objectKind => backup.objects.some(({ content }) => content.kind === objectKind))
-  if (kind !== undefined) return pinFirstBackupObjectOfKind(where, backup, kind, options)
+  const zookeeperKinds = ['zookeeper-files', 'zookeeper-znodes'] as const
+  const kind = zookeeperKinds.find(objectKind => backup.objects.some(({ content }) => content.kind === objectKind))
+  if (kind !== undefined) return pinFirstBackupObjectOfKind(where, backup, kind, restoreOptions)
   throw refusedError(`${backup.backup} contains no ZooKeeper data.`, suggest`look at another one:  dcosctl backup list`)
 }
 

@@ -39,22 +39,22 @@ export function previewSubtreeRestore(input: SubtreePreviewInput): readonly Note
   return [...describeChanges(input), ...describeKept(input), ...clientWarnings(input), ...describeLosses(input)]
 }
 
-const formatPaths = (paths: readonly ByteString[]): string =>
-  formatShortList(paths.map(path => znodeKeyToPath(path === '/' ? '' : path)))
+const formatPaths = (znodeKeys: readonly ByteString[]): string =>
+  formatShortList(znodeKeys.map(znodeKey => znodeKeyToPath(znodeKey === '/' ? '' : znodeKey)))
 
 function describeChanges({ restore, desired, stateLabel, subtreeDiff }: SubtreePreviewInput): readonly Note[] {
   const { creates, sets, acls, removes, liveTree } = subtreeDiff
-  const buildNote = (label: string, changes: readonly SubtreeDiffEntry[], toNote = changeNote) =>
-    changes.length > 0 && toNote(`${label} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`)
+  const buildChangeListNote = (actionLabel: string, changes: readonly SubtreeDiffEntry[], toNote = changeNote) =>
+    changes.length > 0 && toNote(`${actionLabel} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`)
   const createdPaths = new Set(creates.map(getDiffEntryPath))
-  const changedAcls = acls.filter(({ path }) => !createdPaths.has(path))
+  const existingZnodeAclEdits = acls.filter(({ path }) => !createdPaths.has(path))
   return omitFalse<Note>(
     `${restore.path} in the backup: ${formatCount(desired.znodes.size, 'znode')}, ${stateLabel}. ${restore.into} now: ${formatCount(liveTree.znodeCount, 'znode')}.`,
     isSubtreeDiffEmpty(subtreeDiff) && changeNote('Nothing to do: it already matches the backup.'),
-    buildNote('Will create', creates),
-    buildNote('Will update the data of', sets),
-    buildNote('Will update the ACL of', changedAcls),
-    buildNote('Will DELETE', removes, lossNote),
+    buildChangeListNote('Will create', creates),
+    buildChangeListNote('Will update the data of', sets),
+    buildChangeListNote('Will update the ACL of', existingZnodeAclEdits),
+    buildChangeListNote('Will DELETE', removes, lossNote),
     ...describeCounters(subtreeDiff),
   )
 }
@@ -87,28 +87,28 @@ function describeKept({ restore, desired, subtreeDiff }: SubtreePreviewInput): r
 
 function clientWarnings({ subtreeDiff, warnings }: SubtreePreviewInput): readonly string[] {
   const { sessionByEphemeralPath } = subtreeDiff.liveTree
-  const sessionIds = new Set(sessionByEphemeralPath.values())
+  const ephemeralOwnerSessions = new Set(sessionByEphemeralPath.values())
   return omitFalse(
     ...warnings,
-    sessionIds.size > 0 &&
-      `${formatCount(sessionIds.size, 'client')} with ephemeral znodes there will see the changes one by one. Their sessions: ${formatSessions(sessionByEphemeralPath)}.`,
+    ephemeralOwnerSessions.size > 0 &&
+      `${formatCount(ephemeralOwnerSessions.size, 'client')} with ephemeral znodes there will see the changes one by one. Their sessions: ${formatSessions(sessionByEphemeralPath)}.`,
   )
 }
 
-function describeLosses(input: SubtreePreviewInput): readonly Note[] {
-  const { desired, subtreeDiff, hasCredentials, oldestZookeeperVersion, maxBufferBytes } = input
-  const temporaryAclCount = subtreeDiff.creates.filter(({ needsTemporaryAcl }) => needsTemporaryAcl).length
-  const containerCount = subtreeDiff.creates.filter(({ znode }) => znode.kind === 'container').length
+function describeLosses(previewInput: SubtreePreviewInput): readonly Note[] {
+  const { desired, subtreeDiff, hasCredentials, oldestZookeeperVersion, maxBufferBytes } = previewInput
+  const temporaryAclZnodeCount = subtreeDiff.creates.filter(({ needsTemporaryAcl }) => needsTemporaryAcl).length
+  const containerCreateCount = subtreeDiff.creates.filter(({ znode }) => znode.kind === 'container').length
   const large = subtreeDiff.creates
     .filter(({ znode }) => (znode.data?.length ?? 0) > maxBufferBytes - requestOverheadBytes)
     .map(({ znode }) => znode.path)
   return omitFalse<Note>(
-    temporaryAclCount > 0 &&
+    temporaryAclZnodeCount > 0 &&
       !hasCredentials &&
-      `${formatCount(temporaryAclCount, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth or sasl.`,
-    containerCount > 0 &&
+      `${formatCount(temporaryAclZnodeCount, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth or sasl.`,
+    containerCreateCount > 0 &&
       !supportsContainerZnodes(oldestZookeeperVersion) &&
-      `${formatCount(containerCount, 'container')} will become persistent znodes: ZooKeeper ${oldestZookeeperVersion ?? 'of an unknown version'} has no containers.`,
+      `${formatCount(containerCreateCount, 'container')} will become persistent znodes: ZooKeeper ${oldestZookeeperVersion ?? 'of an unknown version'} has no containers.`,
     desired.ttlZnodeCount > 0 && `${formatCount(desired.ttlZnodeCount, 'TTL znode')} will become persistent znodes.`,
     large.length > 0 && lossNote(`Too large for the servers unless you raise jute.maxbuffer: ${formatPaths(large)}.`),
     'Restored znodes get new versions, zxids and times.',
@@ -126,16 +126,16 @@ export async function readQuotas(client: BatchClient): Promise<readonly Quota[]>
  * Names the hard quotas that the restore would exceed. A server checks each change against the usage before its
  * request, so a multi can pass the limit (ZooKeeperServer.checkQuota). Clients are then refused.
  */
-export function describeExceededQuotas(quotas: readonly Quota[], difference: SubtreeDiff, chroot: string): string[] {
+export function describeExceededQuotas(quotas: readonly Quota[], subtreeDiff: SubtreeDiff, chroot: string): string[] {
   const chrootPrefix = pathToByteString(chroot)
   return quotas.flatMap(({ limitedPath, hardLimit, usage }) => {
-    const usageGrowth = measureGrowth(difference, changedPath => isAtOrBelow(chrootPrefix + changedPath, limitedPath))
-    const shownPath = znodeKeyToPath(limitedPath)
+    const usageGrowth = measureGrowth(subtreeDiff, changedPath => isAtOrBelow(chrootPrefix + changedPath, limitedPath))
+    const quotaPathText = znodeKeyToPath(limitedPath)
     return units.flatMap(([quotaUnit, setquotaFlag]) => {
-      const limit = hardLimit[quotaUnit]
+      const hardLimitForUnit = hardLimit[quotaUnit]
       const newUsage = usage[quotaUnit] + usageGrowth[quotaUnit]
-      if (limit === undefined || usageGrowth[quotaUnit] <= 0 || newUsage <= limit) return []
-      return `${shownPath} will have ${newUsage} ${quotaUnit}, and its hard quota allows ${limit}. Servers with enforceQuota then refuse writes there, maybe those of this restore too. Raise it first, in zkCli.sh:  setquota ${setquotaFlag} LIMIT ${shellQuoteIfNeeded(shownPath)}`
+      if (hardLimitForUnit === undefined || usageGrowth[quotaUnit] <= 0 || newUsage <= hardLimitForUnit) return []
+      return `${quotaPathText} will have ${newUsage} ${quotaUnit}, and its hard quota allows ${hardLimitForUnit}. Servers with enforceQuota then refuse writes there, maybe those of this restore too. Raise it first, in zkCli.sh:  setquota ${setquotaFlag} LIMIT ${shellQuoteIfNeeded(quotaPathText)}`
     })
   })
 }
@@ -146,14 +146,14 @@ const units = [
 ] as const
 
 function measureGrowth({ creates, sets, removes }: SubtreeDiff, counts: (path: ByteString) => boolean): Quota['usage'] {
-  const growth = { znodes: 0, bytes: 0 }
-  const addGrowth = (path: ByteString, znodeDelta: number, byteDelta: number) => {
-    if (!counts(path)) return
-    growth.znodes += znodeDelta
-    growth.bytes += byteDelta
+  const usageGrowth = { znodes: 0, bytes: 0 }
+  const addGrowth = (changedZnodePath: ByteString, znodeCountDelta: number, byteDelta: number) => {
+    if (!counts(changedZnodePath)) return
+    usageGrowth.znodes += znodeCountDelta
+    usageGrowth.bytes += byteDelta
   }
   for (const { znode } of creates) addGrowth(znode.path, 1, znode.data?.length ?? 0)
   for (const { znode, bytesBefore } of sets) addGrowth(znode.path, 0, (znode.data?.length ?? 0) - bytesBefore)
   for (const { path, bytesBefore } of removes) addGrowth(path, -1, -bytesBefore)
-  return growth
+  return usageGrowth
 }

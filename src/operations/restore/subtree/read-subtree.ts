@@ -41,7 +41,7 @@ export async function readBackedUpSubtree(
   observeZnode?: ZnodeObserver,
 ): Promise<SubtreeRead> {
   const opened = await openBackupObjectPinnedByDigest(ctx, source)
-  const builder = new DesiredSubtreeBuilder(
+  const subtreeBuilder = new DesiredSubtreeBuilder(
     pathToByteString(path),
     pathToByteString(into),
     getChroot(ctx.file),
@@ -49,14 +49,14 @@ export async function readBackedUpSubtree(
   )
   const visit: ZnodeObserver = (znodePath, readZnode) => {
     observeZnode?.(znodePath, readZnode)
-    if (builder.wants(znodePath)) builder.add(readZnode())
+    if (subtreeBuilder.wants(znodePath)) subtreeBuilder.add(readZnode())
   }
   const { content } = opened.object
-  const stateLabel =
+  const backupStateDescription =
     content.kind === 'zookeeper-files'
       ? await fromFiles(opened, { fuzzEnd: BigInt(content.fuzzEnd), upTo: at === null ? undefined : BigInt(at) }, visit)
       : await fromZnodes(opened, visit)
-  return { wanted: editDesiredSubtree(builder.result(), edits), of: stateLabel }
+  return { wanted: editDesiredSubtree(subtreeBuilder.result(), edits), of: backupStateDescription }
 }
 
 async function fromZnodes({ plain }: OpenedBackupObject, visitZnode: ZnodeObserver): Promise<string> {
@@ -87,9 +87,9 @@ async function fromFiles(
   const tree = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(backupObject), zxidRange)
   if (tree.claim === 'none') {
     const [note] = tree.notes
-    const reason = note ? `${tree.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : tree.reason
+    const failureText = note ? `${tree.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : tree.reason
     throw new StateNotInBackupError(
-      upTo === undefined ? reason : `there is no state at ${formatHex(upTo)} in it: ${reason}`,
+      upTo === undefined ? failureText : `there is no state at ${formatHex(upTo)} in it: ${failureText}`,
     )
   }
   if (tree.claim !== 'exact' || (upTo !== undefined && tree.zxid !== upTo))
@@ -97,8 +97,8 @@ async function fromFiles(
       `its files reach only to ${formatHex(tree.zxid)}${upTo === undefined ? '' : `, not to ${formatHex(upTo)}`}`,
     )
   for await (const [znodeKey, znode] of tree.state.znodes()) {
-    const path = znodeKey === '' ? '/' : znodeKey
-    visitZnode(path, () => toBackedUpZnode(path, znode, tree.state.rules))
+    const znodePath = znodeKey === '' ? '/' : znodeKey
+    visitZnode(znodePath, () => toBackedUpZnode(znodePath, znode, tree.state.rules))
   }
   return `the state at ${formatHex(tree.zxid)}`
 }

@@ -49,20 +49,20 @@ export async function compareSubtree(
  * Checks whether an ancestor of the subtree exists, which is all that is required. If an interrupted restore created
  * it, it may still need its real ACL.
  */
-async function inspectAncestor(client: BatchClient, znode: DesiredZnode): Promise<AncestorZnodeState> {
-  const { path } = znode
+async function inspectAncestor(client: BatchClient, ancestorZnode: DesiredZnode): Promise<AncestorZnodeState> {
+  const { path } = ancestorZnode
   try {
-    const reply = await client.call(opCodes.getAcl, 'getAcl', writer => writer.string(path))
-    const acl = readAcl(reply)
+    const getAclReply = await client.call(opCodes.getAcl, 'getAcl', writer => writer.string(path))
+    const liveAcl = readAcl(getAclReply)
     return {
-      znode,
-      is: isAclOfUnfinishedRestore(acl)
-        ? { temporaryAclVersion: readAclVersion(reply.bytes.subarray(reply.pos, reply.end)) }
+      znode: ancestorZnode,
+      is: isAclOfUnfinishedRestore(liveAcl)
+        ? { temporaryAclVersion: readAclVersion(getAclReply.bytes.subarray(getAclReply.pos, getAclReply.end)) }
         : 'there',
     }
   } catch (error) {
-    if (error instanceof NoNodeError) return { znode, is: 'missing' }
-    if (error instanceof NoAuthError) return { znode, is: 'there' }
+    if (error instanceof NoNodeError) return { znode: ancestorZnode, is: 'missing' }
+    if (error instanceof NoAuthError) return { znode: ancestorZnode, is: 'there' }
     throw error
   }
 }
@@ -83,21 +83,21 @@ export type SubtreeRestoreCounts = Readonly<Record<'created' | 'set' | 'acls' | 
  */
 export async function reconcileSubtree(
   client: BatchClient,
-  subtree: DesiredSubtree,
+  desiredSubtree: DesiredSubtree,
   modeAndCutoff: SubtreeRestoreModeAndCutoff,
-  options: ApplySubtreeOptions & { readonly log: (text: string) => void },
+  applyOptions: ApplySubtreeOptions & { readonly log: (logMessage: string) => void },
 ): Promise<SubtreeRestoreCounts> {
-  const appliedCounts = { create: 0, set: 0, acl: 0, remove: 0, check: 0 }
+  const appliedCountByKind = { create: 0, set: 0, acl: 0, remove: 0, check: 0 }
   const raisedCounterPaths = new Set<string>()
-  const onApplied: ApplySubtreeOptions['onApplied'] = change => {
-    if (change.kind === 'count') raisedCounterPaths.add(change.parent)
-    else appliedCounts[change.kind] += 1
+  const onApplied: ApplySubtreeOptions['onApplied'] = appliedChange => {
+    if (appliedChange.kind === 'count') raisedCounterPaths.add(appliedChange.parent)
+    else appliedCountByKind[appliedChange.kind] += 1
   }
   for (let attemptNumber = 1; ; attemptNumber++) {
-    const { difference } = await compareSubtree(client, subtree, modeAndCutoff)
+    const { difference } = await compareSubtree(client, desiredSubtree, modeAndCutoff)
     if (isSubtreeDiffEmpty(difference)) break
     try {
-      await applySubtreeDiff(client, difference, { ...options, onApplied })
+      await applySubtreeDiff(client, difference, { ...applyOptions, onApplied })
       break
     } catch (error) {
       if (!(error instanceof ConcurrentZnodeChangeError)) throw error
@@ -108,14 +108,14 @@ export async function reconcileSubtree(
             cause: error,
           },
         )
-      options.log(`compared again: ${errorMessage(error)}`)
+      applyOptions.log(`compared again: ${errorMessage(error)}`)
     }
   }
   return {
-    created: appliedCounts.create,
-    set: appliedCounts.set,
-    acls: appliedCounts.acl,
-    removed: appliedCounts.remove,
+    created: appliedCountByKind.create,
+    set: appliedCountByKind.set,
+    acls: appliedCountByKind.acl,
+    removed: appliedCountByKind.remove,
     counted: raisedCounterPaths.size,
   }
 }

@@ -64,8 +64,8 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
  */
 export async function readLockFenceZnode(client: BatchClient, fencingToken: number): Promise<LockFenceZnode> {
   const body = await client.call(opCodes.getData, 'get', writer => writer.string(lockZnodePaths.token).boolean(false))
-  const currentToken = parseFencingTokenCounter(body.buffer() ?? Buffer.alloc(0))
-  if (currentToken !== fencingToken)
-    throw new WriteAfterLostLockError(`another run has the lock (token ${currentToken}, ours is ${fencingToken})`)
+  const tokenInZookeeper = parseFencingTokenCounter(body.buffer() ?? Buffer.alloc(0))
+  if (tokenInZookeeper !== fencingToken)
+    throw new WriteAfterLostLockError(`another run has the lock (token ${tokenInZookeeper}, ours is ${fencingToken})`)
   return { path: lockZnodePaths.token, version: readDataVersion(body.bytes.subarray(body.pos, body.pos + statBytes)) }
 }

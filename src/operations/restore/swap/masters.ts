@@ -41,7 +41,7 @@ async function getTargetVariables(
 ): Promise<ScriptVariables> {
   const swapTarget = await resolveSwappedServiceAndFolders(ctx, node, dataKind)
   const { root, unit, port, mustWait, folders, owner = '' } = swapTarget
-  const places = folders.map(folder => [folder.subpath, folder.name, folder.root ?? []].flat().join(' ')).join('\n')
+  const folderList = folders.map(folder => [folder.subpath, folder.name, folder.root ?? []].flat().join(' ')).join('\n')
   return {
     root,
     beside: getSwapDataFolder(dataKind, runId, swapTarget),
@@ -49,7 +49,7 @@ async function getTargetVariables(
     unit,
     port,
     waits: mustWait ? 'yes' : 'no',
-    places,
+    places: folderList,
     moveScript: moveDataFoldersScript,
     runsAs: owner,
   }
@@ -64,13 +64,13 @@ export async function runSwapScript(
   node: NodeName,
   dataKind: RestoredDataKind,
   { run, token }: Pick<StepContext, 'run' | 'token'>,
-  script: string,
+  swapScript: string,
   extraVariables: ScriptVariables = {},
 ): Promise<string> {
   const host = await ctx.hosts.host(node)
   const targetVariables = await getTargetVariables(ctx, node, dataKind, run)
   const settleScript = withVariables(ensureAllOldOrNewDataScript, targetVariables)
-  const { exit, stdout, stderr } = await host.run(script, {
+  const { exit, stdout, stderr } = await host.run(swapScript, {
     purpose: 'restoring its data',
     runAs: 'root',
     variables: { ...targetVariables, base: dcosctlDataDirOnNode, token, run, settle: settleScript, ...extraVariables },
@@ -99,9 +99,9 @@ export async function runOnMastersAndCollectFailures(
   masters: readonly NodeName[],
   runOnMaster: (node: NodeName) => Promise<unknown>,
 ): Promise<readonly string[]> {
-  const masterResults = await Promise.allSettled(masters.map(runOnMaster))
-  return masterResults.flatMap((result, index) =>
-    result.status === 'rejected' ? [`${masters[index]}: ${errorMessage(result.reason)}`] : [],
+  const settledResults = await Promise.allSettled(masters.map(runOnMaster))
+  return settledResults.flatMap((settledResult, masterIndex) =>
+    settledResult.status === 'rejected' ? [`${masters[masterIndex]}: ${errorMessage(settledResult.reason)}`] : [],
   )
 }
 
@@ -113,11 +113,11 @@ async function readSwapState(
   runId: string,
 ): Promise<MasterDataSwapState> {
   const host = await ctx.hosts.host(node)
-  const variables = { ...(await getTargetVariables(ctx, node, dataKind, runId)), fence: '' }
+  const scriptVariables = { ...(await getTargetVariables(ctx, node, dataKind, runId)), fence: '' }
   return parseState(
     await runScriptOrThrow(host, 'looking at its data', readSwapStateScript, {
       runAs: 'root',
-      variables,
+      variables: scriptVariables,
       timeoutMs: 30_000,
     }),
   )

@@ -15,7 +15,7 @@ import {
 /** Returns the explanation, or undefined if the run swaps no data. */
 export function describeSwapOutcome(runState: RunState): string | undefined {
   const { plan, blocks, run } = runState
-  const duringBlock = listTopLevelParts(plan).find(part => part.kind === 'during')
+  const duringBlock = listTopLevelParts(plan).find(topLevelPart => topLevelPart.kind === 'during')
   const swap = duringBlock?.kind === 'during' ? duringBlock.parts.find(part => part.kind === 'step') : undefined
   const dataKind = swap?.kind === 'step' && 'what' in swap.action ? asReplacedData(swap.action.what) : undefined
   if (duringBlock?.kind !== 'during' || !swap || !dataKind) return undefined
@@ -27,31 +27,31 @@ export function describeSwapOutcome(runState: RunState): string | undefined {
       `The restored data is in use. Each member keeps the old data in ${basename(getSwapDataFolder(dataKind, run))}/old, in its dataDir and dataLogDir.`,
       'To go back and lose everything written since, stop ZooKeeper on all members, replace each version-2 with the folder in old, and start it again.',
     ].join('\n')
-  const locationNote = dataKind === 'replicated-log' ? ' (or below mesos_master_work_dir, if config.yaml has one)' : ''
-  const oldDataFolder = `${getSwapDataFolder(dataKind, run)}/old${locationNote}`
+  const workDirNote = dataKind === 'replicated-log' ? ' (or below mesos_master_work_dir, if config.yaml has one)' : ''
+  const oldDataFolder = `${getSwapDataFolder(dataKind, run)}/old${workDirNote}`
   if (swapPurpose === 'empties-log') {
     return `The old logs are in ${oldDataFolder}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`
   }
   if (swapPurpose === 'rebuilds-master' || swapPurpose === 'rebuilds-member') {
-    const [peersNoun, oldDataLocation] =
+    const [membersOrMasters, oldDataLocationText] =
       swapPurpose === 'rebuilds-member'
         ? ['members', `${basename(getSwapDataFolder(dataKind, run))}/old, in dataDir and dataLogDir`]
         : ['masters', oldDataFolder]
-    const rebuiltNode = swap.kind === 'step' && 'masters' in swap.action ? String(swap.action.masters) : ''
-    const copyText = runState.status.is === 'finished' ? 'has copied its data' : 'started with no data, and copies it'
+    const rebuiltNodeName = swap.kind === 'step' && 'masters' in swap.action ? String(swap.action.masters) : ''
+    const copyPhrase = runState.status.is === 'finished' ? 'has copied its data' : 'started with no data, and copies it'
     return [
-      `ZooKeeper on ${rebuiltNode} ${copyText} from the other ${peersNoun}. The old data is in ${oldDataLocation} on ${rebuiltNode}.`,
+      `ZooKeeper on ${rebuiltNodeName} ${copyPhrase} from the other ${membersOrMasters}. The old data is in ${oldDataLocationText} on ${rebuiltNodeName}.`,
       'Delete that folder once `dcosctl check` is healthy. Never put the old data back: writes that ZooKeeper has confirmed since could be lost.',
     ].join('\n')
   }
   const { unit, folders, root } = getDefaultSwappedServiceAndFolders(dataKind)
-  const movesText =
+  const rollbackMovesText =
     dataKind === 'etcd'
       ? `all that is in old to ${root}`
       : folders.map(({ subpath, name }) => `old/${name} to ${root}/${subpath}`).join(', ')
   return [
     `The restored data is in use. The old data is kept on each master, in ${oldDataFolder}.`,
-    `To go back and lose everything written since, stop ${unit} on all masters, move the restored data away, and move ${movesText}. Then start ${unit} again.`,
+    `To go back and lose everything written since, stop ${unit} on all masters, move the restored data away, and move ${rollbackMovesText}. Then start ${unit} again.`,
   ].join('\n')
 }
 
@@ -64,8 +64,8 @@ function isRestored(
   { close }: DuringBlock<{ do: string }, { ask: string }>,
   swapStepId: string,
 ): boolean {
-  const startStep = steps.get(close.id)
-  const output = startStep?.is === 'finished' ? startStep.evidence : ''
+  const startStepState = steps.get(close.id)
+  const output = startStepState?.is === 'finished' ? startStepState.evidence : ''
   return wasStartedWithNewData(output) || (!wasStartedWithOldData(output) && steps.get(swapStepId)?.is === 'finished')
 }
 

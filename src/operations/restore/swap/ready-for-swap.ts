@@ -22,25 +22,25 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
     ...masters.map(node => findProblem(ctx, node, what, version, room)),
   ])
   if (runningStepsVerdict) return runningStepsVerdict
-  const problems = masters.flatMap((node, index) =>
-    problemPerMaster[index] === undefined ? [] : { node, message: `${node}: ${problemPerMaster[index]}` },
+  const nodeProblems = masters.flatMap((node, masterIndex) =>
+    problemPerMaster[masterIndex] === undefined ? [] : { node, message: `${node}: ${problemPerMaster[masterIndex]}` },
   )
   const wanted = `DC/OS ${version} and ${room} KiB free on each`
-  if (problems.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }
-  return { well: false, saw: formatNodeProblems(problems), wanted }
+  if (nodeProblems.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }
+  return { well: false, saw: formatNodeProblems(nodeProblems), wanted }
 }
 
 async function findProblem(
   ctx: ClusterContext,
   node: string,
   dataKind: RestoredDataKind,
-  wantedVersion: string,
+  wantedDcosVersion: string,
   requiredKib: number,
 ): Promise<string | undefined> {
   try {
     const { root, unit } = await resolveSwappedServiceAndFolders(ctx, node, dataKind)
-    const runningVersion = (await fetchNodeStatus(ctx, node)).version
-    if (runningVersion !== wantedVersion) return `runs DC/OS ${runningVersion ?? 'of an unknown version'}`
+    const runningDcosVersion = (await fetchNodeStatus(ctx, node)).version
+    if (runningDcosVersion !== wantedDcosVersion) return `runs DC/OS ${runningDcosVersion ?? 'of an unknown version'}`
     const host = await ctx.hosts.host(node)
     const { stdout, ...scriptResult } = await host.run(freeSpaceScript, {
       purpose: 'checking it for a restore',

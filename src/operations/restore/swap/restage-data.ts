@@ -21,11 +21,11 @@ export async function restageIncompleteData(ctx: ClusterContext, stepContext: St
     stepContext.log('the image is no longer complete on every master: copying it again')
     await handler.perform(action, ctx, stepContext)
   }
-  for (const action of (stepContext.finished?.() ?? []).filter(isStageAction)) {
-    if (action.do === 'lay-zookeeper-image') await ensureStaged(action, stageRestoredZookeeperDataHandler)
-    else if (action.do === 'lay-log-image') await ensureStaged(action, stageReplicatedLogsHandler)
-    else if (action.do === 'lay-etcd-image') await ensureStaged(action, stageEtcdDataHandler)
-    else await ensureStaged(action, stageEmptyZookeeperHandler)
+  for (const stageAction of (stepContext.finished?.() ?? []).filter(isStageAction)) {
+    if (stageAction.do === 'lay-zookeeper-image') await ensureStaged(stageAction, stageRestoredZookeeperDataHandler)
+    else if (stageAction.do === 'lay-log-image') await ensureStaged(stageAction, stageReplicatedLogsHandler)
+    else if (stageAction.do === 'lay-etcd-image') await ensureStaged(stageAction, stageEtcdDataHandler)
+    else await ensureStaged(stageAction, stageEmptyZookeeperHandler)
   }
 }
 

@@ -19,14 +19,14 @@ const restoredEpochScript = readScript(import.meta, 'scripts/restored-epoch.sh')
 
 export const restoredDataServedCheck: GateCheck<'restored-data-serves'> = async (check, ctx) => {
   const { what, masters, image } = check
-  const epochs = await Promise.all(masters.map(node => readRestoredEpoch(ctx, node, what, image)))
-  const lacking = masters.filter((_, index) => epochs[index] === undefined)
+  const epochTexts = await Promise.all(masters.map(node => readRestoredEpoch(ctx, node, what, image)))
+  const lacking = masters.filter((_, masterIndex) => epochTexts[masterIndex] === undefined)
   const wanted = `the restored data on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
   if (lacking.length > 0) return { well: false, saw: `the restored data is missing on ${lacking.join(', ')}`, wanted }
   if (what !== 'zookeeper')
     return { well: true, saw: `on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`, wanted }
   const serverStates = await Promise.all(masters.map(node => fetchZookeeperState(ctx, node)))
-  const stale = masters.filter((_, index) => (serverStates[index]?.zxid ?? 0n) >> 32n < BigInt(epochs[index] ?? 0))
+  const stale = masters.filter((_, index) => (serverStates[index]?.zxid ?? 0n) >> 32n < BigInt(epochTexts[index] ?? 0))
   if (stale.length > 0)
     return { well: false, saw: `${stale.join(', ')} ${stale.length === 1 ? 'serves' : 'serve'} older data`, wanted }
   return compareSample(check, ctx).catch((error: unknown) => {
@@ -39,13 +39,13 @@ async function readRestoredEpoch(
   ctx: ClusterContext,
   node: string,
   dataKind: RestoredDataKind,
-  imageId: string,
+  stagedDataId: string,
 ): Promise<string | undefined> {
   const host = await ctx.hosts.host(node)
   const { stdout } = await host.run(restoredEpochScript, {
     purpose: 'reading the restored epoch',
     runAs: 'root',
-    variables: { base: dcosctlDataDirOnNode, kind: dataKind, image: imageId },
+    variables: { base: dcosctlDataDirOnNode, kind: dataKind, image: stagedDataId },
     timeoutMs: 15_000,
   })
   return stdout.trim().split('\n').at(-1) || undefined
@@ -58,7 +58,7 @@ async function readRestoredEpoch(
 async function compareSample({ sample, masters }: RestoredDataServes, ctx: ClusterContext): Promise<CheckVerdict> {
   const session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
   try {
-    const znodeVerdicts = await Promise.all(
+    const sampleVerdicts = await Promise.all(
       sample.map(async ({ path, czxid }) => {
         try {
           const { stat } = await session.get(path)
@@ -70,11 +70,11 @@ async function compareSample({ sample, masters }: RestoredDataServes, ctx: Clust
         }
       }),
     )
-    const countVerdicts = (wantedVerdict: string) => znodeVerdicts.filter(verdict => verdict === wantedVerdict).length
-    const isHealthy = countVerdicts('another') === 0 && countVerdicts('gone') * 2 <= sample.length
+    const countVerdicts = (wantedVerdict: string) => sampleVerdicts.filter(verdict => verdict === wantedVerdict).length
+    const isMatching = countVerdicts('another') === 0 && countVerdicts('gone') * 2 <= sample.length
     const summary = `${countVerdicts('same')} of ${sample.length} sampled znodes match the backup, ${countVerdicts('gone')} deleted since`
     const wanted = `the znodes of the backup, on ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
-    return { well: isHealthy, saw: isHealthy ? summary : `${summary}, ${countVerdicts('another')} different`, wanted }
+    return { well: isMatching, saw: isMatching ? summary : `${summary}, ${countVerdicts('another')} different`, wanted }
   } finally {
     await session.close()
   }

@@ -41,35 +41,35 @@ export async function probeStagedDataOnMasters(
 export async function stageDataOnMasters(
   ctx: ClusterContext,
   { what, masters, room, image, epoch }: DataStagingRequest,
-  files: AsyncIterable<FileToStage>,
+  filesToStage: AsyncIterable<FileToStage>,
   stepContext: StepContext,
 ): Promise<number> {
   await runOnEachMaster(masters, node =>
     runSwapScript(ctx, node, what, stepContext, prepareStagingFolderScript, { requiredKib: room }),
   )
   const checksumLines: string[] = []
-  let totalBytes = 0
+  let stagedByteCount = 0
   const uploadTargets = await Promise.all(
     masters.map(async node => ({
       host: () => ctx.hosts.host(node),
       runAs: await resolveSwappedServiceAndFolders(ctx, node, what),
     })),
   )
-  for await (const file of files) {
-    const destinations = uploadTargets.map(target => ({
-      ...target,
-      path: `${getSwapDataFolder(what, stepContext.run, target.runAs)}/new/${file.path}`,
+  for await (const fileToStage of filesToStage) {
+    const destinations = uploadTargets.map(uploadTarget => ({
+      ...uploadTarget,
+      path: `${getSwapDataFolder(what, stepContext.run, uploadTarget.runAs)}/new/${fileToStage.path}`,
     }))
-    const uploadResult = await uploadInChunks(destinations, file.bytes, stepContext.signal)
-    checksumLines.push(`${uploadResult.sha256}  ${file.path}`)
-    totalBytes += uploadResult.bytes
+    const uploadResult = await uploadInChunks(destinations, fileToStage.bytes, stepContext.signal)
+    checksumLines.push(`${uploadResult.sha256}  ${fileToStage.path}`)
+    stagedByteCount += uploadResult.bytes
   }
-  const stagedDescription = `image=${image} epoch=${epoch ?? 'none'} bytes=${totalBytes}`
+  const stagedDataMarker = `image=${image} epoch=${epoch ?? 'none'} bytes=${stagedByteCount}`
   await runOnEachMaster(masters, node =>
     runSwapScript(ctx, node, what, stepContext, verifyStagedDataScript, {
       checksums: checksumLines.join('\n'),
-      description: stagedDescription,
+      description: stagedDataMarker,
     }),
   )
-  return totalBytes
+  return stagedByteCount
 }

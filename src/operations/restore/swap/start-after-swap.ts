@@ -20,16 +20,16 @@ export const startServiceAfterSwapHandler: ActionHandler<'start-after-swap'> = {
 
   async perform(action, ctx, stepContext) {
     const { what, masters } = action
-    const dataToUse = await chooseData(action, ctx, stepContext)
+    const newOrOld = await chooseData(action, ctx, stepContext)
     const mayLackQuorum = getDefaultSwappedServiceAndFolders(what).startsOnlyWithQuorum ? 'yes' : ''
     await runOnEachMaster(masters, async node => {
-      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, { want: dataToUse, mayLackQuorum })
+      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, { want: newOrOld, mayLackQuorum })
       await disarmRestartTimer(
         await ctx.hosts.host(node),
         getSwapRestartTimerName(getSwappedServiceUnitName(ctx, what, node), stepContext.run),
       )
     })
-    return formatSwapStartResult(getSwappedServiceUnitName(ctx, what, ...masters), masters, dataToUse)
+    return formatSwapStartResult(getSwappedServiceUnitName(ctx, what, ...masters), masters, newOrOld)
   },
 }
 
@@ -44,11 +44,11 @@ async function chooseData(
   stepContext: StepContext,
 ): Promise<'new' | 'old'> {
   const { stepsToAwait = [] } = stepContext
-  const results = await Promise.allSettled(masters.map(node => fenceAndReadSwapState(ctx, node, what, stepContext)))
-  const swapStates = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
+  const stateReads = await Promise.allSettled(masters.map(node => fenceAndReadSwapState(ctx, node, what, stepContext)))
+  const swapStates = stateReads.flatMap(stateRead => (stateRead.status === 'fulfilled' ? [stateRead.value] : []))
   if (swapStates.some(({ hasCommitMark }) => hasCommitMark)) return 'new'
-  const failureMessages = results.flatMap((result, index) =>
-    result.status === 'rejected' ? [formatUnreachable(masters[index] ?? '', result.reason)] : [],
+  const failureMessages = stateReads.flatMap((stateRead, masterIndex) =>
+    stateRead.status === 'rejected' ? [formatUnreachable(masters[masterIndex] ?? '', stateRead.reason)] : [],
   )
   // If the swap has begun, two steps are unfinished: the swap step and this start step. Without a swap, no master has a
   // commit mark.

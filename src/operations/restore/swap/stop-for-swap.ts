@@ -18,14 +18,14 @@ export const stopServiceForSwapHandler: ActionHandler<'stop-for-swap'> = {
   },
 
   async perform({ what, masters, backAfter }, ctx, stepContext) {
-    const unit = getSwappedServiceUnitName(ctx, what, ...masters)
+    const unitNamesText = getSwappedServiceUnitName(ctx, what, ...masters)
     await restageIncompleteData(ctx, stepContext)
     await runOnEachMaster(masters, node =>
       armSwapRestartTimer(ctx, node, getSwappedServiceUnitName(ctx, what, node), stepContext, backAfter),
     )
-    stepContext.log(`stopping ${unit} on ${masters.join(', ')}`)
+    stepContext.log(`stopping ${unitNamesText} on ${masters.join(', ')}`)
     await runOnEachMaster(masters, node => runSwapScript(ctx, node, what, stepContext, stopServiceForSwapScript))
-    return `${unit} is stopped on ${masters.join(', ')}`
+    return `${unitNamesText} is stopped on ${masters.join(', ')}`
   },
 }
 
@@ -39,13 +39,13 @@ export const getSwapRestartTimerName = (unit: string, runId: string) => ({ run: 
 export async function armSwapRestartTimer(
   ctx: ClusterContext,
   node: NodeName,
-  unit: string,
+  serviceUnitName: string,
   { run }: Pick<StepContext, 'run'>,
   delaySeconds: number,
 ): Promise<void> {
   await armRestartTimer(await ctx.hosts.host(node), {
-    ...getSwapRestartTimerName(unit, run),
-    script: withVariables('systemctl start "$unit"', { unit }),
+    ...getSwapRestartTimerName(serviceUnitName, run),
+    script: withVariables('systemctl start "$unit"', { unit: serviceUnitName }),
     delaySeconds,
   })
 }

@@ -36,7 +36,7 @@ export const swapDataHandler: ActionHandler<'swap-data'> = {
     const { what, masters } = action
     for (let attemptsLeft = maxAttempts; ; attemptsLeft--) {
       const swapStates = await readSwapStates(ctx, masters, what, stepContext.run)
-      const uncommittedNodes = masters.filter((_, index) => !swapStates[index]?.hasCommitMark)
+      const uncommittedNodes = masters.filter((_, masterIndex) => !swapStates[masterIndex]?.hasCommitMark)
       if (uncommittedNodes.length === 0) return `the new data is in place on ${masters.join(', ')}`
       try {
         await swapAndPrepare(action, uncommittedNodes, swapStates, ctx, stepContext)
@@ -45,10 +45,10 @@ export const swapDataHandler: ActionHandler<'swap-data'> = {
         continue
       }
       stepContext.signal.throwIfAborted() // This is the last chance to abort before committing.
-      const commitFailures = await runOnMastersAndCollectFailures(uncommittedNodes, node =>
+      const commitErrorTexts = await runOnMastersAndCollectFailures(uncommittedNodes, node =>
         runSwapScript(ctx, node, what, stepContext, commitSwapScript, { maxSeconds: getPreparedLimitSeconds(action) }),
       )
-      if (commitFailures.length > 0 && attemptsLeft === 1) throw new OperationError(commitFailures.join('; '))
+      if (commitErrorTexts.length > 0 && attemptsLeft === 1) throw new OperationError(commitErrorTexts.join('; '))
     }
   },
 }

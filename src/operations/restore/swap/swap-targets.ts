@@ -32,13 +32,13 @@ export interface SwappedServiceAndFolders extends ServiceDataLocation {
 
 function zookeeperTarget(serverSettings: ZookeeperServerSettings): SwappedServiceAndFolders {
   const { root, logDataFolder, dataDir, dataLogDir } = serverSettings
-  const snapshots = { subpath: relative(root, `${dataDir}/version-2`), name: 'snapshot' }
-  const logFolder = {
+  const snapDir = { subpath: relative(root, `${dataDir}/version-2`), name: 'snapshot' }
+  const txnLogDir = {
     subpath: relative(logDataFolder, `${dataLogDir}/version-2`),
     name: 'transactions',
     ...(logDataFolder !== root && { root: logDataFolder }),
   }
-  return { ...serverSettings, folders: dataLogDir === dataDir ? [snapshots] : [snapshots, logFolder], mustWait: false }
+  return { ...serverSettings, folders: dataLogDir === dataDir ? [snapDir] : [snapDir, txnLogDir], mustWait: false }
 }
 
 const swapTargets: { readonly [R in RestoredDataKind]: SwappedServiceAndFolders } = {
@@ -100,9 +100,9 @@ export const getSwapDataFolder = (dataKind: RestoredDataKind, run: string, { roo
  */
 const resultSuffixes = { new: 'with the new data', old: 'with the old data' } as const
 export const formatSwapStartResult = (
-  unit: string,
+  serviceUnitName: string,
   masters: readonly string[],
   newOrOld: keyof typeof resultSuffixes,
-): string => `${unit} runs on ${masters.join(', ')}, ${resultSuffixes[newOrOld]}`
+): string => `${serviceUnitName} runs on ${masters.join(', ')}, ${resultSuffixes[newOrOld]}`
 export const wasStartedWithOldData = (startEvidence: string): boolean => startEvidence.endsWith(resultSuffixes.old)
 export const wasStartedWithNewData = (startEvidence: string): boolean => startEvidence.endsWith(resultSuffixes.new)

@@ -25,33 +25,33 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
   exampleScope: 'path:/marathon',
   hasIdentityInTree: true,
   createTarget: createDcosRestoreTarget,
-  async estimateSnapshotBytes(ctx, leader) {
-    const mntrCounters = await fetchZookeeperMntrCounters(ctx, leader)
+  async estimateSnapshotBytes(ctx, leaderName) {
+    const mntrCounters = await fetchZookeeperMntrCounters(ctx, leaderName)
     const readCounter = (counterName: string) => Number(mntrCounters.get(counterName) ?? 0)
     return readCounter('zk_approximate_data_size') + readCounter('zk_znode_count') * znodeOverheadBytes
   },
   describeRestart: () => [],
-  planRebuild: async (ctx, options) =>
+  planRebuild: async (ctx, rebuildOptions) =>
     buildMasterZookeeperRebuildPlan({
-      ...options,
-      version: await checkSpaceAndGetVersion(ctx, options.node, options.minKib),
+      ...rebuildOptions,
+      version: await checkSpaceAndGetVersion(ctx, rebuildOptions.node, rebuildOptions.minKib),
     }),
-  findRejoinProblem: async (ctx, node, peers, leader) =>
-    (await findIdProblem(ctx, node, peers)) ?? findMissingFollowers(ctx, leader, peers),
+  findRejoinProblem: async (ctx, node, peerMasterNames, leader) =>
+    (await findIdProblem(ctx, node, peerMasterNames)) ?? findMissingFollowers(ctx, leader, peerMasterNames),
 }
 
 async function createDcosRestoreTarget(
   ctx: ClusterContext,
   manifest: Manifest,
   { serverVersion }: ObjectContentOfKind<'zookeeper-files'>,
-  ageIdentity: string | undefined,
+  ageIdentityPath: string | undefined,
 ): Promise<RestoreNotesAndPlanBuilder> {
-  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, ageIdentity)
+  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, ageIdentityPath)
   const masterAddresses = ctx.file.masters.map(({ address }) => address)
   return {
     // Restore containers if the servers support them, but never TTL znodes: those need a setting that DC/OS never
     // enables.
-    marks: liveVersion => (supportsContainerZnodes(liveVersion ?? serverVersion) ? 'containers' : 'none'),
+    marks: liveServerVersion => (supportsContainerZnodes(liveServerVersion ?? serverVersion) ? 'containers' : 'none'),
     impactNotes: [
       stopNote(
         'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks that are older than the backup keep running; their schedulers end newer ones.',
@@ -60,7 +60,7 @@ async function createDcosRestoreTarget(
       formatRestoreVersionNote(dcosVersions),
     ],
     editTree: async (tree, edits) => withCurrentMembers(edits, await readMemberLists(tree), masterAddresses),
-    runbook: options => buildRestoreZookeeperPlan({ ...options, version: dcosVersions.now }),
+    runbook: planOptions => buildRestoreZookeeperPlan({ ...planOptions, version: dcosVersions.now }),
   }
 }
 
@@ -88,19 +88,19 @@ async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, requ
 /** Returns a problem if too few followers receive new writes from the leader. */
 async function findMissingFollowers(
   ctx: ClusterContext,
-  leader: string | undefined,
+  leaderName: string | undefined,
   { length }: readonly string[],
 ): Promise<string | undefined> {
-  const mntrCounters = leader === undefined ? undefined : await fetchZookeeperMntrCounters(ctx, leader)
+  const mntrCounters = leaderName === undefined ? undefined : await fetchZookeeperMntrCounters(ctx, leaderName)
   const syncedCount = Number(mntrCounters?.get('zk_synced_followers') ?? length)
-  return syncedCount >= length ? undefined : `${leader} has ${syncedCount} synced followers, not ${length}`
+  return syncedCount >= length ? undefined : `${leaderName} has ${syncedCount} synced followers, not ${length}`
 }
 
 async function findIdProblem(ctx: ClusterContext, node: string, peers: readonly string[]): Promise<string | undefined> {
-  const [serverId, ...peerIds] = await Promise.all([node, ...peers].map(name => readServerId(ctx, name)))
-  if (!serverId) return `${node} has no id in ${zookeeperIdFile}`
-  const peerWithSameId = peers[peerIds.indexOf(serverId)]
-  return peerWithSameId === undefined ? undefined : `${node} and ${peerWithSameId} have the same id, ${serverId}`
+  const [ownServerId, ...peerServerIds] = await Promise.all([node, ...peers].map(name => readServerId(ctx, name)))
+  if (!ownServerId) return `${node} has no id in ${zookeeperIdFile}`
+  const peerWithSameId = peers[peerServerIds.indexOf(ownServerId)]
+  return peerWithSameId === undefined ? undefined : `${node} and ${peerWithSameId} have the same id, ${ownServerId}`
 }
 
 async function readServerId({ hosts }: ClusterContext, node: string): Promise<string> {

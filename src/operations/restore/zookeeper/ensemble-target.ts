@@ -38,15 +38,15 @@ export const ensembleRestoreStrategy: ClusterKindRestoreStrategy = {
   estimateSnapshotBytes: async (ctx, leader) =>
     (await measureMemberDiskAndClock(await ctx.hosts.host(leader), getEnsembleMember(ctx, leader))).snapshotBytes || 0,
   describeRestart: (ctx, node) => omitFalse(hasNoUnit(ctx, node) && formatTemporarySystemdUnitNote([node])),
-  async planRebuild(ctx, options) {
+  async planRebuild(ctx, rebuildOptions) {
     assertSudoIsOn(ctx, 'A rebuild')
-    const { node, minKib } = options
+    const { node, minKib } = rebuildOptions
     const readiness = await membersReadyForRestoreCheck(
       { ask: 'members-ready', members: [node], room: minKib },
       ctx,
       AbortSignal.timeout(60_000),
     )
-    if (readiness.well) return buildEnsembleMemberRebuildPlan({ ...options, hasNoUnit: hasNoUnit(ctx, node) })
+    if (readiness.well) return buildEnsembleMemberRebuildPlan({ ...rebuildOptions, hasNoUnit: hasNoUnit(ctx, node) })
     throw refusedError(`ZooKeeper on ${node} can't be rebuilt: ${readiness.saw}.`, suggest`see more:  dcosctl check`)
   },
   // There is nothing more to check after a rebuild: the members' ids are verified at login, and members may refuse
@@ -72,19 +72,19 @@ async function createEnsembleRestoreTarget(
         `The data of ZooKeeper on ${name} can't be replaced: ${describePrivatePath(privatePath)}.`,
         'name the real folder in zoo.cfg and the cluster file, and remove that mount from the unit',
       )
-  const lowLimitMembers = inspectedHosts
-    .filter(host => largestZnode && largestZnode.bytes > maxLoadableBytes(host))
+  const lowMaxBufferMembers = inspectedHosts
+    .filter(inspectedHost => largestZnode && largestZnode.bytes > maxLoadableBytes(inspectedHost))
     .map(({ name }) => name)
-  if (largestZnode && lowLimitMembers.length > 0)
+  if (largestZnode && lowMaxBufferMembers.length > 0)
     throw refusedError(
-      `ZooKeeper on ${lowLimitMembers.join(', ')} could not load this backup: ${largestZnode.path} has ${largestZnode.bytes} bytes, more than jute.maxbuffer allows there.`,
+      `ZooKeeper on ${lowMaxBufferMembers.join(', ')} could not load this backup: ${largestZnode.path} has ${largestZnode.bytes} bytes, more than jute.maxbuffer allows there.`,
       suggest`start every member with:  -Djute.maxbuffer=${2 * largestZnode.bytes}`,
     )
   const isSameEnsemble = !isBackupFromOtherMembers(manifest, ctx.file)
   const config = buildConfigZnode(inspectedHosts)
   // ZooKeeper 3.4 would delete containers, so a different ensemble only gets them if its version is known.
-  const oldestVersion = await findOldestZookeeperVersion(ctx)
-  const keepsContainers = oldestVersion === undefined ? isSameEnsemble : supportsContainerZnodes(oldestVersion)
+  const oldestZkVersion = await findOldestZookeeperVersion(ctx)
+  const keepsContainers = oldestZkVersion === undefined ? isSameEnsemble : supportsContainerZnodes(oldestZkVersion)
   const withoutUnit = members.filter(({ unit }) => unit === undefined).map(({ name }) => name)
   const supportedZnodeKinds = inspectedHosts.every(supportsTtl) ? 'containers-and-ttl' : 'containers'
   return {
@@ -106,10 +106,10 @@ async function createEnsembleRestoreTarget(
  * Builds the config znode's lines as apache/zookeeper QuorumMaj.toString does. The version is the dynamic config file's
  * suffix.
  */
-function buildConfigZnode(hosts: readonly InspectedMemberHost[]): readonly string[] {
-  const serverLines = hosts.flatMap(({ servers }) => servers.filter(({ host }) => !isWildcardAddress(host)))
+function buildConfigZnode(inspectedMembers: readonly InspectedMemberHost[]): readonly string[] {
+  const serverLines = inspectedMembers.flatMap(({ servers }) => servers.filter(({ host }) => !isWildcardAddress(host)))
   const lineByServerId = new Map(serverLines.toSorted((a, b) => a.id - b.id).map(({ id, line }) => [id, line]))
-  const configVersion = /\.([0-9a-f]+)$/.exec(hosts[0]?.dynamicConfig ?? '')?.[1] ?? '0'
+  const configVersion = /\.([0-9a-f]+)$/.exec(inspectedMembers[0]?.dynamicConfig ?? '')?.[1] ?? '0'
   return lineByServerId.size === 0 ? [] : [...lineByServerId.values(), `version=${configVersion}`]
 }
 
@@ -129,22 +129,22 @@ type Inspected = InspectedMemberHost & { readonly name: NodeName }
 export async function inspectAllMembers(ctx: ClusterContext): Promise<readonly Inspected[]> {
   const names = listMasterNames(ctx)
   const results = await Promise.allSettled(names.map(async name => ({ name, ...(await inspectMemberHost(ctx, name)) })))
-  const reachedMembers = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
-  const errors: unknown[] = results.flatMap(result => (result.status === 'rejected' ? [result.reason] : []))
+  const reachedMembers = results.flatMap(inspection => (inspection.status === 'fulfilled' ? [inspection.value] : []))
+  const errors: unknown[] = results.flatMap(inspection => (inspection.status === 'rejected' ? [inspection.reason] : []))
   if (errors.length === 0) return reachedMembers
   // If none answers, the trouble is more likely on this side.
   const other = reachedMembers.length === 0 ? errors[0] : errors.find(error => !(error instanceof NodeUnreachableError))
   if (other !== undefined) throw other
-  const offlineNames = names.filter(name => !reachedMembers.some(member => member.name === name))
-  const offlineText = formatFullList(offlineNames)
+  const offlineNames = names.filter(name => !reachedMembers.some(reachedMember => reachedMember.name === name))
+  const offlineNamesText = formatFullList(offlineNames)
   throw new DcosctlError('REFUSED', {
     what: [
       `${errorMessage(errors[0]).replace(/\.$/, '')}.`,
-      `A restore of everything needs every member's host: ${offlineText} would come back with other data, and could win an election.`,
+      `A restore of everything needs every member's host: ${offlineNamesText} would come back with other data, and could win an election.`,
     ],
     state: 'Nothing was changed.',
     next: [
-      `switch ${offlineText} on, and run the restore again; ZooKeeper need not run there`,
+      `switch ${offlineNamesText} on, and run the restore again; ZooKeeper need not run there`,
       ...(suggestRemoval(ctx, reachedMembers, offlineNames) ?? [
         suggest`or set up a new ensemble, and restore into that:  dcosctl init --zookeeper HOST --from STORE --config new.yaml`,
       ]),
@@ -161,15 +161,15 @@ function suggestRemoval(
 ): readonly Suggestion[] | undefined {
   const voters = reached.filter(({ name }) => !getEnsembleMember(ctx, name).observer)
   if (voters.length < 2 || reached.some(({ servers }) => servers.some(({ group }) => group !== 0))) return undefined
-  const offlineText = formatFullList(offlineNames)
+  const offlineNamesText = formatFullList(offlineNames)
   const sedExpression = `/^ *server[.](${offlineNames.map(name => getEnsembleMember(ctx, name).id).join('|')})[ =:]/d`
-  const membersByFile = Map.groupBy(reached, ({ config, dynamicConfig }) => dynamicConfig ?? config)
+  const membersByConfigPath = Map.groupBy(reached, ({ config, dynamicConfig }) => dynamicConfig ?? config)
   return [
-    ...[...membersByFile].map(([configPath, fileMembers]) => {
+    ...[...membersByConfigPath].map(([configPath, membersUsingConfig]) => {
       const sedCommand = `sed -i.before -E "${sedExpression}" ${shell`${configPath}`}`
-      return suggest`or go on without ${offlineText}. First take it out of ${configPath}:  dcosctl node exec ${fileMembers.map(({ name }) => name)} --sudo -- ${sedCommand}`
+      return suggest`or go on without ${offlineNamesText}. First take it out of ${configPath}:  dcosctl node exec ${membersUsingConfig.map(({ name }) => name)} --sudo -- ${sedCommand}`
     }),
-    `then delete ${offlineText} from \`members\` in the cluster file, and run the restore again`,
-    `before ${offlineText} ever joins again, empty its version-2 folders`,
+    `then delete ${offlineNamesText} from \`members\` in the cluster file, and run the restore again`,
+    `before ${offlineNamesText} ever joins again, empty its version-2 folders`,
   ]
 }

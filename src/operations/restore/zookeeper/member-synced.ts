@@ -13,22 +13,22 @@ import { getRestoreStrategyForClusterKind } from './strategy.ts'
 export const rebuiltMemberSyncedCheck: GateCheck<'member-is-filled'> = async ({ node, others }, ctx) => {
   const memberStatuses = await fetchZookeeperMembers(ctx, [node, ...others])
   const leader = memberStatuses.find(({ state }) => state === 'leads')?.name
-  const problem =
+  const rejoinProblem =
     findQuorumProblem(memberStatuses) ??
     (await getRestoreStrategyForClusterKind(ctx).findRejoinProblem(ctx, node, others, leader)) ??
     (await findDataMismatch(ctx, node, others))
   const wanted = `${node} in the quorum, with the data of ${others.join(' and ')}`
-  if (problem === undefined) {
+  if (rejoinProblem === undefined) {
     return { well: true, saw: leader === node ? `${node} leads` : `${node} follows ${leader} and is in sync`, wanted }
   }
-  return { well: false, saw: problem, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, node)}` }
+  return { well: false, saw: rejoinProblem, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, node)}` }
 }
 
 async function findDataMismatch(
   ctx: ClusterContext,
   node: string,
-  peers: readonly string[],
+  peerNames: readonly string[],
 ): Promise<string | undefined> {
-  const comparison = await compareMemberZnodeCounts(ctx, [node, ...peers])
-  return findDivergedMembers(comparison).includes(node) ? formatDisagreement(comparison) : undefined
+  const znodeCountComparison = await compareMemberZnodeCounts(ctx, [node, ...peerNames])
+  return findDivergedMembers(znodeCountComparison).includes(node) ? formatDisagreement(znodeCountComparison) : undefined
 }

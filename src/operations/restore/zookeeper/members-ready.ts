@@ -25,11 +25,11 @@ export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async (
   const problems = await Promise.all(
     members.map(node => findObstacle(ctx, node, room, listsMayDiffer).catch(errorMessage)),
   )
-  const obstacles = members.flatMap((node, i) => (problems[i] ? { node, message: `${node}: ${problems[i]}` } : []))
+  const memberProblems = members.flatMap((node, i) => (problems[i] ? { node, message: `${node}: ${problems[i]}` } : []))
   const requirementText = `a way to stop and start ZooKeeper${room > 0 ? `, and ${room} KiB free on each` : ''}`
   return {
-    well: obstacles.length === 0,
-    saw: formatNodeProblems(obstacles) || `${members.length} of ${members.length} members`,
+    well: memberProblems.length === 0,
+    saw: formatNodeProblems(memberProblems) || `${members.length} of ${members.length} members`,
     wanted: requirementText,
   }
 }
@@ -38,7 +38,7 @@ async function findObstacle(
   ctx: ClusterContext,
   node: NodeName,
   requiredKib: number,
-  listsMayDiffer: boolean,
+  serverListsMayDiffer: boolean,
 ): Promise<string | undefined> {
   const member = getEnsembleMember(ctx, node)
   const { unit, start, dataDir, runAs, clientPort } = member
@@ -46,9 +46,9 @@ async function findObstacle(
   if (unit === undefined && /zkServer\.sh\b.* (re)?start( |$)| -daemon\b/.test(start ?? ''))
     return 'its `start` in the cluster file must stay in the foreground: use start-foreground, and no -daemon'
   const host = await ctx.hosts.host(node)
-  const scriptPasses = async (script: string, scriptArgument = '') =>
+  const scriptPasses = async (testScript: string, scriptArgument = '') =>
     (
-      await host.run(script, {
+      await host.run(testScript, {
         purpose: 'checking it for a restore',
         runAs: 'root',
         args: [scriptArgument],
@@ -61,7 +61,7 @@ async function findObstacle(
   ])
   const { process, privatePath } = hostInspection
   const { members = [] } = ctx.file
-  const settingsDifference = listsMayDiffer ? undefined : describeSettingsDifference(hostInspection, members)
+  const settingsDifference = serverListsMayDiffer ? undefined : describeSettingsDifference(hostInspection, members)
   if (settingsDifference !== undefined) return `${settingsDifference}, so undo that edit or renew the cluster file`
   if (privatePath !== undefined) return describePrivatePath(privatePath)
   if (badFolder !== undefined) return badFolder
@@ -86,8 +86,8 @@ async function findObstacle(
   return 'ZooKeeper is stopped and has no unit; add to this member in the cluster file:  start: /PATH/zkServer.sh start-foreground'
 }
 
-export const formatTemporarySystemdUnitNote = (members: readonly NodeName[]): string =>
-  `ZooKeeper on ${members.join(', ')} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot. Don't start it by hand during the restore.`
+export const formatTemporarySystemdUnitNote = (membersWithoutUnit: readonly NodeName[]): string =>
+  `ZooKeeper on ${membersWithoutUnit.join(', ')} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot. Don't start it by hand during the restore.`
 
 export const installZookeeperUnitHandler: ActionHandler<'give-zookeeper-unit'> = {
   // Always reinstall the unit: one from an earlier restore may start an older version.

@@ -36,38 +36,38 @@ import { getRestoreStrategyForClusterKind } from './strategy.ts'
  */
 export async function planZookeeperRebuild(
   ctx: ClusterContext,
-  node: NodeName,
+  nodeToRebuild: NodeName,
   acceptedRisks: RestoreOptions['accepted'],
 ): Promise<DcosPlan> {
   const memberStatuses = await waitForMembersInSync(ctx)
-  assertQuorumWithout(ctx, node)
+  assertQuorumWithout(ctx, nodeToRebuild)
   const acceptsUnhealthyPeer = isAccepted(acceptedRisks, unhealthyMasterAcceptFlagValue)
-  const sourceNodes = findRebuildSources(ctx, node, memberStatuses, acceptsUnhealthyPeer)
-  const disagreementText = await describeDifference(ctx, node, sourceNodes)
+  const sourceNodes = findRebuildSources(ctx, nodeToRebuild, memberStatuses, acceptsUnhealthyPeer)
+  const disagreementText = await describeDifference(ctx, nodeToRebuild, sourceNodes)
   const leaderName = memberStatuses.find(({ state }) => state === 'leads')?.name
   const requiredFreeKib = await estimateRequiredKib(ctx, leaderName)
   const gateTimeouts = getGateTimeouts(ctx.file)
-  const memberNoun = getMasterOrMemberNoun(ctx)
-  const strategy = getRestoreStrategyForClusterKind(ctx)
-  return strategy.planRebuild(ctx, {
+  const masterOrMemberNoun = getMasterOrMemberNoun(ctx)
+  const restoreStrategy = getRestoreStrategyForClusterKind(ctx)
+  return restoreStrategy.planRebuild(ctx, {
     cluster: ctx.file.cluster,
-    node,
+    node: nodeToRebuild,
     sourceNodes,
     minKib: requiredFreeKib,
     accepted: acceptedRisks,
     timeouts: gateTimeouts,
     notes: omitFalse<Note>(
       changeNote(
-        `ZooKeeper on ${node} starts with no data and copies everything from the other ${memberNoun}s. No backup is needed${disagreementText ? '' : ', and nothing is lost'}.`,
+        `ZooKeeper on ${nodeToRebuild} starts with no data and copies everything from the other ${masterOrMemberNoun}s. No backup is needed${disagreementText ? '' : ', and nothing is lost'}.`,
       ),
-      disagreementText !== undefined && lossNote(`Now ${disagreementText}. What only ${node} has is lost.`),
+      disagreementText !== undefined && lossNote(`Now ${disagreementText}. What only ${nodeToRebuild} has is lost.`),
       stopNote(
-        `ZooKeeper keeps running on ${sourceNodes.join(' and ')}.${leaderName === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${memberNoun} may go down.`,
+        `ZooKeeper keeps running on ${sourceNodes.join(' and ')}.${leaderName === nodeToRebuild ? ` ${nodeToRebuild} leads now, so they elect a new leader first.` : ''} Until ${nodeToRebuild} has caught up, no other ${masterOrMemberNoun} may go down.`,
       ),
-      `If dcosctl dies before the switch, ${node} starts again with its old data after ${formatDuration(gateTimeouts.master.within)}.`,
-      ...strategy.describeRestart(ctx, node),
+      `If dcosctl dies before the switch, ${nodeToRebuild} starts again with its old data after ${formatDuration(gateTimeouts.master.within)}.`,
+      ...restoreStrategy.describeRestart(ctx, nodeToRebuild),
       wayBackNote(
-        `The old data is kept on ${node}, in ${getZookeeperServerSettings(ctx, node).root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
+        `The old data is kept on ${nodeToRebuild}, in ${getZookeeperServerSettings(ctx, nodeToRebuild).root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
       ),
     ),
   })
@@ -85,15 +85,15 @@ function assertQuorumWithout(ctx: ClusterContext, node: NodeName): void {
 async function describeDifference(
   ctx: ClusterContext,
   node: NodeName,
-  peers: readonly NodeName[],
+  peerNames: readonly NodeName[],
 ): Promise<string | undefined> {
-  const peerMismatch = await findDataMismatchBlockingRestart(ctx, node, peers, 'rebuild')
+  const peerMismatch = await findDataMismatchBlockingRestart(ctx, node, peerNames, 'rebuild')
   if (peerMismatch)
     throw refusedError(
       `ZooKeeper on ${node} can't be rebuilt while the others disagree: ${formatDisagreement(peerMismatch)}.`,
       suggestDisagreementFix(peerMismatch, peerMismatch.leader),
     )
-  const dataComparison = await compareMemberCountsAndDigests(ctx, [...peers, node].toSorted(compareNamesNaturally))
+  const dataComparison = await compareMemberCountsAndDigests(ctx, [...peerNames, node].toSorted(compareNamesNaturally))
   return hasDivergedMembers(dataComparison) ? formatDisagreement(dataComparison) : undefined
 }
 
@@ -114,9 +114,9 @@ const emptyLogKib = 65_536
  * Returns the space for a log and two snapshots, rounded up to a power of two so that a saved plan still matches
  * tomorrow.
  */
-async function estimateRequiredKib(ctx: ClusterContext, leader: NodeName | undefined): Promise<number> {
+async function estimateRequiredKib(ctx: ClusterContext, leaderName: NodeName | undefined): Promise<number> {
   const snapshotBytes =
-    leader === undefined ? 0 : await getRestoreStrategyForClusterKind(ctx).estimateSnapshotBytes(ctx, leader)
+    leaderName === undefined ? 0 : await getRestoreStrategyForClusterKind(ctx).estimateSnapshotBytes(ctx, leaderName)
   return 2 ** Math.ceil(Math.log2(emptyLogKib + (2 * snapshotBytes) / 1024))
 }
 
@@ -136,28 +136,28 @@ export function findRebuildSources(
   memberStatuses: readonly ZookeeperMemberStatus[],
   acceptsUnhealthyPeer: boolean,
 ): readonly NodeName[] {
-  const memberNoun = getMasterOrMemberNoun(ctx)
+  const masterOrMemberNoun = getMasterOrMemberNoun(ctx)
   const voters = listZookeeperVoters(ctx)
   const logsSuggestion = suggest`see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
   const reason = findQuorumProblemWithout(node, memberStatuses)
   const peers = memberStatuses.filter(({ name }) => name !== node)
-  const healthyPeers = peers.filter(({ state }) => state === 'leads' || state === 'in-sync').map(({ name }) => name)
-  if (reason === undefined) return healthyPeers
+  const healthyPeerNames = peers.filter(({ state }) => state === 'leads' || state === 'in-sync').map(({ name }) => name)
+  if (reason === undefined) return healthyPeerNames
   const isNodeDown = memberStatuses.some(({ name, state }) => name === node && state === 'out')
   if (!isNodeDown) throw serverNeededError(node, peers, reason, logsSuggestion)
   const hasLeader = peers.some(({ state }) => state === 'leads')
-  const servingPeers = peers.filter(({ state }) => state !== 'out').map(({ name }) => name)
-  if (!hasLeader || !containsQuorum(voters, servingPeers))
+  const servingPeerNames = peers.filter(({ state }) => state !== 'out').map(({ name }) => name)
+  if (!hasLeader || !containsQuorum(voters, servingPeerNames))
     throw refusedError(
-      `ZooKeeper on ${node} can't be rebuilt, because the other ${memberNoun}s have no quorum: ${reason}.`,
-      prefixSuggestion(`start ZooKeeper on another ${memberNoun} first; `, logsSuggestion),
-      suggest`if its data is lost there, too, restore a backup on all ${memberNoun}s:  ${fullZookeeperRestoreCommand}`,
+      `ZooKeeper on ${node} can't be rebuilt, because the other ${masterOrMemberNoun}s have no quorum: ${reason}.`,
+      prefixSuggestion(`start ZooKeeper on another ${masterOrMemberNoun} first; `, logsSuggestion),
+      suggest`if its data is lost there, too, restore a backup on all ${masterOrMemberNoun}s:  ${fullZookeeperRestoreCommand}`,
     )
-  if (servingPeers.length > healthyPeers.length)
+  if (servingPeerNames.length > healthyPeerNames.length)
     throw refusedError(`ZooKeeper on ${node} can't be rebuilt yet: ${reason}.`, 'wait until it has, then try again')
-  if (acceptsUnhealthyPeer) return healthyPeers
+  if (acceptsUnhealthyPeer) return healthyPeerNames
   throw refusedError(
-    `ZooKeeper is unhealthy on another ${memberNoun}, too: ${reason}.`,
+    `ZooKeeper is unhealthy on another ${masterOrMemberNoun}, too: ${reason}.`,
     prefixSuggestion('start it there first; ', logsSuggestion),
     suggest`or rebuild ${node} all the same:  --accept ${unhealthyMasterAcceptFlagValue} --reason '…'`,
   ).withMissingFlags(toAcceptFlag(unhealthyMasterAcceptFlagValue))
@@ -165,14 +165,14 @@ export function findRebuildSources(
 
 /** Refuses to stop a working server while another one is down: the operator may have named the wrong one. */
 function serverNeededError(
-  node: NodeName,
-  peers: readonly ZookeeperMemberStatus[],
+  neededNode: NodeName,
+  peerStatuses: readonly ZookeeperMemberStatus[],
   quorumProblem: string,
   logsSuggestion: Suggestion,
 ) {
-  const [downPeer, ...otherDownPeers] = peers.filter(({ state }) => state === 'out')
+  const [downPeer, ...otherDownPeers] = peerStatuses.filter(({ state }) => state === 'out')
   return refusedError(
-    `ZooKeeper on ${node} is needed now: ${quorumProblem}.`,
+    `ZooKeeper on ${neededNode} is needed now: ${quorumProblem}.`,
     downPeer && otherDownPeers.length === 0
       ? suggest`did you mean this?  dcosctl restore --only zookeeper --node ${downPeer.name}`
       : logsSuggestion,

@@ -31,53 +31,53 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
   // A backup by a connection string has no files.
   if (getBackupConnectionString(backup) !== undefined) return planRestoreIntoEmptyEnsemble(ctx, backup, options)
   rejectInapplicableRestoreOptions(options, ['into', 'node'])
-  const store = await ctx.store()
-  const { source, object } = pinFirstBackupObjectOfKind(store.where, backup, 'zookeeper-files', options)
+  const backupStore = await ctx.store()
+  const { source, object } = pinFirstBackupObjectOfKind(backupStore.where, backup, 'zookeeper-files', options)
   const target = await getRestoreStrategyForClusterKind(ctx).createTarget(ctx, backup, object.content, options.identity)
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
   const backupFiles = await openZookeeperArchive(plain)
   const restorePoint = await readRestorePointFromLogs(backupFiles, options.at, object.content)
-  const verifiedState = await readExactBackupState(backupFiles, restorePoint, source)
-  const masters = listMasterNames(ctx)
+  const verifiedBackupState = await readExactBackupState(backupFiles, restorePoint, source)
+  const masterNames = listMasterNames(ctx)
   const { trees, ...memberFacts } = await readCurrentMemberZnodeTrees(ctx)
-  const { znodeCounts, maxSnapshotKib: minKib } = await measureRestoreSnapshot(verifiedState.state)
+  const { znodeCounts, maxSnapshotKib: requiredFreeKib } = await measureRestoreSnapshot(verifiedBackupState.state)
   const supportedZnodeKinds = target.marks(trees[0]?.serverVersion)
-  const changesPerGroup = await mapParallel(trees, 1, async ({ members, dataTree }) => ({
+  const changesPerMemberGroup = await mapParallel(trees, 1, async ({ members, dataTree }) => ({
     members,
-    treeChanges: await countTreeRestoreChanges(verifiedState.state, dataTree),
+    treeChanges: await countTreeRestoreChanges(verifiedBackupState.state, dataTree),
   }))
-  const sessionByPath = new Map<string, bigint>()
-  const addEphemeral = (path: string, sessionId: bigint) => {
-    if (!isAtOrBelow(path, dcosctlZnodePath)) sessionByPath.set(path, sessionId)
+  const sessionIdByEphemeral = new Map<string, bigint>()
+  const recordLiveEphemeral = (ephemeralPath: string, sessionId: bigint) => {
+    if (!isAtOrBelow(ephemeralPath, dcosctlZnodePath)) sessionIdByEphemeral.set(ephemeralPath, sessionId)
   }
-  const backupAppZnodes = await collectApplicationZnodes(verifiedState.state)
-  const liveTrees =
+  const backupAppZnodes = await collectApplicationZnodes(verifiedBackupState.state)
+  const liveAppZnodeSets =
     trees.length > 0
-      ? await mapParallel(trees, 1, ({ dataTree }) => collectApplicationZnodes(dataTree, addEphemeral))
+      ? await mapParallel(trees, 1, ({ dataTree }) => collectApplicationZnodes(dataTree, recordLiveEphemeral))
       : await readLiveInstallations(ctx, backupAppZnodes)
   const appAssessment = assessApplications(
-    { backup: backupAppZnodes, liveTrees, root: '/', mode: 'whole' },
+    { backup: backupAppZnodes, liveTrees: liveAppZnodeSets, root: '/', mode: 'whole' },
     await loadApplicationOptions(ctx, backup.started, options.forApplications),
     options.acceptedRisks ?? [],
   )
-  const znodeEdits = (await target.editTree?.(verifiedState.state, appAssessment.edits)) ?? appAssessment.edits
+  const znodeEdits = (await target.editTree?.(verifiedBackupState.state, appAssessment.edits)) ?? appAssessment.edits
   const gateTimeouts = getGateTimeouts(ctx.file)
   const plan = target.runbook({
     cluster: ctx.file.cluster,
-    masters,
-    minKib,
+    masters: masterNames,
+    minKib: requiredFreeKib,
     accepted: [...options.accepted, ...appAssessment.accepted],
     stoppedApps: appAssessment.stoppedApps,
     timeouts: gateTimeouts,
-    sample: await pickZnodeSample(verifiedState.state, new Set(znodeEdits?.leaveOut)),
+    sample: await pickZnodeSample(verifiedBackupState.state, new Set(znodeEdits?.leaveOut)),
     action: {
       do: 'lay-zookeeper-image',
-      masters,
+      masters: masterNames,
       source,
       at: formatHex(restorePoint.zxid),
       fuzzEnd: restorePoint.fuzzEnd === undefined ? null : formatHex(restorePoint.fuzzEnd),
       marks: supportedZnodeKinds,
-      room: minKib,
+      room: requiredFreeKib,
       ...(znodeEdits && { edits: znodeEdits }),
     },
     notes: previewZookeeperRestore({
@@ -85,9 +85,9 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
       leftOut: znodeCounts,
       supportedZnodeKinds,
       noun: getMasterOrMemberNoun(ctx),
-      sessionsText: formatSessions(sessionByPath),
+      sessionsText: formatSessions(sessionIdByEphemeral),
       impactNotes: target.impactNotes,
-      changes: changesPerGroup,
+      changes: changesPerMemberGroup,
       ...memberFacts,
       autoRestartSeconds: gateTimeouts.master.within,
     }),
@@ -100,11 +100,11 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
  * @throws DcosctlError REFUSED if the files can't be verified to hold exactly that state
  */
 export async function readExactBackupState(
-  files: ZookeeperDataFiles,
+  backupDataFiles: ZookeeperDataFiles,
   point: Pick<RestorePoint, 'zxid' | 'fuzzEnd'>,
   { backup, object }: PinnedBackupObject,
 ): Promise<InspectedZookeeperState> {
-  const tree = await rebuildAndVerifyZookeeperTree(files, { upTo: point.zxid, fuzzEnd: point.fuzzEnd })
+  const tree = await rebuildAndVerifyZookeeperTree(backupDataFiles, { upTo: point.zxid, fuzzEnd: point.fuzzEnd })
   if (tree.claim === 'exact') return tree
   const reason = tree.claim === 'none' ? tree.reason : `it can be proven only up to ${formatHex(tree.zxid)}`
   throw refusedError(`The state at ${formatHex(point.zxid)} can't be restored from ${object} of ${backup}: ${reason}.`)

@@ -35,12 +35,12 @@ export interface ZookeeperRestorePreviewInput {
 export function previewZookeeperRestore(previewInput: ZookeeperRestorePreviewInput): readonly Note[] {
   const { leftOut, changes, disagreement, unread, noun, impactNotes, autoRestartSeconds: restartSeconds } = previewInput
   const { zxid, time } = previewInput.point
-  const ageText =
+  const restorePointAgeText =
     time === undefined ? '' : `, ${formatRoughDuration(Math.max(0, Math.round((Date.now() - time) / 1000)))} old`
-  const timeText = time === undefined ? '' : ` of ${new Date(time).toISOString()}`
+  const restorePointTimeText = time === undefined ? '' : ` of ${new Date(time).toISOString()}`
   return omitFalse<Note>(
     lossNote(
-      `This restores the state at ${formatHex(zxid)}${timeText}${ageText}. Everything written to ZooKeeper since then is lost.`,
+      `This restores the state at ${formatHex(zxid)}${restorePointTimeText}${restorePointAgeText}. Everything written to ZooKeeper since then is lost.`,
     ),
     changeNote(
       `Restored: ${leftOut.keptZnodeCount} znodes with data, ACLs, versions and sequence counters. Not restored: ${leftOut.droppedEphemeralCount} ephemeral znodes, because their sessions are gone.`,
@@ -72,17 +72,17 @@ export function previewZookeeperRestore(previewInput: ZookeeperRestorePreviewInp
  * Describes what the restore changes.
  * @param locationText names the members; empty if all have the same data
  */
-function describeChanges({ created, modified, deleted }: TreeRestoreChanges, locationText: string): readonly Note[] {
+function describeChanges({ created, modified, deleted }: TreeRestoreChanges, onMembersText: string): readonly Note[] {
   if (created.count + modified.count + deleted.count === 0)
     return [
-      locationText
-        ? changeNote(`Compared with now${locationText}: the data and ACLs are the same.`)
+      onMembersText
+        ? changeNote(`Compared with now${onMembersText}: the data and ACLs are the same.`)
         : changeNote('The data and ACLs are the same as now: nothing would change.'),
     ]
-  const createNote = modified.count + deleted.count > 0 ? lossNote : changeNote
+  const lossOrChangeNote = modified.count + deleted.count > 0 ? lossNote : changeNote
   return [
-    createNote(
-      `Compared with now${locationText}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(modified, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
+    lossOrChangeNote(
+      `Compared with now${onMembersText}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(modified, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
     ),
   ]
 }
@@ -96,13 +96,13 @@ function describeLostZnodeTypes({
   leftOut: { containerCount, ttlZnodeCount },
   supportedZnodeKinds,
 }: ZookeeperRestorePreviewInput): readonly string[] {
-  const lostTypes = omitFalse(
+  const lostTypeCountTexts = omitFalse(
     containerCount > 0 && supportedZnodeKinds === 'none' && `${containerCount} containers`,
     ttlZnodeCount > 0 && supportedZnodeKinds !== 'containers-and-ttl' && `${ttlZnodeCount} TTL znodes`,
   )
-  return lostTypes.length === 0
+  return lostTypeCountTexts.length === 0
     ? []
-    : [`${lostTypes.join(' and ')} will become persistent znodes, because these servers don't support them.`]
+    : [`${lostTypeCountTexts.join(' and ')} will become persistent znodes, because these servers don't support them.`]
 }
 
 /** A number of paths, with the first few as examples. */
@@ -120,24 +120,24 @@ interface TreeRestoreChanges {
 const emptyCount = (): PathCountWithExamples => ({ count: 0, examples: [] })
 const maxExamplePaths = 3
 
-function add(pathTally: PathCountWithExamples, path: string): void {
+function add(pathTally: PathCountWithExamples, changedPath: string): void {
   pathTally.count++
-  if (pathTally.examples.length < maxExamplePaths) pathTally.examples.push(path)
+  if (pathTally.examples.length < maxExamplePaths) pathTally.examples.push(changedPath)
 }
 
 const isRestored = (znodeKey: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(znodeKey)
 
 export async function countTreeRestoreChanges(backupTree: DataTree, liveTree: DataTree): Promise<TreeRestoreChanges> {
-  const changes = { created: emptyCount(), modified: emptyCount(), deleted: emptyCount() }
+  const treeChanges = { created: emptyCount(), modified: emptyCount(), deleted: emptyCount() }
   // Pass the backup as the second tree: that one is read in fewer passes, and the store may be remote.
   for await (const { path, change, before, after } of diffDataTrees(liveTree, backupTree, isRestored)) {
     const existsNow = before?.isEphemeral === false
     const existsInBackup = after?.isEphemeral === false
     if (existsNow && existsInBackup) {
-      if (change !== 'stat') add(changes.modified, path)
+      if (change !== 'stat') add(treeChanges.modified, path)
     } else if (existsNow || existsInBackup) {
-      add(existsInBackup ? changes.created : changes.deleted, path)
+      add(existsInBackup ? treeChanges.created : treeChanges.deleted, path)
     }
   }
-  return changes
+  return treeChanges
 }

@@ -24,11 +24,11 @@ export interface RestorePoint {
  * @throws the same errors as `chooseRestorePointInTimeline`
  */
 export async function readRestorePointFromLogs(
-  files: ZookeeperDataFiles,
+  backupDataFiles: ZookeeperDataFiles,
   requestedPoint: RestoreOptions['at'],
   archiveMetadata: ObjectContentOfKind<'zookeeper-files'>,
 ): Promise<RestorePoint> {
-  const timeline = await readTransactionTimeline(files, {
+  const timeline = await readTransactionTimeline(backupDataFiles, {
     fuzzEnd: BigInt(archiveMetadata.fuzzEnd),
     upTo: requestedPoint && 'zxid' in requestedPoint ? requestedPoint.zxid : undefined,
     timeMs: requestedPoint && 'time' in requestedPoint ? requestedPoint.time.getTime() : undefined,
@@ -48,15 +48,15 @@ export function chooseRestorePointInTimeline(
   const end = BigInt(exactAt)
   const fuzzEndZxid = BigInt(fuzzEnd)
   if (requestedPoint === undefined) return { zxid: end, time: moments.lastTimeMs, fuzzEnd: fuzzEndZxid }
-  const zxid = 'zxid' in requestedPoint ? moments.targetPoint.zxid : findZxidAtTime(requestedPoint.time, moments)
-  const wantedZxid = 'zxid' in requestedPoint ? requestedPoint.zxid : zxid
-  if (zxid < moments.earliestZxid || wantedZxid > end)
+  const chosenZxid = 'zxid' in requestedPoint ? moments.targetPoint.zxid : findZxidAtTime(requestedPoint.time, moments)
+  const requestedZxid = 'zxid' in requestedPoint ? requestedPoint.zxid : chosenZxid
+  if (chosenZxid < moments.earliestZxid || requestedZxid > end)
     throw refusedError(`${formatRequestedPoint(requestedPoint)} is not in this backup: ${describeRange(end, moments)}.`)
-  const isZxidTarget = 'zxid' in requestedPoint
+  const isRequestedByZxid = 'zxid' in requestedPoint
   return {
-    zxid,
-    time: isZxidTarget ? moments.targetPoint.timeMs : requestedPoint.time.getTime(),
-    fuzzEnd: zxid >= fuzzEndZxid ? fuzzEndZxid : undefined,
+    zxid: chosenZxid,
+    time: isRequestedByZxid ? moments.targetPoint.timeMs : requestedPoint.time.getTime(),
+    fuzzEnd: chosenZxid >= fuzzEndZxid ? fuzzEndZxid : undefined,
   }
 }
 
@@ -71,8 +71,8 @@ function findZxidAtTime(time: Date, { candidates: [strictZxid, looseZxid], lastT
   )
 }
 
-const formatRequestedPoint = (point: NonNullable<RestoreOptions['at']>): string =>
-  'zxid' in point ? formatHex(point.zxid) : point.time.toISOString()
+const formatRequestedPoint = (requestedPoint: NonNullable<RestoreOptions['at']>): string =>
+  'zxid' in requestedPoint ? formatHex(requestedPoint.zxid) : requestedPoint.time.toISOString()
 
 function describeRange(endZxid: bigint, { earliestZxid, earliestTimeMs, lastTimeMs }: TransactionTimeline): string {
   const formatPoint = (zxid: bigint, timeMs: number | undefined) =>

@@ -12,7 +12,7 @@ export async function pickZnodeSample(
   tree: DataTree,
   excludedPaths: ReadonlySet<string> = new Set(),
 ): Promise<readonly { readonly path: string; readonly czxid: string }[]> {
-  const sampleInterval = Math.max(1, Math.floor(tree.totals.znodes / maxSampleSize))
+  const znodesPerSample = Math.max(1, Math.floor(tree.totals.znodes / maxSampleSize))
   const sampledZnodes: { readonly path: string; readonly czxid: string }[] = []
   let eligibleCount = 0
   for await (const znodeBatch of tree.parentsFirst()) {
@@ -21,7 +21,7 @@ export async function pickZnodeSample(
         getClientVisibleOwner(ephemeralOwner, tree.rules) === 0n && !/^(\/(zookeeper|dcosctl)(\/.*)?)?$/.test(znodeKey)
       // Skip paths that aren't printable ASCII: a client can't request them as they are written.
       if (!isEligible || isAtOrBelowAny(znodeKey, excludedPaths) || !/^[\x20-\x7e]+$/.test(znodeKey)) continue
-      if (eligibleCount++ % sampleInterval === 0 && sampledZnodes.length < maxSampleSize)
+      if (eligibleCount++ % znodesPerSample === 0 && sampledZnodes.length < maxSampleSize)
         sampledZnodes.push({ path: znodeKeyToPath(znodeKey), czxid: formatHex(czxid) })
     }
   }

@@ -50,8 +50,8 @@ export const stageRestoredZookeeperDataHandler: ActionHandler<'lay-zookeeper-ima
       fuzzEnd: fuzzEnd === null ? undefined : BigInt(fuzzEnd),
     })
     if (rebuilt.claim !== 'exact') {
-      const reason = rebuilt.claim === 'none' ? rebuilt.reason : `only the state at ${formatHex(rebuilt.zxid)} is`
-      throw new OperationError(`the state at ${at} can't be proven from ${source.backup}: ${reason}`)
+      const proofFailure = rebuilt.claim === 'none' ? rebuilt.reason : `only the state at ${formatHex(rebuilt.zxid)} is`
+      throw new OperationError(`the state at ${at} can't be proven from ${source.backup}: ${proofFailure}`)
     }
     return stageZookeeperTree(ctx, { ...action, ...identifyImage(action) }, rebuilt, stepContext)
   },
@@ -63,17 +63,17 @@ type StagingOptions = Pick<DataStagingRequest, 'masters' | 'room' | 'image'> &
 /** Stages one snapshot of the tree on every master, and returns the step's evidence. */
 export async function stageZookeeperTree(
   ctx: ClusterContext,
-  options: StagingOptions,
+  stagingOptions: StagingOptions,
   { state, zxid }: InspectedZookeeperState,
   stepContext: StepContext,
 ): Promise<string> {
-  const { masters, room, image, marks = 'none', config, leaveOut = [], edits } = options
-  const knownEpochs = await Promise.all(masters.map(node => readHighestEpoch(ctx, node)))
-  const epoch = [zxid >> 32n, ...knownEpochs].reduce(maxZxid) + spareEpochs
-  const addedZnodes = await buildLockZnodesForRestoredData(ctx, stepContext)
+  const { masters, room, image, marks = 'none', config, leaveOut = [], edits } = stagingOptions
+  const highestMasterEpochs = await Promise.all(masters.map(node => readHighestEpoch(ctx, node)))
+  const epoch = [zxid >> 32n, ...highestMasterEpochs].reduce(maxZxid) + spareEpochs
+  const lockZnodes = await buildLockZnodesForRestoredData(ctx, stepContext)
   const files = imageFiles(state, {
     epoch,
-    addedZnodes,
+    addedZnodes: lockZnodes,
     now: Date.now(),
     supportedKinds: marks,
     excludedPaths: [...leaveOut, ...(edits?.leaveOut ?? [])].map(pathToByteString),
@@ -94,11 +94,11 @@ const identifyImage = ({ masters, source, at }: ActionOf<'lay-zookeeper-image'>)
 async function readHighestEpoch(ctx: ClusterContext, node: NodeName): Promise<bigint> {
   const host = await ctx.hosts.host(node)
   const serverSettings = getZookeeperServerSettings(ctx, node)
-  const variables = { snapshots: `${serverSettings.dataDir}/version-2`, logs: `${serverSettings.dataLogDir}/version-2` }
+  const dataDirs = { snapshots: `${serverSettings.dataDir}/version-2`, logs: `${serverSettings.dataLogDir}/version-2` }
   const { exit, stdout, stderr } = await host.run(readHighestEpochScript, {
     purpose: 'reading its epochs',
     runAs: serverSettings,
-    variables,
+    variables: dataDirs,
     timeoutMs: 30_000,
   })
   if (exit !== 0 || !/^\d+\n$/.test(stdout))
@@ -108,11 +108,11 @@ async function readHighestEpoch(ctx: ClusterContext, node: NodeName): Promise<bi
   throw new OperationError(`ZooKeeper's files of ${node} are named after epoch ${epoch}, which no ensemble reaches`)
 }
 
-async function* imageFiles(tree: DataTree, options: RestoreSnapshotOptions): AsyncGenerator<FileToStage> {
-  const { epoch } = options
+async function* imageFiles(tree: DataTree, snapshotOptions: RestoreSnapshotOptions): AsyncGenerator<FileToStage> {
+  const { epoch } = snapshotOptions
   yield {
     path: `snapshot/${getRestoreSnapshotFileName(epoch)}`,
-    bytes: encodeRestoreSnapshot(tree, options),
+    bytes: encodeRestoreSnapshot(tree, snapshotOptions),
   }
   // Write the epoch files too: a server whose newest zxid has a later epoch doesn't start (apache/zookeeper
   // QuorumPeer).

@@ -22,8 +22,8 @@ export interface RestoreNotesAndPlanBuilder {
   /** Notes on how the restore affects the cluster and its clients. */
   readonly impactNotes: readonly Note[]
   /** Adds the edits that the cluster itself needs in the restored tree. */
-  editTree?(tree: DataTree, edits: ZnodeEdits | undefined): Promise<ZnodeEdits | undefined>
-  runbook(options: Omit<RestoreZookeeperOptions, 'version'>): DcosPlan
+  editTree?(restoredTree: DataTree, applicationEdits: ZnodeEdits | undefined): Promise<ZnodeEdits | undefined>
+  runbook(restorePlanOptions: Omit<RestoreZookeeperOptions, 'version'>): DcosPlan
 }
 
 export interface ClusterKindRestoreStrategy {
@@ -43,16 +43,16 @@ export interface ClusterKindRestoreStrategy {
     filesMetadata: ObjectContentOfKind<'zookeeper-files'>,
     clusterIdentity: string | undefined,
   ): Promise<RestoreNotesAndPlanBuilder>
-  estimateSnapshotBytes(ctx: ClusterContext, leader: NodeName): Promise<number>
+  estimateSnapshotBytes(ctx: ClusterContext, leaderName: NodeName): Promise<number>
   /** Returns notes on how the node's server is started again after a rebuild. */
   describeRestart(ctx: ClusterContext, node: NodeName): readonly string[]
   /** Returns the plan that rebuilds ZooKeeper on one node. @throws DcosctlError REFUSED if the node is not ready */
-  planRebuild(ctx: ClusterContext, options: Omit<RebuildZookeeperOptions, 'version'>): Promise<DcosPlan>
+  planRebuild(ctx: ClusterContext, rebuildOptions: Omit<RebuildZookeeperOptions, 'version'>): Promise<DcosPlan>
   /** Returns what is still wrong with a rebuilt server that is in the quorum. */
   findRejoinProblem(
     ctx: ClusterContext,
-    node: NodeName,
-    peers: readonly NodeName[],
-    leader: NodeName | undefined,
+    rebuiltNode: NodeName,
+    peerNames: readonly NodeName[],
+    leaderName: NodeName | undefined,
   ): Promise<string | undefined>
 }

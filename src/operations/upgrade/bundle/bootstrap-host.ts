@@ -23,10 +23,10 @@ export interface PreparedBundle {
  * Runs a script as root. The timeout allows for reading an installer of more than a gigabyte.
  * @throws the same errors as `runAsRootOnNode`
  */
-export const runOnBootstrapHost = (ctx: ClusterContext, script: string, variables: ScriptVariables): Promise<string> =>
+export const runOnBootstrapHost = (ctx: ClusterContext, script: string, scriptVars: ScriptVariables): Promise<string> =>
   runAsRootOnNode(ctx, bootstrapHostName, script, {
     purpose: 'working on the install bundle',
-    variables,
+    variables: scriptVars,
     timeoutMs: 180_000,
   })
 
@@ -60,6 +60,6 @@ export async function listPreparedBundles(ctx: ClusterContext): Promise<readonly
   const genconfPath = getGenconfPath(ctx)
   return parseKeyValues(await runOnBootstrapHost(ctx, listBundlesScript, { genconf: genconfPath }))
     .said.filter(([runName, url]) => runNameSchema.safeParse(runName).success && webUrlSchema.safeParse(url).success)
-    .map(([runName, scriptUrl]) => ({ genconf: genconfPath, name: runName, url: scriptUrl }))
+    .map(([runName, upgradeScriptUrl]) => ({ genconf: genconfPath, name: runName, url: upgradeScriptUrl }))
     .toReversed()
 }

@@ -27,27 +27,27 @@ interface ComparedSettings {
 
 /** @throws DcosctlError REFUSED for a dangerous change or an unreadable file, unless the operator has accepted it */
 export function compareSettings(
-  newConfig: { readonly path: string; readonly contents: Buffer },
+  newConfigFile: { readonly path: string; readonly contents: Buffer },
   liveConfig: { readonly master: NodeName; readonly text: string },
   acceptRisk: RiskAcceptanceChecker,
 ): ComparedSettings {
-  const parseErrors: string[] = []
+  const parseErrorMessages: string[] = []
   const tryParseSettings = (configBytes: Buffer, configLabel: string) => {
     try {
       return parseDcosSettings(configBytes)
     } catch (error) {
       if (!(error instanceof OperationError)) throw error
-      parseErrors.push(`${configLabel} can't be read: ${error.message}.`)
+      parseErrorMessages.push(`${configLabel} can't be read: ${error.message}.`)
       return undefined
     }
   }
-  const settings = tryParseSettings(newConfig.contents, newConfig.path)
+  const settings = tryParseSettings(newConfigFile.contents, newConfigFile.path)
   const liveSettings = tryParseSettings(Buffer.from(liveConfig.text), `The configuration on ${liveConfig.master}`)
   if (settings && !webUrlSchema.safeParse(settings.get('bootstrap_url')).success)
-    throw refusedError(`bootstrap_url in ${newConfig.path} must be an http or https URL: nodes download from it.`)
+    throw refusedError(`bootstrap_url in ${newConfigFile.path} must be an http or https URL: nodes download from it.`)
   const showConfigCommand = shell`dcosctl node exec ${liveConfig.master} -- cat ${installedConfigYamlPath}`
   if (!settings || !liveSettings) {
-    const doubt = [...parseErrors, 'So dcosctl has not checked which settings change.'].join(' ')
+    const doubt = [...parseErrorMessages, 'So dcosctl has not checked which settings change.'].join(' ')
     const suggestions = [
       ...(settings ? [] : ['correct the file, then try again']),
       suggest`compare by hand:  ${showConfigCommand}`,
@@ -55,17 +55,17 @@ export function compareSettings(
     const acceptedRisk = acceptRisk('uncompared-config', doubt, ...suggestions)
     return { settings: settings ?? liveSettings ?? new Map(), changedKeys: [], doubts: [doubt], risks: [acceptedRisk] }
   }
-  const changedKeys = listChangedSettings(liveSettings, settings)
-  const acceptedRisks = changedKeys.flatMap(changedKey => {
-    const unsafeReason = explainUnsafeSettingChange(changedKey)
+  const changedSettingKeys = listChangedSettings(liveSettings, settings)
+  const acceptedRisks = changedSettingKeys.flatMap(changedSettingKey => {
+    const unsafeReason = explainUnsafeSettingChange(changedSettingKey)
     if (unsafeReason === undefined) return []
     return acceptRisk(
-      `changed-${changedKey}`,
-      `config.yaml changes ${changedKey}: ${unsafeReason}.`,
+      `changed-${changedSettingKey}`,
+      `config.yaml changes ${changedSettingKey}: ${unsafeReason}.`,
       suggest`see what runs now:  ${showConfigCommand}`,
     )
   })
-  return { settings, changedKeys, doubts: [], risks: acceptedRisks }
+  return { settings, changedKeys: changedSettingKeys, doubts: [], risks: acceptedRisks }
 }
 
 interface ComparedScripts {
@@ -78,40 +78,40 @@ export async function compareNodeDetectScriptsWithGenconf(
   ctx: ClusterContext,
   master: NodeName,
   genconfPath: string,
-  settings: DcosSettings,
+  dcosSettings: DcosSettings,
 ): Promise<ComparedScripts> {
-  const allScripts = listDetectScripts(settings).map(script => ({
-    ...script,
-    file: `${genconfPath}${script.genconfPath.slice('genconf'.length)}`,
+  const allDetectScripts = listDetectScripts(dcosSettings).map(detectScript => ({
+    ...detectScript,
+    file: `${genconfPath}${detectScript.genconfPath.slice('genconf'.length)}`,
   }))
-  const comparableScripts = allScripts.filter(
+  const comparableScripts = allDetectScripts.filter(
     ({ genconfPath, file }) => genconfPath.startsWith('genconf/') && bootstrapHostPathSchema.safeParse(file).success,
   )
-  const hashOn = async (node: NodeName, args: readonly string[]) => {
-    const runOptions = { purpose: 'comparing ip-detect and its like', args, timeoutMs: 30_000 }
+  const hashOn = async (node: NodeName, scriptPaths: readonly string[]) => {
+    const runOptions = { purpose: 'comparing ip-detect and its like', args: scriptPaths, timeoutMs: 30_000 }
     const { value } = parseKeyValues(await runAsRootOnNode(ctx, node, printScriptHashesScript, runOptions))
-    return args.map((_, index) => value(String(index)))
+    return scriptPaths.map((_, pathIndex) => value(String(pathIndex)))
   }
   const installedPaths = comparableScripts.map(({ installedPath }) => installedPath)
   const files = comparableScripts.map(({ file }) => file)
   const [newHashes, liveHashes] = await Promise.all([hashOn(bootstrapHostName, files), hashOn(master, installedPaths)])
-  const changeNotes = comparableScripts.flatMap((script, index) => {
-    const isUnused = script.isOptional && !liveHashes[index] && settings.get('fault_domain_enabled') !== true
+  const changeNotes = comparableScripts.flatMap((detectScript, index) => {
+    const isUnused = detectScript.isOptional && !liveHashes[index] && dcosSettings.get('fault_domain_enabled') !== true
     if (newHashes[index] === liveHashes[index] || isUnused) return []
-    const changeText = newHashes[index] ? `differs from ${script.installedPath} on ${master}` : 'is missing'
-    return [`${script.genconfPath} ${changeText}. It decides ${script.detectedProperty} of every node.`]
+    const changeText = newHashes[index] ? `differs from ${detectScript.installedPath} on ${master}` : 'is missing'
+    return [`${detectScript.genconfPath} ${changeText}. It decides ${detectScript.detectedProperty} of every node.`]
   })
-  const skippedNotes = allScripts
+  const uncomparedScriptNotes = allDetectScripts
     .filter(script => !comparableScripts.includes(script))
     .map(
       ({ installedPath }) =>
         `The file that config.yaml names for ${installedPath} was not compared: it is not a plain path in genconf.`,
     )
   return {
-    changeNotes: [...changeNotes, ...skippedNotes],
-    pinnedScripts: files.flatMap((file, index) => {
-      const sha256 = newHashes[index]
-      return sha256 ? [{ file, sha256 }] : []
+    changeNotes: [...changeNotes, ...uncomparedScriptNotes],
+    pinnedScripts: files.flatMap((genconfScriptPath, index) => {
+      const scriptSha256 = newHashes[index]
+      return scriptSha256 ? [{ file: genconfScriptPath, sha256: scriptSha256 }] : []
     }),
   }
 }

@@ -18,9 +18,9 @@ import { getGenconfPath, listPreparedBundles, type PreparedBundle, runOnBootstra
  */
 export async function planUpgradeFinish(ctx: ClusterContext): Promise<DcosPlan> {
   const genconfPath = getGenconfPath(ctx)
-  for (const bundle of await listPreparedBundles(ctx)) {
-    const installedVersion = await getVersionIfInstalled(ctx, bundle)
-    if (installedVersion) return buildFinishUpgradePlan(ctx.file.cluster, bundle, installedVersion)
+  for (const preparedBundle of await listPreparedBundles(ctx)) {
+    const installedVersion = await getVersionIfInstalled(ctx, preparedBundle)
+    if (installedVersion) return buildFinishUpgradePlan(ctx.file.cluster, preparedBundle, installedVersion)
   }
   throw refusedError(
     `No bundle in ${genconfPath}-bundles is installed on all masters. New nodes must get what the masters run.`,
@@ -34,7 +34,7 @@ export async function findBundleToServe(
   { masters, agents }: ClusterFacts,
   { url, from }: PinnedUpgradeScript,
 ): Promise<Pick<UpgradeOptions, 'bundle'>> {
-  const bundle = (await listPreparedBundles(ctx)).find(candidate => scriptPath(candidate.url) === scriptPath(url))
+  const bundle = (await listPreparedBundles(ctx)).find(listedBundle => scriptPath(listedBundle.url) === scriptPath(url))
   const hasNodesToUpgrade = [...masters, ...agents].some(({ version }) => version === from)
   // Serve the bundle only if nodes still need the upgrade, or the masters run it: rerunning the script of a finished
   // upgrade must not replace a later configuration.
@@ -42,15 +42,15 @@ export async function findBundleToServe(
 }
 
 /** Returns the URL's path from `upgrade/` on, which identifies a bundle whichever host name is used. */
-const scriptPath = (url: string): string => url.replace(/^.*\/upgrade\//, 'upgrade/')
+const scriptPath = (upgradeScriptUrl: string): string => upgradeScriptUrl.replace(/^.*\/upgrade\//, 'upgrade/')
 
 /** Returns the masters' version if all of them run exactly this bundle's packages, else undefined. */
 async function getVersionIfInstalled(
   ctx: ClusterContext,
   { genconf, url }: PreparedBundle,
 ): Promise<string | undefined> {
-  const scriptFile = `${genconf}/serve/${scriptPath(url)}`
-  const upgradeScriptText = await runOnBootstrapHost(ctx, '[ ! -e "$file" ] || cat "$file"', { file: scriptFile })
+  const scriptFilePath = `${genconf}/serve/${scriptPath(url)}`
+  const upgradeScriptText = await runOnBootstrapHost(ctx, '[ ! -e "$file" ] || cat "$file"', { file: scriptFilePath })
   const packagesHash = hashUpgradeScriptPackageIds(upgradeScriptText)
   const statuses = await Promise.all(listMasterNames(ctx).map(masterName => fetchNodeStatus(ctx, masterName)))
   return packagesHash && statuses.every(status => status.packages === packagesHash) ? statuses[0]?.version : undefined

@@ -48,34 +48,34 @@ export async function planUpgradePrepare(
   const { to } = flags
   const genconfPath = getGenconfPath(ctx)
   const installerPath = validateBootstrapPath(flags.installer)
-  const requireAccepted = createRiskAcceptanceChecker(flags, operatorName)
+  const requireRiskAccepted = createRiskAcceptanceChecker(flags, operatorName)
   const { cluster, masters, agents } = await discoverClusterWithAgents(ctx)
   const nodeVersions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
-  const [fromVersion = to, ...otherVersions] = new Set(nodeVersions.filter(version => version !== to))
+  const [fromVersion = to, ...otherVersions] = new Set(nodeVersions.filter(nodeVersion => nodeVersion !== to))
   const master = masters.find(({ version }) => version === fromVersion) ?? masters.find(({ version }) => version === to)
   if (!master || otherVersions.length > 0)
     throw refusedError(
       `The nodes don't run one version: ${formatShortList([fromVersion, ...otherVersions])}.`,
       suggest`see which:  dcosctl check`,
     )
-  const pathRisks = checkUpgradePath(fromVersion, to, requireAccepted)
+  const upgradePathRisks = checkUpgradePath(fromVersion, to, requireRiskAccepted)
 
   const { variant, installerSha256, config } = await inspectBootstrapHost(ctx, genconfPath, installerPath)
   const runOnMaster = (shellScript: string) =>
     runAsRootOnNode(ctx, master.name, shellScript, { purpose: 'reading its installation', timeoutMs: 30_000 })
-  const liveVariant = parseDcosVariant(await runOnMaster(`cat /${dcosVersionFile}`))
-  if (liveVariant && variant && liveVariant !== variant)
-    throw refusedError(`${installerPath} installs ${variant} DC/OS, but ${cluster.name} runs ${liveVariant} DC/OS.`)
+  const liveDcosEdition = parseDcosVariant(await runOnMaster(`cat /${dcosVersionFile}`))
+  if (liveDcosEdition && variant && liveDcosEdition !== variant)
+    throw refusedError(`${installerPath} installs ${variant} DC/OS, but ${cluster.name} runs ${liveDcosEdition} DC/OS.`)
 
   const liveConfigYaml = await runOnMaster(readInstalledConfigYamlScript)
   const settingsComparison = compareSettings(
     { path: `${genconfPath}/config.yaml`, contents: config },
     { master: master.name, text: liveConfigYaml },
-    requireAccepted,
+    requireRiskAccepted,
   )
   const { settings, changedKeys } = settingsComparison
-  const scriptComparison = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconfPath, settings)
-  const hostFindings = await checkHosts(ctx, to, settings, requireAccepted)
+  const detectScriptComparison = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconfPath, settings)
+  const hostReadinessFindings = await checkHosts(ctx, to, settings, requireRiskAccepted)
 
   return buildPrepareBundlePlan({
     cluster,
@@ -85,14 +85,14 @@ export async function planUpgradePrepare(
       installer: installerPath,
       installerSha256,
       configSha256: sha256Hex(config),
-      scripts: scriptComparison.pinnedScripts,
+      scripts: detectScriptComparison.pinnedScripts,
       from: fromVersion,
       to,
     },
     savedConfigName: `config-${master.version}-${sha256Hex(liveConfigYaml).slice(0, 8)}.yaml`,
     changedKeys,
-    warnings: [...settingsComparison.doubts, ...scriptComparison.changeNotes, ...hostFindings.doubts],
-    accepted: [...pathRisks, ...settingsComparison.risks, ...hostFindings.risks],
+    warnings: [...settingsComparison.doubts, ...detectScriptComparison.changeNotes, ...hostReadinessFindings.doubts],
+    accepted: [...upgradePathRisks, ...settingsComparison.risks, ...hostReadinessFindings.risks],
   })
 }
 
@@ -118,24 +118,24 @@ async function inspectBootstrapHost(ctx: ClusterContext, genconfPath: string, in
   }
 }
 
-async function checkHosts(ctx: ClusterContext, to: string, settings: DcosSettings, accept: RiskAcceptanceChecker) {
+async function checkHosts(ctx: ClusterContext, to: string, dcosSettings: DcosSettings, accept: RiskAcceptanceChecker) {
   const { agents, rest } = await sampleAgents(ctx)
   const wants = {
     version: to,
-    ipv6: compareNamesNaturally(to, '1.11') >= 0 && settings.get('enable_ipv6') !== false,
+    ipv6: compareNamesNaturally(to, '1.11') >= 0 && dcosSettings.get('enable_ipv6') !== false,
     needsFreeSpace: ctx.file.checks.limits[freeDiskSpaceLimit.id] !== 0,
   }
-  const nodes = [...listMasterNames(ctx), ...agents.map(({ name }) => name).toSorted(compareNamesNaturally)]
-  const nodeResults = await mapParallel(nodes, maxParallelNodes, node =>
+  const checkedNodeNames = [...listMasterNames(ctx), ...agents.map(({ name }) => name).toSorted(compareNamesNaturally)]
+  const findingsPerNode = await mapParallel(checkedNodeNames, maxParallelNodes, node =>
     fetchHostFacts(ctx, node).then(
       facts => ({ node, obstacles: findHostUpgradeBlockers(facts, wants), doubts: findHostUpgradeWarnings(facts, to) }),
       (error: unknown) => ({ node, obstacles: [`can't be checked: ${errorMessage(error)}`], doubts: [] }),
     ),
   )
   const describeFindings = (findingKind: 'obstacles' | 'doubts') => {
-    const findings = nodeResults.flatMap(result => result[findingKind].map(text => ({ text, node: result.node })))
+    const findings = findingsPerNode.flatMap(result => result[findingKind].map(text => ({ text, node: result.node })))
     return [...Map.groupBy(findings, ({ text }) => text)].map(
-      ([findingText, sameFindings]) => `${formatShortList(sameFindings.map(({ node }) => node))}: ${findingText}.`,
+      ([findingText, findingsOfText]) => `${formatShortList(findingsOfText.map(({ node }) => node))}: ${findingText}.`,
     )
   }
   const blockers = describeFindings('obstacles')

@@ -43,13 +43,13 @@ export const saveRunningConfigHandler: ActionHandler<'keep-config'> = {
       : 'absent',
 
   async perform({ master, genconf, name }, ctx) {
-    const configText = await runAsRootOnNode(ctx, master, readInstalledConfigYamlScript, {
+    const runningConfigYaml = await runAsRootOnNode(ctx, master, readInstalledConfigYamlScript, {
       purpose: 'reading its configuration',
       timeoutMs: 30_000,
     })
     await runOnBootstrapHost(ctx, refuseWritableScript, { genconf, target: genconf })
     const bootstrapHost = await ctx.hosts.host(bootstrapHostName)
-    await bootstrapHost.put(`${genconf}/${name}`, Buffer.from(configText), { runAs: 'root', mode: 0o600 })
+    await bootstrapHost.put(`${genconf}/${name}`, Buffer.from(runningConfigYaml), { runAs: 'root', mode: 0o600 })
     return `${genconf}/${name}`
   },
 }
@@ -65,7 +65,7 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
   async perform(action, ctx, stepContext) {
     const { master, genconf, installer, installerSha256, configSha256, scripts = [], from, to } = action
     await runOnBootstrapHost(ctx, refuseWritableScript, { genconf, target: installer })
-    const script = withVariables(generateScript, {
+    const generateBundleScript = withVariables(generateScript, {
       ...{ genconf, installer, installerSha256, configSha256, from, to },
       pinnedScripts: scripts.map(({ file, sha256 }) => `${file}:${sha256}`).join(' '),
       run: stepContext.run,
@@ -73,24 +73,24 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
     })
     const installerOutcome = await runOrReattachNodeScript(
       ctx,
-      { node: bootstrapHostName, script, label: 'installer' },
+      { node: bootstrapHostName, script: generateBundleScript, label: 'installer' },
       stepContext,
     )
-    const problems = installerOutcome.tail.flatMap(outputLine => /^problem: (.*?)\.?$/.exec(outputLine)?.[1] ?? [])
-    if (problems.length > 0) throw refusedError(problems.join('; '), 'correct that on the bootstrap host')
+    const problemTexts = installerOutcome.tail.flatMap(outputLine => /^problem: (.*?)\.?$/.exec(outputLine)?.[1] ?? [])
+    if (problemTexts.length > 0) throw refusedError(problemTexts.join('; '), 'correct that on the bootstrap host')
     const scriptUrl = (await listPreparedBundles(ctx)).find(({ name }) => name === stepContext.run)?.url
     if (!scriptUrl)
       throw new OperationError(
         `${describeScriptFailure('script', installerOutcome)}, and left no bundle.${formatLastScriptOutput(installerOutcome)}`,
       )
 
-    const urlSuggestion = `Make sure that bootstrap_url in config.yaml leads to ${genconf}/serve`
-    const scriptText = await fetchScriptViaNode(await ctx.hosts.host(master), scriptUrl).catch((error: unknown) => {
-      throw error instanceof OperationError ? new OperationError(`${master} ${error.message}. ${urlSuggestion}`) : error
+    const urlFixMessage = `Make sure that bootstrap_url in config.yaml leads to ${genconf}/serve`
+    const upgradeScript = await fetchScriptViaNode(await ctx.hosts.host(master), scriptUrl).catch((error: unknown) => {
+      throw error instanceof OperationError ? new OperationError(`${master} ${error.message}. ${urlFixMessage}`) : error
     })
-    const scriptVersions = parseUpgradeScriptVersions(scriptText)
-    if (scriptVersions?.from === from && scriptVersions.to === to) return scriptUrl
-    throw new OperationError(`${scriptUrl} is not a script that upgrades from ${from} to ${to}. ${urlSuggestion}`)
+    const upgradeScriptVersions = parseUpgradeScriptVersions(upgradeScript)
+    if (upgradeScriptVersions?.from === from && upgradeScriptVersions.to === to) return scriptUrl
+    throw new OperationError(`${scriptUrl} is not a script that upgrades from ${from} to ${to}. ${urlFixMessage}`)
   },
 }
 

@@ -35,17 +35,17 @@ export const rehearseNodeHandler: ActionHandler<'rehearse-node'> = {
   async perform(action, ctx, stepContext) {
     const { node, script } = action
     const { version = 'an unknown version' } = await fetchNodeStatus(ctx, node)
-    const problems: string[] = []
-    const recordProblem = (error: unknown): undefined => void problems.push(errorMessage(error))
+    const errorMessages: string[] = []
+    const recordProblem = (error: unknown): undefined => void errorMessages.push(errorMessage(error))
     if (version !== script.from && version !== script.to)
-      problems.push(`it runs ${version}, and the script upgrades from ${script.from}`)
+      errorMessages.push(`it runs ${version}, and the script upgrades from ${script.from}`)
     const rehearsalOutput = await runAcrossReconnect(action, ctx, stepContext).catch(recordProblem)
     const host = await ctx.hosts.host(node)
     // Don't report a cleanup error after a failure: it usually has the same cause.
     await removeNodeStep(host, getNodeStepName(ctx, node, stepContext)).catch(
       error => rehearsalOutput !== undefined && recordProblem(error),
     )
-    if (rehearsalOutput === undefined || problems.length > 0) throw new OperationError(problems.join('; '))
+    if (rehearsalOutput === undefined || errorMessages.length > 0) throw new OperationError(errorMessages.join('; '))
     return rehearsalOutput
   },
 }
@@ -58,8 +58,8 @@ async function runAcrossReconnect(
   const { node } = action
   const name = getNodeStepName(ctx, node, stepContext)
   const script = buildRehearsalScript(action.script)
-  const nodeProblem = await findWhyNodeCannotRunSteps(ctx, node)
-  if (nodeProblem !== undefined) throw new OperationError(nodeProblem)
+  const cannotRunStepsReason = await findWhyNodeCannotRunSteps(ctx, node)
+  if (cannotRunStepsReason !== undefined) throw new OperationError(cannotRunStepsReason)
   await removeKilledRehearsal(await ctx.hosts.host(node))
   await withSeparateSshConnection(ctx, node, host => startNodeStep(host, { ...name, script, token: stepContext.token }))
 
@@ -73,11 +73,11 @@ async function runAcrossReconnect(
   })
 
   const label = 'rehearsal script'
-  const outcome = await runOrReattachNodeScript(ctx, { node, script, label }, { ...stepContext, log: () => {} })
+  const stepOutcome = await runOrReattachNodeScript(ctx, { node, script, label }, { ...stepContext, log: () => {} })
   // Remove duplicate output lines, because each retry of curl prints the same one.
-  const output = [...new Set(outcome.tail)].join('; ')
-  if (outcome.state === 'ended' && outcome.exit === 0) return output
-  throw new OperationError(outcome.state === 'ended' && output ? output : describeScriptFailure(label, outcome))
+  const output = [...new Set(stepOutcome.tail)].join('; ')
+  if (stepOutcome.state === 'ended' && stepOutcome.exit === 0) return output
+  throw new OperationError(stepOutcome.state === 'ended' && output ? output : describeScriptFailure(label, stepOutcome))
 }
 
 /**

@@ -30,12 +30,12 @@ function findProblems(runState: RunState): readonly Problem[] {
 }
 
 function collectProblems(
-  parts: readonly PlanPart[],
+  planParts: readonly PlanPart[],
   node: NodeName | null,
   { steps, gates }: RunState,
 ): readonly Problem[] {
   const problems: Problem[] = []
-  visitParts(parts, {
+  visitParts(planParts, {
     step({ id: stepId }) {
       const stepState = steps.get(stepId)
       if (stepState?.is === 'failed') problems.push({ part: stepId, node, says: stepState.error, remedy: null })
@@ -58,12 +58,12 @@ function collectProblems(
 
 /** Formats the problems, merging the same problem on many nodes into one line. */
 function formatProblems(problems: readonly Problem[]): readonly string[] {
-  const maskNodeName = ({ node, says }: Problem) =>
-    node ? says.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, word => (word === node ? 'NODE' : word)) : says
-  return [...Map.groupBy(problems, maskNodeName)].map(([maskedMessage, sameProblems]) => {
-    const nodes = sameProblems.flatMap(({ node }) => node ?? [])
-    const message = sameProblems.length === 1 ? (sameProblems[0]?.says ?? maskedMessage) : maskedMessage
-    return nodes.length === 0 ? message : `${formatShortList(collapseNameRanges(nodes))}: ${message}`
+  const toMaskedMessage = ({ node, says }: Problem) =>
+    node ? says.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, messageWord => (messageWord === node ? 'NODE' : messageWord)) : says
+  return [...Map.groupBy(problems, toMaskedMessage)].map(([maskedMessage, problemsWithMessage]) => {
+    const affectedNodes = problemsWithMessage.flatMap(({ node }) => node ?? [])
+    const message = problemsWithMessage.length === 1 ? (problemsWithMessage[0]?.says ?? maskedMessage) : maskedMessage
+    return affectedNodes.length === 0 ? message : `${formatShortList(collapseNameRanges(affectedNodes))}: ${message}`
   })
 }
 
@@ -77,7 +77,7 @@ export interface RehearsalResult {
 export function reportRehearsal(runState: RunState): CommandReport<RehearsalResult> {
   const { run, plan } = runState
   const problems = findProblems(runState)
-  const notes = plan.notes.flatMap(note => wrapText(note, defaultWrapColumns))
+  const notes = plan.notes.flatMap(planNote => wrapText(planNote, defaultWrapColumns))
   if (runState.status.is === 'finished') {
     const successText = `The rehearsal found no problem on ${formatCount(runState.steps.size, 'node')}. Run ${run}.`
     return {

@@ -27,7 +27,7 @@ export const securedZookeeperMutations: readonly Mutation[] = [
     name: 'secured/rspauth',
     rule: 'A server must prove that it knows the SASL password.',
     file: 'src/clients/zookeeper/session/sasl.ts',
-    find: "parseDirectives(serverProofToken).get('rspauth') !== digestAnswer.rspauth",
+    find: "parseDirectives(rspauthToken).get('rspauth') !== digestAnswer.rspauth",
     replace: 'false',
     tests: ['test/unit/clients/zookeeper/session/sasl.test.ts'],
   },

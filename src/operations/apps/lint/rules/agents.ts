@@ -17,18 +17,18 @@ export const noAgentFitsRule: LintRule = {
   id: 'no-agent-fits',
   severity: 'error',
   why: 'The app waits for an agent that does not exist, and its deployment never ends.',
-  find: (workload, cluster) => {
-    if (!cluster || cluster.agents.length === 0 || workload.instances.number === 0) return []
-    if (findAgentsThatFitOneInstance(workload, cluster).length > 0) return tooManyInstances(workload, cluster)
-    const constraintProblems = unsatisfiedConstraints(workload, cluster)
-    return constraintProblems.length > 0 ? constraintProblems : findResourceShortage(workload, cluster)
+  find: (appOrPod, liveCluster) => {
+    if (!liveCluster || liveCluster.agents.length === 0 || appOrPod.instances.number === 0) return []
+    if (findAgentsThatFitOneInstance(appOrPod, liveCluster).length > 0) return tooManyInstances(appOrPod, liveCluster)
+    const constraintProblems = unsatisfiedConstraints(appOrPod, liveCluster)
+    return constraintProblems.length > 0 ? constraintProblems : findResourceShortage(appOrPod, liveCluster)
   },
 }
 
-function unsatisfiedConstraints(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
-  const { constraints } = workload
+function unsatisfiedConstraints(appOrPod: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
+  const { constraints } = appOrPod
   const impossibleConstraints = constraints.filter(
-    constraint => findAgentsMatchingConstraints(workload, cluster, [constraint]).length === 0,
+    constraint => findAgentsMatchingConstraints(appOrPod, cluster, [constraint]).length === 0,
   )
   if (impossibleConstraints.length > 0)
     return impossibleConstraints.flatMap(constraint => {
@@ -46,7 +46,7 @@ function unsatisfiedConstraints(workload: NormalizedAppOrPod, cluster: LiveMarat
       )
     })
   const [firstConstraint] = constraints
-  return firstConstraint && findAgentsMatchingConstraints(workload, cluster).length === 0
+  return firstConstraint && findAgentsMatchingConstraints(appOrPod, cluster).length === 0
     ? singleLintProblem(firstConstraint.source, 'No agent satisfies all constraints together.', 'remove one of them')
     : []
 }
@@ -59,38 +59,38 @@ const units: Readonly<Record<keyof AgentResourceAmounts, string>> = {
 }
 
 /** Reports an app for which some agents satisfy the constraints, but none is large enough. */
-function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
-  const { top, acceptedRoles, constraints } = workload
-  const matchingAgents = findAgentsMatchingConstraints(workload, cluster)
+function findResourceShortage(appOrPod: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
+  const { top, acceptedRoles, constraints } = appOrPod
+  const matchingAgents = findAgentsMatchingConstraints(appOrPod, cluster)
   if (matchingAgents.every(({ capacity }) => capacity.cpus === 0)) {
-    const agentText = constraints.length > 0 ? 'agent that satisfies its constraints' : 'agent'
+    const agentNounPhrase = constraints.length > 0 ? 'agent that satisfies its constraints' : 'agent'
     return singleLintProblem(
       acceptedRoles.isSet ? acceptedRoles : top,
-      `No ${agentText} has resources of the role ${getUsableResourceRoles(workload, cluster).join(' or ')}.`,
+      `No ${agentNounPhrase} has resources of the role ${getUsableResourceRoles(appOrPod, cluster).join(' or ')}.`,
       'compare "acceptedResourceRoles" with the roles of your agents',
     )
   }
-  const neededAmounts = sumResourceRequests(workload)
+  const neededAmounts = sumResourceRequests(appOrPod)
   const formatNeed = (name: keyof AgentResourceAmounts) => `${Number(neededAmounts[name].toFixed(3))} ${units[name]}`
   const shortageProblems = resourceNames.flatMap(resourceName => {
-    const maxAvailable = matchingAgents.reduce((max, { capacity }) => Math.max(max, capacity[resourceName]), 0)
-    if (isEnoughResource(maxAvailable, neededAmounts[resourceName])) return []
-    const field = listResourceRequests(workload, resourceName).find(({ isSet }) => isSet) ?? top
-    const amountText = maxAvailable === 0 ? 'any' : `more than ${maxAvailable}`
+    const maxAgentCapacity = matchingAgents.reduce((max, { capacity }) => Math.max(max, capacity[resourceName]), 0)
+    if (isEnoughResource(maxAgentCapacity, neededAmounts[resourceName])) return []
+    const field = listResourceRequests(appOrPod, resourceName).find(({ isSet }) => isSet) ?? top
+    const amountText = maxAgentCapacity === 0 ? 'any' : `more than ${maxAgentCapacity}`
     return [{ field, message: `It needs ${formatNeed(resourceName)}, and no agent that it can use has ${amountText}.` }]
   })
   const needTexts = resourceNames.filter(resourceName => neededAmounts[resourceName] > 0).map(formatNeed)
-  const jointProblem = { field: top, message: `No agent that it can use has ${needTexts.join(' and ')} at once.` }
-  return (shortageProblems.length > 0 ? shortageProblems : [jointProblem]).map(problem => ({
+  const combinedShortage = { field: top, message: `No agent that it can use has ${needTexts.join(' and ')} at once.` }
+  return (shortageProblems.length > 0 ? shortageProblems : [combinedShortage]).map(problem => ({
     ...problem,
     suggestion: 'ask for less, or add a larger agent',
   }))
 }
 
 /** Checks constraints such as UNIQUE, which limit how many instances may share a value. */
-function tooManyInstances(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
-  const instanceCount = workload.instances.number ?? 1
-  const spreadLimits = workload.constraints
+function tooManyInstances(appOrPod: NormalizedAppOrPod, liveCluster: LiveMarathonAndAgents): readonly LintProblem[] {
+  const instanceCount = appOrPod.instances.number ?? 1
+  const spreadLimits = appOrPod.constraints
     .map(constraint => ({
       constraint,
       neededCount: countDistinctValuesNeeded(constraint, instanceCount),
@@ -98,7 +98,7 @@ function tooManyInstances(workload: NormalizedAppOrPod, cluster: LiveMarathonAnd
     }))
     .filter(({ neededCount }) => neededCount > 1)
   const hasEnoughValues = ({ values, neededCount }: (typeof spreadLimits)[number]) => values.size >= neededCount
-  for (const { agent } of findAgentsThatFitOneInstance(workload, cluster)) {
+  for (const { agent } of findAgentsThatFitOneInstance(appOrPod, liveCluster)) {
     if (spreadLimits.every(hasEnoughValues)) return []
     for (const { constraint, values } of spreadLimits) values.add(getAgentHostnameOrAttribute(agent, constraint.field))
   }

@@ -18,9 +18,9 @@ export const singleInstanceRule: LintRule = {
   severity: 'warning',
   why: 'When its agent fails, the app is down until Marathon has started it elsewhere. That takes minutes.',
   // Only flag an explicit 1: without a number in the file, an update keeps the current scale.
-  find: workload =>
-    workload.instances.number === 1 && !mustNotRunTwice(workload)
-      ? singleLintProblem(workload.instances, 'There is only one instance.', 'run at least two, if the app allows it')
+  find: appOrPod =>
+    appOrPod.instances.number === 1 && !mustNotRunTwice(appOrPod)
+      ? singleLintProblem(appOrPod.instances, 'There is only one instance.', 'run at least two, if the app allows it')
       : [],
 }
 
@@ -40,19 +40,19 @@ export const deploymentStopsAllInstancesRule: LintRule = {
   id: 'deployment-stops-everything',
   severity: 'warning',
   why: 'With minimumHealthCapacity 0, Marathon kills all instances at once, before new ones are ready.',
-  find: workload => {
-    const { upgradeStrategy, instances } = workload
-    const minCapacity = upgradeStrategy.at('minimumHealthCapacity')
-    if (minCapacity.number !== 0 || instances.number === 0) return []
+  find: appOrPod => {
+    const { upgradeStrategy, instances } = appOrPod
+    const minHealthCapacityField = upgradeStrategy.at('minimumHealthCapacity')
+    if (minHealthCapacityField.number !== 0 || instances.number === 0) return []
     if (instances.number !== 1)
       return singleLintProblem(
-        minCapacity,
+        minHealthCapacityField,
         'Every deployment stops all instances at once.',
         'keep at least half: set it to 0.5',
       )
-    if (isPlacementRestricted(workload) || mustNotRunTwice(workload)) return []
+    if (isPlacementRestricted(appOrPod) || mustNotRunTwice(appOrPod)) return []
     return singleLintProblem(
-      minCapacity,
+      minHealthCapacityField,
       'Every deployment stops the app before its new version is ready.',
       'set it to 1: Marathon then starts the new version first',
     )
@@ -68,15 +68,15 @@ export const noSpareAgentForDeploymentRule: LintRule = {
   id: 'deployment-cannot-proceed',
   severity: 'error',
   why: 'Marathon starts a new instance before it stops an old one. If no agent can take it, the deployment waits forever.',
-  find: (workload, cluster) => {
-    const { persistentVolumes, instances, upgradeStrategy, constraints } = workload
+  find: (appOrPod, liveCluster) => {
+    const { persistentVolumes, instances, upgradeStrategy, constraints } = appOrPod
     const count = instances.number ?? 1
     const keepsAllInstances = Math.ceil(count * (upgradeStrategy.at('minimumHealthCapacity').number ?? 1)) >= count
     const hostConstraint = constraints.find(({ field, operator }) => isHostnameField(field) && operator === 'UNIQUE')
-    if (!cluster || !keepsAllInstances || !hostConstraint || persistentVolumes.length > 0 || count === 0) return []
+    if (!liveCluster || !keepsAllInstances || !hostConstraint || persistentVolumes.length > 0 || count === 0) return []
     // Report only if exactly as many agents fit as there are instances. If fewer fit, the rule `no-agent-fits` reports
     // it.
-    if (findAgentsThatFitOneInstance(workload, cluster).length !== count) return []
+    if (findAgentsThatFitOneInstance(appOrPod, liveCluster).length !== count) return []
     return singleLintProblem(
       hostConstraint.source,
       `Each of ${count} instances needs an agent of its own, and only ${count} fit. None is left for a new version.`,

@@ -8,7 +8,7 @@ export const relativeIdRule: LintRule = {
   why: 'Without a leading slash, the id depends on where the definition is used: alone, or in a group.',
   find: ({ top }) => {
     const idField = top.at('id')
-    const isInGroup = idField.path.some(pathSegment => pathSegment === 'apps' || pathSegment === 'pods')
+    const isInGroup = idField.path.some(fieldPathSegment => fieldPathSegment === 'apps' || fieldPathSegment === 'pods')
     if (!idField.text || idField.text.startsWith('/') || isInGroup) return []
     return singleLintProblem(idField, `The id ${idField.text} has no leading slash.`, `write "/${idField.text}"`)
   },

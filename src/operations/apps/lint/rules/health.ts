@@ -22,8 +22,8 @@ export const noHealthCheckRule: LintRule = {
 const alwaysTrue = /^(true|:|exit 0|echo\b[^|&;]*|\/bin\/true)$/
 
 const getCheckCommand = (healthCheck: DefinitionValueWithPath): DefinitionValueWithPath => {
-  const podCommand = healthCheck.at('exec', 'command', 'shell')
-  return podCommand.isSet ? podCommand : healthCheck.at('command', 'value')
+  const podShellCommandField = healthCheck.at('exec', 'command', 'shell')
+  return podShellCommandField.isSet ? podShellCommandField : healthCheck.at('command', 'value')
 }
 
 export const uselessHealthCheckRule: LintRule = {
@@ -32,9 +32,9 @@ export const uselessHealthCheckRule: LintRule = {
   why: 'A check that always succeeds, or whose failures have no effect, hides a broken app.',
   find: lintEachContainer(({ healthChecks }) =>
     healthChecks.flatMap((healthCheck): readonly LintProblem[] => {
-      const command = getCheckCommand(healthCheck)
-      if (alwaysTrue.test(command.text?.trim() ?? 'none'))
-        return singleLintProblem(command, 'This check always succeeds.', 'let it ask the app, for example with curl')
+      const cmdField = getCheckCommand(healthCheck)
+      if (alwaysTrue.test(cmdField.text?.trim() ?? 'none'))
+        return singleLintProblem(cmdField, 'This check always succeeds.', 'let it ask the app, for example with curl')
       const maxFailuresField = healthCheck.at('maxConsecutiveFailures')
       if (maxFailuresField.number !== 0) return []
       return singleLintProblem(
@@ -55,14 +55,14 @@ export const healthCheckKillsTooSoonRule: LintRule = {
   why: 'A check that gives up quickly kills healthy instances when the network or the agent is slow for a moment, often all at once.',
   find: lintEachContainer(({ healthChecks }) =>
     healthChecks.flatMap(healthCheck => {
-      const [intervalSeconds = 60, maxFailures = 3] = [
+      const [intervalSeconds = 60, maxConsecutiveFailures = 3] = [
         healthCheck.at('intervalSeconds').number,
         healthCheck.at('maxConsecutiveFailures').number,
       ]
-      if (maxFailures === 0 || intervalSeconds * maxFailures >= minGraceSeconds) return []
+      if (maxConsecutiveFailures === 0 || intervalSeconds * maxConsecutiveFailures >= minGraceSeconds) return []
       return singleLintProblem(
         healthCheck,
-        `An instance is killed after ${intervalSeconds * maxFailures} s without an answer.`,
+        `An instance is killed after ${intervalSeconds * maxConsecutiveFailures} s without an answer.`,
         `allow at least ${minGraceSeconds} s: raise intervalSeconds or maxConsecutiveFailures`,
       )
     }),

@@ -9,19 +9,19 @@ interface Image {
 }
 
 /** Parses a Docker image reference. Its first part is a registry if it has a dot or a port (distribution/reference). */
-function parseImage(reference: string): Image {
-  const [nameAndTag = '', digest] = reference.split('@')
-  const [firstPart = '', ...otherParts] = nameAndTag.split('/')
-  const hasRegistry = otherParts.length > 0 && (/[.:]/.test(firstPart) || firstPart === 'localhost')
-  const repositoryAndTag = hasRegistry ? otherParts.join('/') : nameAndTag
+function parseImage(imageReference: string): Image {
+  const [nameAndTag = '', digest] = imageReference.split('@')
+  const [firstPart = '', ...otherPathSegments] = nameAndTag.split('/')
+  const hasRegistry = otherPathSegments.length > 0 && (/[.:]/.test(firstPart) || firstPart === 'localhost')
+  const repositoryAndTag = hasRegistry ? otherPathSegments.join('/') : nameAndTag
   const [, name = repositoryAndTag, tag] = /^(.*?)(?::([^/:]+))?$/.exec(repositoryAndTag) ?? []
-  const floatingTag = tag === undefined ? 'without-tag' : tag === 'latest' ? tag : undefined
-  return { registry: hasRegistry ? firstPart : undefined, name, moves: digest === undefined ? floatingTag : undefined }
+  const unpinnedKind = tag === undefined ? 'without-tag' : tag === 'latest' ? tag : undefined
+  return { registry: hasRegistry ? firstPart : undefined, name, moves: digest === undefined ? unpinnedKind : undefined }
 }
 
 /** True if agents that pull this image on different days may get different versions. */
-export const isUnpinnedImage = (image: string): boolean =>
-  !hasTemplatePlaceholder(image) && parseImage(image).moves !== undefined
+export const isUnpinnedImage = (imageReference: string): boolean =>
+  !hasTemplatePlaceholder(imageReference) && parseImage(imageReference).moves !== undefined
 
 const dockerHubHosts = ['docker.io', 'index.docker.io', 'registry-1.docker.io', 'registry.hub.docker.com']
 const isOnHub = ({ registry }: Image): boolean => registry === undefined || dockerHubHosts.includes(registry)
@@ -29,8 +29,8 @@ const isOnHub = ({ registry }: Image): boolean => registry === undefined || dock
 const forEachImage = (judge: (image: Image, text: string) => readonly [string, string] | undefined): LintRule['find'] =>
   lintEachContainer(({ image }) => {
     if (!image.text || hasTemplatePlaceholder(image.text)) return []
-    const problemTexts = judge(parseImage(image.text), image.text)
-    return problemTexts ? [{ field: image, message: problemTexts[0], suggestion: problemTexts[1] }] : []
+    const messageAndFix = judge(parseImage(image.text), image.text)
+    return messageAndFix ? [{ field: image, message: messageAndFix[0], suggestion: messageAndFix[1] }] : []
   })
 
 export const imageWithoutTagRule: LintRule = {
@@ -78,10 +78,10 @@ export const needlessDockerContainerizerRule: LintRule = {
   why: 'The Mesos containerizer runs Docker images as well, without the Docker daemon: one thing less that can hang or needs upgrades.',
   find: ({ kind, top }) => {
     const typeField = top.at('container', 'type')
-    const dockerField = top.at('container', 'docker')
+    const dockerConfig = top.at('container', 'docker')
     if (kind !== 'app' || typeField.text !== 'DOCKER') return []
     const needsDocker =
-      dockerOnlySettings.some(name => dockerField.at(name).value === true || dockerField.at(name).items.length > 0) ||
+      dockerOnlySettings.some(name => dockerConfig.at(name).value === true || dockerConfig.at(name).items.length > 0) ||
       top.at('container', 'volumes').items.some(volume => volume.at('hostPath').text?.endsWith('/docker.sock'))
     if (needsDocker) return []
     return singleLintProblem(

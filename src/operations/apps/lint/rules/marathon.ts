@@ -57,33 +57,33 @@ export const marathonValidationRules = {
 
 /** Returns the lint rule and problem for a Marathon validation issue, or undefined if it is not worth a finding. */
 export function validationIssueToLintProblem(
-  issue: LocatedValidationIssue,
-  cluster: LiveMarathonAndAgents | undefined,
+  validationIssue: LocatedValidationIssue,
+  liveCluster: LiveMarathonAndAgents | undefined,
 ): readonly [LintRuleInfo, LintProblem] | undefined {
-  const { kind, at, path, message, advice, setting, since = 0 } = issue
+  const { kind, at, path, message, advice, setting, since = 0 } = validationIssue
   const problem = { field: at, message, suggestion: advice }
   if (kind === 'unknown')
-    return isHarmlessField(issue)
+    return isHarmlessField(validationIssue)
       ? undefined
-      : [marathonValidationRules.unknown, { ...problem, ...suggestProperField(issue) }]
+      : [marathonValidationRules.unknown, { ...problem, ...suggestProperField(validationIssue) }]
   if (kind === 'changed' || kind === 'breaks') return [marathonValidationRules[kind], problem]
-  if (issue.reason === invalidUriReason && hasTemplatePlaceholder(at.text ?? ''))
+  if (validationIssue.reason === invalidUriReason && hasTemplatePlaceholder(at.text ?? ''))
     return [
       marathonValidationRules.placeholder,
       { ...problem, suggestion: 'fill in its placeholder before you deploy it' },
     ]
-  if (!cluster && setting)
+  if (!liveCluster && setting)
     return [
       marathonValidationRules.cluster,
       { field: at, message: `${message} That depends on ${setting}.`, suggestion: `let --live decide, or ${advice}` },
     ]
-  if (cluster && since > cluster.settings.minor)
+  if (liveCluster && since > liveCluster.settings.minor)
     return [
       marathonValidationRules.cluster,
       { ...problem, message: `${message} Your Marathon accepts it, but 1.${since} refuses it.` },
     ]
-  const problemWithFix = { ...problem, ...suggestCorrection(issue) }
-  if (path.at(-1) === 'id' && (path.length === 1 || issue.owner.kind === 'group'))
+  const problemWithFix = { ...problem, ...suggestCorrection(validationIssue) }
+  if (path.at(-1) === 'id' && (path.length === 1 || validationIssue.owner.kind === 'group'))
     return [marathonValidationRules.id, problemWithFix]
   if (path.includes('constraints')) return [marathonValidationRules.constraint, problemWithFix]
   if (path.includes('acceptedResourceRoles')) return [marathonValidationRules.roles, problemWithFix]
@@ -110,14 +110,14 @@ const properParents = {
 function suggestProperField({ owner: { kind }, path, at, known = [] }: LocatedValidationIssue): Partial<LintProblem> {
   const name = String(path.at(-1))
   const isEnvVariable = at.at('secret').isSet || /^[A-Z][A-Z0-9_]+$/.test(name)
-  const correctParent = isEnvVariable
+  const parentField = isEnvVariable
     ? known.find(knownField => knownField.startsWith('env'))
     : Object.entries<readonly string[]>(properParents[kind]).find(
         ([, childFields]) => path.length === 1 && childFields.includes(name),
       )?.[0]
-  if (correctParent) return { message: `Marathon ignores ${name} here.`, suggestion: `move it into "${correctParent}"` }
-  const closestName = findClosestWord(name, known)
-  return closestName === undefined ? {} : { suggestion: `did you mean ${closestName}?` }
+  if (parentField) return { message: `Marathon ignores ${name} here.`, suggestion: `move it into "${parentField}"` }
+  const closestFieldName = findClosestWord(name, known)
+  return closestFieldName === undefined ? {} : { suggestion: `did you mean ${closestFieldName}?` }
 }
 
 function suggestCorrection({ kind, owner, path, at, expectedType }: LocatedValidationIssue): Partial<LintProblem> {
@@ -135,11 +135,11 @@ function suggestCorrection({ kind, owner, path, at, expectedType }: LocatedValid
       suggestion: `write ${Number(text)} without quotes, or let --fix do it`,
       fixes: [{ path: at.path, value: Number(text) }],
     }
-  const badSegment = kind === 'malformed' && path[0] === 'id' && text.split('/').find(part => !appIdPattern.test(part))
-  if (!badSegment) return {}
-  const lowercaseSegment = badSegment.toLowerCase()
+  const badIdPart = kind === 'malformed' && path[0] === 'id' && text.split('/').find(part => !appIdPattern.test(part))
+  if (!badIdPart) return {}
+  const lowercaseIdSegment = badIdPart.toLowerCase()
   return {
-    message: `"${badSegment}" can't be part of an id.`,
-    ...(appIdPattern.test(lowercaseSegment) ? { suggestion: `write "${lowercaseSegment}"` } : {}),
+    message: `"${badIdPart}" can't be part of an id.`,
+    ...(appIdPattern.test(lowercaseIdSegment) ? { suggestion: `write "${lowercaseIdSegment}"` } : {}),
   }
 }

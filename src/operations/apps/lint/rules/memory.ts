@@ -22,9 +22,9 @@ export const tooLittleMemoryRule: LintRule = {
   find: lintEachContainer(container => {
     const { memoryMb, image } = container
     if (memoryMb.number === undefined) return []
-    const maxHeap = findMaxHeap(container)
-    const shortageProblem = describeShortage(memoryMb.number, maxHeap?.megabytes, usesJava(container, image))
-    return shortageProblem ? [{ field: memoryMb, ...shortageProblem }] : []
+    const javaMaxHeap = findMaxHeap(container)
+    const memoryShortageProblem = describeShortage(memoryMb.number, javaMaxHeap?.megabytes, usesJava(container, image))
+    return memoryShortageProblem ? [{ field: memoryMb, ...memoryShortageProblem }] : []
   }),
 }
 
@@ -34,34 +34,34 @@ export const tooLittleMemoryRule: LintRule = {
  */
 const requiredMbForHeap = (heapMb: number): number => heapMb + Math.ceil(heapMb / 10) + 100
 
-function describeShortage(memoryMb: number, heapMb: number | undefined, isJava: boolean) {
-  if (heapMb !== undefined && memoryMb < requiredMbForHeap(heapMb))
+function describeShortage(containerMemoryMb: number, javaMaxHeapMb: number | undefined, isJava: boolean) {
+  if (javaMaxHeapMb !== undefined && containerMemoryMb < requiredMbForHeap(javaMaxHeapMb))
     return {
-      message: `The Java heap may grow to ${heapMb} MB, but the container has ${memoryMb} MB in all.`,
-      suggestion: `ask for at least ${requiredMbForHeap(heapMb)} MB, or lower -Xmx`,
+      message: `The Java heap may grow to ${javaMaxHeapMb} MB, but the container has ${containerMemoryMb} MB in all.`,
+      suggestion: `ask for at least ${requiredMbForHeap(javaMaxHeapMb)} MB, or lower -Xmx`,
     }
-  if (isJava && heapMb === undefined && memoryMb < minJavaMemoryMb)
+  if (isJava && javaMaxHeapMb === undefined && containerMemoryMb < minJavaMemoryMb)
     return {
-      message: `${memoryMb} MB is too little for Java.`,
+      message: `${containerMemoryMb} MB is too little for Java.`,
       suggestion: `ask for at least ${minJavaMemoryMb} MB, and set -Xmx`,
     }
-  if (memoryMb <= minMemoryMb)
+  if (containerMemoryMb <= minMemoryMb)
     return {
-      message: `${memoryMb} MB is very little: Mesos makes no container smaller than ${minMemoryMb} MB.`,
+      message: `${containerMemoryMb} MB is very little: Mesos makes no container smaller than ${minMemoryMb} MB.`,
       suggestion: 'measure what the app uses, then ask for a third more',
     }
   return undefined
 }
 
-const usesJava = ({ commands }: AppOrPodContainer, image: DefinitionValueWithPath): boolean =>
-  javaImage.test(image.text ?? '') || commands.some(({ text }) => /(^|[\s/])java\s/.test(text ?? ''))
+const usesJava = ({ commands }: AppOrPodContainer, imageField: DefinitionValueWithPath): boolean =>
+  javaImage.test(imageField.text ?? '') || commands.some(({ text }) => /(^|[\s/])java\s/.test(text ?? ''))
 
 function findMaxHeap({ commands, envVariables }: AppOrPodContainer): { readonly megabytes: number } | undefined {
   const commandAndEnvTexts = [...commands, ...envVariables.map(([, value]) => value)].flatMap(({ text }) => text ?? [])
-  for (const text of commandAndEnvTexts) {
+  for (const commandOrEnvText of commandAndEnvTexts) {
     // Java takes the last one.
-    const [, size, unit = ''] = [...text.matchAll(/-Xmx(\d+)([kmg]?)\b/gi)].at(-1) ?? []
-    if (size !== undefined) return { megabytes: Math.round(Number(size) * (mbPerUnit[unit.toLowerCase()] ?? 1)) }
+    const [, xmxSize, unit = ''] = [...commandOrEnvText.matchAll(/-Xmx(\d+)([kmg]?)\b/gi)].at(-1) ?? []
+    if (xmxSize !== undefined) return { megabytes: Math.round(Number(xmxSize) * (mbPerUnit[unit.toLowerCase()] ?? 1)) }
   }
   return undefined
 }

@@ -8,10 +8,10 @@ const secretName = /(^|_)(SECRET|PASSWORD|PASSWD|PASS|PWD|TOKEN|CREDENTIALS?|API
 /** Suffixes of variables that hold no secret: `DB_PASSWORD_FILE` is a path, and `TOKEN_TTL` a duration. */
 const nonSecretSuffix = /_(FILE|PATH|URL|URI|TTL|EXPIRY|TIMEOUT|LENGTH|ID|NAME|ENABLED|REQUIRED)$/i
 const urlWithPassword = /:\/\/[^/\s:@]*:[^/\s:@]+@/
-const isFilledInLater = (text: string): boolean => /^(\$\{.*\}|\{\{.*\}\}|\$\w+|%\w+%)$/.test(text)
+const isFilledInLater = (envValue: string): boolean => /^(\$\{.*\}|\{\{.*\}\}|\$\w+|%\w+%)$/.test(envValue)
 
-const isSecret = (name: string, valueField: DefinitionValueWithPath): boolean => {
-  const { text } = valueField
+const isSecret = (name: string, envValueField: DefinitionValueWithPath): boolean => {
+  const { text } = envValueField
   if (!text || isFilledInLater(text)) return false
   if (urlWithPassword.test(text)) return true
   return secretName.test(name) && !nonSecretSuffix.test(name) && !/^(true|false|yes|no|\d{1,4}|\/[\w./-]+)$/i.test(text)
@@ -22,14 +22,14 @@ export const secretInEnvironmentRule: LintRule = {
   severity: 'warning',
   why: 'Everybody who can see the app in Marathon or Mesos can read it, and it is in every backup of their state.',
   find: lintEachContainer(({ envVariables }) =>
-    envVariables.flatMap(([variableName, valueField]) =>
-      isSecret(variableName, valueField)
+    envVariables.flatMap(([envVariableName, envValueField]) =>
+      isSecret(envVariableName, envValueField)
         ? singleLintProblem(
-            valueField,
-            urlWithPassword.test(valueField.text ?? '')
-              ? `${variableName} contains a password.`
-              : `${variableName} looks like a secret in plain text.`,
-            `put it into the secret store, and refer to it: "${variableName}": {"secret": "NAME"}`,
+            envValueField,
+            urlWithPassword.test(envValueField.text ?? '')
+              ? `${envVariableName} contains a password.`
+              : `${envVariableName} looks like a secret in plain text.`,
+            `put it into the secret store, and refer to it: "${envVariableName}": {"secret": "NAME"}`,
           )
         : [],
     ),
@@ -52,8 +52,8 @@ export const credentialsInUrlRule: LintRule = {
   id: 'credentials-in-url',
   severity: 'warning',
   why: 'Everybody who can see the app in Marathon or Mesos can read the address, and it is written to the logs of the agents.',
-  find: artifactProblems(uri =>
-    urlWithPassword.test(uri) || secretParameter.test(uri)
+  find: artifactProblems(artifactUri =>
+    urlWithPassword.test(artifactUri) || secretParameter.test(artifactUri)
       ? {
           message: 'The address of this download contains credentials.',
           suggestion: 'use an address without them, or download the file in the command, with a secret',
@@ -69,8 +69,8 @@ export const plainDownloadWithoutChecksumRule: LintRule = {
   id: 'download-without-checksum',
   severity: 'warning',
   why: 'Mesos compares no checksums. Over plain HTTP or FTP, anybody on the way can replace the file, and the app runs it.',
-  find: artifactProblems((uri, container) =>
-    /^(http|ftp):\/\//i.test(uri) && !verifiesChecksums(container)
+  find: artifactProblems((artifactUri, container) =>
+    /^(http|ftp):\/\//i.test(artifactUri) && !verifiesChecksums(container)
       ? {
           message: 'Nothing protects this download: it is neither encrypted nor checked.',
           suggestion: 'use https, or check its sha256 in the command first',
@@ -83,8 +83,8 @@ export const httpsDownloadWithoutChecksumRule: LintRule = {
   id: 'download-can-change',
   severity: 'note',
   why: 'Mesos compares no checksums. HTTPS proves which server a file comes from, but somebody can replace the file on that server. Instances that start later then run the new file.',
-  find: artifactProblems((uri, container) =>
-    /^https:\/\//i.test(uri) && !verifiesChecksums(container)
+  find: artifactProblems((artifactUri, container) =>
+    /^https:\/\//i.test(artifactUri) && !verifiesChecksums(container)
       ? {
           message: 'This file is downloaded without a checksum.',
           suggestion: 'check its sha256 in the command first',
@@ -99,8 +99,8 @@ export const singleHostDownloadRule: LintRule = {
   id: 'download-from-one-machine',
   severity: 'note',
   why: 'While that machine is down, no new instance can start on an agent that lacks the file.',
-  find: artifactProblems(uri => {
-    const [, ipAddress] = numericAddress.exec(uri) ?? []
+  find: artifactProblems(artifactUri => {
+    const [, ipAddress] = numericAddress.exec(artifactUri) ?? []
     if (ipAddress === undefined) return undefined
     return {
       message: `The download seems to come from a single machine, ${ipAddress}.`,

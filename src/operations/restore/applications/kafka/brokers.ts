@@ -32,13 +32,13 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
       throw error
     }
   })
-  const failures = hostResults.flatMap(({ host, error }) => (error ? [{ host, error }] : []))
-  if (failures.length > 0)
+  const failedHosts = hostResults.flatMap(({ host, error }) => (error ? [{ host, error }] : []))
+  if (failedHosts.length > 0)
     throw refusedError(
-      failures.map(
+      failedHosts.map(
         ({ host, error }) => `Kafka's replicas on ${host} can't be listed: ${errorMessage(error).replace(/\.$/, '')}.`,
       ),
-      ...uniqueSuggestions(failures.flatMap(({ error }) => (error instanceof DcosctlError ? error.next : []))),
+      ...uniqueSuggestions(failedHosts.flatMap(({ error }) => (error instanceof DcosctlError ? error.next : []))),
       'if a broker is lost with its disks, leave it out of --kafka-brokers',
       suggest`without SSH, make the list for --kafka-replicas yourself:  dcosctl inspect kafka-script --help`,
     )
@@ -49,14 +49,14 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
 
 const processScript = readScript(import.meta, 'scripts/processes.sh')
 
-async function listReplicas(host: BrokerShell, namedFolders: readonly string[]): Promise<readonly KafkaLogDirReport[]> {
+async function listReplicas(host: BrokerShell, namedLogDirs: readonly string[]): Promise<readonly KafkaLogDirReport[]> {
   const stopSuggestion = `stop Kafka on ${host.name}, so that nothing starts it again`
   // A broker locks its folders only after it has reached ZooKeeper. The script finds one that has, so that a broker of
   // another cluster may run beside named folders.
-  const processList = await runScriptOrThrow(host, "looking for Kafka's processes", processScript, brokerScriptOptions)
-  const [, brokerPid] = (namedFolders.length === 0 ? /^(\d+)/m : /^(\d+)$/m).exec(processList) ?? []
+  const processText = await runScriptOrThrow(host, "looking for Kafka's processes", processScript, brokerScriptOptions)
+  const [, brokerPid] = (namedLogDirs.length === 0 ? /^(\d+)/m : /^(\d+)$/m).exec(processText) ?? []
   if (brokerPid !== undefined) throw refusedError(`a broker runs, as process ${brokerPid}`, stopSuggestion)
-  const logDirs = await (namedFolders.length === 0 ? findKafkaLogDirs(host) : checkKafkaLogDirs(host, namedFolders))
+  const logDirs = await (namedLogDirs.length === 0 ? findKafkaLogDirs(host) : checkKafkaLogDirs(host, namedLogDirs))
   const scriptResult = await host.run(kafkaReplicaScript, {
     ...brokerScriptOptions,
     purpose: "listing Kafka's replicas",
@@ -65,20 +65,20 @@ async function listReplicas(host: BrokerShell, namedFolders: readonly string[]):
   })
   if (scriptResult.exit !== 0) throw refusedError(formatScriptFailureReason(scriptResult))
   const logDirReports = parseKafkaReplicaReport(scriptResult.stdout)
-  return logDirs.map(({ path, changedMs, omitted = [] }, index) => {
-    const report = logDirReports[index]
-    if (!report) throw new OperationError(`the list lacks ${path}`)
-    return { ...report, source: { host: host.name, path, changedMs, ...(omitted.length > 0 && { omitted }) } }
+  return logDirs.map(({ path, changedMs, omitted = [] }, logDirIndex) => {
+    const logDirReport = logDirReports[logDirIndex]
+    if (!logDirReport) throw new OperationError(`the list lacks ${path}`)
+    return { ...logDirReport, source: { host: host.name, path, changedMs, ...(omitted.length > 0 && { omitted }) } }
   })
 }
 
 /** One of the two would be an old copy, or the same machine under another name. */
 function refuseRepeatedBroker(reports: readonly KafkaLogDirReport[]): void {
   for (const brokerReports of Map.groupBy(reports, ({ clusterId, brokerId }) => `${clusterId} ${brokerId}`).values()) {
-    const hosts = [...new Set(brokerReports.map(({ source }) => source?.host))]
-    if (hosts.length > 1)
+    const hostsWithBrokerData = [...new Set(brokerReports.map(({ source }) => source?.host))]
+    if (hostsWithBrokerData.length > 1)
       throw refusedError(
-        `The data of broker ${brokerReports[0]?.brokerId} is on ${hosts.join(' and ')}.`,
+        `The data of broker ${brokerReports[0]?.brokerId} is on ${hostsWithBrokerData.join(' and ')}.`,
         'give --kafka-brokers only the host on which it runs',
       )
   }

@@ -31,23 +31,23 @@ const searchScript = readScript(import.meta, 'scripts/search-settings.sh')
 const statScript = readScript(import.meta, 'scripts/stat-folders.sh')
 
 /** Returns those of the paths that hold a broker's data. */
-async function statLogDirs(host: BrokerShell, paths: readonly string[]): Promise<ReadonlyMap<string, KafkaLogDir>> {
-  const absolutePaths = [...new Set(paths)].filter(path => /^\/\P{Cc}*$/u.test(path))
-  const output = await runScriptOrThrow(host, "looking at Kafka's folders", statScript, {
+async function statLogDirs(host: BrokerShell, dirPaths: readonly string[]): Promise<ReadonlyMap<string, KafkaLogDir>> {
+  const absolutePaths = [...new Set(dirPaths)].filter(path => /^\/\P{Cc}*$/u.test(path))
+  const statOutput = await runScriptOrThrow(host, "looking at Kafka's folders", statScript, {
     ...brokerScriptOptions,
     args: absolutePaths,
   })
-  const lines = output.split('\n')
+  const statLines = statOutput.split('\n')
   return new Map(
-    absolutePaths.flatMap((path, index) => {
-      const [, inode, changedSeconds] = /^(\d+:\d+) (\d{1,11})$/.exec(lines[index] ?? '') ?? []
+    absolutePaths.flatMap((path, pathIndex) => {
+      const [, inode, changedSeconds] = /^(\d+:\d+) (\d{1,11})$/.exec(statLines[pathIndex] ?? '') ?? []
       return inode === undefined ? [] : [[path, { path, inode, changedMs: Number(changedSeconds) * 1000 }]]
     }),
   )
 }
 
-const withoutAliases = <T extends KafkaLogDir>(folders: readonly T[]): readonly T[] => [
-  ...new Map(folders.map(folder => [folder.inode, folder])).values(),
+const withoutAliases = <T extends KafkaLogDir>(logDirs: readonly T[]): readonly T[] => [
+  ...new Map(logDirs.map(logDir => [logDir.inode, logDir])).values(),
 ]
 
 const suggestNaming = ({ name }: BrokerShell): Suggestion =>
@@ -55,10 +55,10 @@ const suggestNaming = ({ name }: BrokerShell): Suggestion =>
 
 /** Returns the folders that the operator has named. @throws DcosctlError REFUSED if one has no data */
 export async function checkKafkaLogDirs(host: BrokerShell, paths: readonly string[]): Promise<readonly KafkaLogDir[]> {
-  const dirByPath = await statLogDirs(host, paths)
-  const emptyPaths = paths.filter(path => !dirByPath.has(path))
-  if (emptyPaths.length === 0) return compareWithSettings(host, withoutAliases([...dirByPath.values()]))
-  throw refusedError(`there is no readable meta.properties in ${formatShortList(emptyPaths)}`, suggestNaming(host))
+  const logDirByPath = await statLogDirs(host, paths)
+  const pathsWithNoData = paths.filter(path => !logDirByPath.has(path))
+  if (pathsWithNoData.length === 0) return compareWithSettings(host, withoutAliases([...logDirByPath.values()]))
+  throw refusedError(`there is no readable meta.properties in ${formatShortList(pathsWithNoData)}`, suggestNaming(host))
 }
 
 async function compareWithSettings(host: BrokerShell, named: readonly KafkaLogDir[]): Promise<readonly KafkaLogDir[]> {
@@ -68,19 +68,19 @@ async function compareWithSettings(host: BrokerShell, named: readonly KafkaLogDi
     throw error
   })
   const configuredDirLists = settings.map(settingsFile => settingsFile.folders.filter(path => path.startsWith('/')))
-  const dirByPath = await statLogDirs(host, configuredDirLists.flat())
-  const isSameDir = (path: string, { inode }: KafkaLogDir) => dirByPath.get(path)?.inode === inode
+  const logDirByPath = await statLogDirs(host, configuredDirLists.flat())
+  const isSameDir = (path: string, { inode }: KafkaLogDir) => logDirByPath.get(path)?.inode === inode
   return named.map(folder => {
     const siblingPaths = new Set(configuredDirLists.filter(paths => paths.some(path => isSameDir(path, folder))).flat())
-    return { ...folder, omitted: [...siblingPaths].filter(path => !named.some(dir => isSameDir(path, dir))) }
+    return { ...folder, omitted: [...siblingPaths].filter(path => !named.some(namedDir => isSameDir(path, namedDir))) }
   })
 }
 
 async function searchDisks(host: BrokerShell) {
-  const output = await runScriptOrThrow(host, "searching for Kafka's folders", searchScript, brokerScriptOptions)
-  const propertyFiles = output.split(/\n(?=\/)/).map(fileSection => {
-    const [path = '', ...lines] = fileSection.split('\n')
-    return { path, properties: parseProperties(lines.join('\n')) }
+  const searchOutput = await runScriptOrThrow(host, "searching for Kafka's folders", searchScript, brokerScriptOptions)
+  const propertyFiles = searchOutput.split(/\n(?=\/)/).map(fileSection => {
+    const [propertiesFilePath = '', ...propertyLines] = fileSection.split('\n')
+    return { path: propertiesFilePath, properties: parseProperties(propertyLines.join('\n')) }
   })
   return {
     settings: propertyFiles.map(({ path, properties }) => ({
@@ -105,16 +105,16 @@ export async function findKafkaLogDirs(host: BrokerShell): Promise<readonly Kafk
   const logDirs = withoutAliases([...folders.values()])
   if (logDirs.length === 0) throw refusedError("no folder with Kafka's data was found", suggestNaming(host))
   const usedSettings = settings.filter(settingsFile => settingsFile.folders.some(path => folders.has(path)))
-  const coversAllDirs = (paths: readonly string[]) =>
-    paths.every(path => folders.has(path)) &&
-    new Set(paths.map(path => folders.get(path)?.inode)).size === logDirs.length
+  const coversAllDirs = (configuredLogDirPaths: readonly string[]) =>
+    configuredLogDirPaths.every(path => folders.has(path)) &&
+    new Set(configuredLogDirPaths.map(path => folders.get(path)?.inode)).size === logDirs.length
   if (usedSettings.length > 0 && usedSettings.every(settingsFile => coversAllDirs(settingsFile.folders))) return logDirs
   const findBrokerLabel = ({ inode }: KafkaLogDir) => data.find(({ path }) => folders.get(path)?.inode === inode)?.owner
   const dirTexts = logDirs.map(logDir => `${logDir.path} (${findBrokerLabel(logDir) ?? 'not on a local disk'})`)
-  const settingNotes = usedSettings.map(settingsFile => `${settingsFile.path} names ${settingsFile.folders.join(',')}`)
-  const flagValue = `${host.name}:${logDirs.map(({ path }) => path).join(',')}`
+  const settingsTexts = usedSettings.map(settingsFile => `${settingsFile.path} names ${settingsFile.folders.join(',')}`)
+  const kafkaBrokersFlagValue = `${host.name}:${logDirs.map(({ path }) => path).join(',')}`
   throw refusedError(
-    `its log.dirs are not certain. Kafka's data is in ${formatShortList(dirTexts)}, and ${formatShortList(settingNotes, '; ') || 'no settings name it'}`,
-    suggest`if no disk is missing on ${host.name}, give --kafka-brokers those of these folders that are in use:  ${flagValue}`,
+    `its log.dirs are not certain. Kafka's data is in ${formatShortList(dirTexts)}, and ${formatShortList(settingsTexts, '; ') || 'no settings name it'}`,
+    suggest`if no disk is missing on ${host.name}, give --kafka-brokers those of these folders that are in use:  ${kafkaBrokersFlagValue}`,
   )
 }

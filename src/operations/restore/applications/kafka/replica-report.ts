@@ -47,51 +47,51 @@ const unlessDash = (fieldText: string | undefined): string | undefined => (field
 
 /** @throws OperationError with the number of the line */
 export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirReport[] {
-  const reports: KafkaLogDirReport[] = []
+  const logDirReports: KafkaLogDirReport[] = []
   const seenReplicaKeys = new Set<string>()
   let open: (KafkaLogDirReport & { readonly replicas: KafkaReplica[] }) | undefined
-  for (const [index, line] of text.split(/\r?\n/).entries()) {
+  for (const [lineIndex, line] of text.split(/\r?\n/).entries()) {
     if (line === '') continue
     const head = brokerLine.exec(line)
     const replicaMatch = replicaLine.exec(line)
     if (head && !open) {
       open = { brokerId: Number(head[1]), clusterId: unlessDash(head[2]), timeMs: Number(head[3]) * 1000, replicas: [] }
     } else if (replicaMatch && open) {
-      const [, topic = '', partition, topicIdText, leaderEpoch, endOffsetText = ''] = replicaMatch
+      const [, topicName = '', partition, topicIdText, leaderEpochText, endOffsetText = ''] = replicaMatch
       const { brokerId, clusterId } = open
-      const replicaKey = `${clusterId} ${brokerId} ${topic}-${partition}`
+      const replicaKey = `${clusterId} ${brokerId} ${topicName}-${partition}`
       if (seenReplicaKeys.has(replicaKey))
-        throw new OperationError(`line ${index + 1} lists ${topic}-${partition} of broker ${brokerId} again`)
+        throw new OperationError(`line ${lineIndex + 1} lists ${topicName}-${partition} of broker ${brokerId} again`)
       seenReplicaKeys.add(replicaKey)
       open.replicas.push({
         broker: brokerId,
-        topic,
+        topic: topicName,
         partition: Number(partition),
         topicId: unlessDash(topicIdText),
-        epoch: Number(leaderEpoch),
+        epoch: Number(leaderEpochText),
         endOffset: BigInt(endOffsetText),
       })
     } else if (line === 'done' && open) {
-      reports.push(open)
+      logDirReports.push(open)
       open = undefined
     } else if (head && open) break
-    else throw new OperationError(`line ${index + 1} is not from the script`)
+    else throw new OperationError(`line ${lineIndex + 1} is not from the script`)
   }
   if (open) throw new OperationError(`the list of broker ${open.brokerId} was cut off`)
-  if (reports.length === 0) throw new OperationError('it is empty')
-  return reports
+  if (logDirReports.length === 0) throw new OperationError('it is empty')
+  return logDirReports
 }
 
 /** A million replicas. */
 export const maxReportBytes = 128 * 1024 * 1024
 
 /** @throws DcosctlError USAGE */
-export async function readKafkaReplicaReport(path: string): Promise<readonly KafkaLogDirReport[]> {
+export async function readKafkaReplicaReport(reportFilePath: string): Promise<readonly KafkaLogDirReport[]> {
   try {
-    return parseKafkaReplicaReport(await readValidTextFile(path, maxReportBytes))
+    return parseKafkaReplicaReport(await readValidTextFile(reportFilePath, maxReportBytes))
   } catch (error) {
     throw usageError(
-      `${path} can't be read as a list of Kafka's replicas: ${errorMessage(error)}.`,
+      `${reportFilePath} can't be read as a list of Kafka's replicas: ${errorMessage(error)}.`,
       ...relistSuggestions,
     )
   }

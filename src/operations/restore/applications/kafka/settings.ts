@@ -14,20 +14,20 @@ const retentionKeys = ['retention.ms', 'retention.bytes', 'cleanup.policy'] as c
 const unlimited = '-1'
 
 /** An unset limit is the broker's own, which ZooKeeper doesn't know. */
-function mayDeleteMore(key: string, now: string | undefined, restored: string | undefined): boolean {
-  if (key.endsWith('cleanup.policy')) return listPolicies(restored).some(policy => !listPolicies(now).includes(policy))
-  if (restored === now || restored === unlimited) return false
-  return now === unlimited || !(Number(restored) >= Number(now))
+function mayDeleteMore(key: string, now: string | undefined, newValue: string | undefined): boolean {
+  if (key.endsWith('cleanup.policy')) return listPolicies(newValue).some(policy => !listPolicies(now).includes(policy))
+  if (newValue === now || newValue === unlimited) return false
+  return now === unlimited || !(Number(newValue) >= Number(now))
 }
 
-const listPolicies = (value = 'delete'): readonly string[] => value.split(',').map(policy => policy.trim())
+const listPolicies = (policyList = 'delete'): readonly string[] => policyList.split(',').map(policy => policy.trim())
 
 const hasLimit = (topicConfig: KafkaConfig): boolean =>
   listPolicies(topicConfig['cleanup.policy']).includes('delete') &&
   (topicConfig['retention.ms'] !== unlimited || (topicConfig['retention.bytes'] ?? unlimited) !== unlimited)
 
-const formatChange = (key: string, liveConfig: KafkaConfig, restoredConfig: KafkaConfig): string =>
-  `${key} from ${liveConfig[key] ?? 'the default'} to ${restoredConfig[key] ?? 'the default'}`
+const formatChange = (settingKey: string, liveConfig: KafkaConfig, restoredConfig: KafkaConfig): string =>
+  `${settingKey} from ${liveConfig[settingKey] ?? 'the default'} to ${restoredConfig[settingKey] ?? 'the default'}`
 
 interface TopicSettings {
   readonly topic: string
@@ -49,20 +49,20 @@ export function compareKafkaSettings(
   const topicSettings = topicNames.flatMap(topic =>
     topicsWithoutSettings.has(topic) ? [] : (readTopicSettings(kafka, topic, isLiveCurrent, keepsKafkaMessages) ?? []),
   )
-  const listChanges = (shouldList: typeof mayDeleteMore, settingKeys?: readonly string[]) =>
+  const listChanges = (shouldListKey: typeof mayDeleteMore, settingKeys?: readonly string[]) =>
     topicSettings.flatMap(({ topic, live, restored }) => {
       if (!live) return []
-      const changedKeys = (settingKeys ?? Object.keys({ ...live, ...restored })).filter(key =>
-        shouldList(key, live[key], restored[key]),
+      const changedKeys = (settingKeys ?? Object.keys({ ...live, ...restored })).filter(settingKey =>
+        shouldListKey(settingKey, live[settingKey], restored[settingKey]),
       )
-      return changedKeys.map(key => `${topic}: ${formatChange(key, live, restored)}`)
+      return changedKeys.map(settingKey => `${topic}: ${formatChange(settingKey, live, restored)}`)
     })
   const changeTexts = listChanges((_, liveValue, restoredValue) => liveValue !== restoredValue)
   const shorter = [...listChanges(mayDeleteMore, retentionKeys), ...(isLiveCurrent ? listShorterDefaults(kafka) : [])]
   const unknown = topicSettings.filter(({ live, restored }) => !live && hasLimit(restored)).map(({ topic }) => topic)
   const editedTopics = topicSettings.filter(({ isEdited }) => isEdited)
   const unlimitedTopics = editedTopics.filter(({ live }) => !live).map(({ topic }) => topic)
-  const keptTopics = editedTopics.filter(({ live }) => live).map(({ topic }) => topic)
+  const keptLimitTopics = editedTopics.filter(({ live }) => live).map(({ topic }) => topic)
   const settingsOnlyTopics = topicSettings
     .map(({ topic }) => topic)
     .filter(topic => !getRestoredZnode(kafka, `brokers/topics/${topic}`))
@@ -73,15 +73,15 @@ export function compareKafkaSettings(
     unknown.length > 0 &&
       `${nameKafka(root)} has lost the retention of ${formatCount(unknown.length, 'topic')} (${formatShortList(unknown)}). If it was raised since the backup, the brokers delete messages at once.`,
   )
-  const riskName = applicationRisks.shorterKafkaRetention
-  const canKeep = !keepsKafkaMessages && topicSettings.some(({ topic }) => kafka.covers(`config/topics/${topic}`))
+  const retentionRiskName = applicationRisks.shorterKafkaRetention
+  const canKeepData = !keepsKafkaMessages && topicSettings.some(({ topic }) => kafka.covers(`config/topics/${topic}`))
   const suggestions = omitFalse(
-    canKeep && suggest`to keep the live retention, or set none where it is lost, add:  --keep-kafka-messages`,
-    suggest`${canKeep ? 'or' : 'if that does no harm,'} add:  --accept ${riskName}`,
+    canKeepData && suggest`to keep the live retention, or set none where it is lost, add:  --keep-kafka-messages`,
+    suggest`${canKeepData ? 'or' : 'if that does no harm,'} add:  --accept ${retentionRiskName}`,
   )
-  const safeFlag = canKeep && !isExact ? { name: 'keep-kafka-messages', question: 'keep all messages' } : undefined
-  const risks = [
-    ...riskDescriptions.map(description => ({ name: riskName, description, suggestions, safeFlag })),
+  const safeFlag = canKeepData && !isExact ? { name: 'keep-kafka-messages', question: 'keep all messages' } : undefined
+  const retentionRisks = [
+    ...riskDescriptions.map(description => ({ name: retentionRiskName, description, suggestions, safeFlag })),
     ...findBareTopicRisks(kafka, [...topicsWithoutSettings]),
   ]
   return {
@@ -91,14 +91,14 @@ export function compareKafkaSettings(
         data: encodeKafkaConfig(restored),
       })),
     },
-    risks,
+    risks: retentionRisks,
     notes: omitFalse<Note>(
       changeTexts.length > 0 && `Settings of topics that go back: ${formatNamesForNote(changeTexts, '; ')}.`,
       others.length > 0 && `Other settings, users and ACLs of Kafka that go back: ${formatNamesForNote(others)}.`,
       !isLiveCurrent && `All settings, users and ACLs of ${nameKafka(root)} go back to those of the backup.`,
-      keptTopics.length > 0 && `These topics keep their live retention: ${formatNamesForNote(keptTopics)}.`,
+      keptLimitTopics.length > 0 && `These topics keep their live retention: ${formatNamesForNote(keptLimitTopics)}.`,
       unlimitedTopics.length > 0 && `These topics get an unlimited retention: ${formatNamesForNote(unlimitedTopics)}.`,
-      ...risks.map(({ description }) => lossNote(description)),
+      ...retentionRisks.map(({ description }) => lossNote(description)),
     ),
     followUps: omitFalse(
       settingsOnlyTopics.length > 0 &&
@@ -112,24 +112,24 @@ export function compareKafkaSettings(
 }
 
 /** True if the restore covers the topic, but not its settings, which ZooKeeper has lost. */
-function comesWithoutSettings({ backup, live, covers }: RestoredInstallation, topic: string): boolean {
-  const configPath = `config/topics/${topic}`
-  return covers(`brokers/topics/${topic}`) && !covers(configPath) && backup.has(configPath) && !live.has(configPath)
+function comesWithoutSettings({ backup, live, covers }: RestoredInstallation, topicName: string): boolean {
+  const configPath = `config/topics/${topicName}`
+  return covers(`brokers/topics/${topicName}`) && !covers(configPath) && backup.has(configPath) && !live.has(configPath)
 }
 
 const formatOnlyFlag = (root: string, parentPath: string, topics: readonly string[]): ShellCommand =>
   shell`--only ${`path:${joinZnodePath(root, topics.length === 1 ? `${parentPath}/${topics[0]}` : parentPath)}`}`
 
-function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly string[]): readonly ApplicationRisk[] {
-  if (topics.length === 0) return []
-  const riskName = applicationRisks.shorterKafkaRetention
+function findBareTopicRisks({ root }: RestoredInstallation, bareTopics: readonly string[]): readonly ApplicationRisk[] {
+  if (bareTopics.length === 0) return []
+  const retentionRiskName = applicationRisks.shorterKafkaRetention
   return [
     {
-      name: riskName,
-      description: `${nameKafka(root)} has lost the settings of ${formatCount(topics.length, 'topic')} (${formatShortList(topics)}), and this restore leaves them out. The brokers would delete messages by their default retention.`,
+      name: retentionRiskName,
+      description: `${nameKafka(root)} has lost the settings of ${formatCount(bareTopics.length, 'topic')} (${formatShortList(bareTopics)}), and this restore leaves them out. The brokers would delete messages by their default retention.`,
       suggestions: [
-        suggest`first restore the settings:  ${formatOnlyFlag(root, 'config/topics', topics)} --keep-kafka-messages`,
-        suggest`or add:  --accept ${riskName}`,
+        suggest`first restore the settings:  ${formatOnlyFlag(root, 'config/topics', bareTopics)} --keep-kafka-messages`,
+        suggest`or add:  --accept ${retentionRiskName}`,
       ],
     },
   ]
@@ -137,32 +137,32 @@ function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly str
 
 function readTopicSettings(
   kafka: RestoredInstallation,
-  topic: string,
+  topicName: string,
   isLiveCurrent: boolean,
   keepsMessages: boolean,
 ): TopicSettings | undefined {
   const { live, covers } = kafka
-  const configPath = `config/topics/${topic}`
-  const topicPath = `brokers/topics/${topic}`
-  if (!covers(configPath) && !covers(topicPath)) return undefined
+  const topicConfigPath = `config/topics/${topicName}`
+  const topicPath = `brokers/topics/${topicName}`
+  if (!covers(topicConfigPath) && !covers(topicPath)) return undefined
   // Kafka writes this znode for every topic, so one that only the backup has was lost.
-  const usesDefaults = !live.has(configPath) && !kafka.backup.has(configPath) && live.has(topicPath)
-  const liveConfig = isLiveCurrent ? (usesDefaults ? {} : readKafkaConfig(live.get(configPath))) : undefined
-  const restored = readKafkaConfig(getRestoredZnode(kafka, configPath)) ?? {}
+  const usesDefaults = !live.has(topicConfigPath) && !kafka.backup.has(topicConfigPath) && live.has(topicPath)
+  const liveConfig = isLiveCurrent ? (usesDefaults ? {} : readKafkaConfig(live.get(topicConfigPath))) : undefined
+  const restoredCfg = readKafkaConfig(getRestoredZnode(kafka, topicConfigPath)) ?? {}
   // Kafka gives its own topics their settings.
-  if (topic.startsWith('__') && !kafka.backup.has(configPath)) return undefined
-  const uneditedSettings = { topic, live: liveConfig, restored, isEdited: false }
-  if (!keepsMessages || !covers(configPath)) return uneditedSettings
+  if (topicName.startsWith('__') && !kafka.backup.has(topicConfigPath)) return undefined
+  const uneditedSettings = { topic: topicName, live: liveConfig, restored: restoredCfg, isEdited: false }
+  if (!keepsMessages || !covers(topicConfigPath)) return uneditedSettings
   if (!liveConfig) {
-    const noLimitConfig = { ...restored, 'retention.ms': unlimited, 'retention.bytes': unlimited }
-    return hasLimit(restored) ? { ...uneditedSettings, restored: noLimitConfig, isEdited: true } : uneditedSettings
+    const noLimitConfig = { ...restoredCfg, 'retention.ms': unlimited, 'retention.bytes': unlimited }
+    return hasLimit(restoredCfg) ? { ...uneditedSettings, restored: noLimitConfig, isEdited: true } : uneditedSettings
   }
-  const keptKeys: readonly string[] = retentionKeys.filter(key => mayDeleteMore(key, liveConfig[key], restored[key]))
-  const mergedEntries = [
-    ...Object.entries(restored).filter(([key]) => !keptKeys.includes(key)),
+  const keptKeys: readonly string[] = retentionKeys.filter(key => mayDeleteMore(key, liveConfig[key], restoredCfg[key]))
+  const mergedConfigEntries = [
+    ...Object.entries(restoredCfg).filter(([key]) => !keptKeys.includes(key)),
     ...Object.entries(liveConfig).filter(([key]) => keptKeys.includes(key)),
   ]
-  return { ...uneditedSettings, restored: Object.fromEntries(mergedEntries), isEdited: keptKeys.length > 0 }
+  return { ...uneditedSettings, restored: Object.fromEntries(mergedConfigEntries), isEdited: keptKeys.length > 0 }
 }
 
 const listPathsThenOrNow = ({ backup, live }: RestoredInstallation, pattern: string): readonly string[] => [
@@ -173,14 +173,14 @@ const listShorterDefaults = (kafka: RestoredInstallation): readonly string[] =>
   listPathsThenOrNow(kafka, 'config/brokers/*').flatMap(path => {
     const [liveConfig = {}, restored = {}] = [kafka.live.get(path), getRestoredZnode(kafka, path)].map(readKafkaConfig)
     return retentionKeys
-      .map(key => `log.${key}`)
-      .filter(key => mayDeleteMore(key, liveConfig[key], restored[key]))
+      .map(retentionKey => `log.${retentionKey}`)
+      .filter(brokerConfigKey => mayDeleteMore(brokerConfigKey, liveConfig[brokerConfigKey], restored[brokerConfigKey]))
       .map(key => `${path}: ${formatChange(key, liveConfig, restored)}`)
   })
 
 /** Returns only paths, because the values hold passwords. */
 const listOtherChanges = (kafka: RestoredInstallation): readonly string[] =>
   ['config/*/*', 'kafka-acl/*/*', 'kafka-acl-extended/*/*/*']
-    .flatMap(pattern => listPathsThenOrNow(kafka, pattern))
-    .filter(path => !path.startsWith('config/topics/'))
-    .filter(path => kafka.live.get(path)?.text !== getRestoredZnode(kafka, path)?.text)
+    .flatMap(znodePattern => listPathsThenOrNow(kafka, znodePattern))
+    .filter(znodePath => !znodePath.startsWith('config/topics/'))
+    .filter(znodePath => kafka.live.get(znodePath)?.text !== getRestoredZnode(kafka, znodePath)?.text)

@@ -22,8 +22,8 @@ export const isOtherTopicId = (topicId: string | undefined, otherId: string | un
 export const formatReplicaFolders = (replicas: readonly KafkaReplica[]): string =>
   [...Map.groupBy(replicas, ({ broker }) => broker)]
     .map(
-      ([broker, brokerReplicas]) =>
-        `${formatNamesForNote(brokerReplicas.map(({ topic, partition }) => `${topic}-${partition}`))} on broker ${broker}`,
+      ([brokerId, brokerReplicas]) =>
+        `${formatNamesForNote(brokerReplicas.map(({ topic, partition }) => `${topic}-${partition}`))} on broker ${brokerId}`,
     )
     .join('; ')
 
@@ -32,24 +32,24 @@ function listCandidateIds(
   kafka: RestoredInstallation,
   topicName: string,
   replicas: readonly KafkaReplica[],
-  listedBrokers: ReadonlySet<number>,
+  listedBrokerIds: ReadonlySet<number>,
 ): readonly string[] {
-  const idsOnDisk = listIds(replicas)
+  const topicIdsOnDisk = listIds(replicas)
   const backupId = readKafkaTopic(kafka.backup, topicName)?.topic_id
   // What an earlier restore has written proves nothing: its list may have lacked a disk.
   const liveTopic =
     isLiveKafkaCurrent(kafka) && !isUnusedSinceRestore(kafka.live) ? readKafkaTopic(kafka.live, topicName) : undefined
   if (liveTopic?.topic_id !== undefined && (kafka.mode === 'merge' || !isOtherTopicId(backupId, liveTopic.topic_id))) {
     // A client may have created the topic again after only its znodes were lost.
-    const isRefusedByBrokers =
-      !idsOnDisk.includes(liveTopic.topic_id) &&
+    const isLiveIdRefused =
+      !topicIdsOnDisk.includes(liveTopic.topic_id) &&
       replicas.some(({ partition, broker }) => liveTopic.partitions[partition]?.includes(broker))
-    const idsWithMessages = listIdsWithMessages(replicas)
+    const topicIdsWithMessages = listIdsWithMessages(replicas)
     const isLiveTopicEmpty =
-      idsWithMessages.length > 0 &&
-      !idsWithMessages.includes(liveTopic.topic_id) &&
-      Object.values(liveTopic.partitions).every(brokerIds => brokerIds.every(broker => listedBrokers.has(broker)))
-    if (!isRefusedByBrokers && !isLiveTopicEmpty) return [liveTopic.topic_id]
+      topicIdsWithMessages.length > 0 &&
+      !topicIdsWithMessages.includes(liveTopic.topic_id) &&
+      Object.values(liveTopic.partitions).every(brokerIds => brokerIds.every(brokerId => listedBrokerIds.has(brokerId)))
+    if (!isLiveIdRefused && !isLiveTopicEmpty) return [liveTopic.topic_id]
   }
   // An id is newer than the backup's if it has replaced a replica that was in sync. Elsewhere it may be a leftover.
   const wasTopicRecreated = replicas.some(
@@ -59,7 +59,7 @@ function listCandidateIds(
         broker,
       ),
   )
-  return wasTopicRecreated ? idsOnDisk.filter(topicId => topicId !== backupId) : idsOnDisk
+  return wasTopicRecreated ? topicIdsOnDisk.filter(topicId => topicId !== backupId) : topicIdsOnDisk
 }
 
 /** @throws DcosctlError REFUSED with every topic whose latest id is not certain */
@@ -67,20 +67,20 @@ export function chooseKafkaTopicIds(
   kafka: RestoredInstallation,
   topicNames: readonly string[],
   replicasByTopic: ReadonlyMap<string, readonly KafkaReplica[]>,
-  listedBrokers: ReadonlySet<number>,
+  listedBrokerIds: ReadonlySet<number>,
 ): ReadonlyMap<string, string | undefined> {
-  const topicCandidates = topicNames.flatMap(name => {
+  const topicIdCandidates = topicNames.flatMap(name => {
     const replicas = replicasByTopic.get(name)
-    return replicas ? [{ name, replicas, candidateIds: listCandidateIds(kafka, name, replicas, listedBrokers) }] : []
+    return replicas ? [{ name, replicas, candidateIds: listCandidateIds(kafka, name, replicas, listedBrokerIds) }] : []
   })
-  const uncertain = topicCandidates.filter(({ candidateIds }) => candidateIds.length > 1)
-  if (uncertain.length === 0) return new Map(topicCandidates.map(({ name, candidateIds }) => [name, candidateIds[0]]))
+  const uncertain = topicIdCandidates.filter(({ candidateIds }) => candidateIds.length > 1)
+  if (uncertain.length === 0) return new Map(topicIdCandidates.map(({ name, candidateIds }) => [name, candidateIds[0]]))
   throw refusedError(
     uncertain.flatMap(({ name, replicas, candidateIds }) => [
       `The topic ${name} of ${nameKafka(kafka.root)} has ${candidateIds.length} ids on the disks, and it is not known which one to keep.`,
       ...candidateIds.map(
-        id =>
-          `With the id ${id}: ${formatReplicaFolders(replicas.filter(({ topicId }) => topicId === id))}${listIdsWithMessages(replicas).includes(id) ? '' : ' (no messages)'}.`,
+        candidateTopicId =>
+          `With the id ${candidateTopicId}: ${formatReplicaFolders(replicas.filter(({ topicId }) => topicId === candidateTopicId))}${listIdsWithMessages(replicas).includes(candidateTopicId) ? '' : ' (no messages)'}.`,
       ),
     ]),
     'keep one id: move the other folders out of log.dirs, and list the replicas again. The times of their *.log files show which are older',

@@ -41,64 +41,64 @@ const maxPartitions = 200_000
 export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], facts: KafkaTopicFacts): KafkaTopicPlan {
   const { kafka, listedBrokers, controllerEpoch } = facts
   const path = `brokers/topics/${name}`
-  const { base, isLive, topicId: id } = chooseTopic(name, onDisks, facts)
+  const { base, isLive, topicId: chosenId } = chooseTopic(name, onDisks, facts)
   const source = isLive ? kafka.live : kafka.backup
   const isSameTopic = base.topic_id === readKafkaTopic(kafka.backup, name)?.topic_id
   const replicas = Map.groupBy(
-    onDisks.filter(({ topicId, partition }) => !isOtherTopicId(topicId, id) && partition < maxPartitions),
+    onDisks.filter(({ topicId, partition }) => !isOtherTopicId(topicId, chosenId) && partition < maxPartitions),
     ({ partition }) => partition,
   )
   const partitionNumbers = [...Object.keys(base.partitions).map(Number), ...replicas.keys()]
   const partitionCount = Math.min(maxPartitions, 1 + partitionNumbers.reduce((a, b) => Math.max(a, b), -1))
   // An earlier restore may have chosen its leaders from a shorter list.
   const isLiveFromRestore = isUnusedSinceRestore(kafka.live)
-  const znodes = new Map([[`${path}/partitions`, '']])
+  const newZnodes = new Map([[`${path}/partitions`, '']])
   const assignment: Record<string, readonly number[]> = {}
 
-  const partitions = Array.from({ length: partitionCount }, (_, partitionNumber): KafkaPartitionPlan => {
+  const partitionPlans = Array.from({ length: partitionCount }, (_, partitionNumber): KafkaPartitionPlan => {
     const statePath = `${path}/partitions/${partitionNumber}/state`
-    const setState = (state: string) => znodes.set(`${path}/partitions/${partitionNumber}`, '').set(statePath, state)
-    const copies = replicas.get(partitionNumber) ?? []
-    const holderIds = copies.map(({ broker }) => broker)
+    const setState = (state: string) => newZnodes.set(`${path}/partitions/${partitionNumber}`, '').set(statePath, state)
+    const diskCopies = replicas.get(partitionNumber) ?? []
+    const holderIds = diskCopies.map(({ broker }) => broker)
     // A partition that was added since the backup has as many replicas as the first.
     const assignedIds = base.partitions[partitionNumber] ?? fitAssignmentToDisks(base.partitions[0] ?? [], holderIds)
-    const newAssignment = fitAssignmentToDisks(assignedIds, holderIds)
-    const missingBrokers = [...new Set([...assignedIds, ...newAssignment])].filter(
-      broker => !holderIds.includes(broker) && (newAssignment.includes(broker) || !listedBrokers.has(broker)),
+    const newReplicaBrokerIds = fitAssignmentToDisks(assignedIds, holderIds)
+    const missingBrokers = [...new Set([...assignedIds, ...newReplicaBrokerIds])].filter(
+      broker => !holderIds.includes(broker) && (newReplicaBrokerIds.includes(broker) || !listedBrokers.has(broker)),
     )
     const liveState = readPartitionState(kafka.live.get(statePath))
     const liveEpoch = liveState?.leader_epoch ?? -1
     const backupEpoch = readPartitionState(kafka.backup.get(statePath))?.leader_epoch ?? -1
     const hasLiveState = isLive && liveEpoch >= 0 && (liveEpoch >= backupEpoch || !isSameTopic)
-    const partitionPlan = { name: `${name}-${partitionNumber}`, missingBrokers: [] }
-    const bestBrokers = findMostCompleteReplicas(copies).map(({ broker }) => broker)
-    const isLeaderBehind = holderIds.some(broker => broker === liveState?.leader && !bestBrokers.includes(broker))
+    const basePartitionPlan = { name: `${name}-${partitionNumber}`, missingBrokers: [] }
+    const fullestBrokerIds = findMostCompleteReplicas(diskCopies).map(({ broker }) => broker)
+    const isLeaderBehind = holderIds.some(broker => broker === liveState?.leader && !fullestBrokerIds.includes(broker))
     if (
-      copies.length === 0 ||
+      diskCopies.length === 0 ||
       (hasLiveState && !isLiveFromRestore && !isLeaderBehind && (kafka.mode === 'merge' || missingBrokers.length > 0))
     ) {
       assignment[partitionNumber] = assignedIds
-      const stateJson = (hasLiveState ? kafka.live : kafka.backup).get(statePath)?.text
-      if (stateJson !== undefined) setState(stateJson)
-      return { ...partitionPlan, leaderSource: hasLiveState ? 'live' : 'backup' }
+      const partitionStateJson = (hasLiveState ? kafka.live : kafka.backup).get(statePath)?.text
+      if (partitionStateJson !== undefined) setState(partitionStateJson)
+      return { ...basePartitionPlan, leaderSource: hasLiveState ? 'live' : 'backup' }
     }
-    const isr = newAssignment.filter(broker => bestBrokers.includes(broker))
+    const isr = newReplicaBrokerIds.filter(brokerId => fullestBrokerIds.includes(brokerId))
     const [leader = -1] = isr
-    const newEpoch = Math.max(backupEpoch, liveEpoch, 0, ...copies.map(replica => replica.epoch)) + kafkaEpochMargin
-    assignment[partitionNumber] = newAssignment
+    const newEpoch = Math.max(backupEpoch, liveEpoch, 0, ...diskCopies.map(replica => replica.epoch)) + kafkaEpochMargin
+    assignment[partitionNumber] = newReplicaBrokerIds
     setState(JSON.stringify({ controller_epoch: controllerEpoch, leader, version: 1, leader_epoch: newEpoch, isr }))
-    return { ...partitionPlan, leaderSource: 'disks', missingBrokers, leader }
+    return { ...basePartitionPlan, leaderSource: 'disks', missingBrokers, leader }
   })
 
-  if (isLive && partitions.every(({ leaderSource }) => leaderSource === 'live'))
-    return { partitions, znodes: 'live', differsFromBackup: false }
-  const differsFromBackup = id !== base.topic_id || JSON.stringify(assignment) !== JSON.stringify(base.partitions)
+  if (isLive && partitionPlans.every(({ leaderSource }) => leaderSource === 'live'))
+    return { partitions: partitionPlans, znodes: 'live', differsFromBackup: false }
+  const differsFromBackup = chosenId !== base.topic_id || JSON.stringify(assignment) !== JSON.stringify(base.partitions)
   // A reassignment of the backup's time has ended since, and would remove replicas if it went on.
   const noReassignment = { adding_replicas: {}, removing_replicas: {} }
   const isMoving = !isLive && replicas.size > 0 && /"(adding|removing)_replicas":\{"/.test(source.get(path)?.text ?? '')
-  const topicJson = JSON.stringify({ ...base, ...noReassignment, partitions: assignment, topic_id: id })
-  znodes.set(path, differsFromBackup || isMoving ? topicJson : (source.get(path)?.text ?? topicJson))
-  return { partitions, znodes, differsFromBackup }
+  const topicJson = JSON.stringify({ ...base, ...noReassignment, partitions: assignment, topic_id: chosenId })
+  newZnodes.set(path, differsFromBackup || isMoving ? topicJson : (source.get(path)?.text ?? topicJson))
+  return { partitions: partitionPlans, znodes: newZnodes, differsFromBackup }
 }
 
 /**
@@ -119,12 +119,12 @@ function chooseTopic(
   // A topic that was created again may have fewer partitions, and is not expected on a broker that has the old one.
   const formerTopic = backupTopic ?? liveTopic
   const { own = [], old = [] } = Object.groupBy(onDisks, ({ topicId }) => (isOtherTopicId(topicId, id) ? 'old' : 'own'))
-  const expected = (formerTopic?.partitions[0] ?? []).filter(broker => !old.some(replica => replica.broker === broker))
+  const brokerIds = (formerTopic?.partitions[0] ?? []).filter(broker => !old.some(replica => replica.broker === broker))
   // No partition may be left without brokers, even if the list lacks it.
   const firstPartition = own.reduce((minPartition, { partition }) => Math.min(minPartition, partition), maxPartitions)
   const holdingBrokers = own.flatMap(({ partition, broker }) => (partition === firstPartition ? [broker] : []))
-  const partitions = { 0: expected.length > 0 ? expected : holdingBrokers.toSorted((a, b) => a - b) }
-  return { base: { ...(formerTopic ?? { version: 3 }), partitions }, isLive: false, topicId: id }
+  const partitionAssignment = { 0: brokerIds.length > 0 ? brokerIds : holdingBrokers.toSorted((a, b) => a - b) }
+  return { base: { ...(formerTopic ?? { version: 3 }), partitions: partitionAssignment }, isLive: false, topicId: id }
 }
 
 const compareEnds = (a: KafkaReplica, b: KafkaReplica): number => Number(a.endOffset - b.endOffset)
@@ -135,17 +135,17 @@ const compareEnds = (a: KafkaReplica, b: KafkaReplica): number => Number(a.endOf
  * have no epoch, and then counts by its end alone.
  */
 export function findMostCompleteReplicas(replicas: readonly KafkaReplica[]): readonly KafkaReplica[] {
-  const latestReplica = replicas.toSorted((a, b) => a.epoch - b.epoch || compareEnds(a, b)).at(-1)
-  if (!latestReplica) return []
+  const latestEpochReplica = replicas.toSorted((a, b) => a.epoch - b.epoch || compareEnds(a, b)).at(-1)
+  if (!latestEpochReplica) return []
   const bestReplica = replicas
-    .filter(replica => replica.epoch < 0 && compareEnds(replica, latestReplica) > 0)
-    .reduce((bestSoFar, replica) => (compareEnds(replica, bestSoFar) > 0 ? replica : bestSoFar), latestReplica)
+    .filter(replica => replica.epoch < 0 && compareEnds(replica, latestEpochReplica) > 0)
+    .reduce((bestSoFar, replica) => (compareEnds(replica, bestSoFar) > 0 ? replica : bestSoFar), latestEpochReplica)
   return replicas.filter(({ epoch, endOffset }) => epoch === bestReplica.epoch && endOffset === bestReplica.endOffset)
 }
 
 /** Returns the brokers of a partition. They differ from `assignment` if it was moved since. */
-function fitAssignmentToDisks(assignment: readonly number[], holdingBrokers: readonly number[]): readonly number[] {
-  const addedBrokers = holdingBrokers.filter(broker => !assignment.includes(broker)).sort((a, b) => a - b)
-  const replacedBrokers = assignment.filter(broker => !holdingBrokers.includes(broker)).slice(0, addedBrokers.length)
-  return [...assignment.filter(broker => !replacedBrokers.includes(broker)), ...addedBrokers]
+function fitAssignmentToDisks(assignedIds: readonly number[], holdingBrokers: readonly number[]): readonly number[] {
+  const addedBrokers = holdingBrokers.filter(brokerId => !assignedIds.includes(brokerId)).sort((a, b) => a - b)
+  const replacedBrokers = assignedIds.filter(broker => !holdingBrokers.includes(broker)).slice(0, addedBrokers.length)
+  return [...assignedIds.filter(brokerId => !replacedBrokers.includes(brokerId)), ...addedBrokers]
 }

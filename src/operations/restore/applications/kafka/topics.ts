@@ -40,14 +40,14 @@ const listTopics = (znodes: ApplicationZnodes): readonly string[] =>
 const keepAllMessages = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
 
 /** Returns the topics that the backup lacks, and that a restore with a list of replicas keeps or rebuilds. */
-function listAddedTopics(kafka: RestoredInstallation, diskTopics: Iterable<string>): readonly string[] {
+function listAddedTopics(kafka: RestoredInstallation, diskTopicNames: Iterable<string>): readonly string[] {
   const { backup, covers } = kafka
   if (!backup.has('brokers/topics')) return []
   const liveZnodes: ApplicationZnodes = isLiveKafkaCurrent(kafka) ? kafka.live : new Map()
   // Without its settings, a rebuilt topic would lose messages by the brokers' default retention.
-  const canRebuild = (topic: string) =>
+  const canRebuildTopic = (topic: string) =>
     covers(`brokers/topics/${topic}`) && (covers(`config/topics/${topic}`) || liveZnodes.has(`config/topics/${topic}`))
-  return [...new Set([...listTopics(liveZnodes), ...[...diskTopics].filter(canRebuild)])]
+  return [...new Set([...listTopics(liveZnodes), ...[...diskTopicNames].filter(canRebuildTopic)])]
     .filter(topicName => !reservedTopics.includes(topicName) && !backup.has(`brokers/topics/${topicName}`))
     .filter(topicName => !liveZnodes.has(`admin/delete_topics/${topicName}`))
     .sort()
@@ -92,20 +92,20 @@ export function planKafkaTopics(
   const allTopics = [...new Set([...listTopics(backup), ...addedTopics])]
   const coveredTopics = allTopics.filter(topicName => covers(`brokers/topics/${topicName}`))
   const configTopics = allTopics.filter(topic => covers(`config/topics/${topic}`) && !internalTopics.includes(topic))
-  const listedBrokers = new Set(reports.map(({ brokerId }) => brokerId))
+  const listedBrokerIds = new Set(reports.map(({ brokerId }) => brokerId))
   const ids = chooseKafkaTopicIds(
     kafka,
     usesReports ? [...new Set([...coveredTopics, ...configTopics])] : [],
     replicasByTopic,
-    listedBrokers,
+    listedBrokerIds,
   )
   const { kept = [], rebuilt = [] } = Object.groupBy(configTopics, name => chooseSettings(kafka, name, ids.get(name)))
-  const staleReplicas = [...ids].flatMap(([topicName, chosenId]) =>
-    (replicasByTopic.get(topicName) ?? []).filter(({ topicId }) => isOtherTopicId(topicId, chosenId)),
+  const replicasWithOldId = [...ids].flatMap(([topicName, chosenTopicId]) =>
+    (replicasByTopic.get(topicName) ?? []).filter(({ topicId }) => isOtherTopicId(topicId, chosenTopicId)),
   )
   const willRemain = (topic: string) => addedTopics.has(topic) || getRestoredZnode(kafka, `brokers/topics/${topic}`)
   const lostTopics = [...existingTopics].filter(topic => covers(`brokers/topics/${topic}`) && !willRemain(topic)).sort()
-  const facts = { kafka, isLiveCurrent, listedBrokers, ids, controllerEpoch }
+  const facts = { kafka, isLiveCurrent, listedBrokers: listedBrokerIds, ids, controllerEpoch }
   const planByTopic = new Map(
     (isExact ? [] : coveredTopics).map(name => [name, planKafkaTopic(name, replicasByTopic.get(name) ?? [], facts)]),
   )
@@ -113,7 +113,7 @@ export function planKafkaTopics(
   const topicsFollowingDisks = [...planByTopic].flatMap(([topicName, { differsFromBackup }]) =>
     differsFromBackup && !rebuilt.includes(topicName) ? [topicName] : [],
   )
-  const risks = findLeaderRisks(root, partitionPlans, reports)
+  const leaderRisks = findLeaderRisks(root, partitionPlans, reports)
   const mayLoseNewTopics = !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
   return {
     topicsWithMessages: [...new Set([...listTopics(backup), ...listTopics(live)])].filter(
@@ -126,10 +126,10 @@ export function planKafkaTopics(
         !rebuilt.includes(name),
     ),
     edits: toEdits(kafka, planByTopic, kept, rebuilt),
-    risks,
+    risks: leaderRisks,
     notes: [
       ...describeLeaders(root, partitionPlans, reports),
-      ...risks.map(({ description }) => lossNote(description)),
+      ...leaderRisks.map(({ description }) => lossNote(description)),
       ...omitFalse<Note>(
         topicsFollowingDisks.length > 0 &&
           `These topics get the id, partitions and brokers that are on the disks: ${formatNamesForNote(topicsFollowingDisks)}.`,
@@ -150,8 +150,8 @@ export function planKafkaTopics(
     followUps: omitFalse(
       rebuilt.length > 0 &&
         `Give ${formatShortList(rebuilt)} the right settings and ACLs again, before the disks fill up. Nothing there is deleted or compacted now.`,
-      staleReplicas.length > 0 &&
-        `Before you start the brokers, move these folders out of log.dirs: ${formatReplicaFolders(staleReplicas)}. Their topics have other ids now.`,
+      replicasWithOldId.length > 0 &&
+        `Before you start the brokers, move these folders out of log.dirs: ${formatReplicaFolders(replicasWithOldId)}. Their topics have other ids now.`,
       (lostTopics.length > 0 || mayLoseNewTopics) &&
         `Before you start the brokers, move the folders of lost topics${lostTopics.length > 0 ? ` (${formatShortList(lostTopics)})` : ''} out of log.dirs. A client may create such a topic again, and the brokers refuse its new id.`,
     ),
@@ -161,7 +161,7 @@ export function planKafkaTopics(
 function toEdits(
   kafka: RestoredInstallation,
   planByTopic: ReadonlyMap<string, KafkaTopicPlan>,
-  keptTopics: readonly string[],
+  liveSettingsTopics: readonly string[],
   rebuiltTopics: readonly string[],
 ): ZnodeEdits {
   const { root, backup, live, mode, covers } = kafka
@@ -169,29 +169,29 @@ function toEdits(
   for (const [topicName, { znodes }] of planByTopic) {
     if (znodes === 'live') keptPaths.push(`brokers/topics/${topicName}`)
     else
-      for (const [path, data] of znodes)
-        if (data !== backup.get(path)?.text || (mode === 'merge' && data !== (live.get(path)?.text ?? data)))
-          dataEdits.push([path, data])
+      for (const [subpath, data] of znodes)
+        if (data !== backup.get(subpath)?.text || (mode === 'merge' && data !== (live.get(subpath)?.text ?? data)))
+          dataEdits.push([subpath, data])
     const configPath = `config/topics/${topicName}`
     if (!internalTopics.includes(topicName) || backup.has(configPath) || !covers(configPath)) continue
     if (live.has(configPath)) keptPaths.push(configPath)
     else dataEdits.push([configPath, encodeKafkaConfig({ 'cleanup.policy': 'compact' })])
   }
-  for (const topicName of keptTopics) keptPaths.push(`config/topics/${topicName}`)
+  for (const topicName of liveSettingsTopics) keptPaths.push(`config/topics/${topicName}`)
   for (const topic of rebuiltTopics) dataEdits.push([`config/topics/${topic}`, encodeKafkaConfig(keepAllMessages)])
   const leftOutPaths = listMatchingPaths(backup, 'brokers/topics/*/partitions/*').filter(path => {
-    const znodes = planByTopic.get(path.split('/')[2] ?? '')?.znodes
-    return znodes !== undefined && znodes !== 'live' && !znodes.has(path) && backup.has(`${path}/state`)
+    const planZnodes = planByTopic.get(path.split('/')[2] ?? '')?.znodes
+    return planZnodes !== undefined && planZnodes !== 'live' && !planZnodes.has(path) && backup.has(`${path}/state`)
   })
   return {
-    set: dataEdits.map(([path, data]) => ({ path: joinZnodePath(root, path), data })),
-    keep: keptPaths.map(path => joinZnodePath(root, path)),
-    leaveOut: leftOutPaths.map(path => joinZnodePath(root, path)),
+    set: dataEdits.map(([relativePath, znodeText]) => ({ path: joinZnodePath(root, relativePath), data: znodeText })),
+    keep: keptPaths.map(relativePath => joinZnodePath(root, relativePath)),
+    leaveOut: leftOutPaths.map(relativePath => joinZnodePath(root, relativePath)),
   }
 }
 
 function describeLeaders(
-  root: string,
+  kafkaChroot: string,
   partitionPlans: readonly KafkaPartitionPlan[],
   logDirReports: readonly KafkaLogDirReport[],
 ): readonly string[] {
@@ -202,36 +202,36 @@ function describeLeaders(
   const formatListTime = () => new Date(Math.min(...logDirReports.map(({ timeMs }) => timeMs))).toISOString()
   return omitFalse(
     live.length > 0 &&
-      `${nameKafka(root)} keeps the live leaders, in-sync replicas and epochs of ${formatCount(live.length, 'partition')}.`,
+      `${nameKafka(kafkaChroot)} keeps the live leaders, in-sync replicas and epochs of ${formatCount(live.length, 'partition')}.`,
     disks.length > 0 &&
-      `${nameKafka(root)} gets new leader epochs for ${formatCount(disks.length, 'partition')}, and as leaders the most complete replicas of ${formatListTime()}: ${formatNamesForNote(leaderTexts, '; ')}.`,
+      `${nameKafka(kafkaChroot)} gets new leader epochs for ${formatCount(disks.length, 'partition')}, and as leaders the most complete replicas of ${formatListTime()}: ${formatNamesForNote(leaderTexts, '; ')}.`,
   )
 }
 
 function findLeaderRisks(
-  root: string,
+  kafkaChroot: string,
   partitionPlans: readonly KafkaPartitionPlan[],
   reports: readonly KafkaLogDirReport[],
 ): readonly ApplicationRisk[] {
   const hasReports = reports.length > 0
   const { unknownKafkaLeaders, missingKafkaReplicas } = applicationRisks
   const formatPartitions = (partitionSubset: readonly KafkaPartitionPlan[]) =>
-    `${formatCount(partitionSubset.length, 'partition')} of ${nameKafka(root)} (${formatShortList(partitionSubset.map(({ name }) => name))})`
+    `${formatCount(partitionSubset.length, 'partition')} of ${nameKafka(kafkaChroot)} (${formatShortList(partitionSubset.map(({ name }) => name))})`
   const relistSuggestions = reports.some(({ source }) => source)
     ? ['add the brokers and folders that are missing to --kafka-brokers']
     : [
         prefixSuggestion('in place of the list, ', kafkaBrokersSuggestion),
         suggest`or, for each broker or folder that the list lacks:  ${listKafkaReplicasCommand}`,
       ]
-  const guessedPartitions = partitionPlans.filter(({ leaderSource }) => leaderSource === 'backup')
+  const backupLeaderPartitions = partitionPlans.filter(({ leaderSource }) => leaderSource === 'backup')
   const partial = partitionPlans.filter(({ missingBrokers }) => missingBrokers.length > 0)
   const brokerLabels = [...new Set(partial.flatMap(({ missingBrokers }) => missingBrokers))].map(id => `broker ${id}`)
   const acceptSuggestion = suggest`or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`
   const dirsByHost = new Map(reports.flatMap(({ source }) => (source?.omitted ? [[source.host, source.omitted]] : [])))
   const risks: readonly (ApplicationRisk | false)[] = [
-    guessedPartitions.length > 0 && {
+    backupLeaderPartitions.length > 0 && {
       name: unknownKafkaLeaders,
-      description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${formatPartitions(guessedPartitions)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
+      description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${formatPartitions(backupLeaderPartitions)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
       suggestions: [
         ...(hasReports ? relistSuggestions : listKafkaReplicasSuggestions),
         ...omitFalse(
@@ -248,11 +248,11 @@ function findLeaderRisks(
       description: `The list lacks the replicas on ${formatShortList(brokerLabels)} of ${formatPartitions(partial)}. Messages that are only there would be deleted.`,
       suggestions: [...relistSuggestions, acceptSuggestion],
     },
-    ...[...dirsByHost].map(([host, omittedDirs]) => ({
+    ...[...dirsByHost].map(([brokerHost, omittedDirs]) => ({
       name: missingKafkaReplicas,
-      description: `The log.dirs on ${host} also have ${formatShortList(omittedDirs)}, which --kafka-brokers lacks. Topics that are only there would be lost.`,
+      description: `The log.dirs on ${brokerHost} also have ${formatShortList(omittedDirs)}, which --kafka-brokers lacks. Topics that are only there would be lost.`,
       suggestions: [...relistSuggestions, acceptSuggestion],
     })),
   ]
-  return risks.filter(risk => risk !== false)
+  return risks.filter(riskOrFalse => riskOrFalse !== false)
 }

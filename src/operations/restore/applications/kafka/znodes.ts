@@ -16,8 +16,8 @@ const brokerSchema = z.object({ host: z.string().nullish(), endpoints: z.array(z
 
 export function nameKafkaBroker(brokerId: string, znodes: ApplicationZnodes): string {
   const brokerRegistration = parseJson(brokerSchema, znodes.get(`brokers/ids/${brokerId}`))
-  const address = brokerRegistration?.endpoints?.[0]?.split('://')[1] ?? brokerRegistration?.host
-  return `broker ${brokerId}${address ? ` on ${address}` : ''}`
+  const brokerAddress = brokerRegistration?.endpoints?.[0]?.split('://')[1] ?? brokerRegistration?.host
+  return `broker ${brokerId}${brokerAddress ? ` on ${brokerAddress}` : ''}`
 }
 
 const clusterIdZnodeSchema = z.object({ id: z.string() })
@@ -31,9 +31,9 @@ const producerIdBlockSchema = z.object({ block_end: z.string().regex(/^\d{1,19}$
 
 /** Returns the last producer id that was given out, or -1 if the znode is still empty. */
 export function readLastProducerId(znodes: ApplicationZnodes): bigint | undefined {
-  const znode = znodes.get('latest_producer_id_block')
-  if (znode?.text === '') return -1n
-  const blockEndText = parseJson(producerIdBlockSchema, znode)?.block_end
+  const producerIdBlockZnode = znodes.get('latest_producer_id_block')
+  if (producerIdBlockZnode?.text === '') return -1n
+  const blockEndText = parseJson(producerIdBlockSchema, producerIdBlockZnode)?.block_end
   return blockEndText === undefined ? undefined : BigInt(blockEndText)
 }
 
@@ -49,19 +49,19 @@ const topicSchema = z.looseObject({
 })
 export type KafkaTopic = z.output<typeof topicSchema>
 
-export const readKafkaTopic = (znodes: ApplicationZnodes, topic: string): KafkaTopic | undefined =>
-  parseJson(topicSchema, znodes.get(`brokers/topics/${topic}`))
+export const readKafkaTopic = (znodes: ApplicationZnodes, topicName: string): KafkaTopic | undefined =>
+  parseJson(topicSchema, znodes.get(`brokers/topics/${topicName}`))
 
 const stateSchema = z.object({ leader: z.int(), leader_epoch: z.int().min(0), isr: z.array(z.int()) })
 
-export const readPartitionState = (znode: ApplicationZnode | undefined): z.output<typeof stateSchema> | undefined =>
-  parseJson(stateSchema, znode)
+export const readPartitionState = (stateNode: ApplicationZnode | undefined): z.output<typeof stateSchema> | undefined =>
+  parseJson(stateSchema, stateNode)
 
 const configSchema = z.object({ config: z.record(z.string(), z.string()) })
 export type KafkaConfig = Readonly<Record<string, string>>
 
-export const readKafkaConfig = (znode: ApplicationZnode | undefined): KafkaConfig | undefined =>
-  parseJson(configSchema, znode)?.config
+export const readKafkaConfig = (configZnode: ApplicationZnode | undefined): KafkaConfig | undefined =>
+  parseJson(configSchema, configZnode)?.config
 
 export const encodeKafkaConfig = (config: KafkaConfig): string => JSON.stringify({ version: 1, config })
 
@@ -71,10 +71,10 @@ export function isSameKafkaCluster({ backup, live }: RestoredInstallation): bool
 }
 
 /** True if the live tree is the one that the brokers used last, and not a new or an older one. */
-export const isLiveKafkaCurrent = (kafka: RestoredInstallation): boolean =>
-  !kafka.isLiveDisputed &&
-  isSameKafkaCluster(kafka) &&
-  (readControllerEpoch(kafka.live) ?? -1) >= (readControllerEpoch(kafka.backup) ?? 0)
+export const isLiveKafkaCurrent = (kafkaInstallation: RestoredInstallation): boolean =>
+  !kafkaInstallation.isLiveDisputed &&
+  isSameKafkaCluster(kafkaInstallation) &&
+  (readControllerEpoch(kafkaInstallation.live) ?? -1) >= (readControllerEpoch(kafkaInstallation.backup) ?? 0)
 
 /** Names an installation in a sentence, with its chroot if it has one. */
-export const nameKafka = (root: string): string => (root === '/' ? 'Kafka' : `Kafka in ${root}`)
+export const nameKafka = (chroot: string): string => (chroot === '/' ? 'Kafka' : `Kafka in ${chroot}`)
