@@ -58,7 +58,7 @@ export interface OnlineBackupOptions extends BackupPlanOptions {
 export interface ClusterFactsForBackup extends Pick<ClusterFacts, 'cluster' | 'masters' | 'holds'> {
   /** Services that still have no leader after waiting. Data that only the leader has is left out. */
   readonly leaderlessServices?: readonly LeaderService[]
-  /** The services listed in `leaderless` whose leader is unknown because they require a login. */
+  /** The services listed in `leaderlessServices` whose leader is unknown because they require a login. */
   readonly servicesBehindLogin?: readonly LeaderService[]
 }
 

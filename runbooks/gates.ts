@@ -23,7 +23,7 @@ export const zookeeperQuorumGate = (masterNames: Masters, timing: GateTiming, do
 export const oneMesosLeaderGate = (masterNames: Masters, timing: GateTiming): CheckGate =>
   gate('one-mesos-leader', 'Mesos: one master leads', { ask: 'one-mesos-leader', masters: masterNames }, timing)
 
-/** Checks that the masters have recovered their registrar logs. `title` should name those masters. */
+/** Checks that the masters have recovered their registrar logs. `gateTitle` should name those masters. */
 export const registrarRecoveredGate = (gateTitle: string, masterNames: Masters, timing: GateTiming): CheckGate =>
   gate('registrar-recovered', gateTitle, { ask: 'registrar-recovered', masters: masterNames }, timing)
 
@@ -48,7 +48,7 @@ export const agentsRegisteredGate = (wantedAgents: readonly NodeName[] | 'all-kn
     timing,
   )
 
-/** Returns the gate that checks all masters except `node`. No master may go down while another one is unhealthy. */
+/** Returns the gate that checks all other masters. No master may go down while another one is unhealthy. */
 export const otherMastersHealthyGate = (excludedMaster: NodeName, masters: Masters, timing: GateTiming): CheckGate =>
   gate(
     'others-are-well',

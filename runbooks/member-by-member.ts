@@ -153,7 +153,7 @@ export function buildMemberParts(
   ]
 }
 
-/** @param requiredKib the KiB that each needs beside its data */
+/** @param requiredFreeDiskKib the KiB that each needs beside its data */
 export const membersReadyGate = (
   memberNames: readonly NodeName[],
   requiredFreeDiskKib: number,

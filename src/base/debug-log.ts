@@ -80,8 +80,8 @@ export function recordDebugLog(writeLine: Sink): () => void {
 const show: Sink = debugLogLine => (screens.at(-1) ?? writeStderr)(debugLogLine)
 
 /**
- * Sends debug lines to `sink` instead of stderr, so that they don't corrupt a progress display. Returns a function
- * that undoes this.
+ * Sends debug lines to `writeDebugLine` instead of stderr, so that they don't corrupt a progress display. Returns a
+ * function that undoes this.
  */
 export function divertDebugLines(writeDebugLine: Sink): () => void {
   if (canRedrawTerminal(process.stderr)) screens.push(writeDebugLine)

@@ -4,7 +4,7 @@ import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 
-/** Formats a text table. `fixedWidths` holds the widths of all columns but the last, which gets the remaining space. */
+/** Formats a text table. `leadingColumnWidths` covers all columns but the last, which gets the remaining space. */
 export function formatTable(
   headings: readonly string[],
   rows: readonly (readonly string[])[],

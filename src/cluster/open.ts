@@ -7,8 +7,8 @@ import { addLockSuggestions } from './lock/advice.ts'
 import { explainOutageByActiveRun } from './lock/explain-outage.ts'
 
 /**
- * Loads the cluster file and runs `work` with the cluster. If it fails while another run holds the lock, the error says
- * so.
+ * Loads the cluster file and runs `useCluster` with the cluster. If it fails while another run holds the lock, the
+ * error says so.
  */
 export async function withCluster<T>(flags: ConfigFlag, useCluster: (ctx: ClusterContext) => Promise<T>): Promise<T> {
   return withClusterFromFile(await loadConfig(flags), useCluster)

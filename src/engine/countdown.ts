@@ -44,7 +44,7 @@ const minPauseSeconds = 0.1
 export interface PollCountdown {
   /** Runs one poll. Returns undefined if aborted. Throws the poll's own error, or `NoAnswerError` on a timeout. */
   ask<T>(runPoll: (pollAbortSignal: AbortSignal) => Promise<T>): Promise<{ value: T } | undefined>
-  /** Waits until the next poll is due, or for `maxMs` milliseconds if that is sooner. */
+  /** Waits until the next poll is due, or for `maxWaitMs` milliseconds if that is sooner. */
   wait(maxWaitMs?: number): Promise<void>
   secondsLeft(): number
   /** Returns true once the time is up and the minimum number of polls has run. */

@@ -135,7 +135,7 @@ async function findStepsInProgress(driver: RunDriver): Promise<void> {
   )
 }
 
-/** Runs `work`, and on Ctrl-C tells the operator which steps the run is waiting for. */
+/** Runs `executeRun`, and on Ctrl-C tells the operator which steps the run is waiting for. */
 async function withStopMessages(driver: RunDriver, executeRun: () => Promise<RunOutcome>): Promise<RunOutcome> {
   const { stop, detach } = driver.ports.interruption
   const announceStopping = (): void => {

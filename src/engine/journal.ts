@@ -14,7 +14,7 @@ export interface JournalRecord {
   readonly event: RunEvent
 }
 
-/** A journal has a damaged line. `readable` holds the records before the damage. */
+/** A journal has a damaged line. `intactRecords` holds the records before the damage. */
 export class DamagedJournalError extends DcosctlError {
   readonly intactRecords: readonly JournalRecord[]
 

@@ -31,7 +31,7 @@ export function dropGoneNodesFromRun(driver: RunDriver): Promise<readonly Planne
 }
 
 /**
- * Checks for gone nodes at intervals during a wait, or at once if `isLastChance`. Returns true if a node was dropped.
+ * Checks for gone nodes at intervals during a wait, or at once if `skipsThrottle`. Returns true if a node was dropped.
  */
 export async function dropGoneNodesThrottled(driver: RunDriver, skipsThrottle: boolean): Promise<boolean> {
   const nowMs = driver.ports.clock.monotonic()

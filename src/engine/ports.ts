@@ -78,7 +78,7 @@ type GateRunInfo = ExcusedNodes & {
 /**
  * Evaluates a gate's check; throwing counts as unhealthy. It is declared as a method so that a checker of one kind fits
  * a map of all kinds.
- * @param again true if the step after this gate was started before, and so may have left something broken
+ * @param isRetry true if the step after this gate was started before, and so may have left something broken
  */
 export type GateChecker<C extends CheckData, W> = {
   ask(checkParams: C, ctx: W, abortSignal: AbortSignal, isRetry?: boolean, runInfo?: GateRunInfo): Promise<CheckVerdict>

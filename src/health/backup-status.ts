@@ -65,7 +65,7 @@ export interface BackupStatus {
 
 /**
  * Returns the backup status, reading only manifests and verification records.
- * @param versions the DC/OS versions on the masters
+ * @param dcosVersions the DC/OS versions on the masters
  */
 export async function getBackupStatus(
   ctx: ClusterContext,

@@ -39,8 +39,8 @@ export async function suggestZookeeperRebuild(
 }
 
 /**
- * Returns the suggestion to rebuild ZooKeeper on `node`. A run that holds the lock must end first, because it may have
- * stopped the server.
+ * Returns the suggestion to rebuild ZooKeeper on `nodeName`. A run that holds the lock must end first, because it may
+ * have stopped the server.
  */
 const formatRebuildSuggestion = (nodeName: NodeName, isLockHeldByRun: boolean): Suggestion =>
   suggest`if ZooKeeper on ${nodeName} reports damaged files, ${isLockHeldByRun ? 'finish or abandon the current run, then ' : ''}rebuild it:  dcosctl restore --only zookeeper --node ${nodeName}`

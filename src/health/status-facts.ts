@@ -8,7 +8,7 @@ import { longMaxAgeMs, type Query, shortMaxAgeMs } from './cached-query.ts'
 import { getQueryValueIfAnswered } from './cluster-status.ts'
 import { getLockSummary } from './status-parts.ts'
 
-/** @param masterVersions the DC/OS versions of the masters, which decide what a backup can restore */
+/** @param dcosVersions the DC/OS versions of the masters, which decide what a backup can restore */
 export const queryCommonFacts = (ctx: ClusterContext, query: Query, dcosVersions: Promise<readonly string[]>) => ({
   compared: query('compared', () => compareMemberZnodeCounts(ctx, listMasterNames(ctx))).then(getQueryValueIfAnswered),
   lock: query('lock', () => getLockSummary(ctx), shortMaxAgeMs),

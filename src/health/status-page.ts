@@ -58,7 +58,7 @@ const shrinkableBlock = (lines: readonly string[]): StatusPageBlock => ({
 const suggestionBlocks = (suggestions: readonly Suggestion[]): readonly StatusPageBlock[] =>
   suggestions.length > 0 ? [fixedBlock(['Try this:']), { lines: formatBulletPoints(suggestions), minLines: 2 }] : []
 
-/** Fits the page into `height` lines by cutting the ends off the longest blocks. */
+/** Fits the page into `maxLineCount` lines by cutting the ends off the longest blocks. */
 export function fitBlocksToHeight(blocks: readonly StatusPageBlock[], maxLineCount: number): readonly string[] {
   const fittedBlocks = blocks.map(({ lines, minLines }) => ({ lines: [...lines], minLines }))
   let excessLineCount = fittedBlocks.reduce((sum, { lines }) => sum + lines.length, 0) - maxLineCount

@@ -21,7 +21,7 @@ export const gate = (gateId: string, title: string, check: Check, gateTiming: Ga
   patience: gateTiming,
 })
 
-/** Makes a gate impossible to override. `reason` is shown to an operator who tries. */
+/** Makes a gate impossible to override. `noOverrideReason` is shown to an operator who tries. */
 export const forbidOverride = (noOverrideReason: string, baseGate: Gate<Check>): Gate<Check> => ({
   ...baseGate,
   noOverride: noOverrideReason,

@@ -117,7 +117,7 @@ function rollingDifferences(oldPart: DcosRolling, fresh: DcosRolling): readonly 
 const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 
 /**
- * Describes how two values differ, at any depth. Ignores keys that `oldValue` lacks: its release did not know them.
+ * Describes how two values differ, at any depth. Ignores keys that `savedValue` lacks: its release did not know them.
  */
 function differences(messagePrefix: string, savedValue: unknown, newValue: unknown): readonly string[] {
   if (Array.isArray(savedValue) && Array.isArray(newValue)) return listDifferences(messagePrefix, savedValue, newValue)

@@ -9,8 +9,8 @@ interface Run {
 }
 
 /**
- * Returns the position of the number that is one higher in `nextName`, if nothing else differs: `a9` and `a10`, `n-09.dc1`
- * and `n-10.dc1`.
+ * Returns the position of the number that is one higher in `nextNodeName`, if nothing else differs: `a9` and `a10`,
+ * `n-09.dc1` and `n-10.dc1`.
  */
 function findIncrementedPart(nodeName: string, nextNodeName: string): number | undefined {
   const parts = nodeName.split(/(\d+)/)

@@ -40,7 +40,7 @@ const suggestsHold = (suggestion: Suggestion): boolean =>
 
 /**
  * Chooses the likeliest steps for a paused run: the repairs, the resume, and then other ways on.
- * @param seeAllStep takes the place of the resume if not all repairs fit before it
+ * @param seeAllCommand takes the place of the resume if not all repairs fit before it
  */
 export function chooseNextSteps(suggestions: readonly Suggestion[], seeAllCommand: Suggestion): readonly Suggestion[] {
   const resumeIndex = suggestions.findIndex(suggestion => suggestsCommand(suggestion, shell`dcosctl run resume`))

@@ -33,7 +33,7 @@ export const willPromptForConfirmation = (confirmFlag: string | undefined): bool
 
 /**
  * Requires the cluster's name as confirmation, from `--confirm` or typed at a prompt.
- * @param preview shown before the question
+ * @param previewText shown before the question
  * @param warning shown after the preview, and also if no question is asked
  * @throws DcosctlError REFUSED if the answer is wrong, or nobody is there to ask
  */

@@ -23,7 +23,7 @@ import { planOrRefuseOnce } from './refuse-once.ts'
 import { readSavedPlanForCommand, replanAndCompare } from './saved-plan.ts'
 import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
-/** Plans a restore, then shows or runs it. `givenFlags` holds the names of the flags that the user typed. */
+/** Plans a restore, then shows or runs it. */
 export async function runRestore(
   command: BaseCommand,
   source: string | undefined,

@@ -100,7 +100,7 @@ const flagsAllowedWithPlanFile: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Reads a saved plan without contacting the cluster. `givenFlags` holds the names of the flags that the user typed.
+ * Reads a saved plan without contacting the cluster.
  * @throws DcosctlError USAGE for the plan of another command, and for flags that would change it
  */
 export async function readSavedPlanForCommand(

@@ -13,8 +13,8 @@ import { processDiedReason } from './abandon-crashed-backups.ts'
 import { abandonRun, releaseLockOfUnstartedRun } from './resume.ts'
 
 /**
- * Runs `work`. If a stale lock blocks it, releases the lock and tries again.
- * @throws the errors of `work`
+ * Runs `operation`. If a stale lock blocks it, releases the lock and tries again.
+ * @throws the errors of `operation`
  */
 export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, operation: () => Promise<T>): Promise<T> {
   try {

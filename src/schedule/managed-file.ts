@@ -27,7 +27,7 @@ export type ManagedFileState =
   | { readonly kind: 'foreign'; readonly text: string }
   | { readonly kind: 'as-written' | 'edited'; readonly text: string; readonly metadata: ScheduleMetadata | undefined }
 
-/** Prepends a checksum and the metadata. `body` must be in a format in which # begins a comment. */
+/** Prepends a checksum and the metadata. `fileBody` must be in a format in which # begins a comment. */
 export function addChecksumAndMetadataHeader(scheduleMetadata: ScheduleMetadata, fileBody: string): string {
   const checksummedText = `# ${JSON.stringify(scheduleMetadata)}\n${fileBody}`
   return `${marker}${digest(checksummedText)}\n${checksummedText}`

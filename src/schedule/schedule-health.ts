@@ -53,7 +53,7 @@ const graceMs = 5 * 60_000
 /**
  * Reports a newest good backup that is too old, but only after two missed backups, since an upgrade may cause one to be
  * skipped. Counts scheduled times rather than hours, because `30 1 * * 1-5` skips weekends.
- * @param dueCutoff now, or the start of a backup that is running
+ * @param nowOrBackupStart now, or the start of a backup that is running
  */
 export function findBackupAgeProblem(
   newestBackupLookup: NewestBackupLookup,

@@ -29,7 +29,7 @@ export function isValidAgeIdentity(agePrivateKey: Secret): boolean {
 
 /**
  * Creates a function that decrypts an age stream.
- * @param identities private keys, `AGE-SECRET-KEY-1…`
+ * @param agePrivateKeys private keys, `AGE-SECRET-KEY-1…`
  * @returns a decoder; it throws WrongIdentityError, or another error for a damaged or truncated stream
  */
 export function createAgeDecrypter(...agePrivateKeys: readonly Secret[]): DecryptStream {

@@ -21,7 +21,7 @@ export async function hashStoredManifestFile(
 
 /**
  * Deletes a backup's folder. The manifest goes first: without it, what is left no longer counts as a backup.
- * @param extraKeys keys outside the folder, removed right after the manifest
+ * @param keysOutsideFolder removed right after the manifest
  */
 export async function deleteBackupFolder(
   store: Store,

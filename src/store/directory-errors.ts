@@ -7,7 +7,7 @@ import { StoreError } from './store.ts'
 
 /**
  * Converts a file system error to a StoreError.
- * @param message the operation that failed, e.g. `can't write a/b`
+ * @param operation the operation that failed, e.g. `can't write a/b`
  * @param isReadingObject if true, a path that does not exist means a missing object, not a missing store
  */
 export function directoryStoreError(

@@ -7,7 +7,7 @@ import type { ListedObject } from './store.ts'
 
 type ErrorWrapper = <T>(failureMessage: string, fileOperation: () => Promise<T>) => Promise<T>
 
-/** Yields all files whose key begins with `prefix`, including unfinished ones. Ignores symbolic links. */
+/** Yields all files whose key begins with `keyPrefix`, including unfinished ones. Ignores symbolic links. */
 export async function* walkStoreDirectory(
   storeRootPath: string,
   keyPrefix: string,

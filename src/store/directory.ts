@@ -21,7 +21,7 @@ import {
   unfinishedFilePrefix,
 } from './store.ts'
 
-/** Creates a store in `root`, which must exist: an unmounted share must not look like an empty store. */
+/** Creates a store in `rootPath`, which must exist: an unmounted share must not look like an empty store. */
 export function createDirectoryStore(
   rootPath: string,
   readMounts: () => Promise<FstabAndActualMountPoints> = readLocalMounts,
@@ -231,8 +231,8 @@ async function remove(storeRoot: string, filePath: string): Promise<void> {
 }
 
 /**
- * Deletes a file below `root`. Opens each folder from within its parent, so that a planted link can't make us remove
- * files elsewhere.
+ * Deletes a file below `storeRoot`. Opens each folder from within its parent, so that a planted link can't make us
+ * remove files elsewhere.
  * @throws ELOOP for a link that belongs to neither us nor root
  */
 async function unlinkBelow(storeRoot: string, filePath: string): Promise<void> {

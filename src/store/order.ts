@@ -37,7 +37,6 @@ export const isAheadOfStoreClock = (backup: Received): boolean => isAfter(nameMs
 
 /**
  * For each backup whose name conflicts with the store's timestamps, returns the backup to compare it with.
- * @param sortedBackups the backups, sorted by name
  */
 export function pairMisdatedBackupsWithReferences<T extends Received>(
   backupsSortedByName: readonly T[],
@@ -78,7 +77,6 @@ const maxLeapMs = 27 * 60 * 60 * 1000
  * Returns the backups whose name is later than the store's time, if the name is at fault: either this host's clock also
  * doubts it, or the names jumped ahead while the store's clock ran normally. Otherwise the store's clock may just be
  * behind.
- * @param sortedBackups the backups, sorted by name
  */
 export function findFutureDatedBackups(backupsSortedByName: readonly Received[], now: Date): ReadonlySet<string> {
   const getLeadMs = (backup: Received) => Math.max(0, nameMs(backup) - backup.written.getTime())
@@ -107,7 +105,7 @@ const afterBoth = (backup: Received, referenceBackup: Received): Date =>
 /**
  * Decides when a backup was really taken.
  * @param witness the backup from `pairMisdatedBackupsWithReferences`, if a trusted key has signed it
- * @param isInFuture the result of `findFutureDatedBackups` for this backup
+ * @param isFutureDated the result of `findFutureDatedBackups` for this backup
  */
 export function determineBackupDate(
   backup: Readable,

@@ -101,8 +101,8 @@ export const getBackupDcosVersions = ({ objects }: Manifest): readonly string[] 
 
 /**
  * Returns whether a backup could be used for this kind of restore, assuming that its objects are intact.
- * @param liveVersions versions that the masters run; empty if none answers
- * @param backupVersions versions that the backup was taken from, if more is known than its manifest says
+ * @param liveDcosVersions versions that the masters run; empty if none answers
+ * @param backupDcosVersions versions that the backup was taken from, if more is known than its manifest says
  */
 export function checkRestorableIfIntact(
   backup: Manifest,
@@ -193,7 +193,7 @@ export const getRestoreKindsForBackup = (manifest: Manifest): readonly RestoreKi
 interface RestorabilityRules {
   /** The kind of restore whose objects `--only zookeeper` reads. */
   readonly wholeZookeeperReads: 'zookeeper' | 'path'
-  /** Checks whether a cluster with the versions `liveVersions` can run the data of the versions `backupVersions`. */
+  /** Checks whether a cluster with `liveDcosVersions` can run the data of `backupDcosVersions`. */
   checkVersions(liveDcosVersions: readonly string[], backupDcosVersions: readonly string[]): RestoreVerdict
   /** Returns the gaps that leave a part of the cluster without a backup. */
   filterSeriousGaps<T>(missingComponents: readonly T[]): readonly T[]

@@ -42,8 +42,8 @@ export const isS3Answer = (headers: OutboundAnswer['headers']): boolean =>
   /^(application|text)\/xml/.test(String(headers['content-type']))
 
 /**
- * Makes `handler` try each route. The SDK takes no agent with a request, so each route needs a handler of its own.
- * Our request bodies are in memory, and can be sent again.
+ * Makes `requestHandler` try each route. The SDK takes no agent with a request, so each route needs a handler of its
+ * own. Our request bodies are in memory, and can be sent again.
  */
 export function routeThroughProxy(
   requestHandler: RequestHandler,

@@ -6,7 +6,7 @@ import { type BackupShrinkage, backupShrinkCheckIdAndDefault, findBackupShrinkag
 
 /**
  * Finds counts that dropped sharply since earlier backups.
- * @param limits `checks.limits` of the cluster file
+ * @param checkLimits `checks.limits` of the cluster file
  * @throws StoreError
  */
 export async function findShrinkageSinceEarlierBackups(

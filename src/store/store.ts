@@ -59,13 +59,13 @@ interface Unfinished {
 export interface Store {
   readonly where: string
   /**
-   * Writes an object, and replaces `key` only once the last byte is safely stored. Uses bounded memory. After a network
-   * error the object may exist anyway, and is then complete.
+   * Writes an object, and replaces `objectKey` only once the last byte is safely stored. Uses bounded memory. After a
+   * network error the object may exist anyway, and is then complete.
    */
   put(objectKey: string, objectStream: AsyncIterable<Uint8Array>): Promise<SizeAndDigest>
   /** A missing object throws `not-found` here; a truncated body throws while it is read. */
   get(objectKey: string, byteRange?: ByteRange): Promise<AsyncIterable<Uint8Array>>
-  /** All keys that begin with `prefix`, in the order of their UTF-8 bytes; SeaweedFS sorts folder by folder. */
+  /** All keys that begin with `keyPrefix`, in the order of their UTF-8 bytes; SeaweedFS sorts folder by folder. */
   list(keyPrefix: string): AsyncIterable<ListedObject>
   /** Deletes the keys, in any order. A missing key is not an error. */
   delete(objectKeys: readonly string[]): Promise<void>
@@ -79,8 +79,8 @@ export interface Store {
   /** Describes what remains of deleted objects, such as old versions. Undefined if nothing does. */
   staysAfterRemoval(): Promise<OldVersions | undefined>
   /**
-   * Lists the partial uploads under `prefix`, if the store supports that. Active uploads look like abandoned ones, so
-   * use `since` to decide.
+   * Lists the partial uploads under `keyPrefix`, if the store supports that. Active uploads look like abandoned ones,
+   * so use `since` to decide.
    */
   unfinished(keyPrefix: string): AsyncIterable<Unfinished>
   /**

@@ -36,7 +36,7 @@ export interface LostBackup {
 
 /**
  * Returns the backup that this host wrote to the store and that is no longer there, if any.
- * @param newBackup a backup that was just written, and so does not count as a newer one
+ * @param newBackupName a backup that was just written, and so does not count as a newer one
  * @throws StoreError
  */
 export async function findLostBackup(ctx: BackupStoreContext, newBackupName?: string): Promise<LostBackup | undefined> {

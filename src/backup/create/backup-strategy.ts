@@ -37,7 +37,7 @@ import type { GateTiming } from '../../plan/types.ts'
 interface BackupStrategy {
   /** The method of a backup without `--way`. */
   readonly defaultMethod: OnlineBackupOptions['method']
-  /** Plans a backup that stops nothing. `leaderWait` limits and shows the wait for leaders other than ZooKeeper's. */
+  /** Plans a backup that stops nothing. `leaderWaitOptions` is for the wait for leaders other than ZooKeeper's. */
   planOnline(
     ctx: ClusterContext,
     planOptions: OnlineBackupOptions,

@@ -90,7 +90,7 @@ function diffFields(
 const formatValue = (fieldValue: unknown): string =>
   fieldValue === undefined ? 'nothing' : typeof fieldValue === 'string' ? fieldValue : JSON.stringify(fieldValue)
 
-/** @param isShown whether the value of a field may be printed */
+/** @param canShowFieldValue whether the value of a field may be printed */
 const toResources = (
   resourceKindLabel: string,
   resourceEntries: Iterable<readonly [name: string, value: unknown]>,

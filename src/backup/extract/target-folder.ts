@@ -37,7 +37,7 @@ export async function openTargetFolder(folder: string, requiredBytes: number): P
   return resolvedFolder
 }
 
-/** Returns the folders between `folder` and `name`, outermost first. */
+/** Returns the folders between `targetFolder` and `name`, outermost first. */
 const listParents = (targetFolder: string, name: string): readonly string[] =>
   dirname(name) === '.' ? [] : [...listParents(targetFolder, dirname(name)), join(targetFolder, dirname(name))]
 

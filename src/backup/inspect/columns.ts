@@ -1,6 +1,6 @@
 // Aligns columns to their content, and never cuts the last one.
 
-/** Formats rows as aligned lines. The first `rightAlignCount` columns contain numbers and are right-aligned. */
+/** Formats rows as aligned lines. The first `rightAlignedColumns` columns contain numbers and are right-aligned. */
 export function alignColumns(rows: readonly (readonly string[])[], rightAlignedColumns: number): string[] {
   const widths: number[] = []
   for (const row of rows) for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length)

@@ -26,7 +26,7 @@ interface Inspected {
 
 /**
  * Checks and describes the Mesos replicated logs in a folder or archive.
- * @throws DcosctlError USAGE if `path` can't be inspected; CHECK_FAILED if no log can be read
+ * @throws DcosctlError USAGE if the path can't be inspected; CHECK_FAILED if no log can be read
  */
 export async function inspectReplicatedLog(
   folderOrArchivePath: string,

@@ -3,7 +3,7 @@
 /** Converts a path to its key in the data tree: one character per byte, and '' for the root. */
 export const pathToZnodeKey = (path: string): string => Buffer.from(path.replace(/\/+$/, ''), 'utf8').toString('latin1')
 
-/** Returns a predicate that matches the keys at and below `path`. */
+/** Returns a predicate that matches the keys at and below `subtreeRootPath`. */
 export function subtreeMatcher(subtreeRootPath: string): (znodeKey: string) => boolean {
   const rootKey = pathToZnodeKey(subtreeRootPath)
   return znodeKey => znodeKey === rootKey || znodeKey.startsWith(`${rootKey}/`)

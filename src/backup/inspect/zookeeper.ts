@@ -211,7 +211,7 @@ interface ReadZookeeperStateOptions {
   readonly storedFiles: StoredZookeeperFiles | undefined
 }
 
-/** Rebuilds ZooKeeper's state from its files. @throws DcosctlError USAGE if `path` can't be inspected; disk errors */
+/** Rebuilds ZooKeeper's state from its files. @throws DcosctlError USAGE if the path can't be inspected; disk errors */
 export async function rebuildZookeeperStateFromFiles(
   inspectedPath: string,
   { upTo, fuzzEnd, storedFiles }: ReadZookeeperStateOptions,

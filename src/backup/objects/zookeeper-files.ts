@@ -181,7 +181,7 @@ function decodeCopy(
 const commitTimeoutMs = 10_000
 
 /**
- * Waits until the server reports `exactAt` in the same epoch, which proves that it was committed. The end of one
+ * Waits until the server reports `exactZxid` in the same epoch, which proves that it was committed. The end of one
  * server's log may hold proposals that a new leader rolls back.
  */
 async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactZxid: bigint): Promise<void> {

@@ -19,7 +19,7 @@ interface RetentionResult {
   readonly reliedOn: readonly AssessedBackup[]
 }
 
-/** Decides for each good backup whether it is kept. @param unreadable names of backups that could not be read back */
+/** Decides for each good backup whether it is kept. `unreadableBackups` names those that could not be read back. */
 export function decideRetention(
   backups: readonly AssessedBackup[],
   rules: PruneRules,

@@ -31,7 +31,7 @@ export function listAgentsInReplicatedLog(
   })
 }
 
-/** Lists the agents in a response of `/registrar(1)/registry`. @throws ZodError if `body` is not such a response */
+/** Lists the agents in a response of `/registrar(1)/registry`. @throws ZodError if it is not such a response */
 export const listAgentsInRegistry = (objectName: string, registryResponseJson: unknown): RegistryAgentList =>
   agentsOf(objectName, parseRegistry(registryResponseJson))
 

@@ -40,7 +40,7 @@ export interface BackupContentVerifier {
 
 /**
  * Creates a decoder that checks each object against the manifest.
- * @param folder an empty, private folder for ZooKeeper's files, which the caller removes
+ * @param tempDir an empty, private folder for ZooKeeper's files, which the caller removes
  * @param clusterId undefined for an ensemble, whose data holds no cluster id
  */
 export function createBackupContentVerifier(tempDir: string, clusterId: string | undefined): BackupContentVerifier {

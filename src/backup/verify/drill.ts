@@ -33,7 +33,7 @@ export interface TrialRestoreResult extends ScratchServerComparison {
 const maxPortAttempts = 3
 
 /**
- * Runs a trial restore and compares every znode. `progress` receives the number compared so far.
+ * Runs a trial restore and compares every znode. `onProgress` receives the number compared so far.
  * @throws Error if no server can be started
  */
 export async function runTrialRestore(

@@ -174,8 +174,8 @@ async function drillEtcd(
 }
 
 /**
- * Adds to an older manifest what each replicated log lacks compared with the leader (`gapsByObject`). Newer manifests record
- * that themselves.
+ * Adds to an older manifest what each replicated log lacks compared with the leader (`staleByObject`). Newer manifests
+ * record that themselves.
  */
 const withBehind = (manifest: Manifest, staleByObject: DeepVerificationFindings['staleEntriesByObject']): Manifest => ({
   ...manifest,

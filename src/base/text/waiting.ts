@@ -16,8 +16,8 @@ let timer: NodeJS.Timeout | undefined
 let hiders = 0
 
 /**
- * Shows a line such as "Waiting for the login to m2" until `work` resolves or rejects. There, `subject` is
- * `the login to` and `target` is `m2`.
+ * Shows a line such as "Waiting for the login to m2" until `awaitedPromise` resolves or rejects. There, `waitPhrase` is
+ * `the login to` and `targetName` is `m2`.
  */
 export function withWaitIndicator<T>(waitPhrase: string, targetName: string, awaitedPromise: Promise<T>): Promise<T> {
   if (!canRedrawTerminal(process.stderr)) return awaitedPromise

@@ -27,8 +27,7 @@ const maxLiveWarnings = 2
 const cutToOneLine = (line: string): string => (line.length > 78 ? `${line.slice(0, 77)}…` : line)
 
 /**
- * Returns the header, rows and footer of the progress screen. `height` is in lines, and `now` in milliseconds since the
- * epoch.
+ * Returns the header, rows and footer of the progress screen. `nowMs` counts from the epoch.
  */
 export function buildProgressScreenContent(
   tracker: ProgressTracker,

@@ -20,7 +20,7 @@ import { getPartLabels } from './titles.ts'
 const maxLogEvents = 5000
 
 /**
- * Returns the HTML report of a run. `status` is the run's state in one word.
+ * Returns the HTML report of a run. `statusWord` is the run's state in one word.
  * @throws if the first event is not `run-started`
  */
 export function renderRunReportHtml(events: readonly JournaledEvent[], state: RunState, statusWord: string): string {

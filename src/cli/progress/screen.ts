@@ -63,8 +63,8 @@ export class ProgressScreen extends DefaultRenderer {
   #debugBuffer: ReturnType<typeof bufferDebugLines> | undefined
 
   /**
-   * If `isFinal` is true, the screen is drawn once and left on the terminal. Otherwise it is redrawn, cut to the width,
-   * and erased at the end.
+   * If `isFinalFrame` is true, the screen is drawn once and left on the terminal. Otherwise it is redrawn, cut to the
+   * width, and erased at the end.
    */
   constructor(terminalStream: NodeJS.WriteStream, options: ProgressScreenOptions, isFinalFrame: boolean) {
     const listrTasks: ListrDefaultRendererTask[] = []
@@ -167,7 +167,7 @@ const taskStateByMark: { readonly [M in StatusMark]: ListrTaskState } = {
   stands: ListrTaskState.CANCELLED,
 }
 
-/** Turns rows into tasks that are only displayed, never run. `columns` shrinks by two per nesting level. */
+/** Turns rows into tasks that are only displayed, never run. `maxColumns` shrinks by two per nesting level. */
 function updateListrTasksFromRows(
   listrTasks: ListrDefaultRendererTask[],
   rows: readonly ScreenRow[],

@@ -14,7 +14,7 @@ interface RollingTimes {
   /** Nodes on a second try, which may have had little left to do. */
   readonly retriedNodes: Set<NodeName>
   doneNodeCount: number
-  /** The number of nodes that were timed. `tookMs` is their total time. */
+  /** The number of nodes that were timed. `totalMs` is their total time. */
   timedCount: number
   totalMs: number
   slowestMs: number

@@ -25,7 +25,7 @@ export function toSubmittableDefinition(definition: AppDefinition): AppDefinitio
   return { ...Object.fromEntries(keptEntries), id: toAbsoluteAppId(definition.id) }
 }
 
-/** Returns the definition as Marathon will eventually report it. Without `settings`, an omitted role stays unset. */
+/** Returns the definition as Marathon will eventually report it. Without settings, an omitted role stays unset. */
 export function normalizeDefinition(
   appOrPodKind: AppOrPodKind,
   definition: AppDefinition,
@@ -53,7 +53,7 @@ export function withoutHaproxyStartedAtLabel(definition: AppDefinition): AppDefi
 
 /**
  * Returns the names of the fields that Marathon would change. Values are not returned, because env may hold secrets.
- * Without `settings`, an omitted role equals any other.
+ * Without `marathonSettings`, an omitted role equals any other.
  */
 export function diffDefinitionFields(
   appOrPodKind: AppOrPodKind,

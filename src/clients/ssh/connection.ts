@@ -201,8 +201,8 @@ export class SshConnection {
   }
 
   /**
-   * Waits for `startOperation` to settle, and rejects on a timeout, an abort or a lost connection. `over()` returns true once
-   * the wait has ended.
+   * Waits for `startOperation` to settle, and rejects on a timeout, an abort or a lost connection. `isSettled()`
+   * returns true once the wait has ended.
    */
   wait<T>(
     operationLabel: string,

@@ -67,7 +67,7 @@ const nothing = Buffer.alloc(0)
 const exitMarkLength = (markToken: string): number => markToken.length + 11
 
 /**
- * Creates a parser for stdout (with `hasExitMark`) or stderr (start mark only). Everything before the start mark is
+ * Creates a parser for stdout (with `expectsExitMark`) or stderr (start mark only). Everything before the start mark is
  * dropped.
  */
 export function createScriptOutputParser(markToken: string, expectsExitMark: boolean): ScriptOutputParser {

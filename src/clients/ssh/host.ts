@@ -67,7 +67,7 @@ export interface HttpRequest {
 
 /**
  * An SSH connection to one node. Methods throw the errors in `src/clients/ssh/errors.ts`. After `SshConnectionLostError`,
- * get a new Host from `Hosts.host()`.
+ * get a new Host from `HostPool.host()`.
  */
 export interface Host {
   /** The node's name, such as `m1`. */

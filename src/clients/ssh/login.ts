@@ -39,7 +39,7 @@ export class SshLogin {
     this.#target = target
   }
 
-  /** Call this after `client.connect`. `giveUp` is called once the server takes no more keys. */
+  /** Call this after `client.connect`. `onNoMoreKeysAllowed` is called once the server takes no more keys. */
   watchAnswers({ _protocol: ssh2Protocol }: AnsweredClient, onNoMoreKeysAllowed: () => void): void {
     if (!ssh2Protocol) return
     const { USERAUTH_FAILURE: ssh2FailureHandler } = ssh2Protocol._handlers

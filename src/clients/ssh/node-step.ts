@@ -62,7 +62,7 @@ export interface FollowStepOptions {
   /**
    * Called each time the node has no new output. If it throws, `followNodeStep` ends with that error.
    * @param silentSeconds the time since the last output
-   * @param followedSeconds the part of that time that this call has waited
+   * @param silentSecondsObserved the part of that time that this call has waited
    */
   silent?(silentSeconds: number, silentSecondsObserved: number): void
   readonly signal?: AbortSignal

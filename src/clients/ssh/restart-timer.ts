@@ -12,8 +12,8 @@ const armScript = readScript(import.meta, 'scripts/arm-timer.sh')
 const disarmScript = readScript(import.meta, 'scripts/disarm-timer.sh')
 
 /**
- * Arms a systemd timer on the node: after `seconds` (without AccuracySec up to a minute later), root runs `script`. A
- * reboot removes the timer, but also starts the services.
+ * Arms a systemd timer on the node: after `delaySeconds` (without AccuracySec up to a minute later), root runs
+ * `script`. A reboot removes the timer, but also starts the services.
  * @throws ScriptFailedError if the timer is not armed
  */
 export async function armRestartTimer(

@@ -35,8 +35,8 @@ export interface StepScriptOutput {
   /** The text that follows the state report. */
   readonly restText: string
   /**
-   * The outcome of a start: whether the step was started or found (`start`), a higher token and its owner (`fenced`),
-   * or another running step (`busy`).
+   * The outcome of a start: whether the step was started or found (`start`), a higher token and its owner
+   * (`higherTokenAndRun`), or another running step (`otherRunningStep`).
    */
   readonly start?: 'begun' | 'found'
   readonly higherTokenAndRun?: string

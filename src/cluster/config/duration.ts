@@ -31,7 +31,7 @@ export function formatDuration(seconds: number): string {
   return amountTexts.length > 0 ? amountTexts.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
 }
 
-/** Formats the time since `time` in its largest units: `3 d 2 h`, `1 h 5 min`. */
+/** Formats the time since `pastTime` in its largest units: `3 d 2 h`, `1 h 5 min`. */
 export function formatAge(pastTime: string | Date, now: Date, maxUnitCount = 2): string {
   const ageSeconds = Math.max(0, (now.getTime() - new Date(pastTime).getTime()) / 1000)
   const wholeDays = Math.floor(ageSeconds / units.d)

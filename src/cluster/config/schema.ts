@@ -112,10 +112,6 @@ const store = z.union([
   }),
 ])
 
-/**
- * An absolute path on a node. Only safe characters are allowed, because these paths end up in systemd units and shell
- * word lists.
- */
 /** An ensemble member, as `init` discovered it from the running process. Every login checks it against the machine. */
 export const ensembleMemberSchema = z.strictObject({
   name,

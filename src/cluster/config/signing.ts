@@ -29,7 +29,7 @@ export interface SigningKeys {
 /**
  * Gives access to the signing key at `path` and to the trusted public keys.
  * @param keyComment `user@host`, written into a new key
- * @param signerLines the `signerLines` lines of the cluster file, already validated
+ * @param signerLines the `signers` lines of the cluster file, already validated
  */
 export function openSigningKeys(path: string, keyComment: string, signerLines: readonly string[]): SigningKeys {
   let cachedUsableKey: Extract<OwnKey, { kind: 'usable' }> | undefined

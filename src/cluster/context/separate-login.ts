@@ -9,7 +9,7 @@ import type { ClusterContext } from './cluster-context.ts'
 import { listMastersWithShell } from './kind.ts'
 import { createClusterContext, openOtherHost } from './open.ts'
 
-/** Runs `work` on a new connection, and then cuts it as if the network had failed. */
+/** Runs `useHost` on a new connection, and then cuts it as if the network had failed. */
 export async function withSeparateSshConnection<T>(
   ctx: ClusterContext,
   nodeName: NodeName,

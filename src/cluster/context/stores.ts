@@ -74,7 +74,7 @@ type Failure = ReturnType<typeof toErrorJson>
 type WithCopies<Json> = Json & { readonly copies?: readonly ({ readonly name: string } & (Json | Failure))[] }
 
 /**
- * Runs `work` on each store in turn, or just on `storeName`. A failing store does not stop the others.
+ * Runs `runInStore` on each store in turn, or just on `onlyStoreName`. A failing store does not stop the others.
  * @throws DcosctlError at the end if the main store gave no answer at all
  */
 export async function runInEveryStore<Json extends object>(

@@ -34,7 +34,7 @@ export async function fetchInstallerSettings(
   return settings
 }
 
-/** Returns the names of the settings that differ from the backup's, with `masters` as its master_list. */
+/** Returns the names of the settings that differ from the backup's, with `masterIps` as its master_list. */
 export const listUnwantedChanges = (
   backupSettings: DcosSettings,
   installerSettings: DcosSettings,

@@ -12,7 +12,7 @@ import { listContainerizers } from '../next-start/agent-problems.ts'
 import type { NextStart } from '../next-start/next-start.ts'
 import { fetchNextStart } from './next-start.ts'
 
-/** @param tasks those that run on the agent. List them first, since a later task may lack its checkpoint here. */
+/** List `tasksOnAgent` before you call this, since a later task may lack its checkpoint here. */
 export async function findEndingTasks(
   ctx: Pick<ClusterContext, 'hosts' | 'cache'>,
   agentName: NodeName,

@@ -34,8 +34,8 @@ export const findNewestBackup = async (
 ): Promise<NewestGoodBackupResult> => findNewestGoodBackup(await getBackupCatalog(ctx), isWanted)
 
 /**
- * Returns the last good backup that finished before `timestamp` (ISO 8601). Used only for hints, so a slow or failing store
- * gives undefined.
+ * Returns the last good backup that finished before `cutoffIsoTime` (ISO 8601). Used only for hints, so a slow or
+ * failing store gives undefined.
  */
 export async function findLastBackupBefore(ctx: ClusterContext, cutoffIsoTime: string): Promise<string | undefined> {
   const search = findNewestBackup(ctx, ({ finished }) => Date.parse(finished) < Date.parse(cutoffIsoTime))

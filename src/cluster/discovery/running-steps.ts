@@ -59,7 +59,7 @@ export function formatRunningStep({ node, run, part, ageSeconds, silentSeconds =
 
 /**
  * Returns a failing verdict if a step is running on one of these nodes, or else undefined.
- * @param outcomeIfUnknown the outcome if a node can't be asked; a restore must stay possible while a master is unreachable
+ * @param outcomeIfUnreachable can be `pass`, because a restore must stay possible while a master is unreachable
  */
 export async function checkNoRunningSteps(
   ctx: Pick<ClusterContext, 'hosts'>,

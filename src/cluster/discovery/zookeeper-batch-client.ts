@@ -15,7 +15,7 @@ interface BatchOptions {
 }
 
 /**
- * Runs `work` with a batch client, and closes the client afterwards.
+ * Runs `useClient` with a batch client, and closes the client afterwards.
  * @throws NodeError, NoZookeeperServerError, AuthFailedError
  */
 export async function withBatchClient<T>(

@@ -111,7 +111,7 @@ export async function openSessionOrReportTunnelFailure<T>(
   }
 }
 
-/** Runs `work` with a new session, and closes that afterwards. */
+/** Runs `useSession` with a new session, and closes that afterwards. */
 export async function withZookeeperSession<T>(
   ctx: ClusterContext,
   useSession: (session: ZookeeperSession) => Promise<T>,

@@ -6,8 +6,8 @@ import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 const listBoundUnitsScript = readScript(import.meta, 'scripts/list-bound-units.sh')
 
 /**
- * Returns which units a stop of `unit` would leave stopped, or undefined if none. dcosctl does not restart them, since
- * it can't tell when a broker is ready for the next one to stop.
+ * Returns which units a stop of `zookeeperUnit` would leave stopped, or undefined if none. dcosctl does not restart
+ * them, since it can't tell when a broker is ready for the next one to stop.
  */
 export async function findBoundUnitsProblem(host: Host, zookeeperUnit: string): Promise<string | undefined> {
   const unitListing = await runScriptOrThrow(host, 'listing the units that depend on ZooKeeper', listBoundUnitsScript, {

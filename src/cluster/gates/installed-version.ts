@@ -57,7 +57,7 @@ export const sameVersionCheck: GateCheck<'one-version'> = async (oneVersionCheck
   return (await compareNodeVersions({ ...oneVersionCheck, nodes: undroppedNodes }, ctx)).verdict
 }
 
-/** Returns the verdict and the number of distinct `versions`, which is 0 if a node could not report its own. */
+/** Returns the verdict and the number of distinct versions, which is 0 if a node could not report its own. */
 export async function compareNodeVersions(
   { nodes, version }: Pick<Extract<Check, { ask: 'one-version' }>, 'nodes' | 'version'>,
   ctx: ClusterContext,

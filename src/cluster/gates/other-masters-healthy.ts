@@ -69,8 +69,8 @@ const describeHealthy = (otherMasters: readonly NodeName[]): string =>
     : `${otherMasters.join(' and ')} ${otherMasters.length === 1 ? 'is' : 'are'} healthy`
 
 /**
- * Returns the failing ZooKeeper and registrar verdicts of the other masters. `node` is not checked: it may be their
- * leader, or be down.
+ * Returns the failing ZooKeeper and registrar verdicts of the other masters. `masterToStop` is not checked: it may be
+ * their leader, or be down.
  */
 async function findProblemsOfOthers(
   masterToStop: NodeName,

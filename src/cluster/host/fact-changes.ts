@@ -13,7 +13,7 @@ export interface FactChange {
 }
 
 interface CompareOptions {
-  /** True if `before` is of another node. */
+  /** True if `factsBefore` are those of another node. */
   readonly isPeer: boolean
   /** False if the two sets have HMACs under different keys. */
   readonly hasSameKey: boolean

@@ -57,7 +57,7 @@ export function parseHostNetwork(hostAddress: string, output: string): HostNetwo
 }
 
 /**
- * Returns why `source` can't connect to a port that a running service on `destination` opens only at times, as
+ * Returns why `sourceHost` can't connect to a port that a running service on `destinationHost` opens only at times, as
  * ZooKeeper does when it leads. While it is closed, a refusal is normal, and only their rules can show a firewall.
  */
 export function findFailureAtOccasionalPort(

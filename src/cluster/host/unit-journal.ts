@@ -47,7 +47,7 @@ interface Attempt {
 }
 
 /**
- * @param lines the entries that `journal` printed
+ * @param journalLines the entries that `journal` printed
  * @param redact removes secrets from a text. It gets whole lines together, since a secret may span several.
  */
 export function parseUnitJournal(

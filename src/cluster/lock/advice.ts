@@ -33,8 +33,8 @@ export const isDestructiveRestore = (restoreTarget: Run['restores']): restoreTar
 
 /**
  * Returns suggestions about the run that holds the lock. Pure.
- * @param runProcess the process that executes the run, as far as the cluster knows
- * @param goodBackupId the last backup before the run
+ * @param runProcessOwner the process that executes the run, as far as the cluster knows
+ * @param backupIdBeforeRun the last backup before the run
  */
 export function suggestForLock(
   lockingRun: Run,

@@ -23,7 +23,7 @@ export const listContainerizers = ({ flags }: MesosStart): readonly string[] =>
 
 const getRuntimeDir = ({ flags }: MesosStart): string => flags.get('runtime_dir') ?? '/var/run/mesos'
 
-/** @param knownAgent how the leader knows the agent. It has no id there while it is not registered. */
+/** The agent has no id in `agentAsLeaderKnowsIt` while it is not registered. */
 export function findAgentProblems(
   agentStart: AgentStart,
   agentAsLeaderKnowsIt: { readonly address: string; readonly agentId: string | undefined },

@@ -15,7 +15,7 @@ import {
 } from './problem.ts'
 import { mesosUnitNames, type RunningProcess, type UnitStart } from './units.ts'
 
-/** @param willReload true if systemd reads the unit files again before the start, as it does in an upgrade */
+/** @param willDaemonReload true if systemd reads the unit files again before the start, as it does in an upgrade */
 export async function findUnitProblems(
   hostProbes: HostProbes,
   unit: UnitStart,

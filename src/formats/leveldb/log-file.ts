@@ -102,8 +102,8 @@ function readFragment(file: string, fileBytes: Uint8Array, pos: number, blockByt
 }
 
 /**
- * Finds an intact record after `offset`. This distinguishes a damaged length, after which other records follow, from a
- * truncated record.
+ * Finds an intact record after `damagedOffset`. This distinguishes a damaged length, after which other records follow,
+ * from a truncated record.
  */
 function wholeRecordAfter(bytes: Uint8Array, damagedOffset: number): number | undefined {
   for (let scanOffset = damagedOffset + logHeaderBytes; scanOffset + logHeaderBytes <= bytes.length; scanOffset++) {

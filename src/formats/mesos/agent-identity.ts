@@ -43,7 +43,7 @@ export function decodeAgentInfo(slaveInfoProto: ProtobufMessage): AgentIdentity 
 
 /**
  * Returns the changes for which the agent would exit at every start.
- * @param policy its `--reconfiguration_policy`. `equal` allows no change, `additive` only additions.
+ * @param reconfigurationPolicy its `--reconfiguration_policy`. `equal` allows no change, `additive` only additions.
  */
 export function findRefusedIdentityChanges(
   oldIdentity: AgentIdentity,

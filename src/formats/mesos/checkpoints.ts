@@ -110,7 +110,7 @@ const resolveLatestRun = (link: string, target: string): string => `${posix.dirn
 
 const dockerContainerType = 1n
 
-/** @param metaContents the `metaContents` folder of the work directory, with only the latest agent below `slaves` */
+/** @param metaContents the `meta` folder of the work directory, with only the latest agent below `slaves` */
 export function readAgentCheckpoints(metaContents: FolderContents): AgentCheckpoints {
   const damagedFiles = findDamagedCheckpoints(metaContents)
   const damagedPaths = new Set(damagedFiles.map(({ path }) => path))

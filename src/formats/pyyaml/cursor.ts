@@ -62,7 +62,7 @@ export class Cursor {
     while (this.take(/#[^\n]*/y))
   }
 
-  /** Returns the result of `peek`, and goes back to where it began. */
+  /** Returns the result of `readAhead`, and goes back to where it began. */
   lookAhead<T>(readAhead: () => T): T {
     const { pos, line } = this
     const savedLineStartOffset = this.#lineStart

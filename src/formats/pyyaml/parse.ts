@@ -133,7 +133,7 @@ class Parser {
     })
   }
 
-  /** Reads a node that needs no lines of its own. `readRest` reads what follows an anchor or a tag. */
+  /** Reads a node that needs no lines of its own. */
   #readInline(parentColumn: number | undefined, readAfterAnchorOrTag: () => YamlNode): YamlNode {
     const cursor = this.#cursor
     const { line, next } = cursor

@@ -1,7 +1,7 @@
 // Reads little-endian numbers and varints from bytes.
 import { type FilePosition, ReplicatedLogDamageError } from './damage.ts'
 
-/** A sequential reader. It throws ReplicatedLogDamageError at `place` if the bytes are malformed or run out. */
+/** A sequential reader. It throws ReplicatedLogDamageError at `filePosition` if the bytes are malformed or run out. */
 export class ByteCursor {
   readonly #bytes: Uint8Array
   readonly #location: FilePosition

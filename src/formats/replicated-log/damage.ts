@@ -12,7 +12,7 @@ export class ReplicatedLogDamageError extends Error {
   readonly offset: number | undefined
   readonly problem: string
 
-  /** `position` without an offset means the whole file. */
+  /** `filePosition` without an offset means the whole file. */
   constructor(filePosition: { readonly file: string; readonly offset?: number }, problem: string) {
     super(`${filePosition.file}${filePosition.offset === undefined ? '' : `, byte ${filePosition.offset}`}: ${problem}`)
     this.name = 'ReplicatedLogDamageError'

@@ -2,7 +2,7 @@
 import { ByteCursor } from './cursor.ts'
 import { type FilePosition, ReplicatedLogDamageError } from './damage.ts'
 
-/** One field as it was encoded. `bits` are little-endian. */
+/** One field as it was encoded. `fixedBytes` are little-endian. */
 type WireField =
   | { readonly fieldNumber: number; readonly kind: 'varint'; readonly value: bigint }
   | { readonly fieldNumber: number; readonly kind: 'bytes'; readonly value: Uint8Array }

@@ -8,7 +8,7 @@ const MODULUS = 65_521
 const BYTES_AT_ONCE = 80
 
 /**
- * Computes the checksum of a byte range. `seed` is the checksum so far, which is 1 at the start of a file or record.
+ * Computes the checksum of a byte range. `priorChecksum` is 1 at the start of a file or record.
  */
 export const adler32 = (bytes: Uint8Array, startOffset = 0, endOffset = bytes.length, priorChecksum = 1): number =>
   adler32FromView(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), startOffset, endOffset, priorChecksum)

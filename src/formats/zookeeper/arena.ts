@@ -32,7 +32,7 @@ export class ByteArena {
   #sharedBlockIndex = 0
   #sharedUsedBytes = BLOCK_BYTES
 
-  /** Allocates `roundUpToSizeClass(bytes)` bytes and returns their address, which is never 0. */
+  /** Allocates `roundUpToSizeClass(byteCount)` bytes and returns their address, which is never 0. */
   take(byteCount: number): number {
     const sizeClassBytes = roundUpToSizeClass(byteCount)
     if (sizeClassBytes > LARGEST_SHARED) return this.#add(sizeClassBytes) * UNITS_PER_BLOCK

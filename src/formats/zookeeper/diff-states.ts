@@ -28,7 +28,7 @@ interface ZnodeSummaryFields {
   readonly mtime: number
 }
 
-/** Yields the znodes that differ between two trees. `isWanted` filters them by tree key. */
+/** Yields the znodes that differ between two trees. `isZnodeWanted` filters them by tree key. */
 export async function* diffDataTrees(
   oldTree: DataTree,
   newTree: DataTree,

@@ -42,7 +42,7 @@ export class DigestTracker {
   verdict: DigestVerdict = 'none'
   #ownDigest: TreeDigestAtZxid | undefined
 
-  /** @param ownDigest the snapshot's digest, if it has one */
+  /** @param snapshotDigest the snapshot's digest, if it has one */
   constructor(snapshotDigest: TreeDigestAtZxid | undefined) {
     this.#ownDigest = snapshotDigest
   }

@@ -153,7 +153,7 @@ export async function checkSnapshotFile(
   }
 }
 
-/** Yields the snapshots to build on, newest first. Damaged ones are reported to `addNotes` and skipped. */
+/** Yields the snapshots to build on, newest first. Damaged ones go to `reportDamageNotes` and are skipped. */
 export async function* iterateIntactSnapshotsNewestFirst(
   dataFiles: ZookeeperDataFiles,
   snapshots: readonly SnapshotFileInfo[],

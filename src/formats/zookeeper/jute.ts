@@ -8,14 +8,14 @@ import { DamagedFileError } from './damage.ts'
 /** A string with one character per byte ('latin1'), so that text can be written back unchanged. */
 export type ByteString = string
 
-/** Reads one record in place. Throws `DamagedFileError` with offsets counted from `origin`. */
+/** Reads one record in place. Throws `DamagedFileError` with offsets in the file. */
 export class JuteReader {
   readonly bytes: Buffer
   readonly end: number
   pos: number
   readonly #fileOffset: number
 
-  /** Reads `bytes[start, end)`; `fileOffset` is the file's offset of `bytes[0]`. */
+  /** Reads `bytes[startOffset, endOffset)`; `bufferFileOffset` is the file's offset of `bytes[0]`. */
   constructor(bytes: Buffer, startOffset = 0, endOffset = bytes.length, bufferFileOffset = 0) {
     this.bytes = bytes
     this.pos = startOffset

@@ -29,7 +29,7 @@ export class PathIndex {
     return this.#slots[2 * slot] ?? 0
   }
 
-  /** Adds an entry. `handle` must not be in the table yet. */
+  /** Adds an entry. `znodeHandle` must not be in the table yet. */
   add(znodeHandle: number, hash: number): void {
     if (this.#entryCount * 3 >= (this.#slotMask + 1) * 2) this.#grow()
     this.#put(znodeHandle, hash)

@@ -17,7 +17,7 @@ export interface Quota {
   readonly usage: Readonly<Record<'znodes' | 'bytes', number>>
 }
 
-/** @param textByPath the data of the znodes below /zookeeper/quota, such as `count=-1,bytes=-1=;countHardLimit=8` */
+/** Parses the data of the znodes below /zookeeper/quota, such as `count=-1,bytes=-1=;countHardLimit=8`. */
 export function parseQuotas(quotaTextByZnodePath: ReadonlyMap<ByteString, string>): readonly Quota[] {
   return [...quotaTextByZnodePath].flatMap(([limitsZnodePath, limitsText]) => {
     if (!limitsZnodePath.endsWith(LIMITS)) return []

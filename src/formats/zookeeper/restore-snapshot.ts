@@ -66,7 +66,7 @@ export async function* encodeRestoreSnapshot(state: DataTree, options: RestoreSn
   yield* encodeSnapshot(aclIdTable, restoreSnapshotZnodes(state, options))
 }
 
-/** Counts the znodes that a restore keeps and leaves out. `kib` is an upper bound for the size of its snapshot. */
+/** Counts the znodes that a restore keeps and leaves out, and gives an upper bound for the size of its snapshot. */
 export async function measureRestoreSnapshot(
   dataTree: DataTree,
 ): Promise<{ znodeCounts: RestoreSnapshotZnodeCounts; maxSnapshotKib: number }> {

@@ -52,7 +52,7 @@ export function readPersistedStat(snapshotBytes: Uint8Array, statOffset: number)
 const isZero = (bytes: Uint8Array, longOffset: number): boolean =>
   readInt32BE(bytes, longOffset) === 0 && readInt32BE(bytes, longOffset + 4) === 0
 
-/** Returns `knownZxid` if the same bytes are at `knownOffset`. */
+/** Returns `knownZxid` if the same bytes are at `knownZxidOffset`. */
 function zxidAt(bytes: Uint8Array, zxidOffset: number, knownZxidOffset: number, knownZxid: bigint): bigint {
   const equalsKnownZxid =
     readInt32BE(bytes, zxidOffset + 4) === readInt32BE(bytes, knownZxidOffset + 4) &&
@@ -141,7 +141,7 @@ export class SnapshotZnode {
     return this.#dataEnd + 8 + PERSISTED_STAT_BYTES - this.#znodeStart
   }
 
-  /** Copies the serialized znode. `target` needs `size` free bytes; read the copy with `SnapshotZnode.at`. */
+  /** Copies the serialized znode. `targetBuffer` needs `size` free bytes; read the copy with `SnapshotZnode.at`. */
   copyTo(targetBuffer: Buffer, targetOffset: number): void {
     this.bytes.copy(targetBuffer, targetOffset, this.#znodeStart, this.#znodeStart + this.size)
   }

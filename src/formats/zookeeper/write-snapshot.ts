@@ -16,7 +16,7 @@ const END = Buffer.from([0, 0, 0, 1, 0x2f])
 
 export type ZnodeBatches = AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>
 
-/** Encodes a snapshot. `aclIds` must contain the ACL of every znode, and parents must come before their children. */
+/** Encodes a snapshot. `aclIdTable` must have the ACL of every znode, and parents must come before their children. */
 export async function* encodeSnapshot(aclIdTable: AclIdTable, znodeBatches: ZnodeBatches): AsyncGenerator<Buffer> {
   const chunkWriter = new Chunks()
   yield* chunkWriter.take(head(aclIdTable))

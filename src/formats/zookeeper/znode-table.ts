@@ -246,7 +246,7 @@ export class ZnodeTable {
     return handle
   }
 
-  /** Moves everything but the data to a piece of at least `minBytes` bytes. */
+  /** Moves everything but the data to a piece of at least `minCapacityBytes` bytes. */
   #move(handle: ZnodeHandle, minCapacityBytes: number): void {
     const newCapacity = roundUpToSizeClass(minCapacityBytes)
     const oldAddress = this.#addressByHandle[handle] ?? 0

@@ -21,7 +21,7 @@ import {
 import type { HealthCheckResult } from '../health-check.ts'
 import type { RunningStepsAndOutdatedAgents } from '../steps-and-outdated-agents.ts'
 
-/** Evidence from one node. `clockSkew` is the minimum and maximum number of seconds that its clock is ahead of ours. */
+/** Evidence from one node. `skewSeconds` is the least and the most by which its clock is ahead of ours. */
 export type NodeEvidenceWithClockOffset = NodeDiagnostics & { readonly skewSeconds?: readonly [number, number] }
 
 /** The run that holds the lock. */
@@ -130,7 +130,7 @@ export const hasZookeeperQuorum = ({ masters }: HostEvidence): boolean =>
 
 export const isDcosUnit = ({ unit }: SystemdUnitDiagnostics): boolean => unit?.startsWith(dcosUnitPrefix) ?? false
 
-/** @param actionText the words before the command */
+/** @param suggestionLabel the words before the command */
 export function suggestRestart(suggestionLabel: string, failedUnit: UnhealthyUnit): Suggestion {
   const { node, service, unit } = failedUnit
   if (unit === undefined) return `${suggestionLabel} on ${node}, the way it was started there`

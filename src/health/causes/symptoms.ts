@@ -63,8 +63,8 @@ export function areMastersHealthy(masters: HostEvidence['masters']): boolean {
 }
 
 /**
- * Returns the symptoms that are a necessary consequence of `symptom`. Covers only inspected nodes whose services are
- * running or restarting.
+ * Returns the symptoms that are a necessary consequence of `rootSymptom`. Covers only inspected nodes whose services
+ * are running or restarting.
  */
 export function findDependentSymptoms(rootSymptom: Symptom, evidence: HostEvidence): readonly Symptom[] {
   const { masters } = evidence

@@ -16,8 +16,8 @@ const bunChecksUrl = 'https://github.com/mesosphere/bun/blob/master/checks/searc
 const zookeeperAdminUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html'
 
 /**
- * Reports a problem if the journal has more than `limit` matching entries.
- * @param count undefined if the journal could not be read to its end
+ * Reports a problem if the journal has more than `maxEntryCount` matching entries.
+ * @param journalEntryCount undefined if the journal could not be read to its end
  */
 const checkJournalCount = (
   journalEntryCount: number | undefined,

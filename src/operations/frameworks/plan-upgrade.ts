@@ -172,7 +172,7 @@ function describeDifferences(
 
 /**
  * Returns the names of the options that the package's schema doesn't have, such as `storage.host-volume`, never their
- * values. Cosmos silently ignores them. `schema` is the package's `config`, a JSON Schema.
+ * values. Cosmos silently ignores them. `optionsSchema` is the package's `config`, a JSON Schema.
  */
 function findIgnoredOptions(packageOptions: unknown, optionsSchema: unknown, namePrefix = ''): readonly string[] {
   if (!isObject(packageOptions) || !isObject(optionsSchema) || !isObject(optionsSchema.properties)) return []

@@ -39,7 +39,7 @@ export interface RecoveredClusterFileAndHosts {
 }
 
 /**
- * Writes the recovered cluster file to `path`, and the known hosts next to it.
+ * Writes the recovered cluster file to `clusterFilePath`, and the known hosts next to it.
  * @throws DcosctlError, StoreError; then nothing was written
  */
 export async function recoverClusterFileFromStore(

@@ -31,7 +31,7 @@ export class DiscoverySshHostPool implements HostPool {
 
   /**
    * Creates the pool without logging in yet.
-   * @param newKnownHosts the known_hosts file that confirmed keys are saved to
+   * @param hostsPath the known_hosts file that confirmed keys are saved to
    */
   constructor(firstHost: string, sshAccess: DiscoveredSshSettings, hostsPath: string, log: (message: string) => void) {
     this.access = sshAccess
@@ -52,7 +52,7 @@ export class DiscoverySshHostPool implements HostPool {
 
   /**
    * Logs in to the first node.
-   * @param address the address that its services listen on, once that is known
+   * @param nodeAddress the address that its services listen on, once that is known
    */
   async reachFirst(nodeAddress: string = this.firstNode.address): Promise<Host> {
     this.firstNode = { ...this.firstNode, address: nodeAddress }

@@ -46,7 +46,7 @@ export const pathOrLinkExists = (path: string): Promise<boolean> =>
   )
 
 /**
- * True if `path` is `folder` or inside it, by name, through symlinks or through a bind mount. Both must be absolute.
+ * True if `testedPath` is `folder` or inside it, by name, through symlinks or a bind mount. Both must be absolute.
  */
 export async function isPathInsideFolder(folder: string, testedPath: string): Promise<boolean> {
   const realParent = await realpath(dirname(testedPath)).catch(() => undefined)

@@ -43,7 +43,7 @@ const getSwitchVariables = (programSwitch: ProgramSwitch): ScriptVariables => ({
   relinkScript: withPrograms(ownerScripts.relink, programSwitch),
 })
 
-/** @param keptPaths the data folders and settings, which must not be among the programs */
+/** @param dataAndConfigPaths the data folders and settings, which must not be among the programs */
 export const buildCheckProgramsScript = (programSwitch: ProgramSwitch, dataAndConfigPaths: readonly string[]): string =>
   withPrograms(checkProgramsScript, programSwitch, getCheckVariables(programSwitch, dataAndConfigPaths))
 

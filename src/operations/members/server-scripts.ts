@@ -102,7 +102,7 @@ export function buildChangeSettingsScript(zooCfgPath: string, changes: readonly 
 export const buildConfigureScript = (server: ServerToRestart, editSettingsScriptText: string): string =>
   withVariables(configureScript, { ...getServerVariables(server), editScript: editSettingsScriptText })
 
-/** @param isSwitched true if zoo.cfg names the new folders already */
+/** @param usesNewFolders true if zoo.cfg names the new folders already */
 export const buildDataFilesScript = ({ from, to }: DataMove, usesNewFolders: boolean): string =>
   withVariables(dataFilesScript, {
     oldData: from.dataDir,

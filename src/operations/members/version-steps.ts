@@ -141,7 +141,7 @@ export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): Vers
   }
 }
 
-/** Says until when `from` can read what `to` has written. */
+/** Says until when `oldVersion` can read what `newVersion` has written. */
 export function describeRollbackLimit(oldVersion: string, newVersion: string): string {
   if (isOlder(oldVersion, '3.5.0') && !isOlder(newVersion, '3.5.0'))
     return `until a client uses what ${oldVersion} can't replay: containers, TTL znodes, reconfig, or a create that returns a stat. That can happen as soon as ${newVersion} leads`

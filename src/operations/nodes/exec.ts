@@ -29,7 +29,7 @@ const timeoutExitCodes: readonly number[] = [124, 137]
 /** Extra time for the node to kill the command and report back. */
 const graceMs = 15_000
 
-/** Runs the command on all nodes. `onResult` is called for each node as soon as it is done. */
+/** Runs the command on all nodes. `onNodeResult` is called for each node as soon as it is done. */
 export async function execOnNodes(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],

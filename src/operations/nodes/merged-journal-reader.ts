@@ -59,9 +59,9 @@ export function createMergedJournalReader(
     },
 
     /**
-     * Reads new entries from all nodes and passes them to the listener. If `expectsMore` is true, another call follows soon,
-     * so entries newer than the earliest node's answer are held back for one round to keep the order. Never longer, or
-     * one wrong clock would hide all other nodes' entries.
+     * Reads new entries from all nodes and passes them to the listener. If `willReadAgain` is true, another call
+     * follows soon, so entries newer than the earliest node's answer are held back for one round to keep the order.
+     * Never longer, or one wrong clock would hide all other nodes' entries.
      */
     async read(willReadAgain: boolean): Promise<void> {
       const readResults = await mapParallel(nodes, maxParallelNodes, readJournal)

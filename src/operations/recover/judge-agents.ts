@@ -35,7 +35,7 @@ export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], backupDco
 
 /**
  * Refuses masters of another cluster id that are in use: a newly installed cluster has no apps, and only our agents.
- * @param ourAddresses the addresses of the agents that the backup, a survivor or the cluster file knows
+ * @param ourAgentIps the addresses of the agents that the backup, a survivor or the cluster file knows
  * @throws DcosctlError REFUSED
  */
 export function refuseOtherCluster(

@@ -15,7 +15,7 @@ export interface AddressChange {
   readonly hasStaticList: boolean
 }
 
-/** @param unreachableIds the agents that the recovered registry has as unreachable, and so without an address */
+/** @param unreachableAgentIds the agents that the recovered registry has as unreachable, and so without an address */
 export function assessAddressChange(
   { oldAddresses, current, hasStaticList }: AddressChange,
   agents: readonly SurveyedAgent[],

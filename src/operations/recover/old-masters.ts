@@ -72,7 +72,7 @@ export async function findFormerAddresses(
 
 /**
  * Returns the other addresses at which agents look for masters. Only they know of a move since the backup.
- * @param knownAddresses the result of `findFormerAddresses`
+ * @param formerAddresses the result of `findFormerAddresses`
  * @throws DcosctlError REFUSED if a master still answers at one
  */
 export async function findAddressesOnAgents(

@@ -105,7 +105,7 @@ export interface SurveyedAgent {
   readonly mesos: { readonly id: string | undefined; readonly tasks: readonly AgentTask[] } | { readonly why: string }
 }
 
-/** @param hostnames the agents' host names in the registries, which on DC/OS are their addresses */
+/** @param agentHosts the agents' host names in the registries, which on DC/OS are their addresses */
 export function surveyAgents(ctx: ClusterContext, agentHosts: readonly string[]): Promise<readonly SurveyedAgent[]> {
   const agentAddresses = [...new Set([...Object.keys(ctx.file.nodes), ...agentHosts])]
   return mapParallel(agentAddresses, maxParallelNodes, address => surveyAgent(ctx, address))

@@ -63,7 +63,7 @@ interface StoreSearchResult {
 /**
  * Returns suggestions of other stores or backups to restore from, best first. Only names backups that were seen in a
  * store.
- * @param damagedBackup the name of the backup that turned out to be damaged
+ * @param damagedBackupName the name of the backup that turned out to be damaged
  */
 export async function findRestoreAlternatives(
   ctx: ClusterContext,

@@ -104,7 +104,7 @@ function mayBeDamage(error: unknown): boolean {
 
 /**
  * Returns the error with suggestions of other backups to restore.
- * @param damagedBackup the name of the backup that turned out to be damaged
+ * @param damagedBackupName the name of the backup that turned out to be damaged
  */
 export async function withRestoreAlternatives(
   ctx: ClusterContext,

@@ -157,7 +157,7 @@ export async function planRestoreFromRequest(
   return { ...plan, accepted: [...acceptances, ...plan.accepted] }
 }
 
-/** @param ownerContext the context of the cluster that the backup is of */
+/** @param backupOwnerContext the context of the cluster that the backup is of */
 async function planFromBackup(
   ctx: ClusterContext,
   backupOwnerContext: ClusterContext,

@@ -14,7 +14,7 @@ import { getBackupChroot } from '../../store/restorable.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
 
-/** @param topZnodes what `listTopLevelZnodes` returns */
+/** @param topLevelZnodeNames what `listTopLevelZnodes` returns */
 type PlannerWithTop = (topLevelZnodeNames: readonly string[] | undefined) => RestorePlanner
 
 /** Makes a plan begin with the servers and what they hold. Nothing else tells the operator that they are the right ones. */

@@ -14,7 +14,7 @@ export interface AcceptRiskFlagValues {
 
 /**
  * Returns the operator's acceptance of the risk `riskName`.
- * @throws DcosctlError REFUSED with `refusalMessage` and the alternatives in `suggestions`, if it was not accepted
+ * @throws DcosctlError REFUSED with `refusalMessage` and `alternativeSuggestions`, if it was not accepted
  */
 export type RiskAcceptanceChecker = (
   riskName: string,

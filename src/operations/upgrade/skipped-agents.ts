@@ -10,7 +10,7 @@ import type { NodeName } from '../../plan/types.ts'
 
 /**
  * No gate waits for an agent that was drained and switched off. The plan and the report name it.
- * @param stillListed such agents that Mesos does not call unreachable yet
+ * @param offlineNames such agents that Mesos does not call unreachable yet
  */
 export async function addSkippedAgentsNote(
   ctx: ClusterContext,

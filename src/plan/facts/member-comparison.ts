@@ -77,7 +77,7 @@ export const treeComparisonCheckId = 'zookeeper-same-trees'
 
 /**
  * Suggests how to repair ZooKeeper members that have different data.
- * @param leader if diverged, it is rebuilt first, because the other members copy their data from the leader
+ * @param leaderName if diverged, it is rebuilt first, because the other members copy their data from the leader
  */
 export function suggestDisagreementFix(comparison: MemberComparison, leaderName?: NodeName): Suggestion {
   const divergedNames = findDivergedMembers(comparison)

@@ -51,7 +51,7 @@ interface BackupJson extends RunOutcomeJson {
 
 /**
  * Prints the plan with `--plan`; otherwise takes the backup and reports it.
- * @param saveMeasurements called after an unattended backup
+ * @param saveCheckMeasurements called after an unattended backup
  */
 export async function runBackupCommand(
   flags: BackupFlags,

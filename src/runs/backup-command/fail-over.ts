@@ -29,7 +29,7 @@ export interface BackupRunResult extends RunResult {
 /**
  * Takes the backup in the first store that works. Skips a store that fails its test or fails during the backup, for
  * example because it is full. If all fail the test, the run waits for the first one, as it would for a single store.
- * @param storeName use this store and no other
+ * @param onlyStoreName use this store and no other
  */
 export async function backUpToFirstWorkingStore(
   ctx: ClusterContext,

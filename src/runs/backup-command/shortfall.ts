@@ -79,7 +79,7 @@ async function assessNewBackup(
 
 /**
  * Copies a new backup to the other stores. Returns an error, or undefined if the backup is complete and in every store.
- * @param backup undefined if the store has stopped answering
+ * @param newBackup undefined if the store has stopped answering
  */
 export async function copyBackupAndReportGaps(
   clusterFile: ClusterFile,

@@ -10,8 +10,8 @@ import {
 } from './backup-notice.ts'
 
 /**
- * Returns a backup's metrics in Prometheus format. `lastSuccess` is the newest successful backup from this host, so
- * that a failed backup does not hide it.
+ * Returns a backup's metrics in Prometheus format. `lastLocalSuccess` is the newest successful backup from this host,
+ * so that a failed backup does not hide it.
  */
 export function formatBackupMetrics(
   notice: BackupStartedNotice | BackupEndedNotice,

@@ -34,7 +34,7 @@ export interface ScratchServerComparison {
 interface CompareOptions {
   /** The expected tree, replayed by the rules of the running server, not of the version that wrote the files. */
   readonly expectedTree: DataTree
-  /** The last transaction in `state`. */
+  /** The last transaction in `expectedTree`. */
   readonly zxid: bigint
   readonly progress?: (comparedZnodeCount: number) => void
 }
@@ -89,7 +89,7 @@ export async function compareScratchZookeeperWithBackup(
   return { znodes: comparedCount, differences: firstDiffs, differing: diffCount, excluded: [...exclusionLabels].sort() }
 }
 
-/** Asks the server for each znode of `backupTree`, many at once. `served` is undefined if the server lacks it. */
+/** Asks the server for each znode of `backupTree`, many at once. `servedZnode` is undefined if the server lacks it. */
 export async function readEachServedZnode(
   client: BatchClient,
   backupTree: DataTree,

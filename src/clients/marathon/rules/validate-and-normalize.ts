@@ -115,7 +115,7 @@ export interface NormalizedDefinitionWithIssues {
 }
 
 /**
- * Applies Marathon's rules to any value. With `lasting`, the result is what Marathon returns after it has been
+ * Applies Marathon's rules to any value. With `asAfterRestart`, the result is what Marathon returns after it has been
  * restarted.
  */
 export function validateAndNormalizeDefinition(

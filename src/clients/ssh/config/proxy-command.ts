@@ -3,7 +3,7 @@ import { type SshConfigLine, SshConfigLineError, type UntrustedSshFile } from '.
 import { getTokenValue, type SshTokenValues } from './tokens.ts'
 
 export interface ProxyCommand {
-  /** For a shell. It may contain a secret, so messages show `location` instead. */
+  /** For a shell. It may contain a secret, so messages show `fileAndLine` instead. */
   readonly command: string
   /** `file:line`. */
   readonly fileAndLine: string
@@ -18,7 +18,7 @@ const plainUser = /^\w[\w.@-]*$/
 
 /**
  * Expands the tokens of a ProxyCommand.
- * @param untrusted a file that was read for this host, and that somebody else could have written
+ * @param unsafeFile a file that was read for this host, and that somebody else could have written
  * @throws SshConfigLineError
  */
 export function buildProxyCommand(

@@ -73,7 +73,7 @@ function copySkipped(reader: JuteReader, writer: FrameWriter, skipFields: () => 
   writer.raw(reader.bytes.subarray(skipStartOffset, reader.pos))
 }
 
-/** Copies a multi's headers, and calls `copyPart` after each but the last. */
+/** Copies a multi's headers, and calls `copyOperationBody` after each but the last. */
 function copyMulti(reader: JuteReader, writer: FrameWriter, copyOperationBody: (opCode: number) => void): void {
   for (;;) {
     const opCode = reader.int()

@@ -41,8 +41,8 @@ export interface BatchClientOptions {
 }
 
 /**
- * Receives a response. If `error` is 0, `bodyReader` holds it, and is valid only during the call. `zxid` is the state from
- * which the server answered.
+ * Receives a response. If `errorCode` is 0, `bodyReader` holds it, and is valid only during the call. `zxid` is the
+ * state from which the server answered.
  */
 export type BatchReplyHandler = (errorCode: number, bodyReader: JuteReader, zxid: bigint) => void
 
@@ -164,7 +164,7 @@ export class BatchClient {
     return this.#pendingRequests.length - this.#answeredCount
   }
 
-  /** Queues a request. `reply` is called exactly once, with `connectionLoss` if the connection was lost. */
+  /** Queues a request. `onReply` is called exactly once, with `connectionLoss` if the connection was lost. */
   ask(opCode: number, writeBody: (writer: FrameWriter) => void, onReply: BatchReplyHandler): void {
     if (this.why !== undefined) {
       onReply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
@@ -256,7 +256,7 @@ export class BatchClient {
     if (this.why === undefined) this.#onData()
   }
 
-  /** Calls `queueMoreRequests` now and after each chunk of responses, until `completion` settles. @throws if `completion` rejects */
+  /** Calls `queueMoreRequests` now and after each chunk of responses, until the promise settles. @throws its error */
   async pumpRequests(queueMoreRequests: () => void, allWorkDonePromise: Promise<void>): Promise<void> {
     // If the last reply's handler throws, no other request is left to report the dropped connection.
     const dropResolvers = Promise.withResolvers<never>()

@@ -27,7 +27,7 @@ export interface MultiReadResult<T> {
 }
 
 /**
- * Reads the data and stat of each path. `onAnswer` is called before any later event or response is handled.
+ * Reads the data and stat of each path. `captureStateAtAnswer` is called before any later event or response is handled.
  * @throws ZookeeperConnectionLostError, ZooKeeperError, ZookeeperProtocolError
  */
 export function readZnodesAtOnce<T>(

@@ -335,7 +335,7 @@ export class SessionConnection {
     if (oldestPendingRequest && silenceMs > this.#timeoutMs * silenceFraction) {
       this.socketClient.drop(`silent for ${Math.round(nowMs - this.#lastReceivedMs)} ms`)
     } else if (!oldestPendingRequest && nowMs - this.#sentAt > this.#timeoutMs * pingAfterFraction) {
-      // Ignore the result: `gone` reports a lost connection, and nobody waits for the ping itself.
+      // Ignore the result: `#gone` reports a lost connection, and nobody waits for the ping itself.
       this.ask(pingRequest, this.#timeoutMs).catch(() => {})
     }
   }

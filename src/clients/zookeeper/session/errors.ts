@@ -53,7 +53,7 @@ export class SessionExpiredError extends ZooKeeperError {}
 /** No server opened a session in time. The message has each server's answer. */
 export class NoZookeeperServerError extends ZooKeeperError {}
 
-/** The connection was lost. If `sent` is false, the request had no effect. Otherwise its outcome is unknown. */
+/** The connection was lost. If `wasRequestSent` is false, the request had no effect. Else its outcome is unknown. */
 export class ZookeeperConnectionLostError extends ZooKeeperError {
   readonly wasRequestSent: boolean
   constructor(message: string, wasRequestSent: boolean, cause?: unknown) {

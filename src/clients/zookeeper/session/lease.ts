@@ -30,7 +30,7 @@ const reportFraction = 1 / 10
 /** A safety margin for clocks that run at different speeds. */
 const driftFraction = 1 / 20
 
-/** Returns the lease after a successful handshake that was sent at `sentAt`. */
+/** Returns the lease after a successful handshake that was sent at `sentAtMs`. */
 export function renewLeaseOnHandshake(lease: SessionLease | undefined, sentAtMs: number): SessionLease {
   return { heardSince: Math.max(lease?.heardSince ?? sentAtMs, sentAtMs), reportedRequest: undefined, fresh: undefined }
 }

@@ -88,7 +88,7 @@ export class ZookeeperSocketClient {
   }
 
   /**
-   * Sends the handshake over a new connection. `granted`, `expired` or `gone` follows; the caller
+   * Sends the handshake over a new connection. `onGranted`, `onExpired` or `onDisconnected` follows; the caller
    * sets a time limit.
    */
   attach(socket: Duplex): void {

@@ -3,7 +3,7 @@
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 
 /**
- * How consistent a copy is. `exact`: the state at `zxid`. `except`: the same, apart from the znodes in `changed`.
+ * How consistent a copy is. `exact`: the state at `zxid`. `except`: the same, apart from the znodes in `changedPaths`.
  * `fuzzy`: each znode is from some zxid between `first` and `last`.
  */
 export type CopyConsistency =

@@ -23,7 +23,7 @@ export interface ZnodeApiDump extends ZnodeTotals {
   bytes(): AsyncGenerator<Uint8Array>
 }
 
-/** Runs `work` with a new session, and closes it afterwards. */
+/** Runs `useClient` with a new session, and closes it afterwards. */
 export type WithBatchClient = <T>(useClient: (batchClient: BatchClient) => Promise<T>) => Promise<T>
 
 export interface ZnodeDumpOptions {

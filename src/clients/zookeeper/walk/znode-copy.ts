@@ -111,7 +111,7 @@ export class ZnodeCopy {
     return bounds
   }
 
-  /** Returns the znodes whose stat counts other children than the copy has. The root has `omittedChildCount` more. */
+  /** Returns the znodes whose stat and copy differ in their child count. The root has `omittedRootChildCount` more. */
   findWrongChildCounts(omittedRootChildCount: number): readonly ByteString[] {
     const table = this.#znodeTable
     const childCountByHandle = new Int32Array(table.handlesEnd)

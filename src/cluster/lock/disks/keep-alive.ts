@@ -70,7 +70,7 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
     isRefreshing = true
     refreshDiskLocks(ctx, text)
       .then(confirmLockHeld)
-      .catch(() => {}) // `confirmLockHeld` has already aborted `lost` if the lock is gone.
+      .catch(() => {}) // `confirmLockHeld` has already aborted `lossSignal` if the lock is gone.
       .finally(() => {
         isRefreshing = false
       })

@@ -35,7 +35,7 @@ export async function readFencingToken(session: ZookeeperSession): Promise<Fenci
   return { token: parseFencingTokenCounter(data), version: stat.version }
 }
 
-/** Raises the counter together with `otherOperations`. @throws BadVersionError if somebody else was faster */
+/** Raises the counter together with `otherMultiOps`. @throws BadVersionError if somebody else was faster */
 export async function incrementFencingToken(
   session: ZookeeperSession,
   { token, version }: FencingTokenCounter,

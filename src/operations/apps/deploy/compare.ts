@@ -85,7 +85,7 @@ const toSurplus = ({ kind, id, definition, dependsOn }: AppOrPod): ComparedApp =
   instancesThen: 0,
 })
 
-/** Returns the group changes. Existing groups change only within `scope`, and never in merge mode. */
+/** Returns the group changes. Existing groups change only within `scopeId`, and never in merge mode. */
 export function planGroupChanges(
   desiredState: AppsAndGroups,
   live: MarathonAppsGroupsAndSettings,

@@ -173,7 +173,7 @@ function createExceptionsLookup(userGivenPath: string): (folder: string) => Prom
     const cachedExceptions = exceptionsByFolder.get(folder)
     if (cachedExceptions) return cachedExceptions
     const ownExceptions = await readFolderExceptions(folder)
-    // Stop at the path that the user named. The relative path is `..` if `named` is a file in this folder.
+    // Stop at the path that the user named. The relative path is `..` if that is a file in this folder.
     const isTop = ['', '..'].includes(relative(userGivenPath, folder))
     const exceptions = isTop ? ownExceptions : mergeLintExceptions(ownExceptions, await findExceptions(dirname(folder)))
     exceptionsByFolder.set(folder, exceptions)

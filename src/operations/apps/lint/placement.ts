@@ -105,7 +105,7 @@ type Agents = readonly AgentCapacity[]
 
 /**
  * Memoizes `computeItems`, because thousands of apps make the same few queries. The cache is cleared once its lists together
- * exceed `maxItems` items.
+ * exceed `maxCachedItemCount` items.
  */
 function memoizePerAgentList<Question, Item>(
   maxCachedItemCount: number,

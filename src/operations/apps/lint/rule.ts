@@ -37,7 +37,7 @@ export interface LiveMarathonAndAgents extends MarathonAppsGroupsAndSettings {
 }
 
 export interface LintRule extends LintRuleInfo {
-  /** Returns the problems in one workload. `cluster` is only set with `--live`. */
+  /** Returns the problems in one workload. `liveCluster` is only set with `--live`. */
   find(appOrPod: NormalizedAppOrPod, liveCluster: LiveMarathonAndAgents | undefined): readonly LintProblem[]
 }
 

@@ -32,7 +32,7 @@ export async function describeClients(ctx: ClusterContext, node: NodeName): Prom
   return clientAddresses.size > 0 ? [`${node} has clients on ${formatShortList([...clientAddresses].toSorted())}.`] : []
 }
 
-/** @throws DcosctlError REFUSED if the member `witness` can connect to it, or can't run the probe */
+/** @throws DcosctlError REFUSED if the member `probingNode` can connect to it, or can't run the probe */
 export async function assertServerIsDead(
   ctx: ClusterContext,
   probingNode: NodeName,

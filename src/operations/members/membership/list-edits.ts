@@ -44,7 +44,7 @@ export const listMissingQuorumSettings = (settings: ZooSettings): readonly strin
 export const getNewDynamicFile = (configPath: string, { dynamicConfig }: ZookeeperSetup): string | undefined =>
   dynamicConfig && `${dirname(configPath)}/${basename(dynamicConfig)}`
 
-/** Returns the edits for a copy of the donor's zoo.cfg. With a `dynamicFile`, the list goes there. */
+/** Returns the edits for a copy of the donor's zoo.cfg. With a `dynamicConfigPath`, the list goes there. */
 export function listFirstStartEdits(
   donorSettings: ZooSettings,
   serverList: ServerList,

@@ -77,8 +77,8 @@ interface ServedScript {
 }
 
 /**
- * True if `matchingCount` is at least half of the masters. Half is enough, because a reconfiguration may have stopped at the
- * very master that is being reinstalled.
+ * True if `matchingMasterCount` is at least half of the masters. Half is enough, because a reconfiguration may have
+ * stopped at the very master that is being reinstalled.
  */
 const isEnough = (matchingMasterCount: number, masterCount: number): boolean => matchingMasterCount * 2 >= masterCount
 

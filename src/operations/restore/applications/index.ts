@@ -21,7 +21,7 @@ export const dcosInstallations: ReadonlyMap<string, KnownInstallation> = new Map
   knownApplications.flatMap(({ id, dcosInstallation }) => (dcosInstallation ? [[id, dcosInstallation]] : [])),
 )
 
-/** Returns warnings for the services that have no file here, and that write at, above or below `root`. */
+/** Returns warnings for the services that have no file here, and that write at, above or below `restoreRoot`. */
 export const warnOfDcosServices = (restoreRoot: ByteString, descendantPaths: Iterable<ByteString>): readonly string[] =>
   findZnodeInUseWarnings(restoreRoot, descendantPaths).map(({ path, contents, first }) =>
     formatStopFirstNote(znodeKeyToPath(path), contents, first),

@@ -66,7 +66,7 @@ export async function readZnodesByPatterns(
   addUnreadableZnodes(collector, unreadable)
 }
 
-/** Reads the live znodes of the installations that `path` is a part of. */
+/** Reads the live znodes of the installations that `restorePath` is a part of. */
 export async function readEnclosingInstallations(
   client: BatchClient,
   restorePath: string,

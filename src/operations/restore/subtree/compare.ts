@@ -38,7 +38,7 @@ export interface SubtreeRestoreModeAndCutoff {
 }
 
 export interface SubtreeDiff extends PlannedCounters {
-  /** Znodes to create, parents first. `temporarily` is true if the real ACL would lock us out, so it is set later. */
+  /** Znodes to create, parents first. With `needsTemporaryAcl`, the real ACL would lock us out, so it is set later. */
   readonly creates: readonly { readonly znode: DesiredZnode; readonly needsTemporaryAcl: boolean }[]
   readonly sets: readonly { readonly znode: DesiredZnode; readonly version: number; readonly bytesBefore: number }[]
   /** ACLs to set, children first. */
@@ -71,7 +71,7 @@ export type SubtreeDiffEntry = { readonly path: ByteString } | { readonly znode:
 export const getDiffEntryPath = (diffEntry: SubtreeDiffEntry): ByteString =>
   'znode' in diffEntry ? diffEntry.znode.path : diffEntry.path
 
-/** The state of an ancestor of the subtree. `waiting` is the version of a temporary ACL that a restore gave it. */
+/** The state of an ancestor of the subtree. It has a `temporaryAclVersion` if a restore gave it a temporary ACL. */
 export interface AncestorZnodeState {
   readonly znode: DesiredZnode
   readonly is: 'missing' | 'there' | { readonly temporaryAclVersion: number }

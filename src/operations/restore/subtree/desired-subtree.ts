@@ -51,7 +51,7 @@ export interface DesiredSubtree {
   readonly members: number
 }
 
-/** Collects the znodes at and below `from`, and rebases their paths onto `to`. */
+/** Collects the znodes at and below `sourceRoot`, and rebases their paths onto `targetRoot`. */
 export class DesiredSubtreeBuilder {
   readonly #from: ByteString
   readonly #targetRoot: ByteString

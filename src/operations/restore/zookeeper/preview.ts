@@ -70,7 +70,7 @@ export function previewZookeeperRestore(previewInput: ZookeeperRestorePreviewInp
 
 /**
  * Describes what the restore changes.
- * @param locationText names the members; empty if all have the same data
+ * @param onMembersText names the members; empty if all have the same data
  */
 function describeChanges({ created, modified, deleted }: TreeRestoreChanges, onMembersText: string): readonly Note[] {
   if (created.count + modified.count + deleted.count === 0)

@@ -16,7 +16,7 @@ import type { RestorePlanner, RestoreScope } from '../options.ts'
 export interface RestoreNotesAndPlanBuilder {
   /**
    * Returns which special znode types (containers, TTL) the servers support.
-   * @param liveVersion the servers' version, if one is serving
+   * @param liveServerVersion the servers' version, if one is serving
    */
   marks(liveServerVersion: string | undefined): SupportedZnodeKinds
   /** Notes on how the restore affects the cluster and its clients. */

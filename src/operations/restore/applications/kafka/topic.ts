@@ -143,7 +143,7 @@ export function findMostCompleteReplicas(replicas: readonly KafkaReplica[]): rea
   return replicas.filter(({ epoch, endOffset }) => epoch === bestReplica.epoch && endOffset === bestReplica.endOffset)
 }
 
-/** Returns the brokers of a partition. They differ from `assignment` if it was moved since. */
+/** Returns the brokers of a partition. They differ from `assignedIds` if it was moved since. */
 function fitAssignmentToDisks(assignedIds: readonly number[], holdingBrokers: readonly number[]): readonly number[] {
   const addedBrokers = holdingBrokers.filter(brokerId => !assignedIds.includes(brokerId)).sort((a, b) => a - b)
   const replacedBrokers = assignedIds.filter(broker => !holdingBrokers.includes(broker)).slice(0, addedBrokers.length)

@@ -67,7 +67,7 @@ function chooseSettings(
   return hasOwn ? 'kept' : 'rebuilt'
 }
 
-/** `withMessages` names the topics that may have messages, except those that vanish or get their settings here. */
+/** `topicsWithMessages` names those that may have messages, except those that vanish or get their settings here. */
 export function planKafkaTopics(
   kafka: RestoredInstallation,
   reports: readonly KafkaLogDirReport[],
