@@ -22,6 +22,13 @@ const getLastLeaders = oncePerContext(() => new Map<string, NodeName>())
 /** How long the last leader has to answer before the others are asked too. */
 const headStartMs = 500
 
+export const getLastLeader = (ctx: ClusterContext, label: string): NodeName | undefined =>
+  listMasterNames(ctx).find(masterName => masterName === getLastLeaders(ctx).get(label))
+
+/** Returns the last leader's answer, or undefined if it fails or is late. */
+export const waitForHeadStart = <T>(answer: Promise<T>): Promise<T | undefined> =>
+  Promise.race([answer.catch(() => undefined), pause(headStartMs, undefined, { ref: false })])
+
 /**
  * Returns the answer of the master that leads the service. Asks the last leader first, and all if that one no longer leads.
  * @throws NoLeaderError with the reasons of nodes that could not be asked
@@ -30,18 +37,17 @@ export async function findLeader<T>(
   ctx: ClusterContext,
   { queryNode, isLeader, label, qualifier = '', suggestion }: LeaderQuery<T>,
 ): Promise<T> {
-  const lastLeaderByService = getLastLeaders(ctx)
   const masterNames = listMasterNames(ctx)
-  const lastLeader = masterNames.find(masterName => masterName === lastLeaderByService.get(label))
+  const lastLeader = getLastLeader(ctx, label)
   const ofLast = lastLeader === undefined ? undefined : queryNode(lastLeader)
-  const early = ofLast && (await Promise.race([ofLast.catch(() => {}), pause(headStartMs, undefined, { ref: false })]))
+  const early = ofLast && (await waitForHeadStart(ofLast))
   if (early && isLeader(early)) return early
 
   const queries = masterNames.map(name => ({ name, pendingAnswer: (name === lastLeader && ofLast) || queryNode(name) }))
   const leaderAnswerPromises = queries.map(async ({ name, pendingAnswer }) => {
     const masterAnswer = await pendingAnswer
     if (!isLeader(masterAnswer)) throw new OperationError('it does not lead')
-    lastLeaderByService.set(label, name)
+    getLastLeaders(ctx).set(label, name)
     return masterAnswer
   })
   try {

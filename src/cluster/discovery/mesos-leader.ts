@@ -8,7 +8,7 @@ import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
-import { findLeader } from './find-leader.ts'
+import { findLeader, getLastLeader, waitForHeadStart } from './find-leader.ts'
 import { getMasterHealth } from './master-health.ts'
 import { createCachedRequest } from './request-cache.ts'
 
@@ -48,11 +48,17 @@ const findLeaderWithHealth = (ctx: ClusterContext): Promise<{ name: NodeName; he
  */
 export async function fetchAgentStatus(ctx: ClusterContext, agentId: string) {
   const fetchClientAndAgents = async (mesos: HttpService) => ({ mesos, agents: await fetchRegisteredAgents(mesos) })
-  const { mesos, agents } = await findLeader(ctx, {
-    queryNode: masterName => fetchClientAndAgents(createNodeServiceHttpClient(ctx, masterName, 'mesos')),
-    isLeader: masterAgentListing => masterAgentListing.agents.length > 0,
-    ...leaderTexts,
-  }).catch(async () => fetchClientAndAgents(await getMesosLeaderClient(ctx)))
+  const askLastLeader = async () => {
+    const lastLeader = getLastLeader(ctx, leaderTexts.label)
+    const listing = lastLeader && (await fetchClientAndAgents(createNodeServiceHttpClient(ctx, lastLeader, 'mesos')))
+    return listing && listing.agents.length > 0 ? listing : undefined
+  }
+  const ofLast = askLastLeader().catch(() => undefined)
+  const askLeaderToo = () => {
+    const ofLeader = getMesosLeaderClient(ctx).then(fetchClientAndAgents)
+    return Promise.race([ofLeader, ofLast.then(listing => listing ?? ofLeader)])
+  }
+  const { mesos, agents } = (await waitForHeadStart(ofLast)) ?? (await askLeaderToo())
   return { mesos, agentStatus: agents.find(({ id }) => id === agentId)?.standing }
 }
 

@@ -108,19 +108,38 @@ test('the list of agents costs one of the rationed requests for metrics, however
   expect(http.mock.calls.map(([{ path }]) => path).filter(path => path.includes('metrics'))).toHaveLength(1)
 })
 
-test("an agent's status costs no request for metrics, and follows a new leader", async () => {
+test("an agent's status costs no request for metrics while the leader stays", async () => {
+  const fake = fakeContext()
+  const [{ id }] = (await fetchAgents(fake.ctx)).agents
+  invalidateRequestCache(fake.ctx)
+  const spies = ['m1', 'm2', 'm3'].map(name => vi.spyOn(fake.node(name).host, 'http'))
+
+  expect((await fetchAgentStatus(fake.ctx, id)).agentStatus).toBe('active')
+  expect(spies.flatMap(({ mock }) => mock.calls.map(([{ path }]) => path))).toEqual(['/slaves'])
+})
+
+test.each(['stands by', 'is silent'])("an agent's status follows a new leader if the old one %s", async fate => {
   const fake = fakeContext()
   const [{ id }] = (await fetchAgents(fake.ctx)).agents
   const oldLeader = await findLeadingMaster(fake.ctx)
-  const newLeader = oldLeader === 'm1' ? 'm2' : 'm1'
   fake.node(oldLeader).mesos = 'standby'
-  fake.node(newLeader).mesos = 'leading'
+  if (fate === 'is silent') vi.spyOn(fake.node(oldLeader).host, 'http').mockReturnValue(new Promise(() => {}))
+  fake.node(oldLeader === 'm1' ? 'm2' : 'm1').mesos = 'leading'
   invalidateRequestCache(fake.ctx)
-  const spies = [oldLeader, newLeader].map(name => vi.spyOn(fake.node(name).host, 'http'))
 
   expect((await fetchAgentStatus(fake.ctx, id)).agentStatus).toBe('active')
-  expect(spies.flatMap(({ mock }) => mock.calls.map(([{ path }]) => path))).toEqual(['/slaves', '/slaves'])
 })
+
+test("during an election, an agent's status does not wait for the list of a silent old leader", async () => {
+  const fake = fakeContext()
+  const [{ id }] = (await fetchAgents(fake.ctx)).agents
+  vi.spyOn(fake.node(await findLeadingMaster(fake.ctx)).host, 'http').mockImplementation(({ path }) =>
+    path === '/slaves' ? new Promise(() => {}) : Promise.reject(new Error('the shorter time limit is over')),
+  )
+  invalidateRequestCache(fake.ctx)
+
+  await expect(fetchAgentStatus(fake.ctx, id)).rejects.toThrow('no Mesos master')
+}, 5000)
 
 test('the empty list of a leader that has not read its registry does not mean that an agent is gone', async () => {
   const fake = fakeContext()
