@@ -77,6 +77,7 @@ export type AgentNameAddressAndId = Pick<AgentFacts, 'name' | 'address' | 'id'>
 interface BaselineExclusions {
   readonly otherAgents?: readonly AgentNameAddressAndId[]
   readonly unreachable?: ClusterBaseline['unreachable']
+  readonly followsScaling?: true
 }
 
 /** Checks that agents and apps are as healthy as they were when the plan was made. */
@@ -84,7 +85,7 @@ export const healthyAsBeforeGate = (
   agents: readonly AgentNameAddressAndId[],
   { frameworkId, apps }: ClusterFacts['marathon'],
   timing: GateTiming,
-  { otherAgents = [], unreachable = [] }: BaselineExclusions = {},
+  { otherAgents = [], unreachable = [], followsScaling }: BaselineExclusions = {},
 ): CheckGate => {
   const toBaselineAgents = (list: typeof agents) => list.map(({ name, address, id }) => ({ node: name, address, id }))
   const baseline = {
@@ -94,7 +95,8 @@ export const healthyAsBeforeGate = (
     ...(unreachable.length > 0 && { unreachable }),
     apps,
   }
-  return gate('as-before', 'Agents and apps are as healthy as before', { ask: 'as-before', baseline }, timing)
+  const asBeforeCheck = { ask: 'as-before', baseline, ...(followsScaling && { followsScaling }) } as const
+  return gate('as-before', 'Agents and apps are as healthy as before', asBeforeCheck, timing)
 }
 
 export const clocksDisksAndDatabasesHealthyGate = (masters: Masters, timing: GateTiming): CheckGate =>

@@ -130,6 +130,7 @@ function buildMasterLane(master: NodeWithVersion, work: MaintenanceWork, options
     ...survivesRebootGates([masterName], work, timeouts.cluster),
     ...wrapInMasterGates(rebootStep(masterName, work)),
     databasesReplicatedGate(allMasters, timeouts.master),
+    dockerGate(master, work, timeouts.master),
   ]
   return [
     ...(work.command
@@ -193,7 +194,7 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
     ...(tasksFate === 'drained' && !isAgentDeactivated(agent) ? activationParts : []),
     ...(tasksFate === 'kept' ? [tasksKeptGate(`${node} has kept its tasks`, [agent], tasks, timeouts.cluster)] : []),
     {
-      ...healthyAsBeforeGate([agent], { ...marathon, apps: appsOnAgent }, timeouts.agent),
+      ...healthyAsBeforeGate([agent], { ...marathon, apps: appsOnAgent }, timeouts.agent, { followsScaling: true }),
       title: 'Its apps are as healthy as before',
     },
     ...agent.sdkSchedulerIds.map(appId =>

@@ -203,7 +203,12 @@ export const checkSchema = z.discriminatedUnion('ask', [
     /** Apps that lacked tasks, or had unhealthy ones, when the plan was made. */
     baseline: z.array(z.strictObject({ id: appIdSchema, tasks: z.int().min(1) })),
   }),
-  z.strictObject({ ask: z.literal('as-before'), baseline }),
+  z.strictObject({
+    ask: z.literal('as-before'),
+    baseline,
+    /** An app that was scaled down or deleted since needs only the instances that it wants now. */
+    followsScaling: z.literal(true).exactOptional(),
+  }),
   /**
    * Every master uses the restored data. For ZooKeeper, a sample of znodes is compared with the
    * backup.

@@ -13,7 +13,7 @@ import type { GateCheck } from './checker.ts'
 const continueWithoutDeletedSuggestion = suggest`go on without what was deleted, and restore it afterwards:  ${gateOverrideCommandTemplate}`
 
 export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
-  { baseline },
+  { baseline, followsScaling },
   ctx,
   _signal,
   _again,
@@ -36,9 +36,11 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   const currentAppsById = new Map(currentApps.map(currentApp => [currentApp.id, currentApp]))
   for (const baselineApp of baseline.apps) {
     const currentApp = currentAppsById.get(baselineApp.id)
+    const neededCount = followsScaling ? Math.min(baselineApp.running, currentApp?.instances ?? 0) : baselineApp.running
+    if (!currentApp && followsScaling) continue
     if (!currentApp) deletedAppIds.push(baselineApp.id)
-    else if (currentApp.tasksRunning < baselineApp.running)
-      worse.push(`app ${baselineApp.id} runs ${currentApp.tasksRunning} of ${baselineApp.running}`)
+    else if (currentApp.tasksRunning < neededCount)
+      worse.push(`app ${baselineApp.id} runs ${currentApp.tasksRunning} of ${neededCount}`)
     else if (currentApp.tasksUnhealthy > baselineApp.unhealthy)
       worse.push(`app ${baselineApp.id} has ${currentApp.tasksUnhealthy} unhealthy tasks`)
   }

@@ -20,10 +20,12 @@ import { rebootNodeHandler } from '../../../../src/operations/maintain/steps.ts'
 import { listObstacles, type Workload } from '../../../../src/operations/maintain/workloads.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { listChecks } from '../../../../src/plan/types.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
 import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
 import { getRolloutStrategy } from '../../../../src/runs/rollout-strategy.ts'
 import { describeSettingsDrift } from '../../../../src/runs/settings-drift.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
@@ -150,6 +152,19 @@ describe('gates', () => {
     expect(await canLose(cluster(['a1', 'a2'], {}, app))).toMatchObject({ well: false, affected: ['/web'] })
   })
 
+  test.each([
+    [{ instances: 3, tasksRunning: 3 }, true],
+    [undefined, true],
+    [{ instances: 3, tasksRunning: 2 }, false],
+    [{ instances: 3, tasksRunning: 3, tasksUnhealthy: 1 }, false],
+  ])('after an app of 4 has become %j, a lane passes: %s; the end of the run does not', async (change, well) => {
+    const fake = cluster(['a1', 'a2', 'a3', 'a4'])
+    const checks = listChecks(await plan(fake)).filter(check => check.ask === 'as-before')
+    fake.marathon.apps = change ? fake.marathon.apps.map(app => ({ ...app, ...change })) : []
+    const verdicts = await Promise.all(checks.map(check => gateChecks['as-before'](check, fake.ctx, signal)))
+    expect(verdicts.map(verdict => verdict.well)).toEqual([well, well, well, well, false])
+  })
+
   test('another agent at the address of a planned one does not go down in its place', async () => {
     const check = { ask: 'can-lose-tasks', node: 'a1', id: 'old-S9', accepted: [], baseline: [] } as const
     expect(await canLoseTasksCheck(check, cluster().ctx, signal)).toMatchObject({
@@ -244,6 +259,11 @@ describe('the plan', () => {
     expect(firstLane(await plan(cluster(), { command: 'true' }))).toMatch(
       /can-lose-tasks drain-agent agent-standing run-command docker-supported .*survives-reboot .*reboot-node docker-supported node-is-well .*activate-agent/,
     )
+  })
+
+  test('checks the Docker of a master after its boot', async () => {
+    const fake = fakeContext({ store: createDirectoryStore(scratch()) })
+    expect(firstLane(await plan(fake, { agents: false, masters: true }))).toMatch(/reboot-node .*docker-supported/)
   })
 
   test('without a reboot, too, asks after the command whether the agent can start', async () => {
