@@ -17,8 +17,11 @@ export function applyMemberEdit(
 ): EnsembleMember {
   const templateMember = members.find(member => member.name === donor)
   if (!templateMember) throw new OperationError(`the cluster file has no member ${donor}`)
-  const { port, user, jump, unit, start, runAs, config, dataDir, dataLogDir, clientPort, loopback } = templateMember
-  const oldOrDefaultEntry = members.find(member => member.name === name) ?? { name, address: '', port, user, jump }
+  const { port, user, jump, unit, start, runAs, config, dataDir, dataLogDir, loopback } = templateMember
+  const oldEntry = members.find(member => member.name === name)
+  const oldOrDefaultEntry = oldEntry ?? { name, address: '', port, user, jump }
+  // Clients know the port of a member whose machine is replaced.
+  const { clientPort } = oldEntry ?? templateMember
   const installationFields = { unit, start, runAs, config, dataDir, dataLogDir, clientPort, loopback }
   // The first `editedFields` only gives a new entry the usual order.
   const editedMember = { ...oldOrDefaultEntry, ...editedFields, ...installationFields, ...editedFields }

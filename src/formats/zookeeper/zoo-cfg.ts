@@ -31,12 +31,19 @@ export interface ZooCfgServer {
   readonly line: string
 }
 
+/** ZooKeeper reads `server.01` as `server.1`, and so the keys of groups and weights. */
+export const normalizeListKey = (key: string): string => key.replace(/^(server|group|weight)\.0+(?=\d)/, '$1.')
+
 /** Parses the lines `server.N=HOST:2888:3888[|…][:observer][;[HOST:]2181]`, and sorts them by id. */
 export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer[] {
   const groupByServerId = new Map(
     [...settings].flatMap(([key, ids]) =>
       /^group\.\d{1,15}$/.test(key) ? ids.split(':').map(id => [Number(id), Number(key.slice('group.'.length))]) : [],
     ),
+  )
+  // Without groups, 3.4 ignores weights, and later versions don't start.
+  const weightByKey = new Map(
+    groupByServerId.size > 0 ? [...settings].map(([key, value]) => [normalizeListKey(key), value]) : [],
   )
   return [...settings]
     .filter(([settingKey]) => /^server\.\d{1,15}$/.test(settingKey))
@@ -46,7 +53,7 @@ export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer
       const roleSuffix = /:(observer|participant)\b/i.test(peerSpec) ? '' : ':participant'
       const [, quorumPort = 0, electionPort = 0] = /^(?:\[[^\]]*\]|[^:]*):(\d+)(?::(\d+))?/.exec(peerSpec) ?? []
       const serverId = Number(key.slice('server.'.length))
-      const serverWeight = Number(settings.get(`weight.${serverId}`) ?? 1)
+      const serverWeight = Number(weightByKey.get(`weight.${serverId}`) ?? 1)
       return {
         line: `${key}=${peerSpec.trim()}${roleSuffix}${clientPort ? `;${clientHost ?? '0.0.0.0'}:${clientPort}` : ''}`,
         id: serverId,

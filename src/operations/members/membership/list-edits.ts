@@ -1,37 +1,56 @@
 // The edits that give a server another list. Each is KEY=VALUE, or a KEY to remove. Pure.
 
 import { basename, dirname } from 'node:path/posix'
+import { OperationError } from '../../../base/errors.ts'
+import type { EnsembleMember } from '../../../cluster/config/schema.ts'
 import type { ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
 import {
   isLoopbackHost,
   isWildcardAddress,
+  normalizeListKey,
+  parseZooCfg,
   parseZooCfgServers,
   type ZooSettings,
 } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { ServerList } from '../../../plan/membership-actions.ts'
-import { formatGroupKeys, formatServerLine, formatServerList } from '../../../plan/server-lines.ts'
+import {
+  describeServerRoles,
+  formatGroupKeys,
+  formatServerLine,
+  formatServerList,
+  haveSameRoles,
+} from '../../../plan/server-lines.ts'
 
-const listKeyPattern = /^(server|group|weight)\.\d+$/
+export const listKeyPattern = /^(server|group|weight)\.\d+$/
 
-/** Leaves alone each line that says the same already, such as a server's own with 0.0.0.0. */
+/**
+ * Leaves alone each line that says the same already, such as a server's own with 0.0.0.0.
+ * @throws OperationError if ZooKeeper would read another list from the result
+ */
 export function listServerListEdits(settings: ZooSettings, newList: ServerList): readonly string[] {
   const oldServers = parseZooCfgServers(settings)
   const groupKeys = formatGroupKeys(newList)
-  const isKeyKept = (key: string): boolean =>
-    groupKeys.has(key) ||
-    newList.some(
-      ({ id }) => key === `server.${id}` || (key === `weight.${id}` && settings.get(key) === '1' && groupKeys.size > 0),
-    )
   // The line of a server that is alone was never used, and may say localhost.
-  const changedServers = newList.filter(
+  const unchangedServers = newList.filter(
     ({ id, isObserver }) =>
-      oldServers.length === 1 || !oldServers.some(oldLine => oldLine.id === id && oldLine.isObserver === isObserver),
+      oldServers.length > 1 && oldServers.some(old => old.id === id && old.isObserver === isObserver),
   )
-  return [
-    ...[...settings.keys()].filter(settingKey => listKeyPattern.test(settingKey) && !isKeyKept(settingKey)),
-    ...changedServers.map(formatServerLine),
+  const newLines = [
+    ...newList.filter(server => !unchangedServers.includes(server)).map(formatServerLine),
     ...[...groupKeys].flatMap(([groupKey, value]) => (settings.get(groupKey) === value ? [] : `${groupKey}=${value}`)),
   ]
+  const newSettings = parseZooCfg(newLines.join('\n'))
+  const isKeyKept = (key: string): boolean =>
+    newSettings.has(key) ||
+    groupKeys.has(key) ||
+    unchangedServers.some(({ id }) => normalizeListKey(key) === `server.${id}`) ||
+    (groupKeys.size > 0 && settings.get(key) === '1' && newList.some(({ id }) => key === `weight.${id}`))
+  const removedKeys = [...settings.keys()].filter(key => listKeyPattern.test(key) && !isKeyKept(key))
+  const keptSettings = [...settings].filter(([key]) => !removedKeys.includes(key))
+  const resultingList = parseZooCfgServers(new Map([...keptSettings, ...newSettings]))
+  if (!haveSameRoles(resultingList, newList))
+    throw new OperationError(`after the edit, its file would have ${describeServerRoles(resultingList)}`)
+  return [...removedKeys, ...newLines]
 }
 
 /** A standalone server starts without these. The values are those of ZooKeeper's sample file. */
@@ -48,17 +67,20 @@ export const getNewDynamicFile = (configPath: string, { dynamicConfig }: Zookeep
 export function listFirstStartEdits(
   donorSettings: ZooSettings,
   serverList: ServerList,
-  newMemberAddress: string,
+  newMember: Pick<EnsembleMember, 'address' | 'clientPort'>,
+  donorPort: number,
   dynamicConfigPath: string | undefined,
 ): readonly string[] {
   const addressEdits = [...donorSettings].flatMap(([settingKey, host]) =>
     /(PortAddress|\.serverAddress|\.httpHost)$/.test(settingKey) && !isWildcardAddress(host) && !isLoopbackHost(host)
-      ? `${settingKey}=${newMemberAddress}`
+      ? `${settingKey}=${newMember.address}`
       : [],
   )
+  const portKeys = ['clientPort', 'secureClientPort'].filter(key => Number(donorSettings.get(key)) === donorPort)
   return [
     'peerType',
     ...addressEdits,
+    ...(newMember.clientPort === donorPort ? [] : portKeys.map(key => `${key}=${newMember.clientPort}`)),
     ...[...donorSettings.keys()].filter(settingKey => listKeyPattern.test(settingKey)),
     ...(dynamicConfigPath ? [`dynamicConfigFile=${dynamicConfigPath}`] : formatServerList(serverList)),
   ]

@@ -23,7 +23,8 @@ async function buildSetListScript(
   ctx: ClusterContext,
   { node, list, donor }: ActionOf<'set-server-list'>,
 ): Promise<string> {
-  const { config, dataDir, address, runAs: runAsUser, unit } = getEnsembleMember(ctx, node)
+  const member = getEnsembleMember(ctx, node)
+  const { config, dataDir, runAs: runAsUser, unit } = member
   const myid = list.find(({ name }) => name === node)?.id
   if (myid === undefined) throw new OperationError(`the list of the plan lacks ${node}`)
   const [zooCfgSettings, donorOrOwnSetup] = await Promise.all([
@@ -31,8 +32,10 @@ async function buildSetListScript(
     inspectMemberHost(ctx, donor ?? node),
   ])
   const dynamicCfgPath = donor ? getNewDynamicFile(config, donorOrOwnSetup) : donorOrOwnSetup.dynamicConfig
-  const staticEdits = dynamicCfgPath ? [] : listServerListEdits(zooCfgSettings, list)
-  const zooCfgEdits = donor ? listFirstStartEdits(zooCfgSettings, list, address, dynamicCfgPath) : staticEdits
+  const staticEdits = dynamicCfgPath || donor ? [] : listServerListEdits(zooCfgSettings, list)
+  const zooCfgEdits = donor
+    ? listFirstStartEdits(zooCfgSettings, list, member, getEnsembleMember(ctx, donor).clientPort, dynamicCfgPath)
+    : staticEdits
   const dynamicEdits =
     dynamicCfgPath && !donor ? listServerListEdits(await readSettingsFile(ctx, node, dynamicCfgPath), list) : []
   return withVariables(setListScript, {
