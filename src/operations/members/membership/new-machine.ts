@@ -69,10 +69,10 @@ async function inspectMachine(
   jarPath = '',
   programPaths: readonly string[] = [],
 ): Promise<KeyValues> {
-  const { dataDir, dataLogDir = dataDir, clientPort } = getEnsembleMember(ctx, node)
+  const { config, dataDir, dataLogDir = dataDir, clientPort } = getEnsembleMember(ctx, node)
   const scriptOptions = {
     runAs: 'root',
-    variables: { dataDir, dataLogDir, jar: jarPath, clientPort },
+    variables: { config, dataDir, dataLogDir, jar: jarPath, clientPort },
     args: programPaths,
     timeoutMs: 30_000,
   } as const
@@ -84,6 +84,7 @@ async function inspectMachine(
 const listSignsOfUse = ({ value }: KeyValues): readonly string[] =>
   omitFalse(
     value('data') !== undefined && `it has ZooKeeper data in ${value('data')}, perhaps of another ensemble`,
+    value('server') !== undefined && `ZooKeeper runs there as process ${value('server')}`,
     value('port') !== undefined && `a server listens on its port ${value('port')}`,
   )
 
