@@ -41,3 +41,12 @@ export const formatServerList = (serverList: ServerList): readonly string[] => [
   ...serverList.map(formatServerLine),
   ...[...formatGroupKeys(serverList)].map(groupKeyAndValue => groupKeyAndValue.join('=')),
 ]
+
+export function describeListEdits(oldList: ServerList, newList: ServerList): readonly string[] {
+  const oldLines = oldList.length > 1 ? formatServerList(oldList) : []
+  const newLines = formatServerList(newList)
+  return [
+    ...oldLines.flatMap(line => (newLines.includes(line) ? [] : `- ${line}`)),
+    ...newLines.flatMap(line => (oldLines.includes(line) ? [] : `+ ${line}`)),
+  ]
+}

@@ -34,6 +34,15 @@ export const listKnownServers = (
       ),
   )
 
+/** Returns the lines that make a voter of the cluster file an observer, or the reverse. */
+export const listServersWithOtherRole = (
+  servers: readonly ZooCfgServer[],
+  members: readonly EnsembleMember[],
+): readonly ZooCfgServer[] =>
+  servers.filter(server =>
+    members.some(({ id, observer = false }) => id === server.id && observer !== server.isObserver),
+  )
+
 /** Returns how the settings on a member's disk differ from the cluster file, or undefined if they don't. */
 export function describeSettingsDifference(
   setup: ZookeeperSetup,
@@ -42,7 +51,13 @@ export function describeSettingsDifference(
   const { servers, pendingEdit } = setup
   if (pendingEdit !== undefined) return pendingEdit
   const listed = members.filter(({ id }) => id !== undefined)
-  if (servers.length === listed.length && listKnownServers(setup, members).length === listed.length) return undefined
+  if (servers.length === listed.length && listKnownServers(setup, members).length === listed.length) {
+    const [changedServer] = listServersWithOtherRole(servers, members)
+    return (
+      changedServer &&
+      `its list has server.${changedServer.id} as ${changedServer.isObserver ? 'an observer' : 'a voter'}`
+    )
+  }
   const actualServersText = servers.map(({ id, host }) => `${id}=${host}`).join(' ') || 'none'
   const listedText = listed.map(({ id, address, knownAs = [] }) => `${id}=${knownAs[0] ?? address}`).join(' ') || 'none'
   return `its members are ${actualServersText}, not ${listedText}`

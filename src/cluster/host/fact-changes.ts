@@ -35,7 +35,8 @@ export function compareNodeFacts(
     const oldAndNewFact = [oldFact, newFact].filter(fact => fact !== undefined)
     if (oldFact?.value === newFact?.value) continue
     if (isPeer && oldAndNewFact.some(({ isPerNode }) => isPerNode)) continue
-    if (!hasSameKey && oldFact?.isHidden && newFact?.isHidden) continue
+    // An earlier release may have hidden a value that this one shows.
+    if (oldFact?.isHidden && newFact && !(newFact.isHidden && hasSameKey)) continue
     const isOfUpgrade = kind === 'release' || (releasesDiffer && oldAndNewFact.every(({ isOfRelease }) => isOfRelease))
     const isFromStoppedService = (kind === 'limit' && oldAndNewFact.length === 1) || (kind === 'listener' && !newFact)
     const isExpected = isOfUpgrade || isFromStoppedService
@@ -51,7 +52,7 @@ const indexByName = (facts: readonly NodeFact[]) => new Map(facts.map(fact => [f
 
 const findRelease = (facts: readonly NodeFact[]) => facts.find(({ kind }) => kind === 'release')?.value
 
-const hidden = '***'
+export const hidden = '***'
 
 const showValue = (fact: NodeFact | undefined): string | null => (fact?.isHidden ? hidden : (fact?.value ?? null))
 

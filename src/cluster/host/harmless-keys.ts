@@ -21,5 +21,6 @@ export const harmlessUnitSettings = matchingAny(
 export const harmlessZookeeperSettings = matchingAny(
   'tickTime initLimit syncLimit clientPort clientPortAddress secureClientPort dataDir dataLogDir maxClientCnxns snapCount',
   'minSessionTimeout maxSessionTimeout peerType standaloneEnabled reconfigEnabled quorumListenOnAllIPs sslQuorum',
+  'portUnification electionAlg extendedTypesEnabled emulate353TTLNodes quorum\\.auth\\.(enable|learnerRequire|serverRequire)Sasl',
   '(server|group|weight)\\.\\d+ autopurge\\.(purgeInterval|snapRetainCount) admin\\.(enableServer|serverPort)',
 )

@@ -203,6 +203,9 @@ function parseUnitFiles(keyValues: KeyValues): readonly NodeFact[] {
   return facts
 }
 
+/** Returns undefined for a fact that is no key of zoo.cfg. */
+export const getZooCfgKey = (factName: string): string | undefined => /^(.+) in zoo\.cfg$/.exec(factName)?.[1]
+
 const parseZookeeperSettings = (keyValues: KeyValues): readonly NodeFact[] => [
   ...keyValues
     .getValues('myid')

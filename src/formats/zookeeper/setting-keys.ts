@@ -39,7 +39,8 @@ export const booleanKeys = toKeys(`
 export const yesOrNoKeys = toKeys('forceSync leaderServes skipACL')
 
 const textKeys = toKeys(`
-  4lw.commands.whitelist admin.commandURL admin.serverAddress audit.impl.class enforce.auth.schemes ensembleAuthName
+  4lw.commands.whitelist admin.commandURL admin.serverAddress audit.impl.class dataDir dataLogDir
+  enforce.auth.schemes ensembleAuthName
   quorum.auth.kerberos.servicePrincipal quorum.auth.learner.saslLoginContext quorum.auth.server.saslLoginContext
   sasl.serverconfig secureClientPortAddress serverCnxnFactory snapshot.compression.method snapshotSizeFactor superUser
   ssl.authProvider ssl.ciphersuites ssl.clientAuth ssl.context.supplier.class ssl.enabledProtocols

@@ -15,7 +15,7 @@ import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
 import { type Note, wayBackNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
-import { describeEditedSettings } from './edited-settings.ts'
+import { assertEditsAreSafe, describeEditedSettings } from './edited-settings.ts'
 import { describeRoles, isDown, isServing, sortMembersByRole } from './order.ts'
 import { readServerTraits } from './server-traits.ts'
 import { describeLeftOutTrials } from './trial/check.ts'
@@ -23,13 +23,14 @@ import { type EnsembleUpgradeFlags, parseInstallCommand, readInstallSecrets } fr
 
 /**
  * Call it after a login to a member, which shows the weights.
- * @throws DcosctlError REFUSED for an outage that was not accepted
+ * @throws DcosctlError REFUSED for an outage that was not accepted, or an edit of zoo.cfg that would cause one
  */
 export async function getRolloutOptions(
   ctx: ClusterContext,
   memberNames: readonly NodeName[],
   acceptRisk: RiskAcceptanceChecker,
 ): Promise<MemberRolloutOptions> {
+  await assertEditsAreSafe(ctx, memberNames)
   const [only, ...others] = listMasterNames(ctx)
   const standaloneState =
     only !== undefined && others.length === 0 ? await fetchZookeeperState(ctx, only).catch(() => undefined) : undefined

@@ -109,4 +109,16 @@ describe.for([
       'since zk1, zk2 and zk3 started: initLimit in zoo.cfg: 20, was 10.',
     )
   })
+
+  test('a restart refuses edits by hand that would end the quorum', async () => {
+    for (const [lines, words] of [
+      ['sslQuorum=true', 'disagree on TLS'],
+      ['group.1=1:2:3\\nweight.1=5', 'two quorums'],
+    ]) {
+      await onAll(`sed -i '$a ${lines}' ${home}/conf/zoo.cfg`)
+      expect(await type(10, ['node', 'restart', 'zk2', '--plan'])).toContain(words)
+      await onAll(`sed -i -E '/^(sslQuorum|group|weight)/d' ${home}/conf/zoo.cfg`)
+    }
+    await type(0, ['node', 'restart', 'zk2', '--plan'])
+  })
 })

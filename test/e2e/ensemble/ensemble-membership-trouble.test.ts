@@ -77,6 +77,20 @@ describe('members change', { ...unless(labUnavailable({ s3: false })), timeout: 
     expect(await scene.type(0, 'node add @zk5 --plan')).toContain('+ server.5=')
   })
 
+  test('with leading zeros in their ids, while a backup is taken during a pause', async () => {
+    const scene = await open(4, three, {})
+    for (const name of three.split(' ')) await onNode(scene.lab, name, `sed -i 's/^server\\./&0/' ${home}/conf/zoo.cfg`)
+    const typed = scene.drive('node add @zk4')
+    await untilTold(typed, 'step-finished', ({ part }) => /^members-restart-3/.test(part), 600)
+    typed.kill('SIGINT')
+    await typed.ended
+
+    await scene.type(0, 'backup')
+    await scene.type(0, 'run resume')
+
+    await scene.expectMembers(`${three} zk4`)
+  })
+
   test('by edits of the operator, if they are safe', async () => {
     const scene = await open(4, three, {})
     const { lab, ensemble } = scene
@@ -143,13 +157,15 @@ describe('members change', { ...unless(labUnavailable({ s3: false })), timeout: 
     expect(await scene.ensemble.modeOf('zk1')).toBeUndefined()
   })
 
-  test.for(layouts)('$title: all three move to new hosts below a producing Kafka', async ({ layout }) => {
+  const moves = layouts.flatMap(layout => ['undisturbed', 'killed at each step'].map(mode => ({ ...layout, mode })))
+  test.for(moves)('$title, $mode: all three move to new hosts below a producing Kafka', async ({ layout, mode }) => {
     const scene = await open(6, three, layout)
+    const change = (line: string) => (mode === 'undisturbed' ? scene.type(0, line) : scene.killAtEachStep(line))
     const kafka = await startKafka(scene.first, ['zk1', 'zk2'])
     await kafka.run('create:orders:1,2:2,1')
     const producer = await kafka.startProducer('orders')
 
-    await scene.type(0, 'node add @zk4 @zk5 @zk6')
+    await change('node add @zk4 @zk5 @zk6')
     const removal = 'node remove zk1 zk2 zk3'
     const [, newString] = /New connection string: (\S+)/.exec(await scene.type(0, `${removal} --plan`)) ?? []
     for (const id of kafka.ids) {
@@ -157,7 +173,7 @@ describe('members change', { ...unless(labUnavailable({ s3: false })), timeout: 
       await kafka.stop([id])
       await kafka.start([id])
     }
-    await scene.type(0, `${removal} --accept connected-clients`)
+    await change(`${removal} --accept connected-clients`)
 
     expect(await scene.expectMembers('zk4 zk5 zk6')).toMatchObject({ expiredSessions: 0 })
     await kafka.run('create:afterwards:1,2')

@@ -1,5 +1,7 @@
 // Says whether members with different settings can work together, which a trial start on one host can't show. Pure.
 
+import { refusedError } from '../../../base/errors.ts'
+import { formatFullList } from '../../../base/text/format.ts'
 import type { ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../../plan/member-actions.ts'
 
@@ -7,10 +9,14 @@ interface PeerRule {
   canFollow(followerSettings: ZooSettings, leaderSettings: ZooSettings): boolean
   readonly disputedTopic: string
   readonly suggestion: string
+  /** Members may differ in it while the restarts last. */
+  readonly countsOnlyAtEnd?: true
 }
 
 const isOn = (settings: ZooSettings, settingKey: string): boolean => settings.get(settingKey)?.toLowerCase() === 'true'
 const getTickMs = (settings: ZooSettings): number => Number(settings.get('tickTime') ?? 3000)
+
+export const ttlKeys: readonly string[] = ['extendedTypesEnabled', 'emulate353TTLNodes']
 
 const peerRules: readonly PeerRule[] = [
   {
@@ -40,6 +46,12 @@ const peerRules: readonly PeerRule[] = [
       getTickMs(leaderSettings) <= getTickMs(follower) * Number(follower.get('syncLimit') ?? Number.POSITIVE_INFINITY),
     suggestion: 'change tickTime in smaller steps, or raise syncLimit first',
   },
+  {
+    disputedTopic: 'znodes with a TTL',
+    canFollow: (follower, leader) => ttlKeys.every(key => isOn(follower, key) === isOn(leader, key)),
+    suggestion: 'set it on all members in one run',
+    countsOnlyAtEnd: true,
+  },
 ]
 
 export interface MemberSettings {
@@ -47,7 +59,9 @@ export interface MemberSettings {
   readonly changes: readonly SettingChange[]
 }
 
-function applyChanges({ settings, changes }: MemberSettings): ZooSettings {
+export const reverseChange = ({ key, from, to }: SettingChange): SettingChange => ({ key, from: to, to: from })
+
+export function applyChanges({ settings, changes }: MemberSettings): ZooSettings {
   const changedSettings = new Map(settings)
   for (const { key, to } of changes) {
     if (to === null) changedSettings.delete(key)
@@ -60,16 +74,32 @@ function applyChanges({ settings, changes }: MemberSettings): ZooSettings {
  * Returns the rules that two members would break at some point of a rolling restart, in whichever order it goes. Two
  * that break a rule now may be repaired, so only their end counts.
  */
-export function listBrokenPeerRules(memberSettings: readonly MemberSettings[]): readonly PeerRule[] {
+function listBrokenPeerRules(memberSettings: readonly MemberSettings[]): readonly PeerRule[] {
   const memberPairs = memberSettings
     .filter(({ changes }) => changes.length > 0)
     .flatMap(member => memberSettings.filter(peerSettings => peerSettings !== member).map(peer => ({ member, peer })))
-  return peerRules.filter(({ canFollow }) => {
+  return peerRules.filter(({ canFollow, countsOnlyAtEnd }) => {
     const areCompatible = (one: ZooSettings, peerCfg: ZooSettings) => canFollow(one, peerCfg) && canFollow(peerCfg, one)
     return memberPairs.some(
       ({ member, peer }) =>
         !areCompatible(applyChanges(member), applyChanges(peer)) ||
-        (areCompatible(member.settings, peer.settings) && !areCompatible(applyChanges(member), peer.settings)),
+        (!countsOnlyAtEnd &&
+          areCompatible(member.settings, peer.settings) &&
+          !areCompatible(applyChanges(member), peer.settings)),
     )
   })
+}
+
+/** @throws DcosctlError REFUSED, with the phases in which such a change works */
+export function assertPeersCanFollow(
+  memberSettings: readonly MemberSettings[],
+  ...firstSteps: readonly string[]
+): void {
+  const brokenRules = listBrokenPeerRules(memberSettings)
+  if (brokenRules.length > 0)
+    throw refusedError(
+      `Changed and unchanged members would disagree on ${formatFullList(brokenRules.map(({ disputedTopic }) => disputedTopic))}, and could not work together.`,
+      ...firstSteps,
+      ...brokenRules.map(({ suggestion }) => suggestion),
+    )
 }

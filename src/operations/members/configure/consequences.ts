@@ -2,13 +2,15 @@
 
 import { refusedError } from '../../../base/errors.ts'
 import type { SettingChange } from '../../../plan/member-actions.ts'
-import { changeNote, type KeyNote, lossNote } from '../../../plan/notes.ts'
+import { changeNote, type KeyNote, lossNote, wayBackNote } from '../../../plan/notes.ts'
+import { ttlKeys } from './compatibility.ts'
 
 /** Each pattern matches `KEY=NEW_VALUE`. A removed key has no value. */
 const consequences: readonly (readonly [RegExp, KeyNote])[] = [
   [/^forceSync=no/, lossNote('A power cut can then lose writes that were acknowledged.')],
   [/^autopurge\.\w+=[1-9]/, lossNote('Purging deletes old snapshots and logs, from the restart on.')],
   [/^reconfigEnabled=true/i, lossNote('ZooKeeper then rewrites zoo.cfg, without its comments.')],
+  [new RegExp(`^(${ttlKeys.join('|')})=true`, 'i'), wayBackNote('No rollback turns znodes with a TTL off again.')],
   [/^skipACL=yes/, changeNote('Every client may then read and change every znode.')],
   [/^skipACL=(no)?$/, changeNote("ACLs then apply. The trial can't show which clients they lock out.")],
   [/^observerMasterPort=./, changeNote('An observer needs that port on the voters, so configure those first.')],
@@ -18,7 +20,7 @@ const consequences: readonly (readonly [RegExp, KeyNote])[] = [
 export function listConsequences(changes: readonly SettingChange[]): readonly KeyNote[] {
   const isSetToTrue = (settingValue: string | null) => settingValue?.toLowerCase() === 'true'
   for (const { key, from, to } of changes)
-    if (['extendedTypesEnabled', 'emulate353TTLNodes'].includes(key) && isSetToTrue(from) && !isSetToTrue(to))
+    if (ttlKeys.includes(key) && isSetToTrue(from) && !isSetToTrue(to))
       throw refusedError(
         `Without ${key}, ZooKeeper deletes znodes that have a TTL, as if their session had ended.`,
         'if you have none, edit zoo.cfg yourself, and use `dcosctl node restart --members`',

@@ -22,7 +22,7 @@ import { describeRoles, isServing, sortMembersByRole } from '../order.ts'
 import { addMemberTimeEstimate, getRepairOptions } from '../plan-restart.ts'
 import { planEnsembleBackupParts } from '../plan-upgrade.ts'
 import { describeLeftOutTrials } from '../trial/check.ts'
-import { listBrokenPeerRules } from './compatibility.ts'
+import { assertPeersCanFollow, reverseChange } from './compatibility.ts'
 import { listConsequences } from './consequences.ts'
 import { planDataMove } from './data-folders.ts'
 import { parseWantedSettings, type WantedSettings, warnOfUnknownKeys } from './request.ts'
@@ -89,21 +89,24 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
   const startedConfigActions = listSteps(originalPlan).flatMap(({ id, action }) =>
     action.do === 'configure-member' && steps.get(id)?.is !== 'not-started' ? action : [],
   )
+  const memberNames = listMasterNames(ctx)
   const reverseChanges = await Promise.all(
-    startedConfigActions.map(async ({ node, changes, move }) => {
-      const foreignEditTexts = listForeignEdits(await fetchSettings(ctx, node), changes)
-      if (foreignEditTexts.length > 0)
-        throw refusedError(
-          `The settings of ${node} have changed since run ${run}: ${formatFullList(foreignEditTexts)}.`,
-          suggest`roll back the later run first; see:  dcosctl run list`,
-        )
-      // Even if somebody has put the old file back, the server may still run with the new values.
-      return {
-        node,
-        changes: changes.map(({ key, from, to }) => ({ key, from: to, to: from })),
-        ...(move && { move: { from: move.to, to: move.from } }),
-      }
-    }),
+    startedConfigActions
+      .filter(({ node }) => memberNames.includes(node))
+      .map(async ({ node, changes, move }) => {
+        const foreignEditTexts = listForeignEdits(await fetchSettings(ctx, node), changes)
+        if (foreignEditTexts.length > 0)
+          throw refusedError(
+            `The settings of ${node} have changed since run ${run}: ${formatFullList(foreignEditTexts)}.`,
+            suggest`roll back the later run first; see:  dcosctl run list`,
+          )
+        // Even if somebody has put the old file back, the server may still run with the new values.
+        return {
+          node,
+          changes: changes.map(reverseChange),
+          ...(move && { move: { from: move.to, to: move.from } }),
+        }
+      }),
   )
   const isRunOpen = status.is === 'paused' || status.is === 'running'
   if (reverseChanges.length === 0)
@@ -111,8 +114,14 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
       `No member has anything of run ${run} to roll back.`,
       isRunOpen ? suggest`end that run:  dcosctl run abandon --reason '…'` : suggest`see all runs:  dcosctl run list`,
     )
+  const untouchedNodes = memberNames.filter(name => !reverseChanges.some(({ node }) => node === name))
   const rollbackPlan = await planChanges(ctx, reverseChanges, {
-    notes: isRunOpen ? [`Run ${run} is abandoned first.`] : [],
+    notes: omitFalse(
+      isRunOpen && `Run ${run} is abandoned first.`,
+      !isRunOpen &&
+        untouchedNodes.length > 0 &&
+        `That run did not change ${formatFullList(untouchedNodes)}, so nor does this one.`,
+    ),
     acceptRisk: createRiskAcceptanceChecker({ accepted: originalPlan.accepted }, userName),
     wantsBackup: false,
   })
@@ -134,14 +143,9 @@ async function planChanges(
   const consequenceNotes = listConsequences(memberChanges.flatMap(({ changes }) => changes))
   const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
   // While a member can't be reached, the gates let none stop that serves.
-  const brokenPeerRules = listBrokenPeerRules(
+  assertPeersCanFollow(
     [...(ctx.setupAtLogin ?? [])].map(([node, { settings }]) => ({ settings, changes: getNodeChanges(node) })),
   )
-  if (brokenPeerRules.length > 0)
-    throw refusedError(
-      `Changed and unchanged members would disagree on ${formatFullList(brokenPeerRules.map(({ disputedTopic }) => disputedTopic))}, and could not form a quorum.`,
-      ...brokenPeerRules.map(({ suggestion }) => suggestion),
-    )
   const changedMembers = membersWithRoles.filter(({ node }) => getNodeChanges(node).length > 0)
   const changedNodes = changedMembers.map(({ node }) => node)
   const servingNodes = changedMembers.filter(isServing).map(({ node }) => node)

@@ -18,9 +18,10 @@ export type WantedSettings = ReadonlyMap<string, string | null>
 
 const refusedKeys: readonly (readonly [RegExp, string])[] = [
   [
-    /^(server\.|group|weight|(dynamicConfigFile|peerType|oraclePath|standaloneEnabled)$)/,
+    /^(server\.|group|weight|peerType$)/,
     'decides which servers are a quorum. Use `dcosctl node add`, `remove` or `replace`',
   ],
+  [/^(dynamicConfigFile|oraclePath|standaloneEnabled)$/, 'decides which servers are a quorum. Edit zoo.cfg yourself'],
   [/^(clientPort|clientPortAddress)$/, 'is in the cluster file too, where this command does not change it'],
   [/^jute\.maxbuffer$/, 'has no effect in zoo.cfg, only as an option of Java'],
 ]

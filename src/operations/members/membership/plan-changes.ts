@@ -19,14 +19,16 @@ import { causesOutage, type Membership } from '../../../plan/facts/membership-mo
 import { listNames } from '../../../plan/facts/server-list.ts'
 import type { ServerList } from '../../../plan/membership-actions.ts'
 import { changeNote, getNoteText, lossNote, type Note, stopNote } from '../../../plan/notes.ts'
-import { formatHost, formatServerList, hasGroups, listVoters } from '../../../plan/server-lines.ts'
+import { describeListEdits, formatHost, hasGroups, listVoters } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../../upgrade/risks.ts'
 import { prepareClusterFileEdits } from '../cluster-file.ts'
+import { assertEditsAreSafe, describeEditedSettings } from '../edited-settings.ts'
 import { describeRoles } from '../order.ts'
 import { planEnsembleBackupParts } from '../plan-upgrade.ts'
 import { describeLeftOutTrials } from '../trial/check.ts'
 import { assertServerIsDead, describeClients } from './leaving-server.ts'
+import { listKeyPattern } from './list-edits.ts'
 import { getListAfter, type MembershipChange, orderMembershipChanges } from './safe-order.ts'
 import type { EnsembleSurvey } from './survey.ts'
 
@@ -66,6 +68,7 @@ export async function planChanges(
       `ZooKeeper ${unfitVersion} can't safely get another list by restarts. That takes 3.4.14, 3.5.9, 3.6.2 or later.`,
       suggest`upgrade first; see:  dcosctl upgrade --help`,
     )
+  await assertEditsAreSafe(ctx, restartedNodes)
 
   const finalServerList = changes.reduce(getListAfter, initial.list)
   const leavers = listNames(initial.list).filter(node => !listNames(finalServerList).includes(node))
@@ -109,7 +112,8 @@ export async function planChanges(
         `An empty machine at the address of ${node} would need no new list: \`dcosctl node replace ${node}\`.`,
       ),
     ),
-    ...describeListEdits(initial.list, finalServerList),
+    ...describeListEdits(initial.list, finalServerList).map(changeNote),
+    ...(await describeEditedSettings(ctx, restartedNodes, listKeyPattern)),
     ...followUpNotes,
     ...newMachines.map(
       ({ node, copy }) =>
@@ -119,6 +123,9 @@ export async function planChanges(
         ),
     ),
     !isEditedByHand && changeNote('If Ansible or Puppet writes zoo.cfg, pause it, and make the change there too.'),
+    isEditedByHand &&
+      leavers.length > 0 &&
+      changeNote(`Take ${formatFullList(leavers)} out of Ansible or Puppet too, which would start the server again.`),
     ...(restartedNodes.length === 0 ? [stopNote('No server that stays is restarted.')] : []),
     ...buildMemberRolloutNotes(rolloutOptions).slice(restartedNodes.length === 0 || moves.some(causesOutage) ? 1 : 0),
     hasVersion34 &&
@@ -135,14 +142,6 @@ export async function planChanges(
   })
   const reportNotes = followUpNotes.map(getNoteText)
   return addSigningKeyNoteToPlan(ctx, await prepareClusterFileEdits(ctx, { ...plan, reportNotes }))
-}
-
-export function describeListEdits(oldServers: ServerList, newList: ServerList): readonly Note[] {
-  const [oldLines, newLines] = [oldServers.length > 1 ? formatServerList(oldServers) : [], formatServerList(newList)]
-  return [
-    ...oldLines.flatMap(line => (newLines.includes(line) ? [] : `- ${line}`)),
-    ...newLines.flatMap(line => (oldLines.includes(line) ? [] : `+ ${line}`)),
-  ].map(changeNote)
 }
 
 function describeNewList(ctx: ClusterContext, oldServerList: ServerList, newServerList: ServerList): readonly Note[] {

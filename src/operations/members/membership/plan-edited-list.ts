@@ -14,21 +14,14 @@ import {
 import { compareWithMember, type ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
 import type { ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { doQuorumsOverlap, maxVoters } from '../../../plan/facts/server-list.ts'
 import type { ListedServer, MemberEdit, ServerList } from '../../../plan/membership-actions.ts'
-import { getNoteText } from '../../../plan/notes.ts'
-import {
-  describeServerRoles,
-  formatServerLine,
-  hasGroups,
-  haveSameRoles,
-  listVoters,
-} from '../../../plan/server-lines.ts'
+import { describeServerRoles, formatServerLine, hasGroups, haveSameRoles } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { isServing, sortMembersByRole } from '../order.ts'
 import { identifyMachine, resolveOnMember } from './new-machine.ts'
-import { describeListEdits, type MembershipFlags, planChanges } from './plan-changes.ts'
+import { type MembershipFlags, planChanges } from './plan-changes.ts'
 import { fetchRunningList } from './reconfig.ts'
+import { assertSafeInOneRound } from './safe-order.ts'
 import { nameServerLines, surveyEnsemble, toListedServer } from './survey.ts'
 
 /** Returns undefined if the server does not tell, as before 3.5. */
@@ -45,10 +38,7 @@ async function findEditedSetup(ctx: ClusterContext): Promise<ZookeeperSetup | un
     const memberSetup = ctx.setupAtLogin?.get(name)
     if (!memberSetup || memberSetup.pendingEdit !== undefined) continue
     const { servers } = memberSetup
-    const hasNewRole = servers.some(serverLine =>
-      members.some(({ id, observer = false }) => id === serverLine.id && observer !== serverLine.isObserver),
-    )
-    if (hasNewRole || describeSettingsDifference(memberSetup, members) !== undefined) return memberSetup
+    if (describeSettingsDifference(memberSetup, members) !== undefined) return memberSetup
     // The cluster file has no groups.
     if (hasGroups(servers) && !haveSameRoles(servers, (await findRunningList(ctx, name)) ?? servers)) return memberSetup
   }
@@ -126,19 +116,6 @@ export async function planEditedList(
     { ...listChange, title: `Apply the edited list of servers of ${cluster.name}`, editsByNode, newMachines: [] },
     flags,
     operatorName,
-  )
-}
-
-function assertSafeInOneRound(runningServerList: ServerList, newList: ServerList): void {
-  if (listVoters(newList).length <= maxVoters && doQuorumsOverlap([runningServerList, newList])) return
-  const editTexts = describeListEdits(runningServerList, newList).map(getNoteText)
-  throw refusedError(
-    [
-      'The files differ so much from what runs that restarts could form two quorums:',
-      ...editTexts.map(editText => `  ${editText}`),
-    ],
-    'undo the edit now, before a server restarts, and stop the new servers',
-    'then add one voter at a time, remove one at a time, and change a weight by 1; repeat this command after each edit',
   )
 }
 

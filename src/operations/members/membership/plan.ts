@@ -7,7 +7,8 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import { applyMemberEdit } from '../../../cluster/config/edit-members.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { refuseIfSettingsChanged } from '../../../cluster/discovery/changed-settings.ts'
-import { listKnownServers } from '../../../cluster/ensemble/identity.ts'
+import { listKnownServers, listServersWithOtherRole } from '../../../cluster/ensemble/identity.ts'
+import type { ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
 import { getRunsFolder, listRuns } from '../../../engine/runs.ts'
 import type { ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
@@ -52,8 +53,11 @@ export async function planMembershipChange(
   const leavers = namesToRemove.length > 0 ? await resolveNodeSelection(ctx, { names: namesToRemove }) : []
   const survey = await surveyEnsemble(ctx, leavers)
   const { setups, list } = survey
-  if ([...setups.values()].some(setup => listKnownServers(setup, members).length < setup.servers.length))
-    await refuseIfSettingsChanged(ctx)
+  // An abandoned run leaves lists that lack a member, or a new server that calls itself an observer.
+  const isEditedByHand = (setup: ZookeeperSetup): boolean =>
+    listKnownServers(setup, members).length < setup.servers.length ||
+    listServersWithOtherRole(setup.servers, members).some(({ id }) => id !== setup.myid)
+  if ([...setups.values()].some(isEditedByHand)) await refuseIfSettingsChanged(ctx)
   const joiners = await findJoiners(
     ctx,
     survey,

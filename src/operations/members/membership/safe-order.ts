@@ -22,7 +22,7 @@ import {
   withServer,
 } from '../../../plan/facts/server-list.ts'
 import type { ListedServer, ServerList } from '../../../plan/membership-actions.ts'
-import { listVoters } from '../../../plan/server-lines.ts'
+import { describeListEdits, listVoters } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 export type MembershipChange =
@@ -136,4 +136,17 @@ function assertCanServe(serverListAfter: ServerList, runningNodes: readonly Node
       `After this change, ${formatFullList(runningNodes)} would be no quorum.`,
       suggest`repair or remove the servers that are down first; see them:  dcosctl status`,
     )
+}
+
+/** @throws DcosctlError REFUSED unless the servers can go from one list to the other in any order */
+export function assertSafeInOneRound(runningList: ServerList, newList: ServerList): void {
+  if (listVoters(newList).length <= maxVoters && doQuorumsOverlap([runningList, newList])) return
+  throw refusedError(
+    [
+      'The files differ so much from what runs that restarts could form two quorums:',
+      ...describeListEdits(runningList, newList).map(editText => `  ${editText}`),
+    ],
+    'undo the edit now, before a server restarts, and stop the new servers',
+    'then add one voter at a time, remove one at a time, and change a weight by 1; repeat this command after each edit',
+  )
 }

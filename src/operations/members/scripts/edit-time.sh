@@ -1,4 +1,6 @@
-# Prints when zoo.cfg was last written, in seconds, if that was after its server started.
+# Prints when the server started and when its zoo.cfg was last written, in seconds, if the write came later.
 : "${config?}"
 . ../../../cluster/ensemble/scripts/servers.sh
-findServer "$config" && find -L "$config" -newerct "@$(printStartTime "$pid")" -printf %C@
+findServer "$config" || exit
+startTime=$(printStartTime "$pid")
+find -L "$config" -newerct "@$startTime" -printf "$startTime %C@"

@@ -79,7 +79,7 @@ export function fakeEnsemble(size = 3, voters = size): FakeEnsemble {
     'dataDir=/data',
     'clientPort=2181',
     'autopurge.purgeInterval=1',
-    ...ids.map(id => `server.${id}=zk${id}:2888:3888`),
+    ...ids.map(id => `server.${id}=zk${id}:2888:3888${id > voters ? ':observer' : ''}`),
   ]
   const members = ids.map(
     (id): FakeMember => ({

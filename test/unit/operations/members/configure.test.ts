@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { replayRunEvents } from '../../../../src/engine/state.ts'
 import { type ConfigureFlags, planConfigure } from '../../../../src/operations/members/configure/plan.ts'
-import { parseWantedSettings } from '../../../../src/operations/members/configure/request.ts'
+import { parseWantedSettings, warnOfUnknownKeys } from '../../../../src/operations/members/configure/request.ts'
 import { planEnsembleRollback, suggestRollback } from '../../../../src/operations/members/plan-rollback.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
@@ -96,6 +96,10 @@ describe('the plan', () => {
     expect((await ensemble().plan(`${key}=5`)).reportNotes?.join()).toContain('Did you mean snapCount?')
   })
 
+  test('knows the keys of the data folders', () => {
+    expect(warnOfUnknownKeys(parseWantedSettings(['dataDir=/a', 'dataLogDir=/b'], []))).toEqual([])
+  })
+
   test('names a loss that no trial shows, and refuses the loss of znodes', async () => {
     const { plan, append } = ensemble()
     expect((await plan('forceSync=no')).keyNotes).toContainEqual({
@@ -148,6 +152,14 @@ describe('keys on which members must agree', () => {
     await expect(plan(assignment)).rejects.toThrow('would disagree')
   })
 
+  test('znodes with a TTL are turned on for all members or none, and for good', async () => {
+    const { plan } = ensemble()
+    await expect(plan('extendedTypesEnabled=true', { masters: false, names: ['zk2'] })).rejects.toThrow(
+      'would disagree',
+    )
+    expect((await plan('extendedTypesEnabled=true')).notes.join()).toContain('No rollback turns')
+  })
+
   test('can be repaired on the member that differs', async () => {
     const { plan, append } = ensemble()
     append('sslQuorum=true', [1, 2])
@@ -175,6 +187,21 @@ describe('a rollback', () => {
 
     expect(steps).toMatchObject([{ action: { node: 'zk2', changes: [{ key: 'initLimit', from: '20', to: null }] } }])
     expect(String(suggestRollback(state))).toContain('dcosctl run rollback r1')
+  })
+
+  test('skips a member that has left since, and names one that has joined', async () => {
+    const plan = await ensemble(4).plan('initLimit=20')
+    const state = replayRunEvents([
+      { event: 'run-started', run: 'r1', plan, by: { user: 'ann', host: 'h', pid: 1, token: 1 } },
+      ...['zk1', 'zk2', 'zk4'].map(node => ({ event: 'step-started', part: `members/${node}/configure` }) as const),
+    ])
+    const { ctx, logIn } = ensemble(3)
+    await logIn()
+
+    const planned = await planEnsembleRollback(ctx, { ...state, status: { is: 'finished' } }, 'ann')
+
+    expect(lanesOf(planned).map(({ node }) => node)).toEqual(['zk2', 'zk1'])
+    expect(planned.notes.join()).toContain('did not change zk3')
   })
 
   test('does not overwrite a later change', async () => {

@@ -6,6 +6,7 @@ import { DcosctlError } from '../../../../../src/base/errors.ts'
 import { getGateTimeouts } from '../../../../../src/cluster/config/time-limits.ts'
 import { findDuplicatePartIds } from '../../../../../src/engine/plan-parts.ts'
 import {
+  assertSafeInOneRound,
   getListAfter,
   type MembershipChange,
   orderMembershipChanges,
@@ -114,6 +115,42 @@ test('in every state of every plan, any two quorums overlap, and each has every 
   fc.assert(property, { numRuns: 600 })
 
   expect(played.size).toBe(27)
+}, 120_000)
+
+test('an edit by hand that passes is safe in whichever order the servers restart', () => {
+  const edits = fc.array(fc.record({ before: role, after: role, isEdited: rarely, leaves: rarely, rank: fc.nat() }), {
+    minLength: 3,
+    maxLength: 6,
+  })
+  const verdicts = new Set<string>()
+  const property = fc.property(edits, fc.boolean(), (members, hasGroups) => {
+    const toServer = (index: number, given: Partial<ListedServer>) =>
+      server(index + 1, hasGroups ? given : { isObserver: given.isObserver })
+    const list = members.map(({ before }, index) => toServer(index, before))
+    const edited = members.flatMap(({ before, after, isEdited, leaves }, index) =>
+      leaves ? [] : toServer(index, isEdited ? after : before),
+    )
+    fc.pre([list, edited].every(one => listVoters(one).length > 1 && isQuorum(one, listNames(one))))
+    const start = plain(0, { list })
+    let planned: ReturnType<typeof plan>
+    try {
+      assertSafeInOneRound(list, edited)
+      planned = plan(start, [{ kind: 'apply', list: edited }])
+    } catch (error) {
+      if (!(error instanceof DcosctlError)) throw error
+      return void verdicts.add('refused')
+    }
+
+    const rankOf = lane => members[Number(lane.node.slice(2)) - 1].rank
+    const lists = playPlan(planned, start, lanes => lanes.toSorted((a, b) => rankOf(a) - rankOf(b)))
+
+    expect(lists).toEqual(new Map(edited.map(({ name }) => [name, edited])))
+    verdicts.add('applied')
+  })
+
+  fc.assert(property, { numRuns: 300 })
+
+  expect(verdicts.size).toBe(2)
 }, 120_000)
 
 test('the model sees that 3.4 can lose a write in the order that later versions take', () => {

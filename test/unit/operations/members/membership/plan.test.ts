@@ -3,9 +3,13 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { stringify } from 'yaml'
+import { readScript } from '../../../../../src/base/shell/script.ts'
+import { applyMemberEdit } from '../../../../../src/cluster/config/edit-members.ts'
 import { loadClusterFile } from '../../../../../src/cluster/config/load.ts'
+import { parseKeyValues } from '../../../../../src/cluster/dcos/key-values.ts'
+import { refuseIfSettingsChanged } from '../../../../../src/cluster/discovery/changed-settings.ts'
 import { verifyAddressOfChangingMember } from '../../../../../src/cluster/ensemble/identity.ts'
-import { parseZooCfg } from '../../../../../src/formats/zookeeper/zoo-cfg.ts'
+import { parseZooCfg, parseZooCfgServers } from '../../../../../src/formats/zookeeper/zoo-cfg.ts'
 import {
   listFirstStartEdits,
   listServerListEdits,
@@ -18,6 +22,7 @@ import { gateChecks } from '../../../../../src/runs/checks.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../../cluster/ensemble/fake-ensemble.ts'
+import { shellWith, writeFiles } from '../shell.ts'
 import { server } from './quorum-model.ts'
 
 /** zk1 leads. */
@@ -124,16 +129,19 @@ describe('a replacement at the old address', () => {
     expect(await ask({ ask: 'machine-is-empty', node: 'zk3' })).toMatchObject({ well: false })
   })
 
-  test.each(['port=2181', 'data=/data/version-2'])('does not take %s for its own work after a pause', async line => {
-    const { prints, ask } = await ensemble(3)
-    prints(
-      3,
-      'snapshot.0',
-      `${line}
+  test.each(['port=2181', 'server=70', 'data=/data/version-2'])(
+    'does not take %s for its own work after a pause',
+    async line => {
+      const { prints, ask } = await ensemble(3)
+      prints(
+        3,
+        'snapshot.0',
+        `${line}
 `,
-    )
-    expect(await ask({ ask: 'machine-is-empty', node: 'zk3' }, true)).toMatchObject({ well: false })
-  })
+      )
+      expect(await ask({ ask: 'machine-is-empty', node: 'zk3' }, true)).toMatchObject({ well: false })
+    },
+  )
 
   test('logs in to no machine with another address', async () => {
     const { ctx } = await ensemble(3)
@@ -159,6 +167,14 @@ describe('a list that the operator has edited', () => {
     expect(await planRestart()).toBeUndefined()
     edit([1, 2, 3, 4], /server.5.*/, '')
     expect(stagesOf(await planRestart())).toBe('preflight start backup restart-1-zk5 restart-1 retire-2-zk5 after')
+    expect((await planRestart())?.notes.join()).toContain('Take zk5 out of Ansible or Puppet')
+  })
+
+  test('with other roles holds up every other change', async () => {
+    const { ctx, plan, edit } = await ensemble(5)
+    edit([1, 2, 3, 4, 5], /server.[45].*/g, '$&:observer')
+    await expect(plan({ remove: ['zk3'] })).rejects.toThrow('has server.4 as an observer')
+    await expect(refuseIfSettingsChanged(ctx)).rejects.toThrow('has server.4 as an observer')
   })
 
   test.each([
@@ -238,9 +254,60 @@ describe('the edits of zoo.cfg', () => {
     ])
   })
 
-  test("give a copy its own address, and the donor's line a host", () => {
-    expect(listFirstStartEdits(settings, listOf(1, 3), '192.0.2.3', undefined)).toEqual(
-      expect.arrayContaining(['clientPortAddress=192.0.2.3', 'server.1=zk1:2888:3888', 'server.2']),
+  test('take an id with leading zeros for its number, as ZooKeeper does', () => {
+    const padded = parseZooCfg(
+      `${[1, 2, 3].map(id => `server.0${id}=zk${id}:2888:3888`).join('\n')}\ngroup.01=01:02:03\nweight.01=2`,
+    )
+    const [heavy, second] = [server(1, { group: 1, weight: 2 }), server(2, { group: 1 })]
+
+    expect(parseZooCfgServers(padded)).toMatchObject([{ id: 1, weight: 2 }, { id: 2 }, { id: 3 }])
+    expect(listServerListEdits(padded, [heavy, second, server(3, { group: 1, isObserver: true })])).toEqual([
+      ...['server.03', 'group.01', 'weight.01'],
+      ...['server.3=zk3:2888:3888:observer', 'group.1=1:2', 'weight.1=2'],
+    ])
+  })
+
+  test('are refused if ZooKeeper would read another list from them', () => {
+    const twice = parseZooCfg('server.1=zk1:2888:3888\nserver.01=other:2888:3888\nserver.2=zk2:2888:3888')
+    expect(() => listServerListEdits(twice, listOf(1, 2, 3))).toThrow('would have servers 1, 1, 2, 3')
+  })
+
+  test('put no weight to use that had no group', () => {
+    const stray = parseZooCfg('server.1=zk1:2888:3888\nserver.2=zk2:2888:3888\nweight.1=2')
+    expect(parseZooCfgServers(stray)).toMatchObject([{ weight: 1 }, { weight: 1 }])
+    expect(listServerListEdits(stray, listOf(1, 2))).toEqual(['weight.1'])
+  })
+
+  test('give a replaced member the port that its clients know', () => {
+    const [donor, second] = fakeEnsemble().ctx.file.members ?? []
+    const member = applyMemberEdit([donor, { ...second, clientPort: 2183 }], 'zk2', { donor: 'zk1' })
+    expect(listFirstStartEdits(parseZooCfg('clientPort=2181'), [], member, 2181, undefined)).toContain(
+      'clientPort=2183',
     )
   })
+
+  test("give a copy its own address, and the donor's line a host", () => {
+    expect(
+      listFirstStartEdits(settings, listOf(1, 3), { address: '192.0.2.3', clientPort: 2181 }, 2181, undefined),
+    ).toEqual(expect.arrayContaining(['clientPortAddress=192.0.2.3', 'server.1=zk1:2888:3888', 'server.2']))
+  })
+})
+
+test('a machine is not empty if its own zoo.cfg names other folders with data', () => {
+  const folder = scratch()
+  const script = readScript(import.meta, '../../../../../src/operations/members/membership/scripts/inspect-machine.sh')
+  const variables = {
+    config: `${folder}/zoo.cfg`,
+    dataDir: `${folder}/a`,
+    dataLogDir: `${folder}/a`,
+    jar: '',
+    clientPort: '1',
+  }
+  const findData = () => parseKeyValues(shellWith({ grep: 'exit 1' })(script, variables).said).value('data')
+  writeFiles(folder, { 'other logs/version-2/log.1': 'x', 'zoo.cfg': `#dataDir=${folder}/other logs\n` })
+  expect(findData()).toBeUndefined()
+
+  writeFiles(folder, { 'zoo.cfg': `dataDir=/nowhere\r\n dataLogDir = ${folder}/other logs\r\n` })
+
+  expect(findData()).toBe(`${folder}/other logs/version-2`)
 })
