@@ -13,7 +13,8 @@ java=$(readlink -e "$(command -v java)") && {
   # Java 8 has its programs one folder deeper.
   say Java "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "${java%/bin/java}/release" "${java%/jre/bin/java}/release" | head -n 1)"
 }
-! grep -qsa 'kafka[.]Kafka' /proc/[0-9]*/cmdline || say broker yes
+brokers=$(grep -lsxzE 'kafka\.Kafka|io\.confluent\..*Kafka' /proc/[0-9]*/cmdline)
+[ -z "$brokers" ] || say broker yes
 
 # All that the next boot asks for, through any number of targets.
 atBoot=$(timeout 20 systemctl list-dependencies --plain --full --no-pager default.target | awk '{ print $NF }')
@@ -31,14 +32,30 @@ done
 for unit in $others; do
   ! systemctl is-active --quiet "$unit.service" || startsAtBoot "$unit.service" || say disabled "$unit"
 done
+# On DC/OS, a broker is a task.
+[ -n "${workDir-}" ] || for broker in $brokers; do
+  unit=$(sed -n 's,^\(0:\|.*name=systemd\):.*/\([^/]*\)\.service$,\2,p' "${broker%/*}/cgroup" | head -n 1)
+  if [ -z "$unit" ]; then say problem "Kafka's broker has no systemd unit"
+  else startsAtBoot "$unit.service" || say disabled "$unit"; fi
+done
 
+# findMount PATH: sets $type and $point of its mount, and $place to the device and path that $real has through it.
+findMount() {
+  mount=$(timeout 5 findmnt -rn -o FSTYPE,TARGET,SOURCE -T "$1" | tail -n 1)
+  type=${mount%% *} point=${mount#* }
+  point=${point%% *}
+  place=$(printf %s "${mount##* }" | tr -d '[]')${real#"${point%/}"}
+}
 isInFstab() {
   awk -v point="$1" '$1 !~ /^#/ && ($2 == point || $2 == point "/") && ($4 !~ /noauto/ || $4 ~ /automount/) { found = 1 } END { exit !found }' /etc/fstab
 }
 for folder in ${dataDir:+"$dataDir" "$logDir"} ${workDir:+"$workDir" /opt/mesosphere /var/lib/dcos /var/lib/docker /dcos/volume*}; do
   real=$(readlink -e "$folder") || continue
-  mount=$(timeout 5 findmnt -rn -o FSTYPE,TARGET -T "$real" | tail -n 1)
-  type=${mount%% *} point=${mount#* }
+  findMount "$real"
+  # Docker and Mesos bind their folder onto itself at each start. Then the mount below it counts.
+  ownPlace=$place
+  findMount "${point%/*}/"
+  [ "$place" = "$ownPlace" ] || findMount "$real"
   case $type:$point:$real in
     ::*) say problem "the mount of $folder can't be found" ;;
     tmpfs:* | ramfs:*) say problem "$folder is in memory ($type)" ;;
@@ -46,8 +63,6 @@ for folder in ${dataDir:+"$dataDir" "$logDir"} ${workDir:+"$workDir" /opt/mesosp
     # ZFS mounts its datasets by itself.
     *:/:* | zfs:*) ;;
     *)
-      # Docker and Mesos bind their folder onto itself at each start.
-      case $(findmnt -rn -o SOURCE -T "$real" | tail -n 1) in *"[$point]") continue ;; esac
       isInFstab "$point" || systemctl is-enabled "$(systemd-escape -p "$point").mount" | grep -qx enabled ||
         say problem "$point is mounted, but is not in /etc/fstab"
       ;;
