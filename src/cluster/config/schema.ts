@@ -229,7 +229,7 @@ export const clusterFileSchema = z.strictObject({
     .strictObject({
       beforeNode: z.string().min(1).optional(),
       afterNode: z.string().min(1).optional(),
-      timeLimit: durationSchema('5m'),
+      timeLimit: durationSchema('5m').refine(limitText => parseDuration(limitText) !== 0, 'must be more than 0s'),
     })
     .optional(),
   upgrade: z

@@ -44,10 +44,17 @@ export function addHooks(rollingPart: RollingPart<Action, Check>, { hooks }: Clu
   return { ...rollingPart, lanes: lanesWithHooks }
 }
 
+/** Matches no substitution, whose end is hard to find. */
+const assignmentPattern = /\w+=(?:[\w$%+,./:=@~-]|\\.|'[^']*'|"[^"\\`({]*")*/
+const wrapperPattern = /(?:sudo|env)(?:\s+-[EHin]+|\s+-u\s+[\w-]+)*/
+const beforeProgramPattern = new RegExp(
+  `^(?:(?:${assignmentPattern.source}|${wrapperPattern.source})\\s+(?=[\\w./~]))*`,
+)
+
 /** Shows only the program, since its arguments may hold a token, and a plan is kept. */
 export const describeHooks = ({ hooks }: ClusterFile): readonly string[] =>
   (['beforeNode', 'afterNode'] as const).flatMap(hookName => {
-    const [program, ...programArgs] = hooks?.[hookName]?.trim().split(/\s+/) ?? []
+    const [program, ...programArgs] = hooks?.[hookName]?.trim().replace(beforeProgramPattern, '').split(/\s+/) ?? []
     const redactedCommand = `${program?.replace(/=.*/, '=')}${programArgs.length > 0 ? ' …' : ''}`
     return program ? `hooks.${hookName} runs \`${redactedCommand}\` on this host, for up to ${hooks?.timeLimit}.` : []
   })

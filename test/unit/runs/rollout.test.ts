@@ -11,7 +11,7 @@ import { invalidateRequestCache } from '../../../src/cluster/discovery/request-c
 import { collectSupportFiles } from '../../../src/health/support/collect.ts'
 import { listRollouts } from '../../../src/plan/estimate.ts'
 import { notifyOfRun } from '../../../src/runs/notify/run-notice.ts'
-import { runHookHandler } from '../../../src/runs/rollout/hooks.ts'
+import { describeHooks, runHookHandler } from '../../../src/runs/rollout/hooks.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
@@ -79,6 +79,21 @@ describe('a hook', () => {
     })
     onTestFinished(() => kill.mockRestore())
     await expect(run('sleep 3', '0.1s')).rejects.toThrow('still runs')
+  })
+
+  test('needs some time', () => {
+    expect(() => cluster({ hooks: { ...hooks, timeLimit: '0s' } })).toThrow('must be more than 0s')
+  })
+
+  test.each([
+    ['/opt/lb', '/opt/lb'],
+    ['KEY=s3same /opt/lb out', '/opt/lb …'],
+    ['sudo -n -u ops env A="s3 same" B=\'s3 same\' C=s3\\ same D=$E /opt/lb', '/opt/lb'],
+    ['sudo -p s3same /opt/lb', 'sudo …'],
+    ['KEY=$(echo s3same x) /opt/lb', 'KEY= …'],
+    ['KEY="$(echo "a s3same x")" /opt/lb', 'KEY= …'],
+  ])('%s is shown as %s', (beforeNode, shown) => {
+    expect(describeHooks(cluster({ hooks: { beforeNode } }).ctx.file).join()).toContain(`\`${shown}\``)
   })
 
   test('takes a time limit with a fraction', async () => {
