@@ -68,7 +68,7 @@ export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx,
       ),
       wanted: expectedStateText,
       affected: obstacles.map(({ name }) => name),
-      remedy: 'let jobs finish, and give apps healthy instances on other agents',
+      remedy: suggest`let jobs finish, and give apps healthy instances on other agents; or let these tasks end:  ${gateOverrideCommandTemplate}`,
     }
   for (const { schedulerAppId, countByAgentId } of workloads) {
     if (schedulerAppId === undefined || !countByAgentId.has(check.id)) continue

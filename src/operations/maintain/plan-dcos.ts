@@ -4,7 +4,9 @@ import { buildBackupSteps, planBackupBeforeChange } from '../../../runbooks/back
 import { type AgentToMaintain, buildDcosMaintenancePlan } from '../../../runbooks/maintain-dcos.ts'
 import { copyBackupSteps } from '../../../runbooks/upgrade.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
+import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { minDrainMesosVersion } from '../../clients/mesos/drain.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
 import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -13,8 +15,10 @@ import { listCopyStoreNames } from '../../cluster/context/stores.ts'
 import { discoverCluster, discoverMarathon } from '../../cluster/discovery/discover.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
 import { findLeadersByMaster } from '../../cluster/discovery/leaders.ts'
-import { discoverAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { discoverAgents, getMesosLeaderClient, type NamedAgent } from '../../cluster/discovery/mesos-leader.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { lossNote } from '../../plan/notes.ts'
 import { assertAllRegistered, withVersions } from '../nodes/plan-restart.ts'
@@ -60,7 +64,9 @@ export async function planDcosMaintenance(
     }
   })
 
-  const outages = taskHandling === 'kept' ? [] : listOutages(workloads, agentsToMaintain)
+  const endingWorkloads = taskHandling === 'kept' ? [] : workloads
+  refuseStrandedTasks(endingWorkloads, chosenAgents)
+  const outages = listOutages(gatherOnSecondAgent(endingWorkloads, allAgents, chosenAgents), agentsToMaintain)
   const accept = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
   const risks = [...Map.groupBy(outages, ({ risk }) => risk)].map(([riskName, riskOutages]) => ({
     name: riskName,
@@ -107,6 +113,36 @@ export async function planDcosMaintenance(
   })
   const annotatedPlan = flags.agents ? await addSkippedAgentsNote(ctx, plan, skippedAgents) : plan
   return addTimeEstimates(chosenMasters.length > 0 ? await addSigningKeyNoteToPlan(ctx, annotatedPlan) : annotatedPlan)
+}
+
+/** A task with a local volume or of an SDK service returns only to its own agent, and the lane waits for that. */
+function refuseStrandedTasks(workloads: readonly Workload[], chosenAgents: readonly NamedAgent[]): void {
+  const boundWorkloads = workloads.filter(({ hasLocalVolume, schedulerAppId }) => hasLocalVolume || schedulerAppId)
+  for (const { id, name: agentName } of chosenAgents.filter(isAgentDeactivated)) {
+    const strandedNames = boundWorkloads.flatMap(({ name, countByAgentId }) => (countByAgentId.has(id) ? name : []))
+    if (strandedNames.length > 0)
+      throw refusedError(
+        `${agentName} is deactivated, so tasks that are bound to it could not start again: ${formatShortList(strandedNames)}.`,
+        suggest`activate it first:  dcosctl node activate ${agentName}`,
+        'or name only the other nodes',
+      )
+  }
+}
+
+/** With only two active agents, an app that runs on both has all its instances on the second when that one goes down. */
+function gatherOnSecondAgent(
+  workloads: readonly Workload[],
+  allAgents: readonly NamedAgent[],
+  chosenAgents: readonly NamedAgent[],
+): readonly Workload[] {
+  const activeAgents = allAgents.filter(({ standing }) => standing === 'active')
+  const [first, second, third] = activeAgents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
+  if (!first || !second || third || !activeAgents.every(agent => chosenAgents.includes(agent))) return workloads
+  return workloads.map(workload => {
+    const { isApp, hasLocalVolume, countByAgentId, healthyCount } = workload
+    const willGather = isApp && !hasLocalVolume && countByAgentId.has(first.id) && countByAgentId.has(second.id)
+    return willGather ? { ...workload, countByAgentId: new Map([[second.id, healthyCount]]) } : workload
+  })
 }
 
 /** Lists the workloads that suffer even if the agents go one at a time, each with the agent that has most of it. */

@@ -14,6 +14,7 @@ import type { BootFacts } from '../../cluster/host/boot-facts.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { RebootMode } from '../../plan/maintenance.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { installCommandSchema } from '../../plan/values.ts'
 import { parseInstallCommand, readInstallSecrets } from '../members/upgrade-request.ts'
 import { type NodeSelection, resolveNodeSelection } from '../nodes/choose-nodes.ts'
 import { isControlHost } from './steps.ts'
@@ -47,6 +48,8 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
     throw usageError("--keep-tasks can't be used with a reboot, which ends all tasks.")
   if (!reason && !flags.plan)
     throw usageError('A maintenance needs a reason, for the journal.', suggest`say why:  --reason '…'`)
+  if (!installCommandSchema.optional().safeParse(flags.command).success)
+    throw usageError('--command is empty, has invisible characters, or has more than 4096.')
   const command = flags.command === undefined ? undefined : parseInstallCommand(ctx.file, flags.command)
   if (command) await readInstallSecrets(ctx.file)
 

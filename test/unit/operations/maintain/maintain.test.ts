@@ -20,6 +20,7 @@ import { rebootNodeHandler } from '../../../../src/operations/maintain/steps.ts'
 import { listObstacles, type Workload } from '../../../../src/operations/maintain/workloads.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { offersOverride } from '../../../../src/plan/override.ts'
 import { listChecks } from '../../../../src/plan/types.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
 import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
@@ -28,6 +29,7 @@ import { describeSettingsDrift } from '../../../../src/runs/settings-drift.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
+import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -67,7 +69,7 @@ function clusterWithKafka(): FakeContext {
   return fake
 }
 
-const plan = ({ ctx }: FakeContext, flags: Partial<MaintainFlags> = {}) =>
+const plan = ({ ctx }: Pick<FakeContext, 'ctx'>, flags: Partial<MaintainFlags> = {}) =>
   getRolloutStrategy(ctx).planMaintenance(
     ctx,
     { names: [], agents: true, reboot: 'always', reason: 'test', ...flags },
@@ -145,6 +147,10 @@ describe('gates', () => {
     const withHealthy = (tasksHealthy: number) => cluster(['a1', 'a2'], {}, { healthChecks: [{}], tasksHealthy })
     expect(await canLose(withHealthy(2))).toMatchObject({ well: true })
     expect(await canLose(withHealthy(1))).toMatchObject({ well: false, affected: ['/web'] })
+  })
+
+  test('an app that holds up an agent can be overridden, and the remedy says how', async () => {
+    expect(offersOverride((await canLose(cluster(['a1']))).remedy)).toBe(true)
   })
 
   test('an app that has lost all its health since the plan is waited for, also at a lower capacity', async () => {
@@ -264,6 +270,53 @@ describe('the plan', () => {
   test('checks the Docker of a master after its boot', async () => {
     const fake = fakeContext({ store: createDirectoryStore(scratch()) })
     expect(firstLane(await plan(fake, { agents: false, masters: true }))).toMatch(/reboot-node .*docker-supported/)
+  })
+
+  test('takes a backup before masters and members, and tries a member between the command and the reboot', async () => {
+    const { ctx } = fakeContext({ store: createDirectoryStore(scratch()) })
+    const ensemble = fakeEnsemble()
+    await ensemble.logIn()
+    const ofMasters = await plan({ ctx }, { agents: false, masters: true })
+    const ofMembers = await plan(
+      { ctx: { ...ensemble.ctx, store: ctx.store } },
+      { agents: false, masters: true, command: 'true' },
+    )
+    const listStages = ({ stages }: DcosPlan): string => stages.map(({ id }) => id).join(' ')
+    expect(listStages(ofMasters)).toContain('backup masters')
+    expect(listStages(ofMembers)).toContain('backup members')
+    expect(firstLane(ofMembers)).toMatch(/run-install-command .*members-can-start .*reboot-node/)
+  })
+
+  test('with --keep-tasks, drains nothing, compares the tasks, and refuses a reboot', async () => {
+    const flags = { command: 'true', keepsTasks: true }
+    const lane = firstLane(await plan(cluster(['a1']), { ...flags, reboot: 'never' }))
+    expect(lane).toMatch(/apps-no-worse run-command .*tasks-kept/)
+    expect(lane).not.toMatch(/drain|activate|reboot/)
+    await expect(plan(cluster(), { ...flags, reboot: 'if-needed' })).rejects.toThrow("--keep-tasks can't be used")
+  })
+
+  test('refuses an empty command by the name of its flag', async () => {
+    await expect(plan(cluster(), { command: '' })).rejects.toThrow('--command is empty')
+  })
+
+  test('refuses to end tasks that can only return to an agent that stays deactivated', async () => {
+    const withVolume = cluster(['a1'], {}, { container: { volumes: [{ persistent: { size: 1 } }] } })
+    for (const fake of [withVolume, clusterWithKafka()]) {
+      fake.agent('a1').deactivated = true
+      await expect(plan(fake, { accept: ['app-outage'] })).rejects.toThrow('a1 is deactivated')
+      await expect(plan(fake, { command: 'true', reboot: 'never', keepsTasks: true })).resolves.toBeDefined()
+    }
+  })
+
+  test('of two agents, the second gets all instances of an app, and an acceptance covers that', async () => {
+    const fake = cluster(['a1', 'a2'])
+    fake.agents.splice(2)
+    await expect(plan(fake, { agents: false, names: ['a1'] })).resolves.toBeDefined()
+    await expect(plan(fake)).rejects.toThrow('With a2, /web loses its last healthy instance')
+    const checks = listChecks(await plan(fake, { accept: ['app-outage'] }))
+    const check = checks.findLast(check => check.ask === 'can-lose-tasks') ?? expect.unreachable()
+    for (const framework of fake.frameworks) framework.tasks = tasksOn(fake, ['a2', 'a2'])
+    expect(await canLoseTasksCheck(check, fake.ctx, signal)).toMatchObject({ well: true })
   })
 
   test('without a reboot, too, asks after the command whether the agent can start', async () => {
