@@ -865,6 +865,7 @@
   .baseline.unreachable[]: object
   .baseline.unreachable[].id: string
   .baseline.unreachable[].since: string
+  .followsScaling: boolean
 <check attributes-kept>:
   .: object
   .ask: '"attributes-kept"'
