@@ -36,7 +36,7 @@ export const apiCopyMutations: readonly Mutation[] = [
     name: 'api-copy/acl-of-other-znode',
     rule: 'An ACL is stored only with the data of the same znode.',
     file: 'src/clients/zookeeper/walk/walk.ts',
-    find: 'if (!haveSameAcl(stat, laterStat)) { bounds.changed(path) //',
+    find: 'if (!haveSameAcl(statWithAcl, statWithData)) { bounds.changed(path) //',
     replace: 'if (false) {\n          //',
     tests,
     testTitle: 'between the reads of its ACL and its data',

@@ -211,8 +211,8 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'configure/peers-agree',
     rule: 'Changed and unchanged members can work together.',
-    file: 'src/operations/members/configure/plan.ts',
-    find: 'brokenPeerRules.length > 0',
+    file: 'src/operations/members/configure/compatibility.ts',
+    find: 'brokenRules.length > 0',
     replace: 'false',
     tests: [`${folder}/configure.test.ts`],
   },
@@ -231,6 +231,22 @@ export const memberMutations: readonly Mutation[] = [
     find: 'candidateMoves.every(isSafe)',
     replace: 'candidateMoves',
     tests: [`${folder}/membership/order.test.ts`],
+  },
+  {
+    name: 'membership/edited-file',
+    rule: 'No list is written from which ZooKeeper would read other servers than the plan has.',
+    file: 'src/operations/members/membership/list-edits.ts',
+    find: '!haveSameRoles(resultingList, newList)',
+    replace: 'false',
+    tests: [`${folder}/membership/plan.test.ts`],
+  },
+  {
+    name: 'membership/edits-by-hand',
+    rule: 'No restart puts an edit to use that would end or split the quorum.',
+    file: 'src/operations/members/plan-restart.ts',
+    find: 'await assertEditsAreSafe(ctx, memberNames)',
+    replace: '',
+    tests: [`${folder}/edited-settings.test.ts`],
   },
   {
     name: 'membership/unlisted-followers',

@@ -55,8 +55,8 @@ export const recoverMutations: readonly Mutation[] = [
     'new-address-risks',
     'New addresses need acceptances.',
     'plan-recovery.ts',
-    '...move.risks, ...losses, ...tasks.risks,',
-    '...losses, ...tasks.risks,',
+    '...ipChange.risks,',
+    '',
     'plan',
   ),
   mutation(
