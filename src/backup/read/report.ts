@@ -210,27 +210,27 @@ function verifiedLines(assessedBackup: AssessedBackup): readonly string[] {
 }
 
 /** Returns the facts about an object that matter most in a restore. */
-function formatKeyFacts(objectMetadata: ObjectContent): readonly string[] {
-  if (objectMetadata.kind === 'zookeeper-files') {
-    const { from, exactAt, serverVersion, committed = 'yes' } = objectMetadata
+function formatKeyFacts(content: ObjectContent): readonly string[] {
+  if (content.kind === 'zookeeper-files') {
+    const { from, exactAt, serverVersion, committed = 'yes' } = content
     const committedSuffix = committed === 'yes' ? '' : `; committed: ${committed}`
     return [`ZooKeeper from ${from}: exact at zxid ${exactAt}, ZooKeeper version ${serverVersion}${committedSuffix}`]
   }
-  if (objectMetadata.kind === 'zookeeper-znodes') {
-    const { claim, zxid, first, last, changed } = objectMetadata
+  if (content.kind === 'zookeeper-znodes') {
+    const { claim, zxid, first, last, changed } = content
     const exactnessText =
       claim === 'fuzzy'
         ? `changing while it was copied, between zxid ${String(first)} and ${String(last)}`
         : `exact at zxid ${String(zxid)}${claim === 'except' ? `, except ${String(changed)} znodes that kept changing` : ''}`
     return [
-      `ZooKeeper from ${objectMetadata.from}, through its API: ${exactnessText}, ZooKeeper version ${objectMetadata.serverVersion}`,
-      ...describeUnprovenZnodes(objectMetadata),
+      `ZooKeeper from ${content.from}, through its API: ${exactnessText}, ZooKeeper version ${content.serverVersion}`,
+      ...describeUnprovenZnodes(content),
     ]
   }
-  if (objectMetadata.kind === 'cluster-file' && objectMetadata.connect !== undefined)
-    return [`Connection string: ${toPrintableLine(objectMetadata.connect)}`]
-  if (objectMetadata.kind === 'cluster-file' && objectMetadata.members)
-    return [`Members: ${objectMetadata.members.map(({ name, address }) => `${name} (${address})`).join(', ')}`]
-  if (objectMetadata.kind === 'replicated-logs') return [`Replicated logs from ${objectMetadata.from}`]
+  if (content.kind === 'cluster-file' && content.connect !== undefined)
+    return [`Connection string: ${toPrintableLine(content.connect)}`]
+  if (content.kind === 'cluster-file' && content.members)
+    return [`Members: ${content.members.map(({ name, address }) => `${name} (${address})`).join(', ')}`]
+  if (content.kind === 'replicated-logs') return [`Replicated logs from ${content.from}`]
   return []
 }

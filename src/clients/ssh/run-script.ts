@@ -119,12 +119,12 @@ export async function startRemoteScript(
     const hadSeenReadyMark = stdoutParser.isReady
     const scriptOutputBytes = stdoutParser.extractOutput(stdoutChunk)
     if (!hadSeenReadyMark && stdoutParser.isReady) {
-      const finalScript = typeof request.as === 'string' ? request.script : wrapScriptAsUser(request.as, request.script)
+      const script = typeof request.as === 'string' ? request.script : wrapScriptAsUser(request.as, request.script)
       if (stdin instanceof Readable) {
-        channel.write(buildScriptPayload(token, `trap 'kill -9 $$' EXIT\n(\n${finalScript}\n)`, request.args))
+        channel.write(buildScriptPayload(token, `trap 'kill -9 $$' EXIT\n(\n${script}\n)`, request.args))
         stdin.pipe(channel)
       } else {
-        channel.write(buildScriptPayload(token, finalScript, request.args))
+        channel.write(buildScriptPayload(token, script, request.args))
         void sendThrottledStdin(connection, channel, stdin, sentByteCount => notifyStdinSent(sentByteCount))
       }
       readiness.resolve()

@@ -45,7 +45,7 @@ export function parseInstallCommand(clusterFile: ClusterFile, commandLine: strin
     throw usageError('The install command is empty, has invisible characters, or has more than 4096.')
   if (/:\/\/[^/\s:@]+:[^/\s@$][^/\s@]*@/.test(commandLine))
     throw usageError(
-      'The install command has a password in a URL. Plan and journal would keep it.',
+      'The command has a password in a URL. Plan and journal would keep it.',
       suggest`use $PASSWORD there, and add to the cluster file:  upgrade: { secrets: { PASSWORD: { env: PASSWORD } } }`,
     )
   return { command: commandLine, timeLimit: Math.max(1, Math.ceil(durationToSeconds(clusterFile.patience.install))) }

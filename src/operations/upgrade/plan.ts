@@ -165,17 +165,17 @@ async function fetchUpgradeScript(
 /** Checks that the upgrade script fits the nodes' versions. Returns the risks that the operator accepted. */
 function checkScript(
   { masters, agents }: ClusterFacts,
-  upgradeScript: PinnedUpgradeScript,
+  script: PinnedUpgradeScript,
   flags: UpgradeFlags,
   operatorName: string,
 ): readonly AcceptedRisk[] {
   const offVersionNodes = [...masters, ...agents].filter(
-    ({ version }) => version !== upgradeScript.from && version !== upgradeScript.to,
+    ({ version }) => version !== script.from && version !== script.to,
   )
   if (offVersionNodes.length > 0) {
     const mismatchTexts = offVersionNodes.map(({ name, version }) => `${name} runs ${version ?? 'an unknown version'}`)
     throw refusedError(
-      `The script upgrades from ${upgradeScript.from}, but ${formatShortList(mismatchTexts)}.`,
+      `The script upgrades from ${script.from}, but ${formatShortList(mismatchTexts)}.`,
       'generate a script for the version that is running now',
     )
   }
@@ -183,7 +183,7 @@ function checkScript(
   const singleMasterWarning =
     'There is only one master: while it is upgraded, the cluster has no ZooKeeper, no Mesos leader and no Marathon.'
   return [
-    ...checkUpgradePath(upgradeScript.from, upgradeScript.to, acceptRisk),
+    ...checkUpgradePath(script.from, script.to, acceptRisk),
     ...(masters.length === 1 ? [acceptRisk('single-master-outage', singleMasterWarning)] : []),
   ]
 }

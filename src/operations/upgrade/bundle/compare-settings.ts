@@ -80,9 +80,9 @@ export async function compareNodeDetectScriptsWithGenconf(
   genconfPath: string,
   dcosSettings: DcosSettings,
 ): Promise<ComparedScripts> {
-  const allDetectScripts = listDetectScripts(dcosSettings).map(detectScript => ({
-    ...detectScript,
-    file: `${genconfPath}${detectScript.genconfPath.slice('genconf'.length)}`,
+  const allDetectScripts = listDetectScripts(dcosSettings).map(script => ({
+    ...script,
+    file: `${genconfPath}${script.genconfPath.slice('genconf'.length)}`,
   }))
   const comparableScripts = allDetectScripts.filter(
     ({ genconfPath, file }) => genconfPath.startsWith('genconf/') && bootstrapHostPathSchema.safeParse(file).success,
@@ -95,11 +95,11 @@ export async function compareNodeDetectScriptsWithGenconf(
   const installedPaths = comparableScripts.map(({ installedPath }) => installedPath)
   const files = comparableScripts.map(({ file }) => file)
   const [newHashes, liveHashes] = await Promise.all([hashOn(bootstrapHostName, files), hashOn(master, installedPaths)])
-  const changeNotes = comparableScripts.flatMap((detectScript, index) => {
-    const isUnused = detectScript.isOptional && !liveHashes[index] && dcosSettings.get('fault_domain_enabled') !== true
+  const changeNotes = comparableScripts.flatMap((script, index) => {
+    const isUnused = script.isOptional && !liveHashes[index] && dcosSettings.get('fault_domain_enabled') !== true
     if (newHashes[index] === liveHashes[index] || isUnused) return []
-    const changeText = newHashes[index] ? `differs from ${detectScript.installedPath} on ${master}` : 'is missing'
-    return [`${detectScript.genconfPath} ${changeText}. It decides ${detectScript.detectedProperty} of every node.`]
+    const changeText = newHashes[index] ? `differs from ${script.installedPath} on ${master}` : 'is missing'
+    return [`${script.genconfPath} ${changeText}. It decides ${script.detectedProperty} of every node.`]
   })
   const uncomparedScriptNotes = allDetectScripts
     .filter(script => !comparableScripts.includes(script))

@@ -137,8 +137,8 @@ export const runMutations: readonly Mutation[] = [
     name: 'engine/start-on-pause',
     rule: 'What a run has stopped is started again before it pauses.',
     file: 'src/engine/sequence.ts',
-    find: 'const cleanupStopReason = await runPendingDuringCleanup(driver, block)',
-    replace: 'const cleanupStopReason = undefined',
+    find: 'const leftDown = await runPendingDuringCleanup(driver, block)',
+    replace: 'const leftDown = undefined',
     tests: ['test/unit/engine/stopping.test.ts'],
   },
   {

@@ -50,7 +50,7 @@ const tree = (position: bigint, more = {}) => ({
   roomKib: 1,
   clusterId: ours,
   marathonFrameworkId: marathon.id,
-  apps: ['/web'],
+  appIds: ['/web'],
   tasks: new Set([`web.instance-${known}._app.1`]),
   sample: [
     { path: '/marathon', czxid: '0x3' },
@@ -76,7 +76,7 @@ const newlyInstalled = (node: string, apps: string[] = [], agents = registered) 
   node,
   clusterId: other,
   status: { ...installed, clusterId: other },
-  zookeeper: { node, data: tree(900n, { clusterId: other, apps, marathonFrameworkId: 'empty-0000' }) },
+  zookeeper: { node, data: tree(900n, { clusterId: other, appIds: apps, marathonFrameworkId: 'empty-0000' }) },
   logs: { node, data: logs(900n, agents) },
   etcd: { node, data: { position: 900n, roomKib: 1 } },
 })
