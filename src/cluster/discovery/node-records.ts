@@ -23,6 +23,7 @@ const nodeRecordSchema = z.object({
   isHealthy: z.boolean(),
   services: z.string(),
   facts: z.array(nodeFactSchema).readonly(),
+  configPeriod: z.object({ from: z.number(), to: z.number() }).exactOptional(),
 })
 export type NodeRecord = z.infer<typeof nodeRecordSchema>
 

@@ -46,6 +46,8 @@ export interface NodeFacts {
   readonly isHealthy: boolean
   /** The services that the node should run. Only nodes with the same ones are peers. */
   readonly services: string
+  /** From when and until when zoo.cfg is known to have had these values, in seconds of the node's own clock. */
+  readonly configPeriod?: { readonly from: number; readonly to: number }
 }
 
 const maxTextLength = 300
@@ -88,7 +90,9 @@ export function parseNodeFacts(
       ...(isPerNode && { isPerNode: true }),
     }
   })
+  const [from, to] = keyValues.words('config_times').map(Number)
   return {
+    ...(from && to && { configPeriod: { from, to } }),
     // The last value wins, as in systemd.
     facts: [...new Map(sanitizedFacts.map(fact => [fact.name, fact])).values()],
     isHealthy:

@@ -1,5 +1,6 @@
 // Says which edits of zoo.cfg a restart puts to use, and refuses those that a rolling restart would not survive.
 
+import type { MemberChanges } from '../../../runbooks/configure-members.ts'
 import { readScript } from '../../base/shell/script.ts'
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -16,33 +17,36 @@ import { applyChanges, assertPeersCanFollow, reverseChange } from './configure/c
 import { listKeyPattern } from './membership/list-edits.ts'
 import { assertSafeInOneRound } from './membership/safe-order.ts'
 import { toListedServer } from './membership/survey.ts'
+import { isServing, sortMembersByRole } from './order.ts'
 
 const editTimeScript = readScript(import.meta, 'scripts/edit-time.sh')
 
 interface Edit {
   /** Undefined if this host has no record from before the edit. */
   readonly changes: readonly FactChange[] | undefined
-  /** The server has not started again since that record, so it runs with the old values. */
+  /** The record shows the file as the server has read it. */
   readonly isCertain: boolean
 }
 
 /**
  * Returns undefined if zoo.cfg is as the server has read it. A server does not tell its settings, so the old ones are those
- * that a backup or a restart has recorded. The first record since its start counts, since there may be several edits.
+ * that a backup or a restart has recorded.
  */
 async function findEdit(ctx: ClusterContext, node: NodeName): Promise<Edit | undefined> {
   const variables = { config: getEnsembleMember(ctx, node).config }
   const scriptOptions = { purpose: 'looking for edits', runAs: 'root', variables, timeoutMs: 30_000 } as const
   const { stdout } = await (await ctx.hosts.host(node)).run(editTimeScript, scriptOptions)
-  const [startMs = 0, editMs] = stdout.split(' ').map(seconds => 1000 * Number(seconds))
-  if (!editMs) return undefined
-  const earlierRecords = (await readNodeRecords(ctx, node)).filter(({ at }) => Date.parse(at) < editMs)
-  const recordSinceStart = earlierRecords.findLast(({ at }) => Date.parse(at) >= startMs)
-  const oldRecord = recordSinceStart ?? earlierRecords[0]
+  const [startSeconds = 0, editSeconds] = stdout.split(' ').map(Number)
+  if (!editSeconds) return undefined
+  const records = await readNodeRecords(ctx, node)
+  const recordOfStart = records.find(
+    ({ configPeriod: period }) => period && period.from <= startSeconds && startSeconds <= period.to,
+  )
+  const oldRecord = recordOfStart ?? records.find(({ at }) => Date.parse(at) < 1000 * editSeconds)
   if (!oldRecord) return { changes: undefined, isCertain: false }
   const { facts, keyId } = await fetchNodeRecord(ctx, node)
   const changes = compareNodeFacts(oldRecord.facts, facts, { isPeer: false, hasSameKey: oldRecord.keyId === keyId })
-  return { changes: changes.filter(({ kind }) => kind === 'setting'), isCertain: recordSinceStart !== undefined }
+  return { changes: changes.filter(({ kind }) => kind === 'setting'), isCertain: recordOfStart !== undefined }
 }
 
 /** Never fails, since a server that can't be asked must still be restarted. */
@@ -66,32 +70,57 @@ export async function describeEditedSettings(
   )
 }
 
-/** A hidden value can't be judged, so its change is left out. */
-const toSettingChanges = (factChanges: readonly FactChange[]): readonly SettingChange[] =>
-  factChanges.flatMap(({ name, before, after }) => {
+/** Leaves out what can't be judged, since its old value is hidden. */
+const toSettingChanges = (factChanges: readonly FactChange[], diskSettings: ZooSettings): readonly SettingChange[] =>
+  factChanges.flatMap(({ name, before }) => {
     const key = getZooCfgKey(name)
-    return key && before !== hidden ? { key, from: before?.trim() ?? null, to: after?.trim() ?? null } : []
+    if (!key || before === hidden) return []
+    const change = { key, from: before?.trim() ?? null, to: diskSettings.get(key) ?? null }
+    return change.from === change.to ? [] : change
   })
 
 const toServerList = (settings: ZooSettings): ServerList =>
   parseZooCfgServers(settings).map(server => toListedServer(`server.${server.id}`, server))
 
 /**
- * Applies the rules of `node configure` and of edited lists to what somebody else has written. Call it after the logins.
+ * Judges the way from the settings that run to those after the restarts: what somebody else has written, and then
+ * `plannedChanges`. Call it after the logins. While a member can't be reached, the gates let none stop that serves.
  * @throws DcosctlError REFUSED
  */
-export async function assertEditsAreSafe(ctx: ClusterContext, restartedNodes: readonly NodeName[]): Promise<void> {
-  const memberSettings = await Promise.all(
+export async function assertEditsAreSafe(
+  ctx: ClusterContext,
+  restartedNodes: readonly NodeName[],
+  plannedChanges: readonly MemberChanges[] = [],
+): Promise<void> {
+  const members = await Promise.all(
     [...(ctx.setupAtLogin ?? [])].map(async ([node, { settings: diskSettings, dynamicConfig }]) => {
       const edit = await findEdit(ctx, node).catch(() => undefined)
-      const changes = edit?.isCertain ? toSettingChanges(edit.changes ?? []) : []
-      const settings = applyChanges({ settings: diskSettings, changes: changes.map(reverseChange) })
-      if (!restartedNodes.includes(node)) return { settings, changes: [] }
-      const runningList = toServerList(settings)
-      if (!dynamicConfig && runningList.length > 1 && changes.some(({ key }) => listKeyPattern.test(key)))
-        assertSafeInOneRound(runningList, toServerList(diskSettings))
-      return { settings, changes }
+      const edits = edit?.isCertain ? toSettingChanges(edit.changes ?? [], diskSettings) : []
+      return { node, diskSettings, edits, hasStaticList: !dynamicConfig }
     }),
   )
-  assertPeersCanFollow(memberSettings, 'undo the edit of zoo.cfg now, before a server restarts')
+  const hasEdits = members.some(({ edits }) => edits.length > 0)
+  if (!hasEdits && plannedChanges.length === 0) return
+  const servingNodes = (
+    await sortMembersByRole(
+      ctx,
+      members.map(({ node }) => node),
+    )
+  )
+    .filter(isServing)
+    .map(({ node }) => node)
+  const memberSettings = members.map(({ node, diskSettings, edits }) => {
+    // What a server runs with that does not serve is nothing to protect.
+    const serves = servingNodes.includes(node)
+    const pendingEdits = serves ? edits : []
+    const changes = [...pendingEdits, ...(plannedChanges.find(planned => planned.node === node)?.changes ?? [])]
+    const settings = applyChanges({ settings: diskSettings, changes: pendingEdits.map(reverseChange) })
+    return { settings, changes: restartedNodes.includes(node) ? changes : [], isServing: serves }
+  })
+  if (members.some(({ edits, hasStaticList }) => hasStaticList && edits.some(({ key }) => listKeyPattern.test(key)))) {
+    const runningLists = memberSettings.filter(member => member.isServing).map(({ settings }) => toServerList(settings))
+    for (const { diskSettings } of members.filter(({ node }) => restartedNodes.includes(node)))
+      for (const runningList of runningLists) assertSafeInOneRound(runningList, toServerList(diskSettings))
+  }
+  assertPeersCanFollow(memberSettings, ...(hasEdits ? ['undo the edit of zoo.cfg now, before a server restarts'] : []))
 }

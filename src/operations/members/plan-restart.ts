@@ -1,5 +1,6 @@
 // Plans `node restart` for an ensemble, and what its upgrades and rollbacks share with that.
 
+import type { MemberChanges } from '../../../runbooks/configure-members.ts'
 import { buildMemberRestartPlan, type MemberRolloutOptions, outageRisk } from '../../../runbooks/member-by-member.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -29,8 +30,9 @@ export async function getRolloutOptions(
   ctx: ClusterContext,
   memberNames: readonly NodeName[],
   acceptRisk: RiskAcceptanceChecker,
+  plannedChanges?: readonly MemberChanges[],
 ): Promise<MemberRolloutOptions> {
-  await assertEditsAreSafe(ctx, memberNames)
+  await assertEditsAreSafe(ctx, memberNames, plannedChanges)
   const [only, ...others] = listMasterNames(ctx)
   const standaloneState =
     only !== undefined && others.length === 0 ? await fetchZookeeperState(ctx, only).catch(() => undefined) : undefined
@@ -54,10 +56,11 @@ export async function getRepairOptions(
   ctx: ClusterContext,
   memberNames: readonly NodeName[],
   acceptRisk: RiskAcceptanceChecker,
+  plannedChanges?: readonly MemberChanges[],
 ): Promise<MemberRolloutOptions> {
   const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
   return {
-    ...(await getRolloutOptions(ctx, memberNames, acceptRisk)),
+    ...(await getRolloutOptions(ctx, memberNames, acceptRisk, plannedChanges)),
     downState: {
       downNodes: membersWithRoles.filter(isDown).map(({ node }) => node),
       noMemberServes: membersWithRoles.every(isDown),

@@ -60,6 +60,7 @@ detected=$(timeout -s KILL 3 "$detectIp" </dev/null)
 [ $? -eq 137 ] || [ ! -e "$detectIp" ] || say detect_ip "$detected"
 say program "java $(readlink -e "$(command -v java)")"
 [ -z "$dataDir" ] || say myid "$(timeout 3 head -c 20 "$dataDir/myid" | tr -cd 0-9)"
+[ -z "$config" ] || say config_times "$(timeout 3 stat -Lc %Z "$config") $(date +%s.%N)"
 [ -z "$config" ] || timeout 3 sed -n '200q; s/^[A-Za-z].*=/zoo=&/p' "$config"
 set -f
 set -- $packageNames

@@ -9,14 +9,10 @@ interface PeerRule {
   canFollow(followerSettings: ZooSettings, leaderSettings: ZooSettings): boolean
   readonly disputedTopic: string
   readonly suggestion: string
-  /** Members may differ in it while the restarts last. */
-  readonly countsOnlyAtEnd?: true
 }
 
 const isOn = (settings: ZooSettings, settingKey: string): boolean => settings.get(settingKey)?.toLowerCase() === 'true'
 const getTickMs = (settings: ZooSettings): number => Number(settings.get('tickTime') ?? 3000)
-
-export const ttlKeys: readonly string[] = ['extendedTypesEnabled', 'emulate353TTLNodes']
 
 const peerRules: readonly PeerRule[] = [
   {
@@ -46,22 +42,17 @@ const peerRules: readonly PeerRule[] = [
       getTickMs(leaderSettings) <= getTickMs(follower) * Number(follower.get('syncLimit') ?? Number.POSITIVE_INFINITY),
     suggestion: 'change tickTime in smaller steps, or raise syncLimit first',
   },
-  {
-    disputedTopic: 'znodes with a TTL',
-    canFollow: (follower, leader) => ttlKeys.every(key => isOn(follower, key) === isOn(leader, key)),
-    suggestion: 'set it on all members in one run',
-    countsOnlyAtEnd: true,
-  },
 ]
 
 export interface MemberSettings {
   readonly settings: ZooSettings
   readonly changes: readonly SettingChange[]
+  readonly isServing: boolean
 }
 
 export const reverseChange = ({ key, from, to }: SettingChange): SettingChange => ({ key, from: to, to: from })
 
-export function applyChanges({ settings, changes }: MemberSettings): ZooSettings {
+export function applyChanges({ settings, changes }: Omit<MemberSettings, 'isServing'>): ZooSettings {
   const changedSettings = new Map(settings)
   for (const { key, to } of changes) {
     if (to === null) changedSettings.delete(key)
@@ -72,18 +63,18 @@ export function applyChanges({ settings, changes }: MemberSettings): ZooSettings
 
 /**
  * Returns the rules that two members would break at some point of a rolling restart, in whichever order it goes. Two
- * that break a rule now may be repaired, so only their end counts.
+ * that break a rule now may be repaired, so only their end counts, as it does for a peer that does not serve.
  */
 function listBrokenPeerRules(memberSettings: readonly MemberSettings[]): readonly PeerRule[] {
   const memberPairs = memberSettings
     .filter(({ changes }) => changes.length > 0)
     .flatMap(member => memberSettings.filter(peerSettings => peerSettings !== member).map(peer => ({ member, peer })))
-  return peerRules.filter(({ canFollow, countsOnlyAtEnd }) => {
+  return peerRules.filter(({ canFollow }) => {
     const areCompatible = (one: ZooSettings, peerCfg: ZooSettings) => canFollow(one, peerCfg) && canFollow(peerCfg, one)
     return memberPairs.some(
       ({ member, peer }) =>
         !areCompatible(applyChanges(member), applyChanges(peer)) ||
-        (!countsOnlyAtEnd &&
+        (peer.isServing &&
           areCompatible(member.settings, peer.settings) &&
           !areCompatible(applyChanges(member), peer.settings)),
     )

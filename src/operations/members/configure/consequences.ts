@@ -1,9 +1,13 @@
 // What a change of settings does that neither a trial start nor a gate can show. Pure.
 
 import { refusedError } from '../../../base/errors.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import type { ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../../plan/member-actions.ts'
 import { changeNote, type KeyNote, lossNote, wayBackNote } from '../../../plan/notes.ts'
-import { ttlKeys } from './compatibility.ts'
+
+const ttlKeys: readonly string[] = ['extendedTypesEnabled', 'emulate353TTLNodes']
+const isSetToTrue = (settingValue: string | null | undefined): boolean => settingValue?.toLowerCase() === 'true'
 
 /** Each pattern matches `KEY=NEW_VALUE`. A removed key has no value. */
 const consequences: readonly (readonly [RegExp, KeyNote])[] = [
@@ -16,15 +20,23 @@ const consequences: readonly (readonly [RegExp, KeyNote])[] = [
   [/^observerMasterPort=./, changeNote('An observer needs that port on the voters, so configure those first.')],
 ]
 
-/** @throws DcosctlError REFUSED for a change that deletes znodes */
-export function listConsequences(changes: readonly SettingChange[]): readonly KeyNote[] {
-  const isSetToTrue = (settingValue: string | null) => settingValue?.toLowerCase() === 'true'
-  for (const { key, from, to } of changes)
-    if (ttlKeys.includes(key) && isSetToTrue(from) && !isSetToTrue(to))
+/**
+ * @param finalSettings those of every member after the run
+ * @throws DcosctlError REFUSED for a change after which a server would delete znodes
+ */
+export function listConsequences(
+  changes: readonly SettingChange[],
+  finalSettings: readonly ZooSettings[],
+): readonly KeyNote[] {
+  for (const { key, from, to } of changes.filter(change => ttlKeys.includes(change.key))) {
+    if (isSetToTrue(from) && !isSetToTrue(to))
       throw refusedError(
         `Without ${key}, ZooKeeper deletes znodes that have a TTL, as if their session had ended.`,
         'if you have none, edit zoo.cfg yourself, and use `dcosctl node restart --members`',
       )
+    if (isSetToTrue(to) && !finalSettings.every(settings => isSetToTrue(settings.get(key))))
+      throw refusedError(`Members would disagree on ${key}.`, suggest`set it on all of them:  --members`)
+  }
   return consequences.flatMap(([settingPattern, consequenceNote]) =>
     changes.some(({ key, to }) => settingPattern.test(`${key}=${to ?? ''}`)) ? consequenceNote : [],
   )

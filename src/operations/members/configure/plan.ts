@@ -18,11 +18,12 @@ import { listSteps, type NodeName } from '../../../plan/types.ts'
 import { type NodeSelection, resolveNodeSelection } from '../../nodes/choose-nodes.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../../upgrade/risks.ts'
 import { addChangingMembers, prepareClusterFileEdits } from '../cluster-file.ts'
+import { describeEditedSettings } from '../edited-settings.ts'
 import { describeRoles, isServing, sortMembersByRole } from '../order.ts'
 import { addMemberTimeEstimate, getRepairOptions } from '../plan-restart.ts'
 import { planEnsembleBackupParts } from '../plan-upgrade.ts'
 import { describeLeftOutTrials } from '../trial/check.ts'
-import { assertPeersCanFollow, reverseChange } from './compatibility.ts'
+import { applyChanges, reverseChange } from './compatibility.ts'
 import { listConsequences } from './consequences.ts'
 import { planDataMove } from './data-folders.ts'
 import { parseWantedSettings, type WantedSettings, warnOfUnknownKeys } from './request.ts'
@@ -140,18 +141,19 @@ async function planChanges(
   { notes, acceptRisk, wantsBackup }: ChangeOptions,
 ): Promise<DcosPlan> {
   const getNodeChanges = (node: NodeName) => memberChanges.find(nodeChanges => nodeChanges.node === node)?.changes ?? []
-  const consequenceNotes = listConsequences(memberChanges.flatMap(({ changes }) => changes))
-  const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
-  // While a member can't be reached, the gates let none stop that serves.
-  assertPeersCanFollow(
-    [...(ctx.setupAtLogin ?? [])].map(([node, { settings }]) => ({ settings, changes: getNodeChanges(node) })),
+  const consequenceNotes = listConsequences(
+    memberChanges.flatMap(({ changes }) => changes),
+    [...(ctx.setupAtLogin ?? [])].map(([node, { settings }]) =>
+      applyChanges({ settings, changes: getNodeChanges(node) }),
+    ),
   )
+  const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
   const changedMembers = membersWithRoles.filter(({ node }) => getNodeChanges(node).length > 0)
   const changedNodes = changedMembers.map(({ node }) => node)
   const servingNodes = changedMembers.filter(isServing).map(({ node }) => node)
   // A setting may be what brings a member back, and a backup must not delay that.
   const takesBackup = wantsBackup && changedNodes.length > 0 && membersWithRoles.every(isServing)
-  const repairOptions = await getRepairOptions(ctx, changedNodes, acceptRisk)
+  const repairOptions = await getRepairOptions(ctx, changedNodes, acceptRisk, memberChanges)
   const plan = buildConfigurePlan(
     changedNodes.flatMap(node => memberChanges.filter(nodeChanges => nodeChanges.node === node)),
     {
@@ -160,6 +162,7 @@ async function planChanges(
       backup: takesBackup ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
       notes: [
         ...consequenceNotes,
+        ...(await describeEditedSettings(ctx, servingNodes)),
         ...notes,
         describeRoles(membersWithRoles),
         ...(await describeLeftOutTrials(ctx, servingNodes)),

@@ -244,7 +244,7 @@ export const memberMutations: readonly Mutation[] = [
     name: 'membership/edits-by-hand',
     rule: 'No restart puts an edit to use that would end or split the quorum.',
     file: 'src/operations/members/plan-restart.ts',
-    find: 'await assertEditsAreSafe(ctx, memberNames)',
+    find: 'await assertEditsAreSafe(ctx, memberNames, plannedChanges)',
     replace: '',
     tests: [`${folder}/edited-settings.test.ts`],
   },
