@@ -9,7 +9,7 @@ import { home } from '../../lab/ensemble/layout.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
-import { type MembershipScene, openMembershipScene, superUserSetting } from '../helpers/membership.ts'
+import { disturbances, type MembershipScene, openMembershipScene, superUserSetting } from '../helpers/membership.ts'
 import { untilTold } from '../helpers/run-story.ts'
 
 const three = 'zk1 zk2 zk3'
@@ -42,14 +42,8 @@ describe('members change', { ...unless(labUnavailable({ s3: false })), timeout: 
     const line = 'node replace zk1 --with @zk4 --accept connected-clients'
     const victim = await cutPowerDuring(scene, line, middle, () => scene.findLeader(three))
 
-    await scene.lab.node(victim).boot()
-    const { exit, stderr } = await scene.operator.dcosctl(['run', 'resume'], { timeout: 900 })
+    await scene.bootAndResume(victim)
 
-    // With two of four on each list, an election leaves half of them outside.
-    if (exit !== 0) {
-      expect(stderr).toContain('accept seconds of outage')
-      await scene.type(0, `run resume ${/--override \S+/.exec(stderr)?.[0]} --reason test`)
-    }
     await scene.expectMembers('zk2 zk3 zk4')
   })
 
@@ -157,11 +151,12 @@ describe('members change', { ...unless(labUnavailable({ s3: false })), timeout: 
     expect(await scene.ensemble.modeOf('zk1')).toBeUndefined()
   })
 
-  const moves = layouts.flatMap(layout => ['undisturbed', 'killed at each step'].map(mode => ({ ...layout, mode })))
+  const moves = layouts.flatMap(layout => disturbances.map(mode => ({ ...layout, mode })))
   test.for(moves)('$title, $mode: all three move to new hosts below a producing Kafka', async ({ layout, mode }) => {
     const scene = await open(6, three, layout)
-    const change = (line: string) => (mode === 'undisturbed' ? scene.type(0, line) : scene.killAtEachStep(line))
-    const kafka = await startKafka(scene.first, ['zk1', 'zk2'])
+    const brokerHosts = ['zk1', 'zk2']
+    const change = (line: string) => scene.change(line, mode, brokerHosts)
+    const kafka = await startKafka(scene.first, brokerHosts)
     await kafka.run('create:orders:1,2:2,1')
     const producer = await kafka.startProducer('orders')
 

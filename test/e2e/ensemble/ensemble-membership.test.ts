@@ -7,7 +7,7 @@ import { servedChildren, writeTo } from '../../lab/load/load.ts'
 import { create, remove } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
-import { type MembershipScene, openMembershipScene, superUserSetting } from '../helpers/membership.ts'
+import { disturbances, type MembershipScene, openMembershipScene, superUserSetting } from '../helpers/membership.ts'
 
 const options = { ...unless(labUnavailable({ s3: false })), timeout: 1_500_000 }
 const wipe = 'systemctl stop zookeeper; rm -r /var/lib/zookeeper'
@@ -24,13 +24,13 @@ describe.for([
   },
 ] as const)('$title', options, ({ title, ...layout }) => {
   const usesReconfig = title.endsWith('dynamic')
-  describe.for(['undisturbed', 'killed at each step'])('%s', mode => {
+  describe.for(disturbances)('%s', disturbance => {
+    const hasPowerCuts = disturbance === 'powered off in the middle'
     let scene: MembershipScene
     let members: string[]
     const change = async (line: string) => {
       await scene.type(0, `${line} --plan`)
-      if (mode === 'undisturbed') await scene.type(0, line)
-      else expect((await scene.killAtEachStep(line)).length).toBeGreaterThan(3)
+      await scene.change(line, disturbance)
     }
     beforeAll(async () => {
       scene = await openMembershipScene(6, 'zk1', { ...layout, settings: [...layout.settings] })
@@ -47,7 +47,8 @@ describe.for([
     test('from 3 to 5', async () => {
       await change('node add @zk4 @zk5')
       const { expiredSessions, stopped } = await scene.expectMembers('zk1 zk2 zk3 zk4 zk5')
-      expect([expiredSessions, stopped.includes('zk1')]).toEqual([0, !usesReconfig])
+      expect(expiredSessions).toBe(0)
+      if (!hasPowerCuts) expect(stopped.includes('zk1')).toBe(!usesReconfig)
     })
 
     test('from 5 to 3; a removed server keeps its data, and cannot start', async () => {
@@ -74,7 +75,8 @@ describe.for([
       await scene.ensemble.untilServing(members.slice(0, 2))
       await change('node replace zk6')
       const { stopped } = await scene.expectMembers(members.join(' '))
-      expect(new Set(stopped)).toEqual(new Set(['zk6']))
+      expect(stopped).toContain('zk6')
+      if (!hasPowerCuts) expect(new Set(stopped)).toEqual(new Set(['zk6']))
     })
 
     test('a dead member is replaced by another host', async () => {

@@ -3,16 +3,23 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { expect } from 'vitest'
 import { parseMembers } from '../../../src/cluster/config/edit-members.ts'
+import { listSteps } from '../../../src/plan/types.ts'
 import { startCounter } from '../../lab/counter/counter.ts'
+import { until } from '../../lab/deadline.ts'
 import { Ensemble, startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import type { LayoutOptions } from '../../lab/ensemble/layout.ts'
 import { credentials } from '../../lab/load/record.ts'
 import { openSite } from './ensemble-site.ts'
 import { expectExit } from './maintenance.ts'
-import { drive } from './run-story.ts'
+import { drive, untilTold } from './run-story.ts'
 
 /** Lets the operator's login use reconfig. */
 export const superUserSetting = `DigestAuthenticationProvider.superDigest=load:${createHash('sha1').update(credentials).digest('base64')}`
+
+export const disturbances = ['undisturbed', 'killed at each step', 'powered off in the middle'] as const
+type Disturbance = (typeof disturbances)[number]
+
+const listChangingActions = ['set-server-list', 'reconfig', 'retire-server']
 
 export type MembershipScene = Awaited<ReturnType<typeof openMembershipScene>>
 
@@ -27,10 +34,8 @@ export async function openMembershipScene(hostCount: number, members: string, la
     lab.description.nodes.map(({ name }) => name),
     first.layout,
   )
-  const [operator, counter] = await Promise.all([
-    site.operatorFor('zk1'),
-    startCounter(ensemble, `zk${hostCount}`, names),
-  ])
+  const counterHost = `zk${hostCount}`
+  const [operator, counter] = await Promise.all([site.operatorFor('zk1'), startCounter(ensemble, counterHost, names)])
   /** `@zk4` is that host's address. */
   const toArguments = (line: string, ...more: readonly string[]) => [
     ...line.replaceAll(/\B@(\w+)/g, (_, name) => lab.node(name).address).split(' '),
@@ -40,45 +45,87 @@ export async function openMembershipScene(hostCount: number, members: string, la
   const type = (exit: number, line: string, ...more: readonly string[]) =>
     expectExit(operator, exit, toArguments(line, ...more))
 
+  const listMembers = () => parseMembers(readFileSync(operator.configPath, 'utf8')).map(({ name }) => name)
+
+  /** Kills dcosctl once in each step, in turn at its start and when its script runs. */
+  async function killAtEachStep(line: string): Promise<void> {
+    const steps: string[] = []
+    for (let args = toArguments(line); ; args = ['run', 'resume']) {
+      const typed = drive(operator, args)
+      const watcher = setInterval(() => {
+        const starts = [...typed.output.matchAll(/"step-started".*?"part":"([^"]+)"/g)]
+        const start = starts.find(([, part = '']) => !steps.includes(part))
+        if (
+          !start ||
+          (steps.length % 2 === 1 && !/script is running|step-finished/.test(typed.output.slice(start.index)))
+        )
+          return
+        steps.push(start[1] ?? '')
+        clearInterval(watcher)
+        typed.kill('SIGKILL')
+      }, 5)
+      const killCount = steps.length
+      const { exit } = await typed.ended.finally(() => clearInterval(watcher))
+      if (steps.length > killCount) continue
+      expect(exit, typed.output.slice(-3000)).toBe(0)
+      return expect(steps.length).toBeGreaterThan(3)
+    }
+  }
+
+  /** The leader if it may lose its power, or else a follower. */
+  async function chooseVictim(spared: readonly string[]): Promise<string | undefined> {
+    const candidates = listMembers().filter(name => ![...spared, counterHost].includes(name))
+    // A dead member can't be asked.
+    const modes = await Promise.all(candidates.map(name => ensemble.modeOf(name).catch(() => undefined)))
+    return candidates[modes.indexOf('leader')] ?? candidates[modes.indexOf('follower')]
+  }
+
+  /** Cuts a voter's power after half of the steps that change a list. Once the run has paused, the voter returns. */
+  async function powerOffInTheMiddle(line: string, spared: readonly string[]): Promise<void> {
+    const { stdout } = await operator.dcosctl(toArguments(`${line} --json --plan`))
+    const steps = listSteps(JSON.parse(stdout)).filter(({ action }) => listChangingActions.includes(action.do))
+    const finished = new Set<string>()
+    const isMiddle = ({ part }: { part: string }) =>
+      steps.some(({ id }) => id === part) && finished.add(part).size >= steps.length / 2
+    const typed = drive(operator, toArguments(line))
+    await untilTold(typed, 'step-finished', isMiddle, 600)
+    const victim = lab.node(await until('a voter serves', 60, () => chooseVictim(spared), 100))
+    await victim.powerCut()
+    expect((await typed.ended).exit, typed.output.slice(-2000)).toBeOneOf([20, 21])
+    if (process.env.SHOW_OUTPUT) console.log(`${victim.name} is off after ${[...finished].at(-1)}`)
+    await bootAndResume(victim.name)
+  }
+
+  async function bootAndResume(name: string): Promise<void> {
+    await lab.node(name).boot()
+    const { exit, stderr } = await operator.dcosctl(['run', 'resume'], { timeout: 900 })
+    if (exit === 0) return
+    // With half of the voters on each list, an election leaves the others outside.
+    expect(stderr).toContain('accept seconds of outage')
+    await type(0, `run resume ${/--override \S+/.exec(stderr)?.[0]} --reason test`)
+  }
+
   return {
     ...site,
     first,
     ensemble,
     operator,
     type,
+    bootAndResume,
     drive: (line: string) => drive(operator, toArguments(line)),
 
-    /** Kills dcosctl once in each step, in turn at its start and when its script runs. Returns those steps. */
-    async killAtEachStep(line: string): Promise<readonly string[]> {
-      const steps: string[] = []
-      for (let args = toArguments(line); ; args = ['run', 'resume']) {
-        const typed = drive(operator, args)
-        const watcher = setInterval(() => {
-          const starts = [...typed.output.matchAll(/"step-started".*?"part":"([^"]+)"/g)]
-          const start = starts.find(([, part = '']) => !steps.includes(part))
-          if (
-            !start ||
-            (steps.length % 2 === 1 && !/script is running|step-finished/.test(typed.output.slice(start.index)))
-          )
-            return
-          steps.push(start[1] ?? '')
-          clearInterval(watcher)
-          typed.kill('SIGKILL')
-        }, 5)
-        const killCount = steps.length
-        const { exit } = await typed.ended.finally(() => clearInterval(watcher))
-        if (steps.length > killCount) continue
-        expect(exit, typed.output.slice(-3000)).toBe(0)
-        return steps
-      }
+    /** Takes a change to its end. `spared` hosts keep their power. */
+    async change(line: string, disturbance: Disturbance, spared: readonly string[] = []): Promise<void> {
+      if (disturbance === 'killed at each step') await killAtEachStep(line)
+      else if (disturbance === 'powered off in the middle') await powerOffInTheMiddle(line, spared)
+      else await type(0, line)
     },
 
     /** These serve every acknowledged write, the cluster file has just them, and a nightly backup is silent. */
     async expectMembers(wanted: string) {
       const report = await counter.report(wanted.split(' '))
       expect(report.lost).toEqual([])
-      const listed = parseMembers(readFileSync(operator.configPath, 'utf8')).map(({ name }) => name)
-      expect(listed.toSorted().join(' ')).toBe(wanted)
+      expect(listMembers().toSorted().join(' ')).toBe(wanted)
       expect(await type(0, 'backup')).toBe('')
       return report
     },
