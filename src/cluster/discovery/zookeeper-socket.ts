@@ -11,6 +11,7 @@ import {
 import { ZookeeperTlsError } from '../../clients/zookeeper/session/errors.ts'
 import { withSecondTry } from '../../clients/zookeeper/session/second-try.ts'
 import { startTls, TlsHangUpError } from '../../clients/zookeeper/session/tls.ts'
+import { isZooFlagOn } from '../../formats/zookeeper/zoo-cfg.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ZookeeperTlsSettings } from '../config/schema.ts'
 import { loadZookeeperTlsContext } from '../config/zookeeper-tls.ts'
@@ -112,7 +113,7 @@ function assertPortFitsTlsSetting(ctx: SocketContext, node: NodeName, clientPort
     tls &&
     clientPort === zookeeperSetup.clientPort &&
     zookeeperSetup.properties &&
-    getZookeeperProperty(zookeeperSetup, 'client.portUnification') !== 'true'
+    !isZooFlagOn(getZookeeperProperty(zookeeperSetup, 'client.portUnification'))
   )
     throw new ZookeeperTlsError(
       `port ${clientPort} takes no TLS`,

@@ -14,6 +14,9 @@ const trimLikeJava = (text: string): string => {
   return characters.slice(characters.findIndex(isNonBlank), characters.findLastIndex(isNonBlank) + 1).join('')
 }
 
+/** As Java's Boolean.parseBoolean, which ignores case. */
+export const isZooFlagOn = (value: string | null | undefined): boolean => value?.toLowerCase() === 'true'
+
 export interface ZooCfgServer {
   readonly id: number
   /** The server's host, or the first one if it has several. An IPv6 address is in its shortest form, without brackets. */

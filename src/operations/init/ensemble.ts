@@ -17,7 +17,7 @@ import {
   type ZookeeperSetup,
 } from '../../cluster/ensemble/installation.ts'
 import type { ZookeeperProcess } from '../../cluster/ensemble/processes.ts'
-import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
+import { isLoopbackHost, isWildcardAddress, isZooFlagOn, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { assignNodeNames } from '../../plan/facts/node-name.ts'
 import { type DiscoveredSshSettings, type DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
 
@@ -168,7 +168,7 @@ function chooseClientPort(
 ): Pick<ZookeeperSetup, 'clientPort' | 'clientHost'> {
   const { clientPort, clientHost, secureClientPort, secureClientHost } = zookeeperSetup
   if (usesTls && secureClientPort !== undefined) return { clientPort: secureClientPort, clientHost: secureClientHost }
-  if (usesTls && getZookeeperProperty(zookeeperSetup, 'client.portUnification') !== 'true')
+  if (usesTls && !isZooFlagOn(getZookeeperProperty(zookeeperSetup, 'client.portUnification')))
     throw initRefusal(`ZooKeeper on ${name} has no secureClientPort.`, 'leave out the flags for TLS')
   if (clientPort !== undefined) return { clientPort, clientHost }
   if (secureClientPort === undefined) throw initRefusal(`ZooKeeper on ${name} has no client port.`)

@@ -5,6 +5,7 @@ import { trustEmptySnapshotLine } from '../../../runbooks/upgrade-ensemble.ts'
 import { refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { describeNewDataLossBug, isOlder, knowsCreate2InMulti, lastReleases } from '../../cluster/ensemble/releases.ts'
+import { isZooFlagOn } from '../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import type { RiskAcceptanceChecker } from '../upgrade/risks.ts'
@@ -78,7 +79,7 @@ export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): Vers
   const { getSetting, foldersWithoutLogback } = serverFacts
   const crosses = (milestone: string) => isOlder(serverFacts.version, milestone) && !isOlder(to, milestone)
   const isUnset = (settingName: string) => getSetting(settingName) === undefined
-  const isOn = (settingName: string) => getSetting(settingName)?.toLowerCase() === 'true'
+  const isOn = (settingName: string) => isZooFlagOn(getSetting(settingName))
 
   const isAdminPortTaken = !isOlder(to, '3.5.0') && serverFacts.portsOfOtherPrograms.includes(8080)
   const isAdminServerUnset = isUnset('admin.enableServer') && isUnset('admin.serverPort')

@@ -2,7 +2,7 @@
 
 import { refusedError } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format.ts'
-import type { ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
+import { isZooFlagOn, type ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../../plan/member-actions.ts'
 
 interface PeerRule {
@@ -11,7 +11,7 @@ interface PeerRule {
   readonly suggestion: string
 }
 
-const isOn = (settings: ZooSettings, settingKey: string): boolean => settings.get(settingKey)?.toLowerCase() === 'true'
+const isOn = (settings: ZooSettings, settingKey: string): boolean => isZooFlagOn(settings.get(settingKey))
 const getTickMs = (settings: ZooSettings): number => Number(settings.get('tickTime') ?? 3000)
 
 const peerRules: readonly PeerRule[] = [

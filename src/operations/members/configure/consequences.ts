@@ -2,12 +2,11 @@
 
 import { refusedError } from '../../../base/errors.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
-import type { ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
+import { isZooFlagOn, type ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../../plan/member-actions.ts'
 import { changeNote, type KeyNote, lossNote, wayBackNote } from '../../../plan/notes.ts'
 
 const ttlKeys: readonly string[] = ['extendedTypesEnabled', 'emulate353TTLNodes']
-const isSetToTrue = (settingValue: string | null | undefined): boolean => settingValue?.toLowerCase() === 'true'
 
 /** Each pattern matches `KEY=NEW_VALUE`. A removed key has no value. */
 const consequences: readonly (readonly [RegExp, KeyNote])[] = [
@@ -29,12 +28,12 @@ export function listConsequences(
   finalSettings: readonly ZooSettings[],
 ): readonly KeyNote[] {
   for (const { key, from, to } of changes.filter(change => ttlKeys.includes(change.key))) {
-    if (isSetToTrue(from) && !isSetToTrue(to))
+    if (isZooFlagOn(from) && !isZooFlagOn(to))
       throw refusedError(
         `Without ${key}, ZooKeeper deletes znodes that have a TTL, as if their session had ended.`,
         'if you have none, edit zoo.cfg yourself, and use `dcosctl node restart --members`',
       )
-    if (isSetToTrue(to) && !finalSettings.every(settings => isSetToTrue(settings.get(key))))
+    if (isZooFlagOn(to) && !finalSettings.every(settings => isZooFlagOn(settings.get(key))))
       throw refusedError(`Members would disagree on ${key}.`, suggest`set it on all of them:  --members`)
   }
   return consequences.flatMap(([settingPattern, consequenceNote]) =>

@@ -10,7 +10,7 @@ import { refuseIfSettingsChanged } from '../../../cluster/discovery/changed-sett
 import { listKnownServers, listServersWithOtherRole } from '../../../cluster/ensemble/identity.ts'
 import type { ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
 import { getRunsFolder, listRuns } from '../../../engine/runs.ts'
-import type { ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
+import { isZooFlagOn, type ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { ListedServer, MemberEdit, ServerList } from '../../../plan/membership-actions.ts'
 import { getRunbookTraits } from '../../../plan/runbooks.ts'
@@ -66,9 +66,7 @@ export async function planMembershipChange(
   )
   const joinerNames = joiners.map(({ change }) => change.server.name)
   const removals = leavers.filter(node => !joinerNames.includes(node)).map(node => ({ kind: 'remove', node }) as const)
-  const isReconfigEnabled = [...setups.values()].every(
-    ({ settings }) => settings.get('reconfigEnabled')?.toLowerCase() === 'true',
-  )
+  const isReconfigEnabled = [...setups.values()].every(({ settings }) => isZooFlagOn(settings.get('reconfigEnabled')))
   // An edit by hand may wait for a restart, so each server may also run with the list of the cluster file.
   const listsByNode = new Map(
     [...setups].map(([node, { servers }]) => [

@@ -1,4 +1,5 @@
 // A trial start: runs on a member what it will run next, and sees whether it comes back. README.md has the design.
+
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
 import { type BatchClient, openBatchClient } from '../../../clients/zookeeper/batch/client.ts'
@@ -12,6 +13,7 @@ import { getZookeeperProperty, type ZookeeperSetup } from '../../../cluster/ense
 import { isOlder } from '../../../cluster/ensemble/releases.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
+import { isZooFlagOn } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { isLoopback, isSameEndpoint, type ListeningSocket } from '../listening-sockets.ts'
@@ -110,8 +112,9 @@ async function runTrial(
     throw new TrialFailedError('no longer lets clients log in with DIGEST-MD5')
   const untestedFeatures = omitFalse(
     !trialHasDigestMd5 && setup.properties?.has('java.security.auth.login.config') === true && 'logins with Kerberos',
-    ['sslQuorum', 'quorum.auth.enableSasl'].some(settingName => getZookeeperProperty(setup, settingName) === 'true') &&
-      'TLS and logins between the members',
+    ['sslQuorum', 'quorum.auth.enableSasl'].some(settingName =>
+      isZooFlagOn(getZookeeperProperty(setup, settingName)),
+    ) && 'TLS and logins between the members',
   )
   return [...start.unitsNotTried, ...untestedFeatures, ...(await tryLoginAndTree(ctx, trialContext, node, treeOrError))]
 }

@@ -17,7 +17,7 @@ import {
 } from '../../../cluster/ensemble/installation.ts'
 import { describePrivatePath } from '../../../cluster/ensemble/private-mounts.ts'
 import { measureMemberDiskAndClock } from '../../../cluster/ensemble/upkeep.ts'
-import { isWildcardAddress } from '../../../formats/zookeeper/zoo-cfg.ts'
+import { isWildcardAddress, isZooFlagOn } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { type Note, stopNote } from '../../../plan/notes.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -114,7 +114,7 @@ function buildConfigZnode(inspectedMembers: readonly InspectedMemberHost[]): rea
 }
 
 const supportsTtl = (host: InspectedMemberHost): boolean =>
-  getZookeeperProperty(host, 'extendedTypesEnabled')?.toLowerCase() === 'true'
+  isZooFlagOn(getZookeeperProperty(host, 'extendedTypesEnabled'))
 
 /**
  * Returns the largest znode that a server can load (apache/zookeeper BinaryInputArchive.checkLength). Only a running

@@ -82,6 +82,7 @@ describe('the port', () => {
     [both, true, { clientPort: 2281 }],
     [both, false, { clientPort: 2181 }],
     [['clientPort=2181', 'client.portUnification=true'], true, { clientPort: 2181 }],
+    [['clientPort=2181', 'client.portUnification=True'], true, { clientPort: 2181 }],
   ])('of %o with TLS %s', async (ports, usesTls, wanted) => {
     expect((await serverWith(...ports).discover(usesTls)).members).toMatchObject([wanted])
   })
