@@ -91,7 +91,8 @@ export async function openMembershipScene(hostCount: number, members: string, la
     await untilTold(typed, 'step-finished', isMiddle, 600)
     const victim = lab.node(await until('a voter serves', 60, () => chooseVictim(spared), 100))
     await victim.powerCut()
-    expect((await typed.ended).exit, typed.output.slice(-2000)).toBeOneOf([20, 21])
+    // The last is a lost lock, where the victim was the only host that had it.
+    expect((await typed.ended).exit, typed.output.slice(-2000)).toBeOneOf([20, 21, 24])
     if (process.env.SHOW_OUTPUT) console.log(`${victim.name} is off after ${[...finished].at(-1)}`)
     await bootAndResume(victim.name)
   }
