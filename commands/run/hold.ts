@@ -1,13 +1,13 @@
-// `dcosctl run hold`: keeps one node out of a paused upgrade until it is released.
+// `dcosctl run hold`: keeps one node out of a paused rollout until it is released.
 
 import { Flags } from '@oclif/core'
 import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunHold extends BaseCommand {
-  static override summary = 'Keep a node out of a paused upgrade until you release it.'
+  static override summary = 'Keep a node out of a paused rollout until you release it.'
   static override description =
-    'The upgrade continues with the other nodes and then pauses again until you release this one.'
+    'The run continues with the other nodes and then pauses again until you release this one.'
   static override examples = ["<%= config.bin %> run hold a17 --reason 'its disk is being replaced'"]
   static override args = {
     node: stringArgumentWithoutStdin({ description: 'name of the node, as in the plan', required: true }),

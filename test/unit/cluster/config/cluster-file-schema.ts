@@ -117,7 +117,7 @@ const descriptions: Readonly<Record<string, string>> = {
   'upgrade.agents.failures': 'How many agents may fail before the upgrade pauses. A canary may never fail.',
   'upgrade.agents.zoneBy': 'Go zone by zone: fault-domain, or an attribute of the agents.',
   'upgrade.agents.zoneBy.attribute': 'The name of that attribute, such as rack.',
-  hooks: 'Commands that the control host runs around each node of an upgrade, restart or maintenance.',
+  hooks: 'Commands that the control host runs around each node that a rollout takes down.',
   'hooks.beforeNode': 'Runs before a node is taken out of service.',
   'hooks.afterNode': 'Runs once the node serves again.',
   'hooks.timeLimit': 'How long a hook may take before it is ended, and the run pauses.',
