@@ -24,6 +24,7 @@ const nodeRecordSchema = z.object({
   services: z.string(),
   facts: z.array(nodeFactSchema).readonly(),
   configPeriod: z.object({ from: z.number(), to: z.number() }).exactOptional(),
+  serverStartSeconds: z.number().exactOptional(),
 })
 export type NodeRecord = z.infer<typeof nodeRecordSchema>
 
@@ -61,7 +62,14 @@ export async function fetchNodeRecord(ctx: ClusterContext, node: NodeName): Prom
 const getRecordFile = (stateFolder: string, node: NodeName): string =>
   join(getFolder(stateFolder), `${encodeURIComponent(node)}.json`)
 
-/** Returns the last healthy record of this node, and the last one before it that differs. Unreadable ones are left out. */
+/** Returns the record that shows zoo.cfg as a server has read it that started at this time. */
+export const findRecordOfStart = (records: readonly NodeRecord[], startSeconds = 0): NodeRecord | undefined =>
+  records.find(({ configPeriod: period }) => period && period.from <= startSeconds && startSeconds <= period.to)
+
+/**
+ * Returns the last healthy record of this node, the last one before it that differs, and that of its ZooKeeper's start.
+ * Unreadable ones are left out.
+ */
 export async function readNodeRecords(
   { stateFolder, nodes }: ClusterContext,
   node: NodeName,
@@ -87,8 +95,14 @@ export async function recordNodeFacts(ctx: ClusterContext, node: NodeName): Prom
   const newRecord = await withTimeLimit(timeoutMs, fetchNodeRecord(ctx, node), buildTimeoutError).catch(() => undefined)
   if (newRecord?.isHealthy && stateFolder !== undefined) {
     const digest = ({ facts }: NodeRecord) => hashJson(facts.map(({ name, value }) => `${name}=${value}`).toSorted())
-    const earlierRecord = (await readNodeRecords(ctx, node)).find(candidate => digest(candidate) !== digest(newRecord))
-    const recordsJson = JSON.stringify(earlierRecord ? [newRecord, earlierRecord] : [newRecord], undefined, 1)
+    const storedRecords = await readNodeRecords(ctx, node)
+    const earlierRecord = storedRecords.find(candidate => digest(candidate) !== digest(newRecord))
+    const recordOfStart = findRecordOfStart([newRecord, ...storedRecords], newRecord.serverStartSeconds)
+    const recordsJson = JSON.stringify(
+      [...new Set([newRecord, earlierRecord, recordOfStart])].filter(Boolean),
+      undefined,
+      1,
+    )
     await writeFileAtomically(getRecordFile(stateFolder, node), `${recordsJson}\n`, 0o600).catch(() => {})
   }
   return newRecord

@@ -1,6 +1,7 @@
 // Turns the output of the script in `node-facts-script.ts` into facts that can be stored and compared. Pure.
 import { z } from 'zod'
 import { redactSecrets } from '../../base/text/redact-secrets.ts'
+import { parseZooCfg } from '../../formats/zookeeper/zoo-cfg.ts'
 import { dcosInstallDir } from '../dcos/install-script.ts'
 import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
 import { dcosVersionFile } from '../dcos/master-files.ts'
@@ -48,6 +49,8 @@ export interface NodeFacts {
   readonly services: string
   /** From when and until when zoo.cfg is known to have had these values, in seconds of the node's own clock. */
   readonly configPeriod?: { readonly from: number; readonly to: number }
+  /** When ZooKeeper started, by the same clock. */
+  readonly serverStartSeconds?: number
 }
 
 const maxTextLength = 300
@@ -90,9 +93,10 @@ export function parseNodeFacts(
       ...(isPerNode && { isPerNode: true }),
     }
   })
-  const [from, to] = keyValues.words('config_times').map(Number)
+  const [from, to, serverStartSeconds] = keyValues.words('config_times').map(Number)
   return {
     ...(from && to && { configPeriod: { from, to } }),
+    ...(serverStartSeconds && { serverStartSeconds }),
     // The last value wins, as in systemd.
     facts: [...new Map(sanitizedFacts.map(fact => [fact.name, fact])).values()],
     isHealthy:
@@ -214,9 +218,8 @@ const parseZookeeperSettings = (keyValues: KeyValues): readonly NodeFact[] => [
   ...keyValues
     .getValues('myid')
     .map((myid): NodeFact => ({ kind: 'setting', name: 'myid', value: myid || 'missing', isPerNode: true })),
-  ...keyValues
-    .getValues('zoo')
-    .flatMap(parseAssignment)
+  ...[...parseZooCfg(keyValues.getValues('zoo').join('\n'))]
+    .flatMap(([key, value]) => parseAssignment(`${key}=${value}`))
     // The name of the dynamic file has the number of the last change.
     .filter(([settingName]) => settingName !== 'dynamicConfigFile')
     .map(([name, settingValue]) => toSetting(`${name} in zoo.cfg`, settingValue, harmlessZookeeperSettings.test(name))),

@@ -3,21 +3,22 @@
 import type { MemberChanges } from '../../../runbooks/configure-members.ts'
 import { readScript } from '../../base/shell/script.ts'
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
+import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
-import { fetchNodeRecord, readNodeRecords } from '../../cluster/discovery/node-records.ts'
+import { fetchNodeRecord, findRecordOfStart, readNodeRecords } from '../../cluster/discovery/node-records.ts'
+import type { ZookeeperSetup } from '../../cluster/ensemble/installation.ts'
 import { compareNodeFacts, describeFactChange, type FactChange, hidden } from '../../cluster/host/fact-changes.ts'
 import { getZooCfgKey } from '../../cluster/host/node-facts.ts'
-import { parseZooCfgServers, type ZooSettings } from '../../formats/zookeeper/zoo-cfg.ts'
+import { parseZooCfgServers, type ZooCfgServer, type ZooSettings } from '../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../plan/member-actions.ts'
 import type { ServerList } from '../../plan/membership-actions.ts'
 import { changeNote, type Note } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { applyChanges, assertPeersCanFollow, reverseChange } from './configure/compatibility.ts'
-import { listKeyPattern } from './membership/list-edits.ts'
 import { assertSafeInOneRound } from './membership/safe-order.ts'
 import { toListedServer } from './membership/survey.ts'
-import { isServing, sortMembersByRole } from './order.ts'
+import { isDown, type MemberWithRole, sortMembersByRole } from './order.ts'
 
 const editTimeScript = readScript(import.meta, 'scripts/edit-time.sh')
 
@@ -32,16 +33,14 @@ interface Edit {
  * Returns undefined if zoo.cfg is as the server has read it. A server does not tell its settings, so the old ones are those
  * that a backup or a restart has recorded.
  */
-async function findEdit(ctx: ClusterContext, node: NodeName): Promise<Edit | undefined> {
+async function fetchEdit(ctx: ClusterContext, node: NodeName): Promise<Edit | undefined> {
   const variables = { config: getEnsembleMember(ctx, node).config }
   const scriptOptions = { purpose: 'looking for edits', runAs: 'root', variables, timeoutMs: 30_000 } as const
   const { stdout } = await (await ctx.hosts.host(node)).run(editTimeScript, scriptOptions)
   const [startSeconds = 0, editSeconds] = stdout.split(' ').map(Number)
   if (!editSeconds) return undefined
   const records = await readNodeRecords(ctx, node)
-  const recordOfStart = records.find(
-    ({ configPeriod: period }) => period && period.from <= startSeconds && startSeconds <= period.to,
-  )
+  const recordOfStart = findRecordOfStart(records, startSeconds)
   const oldRecord = recordOfStart ?? records.find(({ at }) => Date.parse(at) < 1000 * editSeconds)
   if (!oldRecord) return { changes: undefined, isCertain: false }
   const { facts, keyId } = await fetchNodeRecord(ctx, node)
@@ -49,14 +48,19 @@ async function findEdit(ctx: ClusterContext, node: NodeName): Promise<Edit | und
   return { changes: changes.filter(({ kind }) => kind === 'setting'), isCertain: recordOfStart !== undefined }
 }
 
-/** Never fails, since a server that can't be asked must still be restarted. */
+const getEditsByNode = oncePerContext(() => new Map<NodeName, Promise<Edit | undefined>>())
+
+/** Asks once. Never fails, since a server that can't be asked must still be restarted. */
+const findEdit = (ctx: ClusterContext, node: NodeName): Promise<Edit | undefined> =>
+  getOrCreate(getEditsByNode(ctx), node, () => fetchEdit(ctx, node).catch(() => undefined))
+
 export async function describeEditedSettings(
   ctx: ClusterContext,
   nodes: readonly NodeName[],
   ignoredKeys?: RegExp,
 ): Promise<readonly Note[]> {
   const describeEdit = async (node: NodeName): Promise<string | undefined> => {
-    const edit = await findEdit(ctx, node).catch(() => undefined)
+    const edit = await findEdit(ctx, node)
     if (!edit?.changes) return edit && 'this host has no record of the old values'
     const shownChanges = edit.changes.filter(({ name }) => !ignoredKeys?.test(getZooCfgKey(name) ?? ''))
     return formatShortList(
@@ -79,8 +83,25 @@ const toSettingChanges = (factChanges: readonly FactChange[], diskSettings: ZooS
     return change.from === change.to ? [] : change
   })
 
-const toServerList = (settings: ZooSettings): ServerList =>
-  parseZooCfgServers(settings).map(server => toListedServer(`server.${server.id}`, server))
+const toServerList = (servers: readonly ZooCfgServer[]): ServerList =>
+  servers.map(server => toListedServer(`server.${server.id}`, server))
+
+interface MemberState {
+  readonly node: NodeName
+  readonly roles: readonly MemberWithRole[]
+  readonly edits: readonly SettingChange[]
+  readonly onDisk: Pick<ZookeeperSetup, 'settings' | 'servers'>
+  /** The same as `onDisk`, unless a record shows otherwise. */
+  readonly running: Pick<ZookeeperSetup, 'settings' | 'servers'>
+}
+
+async function fetchMemberState(ctx: ClusterContext, node: NodeName, onDisk: ZookeeperSetup): Promise<MemberState> {
+  const [edit, roles] = await Promise.all([findEdit(ctx, node), sortMembersByRole(ctx, [node])])
+  const edits = edit?.isCertain ? toSettingChanges(edit.changes ?? [], onDisk.settings) : []
+  const settings = applyChanges({ settings: onDisk.settings, changes: edits.map(reverseChange) })
+  const servers = onDisk.dynamicConfig || edits.length === 0 ? onDisk.servers : parseZooCfgServers(settings)
+  return { node, roles, edits, onDisk, running: { settings, servers } }
+}
 
 /**
  * Judges the way from the settings that run to those after the restarts: what somebody else has written, and then
@@ -93,34 +114,22 @@ export async function assertEditsAreSafe(
   plannedChanges: readonly MemberChanges[] = [],
 ): Promise<void> {
   const members = await Promise.all(
-    [...(ctx.setupAtLogin ?? [])].map(async ([node, { settings: diskSettings, dynamicConfig }]) => {
-      const edit = await findEdit(ctx, node).catch(() => undefined)
-      const edits = edit?.isCertain ? toSettingChanges(edit.changes ?? [], diskSettings) : []
-      return { node, diskSettings, edits, hasStaticList: !dynamicConfig }
-    }),
+    [...(ctx.setupAtLogin ?? [])].map(([node, setup]) => fetchMemberState(ctx, node, setup)),
   )
-  const hasEdits = members.some(({ edits }) => edits.length > 0)
-  if (!hasEdits && plannedChanges.length === 0) return
-  const servingNodes = (
-    await sortMembersByRole(
-      ctx,
-      members.map(({ node }) => node),
-    )
-  )
-    .filter(isServing)
-    .map(({ node }) => node)
-  const memberSettings = members.map(({ node, diskSettings, edits }) => {
+  // A server that only looks for a leader can be half of a split too.
+  const runningMembers = members.filter(({ roles }) => roles.some(({ role }) => role !== 'is stopped'))
+  for (const { node, onDisk } of members.filter(member => restartedNodes.includes(member.node)))
+    for (const { running } of runningMembers.filter(peer => peer.node !== node))
+      if (onDisk.servers.length > 0 && running.servers.length > 0)
+        assertSafeInOneRound(toServerList(running.servers), toServerList(onDisk.servers))
+
+  const memberSettings = members.map(({ node, roles, edits, onDisk, running }) => {
+    const planned = plannedChanges.find(memberChanges => memberChanges.node === node)?.changes ?? []
     // What a server runs with that does not serve is nothing to protect.
-    const serves = servingNodes.includes(node)
-    const pendingEdits = serves ? edits : []
-    const changes = [...pendingEdits, ...(plannedChanges.find(planned => planned.node === node)?.changes ?? [])]
-    const settings = applyChanges({ settings: diskSettings, changes: pendingEdits.map(reverseChange) })
-    return { settings, changes: restartedNodes.includes(node) ? changes : [], isServing: serves }
+    if (roles.some(isDown)) return { settings: onDisk.settings, changes: planned, isServing: false }
+    const changes = restartedNodes.includes(node) ? [...edits, ...planned] : []
+    return { settings: running.settings, changes, isServing: true }
   })
-  if (members.some(({ edits, hasStaticList }) => hasStaticList && edits.some(({ key }) => listKeyPattern.test(key)))) {
-    const runningLists = memberSettings.filter(member => member.isServing).map(({ settings }) => toServerList(settings))
-    for (const { diskSettings } of members.filter(({ node }) => restartedNodes.includes(node)))
-      for (const runningList of runningLists) assertSafeInOneRound(runningList, toServerList(diskSettings))
-  }
+  const hasEdits = members.some(({ edits }) => edits.length > 0)
   assertPeersCanFollow(memberSettings, ...(hasEdits ? ['undo the edit of zoo.cfg now, before a server restarts'] : []))
 }

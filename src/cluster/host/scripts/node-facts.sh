@@ -2,6 +2,7 @@
 # shellcheck disable=SC2016,SC2086 # awk and dpkg-query get their own programs; lists and process ids are left unquoted.
 : "${valueFiles?}" "${versionFile?}" "${detectIp?}" "${packageNames?}"
 . ./services.sh
+. ../../ensemble/scripts/servers.sh
 exec 2>/dev/null
 findServices
 findListeners
@@ -60,8 +61,10 @@ detected=$(timeout -s KILL 3 "$detectIp" </dev/null)
 [ $? -eq 137 ] || [ ! -e "$detectIp" ] || say detect_ip "$detected"
 say program "java $(readlink -e "$(command -v java)")"
 [ -z "$dataDir" ] || say myid "$(timeout 3 head -c 20 "$dataDir/myid" | tr -cd 0-9)"
-[ -z "$config" ] || say config_times "$(timeout 3 stat -Lc %Z "$config") $(date +%s.%N)"
-[ -z "$config" ] || timeout 3 sed -n '200q; s/^[A-Za-z].*=/zoo=&/p' "$config"
+if [ -n "$config" ]; then
+  say config_times "$(timeout 3 stat -Lc %Z "$config") $(date +%s.%N) $(findServer "$config" && printStartTime "$pid")"
+  timeout 3 awk 'NR > 2000 { exit } !/^[ \t]*[#!]/ { print "zoo=" $0 }' "$config"
+fi
 set -f
 set -- $packageNames
 if command -v dpkg-query >/dev/null; then timeout 5 dpkg-query -W -f 'package=${Package} ${Version}\n' "$@"

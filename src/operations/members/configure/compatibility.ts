@@ -63,12 +63,13 @@ export function applyChanges({ settings, changes }: Omit<MemberSettings, 'isServ
 
 /**
  * Returns the rules that two members would break at some point of a rolling restart, in whichever order it goes. Two
- * that break a rule now may be repaired, so only their end counts, as it does for a peer that does not serve.
+ * that break a rule now may be repaired, so only their end counts. A peer that is down and stays as it is does not count.
  */
 function listBrokenPeerRules(memberSettings: readonly MemberSettings[]): readonly PeerRule[] {
-  const memberPairs = memberSettings
+  const involvedMembers = memberSettings.filter(({ changes, isServing }) => isServing || changes.length > 0)
+  const memberPairs = involvedMembers
     .filter(({ changes }) => changes.length > 0)
-    .flatMap(member => memberSettings.filter(peerSettings => peerSettings !== member).map(peer => ({ member, peer })))
+    .flatMap(member => involvedMembers.filter(peerSettings => peerSettings !== member).map(peer => ({ member, peer })))
   return peerRules.filter(({ canFollow }) => {
     const areCompatible = (one: ZooSettings, peerCfg: ZooSettings) => canFollow(one, peerCfg) && canFollow(peerCfg, one)
     return memberPairs.some(

@@ -141,13 +141,14 @@ async function planChanges(
   { notes, acceptRisk, wantsBackup }: ChangeOptions,
 ): Promise<DcosPlan> {
   const getNodeChanges = (node: NodeName) => memberChanges.find(nodeChanges => nodeChanges.node === node)?.changes ?? []
+  // This also logs in to all members, and so reads their settings.
+  const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
   const consequenceNotes = listConsequences(
     memberChanges.flatMap(({ changes }) => changes),
     [...(ctx.setupAtLogin ?? [])].map(([node, { settings }]) =>
       applyChanges({ settings, changes: getNodeChanges(node) }),
     ),
   )
-  const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
   const changedMembers = membersWithRoles.filter(({ node }) => getNodeChanges(node).length > 0)
   const changedNodes = changedMembers.map(({ node }) => node)
   const servingNodes = changedMembers.filter(isServing).map(({ node }) => node)

@@ -22,13 +22,15 @@ async function ensemble(firstLines = '', { skewSeconds = 0, isRecorded = true } 
   const members = [1, 2, 3].map(fake.member)
   const baseText = members[0].files['/etc/zoo.cfg']
   const times = { start: 0, edit: 0 }
+  let otherFacts = ''
   for (const member of members)
     member.answer = script => {
       const prints = stdout => ({ exit: 0, stdout, stderr: '' })
       if (script.includes('-newerct')) return prints(times.edit > times.start ? `${times.start} ${times.edit}` : '')
-      const settings = member.files['/etc/zoo.cfg'].replaceAll(/^(?=[A-Za-z].*=)/gm, 'zoo=')
+      const settings = member.files['/etc/zoo.cfg'].replaceAll(/^/gm, 'zoo=')
+      const configTimes = `config_times=${times.edit} ${nodeSeconds()} ${times.start}`
       return script.includes('complete=yes')
-        ? prints(`service=zookeeper 70 10\nconfig_times=${times.edit} ${nodeSeconds()}\n${settings}\ncomplete=yes\n`)
+        ? prints(`service=zookeeper 70 10\n${otherFacts}\n${configTimes}\n${settings}\ncomplete=yes\n`)
         : undefined
     }
   const edit = (lines: string) => {
@@ -38,14 +40,32 @@ async function ensemble(firstLines = '', { skewSeconds = 0, isRecorded = true } 
   const start = () => {
     times.start = tick()
   }
-  const backUp = () => tick() && Promise.all(names.map(name => recordNodeFacts(ctx, name)))
+  const backUp = (facts = '') => {
+    tick()
+    otherFacts = facts
+    return Promise.all(names.map(name => recordNodeFacts(ctx, name)))
+  }
   edit(firstLines)
   start()
   if (isRecorded) await backUp()
-  const configure = (assignment: string) =>
-    fake.logIn().then(() => planConfigure(ctx, { names: [], masters: true, set: [assignment], reason: 'test' }, 'ann'))
-  const plan = (nodes = names) => fake.logIn().then(() => planMemberRestart(ctx, nodes, { reason: 'test' }, 'ann'))
-  return { edit, start, backUp, plan, configure, members }
+  /** As a new command: it knows the settings of a member only once it has logged in to it. */
+  const open = async () => {
+    await fake.logIn()
+    const setupAtLogin = new Map()
+    const host = (name: string) => {
+      setupAtLogin.set(name, fake.ctx.setupAtLogin.get(name))
+      return fake.ctx.hosts.host(name)
+    }
+    return { ...ctx, cache: new Map(), setupAtLogin, hosts: { ...ctx.hosts, host } }
+  }
+  const configure = async (assignment: string, nodes = names) =>
+    planConfigure(await open(), { names: nodes, set: [assignment], reason: 'test' }, 'ann')
+  const plan = async (nodes = names) => planMemberRestart(await open(), nodes, { reason: 'test' }, 'ann')
+  const stop = (id: number, lines = '') => {
+    Object.assign(fake.member(id), { process: undefined, answer: undefined })
+    fake.member(id).files['/etc/zoo.cfg'] += `\n${lines.replaceAll(' ', '\n')}`
+  }
+  return { edit, start, stop, backUp, plan, configure, members }
 }
 
 test('the plan shows a harmless edit', async () => {
@@ -56,6 +76,7 @@ test('the plan shows a harmless edit', async () => {
 
 test.each([
   ['sslQuorum=true', 'disagree on TLS'],
+  ['\tsslQuorum:true', 'disagree on TLS'],
   ['quorum.auth.enableSasl=true quorum.auth.serverRequireSasl=true', 'disagree on SASL'],
   ['group.1=1:2:3 weight.1=5', 'two quorums'],
 ])('%s is refused, also for one member, and after a backup has recorded it', async (lines, words) => {
@@ -119,10 +140,47 @@ test('node configure counts an edit that no server has read as no phase, and can
 })
 
 test('a stopped member does not start with weights that split the ensemble', async () => {
+  const { edit, stop, plan } = await ensemble()
+  edit('group.1=1:2:3 weight.3=5')
+  stop(3)
+  await expect(plan(['zk3'])).rejects.toThrow('two quorums')
+})
+
+test('nor if only its own file has them, which takes no record', async () => {
+  const { stop, plan } = await ensemble('', { isRecorded: false })
+  stop(3, 'group.1=1:2:3 weight.3=5')
+  await expect(plan(['zk3'])).rejects.toThrow('two quorums')
+})
+
+test('nor does a member while all look for a leader', async () => {
   const { edit, plan, members } = await ensemble()
   edit('group.1=1:2:3 weight.3=5')
-  Object.assign(members[2], { process: undefined, answer: undefined })
+  for (const member of members) member.mode = 'looking'
   await expect(plan(['zk3'])).rejects.toThrow('two quorums')
+})
+
+test('the record of the start outlasts a rewrite of the file, and other changes of the host', async () => {
+  const { edit, backUp, plan } = await ensemble()
+  edit('')
+  await backUp()
+  edit('sslQuorum=true')
+  for (const version of [1, 2, 3]) await backUp(`package=openssl ${version}`)
+  await expect(plan()).rejects.toThrow('disagree on TLS')
+})
+
+test('a broken member that stays down holds up neither a restart nor a repair of another one', async () => {
+  const { edit, stop, plan, configure, members } = await ensemble()
+  edit('maxClientCnxns=200')
+  stop(3, 'sslQuorum=true')
+  expect((await plan(['zk2'])).runbook).toBe('restart-members')
+  stop(2, 'sslQuorum=true')
+  members[0].mode = 'looking'
+  expect((await configure('sslQuorum=false', ['zk2'])).runbook).toBe('configure-members')
+})
+
+test('znodes with a TTL are not turned on for one member alone', async () => {
+  const { configure } = await ensemble()
+  await expect(configure('extendedTypesEnabled=true', ['zk1'])).rejects.toThrow('disagree on extendedTypesEnabled')
 })
 
 test('a line that was only indented is no change', async () => {
@@ -130,6 +188,12 @@ test('a line that was only indented is no change', async () => {
   edit('\tsslQuorum=true')
   expect(members[0].files['/etc/zoo.cfg']).toContain('\tsslQuorum')
   expect((await plan()).runbook).toBe('restart-members')
+})
+
+test('nor is one that has lost its indent', async () => {
+  const { edit, plan } = await ensemble('\tsslQuorum=true')
+  edit('sslQuorum=true')
+  expect((await plan()).notes.join()).not.toContain('zoo.cfg has changed')
 })
 
 test('a value that an earlier release has hidden is no change', () => {
