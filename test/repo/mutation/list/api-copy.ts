@@ -19,7 +19,7 @@ export const apiCopyMutations: readonly Mutation[] = [
     rule: 'An ACL that may have been set after the cut is not taken.',
     file: copier,
     find: 'isAclUnchanged && !this.#changeLog.changesByPath.has(path)',
-    replace: '!this.#log.changes.has(path)',
+    replace: '!this.#changeLog.changesByPath.has(path)',
     tests,
     testTitle: 'between the cut and the last read',
   },

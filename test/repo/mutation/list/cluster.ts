@@ -248,7 +248,7 @@ export const clusterMutations: readonly Mutation[] = [
     file: 'src/cluster/dcos/exhibitor.ts',
     find: '  const configStateResponse = await exhibitorService.request({ path: configStatePath })',
     replace:
-      "  await exhibitorService.request({ path: '/exhibitorEndpoint/v1/cluster/restart/localhost' }).catch(() => {})\n  const configStateResponse = await exhibitorService.request({ path })",
+      "  await exhibitorService.request({ path: '/exhibitor/v1/cluster/restart/localhost' }).catch(() => {})\n  const configStateResponse = await exhibitorService.request({ path: configStatePath })",
     tests: ['test/security/guards/only-reads.test.ts'],
   },
   {
