@@ -99,11 +99,16 @@ export async function openMembershipScene(hostCount: number, members: string, la
 
   async function bootAndResume(name: string): Promise<void> {
     await lab.node(name).boot()
-    const { exit, stderr } = await operator.dcosctl(['run', 'resume'], { timeout: 900 })
-    if (exit === 0) return
-    // With half of the voters on each list, an election leaves the others outside.
-    expect(stderr).toContain('accept seconds of outage')
-    await type(0, `run resume ${/--override \S+/.exec(stderr)?.[0]} --reason test`)
+    let override: readonly string[] = []
+    // A server that the others don't list looks for a leader only once a minute, which is longer than a gate waits here.
+    for (let triesLeft = 3; ; triesLeft--) {
+      const { exit, stderr } = await operator.dcosctl(['run', 'resume', ...override], { timeout: 900 })
+      if (process.env.SHOW_OUTPUT) console.log(stderr)
+      if (exit !== 20 || triesLeft === 0) return expect(exit, stderr).toBe(0)
+      // With half of the voters on each list, an election leaves the others outside.
+      const [, gate] = /accept seconds of outage.*?--override (\S+)/s.exec(stderr) ?? []
+      override = gate ? ['--override', gate, '--reason', 'test'] : []
+    }
   }
 
   return {
