@@ -14,11 +14,13 @@ import { parseZooCfgServers, type ZooCfgServer, type ZooSettings } from '../../f
 import type { SettingChange } from '../../plan/member-actions.ts'
 import type { ServerList } from '../../plan/membership-actions.ts'
 import { changeNote, type Note } from '../../plan/notes.ts'
+import { hasGroups } from '../../plan/server-lines.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { applyChanges, assertPeersCanFollow, reverseChange } from './configure/compatibility.ts'
+import { findRunningList } from './membership/reconfig.ts'
 import { assertSafeInOneRound } from './membership/safe-order.ts'
 import { toListedServer } from './membership/survey.ts'
-import { isDown, type MemberWithRole, sortMembersByRole } from './order.ts'
+import { isDown, isServing, type MemberWithRole, sortMembersByRole } from './order.ts'
 
 const editTimeScript = readScript(import.meta, 'scripts/edit-time.sh')
 
@@ -91,7 +93,7 @@ interface MemberState {
   readonly roles: readonly MemberWithRole[]
   readonly edits: readonly SettingChange[]
   readonly onDisk: Pick<ZookeeperSetup, 'settings' | 'servers'>
-  /** The same as `onDisk`, unless a record shows otherwise. */
+  /** The same as `onDisk`, unless the server or a record says otherwise. */
   readonly running: Pick<ZookeeperSetup, 'settings' | 'servers'>
 }
 
@@ -99,7 +101,10 @@ async function fetchMemberState(ctx: ClusterContext, node: NodeName, onDisk: Zoo
   const [edit, roles] = await Promise.all([findEdit(ctx, node), sortMembersByRole(ctx, [node])])
   const edits = edit?.isCertain ? toSettingChanges(edit.changes ?? [], onDisk.settings) : []
   const settings = applyChanges({ settings: onDisk.settings, changes: edits.map(reverseChange) })
-  const servers = onDisk.dynamicConfig || edits.length === 0 ? onDisk.servers : parseZooCfgServers(settings)
+  const recordedServers = onDisk.dynamicConfig || edits.length === 0 ? onDisk.servers : parseZooCfgServers(settings)
+  // The cluster file shows every other edit of a list.
+  const asksServer = hasGroups(onDisk.servers) && roles.every(isServing)
+  const servers = (asksServer && (await findRunningList(ctx, node))) || recordedServers
   return { node, roles, edits, onDisk, running: { settings, servers } }
 }
 

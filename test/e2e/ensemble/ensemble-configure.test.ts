@@ -111,13 +111,13 @@ describe.for([
   })
 
   test('a restart refuses edits by hand that would end the quorum', async () => {
-    for (const [lines, words] of [
-      ['sslQuorum=true', 'disagree on TLS'],
-      ['group.1=1:2:3\\nweight.1=5', 'two quorums'],
+    for (const [file, lines, words] of [
+      ['zoo.cfg', 'sslQuorum=true', 'disagree on TLS'],
+      [layout.dynamic ? 'zoo.cfg.dynamic*' : 'zoo.cfg', 'group.1=1:2:3\\nweight.1=5', 'two quorums'],
     ]) {
-      await onAll(`sed -i '$a ${lines}' ${home}/conf/zoo.cfg`)
+      await onAll(`sed -i '$a ${lines}' ${home}/conf/${file}`)
       expect(await type(10, ['node', 'restart', 'zk2', '--plan'])).toContain(words)
-      await onAll(`sed -i -E '/^(sslQuorum|group|weight)/d' ${home}/conf/zoo.cfg`)
+      await onAll(`sed -i -E '/^(sslQuorum|group|weight)/d' ${home}/conf/${file}`)
     }
     await type(0, ['node', 'restart', 'zk2', '--plan'])
   })

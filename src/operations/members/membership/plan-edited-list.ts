@@ -20,16 +20,9 @@ import type { NodeName } from '../../../plan/types.ts'
 import { isServing, sortMembersByRole } from '../order.ts'
 import { identifyMachine, resolveOnMember } from './new-machine.ts'
 import { type MembershipFlags, planChanges } from './plan-changes.ts'
-import { fetchRunningList } from './reconfig.ts'
+import { findRunningList } from './reconfig.ts'
 import { assertSafeInOneRound } from './safe-order.ts'
 import { nameServerLines, surveyEnsemble, toListedServer } from './survey.ts'
-
-/** Returns undefined if the server does not tell, as before 3.5. */
-const findRunningList = (ctx: ClusterContext, node: NodeName): Promise<readonly ZooCfgServer[] | undefined> =>
-  fetchRunningList(ctx, [node]).then(
-    ({ servers }) => (servers.length > 0 ? servers : undefined),
-    () => undefined,
-  )
 
 async function findEditedSetup(ctx: ClusterContext): Promise<ZookeeperSetup | undefined> {
   const { members = [] } = ctx.file

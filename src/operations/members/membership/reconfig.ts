@@ -32,8 +32,15 @@ async function readRunningList(client: BatchClient): Promise<RunningList> {
   return { servers: parseZooCfgServers(dynamicConfig), version: BigInt(`0x${versionHex}`) }
 }
 
-export const fetchRunningList = (ctx: ClusterContext, serversToAsk: readonly NodeName[]): Promise<RunningList> =>
+const fetchRunningList = (ctx: ClusterContext, serversToAsk: readonly NodeName[]): Promise<RunningList> =>
   withBatchClient(ctx, readRunningList, { masters: serversToAsk })
+
+/** Returns undefined if the server does not tell, as before 3.5. */
+export const findRunningList = (ctx: ClusterContext, node: NodeName): Promise<readonly ZooCfgServer[] | undefined> =>
+  fetchRunningList(ctx, [node]).then(
+    ({ servers }) => (servers.length > 0 ? servers : undefined),
+    () => undefined,
+  )
 
 /** A reconfig needs the right to write that znode. A server checks the right before the version, which no znode has. */
 export const mayReconfig = (ctx: ClusterContext, serversToAsk: readonly NodeName[]): Promise<boolean> =>
