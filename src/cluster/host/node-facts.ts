@@ -1,7 +1,6 @@
 // Turns the output of the script in `node-facts-script.ts` into facts that can be stored and compared. Pure.
 import { z } from 'zod'
 import { redactSecrets } from '../../base/text/redact-secrets.ts'
-import { parseZooCfg } from '../../formats/zookeeper/zoo-cfg.ts'
 import { dcosInstallDir } from '../dcos/install-script.ts'
 import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
 import { dcosVersionFile } from '../dcos/master-files.ts'
@@ -218,8 +217,9 @@ const parseZookeeperSettings = (keyValues: KeyValues): readonly NodeFact[] => [
   ...keyValues
     .getValues('myid')
     .map((myid): NodeFact => ({ kind: 'setting', name: 'myid', value: myid || 'missing', isPerNode: true })),
-  ...[...parseZooCfg(keyValues.getValues('zoo').join('\n'))]
-    .flatMap(([key, value]) => parseAssignment(`${key}=${value}`))
+  ...keyValues
+    .getValues('zoo')
+    .flatMap(parseAssignment)
     // The name of the dynamic file has the number of the last change.
     .filter(([settingName]) => settingName !== 'dynamicConfigFile')
     .map(([name, settingValue]) => toSetting(`${name} in zoo.cfg`, settingValue, harmlessZookeeperSettings.test(name))),

@@ -88,13 +88,19 @@ const toSettingChanges = (factChanges: readonly FactChange[], diskSettings: ZooS
 const toServerList = (servers: readonly ZooCfgServer[]): ServerList =>
   servers.map(server => toListedServer(`server.${server.id}`, server))
 
+type ServerSettings = Pick<ZookeeperSetup, 'myid' | 'settings' | 'servers'>
+
+/** Only a leader's list makes a quorum. */
+const canLeadWith = ({ myid, servers }: ServerSettings): boolean =>
+  servers.some(({ id, isObserver }) => id === myid && !isObserver)
+
 interface MemberState {
   readonly node: NodeName
   readonly roles: readonly MemberWithRole[]
   readonly edits: readonly SettingChange[]
-  readonly onDisk: Pick<ZookeeperSetup, 'settings' | 'servers'>
+  readonly onDisk: ServerSettings
   /** The same as `onDisk`, unless the server or a record says otherwise. */
-  readonly running: Pick<ZookeeperSetup, 'settings' | 'servers'>
+  readonly running: ServerSettings
 }
 
 async function fetchMemberState(ctx: ClusterContext, node: NodeName, onDisk: ZookeeperSetup): Promise<MemberState> {
@@ -105,7 +111,7 @@ async function fetchMemberState(ctx: ClusterContext, node: NodeName, onDisk: Zoo
   // The cluster file shows every other edit of a list.
   const asksServer = hasGroups(onDisk.servers) && roles.every(isServing)
   const servers = (asksServer && (await findRunningList(ctx, node))) || recordedServers
-  return { node, roles, edits, onDisk, running: { settings, servers } }
+  return { node, roles, edits, onDisk, running: { myid: onDisk.myid, settings, servers } }
 }
 
 /**
@@ -124,9 +130,13 @@ export async function assertEditsAreSafe(
   // A server that only looks for a leader can be half of a split too.
   const runningMembers = members.filter(({ roles }) => roles.some(({ role }) => role !== 'is stopped'))
   for (const { node, onDisk } of members.filter(member => restartedNodes.includes(member.node)))
-    for (const { running } of runningMembers.filter(peer => peer.node !== node))
-      if (onDisk.servers.length > 0 && running.servers.length > 0)
-        assertSafeInOneRound(toServerList(running.servers), toServerList(onDisk.servers))
+    for (const peer of runningMembers.filter(member => member.node !== node))
+      if (canLeadWith(onDisk) && canLeadWith(peer.running))
+        assertSafeInOneRound(
+          toServerList(peer.running.servers),
+          toServerList(onDisk.servers),
+          `The file on ${node} differs so much from what ${peer.node} runs with`,
+        )
 
   const memberSettings = members.map(({ node, roles, edits, onDisk, running }) => {
     const planned = plannedChanges.find(memberChanges => memberChanges.node === node)?.changes ?? []

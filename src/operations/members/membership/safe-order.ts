@@ -22,7 +22,7 @@ import {
   withServer,
 } from '../../../plan/facts/server-list.ts'
 import type { ListedServer, ServerList } from '../../../plan/membership-actions.ts'
-import { describeListEdits, listVoters } from '../../../plan/server-lines.ts'
+import { describeListEdits, haveSameRoles, listVoters } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 export type MembershipChange =
@@ -139,11 +139,16 @@ function assertCanServe(serverListAfter: ServerList, runningNodes: readonly Node
 }
 
 /** @throws DcosctlError REFUSED unless the servers can go from one list to the other in any order */
-export function assertSafeInOneRound(runningList: ServerList, newList: ServerList): void {
+export function assertSafeInOneRound(
+  runningList: ServerList,
+  newList: ServerList,
+  subject = 'The files differ so much from what runs',
+): void {
+  if (haveSameRoles(runningList, newList)) return
   if (listVoters(newList).length <= maxVoters && doQuorumsOverlap([runningList, newList])) return
   throw refusedError(
     [
-      'The files differ so much from what runs that restarts could form two quorums:',
+      `${subject} that restarts could form two quorums:`,
       ...describeListEdits(runningList, newList).map(editText => `  ${editText}`),
     ],
     'undo the edit now, before a server restarts, and stop the new servers',

@@ -27,7 +27,7 @@ async function ensemble(firstLines = '', { skewSeconds = 0, isRecorded = true } 
     member.answer = script => {
       const prints = stdout => ({ exit: 0, stdout, stderr: '' })
       if (script.includes('-newerct')) return prints(times.edit > times.start ? `${times.start} ${times.edit}` : '')
-      const settings = member.files['/etc/zoo.cfg'].replaceAll(/^/gm, 'zoo=')
+      const settings = member.files['/etc/zoo.cfg'].replaceAll(/^[ \t]*(?=[A-Za-z].*=)/gm, 'zoo=')
       const configTimes = `config_times=${times.edit} ${nodeSeconds()} ${times.start}`
       return script.includes('complete=yes')
         ? prints(`service=zookeeper 70 10\n${otherFacts}\n${configTimes}\n${settings}\ncomplete=yes\n`)
@@ -76,7 +76,7 @@ test('the plan shows a harmless edit', async () => {
 
 test.each([
   ['sslQuorum=true', 'disagree on TLS'],
-  ['\tsslQuorum:true', 'disagree on TLS'],
+  ['\tsslQuorum=true', 'disagree on TLS'],
   ['quorum.auth.enableSasl=true quorum.auth.serverRequireSasl=true', 'disagree on SASL'],
   ['group.1=1:2:3 weight.1=5', 'two quorums'],
 ])('%s is refused, also for one member, and after a backup has recorded it', async (lines, words) => {
@@ -149,7 +149,7 @@ test('a stopped member does not start with weights that split the ensemble', asy
 test('nor if only its own file has them, which takes no record', async () => {
   const { stop, plan } = await ensemble('', { isRecorded: false })
   stop(3, 'group.1=1:2:3 weight.3=5')
-  await expect(plan(['zk3'])).rejects.toThrow('two quorums')
+  await expect(plan(['zk3'])).rejects.toThrow(/The file on zk3 differs .* zk. runs with .* two quorums/)
 })
 
 test('nor does a member while all look for a leader', async () => {
@@ -200,4 +200,17 @@ test('a value that an earlier release has hidden is no change', () => {
   const fact = { kind: 'setting', name: 'electionAlg in zoo.cfg', value: '3' } as const
   const options = { isPeer: false, hasSameKey: true }
   expect(compareNodeFacts([{ ...fact, value: 'ab12', isHidden: true }], [fact], options)).toEqual([])
+})
+
+test("an observer's list makes no quorum, so it may lack the voters' weights", async () => {
+  const { ctx, member, logIn } = fakeEnsemble(4, 3)
+  for (const id of [1, 2, 3]) member(id).files['/etc/zoo.cfg'] += '\ngroup.1=1:2:3\nweight.1=3'
+  await logIn()
+  expect((await planMemberRestart(ctx, ['zk2', 'zk4'], { reason: 'test' }, 'ann')).runbook).toBe('restart-members')
+})
+
+test('15 voters with the same list can be restarted', async () => {
+  const { ctx, logIn } = fakeEnsemble(15)
+  await logIn()
+  expect((await planMemberRestart(ctx, ['zk2'], { reason: 'test' }, 'ann')).runbook).toBe('restart-members')
 })
