@@ -30,7 +30,7 @@ describe.for([
     let members: string[]
     const change = async (line: string) => {
       await scene.type(0, `${line} --plan`)
-      await scene.change(line, disturbance)
+      return scene.change(line, disturbance)
     }
     beforeAll(async () => {
       scene = await openMembershipScene(6, 'zk1', { ...layout, settings: [...layout.settings] })
@@ -73,10 +73,10 @@ describe.for([
         `${wipe} /opt/*zookeeper* /etc/systemd/system/zookeeper.service; systemctl daemon-reload`,
       )
       await scene.ensemble.untilServing(members.slice(0, 2))
-      await change('node replace zk6')
+      const poweredOff = await change('node replace zk6')
       const { stopped } = await scene.expectMembers(members.join(' '))
-      expect(stopped).toContain('zk6')
-      if (!hasPowerCuts) expect(new Set(stopped)).toEqual(new Set(['zk6']))
+      // Without the one that lost its power, the last member has no quorum.
+      expect(new Set(stopped)).toEqual(new Set(poweredOff.length > 0 ? members : ['zk6']))
     })
 
     test('a dead member is replaced by another host', async () => {

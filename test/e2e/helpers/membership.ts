@@ -80,33 +80,34 @@ export async function openMembershipScene(hostCount: number, members: string, la
     return candidates[modes.indexOf('leader')] ?? candidates[modes.indexOf('follower')]
   }
 
-  /** Cuts a voter's power after half of the steps that change a list. Once the run has paused, the voter returns. */
-  async function powerOffInTheMiddle(line: string, spared: readonly string[]): Promise<void> {
+  /** Cuts a voter's power after a third of the steps that change a list, which is inside a move. Once the run has paused, the voter returns. */
+  async function powerOffInTheMiddle(line: string, spared: readonly string[]): Promise<string> {
     const { stdout } = await operator.dcosctl(toArguments(`${line} --json --plan`))
     const steps = listSteps(JSON.parse(stdout)).filter(({ action }) => listChangingActions.includes(action.do))
     const finished = new Set<string>()
     const isMiddle = ({ part }: { part: string }) =>
-      steps.some(({ id }) => id === part) && finished.add(part).size >= steps.length / 2
+      steps.some(({ id }) => id === part) && finished.add(part).size >= Math.floor(steps.length / 3)
     const typed = drive(operator, toArguments(line))
     await untilTold(typed, 'step-finished', isMiddle, 600)
     const victim = lab.node(await until('a voter serves', 60, () => chooseVictim(spared), 100))
     await victim.powerCut()
     // The last is a lost lock, where the victim was the only host that had it.
     expect((await typed.ended).exit, typed.output.slice(-2000)).toBeOneOf([20, 21, 24])
-    if (process.env.SHOW_OUTPUT) console.log(`${victim.name} is off after ${[...finished].at(-1)}`)
+    console.log(`${victim.name} is off after ${[...finished].at(-1)}`)
     await bootAndResume(victim.name)
+    return victim.name
   }
 
   async function bootAndResume(name: string): Promise<void> {
     await lab.node(name).boot()
     let override: readonly string[] = []
-    // A server that the others don't list looks for a leader only once a minute, which is longer than a gate waits here.
     for (let triesLeft = 3; ; triesLeft--) {
       const { exit, stderr } = await operator.dcosctl(['run', 'resume', ...override], { timeout: 900 })
-      if (process.env.SHOW_OUTPUT) console.log(stderr)
       if (exit !== 20 || triesLeft === 0) return expect(exit, stderr).toBe(0)
       // With half of the voters on each list, an election leaves the others outside.
       const [, gate] = /accept seconds of outage.*?--override (\S+)/s.exec(stderr) ?? []
+      // A server that the others don't list looks for a leader only once a minute, which is longer than a gate waits here.
+      if (!gate) expect(stderr).toContain('agrees with no other on a leader')
       override = gate ? ['--override', gate, '--reason', 'test'] : []
     }
   }
@@ -120,11 +121,11 @@ export async function openMembershipScene(hostCount: number, members: string, la
     bootAndResume,
     drive: (line: string) => drive(operator, toArguments(line)),
 
-    /** Takes a change to its end. `spared` hosts keep their power. */
-    async change(line: string, disturbance: Disturbance, spared: readonly string[] = []): Promise<void> {
-      if (disturbance === 'killed at each step') await killAtEachStep(line)
-      else if (disturbance === 'powered off in the middle') await powerOffInTheMiddle(line, spared)
-      else await type(0, line)
+    /** Takes a change to its end. `spared` hosts keep their power. Returns those that lost it. */
+    async change(line: string, disturbance: Disturbance, spared: readonly string[] = []): Promise<readonly string[]> {
+      if (disturbance === 'powered off in the middle') return [await powerOffInTheMiddle(line, spared)]
+      await (disturbance === 'undisturbed' ? type(0, line) : killAtEachStep(line))
+      return []
     },
 
     /** These serve every acknowledged write, the cluster file has just them, and a nightly backup is silent. */
