@@ -75,8 +75,7 @@ describe.for([
       await scene.ensemble.untilServing(members.slice(0, 2))
       const poweredOff = await change('node replace zk6')
       const { stopped } = await scene.expectMembers(members.join(' '))
-      // Without the one that lost its power, the last member has no quorum.
-      expect(new Set(stopped)).toEqual(new Set(poweredOff.length > 0 ? members : ['zk6']))
+      expect(new Set(stopped)).toEqual(new Set(['zk6', ...poweredOff]))
     })
 
     test('a dead member is replaced by another host', async () => {
