@@ -2,6 +2,8 @@
 
 /** The longest first. `npm run test:extended -- --status` shows today's durations. */
 export const longestFiles: readonly string[] = [
+  'test/e2e/ensemble/ensemble-membership.test.ts',
+  'test/e2e/ensemble/ensemble-membership-trouble.test.ts',
   'test/e2e/compat/released.test.ts',
   'test/e2e/upgrade/next-start.test.ts',
   'test/e2e/recover/recover-cases.test.ts',
