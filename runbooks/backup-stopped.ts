@@ -1,6 +1,7 @@
 // Builds the backup plan that stops one service on one master at a time while its files are copied, like dcos-zk.
 
 import type { Action, PlannedBackupObject, ServiceStoppedForBackup } from '../src/plan/actions.ts'
+import { stoppedServiceLabels } from '../src/plan/backup-objects.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
@@ -81,11 +82,6 @@ function asStopped(backupObject: PlannedBackupObject): PlannedBackupObject {
   return backupObject
 }
 
-export const serviceNames: { readonly [S in ServiceStoppedForBackup]: string } = {
-  zookeeper: 'ZooKeeper',
-  'mesos-master': 'the Mesos master',
-}
-
 function stopAndCopyParts(
   service: ServiceStoppedForBackup,
   nodeName: NodeName,
@@ -96,14 +92,18 @@ function stopAndCopyParts(
   const stopCopyStartBlock: DuringBlock<Action, Check> = {
     kind: 'during',
     id: `${stepIdPrefix}/down`,
-    title: `${serviceNames[service]} on ${nodeName} is stopped`,
-    open: step(`${stepIdPrefix}/copy`, `Stop ${serviceNames[service]} on ${nodeName}, copy its files, start it again`, {
-      do: 'copy-stopped',
-      node: nodeName,
-      service,
-    }),
+    title: `${stoppedServiceLabels[service]} on ${nodeName} is stopped`,
+    open: step(
+      `${stepIdPrefix}/copy`,
+      `Stop ${stoppedServiceLabels[service]} on ${nodeName}, copy its files, start it again`,
+      {
+        do: 'copy-stopped',
+        node: nodeName,
+        service,
+      },
+    ),
     parts: [],
-    close: step(`${stepIdPrefix}/start`, `Make sure that ${serviceNames[service]} runs on ${nodeName}`, {
+    close: step(`${stepIdPrefix}/start`, `Make sure that ${stoppedServiceLabels[service]} runs on ${nodeName}`, {
       do: 'start-again',
       node: nodeName,
       service,

@@ -24,6 +24,9 @@ export type BackupPurpose = z.infer<typeof backupPurposeSchema>
 /** The service that an object is read from: at its leader, or on the node where discovery found it. */
 export type BackupSourceService = 'mesos' | 'marathon' | 'metronome' | 'overlay' | 'iam' | 'etcd' | 'genconf'
 
+/** What plans and errors call the services that `--way stopped` stops. */
+export const stoppedServiceLabels = { zookeeper: 'ZooKeeper', 'mesos-master': 'the Mesos master' } as const
+
 interface ObjectLocation {
   /** The object's name in the backup. */
   readonly name: string

@@ -133,8 +133,8 @@ const restorableZookeeper = (manifest: Manifest): RestoreVerdict =>
  * Checks whether the backup's replicated logs are complete, and as new as the leader's registry was. Older releases did
  * not compare them.
  */
-export function checkReplicatedLogsRestorable({ objects: allObjects }: Pick<Manifest, 'objects'>): RestoreVerdict {
-  const logCopies = allObjects.filter(entry => hasObjectKind(entry, 'replicated-logs')).map(({ content }) => content)
+export function checkReplicatedLogsRestorable({ objects }: Pick<Manifest, 'objects'>): RestoreVerdict {
+  const logCopies = objects.filter(entry => hasObjectKind(entry, 'replicated-logs')).map(({ content }) => content)
   const completeLogCopy = logCopies.find(logCopy => concernsOf(logCopy).length === 0)
   if (completeLogCopy === undefined) {
     const incompleteReasons = logCopies.map(logCopy => `of ${logCopy.from}: ${concernsOf(logCopy).join('; ')}`)

@@ -1,6 +1,5 @@
 // Locates and reads the copies that `copy-stopped` leaves on nodes.
 
-import { serviceNames } from '../../../runbooks/backup-stopped.ts'
 import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
@@ -8,6 +7,7 @@ import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.
 import { streamSavedLogsScript } from '../../formats/replicated-log/hot-copy.ts'
 import { streamSavedZookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
 import type { ServiceStoppedForBackup } from '../../plan/actions.ts'
+import { stoppedServiceLabels } from '../../plan/backup-objects.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { streamIdleTimeoutMs } from './object-source.ts'
 
@@ -27,7 +27,8 @@ export async function getServiceUnitAndCopyFolder(
   runId: string,
 ): Promise<ServiceUnitAndCopyFolder> {
   const layout = service === 'mesos-master' ? await findMesosMasterDataLocation(ctx, masterName) : zookeeperDataLocation
-  return { ...layout, label: serviceNames[service], copyFolder: `${layout.root}/${stoppedCopyFolderPrefix}${runId}` }
+  const copyFolder = `${layout.root}/${stoppedCopyFolderPrefix}${runId}`
+  return { ...layout, label: stoppedServiceLabels[service], copyFolder }
 }
 
 /**

@@ -1,5 +1,6 @@
 // Reads HTTPS_PROXY, HTTP_PROXY and NO_PROXY as curl does. Pure.
-import { BlockList, isIP } from 'node:net'
+import { isIP } from 'node:net'
+import { isInSubnet } from '../../base/subnet.ts'
 
 export interface OutboundDestination {
   /** A host name or IP address, without brackets. */
@@ -35,17 +36,8 @@ function covers(noProxyPattern: string, { host, port }: OutboundDestination): bo
   if (noProxyPattern === '*') return true
   const [, hostPattern = noProxyPattern, patternPort = port] = /^([^:]*|\[.*\]):(\d+)$/.exec(noProxyPattern) ?? []
   if (Number(patternPort) !== port) return false
-  if (isIP(host)) return isInNetwork(host, withoutBrackets(hostPattern))
+  if (isIP(host)) return isInSubnet(host, withoutBrackets(hostPattern)) === true
   return `.${host}`.endsWith(`.${hostPattern.replace(/^\*?\./, '')}`)
-}
-
-function isInNetwork(ipAddress: string, cidr: string): boolean {
-  const [ipFamily, addressBits] = isIP(ipAddress) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
-  const [, networkAddress = '', prefixLength = addressBits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(cidr) ?? []
-  if (isIP(networkAddress) !== isIP(ipAddress) || Number(prefixLength) > addressBits) return false
-  const subnetMatcher = new BlockList()
-  subnetMatcher.addSubnet(networkAddress, Number(prefixLength), ipFamily)
-  return subnetMatcher.check(ipAddress, ipFamily)
 }
 
 const withoutBrackets = (host: string): string => host.replace(/^\[(.*)\]$/, '$1')

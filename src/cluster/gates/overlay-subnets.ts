@@ -2,6 +2,7 @@
 // master gives an agent that it has forgotten the lowest free subnet, and the agent keeps its old one.
 
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { isInSubnet } from '../../base/subnet.ts'
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchOverlayAgents, fetchOverlaysOfAgent, type OverlayAgent } from '../../clients/mesos/overlay.ts'
@@ -11,7 +12,6 @@ import type { CheckVerdict } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { discoverAgents, getMesosLeaderClient, type NamedAgent } from '../discovery/mesos-leader.ts'
 import { fetchNodeStatus, maxNodeStatusAgeForPlanningMs } from '../discovery/node.ts'
-import { isInSubnet } from '../host/firewall-rules.ts'
 import type { GateCheck } from './checker.ts'
 
 /**

@@ -1,5 +1,5 @@
 // Finds out whether iptables rejects a connection. To the client, that looks the same as a port that is not open.
-import { BlockList, isIPv4 } from 'node:net'
+import { isInSubnet } from '../../base/subnet.ts'
 
 interface Rule {
   readonly chain: string
@@ -95,13 +95,4 @@ function isConditionMet(option: string, value: string, { sourceIp, destinationIp
     default:
       return undefined
   }
-}
-
-/** Returns undefined if that is no IPv4 subnet. */
-export function isInSubnet(address: string, subnetCidr: string | null | undefined): boolean | undefined {
-  const [, networkAddress = '', prefixLength] = /^([\d.]+)\/(3[0-2]|[12]?\d)$/.exec(subnetCidr ?? '') ?? []
-  if (!isIPv4(networkAddress)) return undefined
-  const subnetMatcher = new BlockList()
-  subnetMatcher.addSubnet(networkAddress, Number(prefixLength))
-  return subnetMatcher.check(address)
 }
