@@ -182,13 +182,17 @@ const flagsOfOneMaster = new Set(['advertise_ip', 'hostname', 'ip'])
 
 const secretFlags = /credential|secret|password|acls|key|auth/i
 
-/** Extracts Mesos flags from a `/flags` response. Masks users and passwords in URLs. */
+/** Masks each URL of a list up to its last `@`, since a password may contain `@` and `/`. */
+const maskLogins = (urls: string): string =>
+  urls.replaceAll(/\/\/(?:(?![\s,]\w{1,20}:\/\/).)*/gs, url => url.replace(/^.*@/s, '//***@'))
+
+/** Extracts Mesos flags from a `/flags` response. */
 export function parseMesosFlagResources(flagsResponseJson: unknown): readonly NamedResourcesOfOneKind[] {
   const { flags } = z.object({ flags: z.record(z.string(), z.string()) }).parse(flagsResponseJson)
   const valueByFlag = new Map(
     Object.entries(flags)
       .filter(([flagName]) => !flagsOfOneMaster.has(flagName))
-      .map(([name, value]) => [name, secretFlags.test(name) ? { value } : value.replace(/\/\/[^/]*@/g, '//***@')]),
+      .map(([name, value]) => [name, secretFlags.test(name) ? { value } : maskLogins(value)]),
   )
   // Show the values of plain flags only. Secret flags were wrapped in an object above, and fields of objects are
   // hidden.

@@ -116,6 +116,9 @@ test('flags show their values, but for secrets; passwords in URLs are taken out'
 
 test.each([
   ['zk://u:s@cret@a/mesos', 'zk://***@a/mesos'],
+  ['zk://u:s/cret@a/mesos', 'zk://***@a/mesos'],
+  ['zk://u:s//c,ret@a,b/mesos', 'zk://***@a,b/mesos'],
+  ['http://a/x http://u:s/cret@b', 'http://a/x http://***@b'],
   ['http://u:p@a,http://u:secret@b', 'http://***@a,http://***@b'],
 ])('no part of a password is shown of %s', (zk, shown) => {
   const [{ items }] = parseMesosFlagResources({ flags: { zk } })
