@@ -188,7 +188,8 @@ function withConfig(args: readonly string[]): readonly string[] {
 /** The commands that read one store, which `--store` chooses. */
 export const commandsOnOneStore: readonly (readonly string[])[] = [
   ['restore'],
-  ...['list', 'show', 'verify', 'prune', 'remove', 'sign', 'diff'].map(subcommand => ['backup', subcommand]),
+  ['recover'],
+  ...['list', 'show', 'verify', 'prune', 'remove', 'sign', 'diff', 'extract'].map(name => ['backup', name]),
 ]
 
 function withStore(args: readonly string[], storeFlagValue: string | undefined): readonly string[] {

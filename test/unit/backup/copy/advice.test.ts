@@ -69,6 +69,15 @@ describe('the restore of a damaged backup', () => {
   })
 })
 
+test('the commands that `backup show` names read the store that it was given', async () => {
+  const { type } = await afterNights([20])
+
+  const commands = type('backup show --store offsite').stdout.match(/dcosctl (restore|recover|backup extract) .*/g)
+
+  expect(commands).toContainEqual(expect.stringContaining('--only marathon'))
+  expect(commands?.filter(command => !command.includes(' --store offsite '))).toEqual([])
+})
+
 test('a lost SHA256SUMS is told from damaged data, and said once', async () => {
   const { main, type } = await afterNights([20], { hasCopy: false })
   rmSync(pathOf(main, 20, 'SHA256SUMS'))
