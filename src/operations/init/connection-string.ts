@@ -1,7 +1,9 @@
 // Asks the servers of a connection string for `init --connect`, before the cluster file is written.
 
-import { errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
+import { DcosctlError, errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
+import { toUserFacingError } from '../../cli/operator-error.ts'
+import { toAdviceWithFlags } from '../../clients/zookeeper/session/login-advice.ts'
 import { connectionStringFileSchema } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { createClusterContext } from '../../cluster/context/open.ts'
@@ -15,7 +17,7 @@ import {
 import { ZookeeperHangsUpError } from '../../cluster/discovery/zookeeper-socket.ts'
 import { formatConnectionString, parseConnectionString } from '../../formats/zookeeper/connection-string.ts'
 import { omitFalse } from '../../plan/builders.ts'
-import { adviseFlagsInPlaceOfKeys, type ZookeeperSecuritySettings } from './zookeeper-security.ts'
+import type { ZookeeperSecuritySettings } from './zookeeper-security.ts'
 
 interface ConnectedServer {
   readonly name: string
@@ -60,8 +62,10 @@ export async function queryServersOfConnectionString(
   return { connect, servers, notes: ensembleMemberCount > servers.length ? [unnamedServersNote] : [] }
 }
 
-function withFlags(error: unknown): never {
-  throw adviseFlagsInPlaceOfKeys(error)
+function withFlags(cause: unknown): never {
+  const error = toUserFacingError(cause)
+  if (!(error instanceof DcosctlError) || error.code !== 'REFUSED') throw error
+  throw error.withSuggestions(error.next.map(toAdviceWithFlags))
 }
 
 async function queryEveryServer(ctx: ClusterContext): Promise<readonly ConnectedServer[]> {

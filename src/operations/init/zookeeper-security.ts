@@ -1,9 +1,7 @@
 // Turns the flags for a secured ZooKeeper into the `zookeeper` key of the cluster file.
 
 import { resolve } from 'node:path'
-import { DcosctlError, usageError } from '../../base/errors.ts'
-import { parseStoredSuggestion, toStoredSuggestion } from '../../base/text/suggestion.ts'
-import { toUserFacingError } from '../../cli/operator-error.ts'
+import { usageError } from '../../base/errors.ts'
 import type { zookeeperSecurityFlags } from '../../cli/zookeeper-security-flags.ts'
 import { type ClusterFile, clusterFileSchema } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
@@ -22,23 +20,6 @@ const requiredFlags: readonly (readonly [flag: TextFlag, needs: TextFlag])[] = [
   ['sasl-user', 'sasl-password-file'],
   ['sasl-password-file', 'sasl-user'],
 ]
-
-const flagsForKeys: readonly (readonly [RegExp, string])[] = [
-  [/ (in|to|from) the cluster file|(?<=look at) the cluster file:/g, ''],
-  [/zookeeper: \{ sasl: .*/g, '--sasl-user USER --sasl-password-file FILE'],
-  [/zookeeper\.tls\.serverName/g, '--tls-server-name NAME'],
-  [/zookeeper\.tls\.(ca|cert)\b/g, '--tls-$1'],
-  [/zookeeper\.sasl/g, '--sasl-user'],
-  [/zookeeper\.auth/g, '--digest-file'],
-]
-
-/** Rewrites the advice of a refusal, which names keys of a cluster file that `init` has not written yet. */
-export function adviseFlagsInPlaceOfKeys(originalError: unknown): Error {
-  const error = toUserFacingError(originalError)
-  if (!(error instanceof DcosctlError) || error.code !== 'REFUSED') return error
-  const rename = (line: string): string => flagsForKeys.reduce((text, [key, flag]) => text.replaceAll(key, flag), line)
-  return error.withSuggestions(error.next.map(toStoredSuggestion).map(rename).map(parseStoredSuggestion))
-}
 
 /**
  * Returns the value of the `zookeeper` key, ready for YAML, or undefined without such flags. It has absolute paths and

@@ -2,6 +2,7 @@
 
 import { OperationError } from '../../../base/errors.ts'
 import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
+import { addSasl, adviseTlsSetting, checkDigest, logInAsAllowedUser } from './login-advice.ts'
 
 export class ZooKeeperError extends OperationError {
   constructor(message: string, cause?: unknown) {
@@ -38,15 +39,11 @@ export class ZookeeperTlsError extends ZookeeperRefusedError {}
 export const isAccessDenied = (error: unknown): boolean =>
   error instanceof ZookeeperRefusedError || error instanceof NoAuthError
 
-const digestSuggestion = 'look at the cluster file: zookeeper.auth'
-export const logInSuggestion =
-  'log in as a user whom the ACL allows: set zookeeper.auth (digest), zookeeper.sasl or zookeeper.tls.cert in the cluster file'
-
 export const adminSuggestion =
   "log in as a user who has the admin right (a) there, or as the servers' super user: set zookeeper.auth or zookeeper.sasl in the cluster file"
 
 export const digestRefusedError = (): AuthFailedError =>
-  new AuthFailedError('ZooKeeper did not accept the user and password', digestSuggestion)
+  new AuthFailedError('ZooKeeper did not accept the user and password', checkDigest)
 
 /** A server reported that the session has expired. Its ephemeral znodes are gone too. */
 export class SessionExpiredError extends ZooKeeperError {}
@@ -118,7 +115,7 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
   ],
   [-100, ['an error of its API (APIError)', readLog]],
   [zookeeperErrorCodes.noNode, ['no such znode', as(NoNodeError)]],
-  [zookeeperErrorCodes.noAuth, ['not permitted (NoAuth)', suggesting(logInSuggestion, NoAuthError)]],
+  [zookeeperErrorCodes.noAuth, ['not permitted (NoAuth)', suggesting(logInAsAllowedUser, NoAuthError)]],
   [zookeeperErrorCodes.badVersion, ['another version than expected', as(BadVersionError)]],
   [zookeeperErrorCodes.noChildrenForEphemerals, ['ephemeral znodes have no children', as(ZooKeeperError)]],
   [zookeeperErrorCodes.nodeExists, ['it exists already', as(NodeExistsError)]],
@@ -132,7 +129,7 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
       suggesting("give the servers an authProvider for each of the ACL's schemes"),
     ],
   ],
-  [zookeeperErrorCodes.authFailed, ['authentication failed', suggesting(digestSuggestion, AuthFailedError)]],
+  [zookeeperErrorCodes.authFailed, ['authentication failed', suggesting(checkDigest, AuthFailedError)]],
   [-118, ['that the session has moved to another server (SessionMoved)', tryAgain]],
   [
     -119,
@@ -161,10 +158,7 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
     zookeeperErrorCodes.loginRequired,
     [
       'that it requires a login, usually with SASL (SessionClosedRequireSaslAuth)',
-      suggesting(
-        suggest`Kerberos is not supported; for DIGEST-MD5, add to the cluster file:  zookeeper: { sasl: { user: USER, password: { file: PATH } } }`,
-        ZookeeperRefusedError,
-      ),
+      suggesting(addSasl, ZookeeperRefusedError),
     ],
   ],
   [
@@ -206,6 +200,6 @@ export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
     `the server refused the TLS connection (${alertText})`,
     alertText === 'protocol version'
       ? suggest`let the servers offer TLS 1.2 or newer:  ssl.enabledProtocols`
-      : suggest`name a client certificate that the servers trust in the cluster file:  zookeeper.tls.cert`,
+      : adviseTlsSetting('name a client certificate that the servers trust', 'cert'),
   )
 }

@@ -8,6 +8,7 @@ import { withTimeLimit } from '../../../base/time-limit.ts'
 import { answerDigestChallenge, parseDirectives, type SaslCredentials } from './digest-md5.ts'
 import { AuthFailedError } from './errors.ts'
 import { FrameSplitter, isHandshakeResponse } from './frames.ts'
+import { checkSasl, removeSasl } from './login-advice.ts'
 
 /** From apache/zookeeper `ZooDefs.OpCode` and `ZooKeeperSaslServer`. */
 const saslOpCode = 102
@@ -35,14 +36,14 @@ function* logIn(credentials: SaslCredentials): Generator<Buffer, void, Buffer> {
   if (!digestAnswer)
     throw new AuthFailedError(
       'ZooKeeper offers no SASL login with DIGEST-MD5: it has no SASL users, is in FIPS mode, or uses Kerberos, which dcosctl does not support',
-      'from 3.9.6 on, DIGEST-MD5 needs fips-mode=false in zoo.cfg; otherwise remove zookeeper.sasl from the cluster file',
+      removeSasl,
     )
   const rspauthToken = decodeToken(yield encodeRequest(2, digestAnswer.response))
   // With allowSaslFailedClients, a failed login gets an empty token and no error.
   if (!rspauthToken?.length)
     throw new AuthFailedError(
       `ZooKeeper did not accept the SASL user ${credentials.user} with this password`,
-      "compare zookeeper.sasl in the cluster file with the Server section of the servers' JAAS file",
+      checkSasl,
     )
   if (parseDirectives(rspauthToken).get('rspauth') !== digestAnswer.rspauth)
     throw new AuthFailedError(

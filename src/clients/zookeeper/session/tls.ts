@@ -5,9 +5,9 @@ import { isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { PeerCertificate, SecureContext } from 'node:tls'
 import { errorMessage, OperationError } from '../../../base/errors.ts'
-import { suggest } from '../../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
 import { clientCertificateFaults, findRefusal, ZookeeperTlsError } from './errors.ts'
+import { addIntermediateCas, adviseTlsSetting } from './login-advice.ts'
 
 /** The server has ended the handshake without a reason. */
 export class TlsHangUpError extends OperationError {}
@@ -71,7 +71,7 @@ const formatName = (certName: string | undefined): string => (certName ?? '').re
 
 function findLikelyFault({ subject, issuer: clientIssuer, validFromDate, validToDate, keyUsage }: X509Certificate) {
   const name = `the client certificate ${formatName(subject)}`
-  const toRemedy = (advice: string) => suggest`${advice}, and name it in the cluster file:  zookeeper.tls.cert`
+  const toRemedy = (advice: string) => adviseTlsSetting(`${advice}, and name it`, 'cert')
   if (validToDate.getTime() < Date.now())
     return { what: `${name} expired at ${validToDate.toISOString()}`, remedy: toRemedy('get a new one') }
   if (validFromDate.getTime() > Date.now())
@@ -80,14 +80,14 @@ function findLikelyFault({ subject, issuer: clientIssuer, validFromDate, validTo
     return { what: `${name} is not for clients`, remedy: toRemedy('get one with the extended key usage clientAuth') }
   return {
     what: `it may not trust ${formatName(clientIssuer)}, which signed ${name}`,
-    remedy: "add the intermediate CAs to the file of zookeeper.tls.cert, or that CA to the servers' ssl.trustStore",
+    remedy: addIntermediateCas,
   }
 }
 
 const wrongNameError = ({ subjectaltname, subject }: PeerCertificate, expectedHostNames: readonly string[]) =>
   new ZookeeperTlsError(
     `the server's certificate is for ${(subjectaltname ?? `CN=${subject?.CN ?? ''}`).slice(0, 200)}, not for ${expectedHostNames.join(' or ')}`,
-    suggest`if that is the right server, set its name in the cluster file:  zookeeper.tls.serverName`,
+    adviseTlsSetting('if that is the right server, set its name', 'serverName'),
   )
 
 const untrustedError = (error: unknown) =>
@@ -95,5 +95,5 @@ const untrustedError = (error: unknown) =>
     `the server's certificate is not trusted (${errorMessage(error).replace(/;.*/, '')})`,
     /expired|not yet valid/.test(errorMessage(error))
       ? "renew the server's certificate, or correct the clock of this host"
-      : suggest`name the CA that signed it in the cluster file:  zookeeper.tls.ca`,
+      : adviseTlsSetting('name the CA that signed it', 'ca'),
   )

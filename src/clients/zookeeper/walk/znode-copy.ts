@@ -11,7 +11,8 @@ import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'
 import { type Znode, type ZnodeHandle, ZnodeTable } from '../../../formats/zookeeper/znode-table.ts'
 import type { BatchClient } from '../batch/client.ts'
 import { readChildCount, readCreatedChildCount, readPzxid, sharedStatBytes } from '../batch/stat.ts'
-import { adminSuggestion, logInSuggestion } from '../session/errors.ts'
+import { adminSuggestion } from '../session/errors.ts'
+import { logInAsAllowedUser } from '../session/login-advice.ts'
 import { hasMaskedAclPasswordDigest } from '../temporary-acl.ts'
 import { CompressedLineBuffer } from './compressed-lines.ts'
 import type { ConsistencyTracker } from './consistency.ts'
@@ -102,7 +103,7 @@ export class ZnodeCopy {
       },
     })
     if (unreadable.length > 0)
-      throw new UnreadableZnodesError(`${formatPaths(unreadable)} can't be read (NoAuth)`, logInSuggestion)
+      throw new UnreadableZnodesError(`${formatPaths(unreadable)} can't be read (NoAuth)`, logInAsAllowedUser)
     if (pathsWithMaskedAcl.length > 0)
       throw new UnreadableZnodesError(
         `the ACL of ${formatPaths(pathsWithMaskedAcl)} can't be read whole: ZooKeeper shows its digests only to a user with the admin right`,
