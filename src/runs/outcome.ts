@@ -5,7 +5,7 @@ import { formatShortList } from '../base/text/format.ts'
 import {
   abandonsRun,
   getSuggestedArgs,
-  type ShellCommand,
+  ShellCommand,
   type Suggestion,
   shell,
   suggest,
@@ -94,7 +94,7 @@ function pausedError(
   const hasHiddenSuggestions = shownSuggestions.length < next.length && !shownSuggestions.includes(seeAllSuggestion)
   const hiddenRollback = next.find(candidate => suggestsRollback(candidate) && !shownSuggestions.includes(candidate))
   const seeMoreSuggestion = hiddenRollback
-    ? suggest`The way back:  ${getSuggestedArgs(hiddenRollback)}`
+    ? suggest`The way back:  ${new ShellCommand(getSuggestedArgs(hiddenRollback))}`
     : hasHiddenSuggestions && suggest`Details, and other ways such as giving up:  dcosctl run show`
   return new DcosctlError(codes[stopReason.why], {
     what: [...diagnosisLines, `Run ${runName} is paused: ${stopReason.reason}.`.replace(/\.\.$/, '.')],
