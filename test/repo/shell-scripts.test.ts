@@ -18,6 +18,7 @@ interface Syntax {
   readonly end: number
   readonly value?: unknown
   readonly operator?: string
+  readonly elements: readonly (Syntax | null)[]
   readonly left: Syntax
   readonly right: Syntax
   readonly expressions: readonly Syntax[]
@@ -29,9 +30,13 @@ function findShell(code: string): string[] {
   const found: string[] = []
   const textOf = ({ start, end }: Syntax) => code.slice(start, end)
   const isShell = (text: string) => text.trim().includes('\n') && looksLikeShell.test(text)
+  const stringOf = (node: Syntax | null) => (node && /Literal$/.test(node.type ?? '') ? textOf(node).slice(1, -1) : '')
   const visit = (node: Syntax) => {
     const isWrong =
       (node.type === 'Literal' && isShell(String(node.value))) ||
+      (node.type === 'ArrayExpression' &&
+        code.startsWith('.join(', node.end) &&
+        isShell(node.elements.map(stringOf).join('\n'))) ||
       (node.operator === '+' &&
         node.type === 'BinaryExpression' &&
         [node.left, node.right].map(textOf).some(namesScript)) ||
@@ -50,12 +55,19 @@ test.each([
   String.raw`const a = 'cd "$1"\nls'`,
   ['const a = `$', '{headScript} ls`'].join(''),
   "const a = headScript + 'ls'",
+  "const a = ['cd /', 'ls >/dev/null'].join('; ')",
 ])('%s is found', code => {
   expect(findShell(code)).toHaveLength(1)
 })
 
 test('no TypeScript file has shell of several lines, or builds a script from parts', () => {
-  expect(sources.flatMap(file => findShell(read(file)).map(text => `${file}: ${text}`))).toEqual([])
+  const found = sources.flatMap(file => findShell(read(file)).map(text => ({ file, text })))
+
+  // The login shell reads these two, so each is sent as one line.
+  expect(found.toSorted((a, b) => a.file.localeCompare(b.file))).toEqual([
+    { file: 'src/clients/ssh/framing.ts', text: expect.stringContaining('ready') },
+    { file: 'src/clients/ssh/relays.ts', text: expect.stringContaining('/dev/tcp') },
+  ])
 })
 
 test('every script is used, begins with a comment, and gives a reason for each exception', () => {
@@ -67,5 +79,5 @@ test('every script is used, begins with a comment, and gives a reason for each e
 
   expect(scripts.filter(file => !used.includes(file))).toEqual([])
   expect(scripts.filter(file => !/^(#!.*\n)?# \S/.test(read(file)))).toEqual([])
-  expect(scripts.filter(file => /# shellcheck disable=[\w,]+$/m.test(read(file)))).toEqual([])
+  expect(scripts.filter(file => /# shellcheck (disable|source)=\S+$/m.test(read(file)))).toEqual([])
 })

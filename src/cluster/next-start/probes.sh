@@ -19,10 +19,10 @@ inspectFolder() {
   asUser "$1"
   timeout 5 $as env user="$1" /bin/sh -c "$inspectFoldersScript" sh folder "$folder"
 }
-# USER SCRIPT. The script travels on stdin, since it may hold secrets, and since only the user may set its variables.
+# USER SCRIPT. Exports the script's variables. They travel on stdin: they may be secret, and only the user may set them.
 runAs() {
   asUser "$1"
-  printf '%s\n' "$2" | timeout -s KILL 20 $as env -i /bin/sh
+  printf '%s\n' "$2" | timeout -s KILL 20 $as env -i /bin/sh -a
 }
 # USER PROGRAM SEARCH-PATH. Prints why it can't be executed.
 findProgramFault() {

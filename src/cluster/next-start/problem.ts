@@ -1,6 +1,6 @@
 // A reason why a service would not start again, and the means that all rules use to find one.
 
-import { shellQuote } from '../../base/text/shell-quote.ts'
+import { withVariables } from '../../base/shell/script.ts'
 import type { ShellCommand } from '../../base/text/suggestion.ts'
 import { readLevelDb } from '../../formats/leveldb/directory.ts'
 import { ReplicatedLogDamageError } from '../../formats/replicated-log/damage.ts'
@@ -32,15 +32,17 @@ const defaultSearchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sb
 
 export const getSearchPath = ({ variables }: UnitStart): string => variables.get('PATH')?.value ?? defaultSearchPath
 
+const runCommandScript = 'exec /bin/sh -c "$dcosctlCommand" </dev/null'
+
 /** Runs a command as the next start would: as the unit's user, with its variables. Returns what it prints. */
 export async function runLikeUnit(
   probes: HostProbes,
   unit: UnitStart,
   command: string,
 ): Promise<{ readonly hasSucceeded: boolean; readonly output: string }> {
-  const exports = [...unit.variables].map(([variableName, { value }]) => `export ${variableName}=${shellQuote(value)}`)
-  const script = [`export PATH=${defaultSearchPath}`, ...exports, `exec /bin/sh -c ${shellQuote(command)} </dev/null`]
-  const { exit, output } = await probes.askForExit('runAs', unit.user, script.join('\n'))
+  const environment = Object.fromEntries([...unit.variables].map(([name, { value }]) => [name, value]))
+  const script = withVariables(runCommandScript, { PATH: defaultSearchPath, ...environment, dcosctlCommand: command })
+  const { exit, output } = await probes.askForExit('runAs', unit.user, script)
   return { hasSucceeded: exit === 0, output: output.toString().trim() }
 }
 

@@ -6,6 +6,7 @@ import { userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { HostProbes } from '../../../../src/cluster/next-start/probes.ts'
+import { runLikeUnit } from '../../../../src/cluster/next-start/problem.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 function localHost() {
@@ -77,4 +78,17 @@ test('a script that is cut off answers nothing', async () => {
   const probes = new HostProbes({ run: async () => ({ exit: 137, stdout: '', stderr: 'Killed' }) })
 
   await expect(probes.ask('exists', '/')).rejects.toThrow('Killed')
+})
+
+test("a command runs with the unit's variables, and with no other", async () => {
+  const { probes, user } = localHost()
+  const value = "$(echo x) 'y\nz"
+  const unit = { user, variables: new Map([['ODD', { value }]]) } as never
+
+  const result = await runLikeUnit(probes, unit, 'printenv ODD PATH HOME')
+
+  expect(result).toEqual({
+    hasSucceeded: false,
+    output: `${value}\n/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
+  })
 })

@@ -2,7 +2,7 @@
 [ $$ = 1 ] || exit
 . ../../../../base/shell/switch-user.sh
 dir=${0%/*}
-# shellcheck source=/dev/null
+# shellcheck source=/dev/null # Written for each trial.
 . "$dir/variables"
 : "${config?}" "${dataDir?}" "${dataLogDir?}" "${ownFolders?}" "${kind?}"
 trap exit TERM

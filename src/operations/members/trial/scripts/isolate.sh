@@ -6,7 +6,7 @@ dir=$1 root=$1/root
 cd "$dir"
 read -r outside _ </proc/self/stat
 echo "$outside" >init
-# shellcheck source=/dev/null
+# shellcheck source=/dev/null # Written for each trial.
 . ./variables
 : "${folderInTrial?}" "${dataDir?}" "${dataLogDir?}" "${livePid?}"
 . ./choose-data-files.sh

@@ -1,7 +1,7 @@
 # Runs the command in the file $1 with the unit's mounts, limits and user. Only that user's shell reads it, since others
 # may have chosen its variables. A name that ends with .root is a privileged command.
 dir=${0%/*}
-# shellcheck source=/dev/null
+# shellcheck source=/dev/null # Written for each trial.
 . "$dir/variables"
 : "${readOnly?}" "${writable?}" "${hidden?}" "${limits?}" "${gid?}"
 each() { printf '%s\n' "$2" | while read -r path; do [ ! -e "$path" ] || $1 "$(readlink -f "$path")"; done; }

@@ -1,6 +1,6 @@
 # Starts the trial in the folder $1, ends it at a limit, and removes the folder once dcosctl has not shown itself for 30 s.
 dir=$1
-# shellcheck source=/dev/null
+# shellcheck source=/dev/null # Written for each trial.
 cd "$dir" && . ./variables || exit
 : "${folderInTrial?}" "${memoryKib?}" "${diskKib?}"
 PATH=$PATH:/usr/sbin:/sbin
