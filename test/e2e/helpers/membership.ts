@@ -47,6 +47,13 @@ export async function openMembershipScene(hostCount: number, members: string, la
 
   const listMembers = () => parseMembers(readFileSync(operator.configPath, 'utf8')).map(({ name }) => name)
 
+  /** An election between two lists pauses a run. This shows whether a restart caused it. */
+  async function describeElections(): Promise<string> {
+    const script = "journalctl -u zookeeper | grep -E 'systemd.*(Started|Stopping)|following the leader' | tail -n 6"
+    const results = await Promise.all(lab.description.nodes.map(({ name }) => lab.node(name).exec(script)))
+    return results.map(({ stdout }) => stdout).join('')
+  }
+
   /** Kills dcosctl once in each step, in turn at its start and when its script runs. */
   async function killAtEachStep(line: string): Promise<void> {
     const steps: string[] = []
@@ -67,7 +74,7 @@ export async function openMembershipScene(hostCount: number, members: string, la
       const killCount = steps.length
       const { exit } = await typed.ended.finally(() => clearInterval(watcher))
       if (steps.length > killCount) continue
-      expect(exit, typed.output.slice(-3000)).toBe(0)
+      expect(exit, `${typed.output.slice(-3000)}\n${exit === 0 ? '' : await describeElections()}`).toBe(0)
       return expect(steps.length).toBeGreaterThan(3)
     }
   }
