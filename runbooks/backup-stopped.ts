@@ -89,21 +89,18 @@ function stopAndCopyParts(
   gateTiming: GateTiming,
 ): readonly PlanPart<Action, Check>[] {
   const stepIdPrefix = service === 'zookeeper' ? 'zookeeper' : 'mesos'
+  const serviceLabel = stoppedServiceLabels[service]
   const stopCopyStartBlock: DuringBlock<Action, Check> = {
     kind: 'during',
     id: `${stepIdPrefix}/down`,
-    title: `${stoppedServiceLabels[service]} on ${nodeName} is stopped`,
-    open: step(
-      `${stepIdPrefix}/copy`,
-      `Stop ${stoppedServiceLabels[service]} on ${nodeName}, copy its files, start it again`,
-      {
-        do: 'copy-stopped',
-        node: nodeName,
-        service,
-      },
-    ),
+    title: `${serviceLabel} on ${nodeName} is stopped`,
+    open: step(`${stepIdPrefix}/copy`, `Stop ${serviceLabel} on ${nodeName}, copy its files, start it again`, {
+      do: 'copy-stopped',
+      node: nodeName,
+      service,
+    }),
     parts: [],
-    close: step(`${stepIdPrefix}/start`, `Make sure that ${stoppedServiceLabels[service]} runs on ${nodeName}`, {
+    close: step(`${stepIdPrefix}/start`, `Make sure that ${serviceLabel} runs on ${nodeName}`, {
       do: 'start-again',
       node: nodeName,
       service,
