@@ -80,7 +80,7 @@ test('a script that is cut off answers nothing', async () => {
   await expect(probes.ask('exists', '/')).rejects.toThrow('Killed')
 })
 
-test("a command runs with the unit's variables, and with no other", async () => {
+test("a command runs with the unit's variables and systemd's PATH, and without the caller's HOME", async () => {
   const { probes, user } = localHost()
   const value = "$(echo x) 'y\nz"
   const unit = { user, variables: new Map([['ODD', { value }]]) } as never
