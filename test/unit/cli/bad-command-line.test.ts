@@ -1,13 +1,14 @@
 // Wrong words, wrong files: exit 2, one clear ending, nothing touched; tried on the real command, which needs no cluster for it.
 // @module-tag heavy
+
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { launcher } from '../../utils/launcher.ts'
 
-const dcosctl = join(import.meta.dirname, '../../../bin/dcosctl')
 let folder = ''
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'dcosctl-words-'))
@@ -23,7 +24,7 @@ interface Ended {
 function run(args: readonly string[], input = ''): Promise<Ended> {
   const env = { PATH: process.env.PATH, HOME: folder, XDG_STATE_HOME: join(folder, 'state') }
   return new Promise(resolve => {
-    const child = execFile(dcosctl, [...args], { cwd: folder, env }, (_error, stdout, stderr) =>
+    const child = execFile(launcher, [...args], { cwd: folder, env }, (_error, stdout, stderr) =>
       resolve({ exit: child.exitCode ?? -1, stdout, stderr }),
     )
     child.stdin?.end(input)

@@ -1,8 +1,8 @@
 // Runs whole commands in a folder that is also their home.
+
 import { execFile } from 'node:child_process'
-import { join } from 'node:path'
 import { expect } from 'vitest'
-import { repository } from '../../lab/paths.ts'
+import { launcher } from '../../utils/launcher.ts'
 
 export function commandsIn(getFolder: () => string) {
   /** `said` is all output on one line. */
@@ -10,7 +10,7 @@ export function commandsIn(getFolder: () => string) {
     new Promise<{ exit: unknown; stdout: string; said: string }>(resolve => {
       const cwd = getFolder()
       const all = { PATH: process.env.PATH, HOME: cwd, NO_COLOR: '1', ...env }
-      execFile(join(repository, 'bin/dcosctl'), line.split(' '), { cwd, env: all }, (error, stdout, stderr) =>
+      execFile(launcher, line.split(' '), { cwd, env: all }, (error, stdout, stderr) =>
         resolve({ exit: error?.code ?? 0, stdout, said: `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ') }),
       )
     })

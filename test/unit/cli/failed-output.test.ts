@@ -1,12 +1,11 @@
 // What the program does when stdout or stderr can't be written.
 // @module-tag heavy
+
 import { spawnSync } from 'node:child_process'
-import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { launcher } from '../../utils/launcher.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { fixture } from '../formats/zookeeper/fixtures.ts'
-
-const launcher = join(import.meta.dirname, '../../../bin/dcosctl')
 
 /** Runs a line of bash in which `"$@"` is dcosctl with these arguments. Descriptor 7 is a pipe without a reader. */
 function runInShell(line: string, args: readonly string[]) {

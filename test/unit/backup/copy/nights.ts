@@ -1,7 +1,8 @@
 // A control host with directories as stores. Its nights are real, but for the run: that only writes a small backup.
+
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { stringify } from 'yaml'
 import { buildOnlineBackupPlan } from '../../../../runbooks/backup.ts'
 import { listBackupsInStore } from '../../../../src/backup/copy/copy.ts'
@@ -14,6 +15,7 @@ import { createInitialRunState } from '../../../../src/engine/state.ts'
 import { backUpToFirstWorkingStore } from '../../../../src/runs/backup-command/fail-over.ts'
 import type { RunResult } from '../../../../src/runs/drive.ts'
 import type { Store } from '../../../../src/store/store.ts'
+import { launcher } from '../../../utils/launcher.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { hasKeyAlready } from '../../../utils/signing.ts'
 import { factsOf } from '../../runbooks/facts.ts'
@@ -88,7 +90,6 @@ export function site({ hasCopy = true, more = {} } = {}) {
         }
       },
       type(line: string) {
-        const launcher = resolve(import.meta.dirname, '../../../../bin/dcosctl')
         return spawnSync(launcher, line.split(' '), { cwd: folder, env: environment, encoding: 'utf8' })
       },
     }

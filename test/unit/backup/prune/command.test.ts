@@ -1,10 +1,12 @@
 // `dcosctl backup prune` as it is typed, for a cluster that does not answer: only the store is asked.
 // @module-tag heavy
+
 import { execFile } from 'node:child_process'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { launcher } from '../../../utils/launcher.ts'
 import { startS3Double } from '../../../utils/s3-double/s3-double.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { hasKeyAlready } from '../../../utils/signing.ts'
@@ -33,10 +35,13 @@ function dcosctl(args: readonly string[], store: object, env: Record<string, str
   }
   writeFileSync(config, JSON.stringify(file)) // JSON is YAML
   return new Promise<{ exit: number; stdout: string; stderr: string }>(ended => {
-    const bin = join(import.meta.dirname, '../../../../bin/dcosctl')
     const environment = { PATH: process.env.PATH, HOME: folder, XDG_STATE_HOME: join(folder, 'state'), ...env }
-    execFile(bin, ['backup', 'prune', '--config', config, ...args], { env: environment }, (error, stdout, stderr) =>
-      ended({ exit: typeof error?.code === 'number' ? error.code : error ? -1 : 0, stdout, stderr }),
+    execFile(
+      launcher,
+      ['backup', 'prune', '--config', config, ...args],
+      { env: environment },
+      (error, stdout, stderr) =>
+        ended({ exit: typeof error?.code === 'number' ? error.code : error ? -1 : 0, stdout, stderr }),
     )
   })
 }

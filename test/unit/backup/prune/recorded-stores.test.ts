@@ -1,10 +1,12 @@
 // The commands as they are typed, on stores that 0.4.0 wrote. Its masters refuse connections.
 // @module-tag heavy
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import { globSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { zstdDecompressSync } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { launcher } from '../../../utils/launcher.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { hasKeyAlready } from '../../../utils/signing.ts'
 
@@ -16,7 +18,7 @@ function unpack(name: string) {
   writeFileSync(config, readFileSync(config, 'utf8').replaceAll('HERE', folder))
   hasKeyAlready(join(folder, 'state'))
   const dcosctl = (...args: readonly string[]) =>
-    spawnSync(join(import.meta.dirname, '../../../../bin/dcosctl'), [...args, '--config', config], {
+    spawnSync(launcher, [...args, '--config', config], {
       env: { PATH: process.env.PATH, HOME: folder, XDG_STATE_HOME: join(folder, 'state') },
       encoding: 'utf8',
     })

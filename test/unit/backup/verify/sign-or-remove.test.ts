@@ -1,10 +1,12 @@
 // `dcosctl backup sign` and `remove` as they are typed, for backups that nobody signed.
 // @module-tag heavy
+
 import { execFile } from 'node:child_process'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { launcher } from '../../../utils/launcher.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { takeBackupAt } from '../../store/history.ts'
 
@@ -20,9 +22,8 @@ test('a backup from before there were signatures is verified, signed, and remove
   const old = await takeBackupAt(createDirectoryStore(directory), cluster, '2026-11-20T02', { signedBy: 'nobody' })
   const dcosctl = (...args: readonly string[]) =>
     new Promise<{ exit: number; stdout: string; stderr: string }>(ended => {
-      const bin = join(import.meta.dirname, '../../../../bin/dcosctl')
       const env = { PATH: process.env.PATH, HOME: folder, XDG_STATE_HOME: join(folder, 'state') }
-      execFile(bin, ['backup', ...args, '--config', config], { env }, (error, stdout, stderr) =>
+      execFile(launcher, ['backup', ...args, '--config', config], { env }, (error, stdout, stderr) =>
         ended({ exit: typeof error?.code === 'number' ? error.code : error ? -1 : 0, stdout, stderr }),
       )
     })
