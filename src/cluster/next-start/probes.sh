@@ -22,7 +22,8 @@ inspectFolder() {
 # USER SCRIPT. Exports the script's variables. They travel on stdin: they may be secret, and only the user may set them.
 runAs() {
   asUser "$1"
-  printf '%s\n' "$2" | timeout -s KILL 20 $as env -i /bin/sh -a
+  # Not `sh -a`: bash would export its own variables too, such as POSIXLY_CORRECT.
+  printf 'set -a\n%s\n' "$2" | timeout -s KILL 20 $as env -i /bin/sh
 }
 # USER PROGRAM SEARCH-PATH. Prints why it can't be executed.
 findProgramFault() {

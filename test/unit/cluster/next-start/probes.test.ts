@@ -9,12 +9,15 @@ import { HostProbes } from '../../../../src/cluster/next-start/probes.ts'
 import { runLikeUnit } from '../../../../src/cluster/next-start/problem.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
-function localHost() {
+/** `shell` takes the place of /bin/sh in what the script starts. */
+function localHost(shell = '/bin/sh') {
   const host = {
     scripts: 0,
     async run(script: string, { args = [] }: { readonly args?: readonly string[] }) {
       host.scripts++
-      const { status, stdout, stderr } = spawnSync('sh', ['-c', script, 'sh', ...args], { encoding: 'utf8' })
+      const { status, stdout, stderr } = spawnSync('sh', ['-c', script.replaceAll('/bin/sh', shell), 'sh', ...args], {
+        encoding: 'utf8',
+      })
       return { exit: status ?? 1, stdout, stderr }
     },
   }
@@ -91,4 +94,15 @@ test("a command runs with the unit's variables and systemd's PATH, and without t
     hasSucceeded: false,
     output: `${value}\n/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
   })
+})
+
+test('where sh is bash, as on CentOS, a command does not inherit its POSIX mode', async () => {
+  const bashAsSh = join(scratch(), 'sh')
+  symlinkSync('/bin/bash', bashAsSh)
+  const { probes, user } = localHost(bashAsSh)
+
+  // In that mode, grep takes an option after its pattern for a file.
+  const result = await runLikeUnit(probes, { user, variables: new Map() } as never, "echo ip 10 | grep '[0-9]*' -o")
+
+  expect(result).toEqual({ hasSucceeded: true, output: '10' })
 })
