@@ -17,8 +17,8 @@ export interface NamedResourcesOfOneKind {
   /** The kind of resource, as shown to the operator, for example `Marathon apps`. */
   readonly kind: string
   readonly items: ReadonlyMap<string, unknown>
-  /** Whether the values of a field may be shown, and not only its name. */
-  readonly isShown: (fieldPath: string) => boolean
+  /** Returns what may be shown of a field's value, or undefined if only its name may. */
+  readonly redact: (fieldPath: string, text: string) => string | undefined
 }
 
 export interface FieldChange {
@@ -59,14 +59,14 @@ export function findResourceKindsOnOneSideOnly(
 }
 
 function diffKind(
-  { kind, items: oldResourceByName, isShown: canShowFieldValue }: NamedResourcesOfOneKind,
+  { kind, items: oldResourceByName, redact }: NamedResourcesOfOneKind,
   { items: newResourceByName }: NamedResourcesOfOneKind,
 ): readonly ResourceChange[] {
   const resourceNames = [...new Set([...oldResourceByName.keys(), ...newResourceByName.keys()])].sort()
   return resourceNames.flatMap((name): readonly ResourceChange[] => {
     if (!oldResourceByName.has(name)) return [{ kind, name, change: 'added', fields: [] }]
     if (!newResourceByName.has(name)) return [{ kind, name, change: 'removed', fields: [] }]
-    const fieldChanges = diffFields(oldResourceByName.get(name), newResourceByName.get(name), '', canShowFieldValue)
+    const fieldChanges = diffFields(oldResourceByName.get(name), newResourceByName.get(name), '', redact)
     return fieldChanges.length > 0 ? [{ kind, name, change: 'changed', fields: fieldChanges }] : []
   })
 }
@@ -75,16 +75,20 @@ function diffFields(
   oldValue: unknown,
   newValue: unknown,
   field: string,
-  shown: NamedResourcesOfOneKind['isShown'],
+  redact: NamedResourcesOfOneKind['redact'],
 ): readonly FieldChange[] {
   if (isDeepStrictEqual(oldValue, newValue)) return []
   if (isObject(oldValue) && isObject(newValue)) {
     const keys = [...new Set([...Object.keys(oldValue), ...Object.keys(newValue)])].sort()
-    return keys.flatMap(key => diffFields(oldValue[key], newValue[key], field === '' ? key : `${field}.${key}`, shown))
+    return keys.flatMap(key => diffFields(oldValue[key], newValue[key], field === '' ? key : `${field}.${key}`, redact))
   }
   if (Array.isArray(oldValue) && Array.isArray(newValue) && oldValue.length === newValue.length)
-    return oldValue.flatMap((oldElement, index) => diffFields(oldElement, newValue[index], `${field}[${index}]`, shown))
-  return [shown(field) ? { field, before: formatValue(oldValue), after: formatValue(newValue) } : { field }]
+    return oldValue.flatMap((oldElement, index) =>
+      diffFields(oldElement, newValue[index], `${field}[${index}]`, redact),
+    )
+  const before = redact(field, formatValue(oldValue))
+  const after = redact(field, formatValue(newValue))
+  return [before === undefined || after === undefined || before === after ? { field } : { field, before, after }]
 }
 
 const formatValue = (fieldValue: unknown): string =>
@@ -94,8 +98,12 @@ const formatValue = (fieldValue: unknown): string =>
 const toResources = (
   resourceKindLabel: string,
   resourceEntries: Iterable<readonly [name: string, value: unknown]>,
-  canShowFieldValue: NamedResourcesOfOneKind['isShown'] = () => true,
-): NamedResourcesOfOneKind => ({ kind: resourceKindLabel, items: new Map(resourceEntries), isShown: canShowFieldValue })
+  canShowFieldValue: (fieldPath: string) => boolean = () => true,
+): NamedResourcesOfOneKind => ({
+  kind: resourceKindLabel,
+  items: new Map(resourceEntries),
+  redact: (fieldPath, text) => (canShowFieldValue(fieldPath) ? text : undefined),
+})
 
 /** The fields whose values may be printed. Other fields may contain secrets, so we show only that they changed. */
 const plainFields = new Set([
@@ -184,7 +192,7 @@ const secretFlags = /credential|secret|password|acls|key|auth/i
 
 /** Masks each URL of a list up to its last `@`, since a password may contain `@` and `/`. */
 const maskLogins = (urls: string): string =>
-  urls.replaceAll(/\/\/(?:(?![\s,]\w{1,20}:\/\/).)*/gs, url => url.replace(/^.*@/s, '//***@'))
+  urls.replaceAll(/(?<!\/)\/\/(?!\/)(?:(?![\s,]\w{1,20}:\/\/).)*/gs, url => url.replace(/^.*@/s, '//***@'))
 
 /** Extracts Mesos flags from a `/flags` response. */
 export function parseMesosFlagResources(flagsResponseJson: unknown): readonly NamedResourcesOfOneKind[] {
@@ -192,11 +200,13 @@ export function parseMesosFlagResources(flagsResponseJson: unknown): readonly Na
   const valueByFlag = new Map(
     Object.entries(flags)
       .filter(([flagName]) => !flagsOfOneMaster.has(flagName))
-      .map(([name, value]) => [name, secretFlags.test(name) ? { value } : maskLogins(value)]),
+      .map(([name, value]) => [name, secretFlags.test(name) ? { value } : value]),
   )
   // Show the values of plain flags only. Secret flags were wrapped in an object above, and fields of objects are
   // hidden.
-  return [{ kind: 'Mesos flags', items: valueByFlag, isShown: fieldPath => fieldPath === '' }]
+  return [
+    { kind: 'Mesos flags', items: valueByFlag, redact: (path, text) => (path === '' ? maskLogins(text) : undefined) },
+  ]
 }
 
 export function versionsToDiffableResources(

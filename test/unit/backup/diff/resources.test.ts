@@ -114,6 +114,12 @@ test('flags show their values, but for secrets; passwords in URLs are taken out'
   ])
 })
 
+const diffOfFlag = (before: string, after: string) =>
+  diffResources(
+    parseMesosFlagResources({ flags: { zk: before } }),
+    parseMesosFlagResources({ flags: { zk: after } }),
+  )[0]?.fields
+
 test.each([
   ['zk://u:s@cret@a/mesos', 'zk://***@a/mesos'],
   ['zk://u:s/cret@a/mesos', 'zk://***@a/mesos'],
@@ -121,9 +127,18 @@ test.each([
   ['http://a/x http://u:s/cret@b', 'http://a/x http://***@b'],
   ['http://u:p@a,http://u:secret@b', 'http://***@a,http://***@b'],
 ])('no part of a password is shown of %s', (zk, shown) => {
-  const [{ items }] = parseMesosFlagResources({ flags: { zk } })
+  expect(diffOfFlag('none', zk)).toEqual([{ field: '', before: 'none', after: shown }])
+})
 
-  expect(items.get('zk')).toBe(shown)
+test.each([
+  ['zk://u:old@a/mesos', 'zk://u:new@a/mesos'],
+  ['{"url":"http://old/x","owner":"ops@example.com"}', '{"url":"http://new/x","owner":"ops@example.com"}'],
+])('a change under the mask is reported, without the values: %s', (before, after) => {
+  expect(diffOfFlag(before, after)).toEqual([{ field: '' }])
+})
+
+test('a file URL has no password to mask', () => {
+  expect(diffOfFlag('none', 'file:///etc/a@b.json')).toMatchObject([{ after: 'file:///etc/a@b.json' }])
 })
 
 test('what only one side knows is no difference, and is named', () => {
