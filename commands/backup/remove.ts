@@ -28,12 +28,13 @@ The store keeps a record of the removal, so that no host reports the backup as l
     const { confirmByTypingName } = await import('../../src/runs/confirm.ts')
     const { startRun } = await import('../../src/runs/start.ts')
     const { buildRunReport } = await import('../../src/runs/report.ts')
-    const { getContextForStore } = await import('../../src/cluster/context/stores.ts')
-    return withCluster(flags, async mainStoreCtx => {
-      const ctx = getContextForStore(mainStoreCtx, flags.store)
-      const { plan, preview, warning } = await planRemoveOrForgetLostBackup(ctx, args.backup, flags.reason)
-      await confirmByTypingName(plan.cluster.name, plan.title, flags.confirm, `${preview}\n`, warning)
-      return this.report(buildRunReport(await startRun(ctx, plan, flags)))
-    })
+    const { withChosenStore } = await import('../../src/cluster/context/stores.ts')
+    return withCluster(flags, mainStoreCtx =>
+      withChosenStore(mainStoreCtx, flags.store, async ctx => {
+        const { plan, preview, warning } = await planRemoveOrForgetLostBackup(ctx, args.backup, flags.reason)
+        await confirmByTypingName(plan.cluster.name, plan.title, flags.confirm, `${preview}\n`, warning)
+        return this.report(buildRunReport(await startRun(ctx, plan, flags)))
+      }),
+    )
   }
 }

@@ -17,14 +17,12 @@ export default class BackupShow extends BaseCommand {
   async run() {
     const { args, flags } = await this.parse(BackupShow)
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { getContextForStore, toStoreFlag } = await import('../../src/cluster/context/stores.ts')
-    const { whileSuggestingStore } = await import('../../src/base/text/suggestion.ts')
+    const { withChosenStore } = await import('../../src/cluster/context/stores.ts')
     const { showBackup } = await import('../../src/backup/read/show.ts')
     const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')
     return withCluster(flags, async ctx => {
       const { backup, store } = await findStoreThatHasBackup(ctx, args.backup, flags.store)
-      const show = () => showBackup(getContextForStore(ctx, store), backup)
-      return this.report(await whileSuggestingStore(toStoreFlag(flags.store), show))
+      return this.report(await withChosenStore(ctx, store, storeCtx => showBackup(storeCtx, backup)))
     })
   }
 }

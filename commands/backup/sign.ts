@@ -37,23 +37,24 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     const signOptions = { reason: flags.reason, identity: flags['age-identity'] }
     if ((args.backup === undefined) !== Boolean(flags.all))
       throw usageError('Name one backup, or use --all.', suggest`see them all:  dcosctl backup list`)
-    const { getContextForStore } = await import('../../src/cluster/context/stores.ts')
-    return withCluster(flags, async mainStoreCtx => {
-      const ctx = getContextForStore(mainStoreCtx, flags.store)
-      if (args.backup === undefined) {
-        const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
-        const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
-        const bulkPlan = await planSignAllBackups(ctx, signOptions, this.printNote)
-        if (bulkPlan) return showOrRunPlan(this, ctx, bulkPlan, flags, () => ensureSigningKey(ctx, this.printNote))
-        this.printResult('There is no intact backup without a signature.')
-        return { signed: 'before' }
-      }
-      const { startRun } = await import('../../src/runs/start.ts')
-      const { buildRunReport } = await import('../../src/runs/report.ts')
-      const singleBackupPlan = await planSignBackup(ctx, args.backup, signOptions, this.printNote)
-      if (singleBackupPlan) return this.report(buildRunReport(await startRun(ctx, singleBackupPlan, flags)))
-      this.printResult(`${args.backup} is already signed by a key that you trust.`)
-      return { backup: args.backup, signed: 'before' }
-    })
+    const { withChosenStore } = await import('../../src/cluster/context/stores.ts')
+    return withCluster(flags, mainStoreCtx =>
+      withChosenStore(mainStoreCtx, flags.store, async ctx => {
+        if (args.backup === undefined) {
+          const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
+          const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
+          const bulkPlan = await planSignAllBackups(ctx, signOptions, this.printNote)
+          if (bulkPlan) return showOrRunPlan(this, ctx, bulkPlan, flags, () => ensureSigningKey(ctx, this.printNote))
+          this.printResult('There is no intact backup without a signature.')
+          return { signed: 'before' }
+        }
+        const { startRun } = await import('../../src/runs/start.ts')
+        const { buildRunReport } = await import('../../src/runs/report.ts')
+        const singleBackupPlan = await planSignBackup(ctx, args.backup, signOptions, this.printNote)
+        if (singleBackupPlan) return this.report(buildRunReport(await startRun(ctx, singleBackupPlan, flags)))
+        this.printResult(`${args.backup} is already signed by a key that you trust.`)
+        return { backup: args.backup, signed: 'before' }
+      }),
+    )
   }
 }

@@ -143,6 +143,21 @@ export const toStoreFlag = (storeName: string | undefined): string | undefined =
 export const suggestInStore = (storeName: string | undefined, suggestion: Suggestion): Suggestion =>
   addStoreFlag(toStoreFlag(storeName), suggestion)
 
+/** Runs a command in the store that it was given. What it suggests, also in an error, then acts on that store too. */
+export async function withChosenStore<T>(
+  ctx: ClusterContext,
+  storeName: string | undefined,
+  work: (storeCtx: ClusterContext) => Promise<T>,
+): Promise<T> {
+  const storeCtx = getContextForStore(ctx, storeName)
+  if (toStoreFlag(storeName) === undefined) return work(storeCtx)
+  return whileSuggestingStore(storeName, () => work(storeCtx)).catch((cause: unknown) => {
+    const error = toUserFacingError(cause)
+    if (!(error instanceof DcosctlError)) throw cause
+    throw error.withSuggestions(error.next.map(suggestion => suggestInStore(storeName, suggestion)))
+  })
+}
+
 /** Adds suggestions to try the other stores to the error for a backup that one store can't provide. */
 export function addTryOtherStoreSuggestions(ctx: ClusterContext, used: string | undefined, error: unknown): unknown {
   const otherStoreNames = listStoreNames(ctx).filter(candidate => candidate !== (used ?? mainStoreName))

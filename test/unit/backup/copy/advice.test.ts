@@ -78,6 +78,17 @@ test('the commands that `backup show` names read the store that it was given', a
   expect(commands?.filter(command => !command.includes(' --store offsite '))).toEqual([])
 })
 
+test.each(['show', 'extract --to out', 'sign --reason mine', 'remove --reason old'])(
+  'for a name that is not in its store, `backup %s` advises to list that store',
+  async command => {
+    const { type } = await afterNights([20])
+
+    const { stderr } = type(`backup ${command} 2000-01-01T000000Z-0000 --store offsite`)
+
+    expect(stderr).toContain('dcosctl backup list --store offsite')
+  },
+)
+
 test('a lost SHA256SUMS is told from damaged data, and said once', async () => {
   const { main, type } = await afterNights([20], { hasCopy: false })
   rmSync(pathOf(main, 20, 'SHA256SUMS'))
