@@ -61,7 +61,9 @@ describe('a trial start', unless(labUnavailable({ s3: false }) ?? archivesUnavai
   })
 
   test('is not taken for the member, and ends by itself if dcosctl dies', async () => {
-    await setStartHook('su -s /bin/sh zookeeper -c "/opt/zookeeper/bin/zkServer.sh start-foreground"')
+    // With so many files, the trial's processes end while its folder is being removed.
+    await setStartHook(`mkdir /.dcosctl-trial/many && (cd /.dcosctl-trial/many && seq 20000 | xargs touch)
+      su -s /bin/sh zookeeper -c "/opt/zookeeper/bin/zkServer.sh start-foreground"`)
     const before = await describeLiveServer()
     const typed = operator.start(restartIt)
     await until('the trial runs', 120, async () => (await onHost('pgrep -c -x java')).trim() === '2')

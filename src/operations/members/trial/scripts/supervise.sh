@@ -5,7 +5,9 @@ cd "$dir" && . ./variables || exit
 : "${folderInTrial?}" "${memoryKib?}" "${diskKib?}"
 PATH=$PATH:/usr/sbin:/sbin
 end() { [ ! -s init ] || kill -9 "$(cat init)" 2>/dev/null; rm -f init; }
-trap 'end; cd /; rm -rf --one-file-system -- "$dir"' EXIT
+# The trial's processes may still write there while they end.
+removeFolder() { for _ in 1 2 3 4 5; do rm -rf --one-file-system -- "$dir" && break; sleep 1; done; }
+trap 'end; cd /; removeFolder' EXIT
 trap exit HUP INT TERM
 leaveOut() { end; echo "left-out $*" >state; }
 (
