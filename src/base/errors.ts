@@ -84,6 +84,7 @@ export class DcosctlError extends Error {
   readonly brief: BriefError & { readonly what: string }
   /** The exit status, in the form that the oclif CLI framework reads. */
   readonly oclif: { readonly exit: number }
+  readonly #details: ErrorDetails
 
   constructor(errorCode: ErrorCode, errorDetails: ErrorDetails) {
     super(linesToText(errorDetails.what), errorDetails.cause === undefined ? undefined : { cause: errorDetails.cause })
@@ -96,36 +97,20 @@ export class DcosctlError extends Error {
     const { what = errorDetails.what, next = this.next } = errorDetails.briefError ?? {}
     this.brief = { ...errorDetails.briefError, what: linesToText(what), next: next.map(toSingleLineSuggestion) }
     this.oclif = { exit: this.exitCode }
+    this.#details = errorDetails
   }
 
-  /** Returns the same error with other suggestions. */
-  withSuggestions(suggestions: readonly Suggestion[], missingFlags = this.missingFlags): DcosctlError {
-    const { code, message, state, cause } = this
-    return new DcosctlError(code, {
-      what: message.split('\n'),
-      ...(state && { state: state.split('\n') }),
-      next: suggestions,
-      missingFlags,
-      briefError: suggestions === this.next ? { ...this.brief, what: this.brief.what.split('\n') } : undefined,
-      cause,
-    })
+  /** Returns the same error with other suggestions. It has no brief form, which would hide them. */
+  withSuggestions(next: readonly Suggestion[], missingFlags = this.missingFlags): DcosctlError {
+    return new DcosctlError(this.code, { ...this.#details, next, missingFlags, briefError: undefined })
   }
 
-  withState(clusterStateText: string): DcosctlError {
-    const { code, message, next, missingFlags, brief: briefError, cause } = this
-    const messageLines = message.split('\n')
-    return new DcosctlError(code, {
-      what: messageLines,
-      state: clusterStateText,
-      next,
-      missingFlags,
-      briefError: { ...briefError, what: briefError.what.split('\n') },
-      cause,
-    })
+  withState(state: Lines): DcosctlError {
+    return new DcosctlError(this.code, { ...this.#details, state })
   }
 
   withMissingFlags(...missingFlags: readonly MissingFlag[]): DcosctlError {
-    return this.withSuggestions(this.next, missingFlags)
+    return new DcosctlError(this.code, { ...this.#details, missingFlags })
   }
 }
 

@@ -202,18 +202,8 @@ function addContextToError(
   { configPath, file }: BackupNotifyOptions,
   ...backupStatusLines: readonly string[]
 ): DcosctlError {
-  const { code, message, state: stateText, next, missingFlags } = error
-  const briefError = { ...error.brief, what: error.brief.what.split('\n') }
   const hostAndClusterLine = `Host: ${hostname()}. Cluster: ${file.cluster.name}. Cluster file: ${configPath}.`
-  const stateLines = [...(stateText?.split('\n') ?? []), ...backupStatusLines, hostAndClusterLine]
-  return new DcosctlError(code, {
-    what: message.split('\n'),
-    state: stateLines,
-    next,
-    briefError,
-    missingFlags,
-    cause: error.cause,
-  })
+  return error.withState([...(error.state?.split('\n') ?? []), ...backupStatusLines, hostAndClusterLine])
 }
 
 function buildEndNotification(
