@@ -37,6 +37,12 @@ const groups = [
   { name: 'base', test: /\/src\/(base\/|cli\/(run-flags|argument|table))/, priority: 1.4 },
   { name: 'inspect', test: /\/src\/backup\/inspect\/zookeeper\.ts/, priority: 1.3 },
   { name: 'cluster', test: /\/src\/(cluster\/open\.ts|backup\/copy\/list\.ts|clients\/http\/)/, priority: 1.2 },
+  // Without this group, `status` and `check` would load all runbooks.
+  {
+    name: 'health',
+    test: /\/src\/health\/(status-collectors|check-cluster|complete-diagnosis|checks\/)/,
+    priority: 1.15,
+  },
   { name: 'runs', test: /\/src\/runs\/(start|report)\.ts/, priority: 1.1 },
 ]
 
