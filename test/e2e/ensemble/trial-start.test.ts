@@ -76,6 +76,17 @@ describe('a trial start', unless(labUnavailable({ s3: false }) ?? archivesUnavai
     expect(await describeLiveServer()).toBe(before)
   })
 
+  test('leaves no failed unit when a person stops it', async () => {
+    const typed = operator.start(['run', 'resume'])
+    await until('the trial runs', 120, async () => (await onHost('pgrep -c -x java')).trim() === '2')
+    typed.kill('SIGKILL')
+    await typed.ended
+
+    await onHost('systemctl stop "dcosctl-drill*"')
+
+    expect(await listLeftovers()).toBe('')
+  })
+
   test('is ended at its memory limit, which stops no run', async () => {
     await setStartHook('head -c 3G /dev/zero | { tail; } >/dev/null; exit 1')
 

@@ -8,7 +8,8 @@ end() { [ ! -s init ] || kill -9 "$(cat init)" 2>/dev/null; rm -f init; }
 # The trial's processes may still write there while they end.
 removeFolder() { for _ in 1 2 3 4 5; do rm -rf --one-file-system -- "$dir" && break; sleep 1; done; }
 trap 'end; cd /; removeFolder' EXIT
-trap exit HUP INT TERM
+# With another status, systemd would list the stopped unit as failed.
+trap 'exit 0' HUP INT TERM
 leaveOut() { end; echo "left-out $*" >state; }
 (
   echo 1000 >/proc/self/oom_score_adj
