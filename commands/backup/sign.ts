@@ -35,9 +35,10 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { planSignAllBackups, planSignBackup } = await import('../../src/backup/sign/plan-sign.ts')
     const signOptions = { reason: flags.reason, identity: flags['age-identity'] }
+    const { suggestInStore, withChosenStore } = await import('../../src/cluster/context/stores.ts')
+    const listSuggestion = suggestInStore(flags.store, suggest`see them all:  dcosctl backup list`)
     if ((args.backup === undefined) !== Boolean(flags.all))
-      throw usageError('Name one backup, or use --all.', suggest`see them all:  dcosctl backup list`)
-    const { withChosenStore } = await import('../../src/cluster/context/stores.ts')
+      throw usageError('Name one backup, or use --all.', listSuggestion)
     return withCluster(flags, mainStoreCtx =>
       withChosenStore(mainStoreCtx, flags.store, async ctx => {
         if (args.backup === undefined) {

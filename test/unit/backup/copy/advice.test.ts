@@ -89,6 +89,12 @@ test.each(['show', 'extract --to out', 'sign --reason mine', 'remove --reason ol
   },
 )
 
+test('without a name, `backup sign` advises to list the store that it was given', async () => {
+  const { type } = await afterNights([20])
+
+  expect(type('backup sign --reason mine --store offsite').stderr).toContain('dcosctl backup list --store offsite')
+})
+
 test('a lost SHA256SUMS is told from damaged data, and said once', async () => {
   const { main, type } = await afterNights([20], { hasCopy: false })
   rmSync(pathOf(main, 20, 'SHA256SUMS'))
