@@ -36,7 +36,11 @@ const groups = [
   // Each of these is the modules that it names, and what they import but the groups above lack.
   { name: 'base', test: /\/src\/(base\/|cli\/(run-flags|argument|table))/, priority: 1.4 },
   { name: 'inspect', test: /\/src\/backup\/inspect\/zookeeper\.ts/, priority: 1.3 },
-  { name: 'cluster', test: /\/src\/(cluster\/open\.ts|backup\/copy\/list\.ts|clients\/http\/)/, priority: 1.2 },
+  {
+    name: 'cluster',
+    test: /\/src\/(cluster\/open\.ts|backup\/copy\/list\.ts|clients\/http\/|store\/directory\.ts)/,
+    priority: 1.2,
+  },
   // Without this group, `status` and `check` would load all runbooks.
   {
     name: 'health',
