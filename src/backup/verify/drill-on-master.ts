@@ -1,5 +1,5 @@
 // Starts the scratch ZooKeeper of a trial restore on a master.
-// It runs as an unprivileged user at the lowest priority, and never opens the master's data. Its
+// It runs as an unprivileged user at a low priority, and never opens the master's data. Its
 // folder is removed at the end, by a timer if we die.
 
 import { randomBytes } from 'node:crypto'

@@ -41,7 +41,7 @@ describe('a trial start', unless(labUnavailable({ s3: false }) ?? archivesUnavai
   const listLeftovers = () =>
     onHost('ls /var/tmp | grep dcosctl; systemctl list-units --no-legend "dcosctl-drill*"; true')
 
-  test('reaches no file, process, port or unit of the host, has the lowest priority, and quotes its error', async () => {
+  test('reaches no file, process, port or unit of the host, has a low priority, and quotes its error', async () => {
     const { address } = site.lab.node('zk1')
     await setStartHook(`rm -rf /var/lib/zookeeper/version-2/* /opt/zookeeper/lib; echo x >>/etc/passwd; touch /run/mark
       pkill -9 java && reached="$reached process"
@@ -53,7 +53,7 @@ describe('a trial start', unless(labUnavailable({ s3: false }) ?? archivesUnavai
     const said = await expectPauseAt(operator, 'start/trial', restartIt)
 
     expect(said).toContain(
-      'in a trial on zk1, the server ends at its start: Error: reached [], nice 19, oom 1000, idle',
+      'in a trial on zk1, the server ends at its start: Error: reached [], nice 5, oom 1000, best-effort: prio 7',
     )
     expect(await describeLiveServer()).toBe(before)
     expect(await listLeftovers()).toBe('')

@@ -4,6 +4,8 @@
 set -u
 umask 077
 . ./etcd-drill.sh
+. ../../../base/shell/priority.sh
+lowerPriority
 folder=$(mktemp -d "$temporary/dcosctl-etcd.XXXXXXXX") && cd "$folder" || exit
 server=''
 trap '[ -z "$server" ] || { kill "$server" 2>/dev/null; wait "$server"; }; cd /; rm -rf "$folder"' EXIT
@@ -13,8 +15,8 @@ set -- --name=drill --data-dir=data --initial-cluster=drill=$peer --initial-adve
 cat >snapshot.db || exit
 # Since 3.6, only etcdutl restores.
 restorer=$(command -v etcdutl || command -v etcdctl)
-clean nice -n 19 "$restorer" snapshot restore snapshot.db "$@" >log 2>&1 || fail "$(tail -n 1 log)"
-env -i PATH="$PATH" timeout -k 5 "$seconds" nice -n 19 etcd "$@" --listen-peer-urls=$peer \
+clean "$restorer" snapshot restore snapshot.db "$@" >log 2>&1 || fail "$(tail -n 1 log)"
+env -i PATH="$PATH" timeout -k 5 "$seconds" etcd "$@" --listen-peer-urls=$peer \
   --listen-client-urls=$client --advertise-client-urls=$client </dev/null >log 2>&1 &
 server=$!
 ask() { clean etcdctl --endpoints=$client "$@" 2>error; }

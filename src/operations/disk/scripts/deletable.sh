@@ -18,8 +18,8 @@ unusual='*[!A-Za-z0-9_@.+:~=,%/-]*'
 # An item's identity and name, for find.
 printed='%i-%s-%C@\t%P\n'
 # Everybody else on the node goes first.
-renice -n 10 -p $$ >/dev/null 2>&1
-ionice -c 2 -n 7 -p $$ 2>/dev/null
+. ../../../base/shell/priority.sh
+lowerPriority
 . ../../../cluster/dcos/scripts/unused-folders.sh
 
 # Reads "used TAB NAME" and "TIME TAB IDENTITY TAB PATH". Keeps what has no used name and is $1 seconds old.

@@ -25,7 +25,7 @@ import { type TrialResult, tryStart } from './try-start.ts'
 /** The size limit for the data of all members together, which the control host holds in memory. */
 const maxBytes = 2 * 1024 * 1024 * 1024
 
-/** Trials that take longer, as on a host without an idle processor, are left out. The gate allows more. */
+/** Trials that take longer are left out. The gate allows more. */
 const maxTrialMinutes = 20
 
 export const membersCanStartCheck: GateCheck<'members-can-start'> = async ({ members: memberTrials }, ctx, signal) => {

@@ -39,6 +39,9 @@ export class TrialLeftOutError extends OperationError {}
 const timeoutMs = 60_000
 const leaseRenewalMs = 5000
 
+/** Beside a service's 100, this is the quarter that `lowerPriority` gives where there are no control groups. */
+const trialWeight = 33
+
 /** A server that does nothing for this long has given up. One that works, or waits for the processor, gets more time. */
 const maxIdleSeconds = 45
 /** A JVM that only waits uses less than this many hundredths of a second between two looks. */
@@ -101,7 +104,7 @@ export class Sandbox {
     ]
     const unitOptions =
       systemdVersion >= 232
-        ? `-p MemoryMax=${memoryLimitBytes} -p MemorySwapMax=0 -p CPUWeight=1 -p IOWeight=1`
+        ? `-p MemoryMax=${memoryLimitBytes} -p MemorySwapMax=0 -p CPUWeight=${trialWeight} -p IOWeight=${trialWeight}`
         : `-p MemoryLimit=${memoryLimitBytes}`
     const configHosts = [...servers.flatMap(member => [member.host, member.clientHost]), clientHost, secureClientHost]
     const hostNames = [...new Set(configHosts)].filter(hostName => /^\w[\w.-]*$/.test(hostName ?? '')).join(' ')

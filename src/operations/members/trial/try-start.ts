@@ -69,7 +69,7 @@ async function tryOnce(ctx: ClusterContext, trialOrder: TrialOrder, signal: Abor
   }
 }
 
-/** The trial has the lowest priority, so it may take long to answer. */
+/** On a busy host, the trial has a small share of the processor, so it may take long to answer. */
 const answerTimeoutMs = 60_000
 
 /** Returns what could not be tried. */

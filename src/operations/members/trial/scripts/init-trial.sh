@@ -49,7 +49,8 @@ while :; do
   until [ -e "$dir/order" ]; do
     sleep 0.05
     [ -e "$dir/running" ] || continue
-    code=$(cat "$dir/returned" 2>/dev/null)
+    code=
+    [ ! -e "$dir/returned" ] || read -r code <"$dir/returned"
     case $kind:$code in
       *: | daemon:0 | either:0) ;;
       foreground:0) echo 'Error: the start command returns, and systemd then ends a unit without Type=forking' >>"$dir/output"; endWith 0 ;;

@@ -3,7 +3,11 @@ dir=$1
 # shellcheck source=/dev/null # Written for each trial.
 cd "$dir" && . ./variables || exit
 : "${folderInTrial?}" "${memoryKib?}" "${diskKib?}"
+. ../../../../base/shell/priority.sh
 PATH=$PATH:/usr/sbin:/sbin
+lowerPriority
+# Without a control group for the processor, the kernel shares it between sessions, whatever their processes' priority.
+[ ! -e /proc/self/autogroup ] || nice >/proc/self/autogroup
 end() { [ ! -s init ] || kill -9 "$(cat init)" 2>/dev/null; rm -f init; }
 # The trial's processes may still write there while they end.
 removeFolder() { for _ in 1 2 3 4 5; do rm -rf --one-file-system -- "$dir" && break; sleep 1; done; }
@@ -13,9 +17,7 @@ trap 'exit 0' HUP INT TERM
 leaveOut() { end; echo "left-out $*" >state; }
 (
   echo 1000 >/proc/self/oom_score_adj
-  [ ! -e /proc/self/autogroup ] || echo 19 >/proc/self/autogroup
-  # shellcheck disable=SC2046 # A command with its options, or nothing.
-  nice -n 19 $(command -v ionice >/dev/null && echo ionice -c 3) unshare -m -n -p -f /bin/sh "$dir/isolate" "$dir" 2>>problems
+  unshare -m -n -p -f /bin/sh "$dir/isolate" "$dir" 2>>problems
   rm -f init
   grep -qs ^left-out state || echo "left-out $(tail -n 1 problems | grep . || echo it was killed)" >state
 ) &

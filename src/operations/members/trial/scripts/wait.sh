@@ -7,7 +7,8 @@ holdLease
 isDone() {
   # The state follows an order before that is removed, so read it afterwards.
   if [ -e "$dir/order" ]; then hasOrder=true; else hasOrder=false; fi
-  init=$(cat "$dir/init" 2>/dev/null) state=$(cat "$dir/state" 2>/dev/null)
+  init='' state=''
+  { read -r init <"$dir/init"; read -r state <"$dir/state"; } 2>/dev/null
   case $state in '') return 1 ;; ended* | left-out*) return 0 ;; esac
   ! $hasOrder || { state=; return 1; }
   [ "$state" = running ] || return 0
