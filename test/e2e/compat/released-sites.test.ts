@@ -1,8 +1,9 @@
 // @module-tag extended
+// @module-tag rounds
 // Today's dcosctl finishes what a release began on a bootstrap host, on an agent, on an ensemble and in a recovery.
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, inject, onTestFinished, test } from 'vitest'
+import { expect, inject, onTestFinished, test } from 'vitest'
 import { stringify } from 'yaml'
 import { clusterFile, controlHost } from '../../compat/control-host.ts'
 import { setUpConnect } from '../../compat/record/connect.ts'
@@ -22,6 +23,7 @@ import { create, remove } from '../../lab/load/writer.ts'
 import { imageCommit } from '../../lab/services/packages.ts'
 import { newestVersion } from '../../lab/services/upgrade-script-path.ts'
 import { unless } from '../../utils/needs.ts'
+import { choosePairs } from '../../utils/sampling.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { genconf, installerPath, setUpBootstrapHost } from '../helpers/bootstrap-host.ts'
 import { onNode, versionOn } from '../helpers/lab-cluster.ts'
@@ -52,126 +54,150 @@ async function openSite(release: string, options: LabOptions) {
   return { ...recorder, recorder, lab, type, file: join(host.home, 'dcosctl.yaml') }
 }
 
-describe.each(releasesWith('maintenance'))('what %s began', needing(), release => {
-  test('a killed preparation, and a saved upgrade with its bundle', async () => {
-    const { lab, host, file, type, killAt, untilHealthy } = await openSite(release, { masters: 1, agents: 1 })
-    const bootstrap = await setUpBootstrapHost(lab)
-    writeFileSync(file, stringify({ ...clusterFile(lab), bootstrap, ...store }), { mode: 0o600 })
-    const protect = () => onNode(lab, 'm1', `chmod -R go-w ${genconf}`) // 0.4.0 leaves that to the operator
-    const prepare = [
-      'upgrade',
-      'prepare',
-      '--to',
-      newestVersion,
-      '--installer',
-      installerPath(newestVersion),
-      ...confirm,
-    ]
-    await untilHealthy()
+interface Case {
+  readonly title: string
+  readonly unavailable?: string | undefined
+  run(release: string): Promise<void>
+}
 
-    await protect()
-    await killAt(/> Generate the bundle/, prepare, 'killed')
-    host.install(inject('dcosctlFolder'))
-    await type(['run', 'resume'])
+/** Combines the cases with the releases that have the site. */
+function testReleasesWith(site: Site, cases: readonly Case[]): void {
+  for (const [release, each] of choosePairs(releasesWith(site), cases))
+    test(`what ${release} began: ${each.title}`, needing(each.unavailable), () => each.run(release))
+}
 
-    host.install(releasedDcosctl(release))
-    await protect()
-    const { scriptUrl } = JSON.parse(await type([...prepare, '--json']))
-    const accept = ['--accept', 'single-master-outage', '--reason', 'a lab']
-    await type(['upgrade', '--script-url', scriptUrl, ...accept, '--plan', '--out', 'plan.json'])
-    host.install(inject('dcosctlFolder'))
-    await type(['upgrade', 'plan.json', ...confirm])
+testReleasesWith('maintenance', [
+  {
+    title: 'a killed preparation, and a saved upgrade with its bundle',
+    async run(release) {
+      const { lab, host, file, type, killAt, untilHealthy } = await openSite(release, { masters: 1, agents: 1 })
+      const bootstrap = await setUpBootstrapHost(lab)
+      writeFileSync(file, stringify({ ...clusterFile(lab), bootstrap, ...store }), { mode: 0o600 })
+      const protect = () => onNode(lab, 'm1', `chmod -R go-w ${genconf}`) // 0.4.0 leaves that to the operator
+      const prepare = [
+        'upgrade',
+        'prepare',
+        '--to',
+        newestVersion,
+        '--installer',
+        installerPath(newestVersion),
+        ...confirm,
+      ]
+      await untilHealthy()
 
-    expect(await versionOn(lab, 'a1')).toBe(newestVersion)
-    const served = await onNode(lab, 'a1', `curl -fsS ${lab.description.bootstrapUrl}/dcos_install.sh`)
-    expect(served).toContain(imageCommit(newestVersion))
-  })
-
-  test('a paused reinstallation', async () => {
-    const { lab, host, file, type, untilHealthy } = await openSite(release, { masters: 1, agents: 2 })
-    writeFileSync(file, stringify({ ...clusterFile(lab), ...store }), { mode: 0o600 })
-    await untilHealthy()
-    await onNode(lab, 'a1', 'mv /usr/bin/xz /root')
-    await type(['node', 'reinstall', 'a1', ...confirm], 21)
-    await onNode(lab, 'a1', 'mv /root/xz /usr/bin')
-    host.install(inject('dcosctlFolder'))
-
-    await type(['run', 'resume'])
-
-    await untilHealthy()
-  })
-
-  test('a saved restore of an ensemble', async () => {
-    const { lab, host, file, type } = await openSite(release, { hosts: 1 })
-    const ensemble = await startEnsemble(lab, ['zk1'])
-    await writeTo(ensemble, create('/load'))
-    await type(['init', '--zookeeper', lab.node('zk1').address, '--name', 'lab', ...loginFlags])
-    appendFileSync(file, stringify(store))
-    await type(['backup'])
-    await writeTo(ensemble, create('/load/later'))
-    await type(['restore', 'latest', '--only', 'zookeeper', '--plan', '--out', 'plan.json'])
-    host.install(inject('dcosctlFolder'))
-
-    await type(['restore', 'plan.json', ...confirm])
-
-    expect([...(await servedTree(ensemble, 'zk1')).keys()]).toEqual(['/load'])
-  })
-})
-
-describe.each(releasesWith('rollout'))('what %s began', needing(archivesUnavailable('3.8.6', '3.9.5')), release => {
-  test("an ensemble's saved upgrade, a killed one, and the rollback of one that has paused", async () => {
-    const { lab, host, recorder, type, killAt } = await openSite(release, { hosts: 3 })
-    await setUpRollout(lab, recorder)
-    const upgrade = upgradeTo(lab, ensureArchive('3.9.5'))
-    const ask = 'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; head -n 1 <&3'
-    async function finish(args: readonly string[], version: string): Promise<void> {
+      await protect()
+      await killAt(/> Generate the bundle/, prepare, 'killed')
       host.install(inject('dcosctlFolder'))
-      await type(args)
-      for (const { name } of lab.description.nodes)
-        expect(await onNode(lab, name, `bash -c '${ask}'`)).toContain(version)
+      await type(['run', 'resume'])
+
       host.install(releasedDcosctl(release))
-    }
-    const rollback = ['run', 'rollback', ...confirm]
+      await protect()
+      const { scriptUrl } = JSON.parse(await type([...prepare, '--json']))
+      const accept = ['--accept', 'single-master-outage', '--reason', 'a lab']
+      await type(['upgrade', '--script-url', scriptUrl, ...accept, '--plan', '--out', 'plan.json'])
+      host.install(inject('dcosctlFolder'))
+      await type(['upgrade', 'plan.json', ...confirm])
 
-    await type([...upgrade, '--plan', '--out', 'plan.json'])
-    await finish(['upgrade', 'plan.json', ...confirm], '3.9.5')
-    await finish(rollback, '3.8.6')
+      expect(await versionOn(lab, 'a1')).toBe(newestVersion)
+      const served = await onNode(lab, 'a1', `curl -fsS ${lab.description.bootstrapUrl}/dcos_install.sh`)
+      expect(served).toContain(imageCommit(newestVersion))
+    },
+  },
+  {
+    title: 'a paused reinstallation',
+    async run(release) {
+      const { lab, host, file, type, untilHealthy } = await openSite(release, { masters: 1, agents: 2 })
+      writeFileSync(file, stringify({ ...clusterFile(lab), ...store }), { mode: 0o600 })
+      await untilHealthy()
+      await onNode(lab, 'a1', 'mv /usr/bin/xz /root')
+      await type(['node', 'reinstall', 'a1', ...confirm], 21)
+      await onNode(lab, 'a1', 'mv /root/xz /usr/bin')
+      host.install(inject('dcosctlFolder'))
 
-    await killAt(/> Upgrade.*> Upgrade/s, [...upgrade, ...confirm], 'killed')
-    await finish(['run', 'resume'], '3.9.5')
-    await finish(rollback, '3.8.6')
+      await type(['run', 'resume'])
 
-    await type([...upgradeTo(lab, ensureArchive('3.9.5', { isBroken: true })), ...confirm], 21)
-    await finish(rollback, '3.8.6')
-  })
-})
+      await untilHealthy()
+    },
+  },
+  {
+    title: 'a saved restore of an ensemble',
+    async run(release) {
+      const { lab, host, file, type } = await openSite(release, { hosts: 1 })
+      const ensemble = await startEnsemble(lab, ['zk1'])
+      await writeTo(ensemble, create('/load'))
+      await type(['init', '--zookeeper', lab.node('zk1').address, '--name', 'lab', ...loginFlags])
+      appendFileSync(file, stringify(store))
+      await type(['backup'])
+      await writeTo(ensemble, create('/load/later'))
+      await type(['restore', 'latest', '--only', 'zookeeper', '--plan', '--out', 'plan.json'])
+      host.install(inject('dcosctlFolder'))
 
-describe.each(releasesWith('connect'))('what %s began', needing(), release => {
-  test('a saved restore by a connection string', async () => {
-    const { lab, host, type } = await openSite(release, { hosts: 1 })
-    const { ensemble, init } = await setUpConnect(lab, ['zk1'])
-    await type([...init, '--store', store.store.directory, '--no-encryption'])
-    await type(['backup'])
-    await writeTo(ensemble, remove('/load/app/settings'), remove('/load/app'))
-    await type(['restore', 'latest', '--only', 'zookeeper', '--plan', '--out', 'plan.json'])
-    host.install(inject('dcosctlFolder'))
+      await type(['restore', 'plan.json', ...confirm])
 
-    await type(['restore', 'plan.json', ...confirm])
+      expect([...(await servedTree(ensemble, 'zk1')).keys()]).toEqual(['/load'])
+    },
+  },
+])
 
-    expect([...(await servedTree(ensemble, 'zk1')).keys()]).toContain('/load/app/settings')
-  })
-})
+testReleasesWith('rollout', [
+  {
+    title: "an ensemble's saved upgrade, a killed one, and the rollback of one that has paused",
+    unavailable: archivesUnavailable('3.8.6', '3.9.5'),
+    async run(release) {
+      const { lab, host, recorder, type, killAt } = await openSite(release, { hosts: 3 })
+      await setUpRollout(lab, recorder)
+      const upgrade = upgradeTo(lab, ensureArchive('3.9.5'))
+      const ask = 'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; head -n 1 <&3'
+      async function finish(args: readonly string[], version: string): Promise<void> {
+        host.install(inject('dcosctlFolder'))
+        await type(args)
+        for (const { name } of lab.description.nodes)
+          expect(await onNode(lab, name, `bash -c '${ask}'`)).toContain(version)
+        host.install(releasedDcosctl(release))
+      }
+      const rollback = ['run', 'rollback', ...confirm]
 
-describe.each(releasesWith('recovery'))('what %s began', needing(databasesMissing()), release => {
-  test('a killed recovery', async () => {
-    const { lab, host, recorder, type } = await openSite(release, { masters: 1, agents: 1, databases: true })
-    await backUpWithDatabases(lab, recorder)
-    await killRecovery(lab, recorder)
-    host.install(inject('dcosctlFolder'))
+      await type([...upgrade, '--plan', '--out', 'plan.json'])
+      await finish(['upgrade', 'plan.json', ...confirm], '3.9.5')
+      await finish(rollback, '3.8.6')
 
-    await type(['run', 'resume'])
+      await killAt(/> Upgrade.*> Upgrade/s, [...upgrade, ...confirm], 'killed')
+      await finish(['run', 'resume'], '3.9.5')
+      await finish(rollback, '3.8.6')
 
-    expect(await getEtcdKey(lab, '/key')).toBe('old')
-    expect(await listIamUsers(lab)).toContain('old-user')
-  })
-})
+      await type([...upgradeTo(lab, ensureArchive('3.9.5', { isBroken: true })), ...confirm], 21)
+      await finish(rollback, '3.8.6')
+    },
+  },
+  {
+    title: 'a saved restore by a connection string',
+    async run(release) {
+      const { lab, host, type } = await openSite(release, { hosts: 1 })
+      const { ensemble, init } = await setUpConnect(lab, ['zk1'])
+      await type([...init, '--store', store.store.directory, '--no-encryption'])
+      await type(['backup'])
+      await writeTo(ensemble, remove('/load/app/settings'), remove('/load/app'))
+      await type(['restore', 'latest', '--only', 'zookeeper', '--plan', '--out', 'plan.json'])
+      host.install(inject('dcosctlFolder'))
+
+      await type(['restore', 'plan.json', ...confirm])
+
+      expect([...(await servedTree(ensemble, 'zk1')).keys()]).toContain('/load/app/settings')
+    },
+  },
+  {
+    title: 'a killed recovery',
+    unavailable: databasesMissing(),
+    async run(release) {
+      const { lab, host, recorder, type } = await openSite(release, { masters: 1, agents: 1, databases: true })
+      await backUpWithDatabases(lab, recorder)
+      await killRecovery(lab, recorder)
+      host.install(inject('dcosctlFolder'))
+
+      await type(['run', 'resume'])
+
+      expect(await getEtcdKey(lab, '/key')).toBe('old')
+      expect(await listIamUsers(lab)).toContain('old-user')
+    },
+  },
+])

@@ -1,4 +1,5 @@
 // @module-tag extended
+// @module-tag rounds
 // A released dcosctl begins, and is killed; today's is installed over it and finishes. Its saved plans run, and its commands are asked again.
 // Each test has a new control host. They share the cluster until it is upgraded.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -15,6 +16,7 @@ import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { untilComplete } from '../../lab/workstation.ts'
 import { unless } from '../../utils/needs.ts'
+import { choosePartners } from '../../utils/sampling.ts'
 import { swapTakes, versionOn } from '../helpers/lab-cluster.ts'
 
 const everyNight = '0 2 * * *'
@@ -101,75 +103,76 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     expect.soft(gone, JSON.stringify(gone)).toEqual({})
   }
 
-  test('its commands print what they did', async () => {
-    // As when they were recorded.
-    await schedule()
+  async function finishRestore(mark: RegExp): Promise<void> {
+    await host.dcosctl(['backup'])
+    await killedAt(mark, ['restore', backup(), '--only', 'zookeeper', '--confirm', 'lab'])
     host.install(inject('dcosctlFolder'))
-    for (const way of ['stopped', 'api', 'files']) await host.dcosctl(['backup', '--way', way])
-    await host.dcosctl(['backup', 'verify', '--open'])
+
+    expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
     await healthy()
-    // Those about files of that day are asked without a lab (test/compat).
-    const ofThatDay = /^(inspect|backup-diff|run-(show|log))/
+  }
 
-    await expectAsRecorded(recordedOf(release, 'json').filter(({ name }) => !ofThatDay.test(name)))
-  }, 900_000)
+  const cases = {
+    async 'its commands print what they did'() {
+      // As when they were recorded.
+      await schedule()
+      host.install(inject('dcosctlFolder'))
+      for (const way of ['stopped', 'api', 'files']) await host.dcosctl(['backup', '--way', way])
+      await host.dcosctl(['backup', 'verify', '--open'])
+      await healthy()
+      // Those about files of that day are asked without a lab (test/compat).
+      const ofThatDay = /^(inspect|backup-diff|run-(show|log))/
 
-  test('a backup is cleared away, and the next one is taken', async () => {
-    await killedAt(/backup .*> /, ['backup', '--progress', 'plain'])
-    host.install(inject('dcosctlFolder'))
+      await expectAsRecorded(recordedOf(release, 'json').filter(({ name }) => !ofThatDay.test(name)))
+    },
 
-    expect(await host.dcosctl(['backup'])).toMatchObject({ exit: 0 })
-  }, 300_000)
-
-  test.each([
-    ['while ZooKeeper stops', /swap .*> Stop/],
-    ['while the data is switched', /swap .*> (Swap|Switch|Put)/],
-  ])(
-    'a restore of ZooKeeper is finished, killed %s',
-    async (_, mark) => {
-      await host.dcosctl(['backup'])
-      await killedAt(mark, ['restore', backup(), '--only', 'zookeeper', '--confirm', 'lab'])
+    async 'a backup is cleared away, and the next one is taken'() {
+      await killedAt(/backup .*> /, ['backup', '--progress', 'plain'])
       host.install(inject('dcosctlFolder'))
 
-      expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
-      await healthy()
+      expect(await host.dcosctl(['backup'])).toMatchObject({ exit: 0 })
     },
-    900_000,
-  )
 
-  test('saved plans are run', async () => {
-    await host.dcosctl(['backup'])
-    const taken = backup()
-    await lab.node('m1').exec('curl -fsS -X DELETE http://10.77.0.11:8080/v2/apps/shop/queue')
-    await healthy()
-    const plans = ['marathon', 'metronome', 'path:/marathon', 'replicated-log', 'zookeeper']
-    for (const [at, only] of plans.entries())
-      await host.dcosctl(['restore', taken, '--only', only, '--plan', '--out', `restore-${at}.json`])
-    await host.dcosctl(['upgrade', '--plan', '--out', 'upgrade.json'])
-    host.install(inject('dcosctlFolder'))
-    await signOldBackups()
+    'a restore of ZooKeeper is finished, killed while ZooKeeper stops': () => finishRestore(/swap .*> Stop/),
+    'a restore of ZooKeeper is finished, killed while the data is switched': () =>
+      finishRestore(/swap .*> (Swap|Switch|Put)/),
 
-    for (const at of plans.keys()) {
-      const ended = await host.dcosctl(['restore', `restore-${at}.json`, '--confirm', 'lab'])
-      expect({ only: plans[at], ...ended }).toMatchObject({ exit: 0 })
+    async 'saved plans are run'() {
+      await host.dcosctl(['backup'])
+      const taken = backup()
+      await lab.node('m1').exec('curl -fsS -X DELETE http://10.77.0.11:8080/v2/apps/shop/queue')
       await healthy()
-    }
-    expect(await host.dcosctl(['upgrade', 'upgrade.json', '--confirm', 'lab'])).toMatchObject({ exit: 0 })
-  }, 1_200_000)
+      const plans = ['marathon', 'metronome', 'path:/marathon', 'replicated-log', 'zookeeper']
+      for (const [at, only] of plans.entries())
+        await host.dcosctl(['restore', taken, '--only', only, '--plan', '--out', `restore-${at}.json`])
+      await host.dcosctl(['upgrade', '--plan', '--out', 'upgrade.json'])
+      host.install(inject('dcosctlFolder'))
+      await signOldBackups()
 
-  test('an upgrade is finished', async () => {
-    // As when it was recorded: `status` compares the upgrade's backup with an earlier one.
-    await host.dcosctl(['backup'])
-    await schedule()
-    await killedAt(/masters .*\+ .*\n/, ['upgrade', '--confirm', 'lab'])
-    host.install(inject('dcosctlFolder'))
+      for (const at of plans.keys()) {
+        const ended = await host.dcosctl(['restore', `restore-${at}.json`, '--confirm', 'lab'])
+        expect({ only: plans[at], ...ended }).toMatchObject({ exit: 0 })
+        await healthy()
+      }
+      expect(await host.dcosctl(['upgrade', 'upgrade.json', '--confirm', 'lab'])).toMatchObject({ exit: 0 })
+    },
 
-    await signOldBackups()
-    const besideRun = recordedOf(release, 'json-paused').filter(({ name }) => /^(status|run-list|error-)/.test(name))
-    await expectAsRecorded(besideRun)
-    // As in 0.1.0, for scripts that wait until all nodes run one version.
-    expect(await host.dcosctl(['check', 'one-version'])).toMatchObject({ exit: 3 })
-    expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
-    expect((await host.dcosctl(['check', 'one-version'])).stdout).toContain('2.2.1')
-  }, 900_000)
+    async 'an upgrade is finished'() {
+      // As when it was recorded: `status` compares the upgrade's backup with an earlier one.
+      await host.dcosctl(['backup'])
+      await schedule()
+      await killedAt(/masters .*\+ .*\n/, ['upgrade', '--confirm', 'lab'])
+      host.install(inject('dcosctlFolder'))
+
+      await signOldBackups()
+      const besideRun = recordedOf(release, 'json-paused').filter(({ name }) => /^(status|run-list|error-)/.test(name))
+      await expectAsRecorded(besideRun)
+      // As in 0.1.0, for scripts that wait until all nodes run one version.
+      expect(await host.dcosctl(['check', 'one-version'])).toMatchObject({ exit: 3 })
+      expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
+      expect((await host.dcosctl(['check', 'one-version'])).stdout).toContain('2.2.1')
+    },
+  }
+
+  for (const [title, run] of choosePartners(release, releases, Object.entries(cases))) test(title, run, 1_200_000)
 })

@@ -1,4 +1,5 @@
 // @module-tag extended
+// @module-tag rounds
 // @module-tag long
 // Whole restores of an ensemble that go wrong: dcosctl is killed, the servers are down, a machine is another one.
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -12,6 +13,7 @@ import { servedTree, startLoad, writeTo } from '../../lab/load/load.ts'
 import type { Tree } from '../../lab/load/record.ts'
 import { enqueue } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
+import { choosePartners } from '../../utils/sampling.ts'
 import { expectServed, openSite, restoreAll, type Site, succeeds, takeBackup } from '../helpers/ensemble-site.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
 import type { Operator } from '../helpers/operator.ts'
@@ -25,13 +27,16 @@ const momentsOfSwap = [
   { name: 'the checks afterwards', mark: event('step-finished', 'swap/start') },
 ]
 
-describe.for([
+const setups = [
   {
     name: '3.9.5 with a unit',
     layout: { dynamic: true, dataLogDir: '/srv/txlog', settings: ['admin.enableServer=false'] },
   },
   { name: '3.4.14 without a unit', layout: { version: '3.4.14' as const, start: 'nohup' as const } },
-])('$name', unless(labUnavailable({ s3: false })), ({ layout }) => {
+]
+
+describe.for(setups)('$name', unless(labUnavailable({ s3: false })), setup => {
+  const { layout } = setup
   let site: Site
   let ensemble: Ensemble
   let operator: Operator
@@ -103,12 +108,15 @@ describe.for([
     await expectResumeRestores()
   })
 
-  test.for(momentsOfSwap)('killed at $name, and resumed: all serve the backup', async ({ mark }) => {
-    await change()
-    await killRestoreAt(mark)
+  test.for(choosePartners(setup, setups, momentsOfSwap))(
+    'killed at $name, and resumed: all serve the backup',
+    async ({ mark }) => {
+      await change()
+      await killRestoreAt(mark)
 
-    await expectResumeRestores()
-  })
+      await expectResumeRestores()
+    },
+  )
 
   test('it is restored while all servers are stopped, and one has lost its data', async () => {
     await change()

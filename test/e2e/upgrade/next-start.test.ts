@@ -1,4 +1,5 @@
 // @module-tag extended
+// @module-tag rounds
 // Compares what the gates say of a node's next start with what real Mesos and systemd then do.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,6 +11,7 @@ import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { realMesosMissing } from '../../lab/real-mesos/install.ts'
 import fc from '../../utils/fast-check.ts'
 import { unless } from '../../utils/needs.ts'
+import { chooseShare } from '../../utils/sampling.ts'
 import { listRunningTasks } from '../helpers/jobs.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
 import { clusterFileOf, type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
@@ -152,6 +154,9 @@ const harmlessChanges: Record<string, string> = {
   'a status update that was cut off': 'printf abc >>$(find $META/slaves/latest/ -name task.updates | head -n 1)',
 }
 
+/** That Mesos really fails with them does not depend on dcosctl, so each run shows it for a few. */
+const provedFaults = chooseShare([...Object.values(agentFaults), ...Object.values(masterFaults)], 6)
+
 describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMissing()), () => {
   let folder = ''
   let lab: Lab
@@ -199,7 +204,8 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
   const works = async () =>
     (await onNode(lab, 'm1', 'curl -sm 2 http://10.77.0.11:5050/slaves || true')).includes('"active":true')
 
-  async function isRefusedAndWouldFail(service: Service, [script, message]: readonly [string, string]): Promise<void> {
+  async function expectRefusal(service: Service, fault: readonly [string, string]): Promise<void> {
+    const [script, message] = fault
     changed = service
     const pid = await show(service, 'MainPID')
     await onNode(lab, service.node, tools(service) + script)
@@ -209,13 +215,14 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
 
     expect([exit, await show(service, 'MainPID')], stderr).toEqual([20, pid])
     expect(stderr).toContain(message)
+    if (!provedFaults.includes(fault)) return
     await onNode(lab, service.node, `systemctl restart ${service.unit} || true`)
     const outcome = async () => ((await show(service, 'NRestarts')) !== '0\n' ? 'exits' : (await works()) && 'works')
     expect(await until('its start ends', 12, outcome, 300).catch(() => 'never joins')).not.toBe('works')
   }
 
-  test.each(Object.entries(agentFaults))('an agent is not stopped, and would not return, with %s', (_name, fault) =>
-    isRefusedAndWouldFail(agent, fault),
+  test.each(Object.entries(agentFaults))('an agent is not stopped with %s', (_name, fault) =>
+    expectRefusal(agent, fault),
   )
 
   test.each(Object.entries(harmlessChanges))(
@@ -252,8 +259,8 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
     expect(stdout).toContain('+ can start again')
   })
 
-  test.each(Object.entries(masterFaults))('a master is not stopped, and would not return, with %s', (_name, fault) =>
-    isRefusedAndWouldFail(master, fault),
+  test.each(Object.entries(masterFaults))('a master is not stopped with %s', (_name, fault) =>
+    expectRefusal(master, fault),
   )
 
   test('environment files are read as systemd reads them', async () => {

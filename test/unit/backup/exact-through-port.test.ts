@@ -14,7 +14,7 @@ import { decompressStream } from '../../../src/store/compress.ts'
 import { repository } from '../../lab/paths.ts'
 import { hangLimitMs } from '../../utils/hang-limit.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
-import { chooseRounds } from '../../utils/rounds.ts'
+import { chooseRounds } from '../../utils/sampling.ts'
 import { ensembleUnavailable, startEnsemble } from '../clients/zookeeper/ensemble.ts'
 import { findDifferencesFromFiles, toLines, WriteLoad } from '../clients/zookeeper/walk/write-load.ts'
 

@@ -1,30 +1,32 @@
-// @module-tag extended
 // `node add`, `remove` and `replace` on real servers, while a client counts its writes.
-
+// Each test goes on where the one before it ended, so each layout has a file of its own.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import type { LayoutOptions } from '../../lab/ensemble/layout.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { servedChildren, writeTo } from '../../lab/load/load.ts'
 import { create, remove } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
-import { onNode } from '../helpers/lab-cluster.ts'
-import { disturbances, type MembershipScene, openMembershipScene, superUserSetting } from '../helpers/membership.ts'
+import { choosePartners } from '../../utils/sampling.ts'
+import { onNode } from './lab-cluster.ts'
+import { disturbances, type MembershipScene, openMembershipScene, superUserSetting } from './membership.ts'
 
 const options = { ...unless(labUnavailable({ s3: false })), timeout: 1_500_000 }
 const wipe = 'systemctl stop zookeeper; rm -r /var/lib/zookeeper'
 
-describe.for([
-  { title: '3.4 static', version: '3.4.14', settings: [] },
-  { title: '3.9 static', version: '3.9.5', archive: 'link', settings: [] },
-  {
-    title: '3.9 dynamic',
+const layouts = {
+  '3.4 static': { version: '3.4.14' },
+  '3.9 static': { version: '3.9.5', archive: 'link' },
+  '3.9 dynamic': {
     version: '3.9.5',
     archive: 'folder',
     owner: 'user',
     settings: ['reconfigEnabled=true', superUserSetting],
   },
-] as const)('$title', options, ({ title, ...layout }) => {
+} satisfies Record<string, LayoutOptions>
+
+export function describeMembershipStory(title: keyof typeof layouts): void {
   const usesReconfig = title.endsWith('dynamic')
-  describe.for(disturbances)('%s', disturbance => {
+  describe.for(choosePartners(title, Object.keys(layouts), disturbances))(`${title}, %s`, options, disturbance => {
     const hasPowerCuts = disturbance === 'powered off in the middle'
     let scene: MembershipScene
     let members: string[]
@@ -33,7 +35,7 @@ describe.for([
       return scene.change(line, disturbance)
     }
     beforeAll(async () => {
-      scene = await openMembershipScene(6, 'zk1', { ...layout, settings: [...layout.settings] })
+      scene = await openMembershipScene(6, 'zk1', layouts[title])
       await writeTo(scene.first, create('/shop'), create('/shop/before'))
     })
     afterAll(() => scene?.close())
@@ -100,4 +102,4 @@ describe.for([
         expect(await servedChildren(scene.ensemble, name, '/shop')).toEqual(['/shop/before'])
     })
   })
-})
+}

@@ -1,15 +1,14 @@
 // @module-tag extended
-// Changes of members with power cuts, edits by hand, other installations, and Kafka above them.
+// Changes of members with power cuts, edits by hand, and other installations.
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { startKafka } from '../../lab/applications/kafka.ts'
 import { installServer } from '../../lab/ensemble/install.ts'
 import { home } from '../../lab/ensemble/layout.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
-import { disturbances, type MembershipScene, openMembershipScene, superUserSetting } from '../helpers/membership.ts'
+import { type MembershipScene, openMembershipScene, superUserSetting } from '../helpers/membership.ts'
 import { untilTold } from '../helpers/run-story.ts'
 
 const three = 'zk1 zk2 zk3'
@@ -149,29 +148,5 @@ describe('members change', { ...unless(labUnavailable({ s3: false })), timeout: 
     await scene.type(0, 'node replace zk1 --with @zk4 --accept connected-clients')
     await scene.expectMembers('zk2 zk3 zk4')
     expect(await scene.ensemble.modeOf('zk1')).toBeUndefined()
-  })
-
-  const moves = layouts.flatMap(layout => disturbances.map(mode => ({ ...layout, mode })))
-  test.for(moves)('$title, $mode: all three move to new hosts below a producing Kafka', async ({ layout, mode }) => {
-    const scene = await open(6, three, layout)
-    const brokerHosts = ['zk1', 'zk2']
-    const change = (line: string) => scene.change(line, mode, brokerHosts)
-    const kafka = await startKafka(scene.first, brokerHosts)
-    await kafka.run('create:orders:1,2:2,1')
-    const producer = await kafka.startProducer('orders')
-
-    await change('node add @zk4 @zk5 @zk6')
-    const removal = 'node remove zk1 zk2 zk3'
-    const [, newString] = /New connection string: (\S+)/.exec(await scene.type(0, `${removal} --plan`)) ?? []
-    for (const id of kafka.ids) {
-      await onNode(scene.lab, `zk${id}`, `echo zookeeper.connect=${newString}/kafka >>/opt/kafka/server.properties`)
-      await kafka.stop([id])
-      await kafka.start([id])
-    }
-    await change(`${removal} --accept connected-clients`)
-
-    expect(await scene.expectMembers('zk4 zk5 zk6')).toMatchObject({ expiredSessions: 0 })
-    await kafka.run('create:afterwards:1,2')
-    expect(await producer.stop()).toMatchObject({ unread: [] })
   })
 })

@@ -1,0 +1,33 @@
+// How much a slow test tries: a sample, or everything under `npm run test:endurance`. Its file needs the tag `rounds`.
+
+const triesEverything = Boolean(process.env.ENDURANCE)
+
+/** `npm run test:extended` sets it, and prints it. */
+const suiteSeed = Number(process.env.SUITE_SEED ?? 0)
+
+/** How often to repeat something that goes differently each time. */
+export const chooseRounds = (few: number, many: number): number => (triesEverything ? many : few)
+
+/**
+ * Returns the fewest pairs in which every value of both lists occurs. Consecutive seeds go through all pairs.
+ * Without a seed, it returns all of them.
+ */
+export function pairBySeed<A, B>(firsts: readonly A[], seconds: readonly B[], seed: number | undefined): [A, B][] {
+  const period = Math.min(firsts.length, seconds.length)
+  return firsts.flatMap((first, row) =>
+    seconds
+      .filter((_, column) => seed === undefined || (row + seed) % period === column % period)
+      .map((second): [A, B] => [first, second]),
+  )
+}
+
+export const choosePairs = <A, B>(firsts: readonly A[], seconds: readonly B[]): [A, B][] =>
+  pairBySeed(firsts, seconds, triesEverything ? undefined : suiteSeed)
+
+/** Returns the values of `seconds` that this run combines with `first`. */
+export const choosePartners = <A, B>(first: A, firsts: readonly A[], seconds: readonly B[]): B[] =>
+  choosePairs(firsts, seconds).flatMap(([each, second]) => (each === first ? [second] : []))
+
+/** Returns one value in `period`. That many consecutive seeds go through all of them. */
+export const chooseShare = <T>(values: readonly T[], period: number): T[] =>
+  values.filter((_, index) => triesEverything || (index + suiteSeed) % period === 0)
