@@ -53,7 +53,7 @@ export function summaryOf(paths: readonly string[], options: SummaryOptions): Su
     })
   const all = reports.flatMap(({ testResults }) => testResults.flatMap(({ assertionResults }) => assertionResults))
   // Left out by choice, on every machine: they have scripts of their own.
-  const leftOutTags = isExtended ? [] : ['extended', 'endurance']
+  const leftOutTags = isExtended ? ['endurance'] : ['extended', 'endurance']
   const tests = all.filter(({ status, tags }) => status !== 'skipped' || !tags?.some(tag => leftOutTags.includes(tag)))
   const passed = tests.filter(({ status }) => status === 'passed')
   const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed')
@@ -70,7 +70,7 @@ export function summaryOf(paths: readonly string[], options: SummaryOptions): Su
       ...failures.map(name => `failed: ${name}`),
       ...[...reasons].map(([reason, { length }]) => `skipped ${length}: ${reason}`),
       ...(all.length > tests.length
-        ? [`${all.length - tests.length} more run with: npm run test:extended, test:endurance`]
+        ? [`${all.length - tests.length} more run with: npm run ${leftOutTags.map(tag => `test:${tag}`).join(', ')}`]
         : []),
       ...(partsLeftOut.length > 0
         ? [`not run, and not counted below: the ${partsLeftOut.join(' and ')} tests. Run them too with: bin/test --all`]

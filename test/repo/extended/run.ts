@@ -1,16 +1,17 @@
-// `npm run test:extended`: runs the files tagged `extended` that have not passed on this code yet.
-// Usage: node test/repo/extended/run.ts [--jobs 2] [--status] [PART-OF-A-PATH…]
+// `npm run test:extended`: runs the files tagged `extended` that have not run on this code yet.
+// Usage: [SUITE_SEED=N] node test/repo/extended/run.ts [--jobs N] [--status] [PART-OF-A-PATH…]
 import { execFileSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { closeSync, globSync, lstatSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { closeSync, globSync, lstatSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { buildIntoNewFolder } from '../../e2e/helpers/build-dcosctl.ts'
 import { repository } from '../../lab/paths.ts'
 import { labUnavailable } from '../../lab/requirements.ts'
-import { sortLongestFirst } from './longest-first.ts'
-import { findPendingFiles, formatResult, type OutputPaths, runSuite, summarizeSuite } from './suite.ts'
+import { describeWholeRun, lastRunPath, readLastRun, sortLongestFirst } from './last-run.ts'
+import { formatResult, hasPassed } from './results.ts'
+import { type OutputPaths, runSuite, summarizeSuite } from './suite.ts'
 
 const read = (file: string) => readFileSync(join(repository, file), 'utf8')
 const git = (...args: readonly string[]) =>
@@ -18,11 +19,12 @@ const git = (...args: readonly string[]) =>
 
 /** The commit, and a hash of uncommitted changes: a result says nothing about code that was edited since. */
 function identifyCode(): string {
-  const commit = git('rev-parse', '--short=12', 'HEAD').trim()
-  const untracked = git('ls-files', '--others', '--exclude-standard', '-z')
+  const commit = git('rev-parse', 'HEAD').trim()
+  const code = ['--', `:!${lastRunPath}`]
+  const untracked = git('ls-files', '--others', '--exclude-standard', '-z', ...code)
     .split('\0')
     .filter(file => file !== '' && lstatSync(join(repository, file)).isFile())
-  const changes = git('diff', '--binary', 'HEAD') + untracked.map(file => `${file}\n${read(file)}`).join('')
+  const changes = git('diff', '--binary', 'HEAD', ...code) + untracked.map(file => `${file}\n${read(file)}`).join('')
   return changes === '' ? commit : `${commit}-${createHash('sha256').update(changes).digest('hex').slice(0, 8)}`
 }
 
@@ -31,12 +33,13 @@ process.once('exit', () => built && rmSync(built, { recursive: true, force: true
 
 async function runFile(file: string, { report, log }: OutputPaths): Promise<boolean> {
   built ??= buildIntoNewFolder()
-  const env = { ...process.env, BUILT_DCOSCTL: built }
+  const env = { ...process.env, BUILT_DCOSCTL: built, SUITE_SEED: String(suite.seed) }
   const vitest = join(repository, 'node_modules/vitest/vitest.mjs')
   const args = [
     vitest,
     'run',
     join(repository, file),
+    '--tags-filter=!endurance',
     '--no-color',
     '--reporter=verbose',
     '--reporter=json',
@@ -54,6 +57,17 @@ function exitWithUsageError(message: string): never {
   process.exit(2)
 }
 
+function recordWholeRun(): void {
+  const isOneCommit = !code.includes('-') && identifyCode() === code
+  const wholeRun = isOneCommit && describeWholeRun(suite, code)
+  if (wholeRun) writeFileSync(join(repository, lastRunPath), `${JSON.stringify(wholeRun, null, 2)}\n`)
+  console.log(
+    wholeRun
+      ? `It took ${wholeRun.minutes} min. Commit ${lastRunPath}.`
+      : `${lastRunPath} stays as it is: this was not one clean commit.`,
+  )
+}
+
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { jobs: { type: 'string', default: '2' }, status: { type: 'boolean', default: false } },
@@ -67,13 +81,24 @@ const unknown = positionals.find(part => !tagged.some(file => file.includes(part
 if (unknown !== undefined) exitWithUsageError(`No file of the extended suite has "${unknown}" in its path.`)
 
 const files = tagged.filter(file => positionals.length === 0 || positionals.some(part => file.includes(part)))
-const suite = { files: sortLongestFirst(files), folder: join(repository, '.extended', identifyCode()) }
+const code = identifyCode()
+// Each commit tries other combinations, and an interrupted run goes on with the same.
+const seed = process.env.SUITE_SEED ?? String(Number.parseInt(code.slice(0, 3), 16))
+if (!/^\d{1,9}$/.test(seed)) exitWithUsageError(`SUITE_SEED must be a number, not "${seed}".`)
+const suite = {
+  files: sortLongestFirst(files, readLastRun()),
+  folder: join(repository, '.extended', code.replace(/(?<=^\w{12})\w+/, '')),
+  seed: Number(seed),
+}
 
+console.log(`SUITE_SEED=${seed}`)
 if (values.status) {
-  for (const file of files) console.log(formatResult(suite.folder, file))
-  process.exitCode = findPendingFiles(suite).length === 0 ? 0 : 1
+  for (const file of files) console.log(formatResult(suite, file))
+  process.exitCode = files.every(file => hasPassed(suite, file)) ? 0 : 1
 } else {
-  await runSuite(suite, { jobs: Number(values.jobs), runFile, print: console.log })
+  const isWhole = positionals.length === 0
+  await runSuite(suite, { jobs: Number(values.jobs), repeatsFailed: !isWhole, runFile, print: console.log })
+  if (isWhole) recordWholeRun()
   const { lines, good } = summarizeSuite(suite, labUnavailable() === undefined)
   console.log(lines.join('\n'))
   process.exitCode = good ? 0 : 1
