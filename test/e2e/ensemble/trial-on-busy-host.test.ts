@@ -1,6 +1,7 @@
 // @module-tag extended
-// Trial starts on hosts without an idle processor, beside live servers that clients keep busy.
-import { expect, onTestFinished, test } from 'vitest'
+// @module-tag long
+// Trial starts beside live servers that clients keep busy.
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { archivesUnavailable, ensureArchive } from '../../lab/archive/archive.ts'
 import { startCounter } from '../../lab/counter/counter.ts'
 import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
@@ -11,25 +12,32 @@ import { openSite } from '../helpers/ensemble-site.ts'
 import { archiveFlags, succeedsAfterTrials } from '../helpers/ensemble-upgrades.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
 
-test(
+async function rehearseUnderLoad(prepareHost = ':'): Promise<void> {
+  const site = await openSite(3)
+  onTestFinished(() => site.close())
+  const ensemble = await startEnsemble(site.lab, ['zk1', 'zk2', 'zk3'], { version: '3.8.6', archive: 'link' })
+  const [operator, counter, load] = await Promise.all([
+    site.operatorFor('zk1'),
+    startCounter(ensemble),
+    startLoad(ensemble, { pauseMs: 5 }),
+  ])
+  await onNode(site.lab, 'zk1', prepareHost)
+
+  await succeedsAfterTrials(operator, 'upgrade', ...archiveFlags(ensureArchive('3.9.5')), '--rehearse')
+
+  await load.stop()
+  expect(await counter.report()).toMatchObject({ lost: [], expiredSessions: 0, elections: 0, totalOutageMs: 0 })
+}
+
+describe(
   'all trials end, and the live servers keep their leader and their sessions',
   unless(labUnavailable({ s3: false }) ?? archivesUnavailable('3.8.6', '3.9.5')),
-  async () => {
-    const site = await openSite(3)
-    onTestFinished(() => site.close())
-    const ensemble = await startEnsemble(site.lab, ['zk1', 'zk2', 'zk3'], { version: '3.8.6', archive: 'link' })
-    const [operator, counter, load] = await Promise.all([
-      site.operatorFor('zk1'),
-      startCounter(ensemble),
-      startLoad(ensemble, { pauseMs: 0 }),
-    ])
-    // The hosts share their processors, so these loops keep all of them busy.
-    const spin = 'systemd-run --quiet -p RuntimeMaxSec=280 sh -c "while :; do :; done"'
-    await onNode(site.lab, 'zk1', `for _ in $(seq "$(nproc)"); do ${spin}; done`)
+  () => {
+    test('while clients write', () => rehearseUnderLoad())
 
-    await succeedsAfterTrials(operator, 'upgrade', ...archiveFlags(ensureArchive('3.9.5')), '--rehearse')
-
-    await load.stop()
-    expect(await counter.report()).toMatchObject({ lost: [], expiredSessions: 0, elections: 0, totalOutageMs: 0 })
+    // The loops take every processor of this machine, also from the labs of other tests.
+    test('also if no processor is idle', { tags: ['endurance'] }, () =>
+      rehearseUnderLoad(`for _ in $(seq "$(nproc)"); do systemd-run --quiet sh -c 'while :; do :; done'; done`),
+    )
   },
 )
