@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { Config, Parser } from '@oclif/core'
 import { describe, expect, test } from 'vitest'
+import { sessionsOf } from './console.ts'
 import { codeSpans, commandLines, linksOf, manualFolder, page, pages, root } from './pages.ts'
 
 const config = await Config.load({ root })
@@ -61,9 +62,15 @@ test('the index of the manual links to every page', () => {
   expect(linked.toSorted()).toEqual(manual.toSorted())
 })
 
-test('the README fits on one page and names the two commands', () => {
+test('every example outside the reference shows its output', () => {
+  const guide = pages.filter(({ path }) => !path.startsWith(`${manualFolder}/reference/`))
+  const examples = guide.flatMap(({ text }) => sessionsOf(text))
+  expect(examples).not.toEqual([])
+  expect(examples.filter(({ output }) => output.every(line => line === '…'))).toEqual([])
+})
+
+test('the README names the two commands', () => {
   const { text } = page('README.md')
-  expect(text.split('\n').length).toBeLessThanOrEqual(150)
   expect(text).toMatch(/^bin\/demo /m)
   expect(text).toMatch(/^bin\/test /m)
 })

@@ -33,7 +33,7 @@ export function fenced({ text }: Page, language: string): readonly string[] {
   )
 }
 
-export const withoutBlocks = ({ text }: Page): string => text.replaceAll(/^```.*?^```$/gms, '')
+const withoutBlocks = ({ text }: Page): string => text.replaceAll(/^```.*?^```$/gms, '')
 
 /** Everything in backticks outside fenced blocks. */
 export function codeSpans(from: Page): readonly string[] {
