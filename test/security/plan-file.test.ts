@@ -201,6 +201,10 @@ async function scriptsOf(action: Action): Promise<readonly string[]> {
       sent.push(script)
       throw new Error('this node streams nothing')
     },
+    async converse(script) {
+      sent.push(script)
+      throw new Error('this node relays nothing')
+    },
     connect: () => Promise.reject(new Error('this node connects nothing')),
     http: () => Promise.reject(new Error('this node serves nothing')),
     put: async () => {},

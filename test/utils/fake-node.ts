@@ -198,6 +198,9 @@ export function fakeNode(
       address,
       run: async (script, options) => run(cluster, node, script, options),
       stream: async (script, options) => streamOf(node, script, options),
+      converse: async () => {
+        throw new Error(`the fake ${name} relays nothing`)
+      },
       connect: async (port, { timeoutMs }) => zookeeperLine(node, port, timeoutMs),
       http: async request => http(cluster, node, request),
       put: async path => {

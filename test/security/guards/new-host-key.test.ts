@@ -11,7 +11,7 @@ import { scratch } from '../../utils/scratch.ts'
 
 test('without a terminal to ask on, no key is saved', async () => {
   const file = join(scratch(), 'known_hosts')
-  const offered = { host: 'm1', port: 22, key: generateSshKey('m1').publicKey }
+  const offered = { host: 'm1', port: 22, key: generateSshKey('m1').publicKey, file, oldIn: [] }
   const pool = vi.spyOn(ssh, 'createHostPool').mockReturnValue({
     async host(name) {
       if (existsSync(file)) return fakeContext().node(name).host

@@ -215,6 +215,7 @@ export function observed(seen: Seen): HealthCheckDataSource {
     fetchSummary: async () => ({ agents, lostFrameworks }),
     fetchRoles: async () => seen.rolesInUse,
     inspectMasters: async () => hostsOf(masters),
+    getElection: () => Promise.reject(new Error('elections have tests of their own')),
     inspectNodes: async () => ({ hosts: hostsOf([...masters, ...agents.map(({ hostname }) => hostname)]) }),
     findStepProblems: async () => ({ problems: ofEach(seen.stepProblem) }),
     inspectBoots: async () => ({

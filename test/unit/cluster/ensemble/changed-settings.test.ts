@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { planBackup } from '../../../../src/backup/create/plan.ts'
 import { getJournalPath } from '../../../../src/engine/journal-file.ts'
+import { createInitialRunState } from '../../../../src/engine/state.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
 import type { LoadedRun } from '../../../../src/runs/find-run.ts'
 import { type RunCommand, showOrRunPlan } from '../../../../src/runs/plan-and-run.ts'
@@ -42,7 +43,14 @@ test('so is its resume', async () => {
   const folder = join(scratch(), 'dcosctl/solr/runs', run)
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   writeFileSync(getJournalPath(folder), '', { mode: 0o600 })
-  const known = { run, folder, state: { run, plan, status: { is: 'running' } } } as LoadedRun
+  const state = createInitialRunState({
+    event: 'run-started',
+    run,
+    plan,
+    by: { user: 'me', host: 'h', pid: 1, token: 1 },
+  })
+  const startedAt = '2026-11-27T01:45:00.000Z'
+  const known: LoadedRun = { run, folder, state, startedAt, lastAt: startedAt }
 
   await expect(resumeRun(ctx, known, [], {})).rejects.toThrow(outOfDate)
 })

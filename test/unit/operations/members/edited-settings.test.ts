@@ -17,17 +17,22 @@ async function ensemble(firstLines = '', { skewSeconds = 0, isRecorded = true } 
   const nodeSeconds = () => Date.now() / 1000 + skewSeconds
   const tick = () => vi.setSystemTime(Date.now() + 60_000) && nodeSeconds()
   const fake = fakeEnsemble()
-  const nodes = new Map(names.map((name, index) => [name, { name, address: fake.member(index + 1).address }]))
+  const nodes = new Map(
+    names.map((name, index) => [name, { name, address: fake.member(index + 1).address, role: 'master' } as const]),
+  )
   const ctx = { ...fake.ctx, nodes, stateFolder: scratch(), store: async () => createDirectoryStore(scratch()) }
-  const members = [1, 2, 3].map(fake.member)
+  const members = [fake.member(1), fake.member(2), fake.member(3)] as const
   const baseText = members[0].files['/etc/zoo.cfg']
   const times = { start: 0, edit: 0 }
   let otherFacts = ''
   for (const member of members)
     member.answer = script => {
-      const prints = stdout => ({ exit: 0, stdout, stderr: '' })
+      const prints = (stdout: string) => ({ exit: 0, stdout, stderr: '' })
       if (script.includes('-newerct')) return prints(times.edit > times.start ? `${times.start} ${times.edit}` : '')
-      const settings = member.files['/etc/zoo.cfg'].replaceAll(/^[ \t]*(?=[A-Za-z].*=)/gm, 'zoo=')
+      const settings = (member.files['/etc/zoo.cfg'] ?? expect.unreachable()).replaceAll(
+        /^[ \t]*(?=[A-Za-z].*=)/gm,
+        'zoo=',
+      )
       const configTimes = `config_times=${times.edit} ${nodeSeconds()} ${times.start}`
       return script.includes('complete=yes')
         ? prints(`service=zookeeper 70 10\n${otherFacts}\n${configTimes}\n${settings}\ncomplete=yes\n`)
@@ -53,7 +58,7 @@ async function ensemble(firstLines = '', { skewSeconds = 0, isRecorded = true } 
     await fake.logIn()
     const setupAtLogin = new Map()
     const host = (name: string) => {
-      setupAtLogin.set(name, fake.ctx.setupAtLogin.get(name))
+      setupAtLogin.set(name, fake.ctx.setupAtLogin?.get(name) ?? expect.unreachable())
       return fake.ctx.hosts.host(name)
     }
     return { ...ctx, cache: new Map(), setupAtLogin, hosts: { ...ctx.hosts, host } }

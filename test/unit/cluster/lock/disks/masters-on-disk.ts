@@ -85,6 +85,7 @@ function hostOf(name: string, folder: string, masters: MastersOnDisk): Host {
       return { exit: ran.code ?? 0, stdout: ran.stdout, stderr: ran.stderr }
     },
     stream: none,
+    converse: none,
     connect: none,
     http: none,
     put: none,

@@ -70,7 +70,7 @@ describe('with a real etcd', unless(etcdMissing()), () => {
       await host.run(`exec >/var/lib/archive\n${script}`, { ...options, timeoutMs: 0 })
       return Readable.from([readFileSync(m1.path('/var/lib/archive'))])
     })
-    const { plain } = await openEtcdSource(ctx, { from: 'm1' } as never, step.signal)
+    const { plain } = await openEtcdSource(ctx, { from: 'm1' } as never, step.signal, step.run)
     const plan = await planEtcdRestore(
       ctx,
       await backUp('etcd', await readStreamToBuffer(plain, 2 ** 24)),
