@@ -25,7 +25,7 @@ function splitVariables(
   script: string,
   variables: Record<string, string> = {},
 ): Pick<ReceivedScript, 'script' | 'variables'> {
-  const [line, name, word] = new RegExp(`^(\\w+)=(${quotedWord})\n`).exec(script) ?? []
+  const [line, name = '', word = ''] = new RegExp(`^(\\w+)=(${quotedWord})\n`).exec(script) ?? []
   if (line && !names.has(script))
     return splitVariables(script.slice(line.length), { ...variables, [name]: unquote(word) })
   return 'script' in variables && 'logRoot' in variables ? splitVariables(variables.script) : { script, variables }

@@ -4,6 +4,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Config, Parser } from '@oclif/core'
 import { parseAst } from 'rolldown/parseAst'
+import type { ESTree } from 'rolldown/utils'
 import { expect, test } from 'vitest'
 import { commandsOnOneStore, splitCommand } from '../../src/base/text/suggestion.ts'
 
@@ -21,12 +22,14 @@ interface Text {
 
 function listTexts(file: string): Text[] {
   const texts: Text[] = []
-  const visit = (node, tag?: string) => {
+  const visit = (node: ESTree.Node, tag?: string) => {
     if (node.type === 'Literal' && typeof node.value === 'string') texts.push({ file, tag, text: node.value })
     if (node.type === 'TemplateLiteral')
       texts.push({ file, tag, text: node.quasis.map(quasi => quasi.value.cooked).join(value) })
+    const tagged = node.type === 'TaggedTemplateExpression' ? node : undefined
+    const tagName = tagged?.tag.type === 'Identifier' ? tagged.tag.name : undefined
     for (const child of Object.values(node))
-      if (typeof child === 'object' && child !== null) visit(child, child === node.quasi ? node.tag.name : undefined)
+      if (typeof child === 'object' && child !== null) visit(child, child === tagged?.quasi ? tagName : undefined)
   }
   visit(parseAst(readFileSync(join(root, file), 'utf8'), { lang: 'ts' }))
   return texts
@@ -50,7 +53,11 @@ async function parse(words: readonly string[]): Promise<void> {
   const isTopic = config.findTopic(words[0] ?? '') !== undefined
   if (!length && (next === value || next === '--help' || (isTopic && words[1] === value))) return
   const command = await config.findCommand(words.slice(0, length ?? 1).join(':'), { must: true }).load()
-  const flags = { ...command.baseFlags, ...command.flags, help: { type: 'boolean', parse: async () => true } }
+  const flags: Record<string, { readonly type: string; readonly parse: unknown }> = {
+    ...command.baseFlags,
+    ...command.flags,
+    help: { type: 'boolean', parse: async () => true },
+  }
   const rest = words.slice(length)
   const isOpen = (word: string | undefined) => word?.includes(value) || /^[A-Z]+$|^…$|\|/.test(word ?? '')
   const isComplete = !words.slice(length).some(word => word === value || word === '--help')
@@ -61,7 +68,7 @@ async function parse(words: readonly string[]): Promise<void> {
     {
       ...flag,
       ...(!isComplete && { required: false, dependsOn: [] }),
-      ...(isOpen(given[given.indexOf(`--${name}`) + 1]) && { options: undefined, parse: async text => text }),
+      ...(isOpen(given[given.indexOf(`--${name}`) + 1]) && { options: undefined, parse: async (text: string) => text }),
     },
   ])
   const hasOpenArgs = !isComplete && Object.keys(command.args ?? {}).length > 0

@@ -109,7 +109,7 @@ function listFiles(cluster: FakeCluster, { role, address, start, idOnDisk }: Fak
     .flatMap(({ task, framework }) =>
       Object.entries(taskCheckpoints(id, { ...task, frameworkId: framework.id, containerId: 'c1', executorPid })),
     )
-  const usual =
+  const usual: Record<string, Entry> =
     role === 'master'
       ? {}
       : {

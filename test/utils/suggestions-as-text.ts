@@ -3,9 +3,10 @@
 import { chai, expect } from 'vitest'
 
 // By name, because each test file loads the class anew.
-const isValue = value => ['CommandSuggestion', 'ShellCommand'].includes(value?.constructor?.name)
-const toText = value => (isValue(value) ? (value.toJSON?.() ?? String(value)) : value)
-const toTexts = value => (Array.isArray(value) && value.some(isValue) ? value.map(toText) : toText(value))
+const isValue = (value: unknown): value is { toJSON?(): string } =>
+  typeof value === 'object' && ['CommandSuggestion', 'ShellCommand'].includes(value?.constructor?.name ?? '')
+const toText = (value: unknown) => (isValue(value) ? (value.toJSON?.() ?? String(value)) : value)
+const toTexts = (value: unknown) => (Array.isArray(value) && value.some(isValue) ? value.map(toText) : toText(value))
 
 function install(): void {
   expect.addEqualityTesters([
@@ -15,15 +16,15 @@ function install(): void {
   for (const matcher of [expect.stringContaining(''), expect.stringMatching('')]) {
     const prototype = Object.getPrototypeOf(matcher)
     const match = prototype.asymmetricMatch
-    prototype.asymmetricMatch = function (value) {
+    prototype.asymmetricMatch = function (value: unknown) {
       return match.call(this, toText(value))
     }
   }
   for (const name of ['toBe', 'toContain', 'toMatch'])
     chai.Assertion.overwriteMethod(
       name,
-      original =>
-        function (expected) {
+      (original: (expected: unknown) => unknown) =>
+        function (this: object, expected: unknown) {
           const actual = chai.util.flag(this, 'object')
           chai.util.flag(this, 'object', name === 'toBe' ? toText(actual) : toTexts(actual))
           return original.call(this, toText(expected))
@@ -33,5 +34,5 @@ function install(): void {
 
 // Files may share a process.
 const isInstalled = Symbol.for('suggestions as text')
-if (!globalThis[isInstalled]) install()
-globalThis[isInstalled] = true
+if (!(isInstalled in globalThis)) install()
+Object.assign(globalThis, { [isInstalled]: true })

@@ -1,17 +1,22 @@
 // Jobs of a second framework on a lab with real Mesos, and what Mesos says of all tasks.
+import { z } from 'zod'
 import { until } from '../../lab/deadline.ts'
 import type { Lab } from '../../lab/lab.ts'
 import { leadersOf, mastersOf, onNode } from './lab-cluster.ts'
 
 export async function askLeader(lab: Lab, path: string, body?: unknown): Promise<string> {
   const { mesos } = await leadersOf(lab)
+  if (!mesos) throw new Error('no Mesos master leads')
   const data = body === undefined ? '' : `-H 'Content-Type: application/json' -d '${JSON.stringify(body)}'`
   return onNode(lab, mesos, `curl -sSf ${data} http://${lab.node(mesos).address}:5050${path}`)
 }
 
+const taskSchema = z.object({ id: z.string(), state: z.string() })
+const frameworksSchema = z.object({ frameworks: z.array(z.object({ name: z.string(), tasks: z.array(taskSchema) })) })
+
 /** Returns `FRAMEWORK/TASK` of each task that runs, sorted. */
 export async function listRunningTasks(lab: Lab): Promise<readonly string[]> {
-  const { frameworks } = JSON.parse(await askLeader(lab, '/frameworks'))
+  const { frameworks } = frameworksSchema.parse(JSON.parse(await askLeader(lab, '/frameworks')))
   return frameworks
     .flatMap(({ name, tasks }) =>
       tasks.filter(({ state }) => state === 'TASK_RUNNING').map(({ id }) => `${name}/${id}`),

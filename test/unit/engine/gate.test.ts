@@ -3,9 +3,10 @@
 import { expect, test } from 'vitest'
 import { type Suggestion, suggest } from '../../../src/base/text/suggestion.ts'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
+import type { GateChecker } from '../../../src/engine/ports.ts'
 import { gateOverrideCommandTemplate } from '../../../src/plan/override.ts'
 import type { CheckVerdict } from '../../../src/plan/types.ts'
-import { FakeCluster } from './fake-cluster.ts'
+import { FakeCluster, type ToyCheck } from './fake-cluster.ts'
 import { gate, note, plan, stage, upgradeOf } from './plans.ts'
 import { type Disk, Workstation } from './workstation.ts'
 
@@ -190,15 +191,18 @@ test('later gates learn which checks have passed only by an override', async () 
   disk.push({ event: 'overridden', part: 'm2/serves', by: 'operator', reason: 'it will be replaced' })
   const { ports, state } = new Workstation(cluster, disk)
   let overridden: unknown
-  const checkers = Object.fromEntries(
-    Object.entries(ports.checkers).map(([name, ask]) => [
-      name,
-      (check, ctx, signal, again, run) => {
-        overridden = run.listOverridden()
-        return ask(check, ctx, signal, again, run)
-      },
-    ]),
-  )
+  const noting =
+    <C extends ToyCheck>(ask: GateChecker<C, FakeCluster>): GateChecker<C, FakeCluster> =>
+    (check, ctx, signal, again, run) => {
+      overridden = run?.listOverridden?.()
+      return ask(check, ctx, signal, again, run)
+    }
+  const checkers = {
+    serves: noting(ports.checkers.serves),
+    'others-serve': noting(ports.checkers['others-serve']),
+    'all-serve': noting(ports.checkers['all-serve']),
+    stopped: noting(ports.checkers.stopped),
+  }
 
   await executeResumedRun(state, { ...ports, checkers })
 

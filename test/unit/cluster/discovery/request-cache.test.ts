@@ -110,7 +110,7 @@ test('the list of agents costs one of the rationed requests for metrics, however
 
 test("an agent's status costs no request for metrics while the leader stays", async () => {
   const fake = fakeContext()
-  const [{ id }] = (await fetchAgents(fake.ctx)).agents
+  const { id } = (await fetchAgents(fake.ctx)).agents[0] ?? expect.unreachable()
   invalidateRequestCache(fake.ctx)
   const spies = ['m1', 'm2', 'm3'].map(name => vi.spyOn(fake.node(name).host, 'http'))
 
@@ -120,7 +120,7 @@ test("an agent's status costs no request for metrics while the leader stays", as
 
 test.each(['stands by', 'is silent'])("an agent's status follows a new leader if the old one %s", async fate => {
   const fake = fakeContext()
-  const [{ id }] = (await fetchAgents(fake.ctx)).agents
+  const { id } = (await fetchAgents(fake.ctx)).agents[0] ?? expect.unreachable()
   const oldLeader = await findLeadingMaster(fake.ctx)
   fake.node(oldLeader).mesos = 'standby'
   if (fate === 'is silent') vi.spyOn(fake.node(oldLeader).host, 'http').mockReturnValue(new Promise(() => {}))
@@ -132,7 +132,7 @@ test.each(['stands by', 'is silent'])("an agent's status follows a new leader if
 
 test("during an election, an agent's status does not wait for the list of a silent old leader", async () => {
   const fake = fakeContext()
-  const [{ id }] = (await fetchAgents(fake.ctx)).agents
+  const { id } = (await fetchAgents(fake.ctx)).agents[0] ?? expect.unreachable()
   vi.spyOn(fake.node(await findLeadingMaster(fake.ctx)).host, 'http').mockImplementation(({ path }) =>
     path === '/slaves' ? new Promise(() => {}) : Promise.reject(new Error('the shorter time limit is over')),
   )
@@ -143,7 +143,7 @@ test("during an election, an agent's status does not wait for the list of a sile
 
 test('the empty list of a leader that has not read its registry does not mean that an agent is gone', async () => {
   const fake = fakeContext()
-  const [{ id }] = (await fetchAgents(fake.ctx)).agents
+  const { id } = (await fetchAgents(fake.ctx)).agents[0] ?? expect.unreachable()
   fake.node(await findLeadingMaster(fake.ctx)).mesos = 'elected-not-recovered'
   invalidateRequestCache(fake.ctx)
 

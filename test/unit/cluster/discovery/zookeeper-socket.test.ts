@@ -39,7 +39,11 @@ function reachedBy(address: Way, loopback: Way, { ctx }: FakeEnsemble = fakeEnse
   return { ...ctx, hosts: { ...ctx.hosts, host } }
 }
 
-const failureOf = (work: Promise<unknown>): Promise<unknown> => work.then(expect.unreachable, (error: unknown) => error)
+const failureOf = (work: Promise<unknown>): Promise<unknown> =>
+  work.then(
+    () => expect.unreachable(),
+    (error: unknown) => error,
+  )
 const openSession = (ctx: ClusterContext) =>
   withZookeeperSession(ctx, async () => 'open', { triesEachServerOnce: true })
 

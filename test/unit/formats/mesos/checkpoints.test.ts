@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { HostProbes } from '../../../../src/cluster/next-start/probes.ts'
 import { readAgentCheckpoints } from '../../../../src/formats/mesos/checkpoints.ts'
-import { formatMesosValue } from '../../../../src/formats/mesos/values.ts'
+import { formatMesosValue, type MesosValue } from '../../../../src/formats/mesos/values.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const archive = readFileSync(new URL('../../../fixtures/mesos/agent-meta/meta.tar.gz', import.meta.url))
@@ -19,7 +19,8 @@ describe('the checkpoints of a real agent', () => {
   test('give its identity, its reservations and its executors', () => {
     const { info, reservedResources, damagedFiles, findExecutor } = readAgentCheckpoints(meta)
 
-    const show = (values = []) => [...values].map(([name, value]) => `${name}:${formatMesosValue(value)}`).join(';')
+    const show = (values: Iterable<readonly [string, MesosValue]> = []) =>
+      [...values].map(([name, value]) => `${name}:${formatMesosValue(value)}`).join(';')
     expect(info).toMatchObject({ hostname: '10.77.0.21', port: 5051, id: expect.stringMatching(/-S\d$/) })
     expect([info?.resources, info?.attributes, reservedResources].map(show)).toEqual([
       'cpus:4;mem:2048;disk:4096;ports:[31000-31999]',

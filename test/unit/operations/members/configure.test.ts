@@ -191,10 +191,11 @@ describe('a rollback', () => {
 
   test('skips a member that has left since, and names one that has joined', async () => {
     const plan = await ensemble(4).plan('initLimit=20')
-    const state = replayRunEvents([
-      { event: 'run-started', run: 'r1', plan, by: { user: 'ann', host: 'h', pid: 1, token: 1 } },
-      ...['zk1', 'zk2', 'zk4'].map(node => ({ event: 'step-started', part: `members/${node}/configure` }) as const),
-    ])
+    const state =
+      replayRunEvents([
+        { event: 'run-started', run: 'r1', plan, by: { user: 'ann', host: 'h', pid: 1, token: 1 } },
+        ...['zk1', 'zk2', 'zk4'].map(node => ({ event: 'step-started', part: `members/${node}/configure` }) as const),
+      ]) ?? expect.unreachable()
     const { ctx, logIn } = ensemble(3)
     await logIn()
 

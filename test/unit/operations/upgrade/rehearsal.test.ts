@@ -107,7 +107,7 @@ test('it lists the problems of the cluster and of all nodes at once, and exits w
 test('a suggestion that many problems share does not crowd out another', () => {
   const remedies = [...Array(5).fill('free some space'), 'start the clock']
   const parts = remedies.map((_, index) => ({ kind: 'gate', id: `gate-${index}`, title: 'A check' }))
-  const gates = new Map(remedies.map((remedy, at) => [parts[at].id, { is: 'unwell', verdict: { saw: 'no', remedy } }]))
+  const gates = new Map(parts.map(({ id }, at) => [id, { is: 'unwell', verdict: { saw: 'no', remedy: remedies[at] } }]))
   const plan = { cluster: { name: 'orchard' }, notes: [], stages: [{ parts }] }
 
   const { error } = reportRehearsal({ run: 'run-1', plan, gates, status: { is: 'failed' } } as never)

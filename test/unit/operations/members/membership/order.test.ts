@@ -124,7 +124,7 @@ test('an edit by hand that passes is safe in whichever order the servers restart
   })
   const verdicts = new Set<string>()
   const property = fc.property(edits, fc.boolean(), (members, hasGroups) => {
-    const toServer = (index: number, given: Partial<ListedServer>) =>
+    const toServer = (index: number, given: Pick<ListedServer, 'isObserver' | 'group' | 'weight'>) =>
       server(index + 1, hasGroups ? given : { isObserver: given.isObserver })
     const list = members.map(({ before }, index) => toServer(index, before))
     const edited = members.flatMap(({ before, after, isEdited, leaves }, index) =>
@@ -141,7 +141,8 @@ test('an edit by hand that passes is safe in whichever order the servers restart
       return void verdicts.add('refused')
     }
 
-    const rankOf = lane => members[Number(lane.node.slice(2)) - 1].rank
+    const rankOf = ({ node }: { readonly node: string }) =>
+      members[Number(node.slice(2)) - 1]?.rank ?? expect.unreachable()
     const lists = playPlan(planned, start, lanes => lanes.toSorted((a, b) => rankOf(a) - rankOf(b)))
 
     expect(lists).toEqual(new Map(edited.map(({ name }) => [name, edited])))

@@ -279,7 +279,7 @@ describe('the edits of zoo.cfg', () => {
   })
 
   test('give a replaced member the port that its clients know', () => {
-    const [donor, second] = fakeEnsemble().ctx.file.members ?? []
+    const [donor = expect.unreachable(), second = expect.unreachable()] = fakeEnsemble().ctx.file.members ?? []
     const member = applyMemberEdit([donor, { ...second, clientPort: 2183 }], 'zk2', { donor: 'zk1' })
     expect(listFirstStartEdits(parseZooCfg('clientPort=2181'), [], member, 2181, undefined)).toContain(
       'clientPort=2183',

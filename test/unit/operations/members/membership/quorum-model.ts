@@ -53,7 +53,11 @@ function canCommit(servers: readonly Server[], { dead, is34 }: ModelStart): bool
  * Throws if two quorums are apart, or if one lacks a committed write. Returns the lists at the end.
  * @param shuffle chooses the order of a rollout
  */
-export function playPlan(plan: DcosPlan, start: ModelStart, shuffle: <T>(items: readonly T[]) => readonly T[]) {
+export function playPlan(
+  plan: DcosPlan,
+  start: ModelStart,
+  shuffle: <T extends { readonly node: string }>(items: readonly T[]) => readonly T[],
+) {
   const lists = new Map(start.list.map(({ name }) => [name, start.list]))
   /** For each write that may have been committed, the servers that have it. */
   let writes: (readonly string[])[] = []
