@@ -11,6 +11,13 @@ export function formatRoughDuration(seconds: number): string {
   return minutes % 60 === 0 ? `${minutes / 60} h` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`
 }
 
+/** Formats a measured time. Unlike `formatRoughDuration`, it keeps the seconds for an hour: `4 min 49 s`. */
+export function formatElapsed(seconds: number): string {
+  const wholeSeconds = Math.round(seconds)
+  const hasDroppedSeconds = wholeSeconds > 120 && wholeSeconds < 3600 && wholeSeconds % 60 > 0
+  return `${formatRoughDuration(seconds)}${hasDroppedSeconds ? ` ${wholeSeconds % 60} s` : ''}`
+}
+
 /** Formats how long a step has been running, or how long a gate has until it times out. */
 export function formatPartTimer(partId: PartId, { startMsByStep, statuses }: ProgressTracker, nowMs: number): string {
   const stepStartEpochMs = startMsByStep.get(partId)

@@ -7,7 +7,7 @@ import type { TimestampedRunEvent } from '../../engine/events.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
 import type { NodeName, PartId, Stage } from '../../plan/types.ts'
 import { describeDroppedNode } from './describe-event.ts'
-import { formatRoughDuration } from './durations.ts'
+import { formatElapsed } from './durations.ts'
 import { createLongWaitWatcher } from './long-waits.ts'
 import { getStageStatusMarks, isPartOver } from './marks.ts'
 import { createProgressTracker, type ProgressTracker } from './progress-tracker.ts'
@@ -64,7 +64,7 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
 
   function describeEndedStages(nowMs: number): readonly string[] {
     return [...unfinishedStages].filter(isStageOver).map(stage => {
-      const stageDurationText = formatRoughDuration((nowMs - stageStartMs) / 1000)
+      const stageDurationText = formatElapsed((nowMs - stageStartMs) / 1000)
       unfinishedStages.delete(stage)
       stageStartMs = nowMs
       return getStageStatusMarks([stage], tracker)[0] === 'done'
@@ -75,7 +75,7 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
 
   return event => {
     const eventMs = Date.parse(event.at)
-    const since = (startMs = startedMs): string => formatRoughDuration((eventMs - startMs) / 1000)
+    const since = (startMs = startedMs): string => formatElapsed((eventMs - startMs) / 1000)
     const eventNodeName = 'part' in event ? labels.get(event.part)?.lane?.node : undefined
     switch (event.event) {
       case 'lane-started':
