@@ -59,6 +59,7 @@ const msUntilSteady = ({ gate, wellSince }: GatePoll, nowMs: number): number =>
 async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReason | undefined> {
   const { gate, countdown } = poll
   const gateId = gate.id
+  if (!poll.hasPassed) driver.ports.lookingAt?.(gateId)
   const verdict = driver.halted(gateId) ? undefined : await runCheck(driver, gate, countdown)
   if (!verdict) return driver.halted(gateId)
   if (verdict.well && poll.hasPassed) return undefined

@@ -177,6 +177,8 @@ export interface EnginePorts<A extends ActionData = ActionData, C extends CheckD
   stepEnded(): void
   /** Passes an event to the renderers, which can't influence the run. */
   emit(runEvent: TimestampedRunEvent): void
+  /** Called before a gate is asked or a step is probed. That may take long, and has no event until it is over. */
+  lookingAt?(partId: PartId): void
   /** Called when a renderer throws. The run continues. */
   rendererFailed(error: unknown): void
 }

@@ -23,6 +23,7 @@ export async function runStep(driver: RunDriver, step: Step): Promise<RunStopRea
   const haltReason = driver.halted(part)
   if (haltReason) return haltReason
 
+  driver.ports.lookingAt?.(part)
   const probeResult = await probeWhetherStepIsDone(driver, step, driver.stopSignal)
   if (!probeResult) return driver.halted(part)
   if ('error' in probeResult) {

@@ -9,6 +9,7 @@ import { canRedrawTerminal } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
 import { dcosctlVersion } from '../base/version.ts'
 import { createLogRenderer } from '../cli/progress/log-renderer.ts'
+import { withLongWaitNotices } from '../cli/progress/long-waits.ts'
 import { createPlainRenderer } from '../cli/progress/plain-renderer.ts'
 import { createJsonRenderer, type RunRenderer } from '../cli/progress/renderer.ts'
 import { createWriterIgnoringStreamErrors } from '../cli/progress/stream-failure.ts'
@@ -56,7 +57,8 @@ export async function executeRunAndReleaseLock(
   interrupts: InterruptListener,
   runEngine: (enginePorts: EnginePorts<Action, Check, ClusterContext>) => Promise<RunOutcome>,
 ): Promise<RunResult> {
-  const restoreWaitIndicator = hideWaitIndicator()
+  // A quiet run may be a part of another command, which goes on saying what it waits for.
+  const restoreWaitIndicator = flags.quiet && !canRedrawTerminal(process.stderr) ? undefined : hideWaitIndicator()
   const closeDebugLog = startDebugLogFile(dirname(journal.path))
   let renderer: RunRenderer | undefined
   const runAndRender = async (): Promise<RunOutcome> => {
@@ -86,7 +88,7 @@ export async function executeRunAndReleaseLock(
     // Close the renderer, the session and the journal, even if one of them fails.
     const closeResults = await Promise.allSettled([renderer?.close(), zookeeperSession?.close(), journal.close()])
     closeDebugLog()
-    restoreWaitIndicator()
+    restoreWaitIndicator?.()
     for (const { reason: closeError } of closeResults.filter(closeResult => closeResult.status === 'rejected'))
       process.emitWarning(errorMessage(closeError))
   }
@@ -123,6 +125,7 @@ function createEnginePorts(
     interruption: interruptSignals,
     stepEnded: () => invalidateRequestCache(ctx),
     emit: runEvent => renderer.emit(runEvent),
+    lookingAt: partId => renderer.lookingAt?.(partId),
     rendererFailed: error => process.emitWarning(`The display failed; the run continues: ${errorMessage(error)}`),
   }
 }
@@ -165,8 +168,12 @@ async function createRenderer(outputFormat: ProgressOutputFormat | undefined, is
   switch (outputFormat ?? (canRedrawTerminal(process.stderr) ? 'tty' : 'plain')) {
     case 'jsonl':
       return createJsonRenderer(write)
-    case 'plain':
-      return isVerbose() ? createLogRenderer(write) : createPlainRenderer(write, process.stderr.columns || undefined)
+    case 'plain': {
+      const columns = process.stderr.columns || undefined
+      return isVerbose()
+        ? withLongWaitNotices(createLogRenderer(write), write, columns)
+        : createPlainRenderer(write, columns)
+    }
     case 'tty': {
       const { createScreenRenderer } = await import('../cli/progress/screen-renderer.ts')
       return createScreenRenderer(process.stderr)

@@ -12,3 +12,13 @@ export function expectShortScreen(text: string, maxLines: number): void {
   expect(lines.flatMap(line => wrapText(line, 80)).length, text).toBeLessThanOrEqual(maxLines)
   expect(sentences, text).toEqual([...new Set(sentences)])
 }
+
+/**
+ * Leaves out the progress lines that say that a node begins, and that something takes long. Their number depends on the
+ * nodes and on the machine's speed.
+ */
+export const withoutBeginningsAndWaits = (text: string): string =>
+  text.replaceAll(/^\d\d:\d\d:\d\d [>.] .*\n( {11}.*\n)*/gm, '')
+
+/** The nodes of which a progress line says that they begin, in order. */
+export const listBegunNodes = (text: string): readonly string[] => text.match(/(?<=^\d\d:\d\d:\d\d > )[^:]+/gm) ?? []

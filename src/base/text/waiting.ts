@@ -1,11 +1,8 @@
 // Shows on a terminal what dcosctl is waiting for, and on which nodes, after half a second.
-import { formatShortList } from './format.ts'
-import { canRedrawTerminal, showTransientLines } from './terminal.ts'
 
-interface Wait {
-  readonly subject: string
-  readonly target: string
-}
+import { formatShortList } from './format.ts'
+import { trackWait, type Wait } from './pending-waits.ts'
+import { canRedrawTerminal, showTransientLines } from './terminal.ts'
 
 const showDelayMs = 500
 const tickMs = 100
@@ -18,17 +15,23 @@ let hiders = 0
 
 /**
  * Shows a line such as "Waiting for the login to m2" until `awaitedPromise` resolves or rejects. There, `waitPhrase` is
- * `the login to` and `targetName` is `m2`.
+ * `the login to` and `targetName` is `m2`. Without a terminal, only a long wait is reported, with its `purpose`.
  */
-export function withWaitIndicator<T>(waitPhrase: string, targetName: string, awaitedPromise: Promise<T>): Promise<T> {
-  if (!canRedrawTerminal(process.stderr)) return awaitedPromise
-  const waitEntry = { subject: waitPhrase, target: targetName }
+export function withWaitIndicator<T>(
+  waitPhrase: string,
+  targetName: string,
+  awaitedPromise: Promise<T>,
+  purpose?: string,
+): Promise<T> {
+  const waitEntry = { subject: waitPhrase, target: targetName, purpose }
+  const trackedPromise = trackWait(waitEntry, awaitedPromise)
+  if (!canRedrawTerminal(process.stderr)) return trackedPromise
   waits.add(waitEntry)
   if (!timer) {
     busySince = performance.now()
     timer = setInterval(draw, tickMs).unref()
   }
-  return awaitedPromise.finally(() => {
+  return trackedPromise.finally(() => {
     waits.delete(waitEntry)
     if (waits.size === 0 && hiders === 0) showTransientLines([])
   })

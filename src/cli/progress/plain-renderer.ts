@@ -1,5 +1,5 @@
 // Prints what a person follows, for logs and simple terminals: a line for each stage and node, and each warning.
-// `+` done, `.` takes long, `!` needs attention.
+// `>` begins, `+` done, `.` takes long, `!` needs attention.
 
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
@@ -8,21 +8,18 @@ import { listRollingParts } from '../../plan/estimate.ts'
 import type { NodeName, PartId, Stage } from '../../plan/types.ts'
 import { describeDroppedNode } from './describe-event.ts'
 import { formatElapsed } from './durations.ts'
-import { createLongWaitWatcher } from './long-waits.ts'
+import { withLongWaitNotices } from './long-waits.ts'
 import { getStageStatusMarks, isPartOver } from './marks.ts'
 import { createProgressTracker, type ProgressTracker } from './progress-tracker.ts'
 import type { RunRenderer, WriteText } from './renderer.ts'
 import { formatWarning } from './warnings.ts'
 
-const lookForLongWaitsMs = 5000
-
-export function createPlainRenderer(writeText: WriteText, maxColumns = Number.POSITIVE_INFINITY): RunRenderer {
+export function createPlainRenderer(writeText: WriteText, maxColumns?: number): RunRenderer {
   let progressTracker: ProgressTracker | undefined
   let getOutlineLines: ReturnType<typeof createOutline> | undefined
-  const waits = createLongWaitWatcher()
 
   const printLine = (text: string, wrapIndent = ''): void =>
-    writeText(`${wrapText(toPrintableLine(text), maxColumns, wrapIndent).join('\n')}\n`)
+    writeText(`${wrapText(toPrintableLine(text), maxColumns ?? Number.POSITIVE_INFINITY, wrapIndent).join('\n')}\n`)
   const printAt = (isoTimestamp: string, lines: readonly string[]): void => {
     for (const line of lines) printLine(`${isoTimestamp.slice(11, 19)} ${line}`, ' '.repeat(11))
   }
@@ -30,10 +27,8 @@ export function createPlainRenderer(writeText: WriteText, maxColumns = Number.PO
     if (event.event === 'run-started') progressTracker = createProgressTracker(event)
     else progressTracker?.handleEvent(event)
   }
-  const timer = setInterval(() => printAt(new Date().toISOString(), waits.takeNotices(Date.now())), lookForLongWaitsMs)
-  timer.unref()
 
-  return {
+  const outlineRenderer: RunRenderer = {
     replay: pastEvents => pastEvents.forEach(trackEvent),
     emit(event) {
       const shownWarningCount = progressTracker?.warnings.length
@@ -44,11 +39,11 @@ export function createPlainRenderer(writeText: WriteText, maxColumns = Number.PO
         printLine(`Run ${progressTracker.state.run}. Times are UTC, from ${event.at.slice(0, 10)} on.`)
         getOutlineLines = createOutline(progressTracker, Date.parse(event.at))
       }
-      waits.handleEvent(event, progressTracker)
       printAt(event.at, [...progressTracker.warnings.slice(shownWarningCount), ...getOutlineLines(event)])
     },
-    close: async () => clearInterval(timer),
+    close: async () => undefined,
   }
+  return withLongWaitNotices(outlineRenderer, writeText, maxColumns)
 }
 
 /** Returns a function that gives the lines for each event, after `tracker` has seen it. Most events have none. */
@@ -78,9 +73,11 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
     const since = (startMs = startedMs): string => formatElapsed((eventMs - startMs) / 1000)
     const eventNodeName = 'part' in event ? labels.get(event.part)?.lane?.node : undefined
     switch (event.event) {
-      case 'lane-started':
+      case 'lane-started': {
         startByNode.set(event.node, eventMs)
-        return []
+        const stage = stages.find(({ id }) => id === labels.get(event.rolling)?.stage)
+        return findRolling(event.rolling)?.order === 'any' ? [] : [`> ${event.node}: ${stage?.title}`]
+      }
       case 'lane-finished': {
         const rollingPart = findRolling(event.rolling)
         // Nodes that go all at once share the line of their stage.

@@ -1,9 +1,12 @@
 // The interface for displaying the events of a run.
 import { escapeControlCharacters } from '../../base/text/terminal.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
+import type { PartId } from '../../plan/types.ts'
 
 export interface RunRenderer {
   emit(event: TimestampedRunEvent): void
+  /** See `EnginePorts`. */
+  lookingAt?(partId: PartId): void
   /** Called once, before `emit`, with the events from before this process took over the run. */
   replay(pastEvents: readonly TimestampedRunEvent[]): void
   /** Releases the terminal. Nothing is shown afterwards. */

@@ -4,6 +4,7 @@ import { basename, dirname } from 'node:path/posix'
 import { Duplex, PassThrough, type Readable } from 'node:stream'
 import { formatErrorForLog, logOperation, runAndLogOperation } from '../../base/debug-log.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
+import { beginWait } from '../../base/text/pending-waits.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import type { ServiceResponse } from '../http/service.ts'
 import type { SshConnection } from './connection.ts'
@@ -56,6 +57,7 @@ export class ConnectedHost implements Host {
       'a command on',
       this.name,
       runAndLogOperation(operationLogEntry, () => this.#collect(script, options), formatScriptExit),
+      options.purpose,
     )
   }
 
@@ -98,6 +100,7 @@ export class ConnectedHost implements Host {
       .then(({ ended }) => ended)
       .then(formatScriptExit, formatErrorForLog)
       .then(logOutcome)
+      .finally(beginWait({ subject: 'a command on', target: this.name, purpose }))
     const { stdout, cut } = await scriptStartPromise
     const abortStream = () => cut(this.#connection.abortError('a stream'))
     signal?.addEventListener('abort', abortStream, { once: true })

@@ -3,6 +3,7 @@
 import { hostname } from 'node:os'
 import { join, resolve } from 'node:path'
 import { usageError } from '../../base/errors.ts'
+import { trackWait } from '../../base/text/pending-waits.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
@@ -68,10 +69,12 @@ export async function openStore({ store: settings }: Pick<ClusterFile, 'store'>,
   return addWaitIndicator(await withWaitIndicator('the bucket', s3Options.bucket, s3StorePromise))
 }
 
-/** Shows the wait indicator for reads. Writes need none: only runs write, and they show their own progress. */
+/** Shows the wait indicator for reads. Writes show their own progress on a terminal, and are only tracked. */
 const addWaitIndicator = (store: Store): Store => ({
   ...store,
   get: (objectKey, byteRange) => withWaitIndicator('the store', store.where, store.get(objectKey, byteRange)),
+  put: (objectKey, objectStream) =>
+    trackWait({ subject: 'the store', target: store.where }, store.put(objectKey, objectStream)),
   async *list(keyPrefix) {
     const listingEndResolvers = Promise.withResolvers<void>()
     void withWaitIndicator('the store', store.where, listingEndResolvers.promise)

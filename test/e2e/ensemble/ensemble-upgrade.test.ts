@@ -7,7 +7,7 @@ import { startCounter } from '../../lab/counter/counter.ts'
 import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
-import { expectShortScreen } from '../../utils/screen.ts'
+import { expectShortScreen, listBegunNodes, withoutBeginningsAndWaits } from '../../utils/screen.ts'
 import { openSite, succeeds } from '../helpers/ensemble-site.ts'
 import {
   confirm,
@@ -62,7 +62,8 @@ test('from 3.8.6 to 3.9.5, no write is lost, no session expires, one member is d
 
   const screen = await succeedsAfterTrials(operator, ...upgradeTo('3.9.5'))
 
-  expectShortScreen(screen, 15)
+  expectShortScreen(withoutBeginningsAndWaits(screen), 15)
+  expect(listBegunNodes(screen).toSorted()).toEqual(['zk1', 'zk2', 'zk3'])
   expect(await dependents()).toBe(before)
   expect(await onZk2('systemctl is-active exporter')).toContain('active')
   await expectRounds(ensemble, counter, '3.9.5')

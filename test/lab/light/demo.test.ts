@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { notInstalled, unless } from '../../utils/needs.ts'
+import { withoutBeginningsAndWaits } from '../../utils/screen.ts'
 import { command } from '../command.ts'
 import { repository } from '../paths.ts'
 import { down } from '../start-supervisor.ts'
@@ -43,7 +44,7 @@ test(
     expect({ exit, stderr: exit === 0 ? '' : stderr + stdout }).toEqual({ exit: 0, stderr: '' })
     const told = [...stdout.matchAll(/\$ dcosctl ([a-z]+)/g)].map(([, verb]) => verb)
     expect(told).toEqual(['init', 'check', 'backup', 'upgrade', 'upgrade', 'node', 'run', 'restore', 'status'])
-    expect(`${stdout}${stderr}`.split('\n').length, stdout + stderr).toBeLessThan(150)
+    expect(withoutBeginningsAndWaits(stdout + stderr).split('\n').length, stdout + stderr).toBeLessThan(150)
     expect(stdout).not.toContain('export ')
     const input = 'set -e; dcosctl check; ssh -n m2 hostname; curl -fsS m1:8080/v2/apps; lab down'
     const shell = await command([process.execPath, join(repository, 'test/lab/cli.ts'), 'shell', '--dir', dir], {

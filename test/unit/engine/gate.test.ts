@@ -34,6 +34,19 @@ async function overAnswers(
   return { outcome, asked, journaled, seconds: cluster.clock.monotonic() / 1000 }
 }
 
+test('the display learns of a gate before it is asked, and of a step before it starts', async () => {
+  const workstation = new Workstation(new FakeCluster(['m1']))
+  const heard: string[] = []
+
+  await executePlan(plan(stage('only', gate('gate', allServe), note('step'))), 'run-1', {
+    ...workstation.ports,
+    lookingAt: part => heard.push(part),
+    emit: ({ event }) => heard.push(event),
+  })
+
+  expect(heard.slice(1, 6)).toEqual(['gate', 'gate-asked', 'gate-passed', 'note/step', 'step-started'])
+})
+
 test('a gate before a step is told whether that step was tried before', async () => {
   const cluster = new FakeCluster(['m1'])
   const disk: Disk = []

@@ -6,6 +6,7 @@ import type { Duplex } from 'node:stream'
 import { logOperation } from '../../../base/debug-log.ts'
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import type { Secret } from '../../../base/secret.ts'
+import { beginWait } from '../../../base/text/pending-waits.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
 import { type ByteString, JuteReader } from '../../../formats/zookeeper/jute.ts'
 import {
@@ -100,6 +101,7 @@ export class BatchClient {
   readonly #keepaliveTimer: NodeJS.Timeout
   readonly #openResolvers = Promise.withResolvers<void>()
   readonly #usesDigestAuth: boolean
+  readonly #endWait: () => void
   #answeredCount = 0
   #xid = 0
   readonly #frameSplitter = new FrameSplitter()
@@ -122,6 +124,7 @@ export class BatchClient {
   constructor(socket: Duplex, serverName: string, sessionTimeoutMs: number, digestCredentials: Secret | undefined) {
     this.#socket = socket
     this.to = serverName
+    this.#endWait = beginWait({ subject: 'ZooKeeper on', target: serverName })
     this.#sessionTimeoutMs = sessionTimeoutMs
     this.#usesDigestAuth = digestCredentials !== undefined
     this.sessionOpened = this.#openResolvers.promise
@@ -233,6 +236,7 @@ export class BatchClient {
     if (this.#hasSession)
       logOperation({ kind: 'zk', node: this.to, purpose: `batch of ${this.#xid} requests` }, this.#openedAtMs, logText)
     clearInterval(this.#keepaliveTimer)
+    this.#endWait()
     this.#socket.destroy()
     this.#openResolvers.reject(new ZookeeperConnectionLostError(`the connection was lost (${reasonText})`, false))
     for (const pendingRequest of this.#pendingRequests.slice(this.#answeredCount))

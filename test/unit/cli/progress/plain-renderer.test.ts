@@ -1,9 +1,10 @@
 // The few lines of a run that a person follows.
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { beginWait } from '../../../../src/base/text/pending-waits.ts'
 import { createPlainRenderer } from '../../../../src/cli/progress/plain-renderer.ts'
-import type { TimestampedRunEvent } from '../../../../src/engine/events.ts'
-import { expectShortScreen } from '../../../utils/screen.ts'
-import { masterBegins, planOf, preflight, recordedRun, recorder, takeBackup } from './recorded-run.ts'
+import type { RunEvent, RunProgressEvent, TimestampedRunEvent } from '../../../../src/engine/events.ts'
+import { expectShortScreen, withoutBeginningsAndWaits } from '../../../utils/screen.ts'
+import { masterBegins, planOf, preflight, recordedRun, recorder, takeBackup, upgradeAgents } from './recorded-run.ts'
 
 /** Plays the events at their times. */
 function render(events: readonly TimestampedRunEvent[], past: readonly TimestampedRunEvent[] = []): string {
@@ -20,6 +21,28 @@ function render(events: readonly TimestampedRunEvent[], past: readonly Timestamp
   return written.join('')
 }
 
+/** Plays the events, and leaves the renderer open. `pass` returns what is printed in the next seconds. */
+function follow({ told }: ReturnType<typeof recorder>) {
+  vi.useFakeTimers({ now: Date.parse(told.at(-1)?.at ?? '') })
+  onTestFinished(() => void vi.useRealTimers())
+  const written: string[] = []
+  const renderer = createPlainRenderer(text => written.push(text), 200)
+  for (const event of told) renderer.emit(event)
+  const pass = (seconds: number): string => {
+    written.length = 0
+    vi.advanceTimersByTime(seconds * 1000)
+    return written.map(line => line.slice('22:00:00 '.length)).join('')
+  }
+  const emit = (event: RunEvent | RunProgressEvent) => renderer.emit({ ...event, at: new Date().toISOString() })
+  return { pass, emit, lookAt: (part: string) => renderer.lookingAt?.(part) }
+}
+
+function started(agents = 4) {
+  const run = recorder(planOf(agents, agents))
+  run.start()
+  return run
+}
+
 function upgradingM3() {
   const run = recorder(planOf(4))
   run.start()
@@ -34,7 +57,7 @@ test('a run that pauses and is resumed has a line for each stage and node, and f
   const first = render(told.slice(0, pausedAt))
   const resumed = render(told.slice(pausedAt), told.slice(0, pausedAt))
 
-  expectShortScreen(first, 25)
+  expectShortScreen(withoutBeginningsAndWaits(first), 17)
   await expect(`${first}\n${resumed}`).toMatchFileSnapshot('../../../fixtures/golden/run upgrade, plain.txt')
 })
 
@@ -43,7 +66,63 @@ test('a step that takes long is shown with its last output, even if no event com
   run.pass(130)
   run.stepEnds('masters/m3/upgrade', 'done')
 
-  expect(render(run.told)).toMatch(/ \. m3: still at "Upgrade" \(2 min so far\): Fetching packages\n$/)
+  expect(render(run.told)).toMatch(/ \. m3: still at "Upgrade" \(30 s so far\): Fetching packages\n$/)
+})
+
+test('a gate whose first answer takes long is named after 30 s with what it does, and then every 5 min', () => {
+  const { pass, lookAt } = follow(started())
+  lookAt('preflight/masters-can-start')
+  for (const target of ['m1', 'm2']) onTestFinished(beginWait({ subject: 'a command on', target, purpose: 'a trial' }))
+
+  expect(pass(29)).toBe('')
+  expect(pass(1)).toMatch(/^\. still at ".+" \(30 s so far\): waiting for a command on m1, m2 \(a trial\)\n$/)
+  expect(pass(299)).toBe('')
+  expect(pass(1)).toContain('(5 min so far)')
+})
+
+test('a step is timed from its probe, and only the waits of its own node are named', () => {
+  const { pass, emit, lookAt } = follow(started())
+  for (const target of ['m1', 'm3']) onTestFinished(beginWait({ subject: 'the login to', target }))
+  lookAt('masters/m3/upgrade')
+  pass(20)
+  emit({ event: 'step-started', part: 'masters/m3/upgrade' })
+
+  expect(pass(10)).toBe('. m3: still at "Upgrade" (30 s so far): waiting for the login to m3\n')
+})
+
+test('gates that are asked in rounds keep their time, also when one of them passes', () => {
+  const { pass, emit, lookAt } = follow(started())
+  const ask = (gate: string, well: boolean) => {
+    lookAt(`masters/m3/${gate}`)
+    emit({ event: 'gate-asked', part: `masters/m3/${gate}`, verdict: { well, saw: gate, wanted: '' }, secondsLeft: 99 })
+  }
+  for (const seconds of [10, 10]) {
+    ask('all-serving', true)
+    ask('node-is-well', false)
+    pass(seconds)
+  }
+  emit({ event: 'gate-passed', part: 'masters/m3/all-serving', verdict: { well: true, saw: '', wanted: '' } })
+
+  expect(pass(10)).toMatch(/^\. m3: waiting for ".+" \(30 s so far\): node-is-well\n$/)
+})
+
+test('a silence between two parts is explained too', () => {
+  const run = started()
+  preflight(run)
+  const { pass } = follow(run)
+  onTestFinished(beginWait({ subject: 'Mesos on', target: 'm1' }))
+
+  expect(pass(60)).toBe('. still at work (30 s so far): waiting for Mesos on m1\n')
+})
+
+test('many nodes that wait for the same share a line', () => {
+  const run = started(200)
+  const agents = Array.from({ length: 200 }, (_, index) => `a${index + 1}`)
+  upgradeAgents(run, ...agents)
+  const { pass, lookAt } = follow(run)
+  for (const agent of agents) lookAt(`agents/${agent}/node-is-well`)
+
+  expect(pass(300)).toMatch(/^\. a1, a2, a3, a4, a5 and 195 more: still at ".+" \(30 s so far\)\n$/)
 })
 
 test('warnings are shown at once, each as one harmless line, and that of a check only once', () => {
