@@ -61,6 +61,7 @@ ${formatExitCodeHelp({
     }),
   }
 
+  protected override readonly isQuietWithoutTerminal = true
   #isQuiet = false
 
   /** Wraps quiet output at 80 columns, because cron sends it by email. */

@@ -29,6 +29,8 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'a backup failed its read-back; older ones 
     ...buildStoreFlag('all'),
   }
 
+  protected override readonly isQuietWithoutTerminal = true
+
   async run() {
     const { flags } = await this.parse(BackupPrune)
     const { withCluster } = await import('../../src/cluster/open.ts')

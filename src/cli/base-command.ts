@@ -5,7 +5,7 @@ import { showDebugLog } from '../base/debug-log.ts'
 import { DcosctlError, type ErrorCode, exitCodes, usageError } from '../base/errors.ts'
 import { exitEvenIfStoreCallsHang } from '../base/pending-calls.ts'
 import { type Suggestion, setSuggestedConfig } from '../base/text/suggestion.ts'
-import { writeStderr, writeStdout } from '../base/text/terminal.ts'
+import { canRedrawTerminal, writeStderr, writeStdout } from '../base/text/terminal.ts'
 import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
 import { requiredClusterFeatureKey } from './cluster-kinds.ts'
 import {
@@ -70,6 +70,11 @@ export abstract class BaseCommand extends Command {
     }),
   }
 
+  /** True for a command that prints only failures in cron, unless it gets `--plan` or `--progress`. */
+  protected readonly isQuietWithoutTerminal: boolean = false
+
+  #stopReportingWaits: (() => void) | undefined
+
   protected override async init(): Promise<void> {
     await super.init()
     if (asksForVerbose(this.argv, process.env)) showDebugLog()
@@ -93,10 +98,19 @@ export abstract class BaseCommand extends Command {
     if (this.ctor.flags?.until === windowFlag.until && typeof until === 'string')
       Object.assign(parseResult.flags, { until: (await import('./window.ts')).parseWindowEnd(until, Date.now()) })
     setSuggestedConfig(typeof clusterFilePath === 'string' ? clusterFilePath : undefined)
+    if (this.#reportsLongWaits(parseResult.flags))
+      this.#stopReportingWaits ??= (await import('./progress/command-waits.ts')).reportLongCommandWaits()
     return parseResult
   }
 
+  /** A terminal has its own indicator, `jsonl` shares stderr, and `--follow` is meant to wait. */
+  #reportsLongWaits({ quiet, progress, plan, follow }: ParsedValues): boolean {
+    if (canRedrawTerminal(process.stderr) || quiet || progress === 'jsonl' || follow) return false
+    return !this.isQuietWithoutTerminal || Boolean(plan || progress || process.stderr.isTTY)
+  }
+
   protected override async finally(): Promise<void> {
+    this.#stopReportingWaits?.()
     exitEvenIfStoreCallsHang()
   }
 

@@ -68,7 +68,7 @@ const printDelayMs = 5000
 async function getStatusWithProgress(ctx: ClusterContext): Promise<ClusterStatus> {
   const { fullStatus: pendingStatus, soFar: getSoFar } = startStatusQuery(ctx)
   const renderStatusSoFar = async (): Promise<string> => formatStatusPage(await getSoFar(), new Date())
-  const restoreWaitIndicator = hideWaitIndicator()
+  const restoreWaitIndicator = canRedrawTerminal(process.stderr) ? hideWaitIndicator() : undefined
   const progressTimer = canRedrawTerminal(process.stderr)
     ? setInterval(async () => showTransientLines((await renderStatusSoFar()).split('\n')), redrawIntervalMs)
     : setTimeout(
@@ -81,6 +81,6 @@ async function getStatusWithProgress(ctx: ClusterContext): Promise<ClusterStatus
   } finally {
     clearTimeout(progressTimer)
     showTransientLines([])
-    restoreWaitIndicator()
+    restoreWaitIndicator?.()
   }
 }

@@ -1,6 +1,7 @@
 // Waits for another active run, or skips the backup, if you asked for that.
 import { setTimeout as pause } from 'node:timers/promises'
 import { DcosctlError, OperationError } from '../base/errors.ts'
+import { trackWait } from '../base/text/pending-waits.ts'
 import { formatDuration } from '../cluster/config/duration.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { isTransientOutage } from '../cluster/discovery/outage.ts'
@@ -64,7 +65,7 @@ export async function runWhenNotBusy<T>(
     if (idleCheckError instanceof ClusterBusyError) lastBusyError = idleCheckError
     const timeLeftMs = deadlineMs - clock.now()
     if (timeLeftMs <= 0) throw lastBusyError ? skippedError(lastBusyError, busyPolicy.timeoutSeconds) : idleCheckError
-    await clock.pause(Math.min(timeLeftMs, pollIntervalMs))
+    await trackWait({ subject: 'the end of', target: 'another run' }, clock.pause(Math.min(timeLeftMs, pollIntervalMs)))
   }
 }
 

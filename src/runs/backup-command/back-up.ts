@@ -6,6 +6,7 @@ import { planBackup } from '../../backup/create/plan.ts'
 import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
 import { isVerbose } from '../../base/debug-log.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import { trackWait } from '../../base/text/pending-waits.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import { ZooKeeperError } from '../../clients/zookeeper/session/errors.ts'
@@ -95,7 +96,8 @@ async function backUp(
 ): Promise<BackupOutcome & { readonly error: DcosctlError | undefined }> {
   const { file, environment, warn } = notifyOptions
   const busyPolicy = parseBusyPolicy(flags)
-  await pause(getStartDelaySeconds(flags, file.cluster.id) * 1000)
+  const startDelayMs = getStartDelaySeconds(flags, file.cluster.id) * 1000
+  await trackWait({ subject: 'the delay of', target: '--start-within' }, pause(startDelayMs))
   const notifier = await openBackupNotifier(notifyOptions)
   try {
     assertValidRecipients(file)

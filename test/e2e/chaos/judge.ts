@@ -1,5 +1,6 @@
 // The rules that every command keeps, whatever happens to the cluster meanwhile. Pure: an ending goes in, what is wrong with it comes out.
 import type { Ended } from '../../lab/command.ts'
+import { withoutBeginningsAndWaits } from '../../utils/screen.ts'
 
 export interface Told extends Ended {
   readonly args: readonly string[]
@@ -35,7 +36,7 @@ const services = /ZooKeeper|Mesos|Marathon|Metronome|Exhibitor|checks failed|loc
 const runOrBackup = /\b\d{4}-\d\d-\d\dT\d{6}Z-[0-9a-f]{4}\b/
 
 function missing(stderr: string, nodes: readonly string[]): readonly string[] {
-  const [what = '', next = ''] = stderr.split('Try this:')
+  const [what = '', next = ''] = withoutBeginningsAndWaits(stderr).split('Try this:')
   const namesNode = nodes.some(node => new RegExp(`\\b${node}\\b`).test(what))
   return [
     ...(namesNode || services.test(what) || runOrBackup.test(what) ? [] : ['it names no node, service, run or backup']),
