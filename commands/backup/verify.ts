@@ -65,6 +65,8 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' }
     ...buildStoreFlag('all'),
   }
 
+  protected override readonly isQuietWithoutTerminal = true
+
   async run() {
     const { args, flags: parsedFlags } = await this.parse(BackupVerify)
     const flags = withIdentity(parsedFlags)

@@ -70,7 +70,7 @@ export abstract class BaseCommand extends Command {
     }),
   }
 
-  /** True for a command that prints only failures in cron, unless it gets `--plan` or `--progress`. */
+  /** True for a command of cron, which mails what is on stderr. It reports long waits only with `--plan` or `--progress`. */
   protected readonly isQuietWithoutTerminal: boolean = false
 
   #stopReportingWaits: (() => void) | undefined

@@ -3,6 +3,7 @@ import { Config } from '@oclif/core'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import Backup from '../../../../commands/backup/index.ts'
 import BackupPrune from '../../../../commands/backup/prune.ts'
+import BackupVerify from '../../../../commands/backup/verify.ts'
 import NodeLogs from '../../../../commands/node/logs.ts'
 import NodeRestart from '../../../../commands/node/restart.ts'
 import { hideWaitIndicator, withWaitIndicator } from '../../../../src/base/text/waiting.ts'
@@ -75,7 +76,7 @@ test('it is silent during a prompt or a run, whose time does not count', async (
   expect(await pass(1)).toContain('(30 s so far)')
 })
 
-const commands = { NodeRestart, NodeLogs, Backup, BackupPrune }
+const commands = { NodeRestart, NodeLogs, Backup, BackupPrune, BackupVerify }
 
 test.each<[keyof typeof commands, string, boolean]>([
   ['NodeRestart', 'm1', true],
@@ -88,6 +89,7 @@ test.each<[keyof typeof commands, string, boolean]>([
   ['Backup', '--json', false],
   ['Backup', '--plan --quiet', false],
   ['BackupPrune', '--store main', false],
+  ['BackupVerify', '--all', false],
 ])('%s %s says what it waits for: %s', async (name, line, isSaid) => {
   const config = new Config({ root: repository })
   vi.spyOn(config, 'runHook').mockResolvedValue({ successes: [], failures: [] })
