@@ -167,9 +167,12 @@ describe('the master that goes down next', () => {
     const fake = fakeContext()
     fake.node('m1').faults.mesos = 'slow'
     const check = { ask: 'masters-can-lead', masters: fake.masters, stopping: 'm1' } as const
+    vi.useFakeTimers()
+    onTestFinished(() => void vi.useRealTimers())
+    const afterTimeouts = async <T>(verdict: Promise<T>) => vi.runAllTimersAsync().then(() => verdict)
 
-    expect(await verdictOf(fake, check)).toMatchObject({ well: false, unknown: true })
-    expect(await verdictOf(fake, check, true)).toMatchObject({ well: true })
+    expect(await afterTimeouts(verdictOf(fake, check))).toMatchObject({ well: false, unknown: true })
+    expect(await afterTimeouts(verdictOf(fake, check, true))).toMatchObject({ well: true })
   })
 
   test('is not judged before it is reinstalled', async () => {
