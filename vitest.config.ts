@@ -1,9 +1,13 @@
 // Two projects. `unit` needs little but Node, `lab` needs root (test/lab/README.md).
 // A unit test file is tagged `slow` if it takes more than a second, and `heavy` instead if it takes more than six.
-// CI leaves out the files tagged `extended` or `endurance`.
+// CI leaves out the tests tagged `extended` or `endurance`.
+import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { hangLimitMs } from './test/utils/hang-limit.ts'
+
+// For the workers, and all that they start with their environment. It halves the start of a program in TypeScript.
+process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, 'node_modules/.cache/compiled')
 
 /** A fresh clone has no durations, so vitest starts the largest files first. These are small, and take minutes. */
 const longFiles = /\/(released|simulation)\.test\.ts$/
@@ -23,7 +27,7 @@ export default defineConfig({
       { name: 'heavy', description: 'Too slow for `bin/test`. Run by `bin/test --all` and by CI.' },
       { name: 'extended', description: 'Needs a lab of its own, or tries every case. Run by `npm run test:extended`.' },
       { name: 'endurance', description: 'Meant to take hours. Run by `npm run test:endurance`.' },
-      { name: 'rounds', description: 'Also run by `npm run test:endurance`, with more rounds.' },
+      { name: 'rounds', description: 'Also run by `npm run test:endurance`, with more rounds and all combinations.' },
       { name: 'long', description: 'One test may take an hour.', timeout: 3_600_000 },
     ],
     projects: [

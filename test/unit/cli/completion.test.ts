@@ -3,10 +3,10 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { launcher } from '../../utils/launcher.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 import { scratch } from '../../utils/scratch.ts'
 
-const launcher = join(import.meta.dirname, '../../../bin/dcosctl')
 const script = execFileSync(launcher, ['completion', 'bash'], { encoding: 'utf8' })
 
 function completed(...words: readonly string[]): readonly string[] {

@@ -5,9 +5,8 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readSecret } from '../../../src/cluster/config/secret-source.ts'
+import { launcher } from '../../utils/launcher.ts'
 import { fixture } from '../formats/zookeeper/fixtures.ts'
-
-const launcher = join(import.meta.dirname, '../../../bin/dcosctl')
 
 /** The answer is larger than a pipe, so the command is still at work when the signal comes. */
 async function hangUp(program: string, ...args: readonly string[]) {

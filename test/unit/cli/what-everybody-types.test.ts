@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { launcher } from '../../utils/launcher.ts'
 
 test.each([
   ['-h', 0, 'START HERE'],
@@ -16,7 +17,6 @@ test.each([
   ['node add', 2, 'This command needs HOST.\nNothing was changed.'],
   ['node exec m1 --config /nonexistent -- df -h', 2, 'There is no cluster file'],
 ])('dcosctl %s exits with %i and prints "%s"', (line, exit, text) => {
-  const launcher = join(import.meta.dirname, '../../../bin/dcosctl')
   const { status, stdout, stderr } = spawnSync(launcher, line.split(' '), { encoding: 'utf8' })
 
   expect(exit === 0 ? stdout : stderr).toContain(text)

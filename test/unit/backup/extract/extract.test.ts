@@ -16,6 +16,7 @@ import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { getPlainObjectName } from '../../../../src/store/manifest.ts'
 import { WrongIdentityError } from '../../../../src/store/open-object.ts'
 import { readManifest } from '../../../../src/store/read-manifest.ts'
+import { launcher } from '../../../utils/launcher.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { contentOf } from '../../store/content-of.ts'
 import { backup, circumstances, cluster, writerTo } from '../../store/sample-backup.ts'
@@ -207,8 +208,8 @@ test('as it is typed, without a cluster: an unsigned backup must be accepted', a
   writeFileSync(config, JSON.stringify({ cluster, masters, ssh: {}, store: { directory }, encryption: 'none' }))
   const dcosctl = (...args: readonly string[]) =>
     new Promise<{ exit: unknown; stdout: string }>(ended => {
-      const [bin, env] = [join(import.meta.dirname, '../../../../bin/dcosctl'), { PATH: process.env.PATH, HOME: home }]
-      execFile(bin, ['backup', ...args, '--config', config, '--json'], { env }, (error, stdout) =>
+      const env = { PATH: process.env.PATH, HOME: home }
+      execFile(launcher, ['backup', ...args, '--config', config, '--json'], { env }, (error, stdout) =>
         ended({ exit: error?.code ?? 0, stdout }),
       )
     })

@@ -5,6 +5,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { inspectReplicatedLog } from '../../../../src/backup/inspect/replicated-log.ts'
+import { launcher } from '../../../utils/launcher.ts'
 import { temporaryFolder } from '../../formats/replicated-log/folders.ts'
 import {
   action,
@@ -23,7 +24,7 @@ const fixtures = join(root, 'test/fixtures/mesos/replicated-log')
 const recorded = join(fixtures, 'replicated_log.tar.gz')
 
 function dcosctl(...args: readonly string[]) {
-  const run = spawnSync(process.execPath, [join(root, 'bin/run.js'), 'inspect', 'replicated-log', ...args], {
+  const run = spawnSync(launcher, ['inspect', 'replicated-log', ...args], {
     encoding: 'utf8',
   })
   return { stdout: run.stdout, stderr: run.stderr, status: run.status }

@@ -5,13 +5,14 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { Writable } from 'node:stream'
 import { gunzipSync, zstdCompressSync } from 'node:zlib'
 import { afterAll, expect, test } from 'vitest'
 import { z } from 'zod'
 import { type InspectZookeeperFlags, inspectZookeeper } from '../../../../src/backup/inspect/zookeeper.ts'
 import { serializeManifest } from '../../../../src/store/manifest.ts'
+import { launcher } from '../../../utils/launcher.ts'
 import {
   makeFolderWithBadLengthAndStrayLog,
   makeHeaderlessFolder,
@@ -20,20 +21,15 @@ import {
 import { damagedNames, fixture, truth, verdicts, wholeNames } from '../../formats/zookeeper/fixtures.ts'
 import { contentOf } from '../../store/content-of.ts'
 
-const root = resolve(import.meta.dirname, '../../../..')
 const scratch = mkdtempSync(join(tmpdir(), 'inspect-'))
 afterAll(() => rmSync(scratch, { recursive: true }))
 
 /** The command in a process of its own. */
 function dcosctl(...args: readonly string[]) {
-  const { stdout, stderr, status } = spawnSync(
-    process.execPath,
-    [join(root, 'bin/run.js'), 'inspect', 'zookeeper', ...args],
-    {
-      encoding: 'utf8',
-      maxBuffer: 64 * 1024 * 1024,
-    },
-  )
+  const { stdout, stderr, status } = spawnSync(launcher, ['inspect', 'zookeeper', ...args], {
+    encoding: 'utf8',
+    maxBuffer: 64 * 1024 * 1024,
+  })
   return { lines: stdout.split('\n').slice(0, -1), stderr, status }
 }
 
@@ -116,13 +112,7 @@ test('the process itself, where nothing may be trusted: one line without znodes,
 })
 
 test('a reader that has seen enough ends it quietly', async () => {
-  const child = spawn(process.execPath, [
-    join(root, 'bin/run.js'),
-    'inspect',
-    'zookeeper',
-    fixture('3.4.14-stopped'),
-    '--json',
-  ])
+  const child = spawn(launcher, ['inspect', 'zookeeper', fixture('3.4.14-stopped'), '--json'])
   let stderr = ''
   child.stderr.on('data', piece => {
     stderr += String(piece)

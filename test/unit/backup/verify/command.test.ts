@@ -5,6 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { launcher } from '../../../utils/launcher.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { takeBackupAt } from '../../store/history.ts'
 
@@ -20,9 +21,8 @@ function orchard() {
   writeFileSync(config, JSON.stringify(file)) // JSON is YAML
   const verify = (...args: readonly string[]) =>
     new Promise<{ exit: number; stdout: string; stderr: string }>(ended => {
-      const bin = join(import.meta.dirname, '../../../../bin/dcosctl')
       const env = { PATH: process.env.PATH, HOME: folder }
-      execFile(bin, ['backup', 'verify', '--config', config, ...args], { env }, (error, stdout, stderr) =>
+      execFile(launcher, ['backup', 'verify', '--config', config, ...args], { env }, (error, stdout, stderr) =>
         ended({ exit: typeof error?.code === 'number' ? error.code : error ? -1 : 0, stdout, stderr }),
       )
     })

@@ -7,6 +7,7 @@ import { expect, test } from 'vitest'
 import { stringify } from 'yaml'
 import { planBackupBeforeFrameworkChange } from '../../../../src/operations/frameworks/plan-cleanup.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { launcher } from '../../../utils/launcher.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { factsOf } from '../../runbooks/facts.ts'
 
@@ -19,7 +20,6 @@ function type(line: string) {
   const file = { cluster, masters, ssh: {}, store: { directory: folder }, encryption }
   writeFileSync(join(folder, 'dcosctl.yaml'), stringify(file))
   const env = { PATH: process.env.PATH, HOME: folder }
-  const launcher = resolve(import.meta.dirname, '../../../../bin/dcosctl')
   return spawnSync(launcher, line.split(' '), { cwd: folder, env, encoding: 'utf8' })
 }
 

@@ -21,8 +21,6 @@ const next = '2026-11-21T020000Z-0000'
 const here = import.meta.dirname
 const program = join(here, 'program.ts')
 const preload = join(here, 'die-at-file-call.ts')
-/** Halves each start. The run that counts the moments fills it; one that is killed could not. */
-const compileCache = join(tmpdir(), 'dcosctl-compile-cache')
 
 /** A moment of the work: before or after the n-th request or file call. */
 interface Moment {
@@ -115,7 +113,7 @@ async function run(
   address: StoreAddress,
   { dying, dieAt }: { readonly dying?: AbortSignal; readonly dieAt?: string } = {},
 ): Promise<{ readonly killed: boolean; readonly stdout: string }> {
-  const env = { ...process.env, NODE_COMPILE_CACHE: compileCache, ...(dieAt === undefined ? {} : { DIE_AT: dieAt }) }
+  const env = { ...process.env, ...(dieAt === undefined ? {} : { DIE_AT: dieAt }) }
   const counting = address.kind === 'directory' ? ['--import', preload] : []
   const args = [...counting, program, what, JSON.stringify(address), broken]
   const options = { env, killSignal: 'SIGKILL' as const, ...(dying === undefined ? {} : { signal: dying }) }
