@@ -53,6 +53,15 @@ test('where everything can run, a skipped test is a failure', () => {
   })
 })
 
+test('the extended suite counts only its own tests as skipped', () => {
+  const others = [one('b', 'skipped'), { ...one('c', 'skipped'), tags: ['extended', 'endurance'] }]
+  const paths = [reportOf([one('a', 'passed'), ...others, { ...one('d', 'skipped'), tags: ['extended'] }])]
+
+  expect(summaryOf(paths, { runsEverything: false, isExtended: true }).lines.at(-1)).toBe(
+    '1 passed, 0 failed, 1 skipped',
+  )
+})
+
 test('tests of the extended suite are not counted as skipped', () => {
   const paths = [reportOf([one('a', 'passed'), { ...one('b', 'skipped'), tags: ['extended', 'slow'] }])]
 

@@ -34,7 +34,7 @@ interface SummaryOptions {
   readonly runsEverything: boolean
   /** That also holds for tests of the programs that only .ci/run installs. */
   readonly withOptional?: boolean
-  /** The reports are of the extended suite, so its tests were not left out on purpose. */
+  /** The reports are of the extended suite, which leaves out the tests of CI and not its own. */
   readonly isExtended?: boolean
   /** The parts of `bin/test` that were not asked for. */
   readonly partsLeftOut?: readonly string[]
@@ -43,7 +43,7 @@ interface SummaryOptions {
 }
 
 export function summaryOf(paths: readonly string[], options: SummaryOptions): Summary {
-  const { runsEverything, withOptional, isExtended, partsLeftOut = [], failedRuns = [] } = options
+  const { runsEverything, withOptional, isExtended = false, partsLeftOut = [], failedRuns = [] } = options
   const missing = paths.filter(path => !existsSync(path)).map(path => `no report was written: ${path}`)
   const reports = paths
     .filter(path => existsSync(path))
@@ -53,8 +53,9 @@ export function summaryOf(paths: readonly string[], options: SummaryOptions): Su
     })
   const all = reports.flatMap(({ testResults }) => testResults.flatMap(({ assertionResults }) => assertionResults))
   // Left out by choice, on every machine: they have scripts of their own.
-  const leftOutTags = isExtended ? ['endurance'] : ['extended', 'endurance']
-  const tests = all.filter(({ status, tags }) => status !== 'skipped' || !tags?.some(tag => leftOutTags.includes(tag)))
+  const isLeftOut = (tags: readonly string[] = []) =>
+    tags.includes('endurance') || tags.includes('extended') !== isExtended
+  const tests = all.filter(({ status, tags }) => status !== 'skipped' || !isLeftOut(tags))
   const passed = tests.filter(({ status }) => status === 'passed')
   const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed')
   const failures = [...missing, ...reports.flatMap(failuresIn)]
@@ -70,7 +71,9 @@ export function summaryOf(paths: readonly string[], options: SummaryOptions): Su
       ...failures.map(name => `failed: ${name}`),
       ...[...reasons].map(([reason, { length }]) => `skipped ${length}: ${reason}`),
       ...(all.length > tests.length
-        ? [`${all.length - tests.length} more run with: npm run ${leftOutTags.map(tag => `test:${tag}`).join(', ')}`]
+        ? [
+            `${all.length - tests.length} more run with: ${isExtended ? 'bin/test --all, npm run ' : 'npm run test:extended, '}test:endurance`,
+          ]
         : []),
       ...(partsLeftOut.length > 0
         ? [`not run, and not counted below: the ${partsLeftOut.join(' and ')} tests. Run them too with: bin/test --all`]

@@ -1,4 +1,5 @@
-// How much a slow test tries: a sample, or everything under `npm run test:endurance`. Its file needs the tag `rounds`.
+// How much a slow test tries. The functions `choose…` return a sample, or everything under `npm run test:endurance`,
+// for which their file needs the tag `rounds`.
 
 const triesEverything = Boolean(process.env.ENDURANCE)
 
@@ -31,3 +32,6 @@ export const choosePartners = <A, B>(first: A, firsts: readonly A[], seconds: re
 /** Returns one value in `period`. That many consecutive seeds go through all of them. */
 export const chooseShare = <T>(values: readonly T[], period: number): T[] =>
   values.filter((_, index) => triesEverything || (index + suiteSeed) % period === 0)
+
+/** Options of a test in a file that CI runs. They leave a repetition with other values to the extended suite. */
+export const extendedUnless = (isInCi: boolean): { tags?: string[] } => (isInCi ? {} : { tags: ['extended'] })

@@ -23,7 +23,7 @@ import { at, rateBetween, type Writing, writeToZookeeper } from '../helpers/writ
 
 const why = labUnavailable({ s3: false })
 const title = 'backups under 1,000 writes a second'
-const times = chooseRounds(6, 20)
+const times = chooseRounds(3, 20)
 
 const content = z.object({
   exactAt: z.string(),

@@ -1,4 +1,4 @@
-// `npm run test:extended`: runs the files tagged `extended` that have not run on this code yet.
+// `npm run test:extended`: runs the tests tagged `extended`, in the files that have not run on this code yet.
 // Usage: [SUITE_SEED=N] node test/repo/extended/run.ts [--jobs N] [--status] [PART-OF-A-PATH…]
 import { execFileSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -39,7 +39,8 @@ async function runFile(file: string, { report, log }: OutputPaths): Promise<bool
     vitest,
     'run',
     join(repository, file),
-    '--tags-filter=!endurance',
+    '--tags-filter=extended && !endurance',
+    '--fsModuleCache',
     '--no-color',
     '--reporter=verbose',
     '--reporter=json',
@@ -75,7 +76,7 @@ const { values, positionals } = parseArgs({
 if (!/^[1-9]\d*$/.test(values.jobs)) exitWithUsageError(`--jobs must be a number from 1 on, not "${values.jobs}".`)
 
 const tagged = globSync('test/**/*.test.ts', { cwd: repository })
-  .filter(file => /^\/\/ @module-tag extended$/m.test(read(file)))
+  .filter(file => /^\/\/ @module-tag extended$|\bextendedUnless\(/m.test(read(file)))
   .toSorted()
 const unknown = positionals.find(part => !tagged.some(file => file.includes(part)))
 if (unknown !== undefined) exitWithUsageError(`No file of the extended suite has "${unknown}" in its path.`)

@@ -33,7 +33,7 @@ export async function runTests(workspace: string, file: string, title: string | 
   rmSync(report, { force: true })
   const args = [
     ...['node_modules/vitest/vitest.mjs', 'run', file, '--project=unit', '--bail=1', '--fsModuleCache'],
-    ...['--reporter=json', `--outputFile=${report}`],
+    ...['--tags-filter=!extended && !endurance', '--reporter=json', `--outputFile=${report}`],
     ...(title === undefined ? [] : ['--testNamePattern', title.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')]),
   ]
   const vitest = spawn(process.execPath, args, {

@@ -19,6 +19,7 @@ import type { Manifest } from '../../../src/store/manifest.ts'
 import { StoreError } from '../../../src/store/store.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import fc from '../../utils/fast-check.ts'
+import { extendedUnless } from '../../utils/sampling.ts'
 import { type MemoryStore, memoryStore } from './memory-store.ts'
 import { backupsIn, dayMs, type Night, pruneOnce, startFakeClock, writeNight } from './nightly-store.ts'
 import { heldBy, readTruth } from './oracle.ts'
@@ -284,15 +285,22 @@ test('a backup from before a loss that was made good again is not copied and pru
   expect(backupsIn(model.stores.main)).toEqual(model.taken.slice(-1))
 })
 
-test('no prune loses a kind of data, no command promises what is known to be lost, and all agree', async () => {
-  await fc.assert(
-    fc.asyncProperty(history, async ({ keep, events, looksAt }) => {
-      const model = startModel(keep)
-      for (const one of events) await play(model, one)
-      for (const name of names) model.stores[name].isDown = false
-      await expectAgreement(model, looksAt)
-      await prune(model, looksAt, 0)
-    }),
-    { numRuns: Number(process.env.HISTORIES ?? 200) },
+const historiesInCi = 50
+
+for (const numRuns of [historiesInCi, Number(process.env.HISTORIES ?? 200)])
+  test(
+    `in ${numRuns} histories, no prune loses a kind of data, no command promises what is known to be lost, and all agree`,
+    extendedUnless(numRuns === historiesInCi),
+    async () => {
+      await fc.assert(
+        fc.asyncProperty(history, async ({ keep, events, looksAt }) => {
+          const model = startModel(keep)
+          for (const one of events) await play(model, one)
+          for (const name of names) model.stores[name].isDown = false
+          await expectAgreement(model, looksAt)
+          await prune(model, looksAt, 0)
+        }),
+        { numRuns },
+      )
+    },
   )
-})

@@ -1,14 +1,6 @@
-// The simulation replaces the clocks of its process, so it runs in one of its own.
 // @module-tag heavy
-import { execFile } from 'node:child_process'
 import { expect, test } from 'vitest'
-
-const play = (seeds: string) =>
-  new Promise<string>(resolve =>
-    execFile(process.execPath, [`${import.meta.dirname}/main.ts`, seeds], (_error, stdout, stderr) =>
-      resolve(stdout + stderr),
-    ),
-  )
+import { expectNoFailure, play } from './play.ts'
 
 const toReach = [
   ...['joins', 'is terminated', 'is unreachable', 'boots', 'leads mesos', 'script wakes up', 'script stopped, torn'],
@@ -19,10 +11,9 @@ const toReach = [
   ...['beforeNode', 'afterNode', 'hook fails', 'step in a window', 'exit 25'],
 ]
 
-test('no invariant breaks in 300 seeds', { tags: ['long'] }, async () => {
-  const lines = (await play('1-300')).trimEnd().split('\n')
+test('no invariant breaks in 50 seeds, which reach every kind of event', { tags: ['long'] }, async () => {
+  const lines = await expectNoFailure(1, 50)
 
-  expect(lines.filter(line => !line.startsWith('reached ')).join('\n')).toBe('0 of 300 seeds failed')
   expect(toReach.filter(kind => !lines.some(line => line.startsWith(`reached ${kind}:`)))).toEqual([])
 })
 

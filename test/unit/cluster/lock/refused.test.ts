@@ -40,6 +40,7 @@ import { startRun } from '../../../../src/runs/start.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { unless } from '../../../utils/needs.ts'
+import { extendedUnless } from '../../../utils/sampling.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { dialLoopback } from '../../clients/zookeeper/ensemble.ts'
 import { saslPasswords, securedUnavailable, startSecuredServer } from '../../clients/zookeeper/secured.ts'
@@ -280,6 +281,7 @@ describe('whatever a server answers to a write', unless(securedUnavailable), () 
     -1, -2, -3, -5, -6, -7, -8, -12, -13, -14, -100, -101, -102, -103, -108, -111, -113, -114, -115, -118, -119, -120,
     -121, -122, -123, -124, -125, -127, -199,
   ]
+  const codesInCi = [-1, -6, -102, -115, -119, -124, -125, -127, -199]
   function refuse(code: number, ...requests: readonly ('create' | 'multi' | 'sync' | 'get')[]): void {
     for (const request of requests)
       vi.spyOn(ZookeeperSession.prototype, request).mockRejectedValue(toZookeeperError(code, request, ''))
@@ -290,13 +292,18 @@ describe('whatever a server answers to a write', unless(securedUnavailable), () 
       ({ state }) => state.plan.lock,
     )
 
-  test.each(codes)('%i: a backup locks the disks, whether or not the rehearsal has shown it', async code => {
-    refuse(code, 'create')
-    expect(await lockBackup(open())).toBe('reading-without-zookeeper')
+  for (const code of codes)
+    test(
+      `${code}: a backup locks the disks, whether or not the rehearsal has shown it`,
+      extendedUnless(codesInCi.includes(code)),
+      async () => {
+        refuse(code, 'create')
+        expect(await lockBackup(open())).toBe('reading-without-zookeeper')
 
-    refuse(code, 'multi', 'sync')
-    expect(await lockBackup(open())).toBe('reading-without-zookeeper')
-  })
+        refuse(code, 'multi', 'sync')
+        expect(await lockBackup(open())).toBe('reading-without-zookeeper')
+      },
+    )
 
   test('a backup still sees a restore that holds the lock in ZooKeeper', async () => {
     const restore = await lockForPathRestore(open())

@@ -30,6 +30,7 @@ import {
 } from '../../../../src/operations/members/program-scripts.ts'
 import type { ProgramSwitch } from '../../../../src/plan/member-actions.ts'
 import { unless } from '../../../utils/needs.ts'
+import { extendedUnless } from '../../../utils/sampling.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 import { archiveOf, programsOf, topOf } from './archives.ts'
 import { openFolder, shellWith, whyNoRoot, writeFiles } from './shell.ts'
@@ -120,28 +121,30 @@ describe.each(['link', 'folder'] as const)('a %s', layout => {
     expect(statSync(join(home, 'data/version-2/log.1')).ino).toBe(inode)
   })
 
-  test.each(['3.9.5', '3.8.6'])(
-    'that is cut off at any move never starts wrong, and can go on to %s',
-    async version => {
-      let cut = 1
-      for (; ; cut++) {
-        const { home, unpack, switchTo } = await installation(layout)
-        unpack()
-        if (switchTo('3.9.5', { CALLS: join(openFolder(), 'calls'), CUT: String(cut) }).exit === 0) break
+  for (const version of ['3.9.5', '3.8.6'])
+    test(
+      `that is cut off at any move never starts wrong, and can go on to ${version}`,
+      extendedUnless((layout === 'folder') === (version === '3.9.5')),
+      async () => {
+        let cut = 1
+        for (; ; cut++) {
+          const { home, unpack, switchTo } = await installation(layout)
+          unpack()
+          if (switchTo('3.9.5', { CALLS: join(openFolder(), 'calls'), CUT: String(cut) }).exit === 0) break
 
-        if (existsSync(join(home, 'lib'))) {
-          expect(readFileSync(join(home, 'data/version-2/log.1'), 'utf8')).toBe('data')
-          const versions = ['bin/zkServer.sh', 'docs/index.html', 'README.md']
-            .filter(name => existsSync(join(home, name)))
-            .map(name => readFileSync(join(home, name), 'utf8'))
-          for (const each of versions) expect(existsSync(join(home, `lib/zookeeper-${each}.jar`))).toBe(true)
+          if (existsSync(join(home, 'lib'))) {
+            expect(readFileSync(join(home, 'data/version-2/log.1'), 'utf8')).toBe('data')
+            const versions = ['bin/zkServer.sh', 'docs/index.html', 'README.md']
+              .filter(name => existsSync(join(home, name)))
+              .map(name => readFileSync(join(home, name), 'utf8'))
+            for (const each of versions) expect(existsSync(join(home, `lib/zookeeper-${each}.jar`))).toBe(true)
+          }
+          expect(switchTo(version), `cut at ${cut}`).toEqual(ok)
+          expectWhole(home, version)
         }
-        expect(switchTo(version), `cut at ${cut}`).toEqual(ok)
-        expectWhole(home, version)
-      }
-      expect(cut).toBeGreaterThan(8)
-    },
-  )
+        expect(cut).toBeGreaterThan(8)
+      },
+    )
 
   test('is the same after a check, a rehearsal, and an archive that arrived damaged', async () => {
     const { opt, check, rehearse, unpack } = await installation(layout)
