@@ -50,8 +50,9 @@ export default defineConfig({
           include: ['test/lab/**/*.test.ts', 'test/e2e/**/*.test.ts', 'test/security/nodes.test.ts'],
           setupFiles: 'test/utils/suggestions-as-text.ts',
           globalSetup: 'test/e2e/helpers/build-dcosctl.ts',
-          testTimeout: 300_000,
-          hookTimeout: 600_000,
+          // Each command and each wait has a limit of its own, which grows with the load (test/lab/deadline.ts).
+          testTimeout: 10 * hangLimitMs,
+          hookTimeout: 10 * hangLimitMs,
           maxWorkers: 3,
         },
       },

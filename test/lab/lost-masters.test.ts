@@ -23,7 +23,6 @@ const mesos = process.env.LAB_MESOS === 'simulated' ? 'simulated' : bestMesos()
 const missing = labUnavailable({ s3: false }) ?? databasesMissing()
 const patiently = { timeout: 60_000, interval: 1_000 }
 /** For a test that waits twice until CockroachDB has all copies, which takes minutes each time. */
-const long = { timeout: 900_000 }
 
 describe(`masters with ${mesos} Mesos and databases`, unless(missing), () => {
   let folder = ''
@@ -93,7 +92,7 @@ describe(`masters with ${mesos} Mesos and databases`, unless(missing), () => {
     expect(await taskIds()).toEqual(expect.arrayContaining(known))
   })
 
-  test('one that is wiped and installed again joins all three, and an upgraded one stays in them', long, async () => {
+  test('one that is wiped and installed again joins all three, and an upgraded one stays in them', async () => {
     await untilIamHasAllCopies(lab)
     await lab.fault('wipe', 'm2')
     await install('m2')

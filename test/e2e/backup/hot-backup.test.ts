@@ -63,7 +63,7 @@ describe(title, unless(why), () => {
     operator.writeFile({ store: { directory: join(root, 'store') } })
     await untilWell(operator, 300)
     writing = await writeToZookeeper(lab, 'm1', 1000)
-  }, 600_000)
+  })
 
   afterAll(async () => {
     await operator?.close()

@@ -21,7 +21,7 @@ describe('while masters fail and an upgrade runs', unless(labUnavailable({ s3: f
     rmSync(root, { recursive: true, force: true })
   })
 
-  test('every command ends in time, and says what failed and what to do', { timeout: 900_000 }, async () => {
+  test('every command ends in time, and says what failed and what to do', async () => {
     const log: string[] = []
 
     const { told, broken, afterwards } = await runChaosOnLab(lab, join(root, 'store'), {

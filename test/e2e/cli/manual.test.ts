@@ -29,7 +29,7 @@ import { type ExampleOptions, listUntypedExamples, recordOutput, typeExample } f
 
 const missing =
   notInstalled(['tmux']) ?? labUnavailable({ s3: false }) ?? cronUnavailable() ?? archivesUnavailable('3.8.6', '3.9.5')
-const suiteOptions = { timeout: 900_000, ...unless(missing) }
+const suiteOptions = unless(missing)
 const fingerprintPattern = /SHA256:[\w+/]{43}/
 
 /** Short waits, and no limit for the disk that all hosts share with this machine. */

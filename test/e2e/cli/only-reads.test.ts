@@ -56,44 +56,45 @@ async function stateAfterLogouts(lab: Lab): Promise<ReadonlySet<string>> {
   return stateOf(lab)
 }
 
-test('no znode, file, process, unit, task or setting differs afterwards', {
-  timeout: 900_000,
-  ...unless(labUnavailable({ s3: false })),
-}, async () => {
-  const folder = scratch()
-  const lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 1, s3: false })
-  onTestFinished(() => lab.down())
-  const operator = operatorOf(lab)
-  onTestFinished(() => operator.close())
-  await lab.fault('leftovers', 'a1')
-  // DC/OS runs its own checks every minute.
-  for (const { name } of lab.description.nodes) await onNode(lab, name, `systemctl stop '*.timer'`)
-  await untilWell(operator, 180)
-  // Marathon may still be starting tasks, which would count as a change.
-  const allTasksRun = async () =>
-    (await appsOf(lab)).every(
-      ({ instances, tasks }) => tasks.filter(({ state }) => state === 'TASK_RUNNING').length === instances,
-    )
-  await until('all tasks run', 180, allTasksRun, 500)
-  const { user, identityFile, knownHostsFile } = lab.description.ssh
-  const init = `init --master ${user}@${lab.node('m1').address} --identity ${identityFile} --known-hosts ${knownHostsFile} --config found.yaml --store backups --new-age-key age.key`
-  // The first login and the first check must count too, so nothing of dcosctl may be there yet.
-  const before = await stateAfterLogouts(lab)
-  expect([...before].filter(line => /^znode .*"\/dcosctl|^\w+ file \S*dcosctl(?!-lab)/.test(line))).toEqual([])
-  expect(promised).toContain('check --all')
+test(
+  'no znode, file, process, unit, task or setting differs afterwards',
+  unless(labUnavailable({ s3: false })),
+  async () => {
+    const folder = scratch()
+    const lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 1, s3: false })
+    onTestFinished(() => lab.down())
+    const operator = operatorOf(lab)
+    onTestFinished(() => operator.close())
+    await lab.fault('leftovers', 'a1')
+    // DC/OS runs its own checks every minute.
+    for (const { name } of lab.description.nodes) await onNode(lab, name, `systemctl stop '*.timer'`)
+    await untilWell(operator, 180)
+    // Marathon may still be starting tasks, which would count as a change.
+    const allTasksRun = async () =>
+      (await appsOf(lab)).every(
+        ({ instances, tasks }) => tasks.filter(({ state }) => state === 'TASK_RUNNING').length === instances,
+      )
+    await until('all tasks run', 180, allTasksRun, 500)
+    const { user, identityFile, knownHostsFile } = lab.description.ssh
+    const init = `init --master ${user}@${lab.node('m1').address} --identity ${identityFile} --known-hosts ${knownHostsFile} --config found.yaml --store backups --new-age-key age.key`
+    // The first login and the first check must count too, so nothing of dcosctl may be there yet.
+    const before = await stateAfterLogouts(lab)
+    expect([...before].filter(line => /^znode .*"\/dcosctl|^\w+ file \S*dcosctl(?!-lab)/.test(line))).toEqual([])
+    expect(promised).toContain('check --all')
 
-  for (const line of [init, ...promised]) {
-    const { exit, stderr } = await operator.dcosctl(line.split(' '), {
-      timeout: 200,
-    })
-    expect([0, 3], `${line}: ${stderr}`).toContain(exit)
-  }
+    for (const line of [init, ...promised]) {
+      const { exit, stderr } = await operator.dcosctl(line.split(' '), {
+        timeout: 200,
+      })
+      expect([0, 3], `${line}: ${stderr}`).toContain(exit)
+    }
 
-  expect(differences(before, await stateAfterLogouts(lab))).toEqual([])
+    expect(differences(before, await stateAfterLogouts(lab))).toEqual([])
 
-  // The comparison does notice a command that changes something.
-  await operator.dcosctl(['node', 'restart', 'a1', '--reason', 'a test', '--confirm', 'lab'])
-  const changed = differences(before, await stateOf(lab)).join('\n')
-  for (const trace of [/^znode .*"\/dcosctl/m, /^a1 file \/var\/lib\/dcosctl/m, /^a1 process .*mesos/m])
-    expect(changed).toMatch(trace)
-})
+    // The comparison does notice a command that changes something.
+    await operator.dcosctl(['node', 'restart', 'a1', '--reason', 'a test', '--confirm', 'lab'])
+    const changed = differences(before, await stateOf(lab)).join('\n')
+    for (const trace of [/^znode .*"\/dcosctl/m, /^a1 file \/var\/lib\/dcosctl/m, /^a1 process .*mesos/m])
+      expect(changed).toMatch(trace)
+  },
+)

@@ -35,10 +35,7 @@ function terminalOn(lab: Lab) {
 
 const listWithAge = 'age -d -i age.key backups/*/20*/zookeeper/files.tar.zst.age | zstd -d | tar -t'
 
-test('DC/OS, into a folder and into a bucket', {
-  timeout: 900_000,
-  ...unless(missing ?? labUnavailable()),
-}, async () => {
+test('DC/OS, into a folder and into a bucket', unless(missing ?? labUnavailable()), async () => {
   const lab = await startLab({ masters: 1, agents: 1 })
   const { type, untilSucceeds } = terminalOn(lab)
   const ours = init.replace('10.0.0.11', lab.node('m1').address)
@@ -64,7 +61,7 @@ test('DC/OS, into a folder and into a bucket', {
   await type(`${s3} ${verify}`)
 })
 
-test('an ensemble', { timeout: 900_000, ...unless(missing ?? labUnavailable({ s3: false })) }, async () => {
+test('an ensemble', unless(missing ?? labUnavailable({ s3: false })), async () => {
   const lab = await startLab({ hosts: 1, s3: false })
   await startEnsemble(lab, ['zk1'])
   const { type } = terminalOn(lab)

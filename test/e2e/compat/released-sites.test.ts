@@ -35,7 +35,7 @@ const unavailable =
   releasesWith('maintenance')
     .map(releaseUnavailable)
     .find(why => why !== undefined)
-const needing = (reason?: string) => ({ timeout: 1_200_000, ...unless(unavailable ?? reason) })
+const needing = (reason?: string) => unless(unavailable ?? reason)
 const store = { store: { directory: '/home/ops/backups' }, encryption: 'none' }
 const confirm = ['--confirm', 'lab']
 

@@ -174,5 +174,5 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     },
   }
 
-  for (const [title, run] of choosePartners(release, releases, Object.entries(cases))) test(title, run, 1_200_000)
+  for (const [title, run] of choosePartners(release, releases, Object.entries(cases))) test(title, run)
 })

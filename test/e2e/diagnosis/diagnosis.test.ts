@@ -15,7 +15,6 @@ import { type Operator, operatorOf } from '../helpers/operator.ts'
 import { dormantOutages, laterOutages, maintenanceOfAgent, type Outage, outages } from '../helpers/outages.ts'
 
 const noLab = labUnavailable({ s3: false })
-const long = { timeout: 900_000 }
 
 async function type(operator: Operator, command: string) {
   const { exit, stdout, stderr } = await operator.dcosctl(command.split(' '), { timeout: 600 })
@@ -61,7 +60,7 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
       1000,
     )
     await untilNoCause(operator)
-  }, 400_000)
+  })
 
   afterAll(async () => {
     await operator?.close()
@@ -84,7 +83,7 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
     }
   }
 
-  test.each([...dormantOutages, ...outages])('$name', long, outage =>
+  test.each([...dormantOutages, ...outages])('$name', outage =>
     diagnose(outage, async () => {
       if (outage.name.includes('Marathon from Mesos'))
         expect(await type(operator, 'check --before upgrade')).toMatchObject({ exit: 3 })
@@ -108,11 +107,11 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
     await expectAgents('2 active')
   }
 
-  test('an agent that was left down after its maintenance is named, and is no cause', long, leaveAgentInMaintenance)
+  test('an agent that was left down after its maintenance is named, and is no cause', leaveAgentInMaintenance)
 
-  test.each(laterOutages)('$name', long, outage => diagnose(outage))
+  test.each(laterOutages)('$name', outage => diagnose(outage))
 
-  test('the password of the SSH user has expired: that is said once', long, async () => {
+  test('the password of the SSH user has expired: that is said once', async () => {
     await onEach(mastersOf(lab), 'chage -M 90 -d 2001-01-01 core')
     const { top, stdout } = await type(operator, 'status').finally(() => onEach(mastersOf(lab), 'chage -M -1 core'))
 
@@ -120,7 +119,7 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
     expect(stdout.replaceAll(/\s+/g, ' ').match(/has expired/g)).toHaveLength(1)
   })
 
-  test('the share of the store is not mounted', long, async () => {
+  test('the share of the store is not mounted', async () => {
     renameSync(store, `${store}.share`)
     mkdirSync(store)
     const { top } = await type(operator, 'status').finally(() => renameSync(`${store}.share`, store))
@@ -128,46 +127,42 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
     expect(top).toContain('Is it mounted?')
   })
 
-  test(
-    'faults that strike in an upgrade: each pause says its cause, the remedy, and then to resume',
-    long,
-    async () => {
-      const [zookeeper, marathon, agent] = dormantOutages
-      await onEach(marathon.on, marathon.plant)
-      await onEach(agent.on, agent.plant)
+  test('faults that strike in an upgrade: each pause says its cause, the remedy, and then to resume', async () => {
+    const [zookeeper, marathon, agent] = dormantOutages
+    await onEach(marathon.on, marathon.plant)
+    await onEach(agent.on, agent.plant)
 
-      /** Returns the override that `run show` offers, since the pause has no room for it. */
-      async function expectPause(command: string, { says, on, repair }: Outage): Promise<string> {
-        const { stderr } = await type(operator, command)
-        const pause = stderr.slice(stderr.indexOf('Stopped:'))
-        expect(pause.split('\n')[0], stderr).toMatch(says)
-        expect(pause).toMatch(/Try this:\n(?![^\n]*run resume).*dcosctl run resume/s)
-        expect((await type(operator, 'status')).top).toMatch(says)
-        const details = (await type(operator, 'run show')).stdout.replaceAll(/\s+/g, ' ')
-        await onEach(on, repair)
-        await untilNoCause(operator)
-        return /\* ([^*]*): dcosctl run resume --override/.exec(details)?.[1] ?? details
-      }
+    /** Returns the override that `run show` offers, since the pause has no room for it. */
+    async function expectPause(command: string, { says, on, repair }: Outage): Promise<string> {
+      const { stderr } = await type(operator, command)
+      const pause = stderr.slice(stderr.indexOf('Stopped:'))
+      expect(pause.split('\n')[0], stderr).toMatch(says)
+      expect(pause).toMatch(/Try this:\n(?![^\n]*run resume).*dcosctl run resume/s)
+      expect((await type(operator, 'status')).top).toMatch(says)
+      const details = (await type(operator, 'run show')).stdout.replaceAll(/\s+/g, ' ')
+      await onEach(on, repair)
+      await untilNoCause(operator)
+      return /\* ([^*]*): dcosctl run resume --override/.exec(details)?.[1] ?? details
+    }
 
-      expect(await expectPause('upgrade --confirm lab', marathon)).toBe('or continue although the check fails')
-      // An installation gives ZooKeeper its files back, so this one has to strike between two.
-      await onEach(zookeeper.on, `${zookeeper.plant}; systemctl restart --no-block ${zookeeper.unit}`)
-      await expectStatus(operator, zookeeper.says)
-      expect(await expectPause('run resume', zookeeper)).toContain('endangers the quorum')
-      // A gate finds this one while the agent still runs, so it strikes only after an override.
-      expect(await type(operator, 'run resume')).toMatchObject({
-        exit: 20,
-        stderr: expect.stringMatching(/on a1 would not start again: .*old-job\.1\/runs\/latest is damaged/),
-      })
-      await expectPause('run resume --override agents/a1/attributes-kept --reason test', agent)
-    },
-  )
+    expect(await expectPause('upgrade --confirm lab', marathon)).toBe('or continue although the check fails')
+    // An installation gives ZooKeeper its files back, so this one has to strike between two.
+    await onEach(zookeeper.on, `${zookeeper.plant}; systemctl restart --no-block ${zookeeper.unit}`)
+    await expectStatus(operator, zookeeper.says)
+    expect(await expectPause('run resume', zookeeper)).toContain('endangers the quorum')
+    // A gate finds this one while the agent still runs, so it strikes only after an override.
+    expect(await type(operator, 'run resume')).toMatchObject({
+      exit: 20,
+      stderr: expect.stringMatching(/on a1 would not start again: .*old-job\.1\/runs\/latest is damaged/),
+    })
+    await expectPause('run resume --override agents/a1/attributes-kept --reason test', agent)
+  })
 
-  test.each(outages)('beside the paused upgrade: $name', long, outage => diagnose(outage))
+  test.each(outages)('beside the paused upgrade: $name', outage => diagnose(outage))
 
-  test('beside the paused upgrade: an agent was left down after its maintenance', long, leaveAgentInMaintenance)
+  test('beside the paused upgrade: an agent was left down after its maintenance', leaveAgentInMaintenance)
 
-  test('after the upgrade there is no cause', long, async () => {
+  test('after the upgrade there is no cause', async () => {
     const { exit, stderr } = await type(operator, 'run resume')
     // If Marathon had placed tasks on a2, its maintenance has ended them during the run.
     if (exit !== 0) {
@@ -186,7 +181,7 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
     ['a fail-over of Mesos', 'mesos', (node: string) => onNode(lab, node, 'systemctl restart dcos-mesos-master')],
     ['a fail-over of Marathon', 'marathon', (node: string) => onNode(lab, node, 'systemctl restart dcos-marathon')],
     ["a reboot of ZooKeeper's leader", 'zookeeper', (node: string) => lab.fault('reboot', node, 'on')],
-  ] as const)('as soon as `check` passes after %s, there is no cause', long, async (_, service, disturb) => {
+  ] as const)('as soon as `check` passes after %s, there is no cause', async (_, service, disturb) => {
     await disturb((await leadersOf(lab))[service] ?? '')
     await until('`check` has no warning', 180, async () => (await type(operator, 'check --fail-on warning')).exit === 0)
 
@@ -194,7 +189,7 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
   })
 })
 
-test('an ensemble gets causes and changes too', { ...long, ...unless(noLab) }, async () => {
+test('an ensemble gets causes and changes too', unless(noLab), async () => {
   const site = await openSite(3)
   onTestFinished(() => site.close())
   await startEnsemble(site.lab, ['zk1', 'zk2', 'zk3'], { version: '3.8.6' })

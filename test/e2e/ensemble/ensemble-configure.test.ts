@@ -19,7 +19,7 @@ const configure = (flags: string) => ['node', 'configure', ...flags.split(' '), 
 describe.for([
   { version: '3.4.14', dynamic: false },
   { version: '3.9.5', dynamic: true },
-] as const)('node configure on $version', { ...unless(labUnavailable({ s3: false })), timeout: 1_200_000 }, layout => {
+] as const)('node configure on $version', unless(labUnavailable({ s3: false })), layout => {
   const { version } = layout
   let site: Site
   let ensemble: Ensemble

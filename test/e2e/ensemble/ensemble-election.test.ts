@@ -68,7 +68,7 @@ const hold = () => require(port === '2181' ? 'net' : 'tls').connect({ host, port
 for (let i = 0; i < 12; i++) hold()`
 
 describe('an ensemble', unless(labUnavailable({ s3: false })), () => {
-  test('stops no member while folders, names or ports would fail an election', { timeout: 300_000 }, async () => {
+  test('stops no member while folders, names or ports would fail an election', async () => {
     const { lab, ensemble, onAll, type, setInClusterFile } = await start({ dynamic: true, dataLogDir: '/srv/log' }, 4)
     setInClusterFile('patience.cluster.within', '2s')
     expect(await type('check members-can-lead')).toEqual(says(0, /tried on 3 members $/))
@@ -115,37 +115,32 @@ describe('an ensemble', unless(labUnavailable({ s3: false })), () => {
     { version: '3.4.14', secured: 'SASL' },
     { version: '3.8.6', secured: 'SASL' },
     { version: '3.9.5', secured: 'TLS' },
-  ] as const)(
-    'of $version with $secured between its members is not harmed by probes',
-    { timeout: 300_000 },
-    async each => {
-      const { lab, ensemble, onAll, type, restartWith, installCertificates } = await start({ version: each.version })
-      if (each.secured === 'TLS') {
-        installCertificates()
-        await restartWith([
-          'sslQuorum=true',
-          ...['hostnameVerification=false', ...stores].map(line => `ssl.quorum.${line}`),
-        ])
-      } else {
-        await onAll(`echo '${jaas}' >/etc/jaas.conf
+  ] as const)('of $version with $secured between its members is not harmed by probes', async each => {
+    const { lab, ensemble, onAll, type, restartWith, installCertificates } = await start({ version: each.version })
+    if (each.secured === 'TLS') {
+      installCertificates()
+      await restartWith([
+        'sslQuorum=true',
+        ...['hostnameVerification=false', ...stores].map(line => `ssl.quorum.${line}`),
+      ])
+    } else {
+      await onAll(`echo '${jaas}' >/etc/jaas.conf
         sed -i 's,bin/java ,&-Djava.security.auth.login.config=/etc/jaas.conf ,' /etc/systemd/system/zookeeper.service
         systemctl daemon-reload`)
-        await restartWith(quorumSasl)
-      }
-      const readEpoch = () => onNode(lab, 'zk1', 'cat /var/lib/zookeeper/version-2/currentEpoch')
-      const epoch = await readEpoch()
+      await restartWith(quorumSasl)
+    }
+    const readEpoch = () => onNode(lab, 'zk1', 'cat /var/lib/zookeeper/version-2/currentEpoch')
+    const epoch = await readEpoch()
 
-      // A listener gives up after three errors.
-      for (let round = 0; round < 4; round++)
-        expect(await type('check members-can-lead')).toEqual(says(0, /3 members $/))
+    // A listener gives up after three errors.
+    for (let round = 0; round < 4; round++) expect(await type('check members-can-lead')).toEqual(says(0, /3 members $/))
 
-      expect(await readEpoch()).toBe(epoch)
-      expect(await type(restart('--members --verbose'))).toEqual(says(0, /\(tried on zk\d, zk\d and zk\d/))
-      await ensemble.untilServing()
-    },
-  )
+    expect(await readEpoch()).toBe(epoch)
+    expect(await type(restart('--members --verbose'))).toEqual(says(0, /\(tried on zk\d, zk\d and zk\d/))
+    await ensemble.untilServing()
+  })
 
-  test('at maxClientCnxns is asked another way, and is otherwise unknown', { timeout: 400_000 }, async () => {
+  test('at maxClientCnxns is asked another way, and is otherwise unknown', async () => {
     const { lab, ensemble, onAll, type, setInClusterFile, restartWith, installCertificates } = await start({})
     const ca = installCertificates()
     const startLeak = async (port: number) => {
@@ -181,9 +176,7 @@ describe('an ensemble', unless(labUnavailable({ s3: false })), () => {
     expect(await type(restart('zk1'))).toEqual(says(10, /maxClientCnxns/))
   })
 
-  test('is backed up, and not changed, while its settings differ from the cluster file', {
-    timeout: 300_000,
-  }, async () => {
+  test('is backed up, and not changed, while its settings differ from the cluster file', {}, async () => {
     const { lab, ensemble, onAll, type } = await start({}, 4)
     const outOfDate = /The cluster file is out of date.*dcosctl init --zookeeper/
     await onAll(`cp ${config} /root/zoo.cfg`)
@@ -219,7 +212,7 @@ describe('an ensemble', unless(labUnavailable({ s3: false })), () => {
     expect(await type(restart('zk1'))).toEqual(says(10, outOfDate))
   })
 
-  test('is checked without sudo', { timeout: 300_000 }, async () => {
+  test('is checked without sudo', async () => {
     const site = await openSite(3)
     onTestFinished(() => site.close())
     const { lab } = site

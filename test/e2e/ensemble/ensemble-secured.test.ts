@@ -21,7 +21,7 @@ const jaas = `Server { org.apache.zookeeper.server.auth.DigestLoginModule requir
 Client { org.apache.zookeeper.server.auth.DigestLoginModule required username="kafka" password="${password}"; };`
 
 describe('a secured ensemble', unless(labUnavailable({ s3: false })), () => {
-  test('is backed up and restored, with a login and without', { timeout: 900_000 }, async () => {
+  test('is backed up and restored, with a login and without', async () => {
     const [site, folder] = [await openSite(3), scratch()]
     onTestFinished(() => site.close())
     const { lab } = site

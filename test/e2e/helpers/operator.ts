@@ -10,7 +10,7 @@ import type { clusterFileSchema } from '../../../src/cluster/config/schema.ts'
 import type { JournalRecord } from '../../../src/engine/journal.ts'
 import { readJournal } from '../../../src/engine/journal-file.ts'
 import { type Ended, exitStatus } from '../../lab/command.ts'
-import { until } from '../../lab/deadline.ts'
+import { allowing, until } from '../../lab/deadline.ts'
 import type { Lab } from '../../lab/lab.ts'
 import { upgradeScriptPath, upgradeTarget } from '../../lab/services/upgrade-script-path.ts'
 import { hasKeyAlready } from '../../utils/signing.ts'
@@ -23,7 +23,7 @@ interface TypeOptions {
   readonly input?: string
   /** A command that gets dcosctl and its arguments as its own, such as `nohup`. */
   readonly through?: readonly string[]
-  /** Seconds; after them the command is killed and the promise rejected. */
+  /** Seconds, and more on a busy machine; after them the command is killed and the promise rejected. */
   readonly timeout?: number
 }
 
@@ -147,10 +147,11 @@ export function operatorOf(lab: Lab, { name = 'desk', file = {}, env: own = {} }
     writeFile,
     async dcosctl(args, { timeout = 120, ...rest } = {}) {
       const typed = start(args, rest)
-      const late = AbortSignal.timeout(timeout * 1000)
+      const seconds = Math.round(allowing(timeout))
+      const late = AbortSignal.timeout(seconds * 1000)
       late.addEventListener('abort', () => typed.kill('SIGKILL'))
       const ended = await typed.ended
-      if (late.aborted) throw new Error(`no end after ${timeout} s: dcosctl ${args.join(' ')}\n${typed.output}`)
+      if (late.aborted) throw new Error(`no end after ${seconds} s: dcosctl ${args.join(' ')}\n${typed.output}`)
       return ended
     },
     runs,

@@ -27,7 +27,7 @@ export function recoverySite(options: LabOptions, file: (folder: string) => Part
     await untilWell(site.operator, 180)
     await putEtcdKey(lab, '/key', 'old')
     await addIamUser(lab, 'old-user')
-  }, 400_000)
+  })
 
   afterAll(async () => {
     await site.operator?.close()

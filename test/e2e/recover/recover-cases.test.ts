@@ -17,7 +17,6 @@ import { all, drive, untilTold } from '../helpers/run-story.ts'
 
 const app = { cmd: 'sleep 1000000', cpus: 0.1, mem: 32, instances: 1 }
 const missing = labUnavailable({ s3: false }) ?? databasesMissing()
-const long = { timeout: 900_000 }
 
 describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
   const site = recoverySite({ masters: 3, agents: 2 })
@@ -31,55 +30,51 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
       .flatMap(states => states.split('\n'))
       .filter(state => state.startsWith('activ')).length
 
-  test(
-    'two are lost: what was written after the backup survives, though dcosctl is killed in each stage',
-    long,
-    async () => {
-      const { lab, operator } = site
-      for (const master of mastersOf(lab)) await lab.fault('exhibitor-tls', master)
-      await untilWell(operator, 180)
-      await type('backup')
-      await on('m3', `${znode('m3')} create /after backup`)
-      await putEtcdKey(lab, '/key', 'newer')
-      await putApp(lab, '/newer', app)
-      const tasks = await site.readTasks()
-      const fingerprints = await site.lose('m1', 'm2')
-      const recover = 'recover latest --accept empty-machine --accept lose-newer-users --reason fire'
-      await type(`recover latest ${fingerprints}`, 10)
-      const plan = JSON.parse((await operator.dcosctl(`${recover} --plan --json`.split(' '))).stdout)
-      expect(plan.summary.lines[0]).toContain('from m3')
+  test('two are lost: what was written after the backup survives, though dcosctl is killed in each stage', async () => {
+    const { lab, operator } = site
+    for (const master of mastersOf(lab)) await lab.fault('exhibitor-tls', master)
+    await untilWell(operator, 180)
+    await type('backup')
+    await on('m3', `${znode('m3')} create /after backup`)
+    await putEtcdKey(lab, '/key', 'newer')
+    await putApp(lab, '/newer', app)
+    const tasks = await site.readTasks()
+    const fingerprints = await site.lose('m1', 'm2')
+    const recover = 'recover latest --accept empty-machine --accept lose-newer-users --reason fire'
+    await type(`recover latest ${fingerprints}`, 10)
+    const plan = JSON.parse((await operator.dcosctl(`${recover} --plan --json`.split(' '))).stdout)
+    expect(plan.summary.lines[0]).toContain('from m3')
 
-      let typed = drive(operator, `${recover} --confirm lab`.split(' '))
-      for (const { id } of plan.stages.slice(1)) {
-        const isOfStage = ({ part }: { part: string }) => part.startsWith(`${id}/`)
-        const hasSteps = !['masters', 'agents', 'after'].includes(id)
-        await (hasSteps
-          ? untilTold(typed, 'step-started', isOfStage, 240)
-          : untilTold(typed, 'gate-passed', isOfStage, 240))
-        typed.kill('SIGKILL')
-        await typed.ended
-        if (id === 'data') {
-          await lab.fault('reboot', 'm1')
-          expect(await runningUnits('dcos-exhibitor', 'dcos-mesos-master', 'dcos-marathon', 'dcos-etcd')).toBe(0)
-        }
-        if (id === 'iam') expect(await runningUnits('dcos-marathon', 'dcos-adminrouter')).toBe(0)
-        typed = drive(operator, ['run', 'resume'])
+    let typed = drive(operator, `${recover} --confirm lab`.split(' '))
+    for (const { id } of plan.stages.slice(1)) {
+      const isOfStage = ({ part }: { part: string }) => part.startsWith(`${id}/`)
+      const hasSteps = !['masters', 'agents', 'after'].includes(id)
+      await (hasSteps
+        ? untilTold(typed, 'step-started', isOfStage, 240)
+        : untilTold(typed, 'gate-passed', isOfStage, 240))
+      typed.kill('SIGKILL')
+      await typed.ended
+      if (id === 'data') {
+        await lab.fault('reboot', 'm1')
+        expect(await runningUnits('dcos-exhibitor', 'dcos-mesos-master', 'dcos-marathon', 'dcos-etcd')).toBe(0)
       }
-      const { exit, stderr } = await typed.ended
+      if (id === 'iam') expect(await runningUnits('dcos-marathon', 'dcos-adminrouter')).toBe(0)
+      typed = drive(operator, ['run', 'resume'])
+    }
+    const { exit, stderr } = await typed.ended
 
-      expect(exit, stderr).toBe(0)
-      expect(await on('m1', 'cat /var/lib/lab/install-executions | wc -l')).toBe('1')
-      for (const node of mastersOf(lab)) expect(await on(node, `${znode(node)} get /after`)).toBe('backup')
-      expect(await site.readDatabases()).toEqual({
-        keys: ['newer', 'newer', 'newer'],
-        users: expect.arrayContaining(['old-user']),
-      })
-      expect(await site.readTasks()).toEqual(tasks)
-      await site.expectWorkingCluster('/second')
-    },
-  )
+    expect(exit, stderr).toBe(0)
+    expect(await on('m1', 'cat /var/lib/lab/install-executions | wc -l')).toBe('1')
+    for (const node of mastersOf(lab)) expect(await on(node, `${znode(node)} get /after`)).toBe('backup')
+    expect(await site.readDatabases()).toEqual({
+      keys: ['newer', 'newer', 'newer'],
+      users: expect.arrayContaining(['old-user']),
+    })
+    expect(await site.readTasks()).toEqual(tasks)
+    await site.expectWorkingCluster('/second')
+  })
 
-  test('two were installed by hand beside the survivor, and `status` leads to the recovery', long, async () => {
+  test('two were installed by hand beside the survivor, and `status` leads to the recovery', async () => {
     // A master that started last lacks the registry's last write until the next one, and would be behind the backup.
     const { mesos = '' } = await leadersOf(site.lab)
     await on(mesos, `curl -fsS -d '{"windows":[]}' http://${site.lab.node(mesos).address}:5050/maintenance/schedule`)
@@ -104,7 +99,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     await site.expectWorkingCluster('/beside')
   })
 
-  test('all were installed by hand as a new cluster, and the first recovery is abandoned', long, async () => {
+  test('all were installed by hand as a new cluster, and the first recovery is abandoned', async () => {
     const { lab, operator } = site
     await type('backup')
     const [tasks, databases] = [await site.readTasks(), await site.readDatabases()]
@@ -147,7 +142,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     await site.expectWorkingCluster('/third')
   })
 
-  test('an upgrade fails on the masters, and they return to the old version', long, async () => {
+  test('an upgrade fails on the masters, and they return to the old version', async () => {
     const { lab, operator } = site
     const tasks = await site.readTasks()
     const upgrade = drive(operator, ['upgrade', '--confirm', 'lab'])
@@ -178,7 +173,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
 describe(`with ${bestMesos()} Mesos, the only master`, unless(missing), () => {
   const site = recoverySite({ masters: 1, agents: 1, profiles: { m1: ['el7'] } })
 
-  test('is lost on CentOS 7, and comes back', long, async () => {
+  test('is lost on CentOS 7, and comes back', async () => {
     await site.type('backup')
     const [tasks, databases] = [await site.readTasks(), await site.readDatabases()]
     const fingerprint = await site.lose('m1')
@@ -193,7 +188,7 @@ describe(`with ${bestMesos()} Mesos, the only master`, unless(missing), () => {
 describe('with Kafka on an agent', unless(missing), () => {
   const site = recoverySite({ masters: 1, agents: 1, mesos: 'simulated' })
 
-  test('--kafka-brokers brings back every message, also of a topic that is newer than the backup', long, async () => {
+  test('--kafka-brokers brings back every message, also of a topic that is newer than the backup', async () => {
     const { lab, type } = site
     const kafka = await startKafkaOn([lab.node('a1')], `${lab.node('m1').address}:2181/kafka`)
     await kafka.run('create:old:1', 'fill:old:before:2')

@@ -14,7 +14,7 @@ import { agentsOf, mastersOf } from '../helpers/lab-cluster.ts'
 import { recoverySite } from '../helpers/recovery-site.ts'
 import { drive, untilTold } from '../helpers/run-story.ts'
 
-const needs = { ...unless(labUnavailable({ s3: false }) ?? databasesMissing()), timeout: 900_000 }
+const needs = unless(labUnavailable({ s3: false }) ?? databasesMissing())
 const recover = 'recover latest --confirm lab --reason fire --accept empty-machine'
 const addressesOf = (lab: Lab) => mastersOf(lab).map(node => lab.node(node).address)
 

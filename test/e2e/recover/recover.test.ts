@@ -28,7 +28,7 @@ describe(`with ${bestMesos()} Mesos, a lost cluster`, unless(missing), () => {
     expect(await type(`recover latest ${identity} --confirm lab`, 10)).toContain('needs no recovery')
   })
 
-  test('comes back with its tasks, its etcd key, its user and its files', { timeout: 600_000 }, async () => {
+  test('comes back with its tasks, its etcd key, its user and its files', async () => {
     // The agent remembers a fencing token that is lost with the masters.
     await on('a1', "mkdir -p -m 700 /var/lib/dcosctl && echo '5000 a-lost-run' >/var/lib/dcosctl/token")
     const [signer] = /SHA256:[\w+/]{43}/.exec(await type('backup show latest')) ?? []

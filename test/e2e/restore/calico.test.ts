@@ -9,7 +9,6 @@ import { recoverySite } from '../helpers/recovery-site.ts'
 
 const plugin = 'dcos-calico-libnetwork-plugin'
 const turnOn = 'mkdir -p /opt/mesosphere/etc/calico && touch /opt/mesosphere/etc/calico/calico_enabled'
-const long = { timeout: 600_000 }
 
 describe("Docker's Calico network", unless(labUnavailable({ s3: false }) ?? databasesMissing()), () => {
   const site = recoverySite({ masters: 1, agents: 1 })
@@ -20,7 +19,7 @@ describe("Docker's Calico network", unless(labUnavailable({ s3: false }) ?? data
   const untilPluginRuns = () =>
     until('the plugin runs', 60, async () => (await on('a1', `systemctl is-active ${plugin} || true`)) === 'active')
 
-  test('is created again after the restore of a backup that lacks it', long, async () => {
+  test('is created again after the restore of a backup that lacks it', async () => {
     await type('backup')
     await on('m1', turnOn)
     await on(
@@ -38,7 +37,7 @@ describe("Docker's Calico network", unless(labUnavailable({ s3: false }) ?? data
     await untilPluginRuns()
   })
 
-  test('keeps its id in a restore, which restarts the plugin', long, async () => {
+  test('keeps its id in a restore, which restarts the plugin', async () => {
     await type('backup')
     const [network, pid] = [await listNetworks(), await readPluginPid()]
 
@@ -49,7 +48,7 @@ describe("Docker's Calico network", unless(labUnavailable({ s3: false }) ?? data
     expect(await readPluginPid()).not.toBe(pid)
   })
 
-  test('keeps its id in a recovery', long, async () => {
+  test('keeps its id in a recovery', async () => {
     const [network, pid] = [await listNetworks(), await readPluginPid()]
     const fingerprint = await site.lose('m1')
 

@@ -8,7 +8,6 @@ import { unless } from '../../utils/needs.ts'
 import { recoverySite } from '../helpers/recovery-site.ts'
 import { drive, untilTold } from '../helpers/run-story.ts'
 
-const long = { timeout: 600_000 }
 const patience = {
   cluster: { within: '4m', every: '1s', steady: '0s' },
   master: { within: '4m', every: '1s', steady: '1s' },
@@ -30,7 +29,7 @@ describe('with a real CockroachDB', unless(labUnavailable({ s3: false }) ?? data
   const kill = (node: string) =>
     on(node, 'systemctl stop --no-block dcos-cockroach; systemctl kill -s KILL dcos-cockroach || :')
 
-  test('a restore names what changed, and brings back every value', long, async () => {
+  test('a restore names what changed, and brings back every value', async () => {
     const read = () => runIamSql(site.lab, 'TABLE users; TABLE configs; TABLE "group";')
     await runIamSql(site.lab, awkwardData)
     const before = await read()
@@ -52,28 +51,23 @@ describe('with a real CockroachDB', unless(labUnavailable({ s3: false }) ?? data
     expect(await read()).toBe(before)
   })
 
-  test(
-    'a master is not reinstalled until another one, which has joined with an empty disk, has its copies',
-    long,
-    async () => {
-      await untilIamHasAllCopies(site.lab)
-      await on('m3', 'systemctl stop dcos-cockroach; rm -r /var/lib/dcos/cockroach/*; systemctl start dcos-cockroach')
+  test('a master is not reinstalled until another one, which has joined with an empty disk, has its copies', async () => {
+    await untilIamHasAllCopies(site.lab)
+    await on('m3', 'systemctl stop dcos-cockroach; rm -r /var/lib/dcos/cockroach/*; systemctl start dcos-cockroach')
 
-      const typed = drive(site.operator, 'node reinstall m2 --confirm lab'.split(' '))
-      await untilTold(typed, 'step-started', ({ part }) => part === 'install/node', 300)
-      const copiesOn = (node: string) =>
-        on(node, "curl -fsS 127.0.0.1:8090/_status/vars | sed -n 's/^replicas{.*} //p'")
-      const [onFirst, onJoined] = await Promise.all([copiesOn('m1'), copiesOn('m3')])
-      const { exit, stderr } = await typed.ended
+    const typed = drive(site.operator, 'node reinstall m2 --confirm lab'.split(' '))
+    await untilTold(typed, 'step-started', ({ part }) => part === 'install/node', 300)
+    const copiesOn = (node: string) => on(node, "curl -fsS 127.0.0.1:8090/_status/vars | sed -n 's/^replicas{.*} //p'")
+    const [onFirst, onJoined] = await Promise.all([copiesOn('m1'), copiesOn('m3')])
+    const { exit, stderr } = await typed.ended
 
-      expect(Number(onJoined)).toBeGreaterThan(0)
-      expect(onJoined).toBe(onFirst)
-      expect(stderr.replaceAll(/\s+/g, ' ')).toContain("m3 has no copies of CockroachDB's data yet")
-      expect(exit, stderr).toBe(0)
-    },
-  )
+    expect(Number(onJoined)).toBeGreaterThan(0)
+    expect(onJoined).toBe(onFirst)
+    expect(stderr.replaceAll(/\s+/g, ' ')).toContain("m3 has no copies of CockroachDB's data yet")
+    expect(exit, stderr).toBe(0)
+  })
 
-  test('once a lost master is reinstalled, the database can do without another one', long, async () => {
+  test('once a lost master is reinstalled, the database can do without another one', async () => {
     await untilIamHasAllCopies(site.lab)
     await type(`node trust m2 ${await site.lose('m2')}`)
 
@@ -83,7 +77,7 @@ describe('with a real CockroachDB', unless(labUnavailable({ s3: false }) ?? data
     await expect.poll(() => listIamUsers(site.lab, 'm2'), { timeout: 60_000 }).toHaveLength(253)
   })
 
-  test('`check` fails without a majority, although the last member counts no missing copies', long, async () => {
+  test('`check` fails without a majority, although the last member counts no missing copies', async () => {
     await kill('m2')
     const metrics = () => on('m1', "curl -fsS 127.0.0.1:8090/_status/vars | grep -E '^ranges_un' | cut -d' ' -f2")
     await expect

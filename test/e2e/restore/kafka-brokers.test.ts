@@ -42,7 +42,7 @@ const repeatedSeed =
     ({ changes }) => changes.some(({ verb }) => verb === 'create') && changes.every(({ verb }) => verb !== 'delete'),
   )?.seed ?? firstSeed
 
-describe('restore --kafka-brokers', { ...unless(labUnavailable({ s3: false })), timeout: 600_000 }, () => {
+describe('restore --kafka-brokers', unless(labUnavailable({ s3: false })), () => {
   let site: Site
   let ensemble: Ensemble
   let kafka: Kafka

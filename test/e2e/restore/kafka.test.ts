@@ -19,7 +19,7 @@ import { suggestionsIn } from '../helpers/suggestions.ts'
 const members = ['zk1', 'zk2', 'zk3']
 const unwrap = (text: string) => text.replaceAll(/\s+/g, ' ')
 
-describe('applications on an ensemble', { ...unless(labUnavailable({ s3: false })), timeout: 600_000 }, () => {
+describe('applications on an ensemble', unless(labUnavailable({ s3: false })), () => {
   let site: Site
   let ensemble: Ensemble
   let kafka: Kafka

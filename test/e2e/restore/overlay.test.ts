@@ -11,9 +11,7 @@ import { onNode } from '../helpers/lab-cluster.ts'
 import { operatorOf, untilWell } from '../helpers/operator.ts'
 
 describe('with simulated Mesos', unless(labUnavailable({ s3: false })), () => {
-  test("a restore and `check` name the agents that the master has given each other's subnets", {
-    timeout: 600_000,
-  }, async () => {
+  test("a restore and `check` name the agents that the master has given each other's subnets", {}, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'dcosctl-overlay-'))
     const lab = await labUp({ dir: join(folder, 'lab'), masters: 1, agents: 2, s3: false, mesos: 'simulated' })
     const operator = operatorOf(lab)

@@ -8,7 +8,7 @@ import { labUnavailable } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
 import { openSite, restoreAll, succeeds } from '../helpers/ensemble-site.ts'
 
-const options = { ...unless(labUnavailable({ s3: false })), timeout: 900_000 }
+const options = unless(labUnavailable({ s3: false }))
 
 test('10 whole restores in a row leave no lock', options, async () => {
   const site = await openSite(1)

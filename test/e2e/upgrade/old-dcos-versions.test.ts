@@ -27,7 +27,7 @@ async function clusterAt(version: string) {
 }
 
 describe('an upgrade', unless(labUnavailable({ s3: false })), () => {
-  test('from 1.10 to 1.11 waits for the checks of dcos-diagnostics', { timeout: 600_000 }, async () => {
+  test('from 1.10 to 1.11 waits for the checks of dcos-diagnostics', async () => {
     const { lab, operator, versions } = await clusterAt('1.10.11')
 
     const typed = drive(operator, ['upgrade', '--confirm', 'lab'])
@@ -41,9 +41,7 @@ describe('an upgrade', unless(labUnavailable({ s3: false })), () => {
     expect(await onNode(lab, 'a1', 'ls /opt/mesosphere/bin')).not.toContain('dcos-check-runner')
   })
 
-  test('from 2.0.2 skips the broken 2.0.3, with Exhibitor behind TLS and without SSH forwarding', {
-    timeout: 600_000,
-  }, async () => {
+  test('from 2.0.2 skips the broken 2.0.3, with Exhibitor behind TLS and without SSH forwarding', {}, async () => {
     const { lab, operator, versions } = await clusterAt('2.0.2')
     for (const master of mastersOf(lab)) await lab.fault('exhibitor-tls', master)
     for (const node of [...mastersOf(lab), 'a1']) await lab.fault('no-forwarding', node)

@@ -54,7 +54,7 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
     operator.writeFile({ patience: { ...patience, cluster: { within: '3s', every: '1s', steady: '0s' } } })
   }
 
-  test('a backup and a whole upgrade leave every task as it is', { timeout: 900_000 }, async () => {
+  test('a backup and a whole upgrade leave every task as it is', async () => {
     const before = [await listRunningTasks(lab), await listProcesses()]
 
     expect(await type('backup')).toMatchObject({ exit: 0 })
