@@ -2,7 +2,6 @@
 // @module-tag slow
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readSecret } from '../../../src/cluster/config/secret-source.ts'
 import { launcher } from '../../utils/launcher.ts'

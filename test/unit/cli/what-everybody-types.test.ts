@@ -1,7 +1,6 @@
 // Words that people know from other tools.
 // @module-tag slow
 import { spawnSync } from 'node:child_process'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { launcher } from '../../utils/launcher.ts'
 

@@ -2,7 +2,7 @@
 // @module-tag slow
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { stringify } from 'yaml'
 import { planBackupBeforeFrameworkChange } from '../../../../src/operations/frameworks/plan-cleanup.ts'
