@@ -165,7 +165,11 @@ testReleasesWith('rollout', [
       await finish(['run', 'resume'], '3.9.5')
       await finish(rollback, '3.8.6')
 
-      await type([...upgradeTo(lab, ensureArchive('3.9.5', { isBroken: true })), ...confirm], 21)
+      const broken = [...upgradeTo(lab, ensureArchive('3.9.5', { isBroken: true })), ...confirm]
+      // Since 0.6.0, a trial finds the fault before a member does.
+      const hasTrials = releasesWith('members').includes(release)
+      await type(broken, hasTrials ? 20 : 21)
+      if (hasTrials) await type(['run', 'resume', '--override', 'start/trial', '--reason', 'a test'], 21)
       await finish(rollback, '3.8.6')
     },
   },
