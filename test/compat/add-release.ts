@@ -10,6 +10,8 @@ import { recordCluster } from './record/cluster.ts'
 import { recordConnect } from './record/connect.ts'
 import { recordEnsemble } from './record/ensemble.ts'
 import { recordMaintenance } from './record/maintenance.ts'
+import { recordMembers } from './record/members.ts'
+import { recordPatching } from './record/patching.ts'
 import { createRecorder, pack, type Recorder } from './record/recorder.ts'
 import { recordRecovery } from './record/recovery.ts'
 import { recordRollout } from './record/rollout.ts'
@@ -32,6 +34,12 @@ const recordings: Readonly<Record<Site, Recording>> = {
     lab: { masters: 1, agents: 1, s3: false, databases: true },
     logName: 'made-recovery.log',
     record: recordRecovery,
+  },
+  members: { lab: { hosts: 5, s3: false }, logName: 'made-members.log', record: recordMembers },
+  patching: {
+    lab: { masters: 1, agents: 2, s3: false, databases: true },
+    logName: 'made-patching.log',
+    record: recordPatching,
   },
 }
 

@@ -46,6 +46,8 @@ const savedPlans: Readonly<Record<Site, readonly string[]>> = {
   rollout: ['upgrade-by-command.json', 'upgrade-from-archive.json'],
   connect: ['restore-path.json', 'restore-zookeeper.json'],
   recovery: ['restore-etcd.json', 'restore-iam.json'],
+  members: ['restore-from-other-cluster.json', 'restore-with-brokers.json'],
+  patching: ['upgrade-by-zones.json'],
 }
 
 describe.each(releasedSites)('a saved plan of %s, %s', (release, site) => {
@@ -75,6 +77,8 @@ const unsavedPlans: Readonly<Partial<Record<Site, readonly string[]>>> = {
   maintenance: ['prepare-upgrade', 'reinstall-node'],
   rollout: ['restart-members'],
   recovery: ['recover'],
+  members: ['configure-members', 'change-membership'],
+  patching: ['maintain-nodes', 'free-disk', 'recover'],
 }
 
 describe.each(releasedSites.filter(([, site]) => site in unsavedPlans))('the journals of %s, %s', (release, site) => {

@@ -29,6 +29,7 @@ const versions: Readonly<Record<string, string>> = {
   b3218cff: '0.3.0',
   '335216ac': '0.4.0',
   '2b2694d2': '0.5.0',
+  '2d6c1255': '0.6.0',
 }
 
 // The bundle, as it is installed, starts in a fraction of the sources' time.
@@ -174,7 +175,8 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
   })
 
   /** Those that need no cluster; test/e2e asks all of them in the lab. */
-  const offline = /^(backup-(list|show|verify|diff|diff-stat)|run-(list|show|log)|inspect-.*|error-(usage|no-backup))$/
+  const offline =
+    /^(backup-(list|show|verify|diff|diff-stat)|run-(list|show|log)|inspect-.*|apps-lint|error-(usage|no-backup))$/
   const recorded = findAnswerFolders(release, site)
     .filter(folder => folder !== 'json-paused')
     .flatMap(folder => recordedOf(release, folder))

@@ -1,3 +1,12 @@
 /** The control hosts that `releases/` keeps of a release, each as `SITE.tar.zst`. Earlier releases have fewer. */
-export const sites = ['host', 'maintenance', 'ensemble', 'rollout', 'connect', 'recovery'] as const
+export const sites = [
+  'host',
+  'maintenance',
+  'ensemble',
+  'rollout',
+  'connect',
+  'recovery',
+  'members',
+  'patching',
+] as const
 export type Site = (typeof sites)[number]

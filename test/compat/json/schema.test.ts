@@ -1,9 +1,19 @@
 // @module-tag slow
 // JSON for programs only grows: the code keeps to the schema, and the schema has all that releases printed.
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { exitCodes, getLegacyErrorCode } from '../../../src/base/errors.ts'
 import { isException } from '../exceptions.ts'
-import { findAnswerFolders, type Recorded, recordedOf, releasedSites, root } from '../releases.ts'
+import {
+  findAnswerFolders,
+  type Recorded,
+  recordedOf,
+  releasedSites,
+  releases,
+  releasesFolder,
+  root,
+} from '../releases.ts'
 import { missingIn, readSchema, unknownTo } from './schema.ts'
 import { schemaOfCode } from './schema-of-code.ts'
 
@@ -15,6 +25,18 @@ test('every command answers with the fields of the schema', () => {
   expect(missingIn(now, schema), 'Programs read these. Print them beside their new names.').toEqual([])
   expect(missingIn(schema, now), 'These are new. Add them:  npm run json-schema').toEqual([])
 })
+
+const schemaPathOf = (release: string) => join(releasesFolder, release, 'schema.yaml')
+
+// This also keeps the fields that no recorded answer has.
+test.each(releases.filter(release => existsSync(schemaPathOf(release))))(
+  'the schema has all of that of %s',
+  release => {
+    const gone = missingIn(schema, readSchema(schemaPathOf(release)))
+
+    expect(gone.filter(found => !isException(release, found))).toEqual([])
+  },
+)
 
 test('another name, type or word is noticed', () => {
   const before = { check: { '.': ['object'], '.well': ['boolean'], '.count': ['number'], '.is': ['"up"'] } }
@@ -30,6 +52,14 @@ function answerName({ name, words }: Recorded): string {
   return Object.keys(schema).findLast(command => `${words} `.startsWith(`${command} `)) ?? words
 }
 
+/** A run that pauses prints `error` beside its result. The schema has that field once, for all commands. */
+function unknownInAnswer(name: string, answer: unknown): readonly string[] {
+  if (!(answer instanceof Object && 'error' in answer) || schema[name]?.['.error'])
+    return unknownTo(schema, name, answer)
+  const { error, ...result } = answer
+  return [...unknownTo(schema, name, result), ...unknownTo(schema, 'error', { error })]
+}
+
 describe.each(releasedSites)('%s, %s', (release, site) => {
   // Znodes are printed as text, for speed. ../released.test.ts asks for them again.
   const recorded = findAnswerFolders(release, site)
@@ -38,7 +68,7 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
 
   test('the schema has every field and every fixed word that it printed', () => {
     const unknown = recorded.flatMap(each =>
-      [each.answer ?? []].flat().flatMap(one => unknownTo(schema, answerName(each), one)),
+      [each.answer ?? []].flat().flatMap(one => unknownInAnswer(answerName(each), one)),
     )
 
     expect(recorded.length).toBeGreaterThan(site === 'host' ? 25 : 5)

@@ -14,8 +14,8 @@ export const schemaPath: string = join(import.meta.dirname, 'schema.yaml')
 const mapValues = <A, B>(of: Record<string, A>, change: (value: A) => B): Record<string, B> =>
   Object.fromEntries(Object.entries(of).map(([key, value]) => [key, change(value)]))
 
-export function readSchema(): Schema {
-  const stored: Record<string, Record<string, string>> = parse(readFileSync(schemaPath, 'utf8'))
+export function readSchema(path: string = schemaPath): Schema {
+  const stored: Record<string, Record<string, string>> = parse(readFileSync(path, 'utf8'))
   return mapValues(stored, places => mapValues(places, kinds => kinds.split(' | ')))
 }
 

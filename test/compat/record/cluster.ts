@@ -16,6 +16,7 @@ export async function recordCluster(lab: Lab, recorder: Recorder, commit: string
   for (const folder of ['backups-age', 'backups-main', 'backups-nas']) mkdirSync(join(home, folder), { mode: 0o700 })
 
   writeFileSync(kept('commands.json'), `${JSON.stringify(await surfaceOf(releasedDcosctl(commit)), null, 1)}\n`)
+  copyFileSync(join(releasedDcosctl(commit), 'test/compat/json/schema.yaml'), kept('schema.yaml'))
 
   // Cluster files and keys.
   await until('the first master answers', 60, async () => {

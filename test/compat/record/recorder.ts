@@ -46,6 +46,7 @@ export function createRecorder(host: ControlHost, output: string, logName: strin
     },
     async record(folder, name, args) {
       const { exit, stdout } = await host.dcosctl([...args, '--json'])
+      console.log(`exit ${exit}: dcosctl ${args.join(' ')} --json`)
       mkdirSync(kept(folder), { recursive: true })
       writeFileSync(kept(folder, `${name}.json`), stdout)
       appendFileSync(kept(folder, 'COMMANDS'), `${exit} dcosctl ${args.join(' ')} --json  # ${name}\n`)

@@ -53,8 +53,9 @@ export async function recordRollout(lab: Lab, recorder: Recorder): Promise<void>
   await record('run-resume', 'run', 'resume')
   await untilHealthy()
 
-  // The server of this archive does not start, so the run pauses at the first member.
+  // This archive's server does not start, so the run pauses at its trial, and after the override at the first member.
   await type(...upgradeTo(lab, ensureArchive('3.9.5', { isBroken: true })), '--confirm', 'lab')
+  await type('run', 'resume', '--override', 'start/trial', '--reason', 'museum')
   await record('status', 'status')
   await record('rollback-plan', 'run', 'rollback', '--plan')
   await record('run-list', 'run', 'list')
