@@ -3,8 +3,8 @@
 
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { Config } from '@oclif/core'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { type Command, Config } from '@oclif/core'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import { listConfigLocations, loadClusterFile } from '../../src/cluster/config/load.ts'
 import { decodeJournal } from '../../src/engine/journal.ts'
@@ -34,11 +34,27 @@ const versions: Readonly<Record<string, string>> = {
 
 // The bundle, as it is installed, starts in a fraction of the sources' time.
 let program = ''
-beforeAll(() => {
+let sources: Config
+beforeAll(async () => {
   program = buildIntoNewFolder()
+  sources = await Config.load(root)
 })
 afterAll(() => rmSync(program, { recursive: true }))
 const hostOf: typeof hostWithProgram = (release, site) => hostWithProgram(release, site, program)
+
+/**
+ * Runs a command in this process, since a start for each run and store would take longer than their reading. The recorded
+ * answers below are asked of the bundle.
+ */
+async function ask(home: string, id: 'backup:list' | 'run:show', clusterFile: string, ...args: readonly string[]) {
+  for (const name of Object.keys(process.env).filter(name => /^(DCOSCTL|XDG)_/.test(name))) vi.stubEnv(name, undefined)
+  vi.stubEnv('HOME', home)
+  process.exitCode = undefined
+  const Loaded = (await sources.findCommand(id, { must: true }).load()) as unknown as CommandClass
+  const answer = await new Loaded([...args, '--config', join(home, clusterFile), '--json'], sources).run()
+  return { exit: process.exitCode ?? 0, answer: JSON.parse(JSON.stringify(answer)) }
+}
+type CommandClass = new (argv: readonly string[], config: Config) => Command
 
 const foldersIn = (path: string): readonly string[] => readdirSync(path).filter(name => /^\d{4}-/.test(name))
 
@@ -62,7 +78,7 @@ describe.each(releases)('%s', release => {
   const kept = (...path: readonly string[]) => join(releasesFolder, release, ...path)
 
   test('every command, argument and flag is still there', async () => {
-    const { commands } = await Config.load(root)
+    const { commands } = sources
     const now = new Map(commands.map(command => [command.id, command]))
     const gone: string[] = []
     for (const [id, was] of Object.entries(json(kept('commands.json')) as Record<string, (typeof commands)[number]>)) {
@@ -95,7 +111,7 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
       for (const [name, { directory }] of Object.entries<{ directory: string }>({ main: store, ...copies })) {
         const from = ['--config', config, '--store', name]
         const stored = foldersIn(join(directory, 'lab'))
-        const { answer: list } = await dcosctl('backup', 'list', ...from)
+        const { answer: list } = await ask(home, 'backup:list', config, '--store', name)
         expect(list.damaged).toEqual([])
         expect(list.whole.map(({ backup }: { backup: string }) => backup).toSorted()).toEqual(stored)
 
@@ -154,23 +170,23 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
   })
 
   test('its runs are shown as they were left', async () => {
-    const { home, dcosctl } = hostOf(release, site)
+    const { home } = hostOf(release, site)
     const runs = join(home, '.local/state/dcosctl/lab/runs')
     for (const run of foldersIn(runs)) {
       decodeJournal(readFileSync(join(runs, run, 'journal.jsonl')), run)
-      expect((await dcosctl('run', 'show', run)).exit).toBe(0)
+      expect((await ask(home, 'run:show', 'dcosctl.yaml', run)).exit).toBe(0)
     }
   })
 
   test('its runs are shown as they were when their process was killed', async () => {
-    const { home, dcosctl } = hostOf(release, site)
+    const { home } = hostOf(release, site)
     const killed = readdirSync(home).filter(name => name.startsWith('state-of-killed-'))
 
     expect(killed).not.toEqual([])
     for (const folder of killed) {
       const [run = ''] = foldersIn(join(home, folder))
       cpSync(join(home, folder), join(home, '.local/state/dcosctl/lab/runs'), { recursive: true })
-      expect(await dcosctl('run', 'show', run)).toMatchObject({ exit: 0, answer: { run } })
+      expect(await ask(home, 'run:show', 'dcosctl.yaml', run)).toMatchObject({ exit: 0, answer: { run } })
     }
   })
 
