@@ -9,6 +9,7 @@ import { parse } from 'yaml'
 import { listConfigLocations, loadClusterFile } from '../../src/cluster/config/load.ts'
 import { decodeJournal } from '../../src/engine/journal.ts'
 import { buildIntoNewFolder } from '../e2e/helpers/build-dcosctl.ts'
+import { extendedUnless } from '../utils/sampling.ts'
 import { exceptions, isException } from './exceptions.ts'
 import {
   findAnswerFolders,
@@ -104,6 +105,9 @@ describe.each(releases)('%s', release => {
 })
 
 describe.each(releasedSites)('%s, %s', (release, site) => {
+  /** CI opens what every release stored, but repeats the commands of only the oldest and the newest. */
+  const sampled = extendedUnless([0, -1].some(index => Object.values(versions).at(index) === versions[release]))
+
   test('its backups open whole, in every store', async () => {
     const { home, dcosctl } = hostOf(release, site)
     for (const config of readdirSync(home).filter(name => name.endsWith('.yaml'))) {
@@ -126,7 +130,7 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
     }
   })
 
-  test('its newest backup is extracted', async () => {
+  test('its newest backup is extracted', sampled, async () => {
     const { home, dcosctl } = hostOf(release, site)
     const key = 'keys/THROW-AWAY-age.key'
     const flags = ['--accept', 'unsigned-backup', '--accept', 'plain-backup', '--reason', 'old']
@@ -153,7 +157,7 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
     return host
   }
 
-  test('its backups are as good as they were: verify exits as it did', async () => {
+  test('its backups are as good as they were: verify exits as it did', sampled, async () => {
     const { dcosctl } = await signedHost()
     expect((await dcosctl('backup', 'verify', '--all', '--no-record')).exit).toBe(0)
   })
@@ -197,7 +201,7 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
     .filter(folder => folder !== 'json-paused')
     .flatMap(folder => recordedOf(release, folder))
   for (const { name, exit, words, answer } of recorded.filter(each => offline.test(each.name)))
-    test(`\`${words} --json\` prints what it did, and exits with ${exit}`, async () => {
+    test(`\`${words} --json\` prints what it did, and exits with ${exit}`, sampled, async () => {
       const { dcosctl } = await (name === 'backup-verify' ? signedHost() : hostOf(release, site))
       const now = await dcosctl(...words.split(' '))
       const fields = [...lost(answer, now.answer), ...otherValues(answer, now.answer)]
