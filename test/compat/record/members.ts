@@ -7,6 +7,7 @@ import { stringify } from 'yaml'
 import { superUserSetting } from '../../e2e/helpers/membership.ts'
 import { startKafka } from '../../lab/applications/kafka.ts'
 import { type Ensemble, startEnsemble } from '../../lab/ensemble/ensemble.ts'
+import type { LayoutOptions } from '../../lab/ensemble/layout.ts'
 import type { Lab } from '../../lab/lab.ts'
 import { credentials } from '../../lab/load/record.ts'
 import { loginFlags, type Recorder } from './recorder.ts'
@@ -23,7 +24,7 @@ const approved = ['--reason', 'museum', '--confirm', 'lab']
 
 /** Starts three members that allow reconfig, and writes their cluster file. The lab needs two more hosts. */
 async function setUpMembers(lab: Lab, { host, type, untilHealthy }: Recorder): Promise<Ensemble> {
-  const layout = { version: '3.9.5', dynamic: true, settings: [superUserSetting] } as const
+  const layout = { version: '3.9.5', dynamic: true, settings: [superUserSetting] } satisfies LayoutOptions
   const ensemble = await startEnsemble(lab, ['zk1', 'zk2', 'zk3'], layout)
   await type('init', '--zookeeper', lab.node('zk1').address, '--name', 'lab', ...loginFlags)
   writeFileSync(join(host.home, 'keys/zookeeper-auth'), credentials, { mode: 0o600 })
