@@ -47,7 +47,17 @@ export const getPruneRules = ({ file }: Pick<ClusterContext, 'file'>, retentionR
 /** A listing serves one deletion for each this many backups in it. Otherwise a prune's time would grow with their square. */
 const backupsPerUse = 50
 
-/** A restore that has begun to read this backup always shows. */
+/** Whether a restore has begun to read this backup, or one that the decisions rely on is gone. */
+async function hasListingBecomeUnsafe(ctx: ClusterContext, store: Store, backup: string): Promise<boolean> {
+  const { name: clusterName } = ctx.file.cluster
+  const reliedOn = [...getCache(ctx).readBacks].flatMap(([name, { kind }]) => (kind === 'intact' ? name : []))
+  const [restoreRecords, manifests] = await Promise.all([
+    Array.fromAsync(store.list(getRestoreRecordKey(clusterName, backup))),
+    Promise.all(reliedOn.map(name => readManifest(store, clusterName, name))),
+  ])
+  return restoreRecords.length > 0 || !manifests.every(read => 'manifest' in read)
+}
+
 async function listBeforeDeleting(
   ctx: ClusterContext,
   store: Store,
@@ -55,9 +65,7 @@ async function listBeforeDeleting(
 ): Promise<readonly AssessedBackup[]> {
   const pruneCache = getCache(ctx)
   const { cache, listing } = pruneCache
-  const restoreRecordKey = getRestoreRecordKey(ctx.file.cluster.name, backup)
-  if (listing && --listing.usesLeft > 0 && (await Array.fromAsync(store.list(restoreRecordKey))).length === 0)
-    return listing.backups
+  if (listing && --listing.usesLeft > 0 && !(await hasListingBecomeUnsafe(ctx, store, backup))) return listing.backups
   const { assessed } = await (await getBackupCatalog({ ...ctx, store: async () => store }, { cache })).all()
   pruneCache.listing = { backups: assessed, usesLeft: Math.floor(assessed.length / backupsPerUse) }
   return assessed

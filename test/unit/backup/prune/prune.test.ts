@@ -9,6 +9,7 @@ import type { ClusterContext } from '../../../../src/cluster/context/cluster-con
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
+import { deleteBackup } from '../../../../src/store/backup-folder.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { recordBackupUsedForRestore } from '../../../../src/store/restored.ts'
@@ -417,4 +418,19 @@ test('a large store is not listed for each deletion, and a restore that begins m
 
   const left = await readdir(join(root, 'orchard'))
   expect([first, second, third].filter(backup => left.includes(backup))).toEqual([third])
+})
+
+test('a large store is listed again once the backup that was read back is gone', async () => {
+  const hours = Array.from({ length: 150 }, (_, hour) =>
+    new Date(Date.UTC(2026, 10, 1, hour)).toISOString().slice(0, 13),
+  )
+  const backups = await Promise.all(hours.map(hour => takeBackupAt(store, cluster, hour)))
+  const ctx = worldOf(store, { hourly: 148 })
+  const actions = await actionsOf(ctx)
+
+  for (const action of actions.slice(0, 1)) await carryOut(action, ctx)
+  await deleteBackup(store, cluster, backups.at(-1) ?? '')
+  for (const action of actions.slice(1)) await carryOut(action, ctx)
+
+  expect(await readdir(join(root, 'orchard'))).toContain(backups[1])
 })
