@@ -185,7 +185,7 @@ export const buildMemberRolloutNotes = ({ noUnitNodes, accepted, downState }: Me
     downState?.noMemberServes
       ? stopNote('No member serves now. So one that does not serve stops without waiting for the others.')
       : isAccepted(accepted, outageRisk)
-        ? stopNote('Clients have no service while a server is down without which there is no quorum.')
+        ? stopNote('While a server that the quorum needs is stopped, clients have no service.')
         : stopNote(
             'Clients keep their sessions and move to another member. When the leader stops, all wait for an election.',
           ),

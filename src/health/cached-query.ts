@@ -14,7 +14,7 @@ import {
   SudoRefusedError,
 } from '../clients/ssh/errors.ts'
 import { getOrCreate } from '../cluster/context/cache.ts'
-import { EmptyMasterError, OtherClusterIdError, WrongMachineError } from '../cluster/context/dcos-kind.ts'
+import { EmptyMasterError, OtherClusterIdError } from '../cluster/context/dcos-kind.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
 import {
   AwaitingQuorumError,
@@ -22,6 +22,7 @@ import {
   ZookeeperUnaskableError,
 } from '../cluster/discovery/zookeeper-server.ts'
 import { ZookeeperHangsUpError } from '../cluster/discovery/zookeeper-socket.ts'
+import { WrongMachineError } from '../cluster/host/wrong-machine.ts'
 import { StoreError } from '../store/store.ts'
 import type { QueryFailure, QueryResult } from './cluster-status.ts'
 

@@ -29,7 +29,7 @@ import { metricsHistoryFile } from './history.ts'
 import { toCheckCommandJson } from './json.ts'
 import { formatChecksAsJunit, formatChecksAsPrometheus } from './machine-formats.ts'
 import { takeMetricsReading } from './metrics-readings.ts'
-import { failedChecksError, formatCheckTable, formatFailedChecksPage } from './report.ts'
+import { failedChecksError, formatCheckTable, formatFailedChecksPage, withoutRepeatedLoginErrors } from './report.ts'
 import { getHealthStrategyForClusterKind } from './strategy.ts'
 
 interface CheckFlags extends ConfigFlag {
@@ -100,6 +100,7 @@ export async function runCheckCommand(
       error !== undefined &&
       causes.length > 0 &&
       results.every(({ healthy, severity, cause }) => healthy || cause || !isSeverityAtLeast(severity, failOnSeverity))
+    const rows = withoutRepeatedLoginErrors(results, causes)
     const rendererByFormat = {
       prometheus: () => formatChecksAsPrometheus(clusterIdentity, results, gauges),
       junit: () => formatChecksAsJunit(clusterIdentity.name, results, failOnSeverity),
@@ -107,10 +108,10 @@ export async function runCheckCommand(
         [
           ...formatCauseSection([...causes, ...silentLosses]),
           all
-            ? formatFailedChecksPage(results, failOnSeverity, colours)
+            ? formatFailedChecksPage(rows, failOnSeverity, colours)
             : shouldHideCheckTable
               ? 'To see each check, add --verbose.'
-              : formatCheckTable(results, colours),
+              : formatCheckTable(rows, colours),
           ...warningLines,
           ...(silentLosses.length > 0
             ? ['', 'About backups, try this:', ...formatBulletPoints(listSuggestedCommandsForCauses(silentLosses))]

@@ -15,10 +15,22 @@ import { colourize } from '../base/text/terminal.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
 import { formatCauseSuffix, listSuggestedCommandsForCauses } from './causes/format-causes.ts'
-import { fullDiskCauseIds } from './causes/hosts.ts'
+import { fullDiskCauseIds, noLoginRule } from './causes/hosts.ts'
 import type { DiagnosedCause } from './cluster-status.ts'
 import { listNodesWithoutLogin } from './format-status.ts'
 import type { HealthCheck, HealthCheckResult } from './health-check.ts'
+
+/** Every check of a node fails for the reason that its login was refused for, which stands above the table. */
+export const withoutRepeatedLoginErrors = (
+  checkResults: readonly HealthCheckResult[],
+  causes: readonly DiagnosedCause[],
+): readonly HealthCheckResult[] =>
+  checkResults.map(result => ({
+    ...result,
+    saw: causes
+      .filter(({ id }) => id === noLoginRule.id)
+      .reduce((saw, { says }) => saw.replaceAll(says.replace(/\.$/, ''), 'no login'), result.saw),
+  }))
 
 export function formatCheckTable(checkResults: readonly HealthCheckResult[], useColours: boolean): string {
   const tableRows = checkResults.flatMap(checkResult => {

@@ -19,6 +19,7 @@ import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
 import { buildNodeLogsCommand, suggestUnitRestart } from '../dcos/units.ts'
 import { describeNonDcosZnodes } from '../dcos/znodes.ts'
 import { dcosServiceLayout } from '../host/service-layout.ts'
+import { WrongMachineError } from '../host/wrong-machine.ts'
 import { createTunnelledClientPort } from './client-port.ts'
 import { type ClusterNode, getSshTarget, listMasterNames } from './cluster-context.ts'
 import type { ClusterKindAdapter } from './cluster-kind.ts'
@@ -76,9 +77,6 @@ const scriptTimeoutMs = 30_000
  * A master whose machine has no DC/OS role or cluster id. It can't be used, so it counts as unreachable, and work that
  * doesn't need it continues.
  */
-/** The machine has another address, role or cluster id than its node. */
-export class WrongMachineError extends DcosctlError {}
-
 export class EmptyMasterError extends NodeUnreachableError {}
 
 /** The machine has the node's address and role, but the id of another cluster, such as a newly installed one. */

@@ -1,11 +1,13 @@
 // Verifies that a machine is the member named in the cluster file, even while its server is stopped.
 
-import { DcosctlError, refusedError } from '../../base/errors.ts'
+import { refusedError } from '../../base/errors.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 import { isLoopbackHost, isWildcardAddress, normalizeHost, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { EnsembleMember } from '../config/schema.ts'
+import { WrongMachineError } from '../host/wrong-machine.ts'
 import {
   compareWithMember,
   type InspectedMemberHost,
@@ -67,6 +69,10 @@ export function describeSettingsDifference(
 export const suggestRenewingMembers = ({ host: sshHost, address }: EnsembleMember): Suggestion =>
   suggest`copy \`members\` from a new file; with your SSH flags:  dcosctl init --zookeeper ${sshHost ?? address} --config new.yaml`
 
+/** A container that is removed leaves its anonymous volumes behind, and the next one gets new ones. */
+export const suggestEarlierVolumes = ({ dataDir, dataLogDir = dataDir }: EnsembleMember): string =>
+  `recreate its container with the data in ${formatFullList([...new Set([dataDir, dataLogDir])])} mounted as before`
+
 /**
  * Checks that the machine's address, myid, folders and port match the cluster file, and returns its setup. Of a running
  * server, those count that it uses. Members may have been added or replaced, as long as it is the same ensemble.
@@ -79,7 +85,11 @@ export async function verifyMemberIdentity(
   inspectionUser: InspectionUser,
 ): Promise<InspectedMemberHost> {
   const buildRefusalError = (message: string, ...suggestions: readonly (Suggestion | false)[]) =>
-    new DcosctlError('REFUSED', { what: message, state: 'Nothing was changed on it.', next: omitFalse(...suggestions) })
+    new WrongMachineError('REFUSED', {
+      what: message,
+      state: 'Nothing was changed on it.',
+      next: omitFalse(...suggestions),
+    })
   const renewSuggestion = prefixSuggestion('if the ensemble has changed, ', suggestRenewingMembers(expectedMember))
   const pendingLinkOptions: RunScriptOptions = {
     purpose: "following the links to ZooKeeper's files",
@@ -126,6 +136,9 @@ export async function verifyMemberIdentity(
   if (mismatchMessages.length === 0) return inspection
   throw buildRefusalError(
     `The machine that answers as ${expectedMember.name} is not the one in the cluster file: ${mismatchMessages.join('; ')}.`,
+    inspection.container !== undefined &&
+      inspection.dataDir !== expectedMember.dataDir &&
+      `if it has lost its volumes, ${suggestEarlierVolumes(expectedMember)}`,
     renewSuggestion,
   )
 }

@@ -8,20 +8,24 @@ const exitCodesOfStop = ['0', '143']
 /** A container that was restarted and has run for less than this is taken to fail again. */
 const youngSeconds = 10
 
-/** These take the place of what systemd says of a unit. */
-interface ContainerDiagnostics {
-  readonly container: string
+/** What systemd says of a unit, or a runtime of a container. */
+export interface ServiceProcessDiagnostics {
+  /** The name of its container, which then stands for the unit. */
+  readonly container?: string
+  /** `restarting` means that the service exited or failed to start, and is being started again. */
   readonly state: 'running' | 'frozen' | 'restarting' | 'stopped'
+  /** The time since the service started or stopped. */
   readonly seconds: number | undefined
-  readonly exit: ProcessExit | undefined
+  /** The last words of the process that ended, or else an error of a running one that does not listen. */
   readonly log: string | undefined
+  readonly exit?: ProcessExit | undefined
 }
 
 /** Parses what `sayContainer` prints. Returns nothing if there is no container, or its runtime does not answer. */
 export function parseContainerDiagnostics(
   { getValue, getValues }: KeyValues,
   redact: (logText: string) => string,
-): Partial<ContainerDiagnostics> {
+): Partial<ServiceProcessDiagnostics> {
   const [container, status, exitCode = '', wasOutOfMemory, restarts, ...times] = getValue('container')?.split(' ') ?? []
   if (!container || !/^[\w.-]+$/.test(container)) return {}
   if (status === 'unknown') return { container }

@@ -4,13 +4,12 @@ import { readScript, type ScriptVariables, withVariables } from '../../base/shel
 import { parseCertificateBundle } from '../dcos/host-facts.ts'
 import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
 import { dcosDataDir, zookeeperDataLocation } from '../dcos/service-data.ts'
-import { parseContainerDiagnostics } from './container-diagnostics.ts'
+import { parseContainerDiagnostics, type ServiceProcessDiagnostics } from './container-diagnostics.ts'
 import { type DiagnosedServiceName, diagnosedServices } from './service-layout.ts'
 import {
   exitWindowSeconds,
   type FailingUnit,
   journalVariables,
-  type ProcessExit,
   parseFailingUnits,
   parseUnitJournal,
 } from './unit-journal.ts'
@@ -26,19 +25,10 @@ export interface FullDisk {
   readonly foreignFiles: readonly { readonly path: string; readonly bytes: number; readonly owner: string }[]
 }
 
-export interface SystemdUnitDiagnostics {
+export interface SystemdUnitDiagnostics extends ServiceProcessDiagnostics {
   readonly service: DiagnosedServiceName
   /** The unit's name without `.service`. Undefined for a server that was started by hand. */
   readonly unit: string | undefined
-  /** The name of its container, which then stands for the unit. */
-  readonly container?: string
-  /** `restarting` means that the service exited or failed to start, and systemd is retrying. */
-  readonly state: 'running' | 'frozen' | 'restarting' | 'stopped'
-  /** The time since the service started or stopped. */
-  readonly seconds: number | undefined
-  /** The last words of the process that ended, or else an error of a running one that does not listen. */
-  readonly log: string | undefined
-  readonly exit?: ProcessExit | undefined
   /** The service's port, if it does not listen there. */
   readonly closedPort?: number | undefined
   /** Another process that is listening on the service's port. */

@@ -12,6 +12,7 @@ import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import { checkNoRunningSteps } from '../../cluster/discovery/running-steps.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { suggestEarlierVolumes } from '../../cluster/ensemble/identity.ts'
 import { measureMemberDiskAndClock } from '../../cluster/ensemble/upkeep.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { checkMembersHaveSameData } from '../../cluster/gates/members-agree.ts'
@@ -171,8 +172,10 @@ export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node,
   const observedText = `zxid ${formatHex(currentZxid)}`
   const expectedText = `at least ${zxid}, as before`
   if (currentZxid >= BigInt(zxid)) return { well: true, saw: observedText, wanted: expectedText }
-  const { dataDir } = getEnsembleMember(ctx, node)
-  const remedy = suggest`stop it, put its data back into ${dataDir}, and start it; or abandon this run, and then:  dcosctl restore latest --only zookeeper`
+  const member = getEnsembleMember(ctx, node)
+  const remedy = member.container
+    ? suggestEarlierVolumes(member)
+    : suggest`stop it, put its data back into ${member.dataDir}, and start it; or abandon this run, and then:  dcosctl restore latest --only zookeeper`
   return { well: false, saw: `it has started without its data, at ${observedText}`, wanted: expectedText, remedy }
 }
 

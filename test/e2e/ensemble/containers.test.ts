@@ -143,3 +143,29 @@ test(
     expect(output).not.toMatch(/left out|not tried on/)
   },
 )
+
+test(
+  'a command that leaves the data behind in anonymous volumes pauses, and its advice brings the data back',
+  unless(labUnavailable({ s3: false })),
+  async () => {
+    const site = await openSite(1, { docker: true })
+    onTestFinished(() => site.close())
+    const ensemble = await startEnsemble(site.lab, ['zk1'], { version: '3.8.6', start: 'docker' })
+    const recreate = (options: string) =>
+      `docker rm -f zookeeper; docker run -d --name zookeeper -p 2181:2181 ${options} zookeeper:3.8.6`
+    await onNode(site.lab, 'zk1', recreate(''))
+    await ensemble.untilServing()
+    const operator = await site.operatorFor('zk1')
+    await takeBackup(operator)
+
+    const command = restart('zk1', '--install-command', recreate(''), '--accept', 'outage')
+    const advice = /recreate its container with the data in (\S+) and (\S+) mounted/
+    const [, dataDir, dataLogDir] = advice.exec(await expectExit(operator, 20, command)) ?? []
+    expect(await expectExit(operator, 10, ['run', 'resume'])).toMatch(advice)
+    expect((await expectExit(operator, 3, ['check'])).match(/is not the one in the cluster file/g)).toHaveLength(1)
+
+    await onNode(site.lab, 'zk1', recreate(`-v ${dataDir}:/data -v ${dataLogDir}:/datalog`))
+    await ensemble.untilServing()
+    await expectExit(operator, 0, ['run', 'resume'])
+  },
+)

@@ -39,7 +39,11 @@ trap '"$runtime" rm -f -v "$trial" >/dev/null 2>&1' EXIT
 trap exit HUP INT TERM
 # Without their controllers, Podman refuses limits. The supervisor still has its own.
 # shellcheck disable=SC2086 # Several options.
-runTrial $limits "$@" 2>/dev/null || { "$runtime" rm -f -v "$trial" >/dev/null 2>&1 || :; runTrial "$@"; }
+runTrial $limits "$@" 2>/dev/null || {
+  "$runtime" rm -f -v "$trial" >/dev/null 2>&1 || :
+  # The last line is quoted as the reason, and Docker's only points to its help.
+  runTrial "$@" 2>refusal || { grep -v "docker run --help" refusal >&2; exit 1; }
+}
 init=$("$runtime" inspect --type container -f '{{.State.Pid}}' "$trial")
 [ "$init" -gt 1 ]
 for address in $(cat addresses) $ownAddresses; do
