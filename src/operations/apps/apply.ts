@@ -9,7 +9,7 @@ import {
 import { refusedError, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { type AppOrPod, addOwnAndInheritedDependencies } from '../../clients/marathon/apps-in-groups.ts'
-import { isWithinGroup } from '../../clients/marathon/ids.ts'
+import { isWithinGroup, toAbsoluteAppId } from '../../clients/marathon/ids.ts'
 import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -42,6 +42,9 @@ export async function planAppsApply(
 ): Promise<DcosPlan> {
   const { prune: group, strategy = 'rolling' } = flags
   if (flags.canary !== undefined && strategy !== 'canary') throw usageError('--canary needs --strategy canary.')
+  // Not corrected, because an empty variable in `/shop/$TEAM` would then delete all of /shop.
+  if (group !== undefined && group !== toAbsoluteAppId(group))
+    throw usageError(`--prune takes the id of a group, such as /shop, and not "${group}".`)
   const canaryOf = strategy === 'canary' ? parseCanarySize(flags.canary ?? '1') : undefined
   const desiredState = await readAppFiles(paths)
   const emptyFileNotes = describeEmptyFiles(desiredState.emptyFiles)

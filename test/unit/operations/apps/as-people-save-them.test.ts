@@ -75,6 +75,10 @@ test.each([
   await expect(lintAppFiles([file])).rejects.toMatchObject({ code: 'USAGE', message: expect.stringMatching(/empty/) })
 })
 
+test.each(['', '/shop/', 'shop'])('--prune %j is no group', async prune => {
+  await expect(planAppsApply(cluster(), [folderWith({ 'web.yaml': web })], { prune })).rejects.toThrow('id of a group')
+})
+
 test('an empty list or an empty last document is on purpose, and --prune goes on', async () => {
   const folder = folderWith({ 'web.yaml': `${web}---\n`, 'queue.yaml': '[]' })
 
