@@ -5,7 +5,7 @@ import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/bu
 import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentStatus } from '../src/plan/facts/agent-status.ts'
-import { changeNote, lossNote, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
+import { changeNote, comparedLossNote, type KeyNote, type Loss, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime, resumablePlanFields } from './common.ts'
@@ -31,12 +31,16 @@ export interface DrainAgentsPlanOptions extends CommonOptions {
   readonly frameworkId: string | null
   /** Descriptions of the tasks that will end, one line per app. */
   readonly endingTasks: readonly string[]
+  readonly losses: readonly Loss[]
   /** True if at least one agent that is not being drained accepts tasks. */
   readonly hasOthers: boolean
   /** The longest time in seconds that a task gets to end by itself; null keeps each task's own grace period. */
   readonly graceSeconds: number | null
   readonly reason: string | null
 }
+
+export const buildDrainLossNote = ({ losses }: DrainAgentsPlanOptions): KeyNote =>
+  comparedLossNote('Tasks that start there before the drain begins end too.', losses)
 
 export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
   const { cluster, masters, agents, endingTasks: endingLines, timeouts } = options
@@ -51,7 +55,7 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
     },
     ...toNoteFields([
       ...(options.reason === null ? [] : [`Reason: ${options.reason}`]),
-      lossNote('Tasks that start there before the drain begins end too.'),
+      buildDrainLossNote(options),
       wayBackNote("Mesos can't cancel a drain. The agents get no tasks until you activate them."),
     ]),
     stages: nonEmptyStages(

@@ -136,20 +136,32 @@ export const listAddedFields = (label: string, savedValue: unknown, newValue: un
  */
 function differences(messagePrefix: string, savedValue: unknown, newValue: unknown): readonly string[] {
   if (Array.isArray(savedValue) && Array.isArray(newValue)) return listDifferences(messagePrefix, savedValue, newValue)
-  if (isRecord(savedValue) && isRecord(newValue))
-    return Object.keys(savedValue)
-      .filter(fieldName => !ignoredKeys.has(fieldName))
-      .flatMap(key => {
-        const fieldLabel = labelField(messagePrefix, key)
-        if (key === 'objects') return objectDifferences(savedValue[key], newValue[key])
-        if (key === 'masters') return differences(fieldLabel, sortedNames(savedValue[key]), sortedNames(newValue[key]))
-        return differences(fieldLabel, savedValue[key], newValue[key])
-      })
+  if (isRecord(savedValue) && isRecord(newValue)) return fieldDifferences(messagePrefix, savedValue, newValue)
   if (savedValue === newValue) return []
   return [`${messagePrefix} is ${formatValue(savedValue)} in the plan, and would be ${formatValue(newValue)} now`]
 }
 
-const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.toSorted() : names)
+function fieldDifferences(label: string, saved: Fields, fresh: Fields): readonly string[] {
+  // All else follows from the backup.
+  const keys = typeof saved.backup === 'string' && saved.backup !== fresh.backup ? ['backup'] : Object.keys(saved)
+  return keys
+    .filter(key => !ignoredKeys.has(key) && !isPathOfPinnedFile(saved, key))
+    .flatMap(key => {
+      if (key === 'objects') return objectDifferences(saved[key], fresh[key])
+      const normalize = (value: unknown) => (unorderedKeys.has(key) ? sortByName(value) : value)
+      const found = differences(labelField(label, key), normalize(saved[key]), normalize(fresh[key]))
+      return key === 'was' && found.length > 0 ? `${label} has been changed since the plan was made` : found
+    })
+}
+
+/** With the same digest, it is the same file, also in another checkout. */
+const isPathOfPinnedFile = (fields: Fields, key: string): boolean =>
+  (key === 'file' && 'sha256' in fields) || (key === 'source' && 'sha512' in fields)
+
+const unorderedKeys: ReadonlySet<string> = new Set(['masters', 'changes'])
+
+const sortByName = (list: unknown): unknown =>
+  Array.isArray(list) ? list.toSorted((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)) : list
 
 /** Compares the objects to back up, ignoring which master they are read from. Additional objects are fine. */
 function objectDifferences(savedBackupObjects: unknown, freshBackupObjects: unknown): readonly string[] {
@@ -198,14 +210,16 @@ const byName = (planListItems: readonly unknown[]): ReadonlyMap<string, unknown>
 
 function nameOf(planListItem: unknown): string {
   if (!isRecord(planListItem)) return String(planListItem)
-  const name = planListItem.id ?? planListItem.node ?? planListItem.name ?? planListItem.path ?? planListItem.what
+  const name = ['id', 'node', 'name', 'path', 'what', 'key'].map(key => planListItem[key]).find(value => value != null)
   return typeof name === 'string' ? name : JSON.stringify(planListItem)
 }
 
 const formatValue = (value: unknown): string =>
   value === undefined || value === null ? 'nothing' : typeof value === 'object' ? JSON.stringify(value) : String(value)
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+type Fields = Readonly<Record<string, unknown>>
+
+const isRecord = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */

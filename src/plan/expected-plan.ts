@@ -29,7 +29,27 @@ export function listDeviations(expectedPlan: DcosPlan, newPlan: DcosPlan): reado
       .map(({ what }) => `--accept ${what} is not in the plan`),
     ...listNewOutages(expectedPlan, newPlan),
     ...listNewTaskLosses(expectedPlan, newPlan),
+    ...listNewNotedLosses(expectedPlan, newPlan),
   ]
+}
+
+const listNotedLosses = ({ keyNotes = [] }: DcosPlan): ReadonlyMap<string, number> => {
+  const lossesByName = Map.groupBy(
+    keyNotes.flatMap(({ losses = [] }) => losses),
+    ({ what }) => what,
+  )
+  return new Map(
+    [...lossesByName].map(([what, losses]) => [what, losses.reduce((sum, { count = 0 }) => sum + count, 0)]),
+  )
+}
+
+function listNewNotedLosses(expectedPlan: DcosPlan, newPlan: DcosPlan): readonly string[] {
+  const expectedLosses = listNotedLosses(expectedPlan)
+  return [...listNotedLosses(newPlan)].flatMap(([what, count]) => {
+    const expectedCount = expectedLosses.get(what)
+    if (expectedCount === undefined) return `${what} is not in the plan`
+    return count > expectedCount ? `${what}: ${expectedCount} in the plan, and ${count} now` : []
+  })
 }
 
 /** Returns the apps and frameworks that may fall below their capacity, each with whether it may stop altogether. */

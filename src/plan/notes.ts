@@ -4,14 +4,23 @@
 export const noteTopics = ['loss', 'change', 'stop', 'way-back'] as const
 export type NoteTopic = (typeof noteTopics)[number]
 
+/** A loss that no step or check names, because it depends on what runs or is stored. `--expect-plan` compares it. */
+export interface Loss {
+  /** Such as `the outage of /shop/web`. */
+  readonly what: string
+  readonly count?: number
+}
+
 export interface KeyNote {
   readonly topic: NoteTopic
   readonly text: string
+  readonly losses?: readonly Loss[]
 }
 
 export type Note = string | KeyNote
 
 export const lossNote = (noteText: string): KeyNote => ({ topic: 'loss', text: noteText })
+export const comparedLossNote = (text: string, losses: readonly Loss[]): KeyNote => ({ topic: 'loss', text, losses })
 export const changeNote = (noteText: string): KeyNote => ({ topic: 'change', text: noteText })
 export const stopNote = (noteText: string): KeyNote => ({ topic: 'stop', text: noteText })
 export const wayBackNote = (noteText: string): KeyNote => ({ topic: 'way-back', text: noteText })

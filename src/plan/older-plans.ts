@@ -68,12 +68,14 @@ function losesAllSteps(oldParts: readonly DcosPart[], newParts: readonly DcosPar
 const olderPlan = z.looseObject({ kind: z.enum(['changing', 'reading']), runbook: z.string(), stages: z.unknown() })
 
 /**
- * Adds the `lock` field to a plan from an older version. Other input is returned unchanged, for the schema to validate.
+ * Replaces `kind`, which older versions have saved and `--json` still prints, with `lock`. Other input is returned
+ * unchanged, for the schema to validate.
  */
 export function addLockFieldToOldPlan(planJson: unknown): unknown {
   const oldPlanParseResult = olderPlan.safeParse(planJson)
-  if (!oldPlanParseResult.success || 'lock' in oldPlanParseResult.data) return planJson
+  if (!oldPlanParseResult.success) return planJson
   const { kind, ...plan } = oldPlanParseResult.data
+  if ('lock' in plan) return plan
   const readsDisks = kind === 'reading' && JSON.stringify(plan.stages).includes('"zookeeper-files-at-rest"')
   return { ...plan, lock: readsDisks ? 'reading-without-zookeeper' : (getRunbookTraits(plan).lockInOlderPlans ?? kind) }
 }

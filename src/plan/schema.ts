@@ -1,7 +1,7 @@
 // Validates the structure of a plan, for any set of actions and checks.
 
 import { z } from 'zod'
-import { noteTopics } from './notes.ts'
+import { type KeyNote, noteTopics } from './notes.ts'
 import { addLockFieldToOldPlan } from './older-plans.ts'
 import { storedRunbookNameSchema } from './runbooks.ts'
 import {
@@ -27,6 +27,12 @@ import { nodeNameSchema, singleLineSchema } from './values.ts'
 type Fields<T> = { readonly [K in keyof T]-?: z.ZodType }
 
 const count = z.int().min(0)
+
+const keyNoteSchema = z.strictObject({
+  topic: z.enum(noteTopics),
+  text: z.string(),
+  losses: z.array(z.strictObject({ what: z.string(), count: count.exactOptional() })).exactOptional(),
+} satisfies Fields<KeyNote>)
 
 export function createPlanSchema<A extends ActionData, C extends CheckData>(
   actionSchema: z.ZodType<A>,
@@ -90,7 +96,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
       .array(z.strictObject({ of: singleLineSchema, nodes: count, each: count, run: singleLineSchema.exactOptional() }))
       .exactOptional(),
     notes: z.array(z.string()),
-    keyNotes: z.array(z.strictObject({ topic: z.enum(noteTopics), text: z.string() })).exactOptional(),
+    keyNotes: z.array(keyNoteSchema).exactOptional(),
     reportNotes: z.array(z.string()).exactOptional(),
     accepted: z.array(acceptedRiskSchema),
     stages: z.array(stageSchema),

@@ -221,7 +221,7 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly estimates?: readonly RollingTimeEstimate[]
   /** Notes for the operator, such as expected fail-overs, the point of no return, and what will be lost. */
   readonly notes: readonly string[]
-  /** The notes and lines of `summary` that the printed plan begins with, each with its row. For display only. */
+  /** The notes and lines of `summary` that the printed plan begins with, each with its row. */
   readonly keyNotes?: readonly KeyNote[]
   /** The notes that the final report repeats, such as data that a backup leaves out. */
   readonly reportNotes?: readonly string[]

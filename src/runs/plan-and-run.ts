@@ -66,6 +66,7 @@ export async function showOrRunPlan(
   const { until = 'none' } = flags
   const planWithWindowNote = addNotes(plan, until === 'none' ? [] : [stopNote(describeWindowEnd(until))])
   if (flags.plan) {
+    if (expectedPlanPath !== undefined) command.printResult(`The plan in ${expectedPlanPath} still holds.\n`)
     const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0) ?? true
     if (hasWork && !command.jsonEnabled())
       command.printResult(`${await describePlanReadiness(plan, ctx, flags.endsRun)}\n\n`)

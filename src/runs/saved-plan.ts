@@ -105,7 +105,7 @@ export async function holdToExpectedPlan(plan: DcosPlan, expectedPlanPath: strin
   const deviations = listDeviations(expectedPlan, plan)
   if (deviations.length === 0) return limitZnodeDeletionsToSavedPlan(expectedPlan, plan)
   throw refusedError(
-    `The plan differs from the one in ${expectedPlanPath}:${formatDifferences(deviations)}`,
+    [`The plan differs from the one in ${expectedPlanPath}:`, ...formatDifferences(deviations)],
     saveNewPlanSuggestion,
   )
 }
@@ -205,20 +205,21 @@ export async function replanAndCompare(
     if (fewestDifferences.length === 0 || differences.length < fewestDifferences.length) fewestDifferences = differences
   }
   throw refusedError(
-    `The plan in ${path} no longer fits the cluster:${formatDifferences(fewestDifferences)}`,
+    [`The plan in ${path} no longer fits the cluster:`, ...formatDifferences(fewestDifferences)],
     replanSuggestion,
   )
 }
 
 const maxShownDifferences = 10
 
-function formatDifferences(differences: readonly string[]): string {
+function formatDifferences(allDifferences: readonly string[]): readonly string[] {
+  const differences = [...new Set(allDifferences)]
   const hiddenCount = differences.length - maxShownDifferences
   const lines = [
     ...differences.slice(0, maxShownDifferences),
     ...(hiddenCount > 0 ? [`and ${hiddenCount} more differences`] : []),
   ]
-  return lines.map(line => `\n  ${line}`).join('')
+  return lines.map(line => `  ${line}`)
 }
 
 /**

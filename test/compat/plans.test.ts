@@ -8,8 +8,11 @@ import { inferPlanCommandLineOptions } from '../../src/plan/made-from.ts'
 import { hostOf, json, releasedSites } from './releases.ts'
 import type { Site } from './sites.ts'
 
-/** What is settled anew when the plan runs: the master that an object is read from, and words about what is missing. */
-const settledAnew = /\.objects\.\d+\.(from|orElse)|\.absent\.|\.removesUpTo$/
+/**
+ * What is settled anew when the plan runs: the master that an object is read from, words about what is missing, and
+ * the place of an archive, whose digest is compared.
+ */
+const settledAnew = /\.objects\.\d+\.(from|orElse)|\.absent\.|\.removesUpTo$|\.archive\.source$/
 
 /** Each value below `value`, with its place. */
 function leaves(value: unknown, path: readonly string[] = []): readonly (readonly string[])[] {

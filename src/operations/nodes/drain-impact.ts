@@ -1,10 +1,13 @@
 // Works out which tasks end when agents are drained one at a time, and how many keep running.
+
 import { z } from 'zod'
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import type { AppOrPod } from '../../clients/marathon/apps-in-groups.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import type { MesosTask } from '../../clients/mesos/tasks.ts'
+import { omitFalse } from '../../plan/builders.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
+import type { Loss } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 /** The effect of a drain on one app, one pod, or all tasks of another framework. */
@@ -95,6 +98,13 @@ const countRemaining = ({ on, total }: DrainImpact): number => total - Math.max(
 
 const rankRisk = (impact: DrainImpact): number =>
   impact.isBound ? 3 : countRemaining(impact) === 0 ? 2 : countRemaining(impact) < impact.atLeast ? 1 : 0
+
+/** Tasks that end and start elsewhere are no loss, as long as enough of them keep running. */
+export const listDrainLosses = (impact: DrainImpact): readonly Loss[] =>
+  omitFalse(
+    rankRisk(impact) > 0 && { what: `the outage of ${impact.name}` },
+    rankRisk(impact) > 1 && { what: `the stop of all of ${impact.name}` },
+  )
 
 /** Formats a line such as `/shop/web: 1 of 3 instances; 2 keep running`. */
 export function formatDrainImpact(impact: DrainImpact): string {

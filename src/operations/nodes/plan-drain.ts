@@ -23,7 +23,7 @@ import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveApps } from '../apps/app-sources.ts'
 import { resolveNodeSelection } from './choose-nodes.ts'
-import { assessDrainImpact, formatDrainImpact } from './drain-impact.ts'
+import { assessDrainImpact, formatDrainImpact, listDrainLosses } from './drain-impact.ts'
 
 export interface DrainFlags {
   readonly names: readonly string[]
@@ -83,6 +83,7 @@ export async function discoverDrainOptions(
     })),
     frameworkId,
     endingTasks: impactsPerApp.map(formatDrainImpact),
+    losses: impactsPerApp.flatMap(listDrainLosses),
     hasOthers: otherAgents.some(({ standing }) => standing === 'active'),
     graceSeconds,
     reason: reason ?? null,

@@ -1866,6 +1866,10 @@
   .keepGoing: boolean
   .keyNotes: array
   .keyNotes[]: object
+  .keyNotes[].losses: array
+  .keyNotes[].losses[]: object
+  .keyNotes[].losses[].count: number
+  .keyNotes[].losses[].what: string
   .keyNotes[].text: string
   .keyNotes[].topic: '"change" | "loss" | "stop" | "way-back"'
   .kind: '"changing" | "reading"'

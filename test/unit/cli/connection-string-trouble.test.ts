@@ -1,5 +1,6 @@
 // What commands say and advise when something is wrong with a connection string's data: whole commands, on one real server.
 // @module-tag heavy
+
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { hostname, tmpdir, userInfo } from 'node:os'
 import { basename, join } from 'node:path'
@@ -18,6 +19,7 @@ import * as systemd from '../../../src/schedule/systemctl.ts'
 import { repository } from '../../lab/paths.ts'
 import { hangLimitMs } from '../../utils/hang-limit.ts'
 import { unless } from '../../utils/needs.ts'
+import { scratch } from '../../utils/scratch.ts'
 import { ensembleUnavailable, freePorts } from '../clients/zookeeper/ensemble.ts'
 import { toCreate, toDelete, toSet, toSetAcl, write } from '../clients/zookeeper/walk/write-load.ts'
 import { digestOf, held, realServer, setQuota, user } from '../operations/restore/subtree/real-tree.ts'
@@ -151,6 +153,12 @@ describe('one server without SSH', { ...unless(ensembleUnavailable), timeout: 4 
     const mirror = await plan('mirror')
     expect(mirror).toContain('Will DELETE 3')
     expect(mirror).not.toContain('quota')
+
+    const saved = join(scratch(), 'plan.json')
+    await plan(`mirror --out ${saved}`)
+    expect(await plan(`mirror --expect-plan ${saved}`)).toContain('still holds')
+    await write(app, toCreate('/tight/app/later'))
+    expect(await plan(`mirror --expect-plan ${saved}`)).toContain('the deletion of znodes: 3 in the plan, and 4 now')
   })
 
   test('nobody is advised to empty the only server, and node list is for DC/OS', async () => {

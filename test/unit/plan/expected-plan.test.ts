@@ -1,11 +1,13 @@
 // What `--expect-plan` takes for a difference, and what it lets pass.
+
 import { describe, expect, test } from 'vitest'
 import type { Action } from '../../../src/plan/actions.ts'
 import { gate, stage, step } from '../../../src/plan/builders.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import { limitZnodeDeletionsToSavedPlan } from '../../../src/plan/compare.ts'
-import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
+import { type DcosPlan, parsePlan, toPlanJson } from '../../../src/plan/dcos-plan.ts'
 import { listDeviations } from '../../../src/plan/expected-plan.ts'
+import { addNotes, comparedLossNote, type Loss } from '../../../src/plan/notes.ts'
 import { listActions } from '../../../src/plan/types.ts'
 
 const timing = { within: 1, every: 1, steady: 0 }
@@ -74,6 +76,46 @@ describe('outages of apps', () => {
       'the outage of /web is not in the plan',
     ])
   })
+})
+
+test('a noted loss may shrink, and neither grow nor be new', () => {
+  const losing = (...losses: readonly Loss[]) => addNotes(planOf(restart), [comparedLossNote('', losses)])
+  const deleting = (count: number) => ({ what: 'the deletion of znodes', count })
+
+  expect(listDeviations(losing(deleting(2), { what: 'the outage of /db' }), losing(deleting(1)))).toEqual([])
+  expect(listDeviations(losing(deleting(2)), losing(deleting(3), { what: 'the outage of /db' }))).toEqual([
+    'the deletion of znodes: 2 in the plan, and 3 now',
+    'the outage of /db is not in the plan',
+  ])
+})
+
+test('a file may be in another folder, but not have other contents, and its app may not have changed', () => {
+  const applying = (file: string, sha256: string, was = 'v1') =>
+    planOf({ do: 'put-app', kind: 'app', id: '/web', source: { file, sha256 }, was, within: 1, rollBack: true })
+
+  expect(listDeviations(applying('/a/web.json', '1'), applying('/b/web.json', '1'))).toEqual([])
+  expect(listDeviations(applying('/a/web.json', '1'), applying('/b/web.json', '2', 'v2'))).toEqual([
+    'work/put-app: source: sha256 is 1 in the plan, and would be 2 now',
+    'work/put-app has been changed since the plan was made',
+  ])
+})
+
+test('settings may be given in another order, but not with other values', () => {
+  const setting = (values: Record<string, string>) =>
+    planOf({
+      do: 'configure-member',
+      node: 'zk1',
+      changes: Object.entries(values).map(([key, to]) => ({ key, from: null, to })),
+    })
+
+  expect(listDeviations(setting({ a: '1', b: '2' }), setting({ b: '2', a: '1' }))).toEqual([])
+  expect(listDeviations(setting({ a: '1' }), setting({ a: '2' }))).toEqual([
+    'a: to is 1 in the plan, and would be 2 now',
+  ])
+})
+
+test('what --plan --json prints is a plan', () => {
+  expect(parsePlan(toPlanJson(planOf(restart)))).toEqual(planOf(restart))
 })
 
 describe('tasks that end', () => {

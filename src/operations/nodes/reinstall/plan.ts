@@ -1,6 +1,7 @@
 // Plans `node reinstall`, and refuses if it would not be safe.
 
 import { resolve } from 'node:path'
+import { buildDrainLossNote } from '../../../../runbooks/drain.ts'
 import {
   buildReinstallAgentPlan,
   buildReinstallMasterPlan,
@@ -231,6 +232,7 @@ async function planAgentReinstall(
       ),
       notes: omitFalse<Note>(
         ...reinstallOptions.notes,
+        drainOptions !== undefined && buildDrainLossNote(drainOptions),
         lacksId
           ? changeNote(`${node} gets a new id, and takes tasks at once.`)
           : changeNote(`${node} keeps its id and its persistent volumes.`),

@@ -10,7 +10,7 @@ import { parseQuotas, type Quota, quotasPath } from '../../../formats/zookeeper/
 import { isAtOrBelow, pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import { omitFalse } from '../../../plan/builders.ts'
-import { changeNote, lossNote, type Note } from '../../../plan/notes.ts'
+import { changeNote, comparedLossNote, lossNote, type Note } from '../../../plan/notes.ts'
 import { formatSessions } from '../applications/znodes.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { getDiffEntryPath, isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
@@ -54,7 +54,9 @@ function describeChanges({ restore, desired, stateLabel, subtreeDiff }: SubtreeP
     buildChangeListNote('Will create', creates),
     buildChangeListNote('Will update the data of', sets),
     buildChangeListNote('Will update the ACL of', existingZnodeAclEdits),
-    buildChangeListNote('Will DELETE', removes, lossNote),
+    buildChangeListNote('Will DELETE', removes, text =>
+      comparedLossNote(text, [{ what: 'the deletion of znodes', count: removes.length }]),
+    ),
     ...describeCounters(subtreeDiff),
   )
 }

@@ -10,6 +10,7 @@ import {
   formatDrainImpact,
 } from '../../../../src/operations/nodes/drain-impact.ts'
 import { planNodeActivate, planNodeDrain } from '../../../../src/operations/nodes/plan-drain.ts'
+import { listDeviations } from '../../../../src/plan/expected-plan.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
 import { checkAndFormatPlan } from '../../plan/plan-text.ts'
@@ -17,7 +18,7 @@ import { checkAndFormatPlan } from '../../plan/plan-text.ts'
 const uuid = (digit: number) => `${'0'.repeat(7)}${digit}-0000-4000-8000-000000000000`
 
 /** /web × 3 and /queue × 1 of Marathon, and a broker of Kafka; a1 has one of each. */
-function withTasks(): FakeContext {
+function withTasks(...moreAppsOnA1: readonly string[]): FakeContext {
   const fake = fakeContext()
   const on = (agent: number, id: string) => ({ id, slave_id: `68f22737-S${agent}`, state: 'TASK_RUNNING' })
   const marathon = { id: '68f22737-0001', name: 'marathon', roles: ['*'], connected: true }
@@ -28,6 +29,7 @@ function withTasks(): FakeContext {
       tasks: [
         ...[0, 1, 2].map(agent => on(agent, `web.instance-${uuid(agent)}._app.1`)),
         on(0, `shop_queue.instance-${uuid(3)}._app.1`),
+        ...moreAppsOnA1.map(app => on(0, `${app}.instance-${uuid(6)}._app.1`)),
       ],
     },
     { ...kafka, tasks: [on(0, `broker-0__${uuid(4)}`), on(1, `broker-1__${uuid(5)}`)] },
@@ -73,6 +75,14 @@ describe('the plan', () => {
          - Reason: new disks
       "
     `)
+  })
+
+  test('differs from a saved one once another app would be down', async () => {
+    const start = (...apps: string[]) => planNodeDrain(withTasks(...apps).ctx, { names: ['a1'] })
+    const saved = await start()
+
+    expect(listDeviations(saved, await start('web'))).toEqual([])
+    expect(listDeviations(saved, await start('db'))).toContain('the outage of /db is not in the plan')
   })
 
   test('keeps new tasks away from all agents, then drains them one at a time', async () => {

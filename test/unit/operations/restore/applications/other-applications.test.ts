@@ -47,7 +47,13 @@ test('a whole restore counts the instances that Marathon will kill and start', (
   })
 
   expect(text).toMatch(/2 instances were started.*\n1 instances have ended/)
-  expect(keyNotes).toEqual([{ topic: 'loss', text: expect.stringContaining('will kill their tasks') }])
+  expect(keyNotes).toEqual([
+    {
+      topic: 'loss',
+      text: expect.stringContaining('will kill their tasks'),
+      losses: [{ what: expect.any(String), count: 2 }],
+    },
+  ])
 })
 
 test('Marathon and Mesos get a warning: anywhere by their znodes, and on DC/OS at their usual paths', () => {
