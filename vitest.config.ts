@@ -26,6 +26,7 @@ export default defineConfig({
       { name: 'slow', description: 'Starts servers or other processes, or tries very many cases.' },
       { name: 'heavy', description: 'Too slow for `bin/test`. Run by `bin/test --all` and by CI.' },
       { name: 'extended', description: 'Needs a lab of its own, or tries every case. Run by `npm run test:extended`.' },
+      { name: 'alone', description: 'The extended suite runs no other file beside it.' },
       { name: 'endurance', description: 'Meant to take hours. Run by `npm run test:endurance`.' },
       { name: 'rounds', description: 'Also run by `npm run test:endurance`, with more rounds and all combinations.' },
       { name: 'long', description: 'One test may take an hour.', timeout: 3_600_000 },

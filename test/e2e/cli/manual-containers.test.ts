@@ -1,4 +1,5 @@
 // @module-tag extended
+// @module-tag alone
 // @module-tag long
 // The manual's pages on containers, typed on real Docker and a real Kubernetes. `npm run manual` updates them.
 import { execFileSync } from 'node:child_process'

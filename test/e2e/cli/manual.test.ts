@@ -1,4 +1,5 @@
 // @module-tag extended
+// @module-tag alone
 // Every example in the manual, typed on a lab. `npm run manual` updates the pages.
 // A test needs only the tutorial before it: `npm run manual -- -t 'DC/OS.*(tutorial|upgrade)'`.
 // SHOW_OUTPUT=1 prints the whole outputs.

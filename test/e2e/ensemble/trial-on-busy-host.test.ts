@@ -1,4 +1,5 @@
 // @module-tag extended
+// @module-tag alone
 // @module-tag long
 // Trial starts beside live servers that clients keep busy.
 import { describe, expect, onTestFinished, test } from 'vitest'

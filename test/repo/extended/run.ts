@@ -113,8 +113,9 @@ if (values.status) {
   process.exitCode = files.every(file => hasPassed(suite, file)) ? 0 : 1
 } else {
   const isWhole = positionals.length === 0
+  const runsAlone = (file: string) => /^\/\/ @module-tag alone$/m.test(read(file))
   const jobs = values.jobs === undefined ? { jobs: 2, waitForIdle } : { jobs: Number(values.jobs) }
-  await runSuite(suite, { ...jobs, repeatsFailed: !isWhole, runFile, print: console.log })
+  await runSuite(suite, { ...jobs, runsAlone, repeatsFailed: !isWhole, runFile, print: console.log })
   if (isWhole) recordWholeRun()
   const { lines, good } = summarizeSuite(suite, labUnavailable() === undefined)
   console.log(lines.join('\n'))

@@ -19,6 +19,7 @@ async function run(
   {
     jobs = 1,
     repeatsFailed = false,
+    alone = [] as readonly string[],
     waitForIdle = undefined as ((signal: AbortSignal) => Promise<void>) | undefined,
   } = {},
 ) {
@@ -30,6 +31,7 @@ async function run(
     jobs,
     repeatsFailed,
     waitForIdle,
+    runsAlone: file => alone.includes(file),
     print: line => printed.push(line),
     async runFile(file, { report }) {
       started.push(file)
@@ -71,6 +73,13 @@ test('while the processors are idle, one more job takes the shortest file', asyn
     maxRunning: 2,
   })
   expect(await run(newSuite(), {}, { waitForIdle: whenBusy })).toMatchObject({ maxRunning: 1, good: true })
+})
+
+test('no file runs beside one that must be alone', async () => {
+  expect(await run(newSuite(), {}, { jobs: 2, alone: ['test/b', 'test/c'] })).toMatchObject({
+    started: ['test/b', 'test/c', 'test/a'],
+    maxRunning: 1,
+  })
 })
 
 test('a file that has failed is not tried again', async () => {

@@ -23,6 +23,8 @@ interface RunOptions {
   readonly jobs: number
   /** If set, one more job takes the shortest file each time this resolves. It must resolve once the signal is aborted. */
   readonly waitForIdle?: ((signal: AbortSignal) => Promise<void>) | undefined
+  /** True for a file that loads the machine, or whose output depends on answers that come within seconds. */
+  readonly runsAlone: (file: string) => boolean
   /** For somebody who looks for the cause of a failure. The failure still counts. */
   readonly repeatsFailed: boolean
   /** Resolves to whether vitest exited with 0. */
@@ -33,7 +35,7 @@ interface RunOptions {
 /** Runs the files that have no result yet, and prints a line for every file. */
 export async function runSuite(
   suite: Suite,
-  { jobs, waitForIdle, repeatsFailed, runFile, print }: RunOptions,
+  { jobs, waitForIdle, runsAlone, repeatsFailed, runFile, print }: RunOptions,
 ): Promise<void> {
   const finalStatuses: readonly unknown[] = repeatsFailed ? ['passed'] : ['passed', 'failed']
   const pending = suite.files.filter(file => !finalStatuses.includes(readResult(suite, file)?.status))
@@ -47,14 +49,17 @@ export async function runSuite(
     saveResult(suite, file, { status, startMs, endMs: Date.now() })
     print(formatResult(suite, file))
   }
+  for (const file of pending.filter(runsAlone)) await run(file)
+
+  const shared = pending.filter(file => !runsAlone(file))
   const allTaken = new AbortController()
   async function work(takeFile: () => Promise<string | undefined>): Promise<void> {
     for (let file = await takeFile(); file !== undefined; file = await takeFile()) await run(file)
     allTaken.abort()
   }
   await Promise.all([
-    ...Array.from({ length: jobs }, () => work(async () => pending.shift())),
-    waitForIdle && work(() => waitForIdle(allTaken.signal).then(() => pending.pop())),
+    ...Array.from({ length: jobs }, () => work(async () => shared.shift())),
+    waitForIdle && work(() => waitForIdle(allTaken.signal).then(() => shared.pop())),
   ])
 }
 
