@@ -41,6 +41,8 @@ const PATH = CAPACITY + 4
 const SPILLED = -2
 const REFERENCE_BYTES = 10
 const MIN_SPILLED_BYTES = 32
+/** Smaller data is spilled later, in proportion: it frees little, and each read decrypts a whole block. */
+const WORTH_SPILLING_BYTES = 512
 const SPILL_BLOCK_BYTES = 32 * 1024
 
 const NO_ACL_ID = 0
@@ -60,7 +62,7 @@ export class ZnodeTable {
   readonly #reference = new ByteSpan(Buffer.alloc(REFERENCE_BYTES), 0, REFERENCE_BYTES)
   readonly #maxHeldBytes: number
 
-  /** @param maxHeldBytes from this size of the table on, all but the smallest data is spilled */
+  /** @param maxHeldBytes from this size of the table on, data is spilled */
   constructor(maxHeldBytes = 16 * 1024 * 1024) {
     this.#maxHeldBytes = maxHeldBytes
   }
@@ -255,7 +257,8 @@ export class ZnodeTable {
 
   /** Returns what the allocation gets: the data, or a reference to it. */
   #spill(data: ByteSpan | null): ByteSpan | null {
-    if (!data || data.length < MIN_SPILLED_BYTES || this.#arena.totalBytes < this.#maxHeldBytes) return data
+    if (!data || data.length < MIN_SPILLED_BYTES) return data
+    if (this.#arena.totalBytes < this.#maxHeldBytes * Math.max(1, WORTH_SPILLING_BYTES / data.length)) return data
     this.#reference.bytes.writeUIntBE(this.#spilledData.length, 0, 6)
     this.#reference.bytes.writeInt32BE(data.length, 6)
     this.#spilledData.append(data.bytes.subarray(data.start, data.end))
