@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { type Line, parseBenchOutput } from './report.ts'
 import { readResult, resultFile, saveResult, withBench } from './saved-result.ts'
 
@@ -17,7 +17,9 @@ if (unknown.length > 0) {
 
 const git = (...args: readonly string[]) => execFileSync('git', args, { encoding: 'utf8' }).trim()
 const commit = git('rev-parse', '--short', 'HEAD')
-const isClean = git('status', '--porcelain', '--', `:!${resultFile}`, ':!*.md') === ''
+// Git does not exclude an absolute path.
+const isClean = git('status', '--porcelain', '--', `:!${relative('.', resultFile)}`, ':!*.md') === ''
+if (!isClean) process.stdout.write('Nothing will be saved, because the checkout has changes.\n')
 const date = new Date().toISOString().slice(0, 10)
 const saved: string[] = []
 const failed: string[] = []
@@ -55,7 +57,7 @@ for (const file of wanted.length > 0 ? wanted.map(name => name + ending) : all) 
 process.stdout.write(
   saved.length > 0
     ? `\nSaved: ${saved.join(', ')}\nUpdate the tables:  npx vitest run test/bench/tables.test.ts -u\n`
-    : `\nNothing was saved, because ${isClean ? 'no bench measured everything' : 'the checkout has changes'}.\n`,
+    : `\nNothing was saved${isClean ? ', because no bench measured everything' : ''}.\n`,
 )
 if (failed.length > 0) process.exit(1)
 
