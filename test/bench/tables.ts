@@ -152,6 +152,7 @@ const layouts: Readonly<Record<string, readonly Layout[]>> = {
     },
   ],
   'large-tree': [largeTree],
+  'million-znodes': [{ ...largeTree, columns: { 'in the logs': '*, logs' } }],
 }
 
 /** Returns the method, and for each bench its figures and all of its targets. */
