@@ -9,10 +9,10 @@ import { hostOf, json, releasedSites } from './releases.ts'
 import type { Site } from './sites.ts'
 
 /**
- * What is settled anew when the plan runs: the master that an object is read from, words about what is missing, and
- * the place of an archive, whose digest is compared.
+ * The values that may differ from the saved plan: which master an object is read from, the notes on missing objects,
+ * the limit of deletions, which is capped instead, and an archive's path, whose digest is compared instead.
  */
-const settledAnew = /\.objects\.\d+\.(from|orElse)|\.absent\.|\.removesUpTo$|\.archive\.source$/
+const notCompared = /\.objects\.\d+\.(from|orElse)|\.absent\.|\.removesUpTo$|\.archive\.source$/
 
 /** Each value below `value`, with its place. */
 function leaves(value: unknown, path: readonly string[] = []): readonly (readonly string[])[] {
@@ -22,7 +22,7 @@ function leaves(value: unknown, path: readonly string[] = []): readonly (readonl
 
 /** Each value of each action. */
 const actionValues = (plan: DcosPlan): readonly (readonly string[])[] =>
-  leaves(plan).filter(path => path.includes('action') && !settledAnew.test(path.join('.')))
+  leaves(plan).filter(path => path.includes('action') && !notCompared.test(path.join('.')))
 
 /** The same with another value there. */
 function changed<T>(of: T, [key = '', ...path]: readonly string[]): T {
