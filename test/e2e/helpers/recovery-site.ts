@@ -64,6 +64,16 @@ export function recoverySite(options: LabOptions, file: (folder: string) => Part
     return `${await readFingerprints(masters)} --new-address ${addresses.join(',')}`
   }
 
+  /** Loses one master of several, and installs it again with dcosctl. */
+  async function loseAndReinstall(master: string): Promise<void> {
+    await type(`node trust ${master} ${await lose(master)}`)
+    const reinstall = `node reinstall ${master} --accept empty-machine --reason test`
+    // If it has led, the others take over only once its sessions have expired.
+    const canPlan = async () => (await site.operator.dcosctl(`${reinstall} --plan`.split(' '))).exit === 0
+    await until('the others have elected leaders', 90, canPlan)
+    await type(`${reinstall} --confirm lab`)
+  }
+
   async function readFingerprints(masters: readonly string[]): Promise<string> {
     const keys = await Promise.all(masters.map(node => on(node, String(showHostKeysCommand))))
     return keys.map(line => `--fingerprint ${line.split(' ')[1]}`).join(' ')
@@ -94,5 +104,5 @@ export function recoverySite(options: LabOptions, file: (folder: string) => Part
     await type('backup')
   }
 
-  return Object.assign(site, { on, type, lose, move, readTasks, readDatabases, expectWorkingCluster })
+  return Object.assign(site, { on, type, lose, move, loseAndReinstall, readTasks, readDatabases, expectWorkingCluster })
 }

@@ -5,7 +5,6 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { databasesMissing } from '../../lab/cockroach-program.ts'
 import { untilDatabasesServe } from '../../lab/databases.ts'
-import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable } from '../../lab/lab.ts'
 import { bestMesos } from '../../lab/real-mesos/install.ts'
 import { unless } from '../../utils/needs.ts'
@@ -79,14 +78,8 @@ describe(`with ${bestMesos()} Mesos and a static list`, needs, () => {
   test('after a restore of the old ZooKeeper, a replaced master still joins both databases', async () => {
     const [first = ''] = site.operator.runs()
     await type(`restore ${first} --only zookeeper --confirm lab`)
-    const fingerprint = await site.lose('m3')
 
-    await type(`node trust m3 ${fingerprint}`)
-    // If m3 has led, the others take over only once its sessions have expired.
-    const reinstall = 'node reinstall m3 --accept empty-machine --reason test'
-    const canPlan = async () => (await site.operator.dcosctl(`${reinstall} --plan`.split(' '))).exit === 0
-    await until('the others have elected leaders', 90, canPlan)
-    await type(`${reinstall} --confirm lab`)
+    await site.loseAndReinstall('m3')
 
     await untilDatabasesServe(site.lab)
     expect((await site.readDatabases()).keys).toEqual(['old', 'old', 'old'])
@@ -116,8 +109,7 @@ describe(`with ${bestMesos()} Mesos and a load balancer`, needs, () => {
 
     expect(await site.readTasks()).toEqual(tasks)
     await site.expectWorkingCluster('/new')
-    await type(`node trust m2 ${await site.lose('m2')}`)
-    await type('node reinstall m2 --accept empty-machine --reason test --confirm lab')
+    await site.loseAndReinstall('m2')
     expect((await site.readDatabases()).keys).toEqual(['old', 'old', 'old'])
   })
 })

@@ -69,9 +69,8 @@ describe('with a real CockroachDB', unless(labUnavailable({ s3: false }) ?? data
 
   test('once a lost master is reinstalled, the database can do without another one', async () => {
     await untilIamHasAllCopies(site.lab)
-    await type(`node trust m2 ${await site.lose('m2')}`)
 
-    await type('node reinstall m2 --accept empty-machine --reason disk --confirm lab')
+    await site.loseAndReinstall('m2')
 
     await kill('m3')
     await expect.poll(() => listIamUsers(site.lab, 'm2'), { timeout: 60_000 }).toHaveLength(253)
