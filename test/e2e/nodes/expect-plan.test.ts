@@ -60,6 +60,7 @@ describe('on DC/OS', unless(labUnavailable({ s3: false }) ?? realMesosMissing())
 
     const { mesos = '', zookeeper = '' } = await leadersOf(lab)
     await onNode(lab, zookeeper, 'systemctl restart dcos-exhibitor')
+    await untilWell(operator, 180)
     await onNode(lab, mesos, 'systemctl restart dcos-mesos-master')
     await untilWell(operator, 180)
     const leaders = await leadersOf(lab)
