@@ -94,7 +94,9 @@ function judgeServices(lines: KeyValues, boot: Boot): readonly Finding[] {
   const isInCycle = (unit: string) => lines.getValues('cycle').includes(unit)
   const left = listNeededServices(lines).filter(units => !units.some(boot.starts) && !units.some(isInCycle))
   const nameOf = ([unit = '']: readonly string[]) => shortenUnitName(unit)
-  const disabled = [...new Set(left.filter(units => !units.some(boot.cameByItself)).map(nameOf))]
+  const unstarted = left.filter(units => !units.some(boot.cameByItself))
+  const disabled = [...new Set(unstarted.map(nameOf))]
+  const masked = unstarted.filter(([unit = '']) => lines.getValues('not-loaded').includes(unit)).map(nameOf)
   // DC/OS' units have no [Install] section.
   const toCommand = (name: string) =>
     !name.startsWith(dcosUnitPrefix)
@@ -102,11 +104,10 @@ function judgeServices(lines: KeyValues, boot: Boot): readonly Finding[] {
       : boot.starts(dcosTarget)
         ? `systemctl add-wants ${dcosTarget} ${name}`
         : `systemctl enable ${dcosTarget}`
+  const commands = new Set([...masked.map(name => `systemctl unmask ${name}`), ...disabled.map(toCommand)])
   const text = `a boot would not start ${formatFullList(disabled)}`
   return [
-    ...(disabled.length > 0
-      ? [{ text, remedy: `run \`${[...new Set(disabled.map(toCommand))].join('; ')}\` there` }]
-      : []),
+    ...(disabled.length > 0 ? [{ text, remedy: `run \`${[...commands].join('; ')}\` there` }] : []),
     ...left.filter(units => units.some(boot.cameByItself)).map(units => byItself(nameOf(units))),
     ...lines.getValues('without-unit').map(line => {
       const [pid = '', name = ''] = line.split(/ (.*)/)

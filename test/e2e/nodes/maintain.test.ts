@@ -104,12 +104,26 @@ describe('node maintain', {
     expect(await countBoots()).toEqual({ a1: 1 })
   })
 
+  test('a patch that masks sshd pauses the run before the reboot, with advice that works', async () => {
+    configure({ cluster: '5s' })
+    const countBoots = await countBootsFromNow(lab)
+
+    const pauseText = await type(20, maintain('a2', '--command', 'systemctl mask ssh', '--reboot', 'always'))
+    expect(await countBoots()).toEqual({})
+    await onNode(lab, 'a2', /run `(.*?)` there/.exec(pauseText)?.[1] ?? 'false')
+
+    await type(0, ['run', 'resume'])
+    expect(await countBoots()).toEqual({ a2: 1 })
+  })
+
   test('a node that does not return pauses the run, and is not rebooted when it is back', async () => {
     configure({ reboot: '15s' })
     const countBoots = await countBootsFromNow(lab)
+    // Debian's unit has a condition on this file. Only the boot itself tests conditions.
+    const noSshd = '/etc/ssh/sshd_not_to_be_run'
 
-    const pauseText = await type(21, maintain('a2', '--command', 'systemctl mask ssh', '--reboot', 'always'))
-    await onNode(lab, 'a2', 'systemctl unmask ssh; systemctl start ssh')
+    const pauseText = await type(21, maintain('a2', '--command', `touch ${noSshd}`, '--reboot', 'always'))
+    await onNode(lab, 'a2', `rm ${noSshd}; systemctl start ssh`)
 
     expect(pauseText).toContain('a2 is not back after 15 s')
     await type(0, ['run', 'resume'])
@@ -140,7 +154,7 @@ describe('node maintain', {
     await onNode(lab, 'a6', 'mkdir -p /dcos/volume0 /srv/disk; mount --bind /srv/disk /dcos/volume0')
 
     expect(await type(20, maintain('--agents', '--reboot', 'always'))).toMatch(
-      /a5 .* would not start dcos-mesos-slave.*a6 .*volume0 is mounted, but is not in \/etc\/fstab.*No node was changed/,
+      /a5 .* would not start dcos-mesos-slave.*a6 .*volume0 is mounted, but a boot would not mount it.*No node was changed/,
     )
   })
 })

@@ -149,6 +149,12 @@ describe('the next boot', () => {
     expect(judge(...lines)).toMatchObject({ problem, remedy: expect.anything() })
   })
 
+  test('the advice unmasks a masked service, which systemd refuses to enable', () => {
+    expect(judge('needs=ssh.service', 'needs=zk.service', 'not-loaded=ssh.service').remedy).toBe(
+      'run `systemctl unmask ssh; systemctl enable ssh; systemctl enable zk` there',
+    )
+  })
+
   test.each([
     [[], 'systemctl enable dcos.target'],
     [['job=dcos.target'], 'systemctl add-wants dcos.target dcos-marathon'],
