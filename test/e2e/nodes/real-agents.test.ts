@@ -60,7 +60,7 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
     const refused = await operator.dcosctl([...restore, '--confirm', 'lab'])
 
     expect(refused.exit).toBe(10)
-    expect(refused.stderr).toContain(`All tasks end on ${lab.node('a2').address}, which the backup has as drained`)
+    expect(refused.stderr).toContain('All tasks end on a2, which the backup has as drained')
     expect(await tasksPerAgent()).toEqual([0, 4])
     await change(...restore, '--accept', 'task-loss', '--reason', 'a test')
     await expect.poll(tasksPerAgent, soon).toEqual([4, 0])
