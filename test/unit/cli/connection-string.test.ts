@@ -13,6 +13,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { hangLimitMs } from '../../utils/hang-limit.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
@@ -135,8 +136,11 @@ describe('an ensemble without SSH', options, () => {
       DCOSCTL_SIGNING_KEY: join(keys, 'signing-key'),
     })
 
-    for (const night of ['monday', 'tuesday'])
+    for (const night of ['monday', 'tuesday']) {
       expect(await dcosctl('backup --quiet', pod(night))).toMatchObject({ exit: 0, said: ' ' })
+      // Names tell the time in seconds. Of two backups from one second, prune may keep both.
+      await pause(1000)
+    }
     await expectRun('backup prune', 0, '', pod('wednesday'))
 
     const { whole } = JSON.parse(await expectRun('backup list --json', 0, '', pod('thursday')))
