@@ -138,6 +138,8 @@ export class Leading {
     setTimeout(() => {
       if (this.#setup.tasksStay()) return this.#endTasks(id)
       for (const task of this.#tasks.values()) if (task.agentId === id && this.#agentLinks.has(id)) this.#kill(task.id)
+      // Not only at the next tick: once the agent is drained, a real Marathon no longer counts its tasks.
+      this.#tellFrameworks()
       void this.#settleDrain(id)
     }, this.#setup.timing.taskEnd)
   }
