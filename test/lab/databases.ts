@@ -51,13 +51,22 @@ export async function untilDatabasesServe(lab: Lab, seconds = 120): Promise<void
       )
 }
 
-/** Waits until each master holds a copy of every range, and DC/OS' check knows that. */
+/** Waits until each master holds a copy of every range. */
 export async function untilIamHasAllCopies(lab: Lab, seconds = 240): Promise<void> {
   const masters = lab.description.nodes.filter(({ role }) => role === 'master').length
   const lacking = `SELECT count(*) FROM crdb_internal.ranges_no_leases WHERE ${masters} > (
     SELECT count(*) FROM crdb_internal.gossip_nodes WHERE is_live AND node_id = ANY replicas);`
-  const check = '/opt/mesosphere/bin/dcos-check-runner check node-poststart cockroachdb_replication'
-  const hasAll = async () =>
-    (await runIamSql(lab, lacking).catch(() => '')) === 'count\n0\n' && (await lab.node('m1').exec(check)).exit === 0
+  const hasAll = async () => (await runIamSql(lab, lacking).catch(() => '')) === 'count\n0\n'
   await until('CockroachDB has all copies', seconds, hasAll, 2000)
+}
+
+/**
+ * Also waits until DC/OS' own check knows that. It counts the last report of a lost member too,
+ * so it never passes again if that member missed a copy in its last seconds.
+ */
+export async function untilIamPassesDcosCheck(lab: Lab, seconds = 240): Promise<void> {
+  await untilIamHasAllCopies(lab, seconds)
+  const check = '/opt/mesosphere/bin/dcos-check-runner check node-poststart cockroachdb_replication'
+  const passes = async () => (await lab.node('m1').exec(check)).exit === 0
+  await until("DC/OS' check of CockroachDB passes", seconds, passes, 2000)
 }

@@ -22,7 +22,6 @@ const masters = ['m1', 'm2', 'm3']
 const mesos = process.env.LAB_MESOS === 'simulated' ? 'simulated' : bestMesos()
 const missing = labUnavailable({ s3: false }) ?? databasesMissing()
 const patiently = { timeout: 60_000, interval: 1_000 }
-/** For a test that waits twice until CockroachDB has all copies, which takes minutes each time. */
 
 describe(`masters with ${mesos} Mesos and databases`, unless(missing), () => {
   let folder = ''

@@ -2,7 +2,7 @@
 // What dcosctl makes of a real CockroachDB: its dumps, a member that is replaced, and a lost majority. Told in order.
 import { describe, expect, test } from 'vitest'
 import { databasesMissing } from '../../lab/cockroach-program.ts'
-import { listIamUsers, runIamSql, untilIamHasAllCopies } from '../../lab/databases.ts'
+import { listIamUsers, runIamSql, untilIamPassesDcosCheck } from '../../lab/databases.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
 import { recoverySite } from '../helpers/recovery-site.ts'
@@ -52,7 +52,7 @@ describe('with a real CockroachDB', unless(labUnavailable({ s3: false }) ?? data
   })
 
   test('a master is not reinstalled until another one, which has joined with an empty disk, has its copies', async () => {
-    await untilIamHasAllCopies(site.lab)
+    await untilIamPassesDcosCheck(site.lab)
     await on('m3', 'systemctl stop dcos-cockroach; rm -r /var/lib/dcos/cockroach/*; systemctl start dcos-cockroach')
 
     const typed = drive(site.operator, 'node reinstall m2 --confirm lab'.split(' '))
@@ -68,7 +68,7 @@ describe('with a real CockroachDB', unless(labUnavailable({ s3: false }) ?? data
   })
 
   test('once a lost master is reinstalled, the database can do without another one', async () => {
-    await untilIamHasAllCopies(site.lab)
+    await untilIamPassesDcosCheck(site.lab)
 
     await site.loseAndReinstall('m2')
 
