@@ -387,6 +387,23 @@ describe('simulated services on loopback', unless(reason), () => {
     await settled(await leaderNow())
   })
 
+  // Mesos waits until the framework has acknowledged the end of each task.
+  test('once an agent is drained, Marathon no longer counts its tasks', async () => {
+    const leader = cluster.address(await leaderNow())
+    const id = textAt(parseJson((await ask(cluster.address('a1'), 5051, '/state')).text), 'id')
+    const call = (type: string) =>
+      ask(leader, 5050, '/api/v1', JSON.stringify({ type, [type.toLowerCase()]: { agent_id: { value: id } } }))
+    const hasTasksThere = async () => (await ask(leader, 8080, '/v2/apps?embed=apps.tasks')).text.includes(id)
+    await until('Marathon counts tasks on a1', 20, hasTasksThere)
+
+    await call('DRAIN_AGENT')
+    await until('it is drained', 20, async () => (await ask(leader, 5050, '/slaves')).text.includes('"DRAINED"'))
+
+    expect(await hasTasksThere()).toBe(false)
+    await call('REACTIVATE_AGENT')
+    await settled(await leaderNow())
+  })
+
   test('reservations and volumes are listed with old and new fields, freed in order, and outlive a restart', async () => {
     const host = cluster.address(await leaderNow())
     const agent = async () => {
