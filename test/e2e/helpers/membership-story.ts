@@ -83,7 +83,7 @@ export function describeMembershipStory(title: keyof typeof layouts): void {
     test('a dead member is replaced by another host', async () => {
       const [dead = '', ...survivors] = members
       await Promise.all([scene.lab.node(dead).powerCut(), onNode(scene.lab, 'zk1', wipe)])
-      await expect.poll(() => scene.findLeader(survivors.join(' ')), { timeout: 60_000 }).toBeDefined()
+      await scene.findLeader(survivors.join(' '))
       await scene.ensemble.untilServing(survivors)
       const line = `node replace ${dead} --with @zk1`
       if (!usesReconfig) expect(await scene.type(10, line)).toMatch(/at the old address.*--accept outage/)

@@ -159,9 +159,10 @@ export async function openMembershipScene(
       return report
     },
 
-    async findLeader(among: string): Promise<string> {
-      for (const name of among.split(' ')) if ((await ensemble.modeOf(name)) === 'leader') return name
-      throw new Error(`none of ${among} leads`)
+    /** Waits out an election. It does not wait for a member that is starting, since a run may restart the leader next. */
+    findLeader(among: string): Promise<string> {
+      const ask = async (name: string) => ((await ensemble.modeOf(name)) === 'leader' ? name : Promise.reject())
+      return until(`one of ${among} leads`, 60, () => Promise.any(among.split(' ').map(ask)).catch(() => undefined))
     },
   }
 }
