@@ -27,20 +27,33 @@ const createOps = { persistent: ops.create, ephemeral: ops.create, container: op
 const anyVersion = int(-1)
 const statBytes = 68
 const sessionMs = 30_000
+const overdueMs = 5000
 const ttlMs = 86_400_000n
 
 export class Client {
   readonly #socket: Socket
   readonly #waiting: PromiseWithResolvers<Reader>[] = []
+  readonly #openedAt = performance.now()
   #received = Buffer.alloc(0)
   #xid = 0
 
   static async open(host: string, port: number): Promise<Client> {
-    const client = new Client(connect({ host, port, noDelay: true }))
-    await client.#send([int(0), long(0n), int(sessionMs), long(0n), bytes(Buffer.alloc(16)), bool(false)])
+    const client = new Client(connect({ host, port, noDelay: true, timeout: overdueMs }))
+    client.#socket.on('timeout', () => client.#waiting.length > 0 && Client.#wakeServer(host, port).catch(() => {}))
+    await client.#createSession()
     await client.#ask(ops.auth, [int(0), text('digest'), text(credentials)])
     await client.#ask(ops.sync, [text('/')])
     return client
+  }
+
+  /**
+   * A server from 3.6.0 to 3.8.0, such as Debian 12's, can overlook a commit until its next request comes
+   * (ZOOKEEPER-4537). With no other client, that is when the session expires.
+   */
+  static async #wakeServer(host: string, port: number): Promise<void> {
+    const other = new Client(connect({ host, port }))
+    await other.#createSession()
+    await other.close()
   }
 
   private constructor(socket: Socket) {
@@ -48,7 +61,7 @@ export class Client {
     socket.on('data', (data: Buffer) => this.#receive(data))
     socket.on('error', () => undefined) // 'close' follows.
     socket.on('close', () => {
-      for (const { reject } of this.#waiting.splice(0)) reject(new Error('ZooKeeper closed the connection'))
+      for (const { reject } of this.#waiting.splice(0)) reject(this.#describeClose())
     })
   }
 
@@ -95,6 +108,10 @@ export class Client {
     return zxid
   }
 
+  async #createSession(): Promise<void> {
+    await this.#send([int(0), long(0n), int(sessionMs), long(0n), bytes(Buffer.alloc(16)), bool(false)])
+  }
+
   async #ask(op: number, parts: readonly Buffer[]): Promise<{ zxid: number; body: Reader }> {
     const body = await this.#send([int(++this.#xid), int(op), ...parts])
     const [_xid, zxid, code] = [body.int(), Number(body.long()), body.int()]
@@ -103,11 +120,16 @@ export class Client {
   }
 
   #send(parts: readonly Buffer[]): Promise<Reader> {
-    if (this.#socket.destroyed) throw new Error('ZooKeeper closed the connection')
+    if (this.#socket.destroyed) throw this.#describeClose()
     const answer = Promise.withResolvers<Reader>()
     this.#waiting.push(answer)
     this.#socket.write(bytes(Buffer.concat(parts)))
     return answer.promise
+  }
+
+  #describeClose(): Error {
+    const when = `after ${this.#xid} requests and ${Math.round(performance.now() - this.#openedAt)} ms`
+    return new Error(`ZooKeeper closed the connection ${when}`, { cause: this.#socket.errored })
   }
 
   /** Answers come in the order of the requests. */
