@@ -49,7 +49,7 @@ export default defineConfig({
         test: {
           name: 'lab',
           include: ['test/lab/**/*.test.ts', 'test/e2e/**/*.test.ts', 'test/security/nodes.test.ts'],
-          setupFiles: 'test/utils/suggestions-as-text.ts',
+          setupFiles: ['test/utils/suggestions-as-text.ts', 'test/lab/journals-on-failure.ts'],
           globalSetup: 'test/e2e/helpers/build-dcosctl.ts',
           // Each command and each wait has a limit of its own, which grows with the load (test/lab/deadline.ts).
           testTimeout: 10 * hangLimitMs,

@@ -29,6 +29,10 @@ export interface ExecOptions {
 }
 
 const faultSeconds = 120
+const ownDirectories = new Set<string>()
+
+/** The labs from `labUp` that still run. */
+export const listOwnLabs = (): readonly Lab[] => [...ownDirectories].flatMap(dir => attach(dir) ?? [])
 
 /** Throws, leaving nothing behind, where the lab can't be brought up. */
 export async function labUp(options: LabOptions = {}): Promise<Lab> {
@@ -59,6 +63,7 @@ export async function labUp(options: LabOptions = {}): Promise<Lab> {
     loadBalancer,
     profiles,
   }
+  ownDirectories.add(dir)
   const running = options.reuse && !loadBalancer ? attach(dir) : undefined
   if (running?.matches(spec)) return running
   await up(dir, spec, log)
