@@ -140,7 +140,7 @@ export async function openCatalog(
       const readButUnyielded: CatalogEntry[] = []
       while (unread.length + readButUnyielded.length > 0) {
         const newestRead = readButUnyielded.sort(compareBackupsOldestFirst).at(-1)
-        const readCount = newestRead ? unread.filter(item => compareBackupsOldestFirst(item, newestRead) > 0).length : 1
+        const readCount = newestRead ? unread.filter(({ takenAt }) => takenAt >= newestRead.takenAt).length : 1
         if (readCount === 0) yield* readButUnyielded.splice(-1).filter(catalogEntry => catalogEntry.kind !== 'foreign')
         else
           readButUnyielded.push(

@@ -11,6 +11,7 @@ export interface DatedBackup {
   readonly backup: string
   /** The time by which the backup is sorted: the time in its name, unless that is known to be wrong. */
   readonly takenAt: Date
+  readonly manifest?: Pick<Manifest, 'started'>
 }
 
 export interface BackupDateWithClockVerdict extends DatedBackup {
@@ -18,8 +19,11 @@ export interface BackupDateWithClockVerdict extends DatedBackup {
   readonly misdated?: 'too-early' | 'too-late'
 }
 
+/** A name has whole seconds and then a random part, so the manifests decide within one second. */
 export const compareBackupsOldestFirst = (a: DatedBackup, b: DatedBackup): number =>
-  a.takenAt.getTime() - b.takenAt.getTime() || Number(a.backup > b.backup) - Number(a.backup < b.backup)
+  a.takenAt.getTime() - b.takenAt.getTime() ||
+  (a.manifest && b.manifest && Date.parse(a.manifest.started) - Date.parse(b.manifest.started)) ||
+  Number(a.backup > b.backup) - Number(a.backup < b.backup)
 
 export const dateBackupByName = (backup: string): DatedBackup => ({ backup, takenAt: parseBackupIdTime(backup) })
 

@@ -238,3 +238,19 @@ test('whoever wants the newest backup reads only its manifest and signature', as
 
   expect(read).toEqual(['prod/2026-11-20T020000Z-0000/manifest.json', 'prod/2026-11-20T020000Z-0000/manifest.json.sig'])
 })
+
+test('backups of one second are in the order in which they were taken, whatever their names end with', async () => {
+  const store = await ourStore()
+  const taken = ['8888', 'ffff', '0000'].map(suffix => `2026-11-20T020000Z-${suffix}`)
+  for (const [index, name] of taken.entries()) {
+    const writer = writerTo(store, { backup: name })
+    await writer.object('a.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
+    await writer.commit({ ...circumstances, started: `2026-11-20T02:00:00.${index}00Z` })
+  }
+  const catalog = await openCatalog(store, cluster, { signers: [] })
+
+  const newestFirst = await Array.fromAsync(catalog.newestFirst(), entry => entry.backup)
+
+  expect(newestFirst).toEqual(taken.toReversed())
+  expect((await catalog.all()).assessed.map(entry => entry.backup)).toEqual(taken)
+})
