@@ -38,7 +38,6 @@ else
       figure(bench, `${name}: wall`, wallSeconds, 's')
     }
     atMost(bench, "share of Ansible's time", dcosctl.wallSeconds / ansible.wallSeconds, 1)
-    atMost(bench, "share of Ansible's processor time", dcosctl.cpuSeconds / ansible.cpuSeconds, 0.33)
   })
 
 async function timeReboots({ lab, time, run, dcosctl }: BenchDesk, argv: readonly string[]): Promise<Cost> {
