@@ -24,8 +24,8 @@ import type { TrialRestoreHost } from './drill.ts'
 import {
   buildScratchConfig,
   buildScratchJavaOptions,
+  chooseScratchHeapMb,
   estimateScratchDiskBytes,
-  estimateScratchHeapMb,
   findZookeeperInstallScript,
   parseZookeeperInstall,
   type ScratchServer,
@@ -72,7 +72,7 @@ export async function prepareTrialRestoreOnMaster(
   const host = await ctx.hosts.host(masterName)
   const runningServerInstall = zookeeperHome === undefined ? await serverOfMember(ctx, masterName) : undefined
   const zookeeperInstall = runningServerInstall ?? (await findServerOn(host, zookeeperHome))
-  await assertEnoughDiskAndMemory(host, files)
+  const heapMb = await findRoomForServer(host, files)
   const user = runningServerInstall?.user ?? (await unprivilegedUser(host, getZookeeperServerSettings(ctx, masterName)))
   const drillId = randomBytes(4).toString('hex')
   const timerId = { run: `verify-${drillId}`, part: 'drill' }
@@ -100,7 +100,7 @@ export async function prepareTrialRestoreOnMaster(
   }
   return {
     label: `on ${host.name}`,
-    start: serverOptions => startOn(host, { ...zookeeperInstall, ...serverOptions, folder, unit, user, maxSeconds }),
+    start: port => startOn(host, { ...zookeeperInstall, port, heapMb, folder, unit, user, maxSeconds }),
     close: tearDownDrill,
   }
 }
@@ -143,7 +143,8 @@ async function findServerOn(host: Host, zookeeperHome: string | undefined): Prom
   })
 }
 
-async function assertEnoughDiskAndMemory(host: Host, unpackedFiles: UnpackedFiles): Promise<void> {
+/** Returns the heap's limit in MiB. @throws DcosctlError REFUSED if disk space or memory is missing */
+async function findRoomForServer(host: Host, unpackedFiles: UnpackedFiles): Promise<number> {
   const [diskKibText = '', freeMemoryMibText = ''] = (await runStep(host, freeResourcesScript)).split('\n')
   const refusal = (shortageText: string) =>
     new DcosctlError('REFUSED', {
@@ -154,9 +155,10 @@ async function assertEnoughDiskAndMemory(host: Host, unpackedFiles: UnpackedFile
   const neededDiskBytes = estimateScratchDiskBytes(unpackedFiles) + reservedDiskBytes
   if (!(Number(diskKibText) * 1024 >= neededDiskBytes))
     throw refusal(`${formatBytes(Number(diskKibText) * 1024)} free in /var/tmp, wanted ${formatBytes(neededDiskBytes)}`)
-  const scratchHeapMb = estimateScratchHeapMb(unpackedFiles.snapshotBytes)
+  const scratchHeapMb = chooseScratchHeapMb(unpackedFiles, (Number(freeMemoryMibText) || 0) - reservedMemoryMb)
   if (!(Number(freeMemoryMibText) >= scratchHeapMb + reservedMemoryMb))
     throw refusal(`${freeMemoryMibText} MiB of memory available, wanted ${scratchHeapMb + reservedMemoryMb} MiB`)
+  return scratchHeapMb
 }
 
 /**

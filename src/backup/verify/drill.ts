@@ -6,12 +6,10 @@ import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.t
 import type { ReplayedZookeeperFiles } from './open-zookeeper.ts'
 import { compareScratchZookeeperWithBackup, type ScratchServerComparison } from './trial-restore/compare-server.ts'
 import {
-  estimateScratchHeapMb,
   pickScratchPort,
   type RunningScratchServer,
   type ScratchServer,
   ScratchServerExitedError,
-  type ScratchServerOptions,
   waitUntilScratchServerServes,
 } from './trial-restore/scratch-server.ts'
 
@@ -19,7 +17,7 @@ import {
 export interface TrialRestoreHost {
   /** A phrase for messages, such as `on this host` or `on m3`. */
   readonly label: string
-  start(serverOptions: Omit<ScratchServerOptions, 'folder'>): Promise<ScratchServer>
+  start(port: number): Promise<ScratchServer>
 }
 
 export interface TrialRestoreResult extends ScratchServerComparison {
@@ -85,7 +83,7 @@ export async function runTrialRestore(
 
 async function servingOn(host: TrialRestoreHost, { files }: ReplayedZookeeperFiles): Promise<RunningScratchServer> {
   for (let portAttemptsLeft = maxPortAttempts; ; portAttemptsLeft--) {
-    const server = await host.start({ port: pickScratchPort(), heapMb: estimateScratchHeapMb(files.snapshotBytes) })
+    const server = await host.start(pickScratchPort())
     try {
       return await waitUntilScratchServerServes(server, files.bytes)
     } catch (error) {

@@ -15,7 +15,7 @@ import type { TrialRestoreHost } from '../drill.ts'
 import {
   buildScratchConfig,
   buildScratchJavaOptions,
-  estimateScratchHeapMb,
+  chooseScratchHeapMb,
   findZookeeperInstallScript,
   parseZookeeperInstall,
   type ScratchServer,
@@ -92,11 +92,12 @@ export async function prepareLocalTrialRestore(
   const zookeeperInstall = await findLocalZookeeperInstall(zookeeperHome).catch(error => {
     throw toRefusal(errorMessage(error))
   })
-  const heapBytes = estimateScratchHeapMb(unpackedFiles.snapshotBytes) * mebibyte
+  const heapMb = chooseScratchHeapMb(unpackedFiles, process.availableMemory() / mebibyte)
+  const heapBytes = heapMb * mebibyte
   if (process.availableMemory() < heapBytes)
     throw toRefusal(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(heapBytes)}`)
   return {
     label: 'on this host',
-    start: options => startLocalScratchServer(zookeeperInstall, { ...options, folder: unpackedFiles.folder }),
+    start: port => startLocalScratchServer(zookeeperInstall, { port, heapMb, folder: unpackedFiles.folder }),
   }
 }

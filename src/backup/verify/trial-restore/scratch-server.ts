@@ -2,11 +2,13 @@
 import { createHash, randomBytes, randomInt } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
-import { OperationError } from '../../../base/errors.ts'
+import { OperationError, refusedError } from '../../../base/errors.ts'
 import { Secret } from '../../../base/secret.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { sendSrvrCommand, type ZookeeperServerState } from '../../../clients/zookeeper/session/four-letter.ts'
 import { dcosJavaPath, dcosZookeeperHome } from '../../../cluster/dcos/programs.ts'
+import type { UnpackedFiles } from '../../../formats/zookeeper/unpack-files.ts'
 
 /** A scratch ZooKeeper that has been started, but may still be loading its files. */
 export interface ScratchServer {
@@ -73,6 +75,8 @@ const superDigest = `super:${createHash('sha1').update(scratchSuperUserAuth.reve
 export function buildScratchJavaOptions({ heapMb }: ScratchServerOptions): readonly string[] {
   return [
     ...[`-Xmx${heapMb}m`, '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData'],
+    // Out of heap, a server would neither serve nor end. Java before 8u92 lacks the second option.
+    ...['-XX:+IgnoreUnrecognizedVMOptions', '-XX:+ExitOnOutOfMemoryError'],
     '-Dzookeeper.forceSync=no', // No data needs to outlive the drill.
     '-Dzookeeper.preAllocSize=64',
     `-Dzookeeper.DigestAuthenticationProvider.superDigest=${superDigest}`,
@@ -87,12 +91,24 @@ export function buildScratchJavaOptions({ heapMb }: ScratchServerOptions): reado
 
 export const zookeeperMainClass = 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
 
+type FileSizes = Pick<UnpackedFiles, 'bytes' | 'snapshotBytes'>
+
 /** Returns the heap size in megabytes. Znodes take about three times their size in a snapshot. */
 export const estimateScratchHeapMb = (snapshotBytes: number): number =>
   96 + Math.ceil((3 * snapshotBytes) / (1024 * 1024))
 
+/**
+ * Returns the limit for the heap. The logs can hold the whole tree, or only changes that replace each other. So they
+ * are no reason to refuse a host, but may take half of its spare memory.
+ */
+export const chooseScratchHeapMb = (files: FileSizes, spareMb: number): number =>
+  Math.max(
+    estimateScratchHeapMb(files.snapshotBytes),
+    Math.min(estimateScratchHeapMb(files.bytes), Math.floor(spareMb / 2)),
+  )
+
 /** Returns the disk space needed for the files, and for the snapshot that a server writes when it starts. */
-export const estimateScratchDiskBytes = (sizes: { readonly bytes: number; readonly snapshotBytes: number }): number =>
+export const estimateScratchDiskBytes = (sizes: FileSizes): number =>
   sizes.bytes + 2 * sizes.snapshotBytes + 64 * 1024 * 1024
 
 /** Returns the time allowed to start a server that must read this many bytes. */
@@ -108,6 +124,12 @@ export async function waitUntilScratchServerServes(
     const serverState = await srvrOf(server)
     if (serverState) return { server, serverVersion: serverState.version ?? 'unknown', zxid: serverState.zxid }
     const exitLogTail = await server.hasEnded()
+    // That says nothing against the backup.
+    if (exitLogTail?.includes('OutOfMemoryError'))
+      throw refusedError(
+        'The scratch ZooKeeper ran out of memory before it had loaded the backup.',
+        suggest`drill on a host with more free memory:  dcosctl backup verify --drill-on MASTER`,
+      )
     if (exitLogTail !== undefined) throw new ScratchServerExitedError(exitLogTail)
     if (performance.now() > startupDeadlineMs)
       throw new OperationError(

@@ -1,9 +1,9 @@
 // A scratch server on files of real servers: it serves what was decoded; and one on other files is told by the znodes that differ.
 // @module-tag heavy
-import { createReadStream } from 'node:fs'
+import { createReadStream, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createGunzip } from 'node:zlib'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { runTrialRestore } from '../../../../src/backup/verify/drill.ts'
 import type { ReplayedZookeeperFiles } from '../../../../src/backup/verify/open-zookeeper.ts'
 import { compareScratchZookeeperWithBackup } from '../../../../src/backup/verify/trial-restore/compare-server.ts'
@@ -18,12 +18,15 @@ import {
 import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../../src/clients/zookeeper/batch/protocol.ts'
 import { zookeeperErrorCodes } from '../../../../src/clients/zookeeper/session/errors.ts'
+import { OPEN_ACL } from '../../../../src/formats/zookeeper/acl.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
-import { unpackZookeeperFiles } from '../../../../src/formats/zookeeper/unpack-files.ts'
+import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
+import { saveZookeeperFiles, unpackZookeeperFiles } from '../../../../src/formats/zookeeper/unpack-files.ts'
 import { unless } from '../../../utils/needs.ts'
 import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
 import { heldIn, put } from '../../formats/zookeeper/printed.ts'
 import { scratch } from '../../formats/zookeeper/run-hot-copy.ts'
+import { aclVector, buffer, int, logFile, snapshotFile, string } from '../../formats/zookeeper/write-files.ts'
 
 const fixtures = join(import.meta.dirname, '../../../fixtures/zookeeper')
 
@@ -52,10 +55,52 @@ test.for(['3.4.14-stopped', '3.4.14-quirks', '3.8.0-stopped'])(
   },
 )
 
+/** 240 znodes of 500 KB, all of them in the log. */
+async function openTreeInLog(): Promise<ReplayedZookeeperFiles> {
+  const records = Array.from({ length: 240 }, (_, index) => ({
+    session: 1n,
+    zxid: BigInt(index + 1),
+    time: 0,
+    type: opCodes.create,
+    body: Buffer.concat([
+      string(`/n${index}`),
+      buffer(Buffer.alloc(500_000, index)),
+      aclVector(OPEN_ACL),
+      Buffer.of(0),
+      int(index + 1),
+    ]),
+  }))
+  const root = { ...surplus, path: '', aclId: -1n, czxid: 0n, mzxid: 0n, pzxid: 0n }
+  const folder = scratch()
+  writeFileSync(join(folder, 'snapshot.0'), snapshotFile({ sessions: [], acls: [], znodes: [root] }))
+  writeFileSync(join(folder, 'log.1'), logFile(records, 1000))
+  const files = await saveZookeeperFiles(await openFolderOrArchive(folder), scratch())
+  return { files, zxid: 240n, fuzzEnd: 0n, znodes: 241, transactions: 240 }
+}
+
+test('a large tree that is still in the logs gets enough heap', unless(ensembleUnavailable), async () => {
+  const backup = await openTreeInLog()
+
+  const drilled = await runTrialRestore(backup, await prepareLocalTrialRestore(backup.files, undefined), () => {})
+
+  expect(drilled).toMatchObject({ zxid: 240n, differences: [] })
+  expect(drilled.znodes).toBeGreaterThan(240)
+})
+
+test('too little memory for it is an error, and no fault of the backup', unless(ensembleUnavailable), async () => {
+  const backup = await openTreeInLog()
+  const available = vi.spyOn(process, 'availableMemory').mockReturnValue(150 * 1024 * 1024)
+  onTestFinished(() => available.mockRestore())
+
+  const drilling = runTrialRestore(backup, await prepareLocalTrialRestore(backup.files, undefined), () => {})
+
+  await expect(drilling).rejects.toThrow(/ran out of memory/)
+})
+
 test('a server that serves something else is told apart, znode by znode', unless(ensembleUnavailable), async () => {
   const backup = await opened('3.4.14-small')
   const place = await prepareLocalTrialRestore(backup.files, undefined)
-  const server = await place.start({ port: pickScratchPort(), heapMb: 128 })
+  const server = await place.start(pickScratchPort())
   onTestFinished(() => server.stop())
   const { zxid } = await waitUntilScratchServerServes(server, backup.files.bytes)
   const found = await rebuildAndVerifyZookeeperTree(backup.files, { rules: '3.6' })
@@ -83,7 +128,7 @@ test('a server that serves something else is told apart, znode by znode', unless
 test('others on the machine read no more from it than from the ensemble', unless(ensembleUnavailable), async () => {
   const backup = await opened('3.4.14-quirks')
   const place = await prepareLocalTrialRestore(backup.files, undefined)
-  const server = await place.start({ port: pickScratchPort(), heapMb: 128 })
+  const server = await place.start(pickScratchPort())
   onTestFinished(() => server.stop())
   await waitUntilScratchServerServes(server, backup.files.bytes)
   const pipe = await openBatchClient({
