@@ -25,6 +25,18 @@ function toNonce(offset: number): Buffer {
   return nonce
 }
 
+const foldersWithoutRoom = new Set<string>()
+
+/** On a small host, the kernel may next end the process without a word. */
+function warnOfNoRoom(folder: string): void {
+  if (foldersWithoutRoom.has(folder)) return
+  foldersWithoutRoom.add(folder)
+  process.emitWarning(
+    `${folder} is nearly full or can't be written, so dcosctl needs more memory.\n` +
+      'If it runs out, set TMPDIR to a folder on a disk with room.',
+  )
+}
+
 export class SpillFile {
   readonly #encryptionKey = randomBytes(32)
   #fileDescriptor: number | undefined
@@ -33,6 +45,12 @@ export class SpillFile {
 
   /** Returns undefined if the temporary folder is nearly full or read-only. The caller then keeps the bytes in memory. */
   write(plaintext: Buffer): SpilledBytes | undefined {
+    const spilled = this.#tryToWrite(plaintext)
+    if (!spilled) warnOfNoRoom(tmpdir())
+    return spilled
+  }
+
+  #tryToWrite(plaintext: Buffer): SpilledBytes | undefined {
     try {
       if (!this.#hasSpace()) return undefined
       const [offset, length] = [this.#fileSizeBytes, plaintext.length]

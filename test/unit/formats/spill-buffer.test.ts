@@ -49,6 +49,22 @@ test(
   },
 )
 
+test('without a usable temporary folder, it keeps the bytes in memory and says so once', () => {
+  const folder = `${scratch()}/missing`
+  vi.stubEnv('TMPDIR', folder)
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+    warn.mockRestore()
+  })
+  const buffer = new SpillBuffer(64, 0)
+
+  buffer.append(Buffer.alloc(640, 7))
+
+  expect(buffer.read(0, 640)).toEqual(Buffer.alloc(640, 7))
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/missing is nearly full.*set TMPDIR/s)]])
+})
+
 function readlinkOrEmpty(link: string): string {
   try {
     return readlinkSync(link)
