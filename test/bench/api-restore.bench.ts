@@ -1,6 +1,7 @@
 // Restoring znodes through ZooKeeper's API: how many a second, and how quickly gaps in sequence numbers are closed. Usage: api-restore.bench.ts [ZNODES]
 
 import { openBatchClient } from '../../src/clients/zookeeper/batch/client.ts'
+import { readDesiredData } from '../../src/operations/restore/subtree/desired-data.ts'
 import { type DesiredSubtree, DesiredSubtreeBuilder } from '../../src/operations/restore/subtree/desired-subtree.ts'
 import { benchTree, restoreAll } from './bench-tree.ts'
 import { dialPort } from './dial-port.ts'
@@ -56,6 +57,7 @@ try {
 /** The same elsewhere. */
 function moved({ znodes: all }: ReturnType<typeof benchTree>) {
   const elsewhere = new DesiredSubtreeBuilder('/bench', '/before')
-  for (const znode of all.values()) elsewhere.add({ ...znode, lifetime: 'persistent' })
+  for (const znode of all.values())
+    elsewhere.add({ ...znode, data: readDesiredData(znode.data), lifetime: 'persistent' })
   return elsewhere.result()
 }

@@ -17,10 +17,10 @@ export async function readMemberLists(dataTree: Pick<DataTree, 'parentsFirst'>):
   return lists
 }
 
-export const findMemberLists = (znodes: ReadonlyMap<string, { readonly data: Buffer | null }>): readonly MemberList[] =>
-  memberListPaths.map(znodePath => parseMemberList(znodePath, znodes.get(znodePath)?.data))
+export const findMemberLists = (readData: (path: string) => Buffer | null): readonly MemberList[] =>
+  memberListPaths.map(znodePath => parseMemberList(znodePath, readData(znodePath)))
 
-const parseMemberList = (znodePath: string, znodeData: Buffer | null | undefined): MemberList => ({
+const parseMemberList = (znodePath: string, znodeData: Buffer | null): MemberList => ({
   path: znodePath,
   addresses: znodeData?.toString().match(/\d+(\.\d+){3}/g) ?? [],
 })

@@ -4,6 +4,7 @@ import type { FrameWriter } from '../../../clients/zookeeper/batch/frame-writer.
 import { opCodes, writeAcl } from '../../../clients/zookeeper/batch/protocol.ts'
 import { type Acl, OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { type DesiredData, readDesiredData } from './desired-data.ts'
 import type { DesiredZnode } from './desired-subtree.ts'
 
 /** Container znodes exist since apache/zookeeper 3.5.1. Version 3.4 closes the connection if you create one. */
@@ -14,7 +15,7 @@ export function supportsContainerZnodes(zookeeperVersion: string | undefined): b
 
 export type ZnodeChange =
   | { readonly kind: 'create'; readonly znode: DesiredZnode; readonly acl: readonly Acl[] }
-  | { readonly kind: 'set'; readonly path: ByteString; readonly data: Buffer | null; readonly version: number }
+  | { readonly kind: 'set'; readonly path: ByteString; readonly data: DesiredData; readonly version: number }
   | { readonly kind: 'remove'; readonly path: ByteString; readonly version: number }
   /** Creates and removes a child, which raises the parent's sequence number. */
   | { readonly kind: 'count'; readonly parent: ByteString }
@@ -38,14 +39,14 @@ export function encodeZnodeChangeAsMultiOp(writer: FrameWriter, change: ZnodeCha
       const { path, data, kind: znodeKind } = change.znode
       const isContainer = znodeKind === 'container'
       writeMultiHeader(writer, isContainer ? opCodes.createContainer : opCodes.create)
-      writer.string(path).buffer(data)
+      writer.string(path).buffer(readDesiredData(data))
       writeAcl(writer, change.acl)
       writer.int(isContainer ? containerFlag : 0)
       return
     }
     case 'set':
       writeMultiHeader(writer, opCodes.setData)
-      writer.string(change.path).buffer(change.data).int(change.version)
+      writer.string(change.path).buffer(readDesiredData(change.data)).int(change.version)
       return
     case 'remove':
       writeMultiHeader(writer, opCodes.delete)

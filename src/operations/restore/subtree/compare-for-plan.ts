@@ -12,6 +12,7 @@ import { knownApplications } from '../applications/index.ts'
 import { addUnreadableZnodes, addWalkedZnode, readEnclosingInstallations } from '../applications/read-znodes.ts'
 import { ApplicationZnodeCollector } from '../applications/znodes.ts'
 import { getDiffEntryPath, type SubtreeRestoreModeAndCutoff } from './compare.ts'
+import { readDesiredData } from './desired-data.ts'
 import { type DesiredSubtree, editDesiredSubtree, rebasePath } from './desired-subtree.ts'
 import { compareSubtree, type SubtreeComparison } from './reconcile-subtree.ts'
 
@@ -63,8 +64,9 @@ export class SubtreePlanComparer {
         ephemeralPaths: [...liveTree.sessionByEphemeralPath.keys()].map(znodeKeyToPath),
       },
     })
+    const readData = (path: string) => readDesiredData(desired.znodes.get(path)?.data ?? null)
     const znodeEdits = dcos
-      ? withCurrentMembers(applicationsAssessment.edits, findMemberLists(desired.znodes), dcos.masterAddresses)
+      ? withCurrentMembers(applicationsAssessment.edits, findMemberLists(readData), dcos.masterAddresses)
       : applicationsAssessment.edits
     const applications = { ...applicationsAssessment, edits: znodeEdits }
     if (!znodeEdits) return { ...unedited, applications }

@@ -26,6 +26,7 @@ import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { getParentZnodePath, isAtOrBelowAny } from '../../../formats/zookeeper/znode-path.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
 import { type CounterGap, type PlannedCounters, planCounters } from './counters.ts'
+import { readDesiredData } from './desired-data.ts'
 import type { DesiredSubtree, DesiredZnode } from './desired-subtree.ts'
 
 export interface SubtreeRestoreModeAndCutoff {
@@ -130,7 +131,7 @@ export class SubtreeComparer {
       this.#blockingEphemerals.push(path)
       return
     }
-    const isSet = isQuotaStatsPath(path, this.#subtree.chroot) || isSameZnodeData(data, wanted.data)
+    const isSet = isQuotaStatsPath(path, this.#subtree.chroot) || isSameZnodeData(data, readDesiredData(wanted.data))
     const hasSameAcl = isSameAcl(acl, wanted.acl)
     if (isAclOfUnfinishedRestore(acl) && !hasSameAcl)
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })

@@ -19,10 +19,11 @@ import {
 } from '../../../formats/zookeeper/znode-path.ts'
 import type { ZnodeEdits } from '../../../plan/actions/restore.ts'
 import { toEditedCounters, toEditedZnodeData } from '../applications/edits.ts'
+import { type DesiredData, DesiredDataStore } from './desired-data.ts'
 
 export interface DesiredZnode {
   readonly path: ByteString
-  readonly data: Buffer | null
+  readonly data: DesiredData
   readonly acl: readonly Acl[]
   readonly kind: 'persistent' | 'container'
   /** The number of children ever created, which is also the next sequential child's number. */
@@ -63,6 +64,7 @@ export class DesiredSubtreeBuilder {
   readonly #ancestorByPath = new Map<ByteString, DesiredZnode>()
   readonly #ephemeralPaths = new Set<ByteString>()
   readonly #otherLocks = new Set<ByteString>()
+  readonly #dataStore = new DesiredDataStore()
   #ttlZnodeCount = 0
   #mesosLogMemberCount = 0
 
@@ -100,7 +102,13 @@ export class DesiredSubtreeBuilder {
       return
     }
     if (lifetime === 'ttl') this.#ttlZnodeCount++
-    this.#znodes.set(target, { path: target, data, acl, kind: znodeKind, createdCount: childrenEverMade })
+    this.#znodes.set(target, {
+      path: target,
+      data: this.#dataStore.keep(data),
+      acl,
+      kind: znodeKind,
+      createdCount: childrenEverMade,
+    })
   }
 
   result(): DesiredSubtree {

@@ -86,6 +86,7 @@ async function fromFiles(
     const visitedPath = znodeKey === '' ? '/' : znodeKey
     visitZnode(visitedPath, () => toBackedUpZnode(visitedPath, znode, tree.state.rules))
   }
+  tree.state.close()
   return `the state at ${formatHex(tree.zxid)}`
 }
 

@@ -35,14 +35,14 @@ export const digestOf = (who: string): string =>
   `${who.split(':')[0]}:${createHash('sha1').update(who).digest('base64')}`
 
 /** Started before the tests of a file, stopped after them. */
-export function realServer(): {
+export function realServer(heapMb = 64): {
   readonly member: EnsembleMember
   pipe(auth?: Secret, chroot?: string): Promise<BatchClient>
 } {
   let ensemble: Ensemble | undefined
   const pipes: BatchClient[] = []
   beforeAll(async () => {
-    ensemble = await startEnsemble({ members: 1, tickTime: 500, maxSessionTimeoutMs: hangLimitMs })
+    ensemble = await startEnsemble({ members: 1, tickTime: 500, maxSessionTimeoutMs: hangLimitMs, heapMb })
   })
   afterAll(async () => {
     for (const pipe of pipes) await pipe.close()

@@ -45,11 +45,34 @@ const name = 'a subtree is restored through a real server'
 const why = ensembleUnavailable
 
 describe(name, unless(why), () => {
-  const server = realServer()
+  const server = realServer(256)
   let tops = 0
   const freshTop = () => `/top${tops++}`
   const mine = { perms: 31, scheme: 'digest', id: digestOf('operator:secret') }
   const theirs = [{ perms: 31, scheme: 'digest', id: digestOf('somebody:else') }]
+
+  test('a subtree that is too large to keep in memory is created, compared and set right', async () => {
+    const [pipe, top] = [await server.pipe(), freshTop()]
+    const children = Array.from({ length: 40 }, (_, n) => znode(`${top}/n${n}`, { data: Buffer.alloc(450_000, n) }))
+    const wanted = wantedOf([znode(top), ...children], top)
+    const last = `${top}/n39`
+    expect(Buffer.isBuffer(wanted.znodes.get(last)?.data)).toBe(false)
+    const listWrongPaths = async () => {
+      const live = await held(pipe, top)
+      return children
+        .filter(({ path, data }) => live.get(path)?.data !== data?.toString('base64'))
+        .map(({ path }) => path)
+    }
+
+    await restored(pipe, wanted)
+    expect(await listWrongPaths()).toEqual([])
+
+    await pipe.call(opCodes.setData, 'set', to => to.string(last).buffer(Buffer.alloc(450_000)).int(-1))
+    const { sets } = (await compareSubtree(pipe, wanted, overwrite)).difference
+    expect(sets.map(({ znode }) => znode.path)).toEqual([last])
+    await restored(pipe, wanted)
+    expect(await listWrongPaths()).toEqual([])
+  })
 
   test('any tree restored into nothing is held as it was, and another restore has nothing to do', async () => {
     const pipe = await server.pipe(user)
