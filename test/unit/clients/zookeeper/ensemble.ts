@@ -1,6 +1,7 @@
 // Real ZooKeeper servers for tests: an ensemble on 127.0.0.1, started in about a second, faults by name, stopped by pid.
 
 import { type ChildProcess, spawn } from 'node:child_process'
+import { randomInt } from 'node:crypto'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { connect, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -210,20 +211,26 @@ async function srvr(port: number): Promise<string> {
   })
 }
 
-/** Ports that were free a moment ago. */
+const givenPorts = new Set<number>()
+
+/**
+ * Returns ports below 32768. The kernel gives higher ones to any outgoing connection, and so could take one while
+ * Java is still starting.
+ */
 export async function freePorts(count: number): Promise<number[]> {
-  const listeners = await Promise.all(
-    Array.from({ length: count }, async () => {
-      const listener = createServer()
-      await new Promise<void>(resolve => listener.listen(0, '127.0.0.1', resolve))
-      return listener
-    }),
-  )
-  const ports = listeners.map(listener => {
-    const address = listener.address()
-    if (address === null || typeof address === 'string') throw new Error('no port')
-    return address.port
-  })
-  await Promise.all(listeners.map(listener => new Promise(resolve => listener.close(resolve))))
+  const ports: number[] = []
+  while (ports.length < count) {
+    const port = randomInt(10_000, 32_768)
+    if (givenPorts.has(port)) continue
+    givenPorts.add(port)
+    if (await canListenOn(port)) ports.push(port)
+  }
   return ports
+}
+
+function canListenOn(port: number): Promise<boolean> {
+  return new Promise(resolve => {
+    const listener = createServer().once('error', () => resolve(false))
+    listener.listen(port, '127.0.0.1', () => listener.close(() => resolve(true)))
+  })
 }
