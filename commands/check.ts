@@ -29,7 +29,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'at least one check failed' })}`
     all: Flags.boolean({ description: 'run every check' }),
     before: Flags.option({
       options: ['upgrade'] as const,
-      description: 'ask what an upgrade asks first, and answer yes or no',
+      description: 'run the checks that an upgrade begins with, and say whether it could start',
       exclusive: ['all', 'record', 'since', 'explain'],
     })(),
     'script-url': Flags.string({

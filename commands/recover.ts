@@ -48,7 +48,7 @@ ${runExitCodesHelp}`
       exclusive: ['plan'],
     }),
     'new-address': Flags.string({
-      description: 'of a master, which is also written to the cluster file (can be repeated)',
+      description: 'new address of a master; dcosctl saves it in the cluster file (can be repeated)',
       helpValue: 'NAME=ADDRESS',
       multiple: true,
       multipleNonGreedy: true,

@@ -79,7 +79,7 @@ ${runExitCodesHelp}`
     })(),
     'skip-counters-above': Flags.integer({
       description:
-        "with --only path:…: don't restore sequence counters that need more steps than this (0: none at all)",
+        'with --only path:…: skip each sequence counter that would have to be raised by more than this (0 skips all)',
       helpValue: 'STEPS',
       min: 0,
       max: 2 ** 31,

@@ -37,7 +37,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'there are findings at or above --fail-on' 
       exclusive: ['live'],
     }),
     exceptions: Flags.string({
-      description: 'also allow what this file allows, for example with --live',
+      description: 'read more exceptions from this file, written like apps-lint.yaml',
       helpValue: 'FILE',
     }),
     format: Flags.option({

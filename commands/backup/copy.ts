@@ -5,7 +5,7 @@ import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 export default class BackupCopy extends BaseCommand {
   static override summary = 'Copy backups to the stores that lack them.'
   static override description =
-    `\`dcosctl backup\` copies each new backup to the stores under \`copies\` in the cluster file. This command fills gaps, newest first. It needs neither the cluster nor your age key.
+    `\`dcosctl backup\` copies each new backup to the stores under \`copies\` in the cluster file. This command fills gaps, newest first. Without --from, it first gives the main store the backups that it missed. It needs neither the cluster nor your age key.
 Only trusted backups that your retention rules keep are copied. Every file is checked, and read back. No backup is overwritten or deleted.
 
 ${formatExitCodeHelp({ FAILED: 'not everything was copied; run it again to continue' })}`
@@ -18,7 +18,7 @@ ${formatExitCodeHelp({ FAILED: 'not everything was copied; run it again to conti
   ]
   static override flags = {
     from: Flags.string({
-      description: 'copy from this store to all others (default: main, after it got the backups that it missed)',
+      description: 'copy from this store to all others (default: main)',
       helpValue: 'NAME',
     }),
     plan: Flags.boolean({ description: 'show what would be copied, and exit', exclusive: ['quiet'] }),

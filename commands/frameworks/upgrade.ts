@@ -26,7 +26,7 @@ ${runExitCodesHelp}`
     ...planAndRunFlags,
     dcos: Flags.string({ description: 'list what this DC/OS needs (default: the running one)', helpValue: 'VERSION' }),
     to: Flags.string({
-      description: 'version of the package (default: the newest that it allows)',
+      description: 'version of the package (default: the newest that the installed one can be upgraded to)',
       helpValue: 'VERSION',
     }),
     options: Flags.string({ description: 'JSON file with options that replace all stored ones', helpValue: 'FILE' }),

@@ -59,7 +59,7 @@ ${runExitCodesHelp}`
       exclusive: ['out', 'expect-plan'],
     }),
     to: Flags.string({
-      description: 'the version of ZooKeeper; for DC/OS, fail if the script upgrades to another',
+      description: 'version to upgrade to; on DC/OS it must match the upgrade script',
       helpValue: 'VERSION',
     }),
     'script-url': Flags.string({

@@ -37,8 +37,7 @@ export const planAndRunFlags = { ...progressAndConfirmFlags, ...planFlags }
 
 export const windowFlag = {
   until: Flags.string({
-    description:
-      'start no node that would not be done by this time (UTC unless it has a zone); then pause with exit 25',
+    description: 'pause, with exit 25, if the next node would take until after this time (UTC unless it has a zone)',
     helpValue: 'TIME',
   }),
 }

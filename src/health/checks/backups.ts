@@ -57,7 +57,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
   },
   {
     id: 'backup-intact',
-    title: 'Backups: no new one is damaged',
+    title: 'Backups: none after the last good one is damaged',
     category: 'backups',
     severity: 'error',
     why: 'An older backup is still good, but it lacks the latest changes. What damaged the new one may damage the next one, too: a disk, the network, or somebody who changes files in the store.',

@@ -73,7 +73,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     ...checkDefaults,
     id: 'hosts-answer',
     needs: 'member-hosts',
-    title: 'Members: each is the machine of the cluster file',
+    title: 'Members: each host matches the cluster file',
     category: 'nodes',
     severity: 'error',
     why: "dcosctl can't back up or restore a member that it can't log in to, or whose myid, port or folders have changed.",
@@ -209,7 +209,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
   }),
   hostCheck({
     id: 'data-on-volumes',
-    title: 'Members: no data is lost with a container',
+    title: 'Members: the data would outlive its container',
     severity: 'error',
     why: 'Data on no volume is gone when the container is recreated, as for each upgrade. An anonymous volume is a warning: `compose up` keeps it, but not `compose down` or `docker rm`.',
     saw: allHostFacts =>

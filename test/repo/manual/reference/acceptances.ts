@@ -24,7 +24,7 @@ const meanings: Readonly<Record<string, string>> = {
   ...Object.fromEntries(meaningsForApplications),
   'agent-may-return': "dcosctl can't prove that the agent is gone. If it returns, Mesos kills its tasks.",
   'app-outage':
-    'The apps that the plan names lose their last healthy instance, or fall below their capacity, for a while.',
+    'The apps that the plan names lose their last healthy instance, or fall below their `minimumHealthCapacity`, for a while.',
   'bad-signature': 'The signature does not match the backup, so somebody may have changed it.',
   'connected-clients':
     'Clients are connected to a server that this run removes from the ensemble. They can reconnect only if their connection string also names a remaining server.',
@@ -36,7 +36,8 @@ const meanings: Readonly<Record<string, string>> = {
   'empty-machine': 'The machine has no role or cluster id, so only its host key and address identify it.',
   'end-newer-tasks': 'Schedulers may end the tasks that were started after the recovered data was written.',
   'known-bug': 'This release of ZooKeeper is known to lose data.',
-  'kraft-migration': 'ZooKeeper may differ from the KRaft controllers to which Kafka has begun to migrate.',
+  'kraft-migration':
+    'Kafka has begun to migrate to KRaft, and the restored metadata may contradict that of its controllers.',
   'later-task-loss': 'Tasks that start during the run may end too, in the frameworks that the plan names.',
   'lose-clickhouse-parts': 'ClickHouse sets aside the parts that are newer than the backup.',
   'lose-damaged-data':
@@ -48,7 +49,7 @@ const meanings: Readonly<Record<string, string>> = {
   'lose-solr-cores': 'Solr may delete the cores that are newer than the backup.',
   'lose-newer-data': 'Everything comes from the backup, although masters have newer data.',
   'lose-newer-users':
-    'The users come from the backup, because CockroachDB does not answer. If most masters still have its data, start it there instead.',
+    'The users come from the backup, because CockroachDB does not answer. If most masters still have the database, start CockroachDB on them, and you need not accept this.',
   'missing-kafka-replicas':
     'You have not named all Kafka brokers, or not all their `log.dirs`. Messages that exist only there are lost.',
   'new-master-list': 'dcosctl changes `master_list` on the agents, which the vendor of DC/OS does not support.',

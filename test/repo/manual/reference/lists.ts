@@ -18,7 +18,7 @@ export function formatChecksPage(): string {
   const header = ['check', 'passes when', 'severity', 'runs', 'limit']
   return formatPage(
     'Checks',
-    '`dcosctl check --explain CHECK` says why a check matters, and names the source of its limit. Only an error fails the command, unless you pass `--fail-on`. Set your own limits under `checks.limits` in the cluster file. See also [how checks work](monitoring.md#how-checks-work).',
+    '`dcosctl check --explain CHECK` says why a check matters, and names the source of its limit. Only an error fails the command, unless you pass `--fail-on`. Most limits are the worst value that still passes: `zookeeper-slow-disk` allows one slow write, and `masters-stay-up` wants 300 s of uptime. Set your own limits under `checks.limits` in the cluster file. See also [how checks work](monitoring.md#how-checks-work).',
     '## DC/OS',
     formatTable(header, ofDcos.map(describeCheck)),
     '## ZooKeeper ensembles',

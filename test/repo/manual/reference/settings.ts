@@ -19,7 +19,7 @@ export function formatSettingsPage(): string {
   const { properties = {} }: Schema = clusterFileJsonSchema()
   return formatPage(
     'Settings',
-    'These are the keys of the cluster file. See also [an example with all of them](cluster-file.md#an-example-with-every-key), and how to name [a secret](cluster-file.md#secrets). Write durations as `30s`, `5m`, `2h` or `7d`.',
+    'These are the keys of the cluster file. See also [an example](cluster-file.md#an-example-with-every-key), and how to name [a secret](cluster-file.md#secrets). Write durations as `30s`, `5m`, `2h` or `7d`.',
     ...Object.entries(properties).flatMap(([key, schema]) => {
       const blocks = [`## ${key}`, schema.description ?? '']
       if (mapsOfStores.includes(key)) return [...blocks, 'Each is written like [store](#store).']

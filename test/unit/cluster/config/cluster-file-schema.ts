@@ -95,7 +95,7 @@ const descriptions: Readonly<Record<string, string>> = {
   'retention.leftoversAfter': 'When leftovers of interrupted backups are deleted. At least 1d.',
   'upgrade.installCommand': 'Ensembles: what root runs on a stopped member to install another version.',
   'upgrade.secrets':
-    'Variables for an install command, and for that of `node maintain`, each with where its value is read from.',
+    'Environment variables for your install command and your command in `node maintain`. Each value is a secret, such as `{ file: PATH }`.',
   'upgrade.archiveServer': 'Ensembles: a server with archives of ZooKeeper that wants a login.',
   'upgrade.archiveServer.url': 'Its URL. No other server gets the login.',
   'upgrade.archiveServer.login': 'Where user:password is read from.',
@@ -123,7 +123,7 @@ const descriptions: Readonly<Record<string, string>> = {
   'upgrade.agents.zoneBy': 'Go zone by zone: fault-domain, or an attribute of the agents.',
   'upgrade.agents.zoneBy.attribute': 'The name of that attribute, such as rack.',
   'upgrade.frameworks':
-    'By name: must-return or may-end. Otherwise only tasks with a reservation or a volume must return.',
+    'Whether the tasks of a framework have to come back, such as `kafka: must-return` or `spark: may-end`. If a framework is not listed, only its tasks with a reservation or a volume must return.',
   hooks: 'Commands that the control host runs around each node that a rollout takes down.',
   'hooks.beforeNode': 'Runs before a node is taken out of service.',
   'hooks.afterNode': 'Runs once the node serves again.',
@@ -146,8 +146,10 @@ const descriptions: Readonly<Record<string, string>> = {
   checks: 'What the checks of `dcosctl check --all` are held to.',
   'checks.limits': 'Your own limits, by the id of the check, for example `zookeeper-latency: 100`.',
   thresholds: 'When an agent counts as lost.',
-  'thresholds.agentUnreachableAfter': 'When Mesos declares an agent lost.',
-  'thresholds.agentAlarmAfter': 'After this time no further agent is taken down.',
+  'thresholds.agentUnreachableAfter':
+    'How long your Mesos waits before it gives up on an agent. dcosctl only shows this time, and does not set it in Mesos.',
+  'thresholds.agentAlarmAfter':
+    'If an agent has been unavailable for this long, a run takes no further agent down until it is back.',
 }
 
 export function clusterFileJsonSchema(): object {

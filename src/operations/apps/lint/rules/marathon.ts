@@ -26,7 +26,7 @@ export const marathonValidationRules = {
   roles: {
     id: 'accepted-resource-roles',
     severity: 'error',
-    why: "Since DC/OS 2.1, Marathon refuses an app that accepts resources of a role that can't be its own.",
+    why: "Since DC/OS 2.1, Marathon refuses an app whose acceptedResourceRoles has any role besides * and the app's own.",
   },
   breaks: {
     id: 'breaks-marathon',
@@ -36,7 +36,7 @@ export const marathonValidationRules = {
   cluster: {
     id: 'depends-on-cluster',
     severity: 'warning',
-    why: 'Some clusters refuse this, and others accept it. With --live, dcosctl checks whether your cluster accepts it. This warning fails the command only with --fail-on note.',
+    why: 'Some clusters refuse this, and others accept it. With --live, dcosctl checks whether your cluster accepts it. Unlike other warnings, this one fails the command only with --fail-on note.',
   },
   placeholder: {
     id: 'placeholder-in-uri',
