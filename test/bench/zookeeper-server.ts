@@ -1,10 +1,12 @@
 // A ZooKeeper server for measuring: on loopback, in a folder of its own, compiled by the real compiler, with 1 GiB.
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { connect, createServer } from 'node:net'
+import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { freePort } from '../utils/free-ports.ts'
 
 const jars = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'servlet-api'].map(name => `/usr/share/java/${name}.jar`)
 
@@ -66,14 +68,4 @@ const askSrvr = (port: number): Promise<string> =>
     })
     socket.on('error', () => resolve(''))
     socket.on('close', () => resolve(text))
-  })
-
-const freePort = (): Promise<number> =>
-  new Promise((resolve, reject) => {
-    const server = createServer().listen(0, '127.0.0.1', () => {
-      const address = server.address()
-      server.close(() =>
-        address && typeof address === 'object' ? resolve(address.port) : reject(new Error('no port')),
-      )
-    })
   })

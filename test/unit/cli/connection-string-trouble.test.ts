@@ -17,10 +17,11 @@ import { buildSchedule } from '../../../src/schedule/make.ts'
 import { runShellAsAccount } from '../../../src/schedule/rehearse.ts'
 import * as systemd from '../../../src/schedule/systemctl.ts'
 import { repository } from '../../lab/paths.ts'
+import { freePort } from '../../utils/free-ports.ts'
 import { hangLimitMs } from '../../utils/hang-limit.ts'
 import { unless } from '../../utils/needs.ts'
 import { scratch } from '../../utils/scratch.ts'
-import { ensembleUnavailable, freePorts } from '../clients/zookeeper/ensemble.ts'
+import { ensembleUnavailable } from '../clients/zookeeper/ensemble.ts'
 import { toCreate, toDelete, toSet, toSetAcl, write } from '../clients/zookeeper/walk/write-load.ts'
 import { digestOf, held, realServer, setQuota, user } from '../operations/restore/subtree/real-tree.ts'
 import { commandsIn } from './commands-in-folder.ts'
@@ -172,7 +173,7 @@ describe('one server without SSH', { ...unless(ensembleUnavailable), timeout: 4 
   })
 
   test('a backup waits for a server that is down only once, and says so with --progress plain', async () => {
-    const env = await setUp('down', [], `127.0.0.1:${(await freePorts(1))[0]}`)
+    const env = await setUp('down', [], `127.0.0.1:${await freePort()}`)
     appendFileSync(
       join(folder, 'down.yaml'),
       'zookeeper: { sessionTimeout: 10m }\npatience: { cluster: { within: 1s } }\n',

@@ -1,11 +1,12 @@
 // Debian's Squid as a process of its own on 127.0.0.1, with the access rules that it comes with.
+
 import { spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { chownSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { freePort } from '../../../utils/free-ports.ts'
 import { notInstalled } from '../../../utils/needs.ts'
 import { rootOf, unpackedPrograms } from '../../../utils/unpacked.ts'
 
@@ -77,12 +78,4 @@ export async function realSquid(allowed: readonly string[], rules: readonly stri
       rmSync(folder, { recursive: true, force: true })
     },
   }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const { port } = server.address() as AddressInfo
-  await new Promise(resolve => server.close(resolve))
-  return port
 }

@@ -3,9 +3,10 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
-import { connect, createServer } from 'node:net'
+import { connect } from 'node:net'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
+import { freePort } from '../../../utils/free-ports.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { notInstalled } from '../../../utils/needs.ts'
 import { rootOf, unpackedPrograms } from '../../../utils/unpacked.ts'
@@ -102,15 +103,6 @@ async function whereUnpacked(folder: string): Promise<{ args: readonly string[];
   })
   const users = { LD_PRELOAD: 'libnss_wrapper.so', NSS_WRAPPER_PASSWD: passwd, NSS_WRAPPER_GROUP: '/etc/group' }
   return { args, env: { ...process.env, ...users } }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer()
-  await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve))
-  const address = server.address()
-  await new Promise(resolve => server.close(resolve))
-  if (address === null || typeof address === 'string') throw new Error('no free port')
-  return address.port
 }
 
 /** Waits for the server's first words, for which a busy machine may need seconds. */

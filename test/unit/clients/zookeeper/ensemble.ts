@@ -1,13 +1,13 @@
 // Real ZooKeeper servers for tests: an ensemble on 127.0.0.1, started in about a second, faults by name, stopped by pid.
 
 import { type ChildProcess, spawn } from 'node:child_process'
-import { randomInt } from 'node:crypto'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { connect, createServer, type Socket } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { setTimeout as pause } from 'node:timers/promises'
+import { freePort } from '../../../utils/free-ports.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { notInstalled } from '../../../utils/needs.ts'
 
@@ -66,7 +66,7 @@ export interface EnsembleOptions {
 export async function startEnsemble(options: EnsembleOptions): Promise<Ensemble> {
   const { members, tickTime, maxSessionTimeoutMs = 20 * tickTime } = options
   const folder = await mkdtemp(join(tmpdir(), 'dcosctl-zookeeper-'))
-  const ports = await freePorts(members * 3)
+  const ports = await Promise.all(Array.from({ length: members * 3 }, freePort))
   const at = (index: number) => {
     const port = ports[index]
     if (port === undefined) throw new RangeError('no such port')
@@ -208,29 +208,5 @@ async function srvr(port: number): Promise<string> {
     socket.on('close', () => resolve(text))
     socket.on('error', reject)
     socket.write('srvr')
-  })
-}
-
-const givenPorts = new Set<number>()
-
-/**
- * Returns ports below 32768. The kernel gives higher ones to any outgoing connection, and so could take one while
- * Java is still starting.
- */
-export async function freePorts(count: number): Promise<number[]> {
-  const ports: number[] = []
-  while (ports.length < count) {
-    const port = randomInt(10_000, 32_768)
-    if (givenPorts.has(port)) continue
-    givenPorts.add(port)
-    if (await canListenOn(port)) ports.push(port)
-  }
-  return ports
-}
-
-function canListenOn(port: number): Promise<boolean> {
-  return new Promise(resolve => {
-    const listener = createServer().once('error', () => resolve(false))
-    listener.listen(port, '127.0.0.1', () => listener.close(() => resolve(true)))
   })
 }

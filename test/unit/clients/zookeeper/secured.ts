@@ -1,9 +1,11 @@
 // A real ZooKeeper server with a plain port, a port for mutual TLS, and SASL users.
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { makeCertificate } from '../../../utils/certificates.ts'
+import { freePort } from '../../../utils/free-ports.ts'
 import { notInstalled } from '../../../utils/needs.ts'
-import { ensembleUnavailable, freePorts, startEnsemble } from './ensemble.ts'
+import { ensembleUnavailable, startEnsemble } from './ensemble.ts'
 
 export const securedUnavailable = ensembleUnavailable ?? notInstalled(['openssl', 'keytool'])
 
@@ -16,7 +18,7 @@ export async function startSecuredServer(folder: string, settings: readonly stri
   const users = Object.entries(saslPasswords).map(([user, password]) => `user_${user}="${password}"`)
   const jaas = join(folder, 'jaas.conf')
   writeFileSync(jaas, `Server { org.apache.zookeeper.server.auth.DigestLoginModule required ${users.join(' ')}; };`)
-  const [securePort = 0] = await freePorts(1)
+  const securePort = await freePort()
   const ensemble = await startEnsemble({
     members: 1,
     tickTime: 2000,

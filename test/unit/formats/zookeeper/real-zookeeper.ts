@@ -2,9 +2,10 @@
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { createServer, connect as dial, type Socket } from 'node:net'
+import { connect as dial, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { vi } from 'vitest'
+import { freePort } from '../../../utils/free-ports.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 
 const JAR = '/usr/share/java/zookeeper.jar'
@@ -104,17 +105,6 @@ export function reportedZxid(port: number): Promise<bigint> {
     })
   })
 }
-
-const freePort = (): Promise<number> =>
-  new Promise((resolve, reject) => {
-    const server = createServer().listen(0, '127.0.0.1', () => {
-      const address = server.address()
-      server.close(() => {
-        if (address && typeof address === 'object') resolve(address.port)
-        else reject(new Error('no port'))
-      })
-    })
-  })
 
 const int = (value: number) => {
   const bytes = Buffer.alloc(4)
