@@ -10,7 +10,7 @@ import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { realMesosMissing } from '../../lab/real-mesos/install.ts'
 import { unless } from '../../utils/needs.ts'
 import { openSite, type Site } from '../helpers/ensemble-site.ts'
-import { deleteApp } from '../helpers/lab-apps.ts'
+import { appsNow, deleteApp, putApp } from '../helpers/lab-apps.ts'
 import { leadersOf, onNode } from '../helpers/lab-cluster.ts'
 import { expectExit } from '../helpers/maintenance.ts'
 import { type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
@@ -42,6 +42,18 @@ describe('on DC/OS', unless(labUnavailable({ s3: false }) ?? realMesosMissing())
   afterAll(async () => {
     await operator?.close()
     await lab?.down()
+  })
+
+  test('a whole restore is refused once it would end more tasks', async () => {
+    await expectExit(operator, 0, ['backup'])
+    const restore = await approve(operator, 'restore', 'latest', '--only', 'zookeeper')
+    await expectExit(operator, 0, [...restore, '--plan'])
+
+    await putApp(lab, '/solo', { cmd: 'sleep 1000000', cpus: 0.1, mem: 32 })
+
+    expect(await expectExit(operator, 10, [...restore, '--confirm', 'lab'])).toContain('the end of instances')
+    expect([...(await appsNow(lab)).keys()]).toEqual(['/solo'])
+    await deleteApp(lab, '/solo')
   })
 
   test('an election is no difference, and an agent that joins is one', async () => {

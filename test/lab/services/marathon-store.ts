@@ -74,7 +74,11 @@ export async function loadApps(session: Storage, settings: MarathonSettings): Pr
   return (await all(session, 'apps')).map(app => appFrom(app, settings))
 }
 
-export const keepApp = (session: Storage, app: App): Promise<void> => keep(session, pathOf('apps', app.id), app)
+/** Marathon never stores an app without its root group (GroupManagerImpl.scala), and dcosctl knows it by that. */
+export async function keepApp(session: Storage, app: App): Promise<void> {
+  await session.ensure(groupsPath, '{}')
+  await keep(session, pathOf('apps', app.id), app)
+}
 
 export const forgetApp = (session: Storage, id: string): Promise<void> => session.remove(pathOf('apps', id))
 
