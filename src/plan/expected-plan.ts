@@ -3,6 +3,7 @@
 import { formatCount } from '../base/text/format.ts'
 import { listAddedFields, listPlanDifferences } from './compare.ts'
 import type { DcosPlan } from './dcos-plan.ts'
+import type { Loss } from './notes.ts'
 import { isAccepted, listChecks, listSteps } from './types.ts'
 
 export interface PlanFlags {
@@ -33,22 +34,26 @@ export function listDeviations(expectedPlan: DcosPlan, newPlan: DcosPlan): reado
   ]
 }
 
-const listNotedLosses = ({ keyNotes = [] }: DcosPlan): ReadonlyMap<string, number> => {
-  const lossesByName = Map.groupBy(
+const groupNotedLosses = ({ keyNotes = [] }: DcosPlan): ReadonlyMap<string, readonly Loss[]> =>
+  Map.groupBy(
     keyNotes.flatMap(({ losses = [] }) => losses),
     ({ what }) => what,
   )
-  return new Map(
-    [...lossesByName].map(([what, losses]) => [what, losses.reduce((sum, { count = 0 }) => sum + count, 0)]),
-  )
-}
+
+const sumCounts = (losses: readonly Loss[]): number => losses.reduce((sum, { count = 0 }) => sum + count, 0)
+
+const hasNewerZnodes = (loss: Loss, expected: readonly Loss[]): boolean =>
+  expected.every(({ newestCzxid }) => BigInt(loss.newestCzxid ?? 0) > BigInt(newestCzxid ?? 0))
 
 function listNewNotedLosses(expectedPlan: DcosPlan, newPlan: DcosPlan): readonly string[] {
-  const expectedLosses = listNotedLosses(expectedPlan)
-  return [...listNotedLosses(newPlan)].flatMap(([what, count]) => {
-    const expectedCount = expectedLosses.get(what)
-    if (expectedCount === undefined) return `${what} is not in the plan`
-    return count > expectedCount ? `${what}: ${expectedCount} in the plan, and ${count} now` : []
+  const expectedLosses = groupNotedLosses(expectedPlan)
+  return [...groupNotedLosses(newPlan)].flatMap(([what, losses]) => {
+    const expected = expectedLosses.get(what)
+    if (!expected) return `${what} is not in the plan`
+    if (sumCounts(losses) > sumCounts(expected))
+      return `${what}: ${sumCounts(expected)} in the plan, and ${sumCounts(losses)} now`
+    if (losses.some(loss => hasNewerZnodes(loss, expected))) return `${what}: some are newer than those in the plan`
+    return []
   })
 }
 

@@ -9,7 +9,15 @@ export interface Loss {
   /** Such as `the outage of /shop/web`. */
   readonly what: string
   readonly count?: number
+  /** For znodes: the zxid that created the newest of them. Equally many could otherwise be other ones. */
+  readonly newestCzxid?: string
 }
+
+export const znodeDeletionLoss = (count: number, newestCzxid: string): Loss => ({
+  what: 'the deletion of znodes',
+  count,
+  newestCzxid,
+})
 
 export interface KeyNote {
   readonly topic: NoteTopic

@@ -1,7 +1,7 @@
 // Validates the structure of a plan, for any set of actions and checks.
 
 import { z } from 'zod'
-import { type KeyNote, noteTopics } from './notes.ts'
+import { type KeyNote, type Loss, noteTopics } from './notes.ts'
 import { addLockFieldToOldPlan } from './older-plans.ts'
 import { storedRunbookNameSchema } from './runbooks.ts'
 import {
@@ -19,7 +19,7 @@ import {
   type Stage,
   type Step,
 } from './types.ts'
-import { nodeNameSchema, singleLineSchema } from './values.ts'
+import { nodeNameSchema, singleLineSchema, zxidSchema } from './values.ts'
 
 /**
  * A schema for every field of `T`. Optional fields need one too, because a forgotten one would get lost in a journal.
@@ -28,10 +28,16 @@ type Fields<T> = { readonly [K in keyof T]-?: z.ZodType }
 
 const count = z.int().min(0)
 
+const lossSchema = z.strictObject({
+  what: z.string(),
+  count: count.exactOptional(),
+  newestCzxid: zxidSchema.exactOptional(),
+} satisfies Fields<Loss>)
+
 const keyNoteSchema = z.strictObject({
   topic: z.enum(noteTopics),
   text: z.string(),
-  losses: z.array(z.strictObject({ what: z.string(), count: count.exactOptional() })).exactOptional(),
+  losses: z.array(lossSchema).exactOptional(),
 } satisfies Fields<KeyNote>)
 
 export function createPlanSchema<A extends ActionData, C extends CheckData>(

@@ -22,6 +22,8 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
   try {
     await writeFile(path, `${JSON.stringify(plan, null, 2)}\n`, { flag: 'wx', mode: 0o600 })
   } catch (error) {
+    if (hasErrorCode(error, 'EEXIST'))
+      throw usageError(`The plan can't be saved: ${path} exists.`, 'give --out another name, or delete that file')
     throw usageError(`The plan can't be saved: ${errorMessage(error)}.`)
   }
   if (!plan.madeFrom)

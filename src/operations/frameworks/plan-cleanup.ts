@@ -20,7 +20,7 @@ import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../../plan/facts/facts.ts'
-import { lossNote, type Note, wayBackNote } from '../../plan/notes.ts'
+import { comparedLossNote, lossNote, type Note, wayBackNote, znodeDeletionLoss } from '../../plan/notes.ts'
 import { type DiscoveredFrameworks, discoverFrameworks } from './discover-frameworks.ts'
 import { formatServiceZnodeSummary, formatVolumeCountAndSize, hasReservationsOrZnodes } from './list-text.ts'
 import type { FrameworkSummary } from './summarize-frameworks.ts'
@@ -136,6 +136,7 @@ function buildNotes(
       lossNote(`The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`),
     ...(znodes
       ? [
+          comparedLossNote(`${znodes.path} is deleted.`, [znodeDeletionLoss(znodes.znodes, znodes.newestCzxid)]),
           wayBackNote(`The backup that is taken first contains its znodes (${formatServiceZnodeSummary(znodes)}).`),
           wayBackNote(`To get them back:  dcosctl restore BACKUP --only ${shellQuoteIfNeeded(`path:${znodes.path}`)}`),
         ]

@@ -1,10 +1,12 @@
 // Measures each SDK service's data in ZooKeeper: its size, its age, and whether a client is connected.
 
-import { readCtime, readEphemeralOwner, readMtime } from '../../clients/zookeeper/batch/stat.ts'
+import { readCtime, readCzxid, readEphemeralOwner, readMtime } from '../../clients/zookeeper/batch/stat.ts'
 import { type WalkedZnode, walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
+import { maxZxid } from '../../formats/zookeeper/choose-files.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 
 export interface ServiceZnodeSummary {
@@ -17,6 +19,8 @@ export interface ServiceZnodeSummary {
   readonly changed: string
   /** The number of ephemeral znodes. Each belongs to a live process, such as the scheduler's lock. */
   readonly held: number
+  /** The zxid that created the newest of its znodes. */
+  readonly newestCzxid: string
 }
 
 export interface ServiceZnodeScan {
@@ -51,6 +55,7 @@ function add(summaryByService: Map<string, ServiceZnodeSummary>, { path, data, s
     created: new Date(readCtime(stat)).toISOString(),
     changed: znodeMtimeIso,
     held: 0,
+    newestCzxid: '0x0',
   }
   summaryByService.set(serviceKey, {
     ...serviceSummary,
@@ -58,5 +63,6 @@ function add(summaryByService: Map<string, ServiceZnodeSummary>, { path, data, s
     bytes: serviceSummary.bytes + (data?.length ?? 0),
     changed: [znodeMtimeIso, serviceSummary.changed].sort()[1] ?? znodeMtimeIso,
     held: serviceSummary.held + (readEphemeralOwner(stat) === 0n ? 0 : 1),
+    newestCzxid: formatHex(maxZxid(BigInt(serviceSummary.newestCzxid), readCzxid(stat))),
   })
 }

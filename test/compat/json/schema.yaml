@@ -1869,6 +1869,7 @@
   .keyNotes[].losses: array
   .keyNotes[].losses[]: object
   .keyNotes[].losses[].count: number
+  .keyNotes[].losses[].newestCzxid: string
   .keyNotes[].losses[].what: string
   .keyNotes[].text: string
   .keyNotes[].topic: '"change" | "loss" | "stop" | "way-back"'
@@ -3070,6 +3071,7 @@ frameworks list:
   .frameworks[].znodes.changed: string
   .frameworks[].znodes.created: string
   .frameworks[].znodes.held: number
+  .frameworks[].znodes.newestCzxid: string
   .frameworks[].znodes.path: string
   .frameworks[].znodes.znodes: number
   .unreadable: array

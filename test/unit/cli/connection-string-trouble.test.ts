@@ -154,12 +154,28 @@ describe('one server without SSH', { ...unless(ensembleUnavailable), timeout: 4 
     const mirror = await plan('mirror')
     expect(mirror).toContain('Will DELETE 3')
     expect(mirror).not.toContain('quota')
+  })
 
+  test('a mirror that is held to a plan may delete fewer znodes, but neither more nor others', async () => {
+    const env = await setUp('held', ['/held', '/held/app'])
+    await backUp(env)
+    await write(app, toCreate('/held/app/a'), toCreate('/held/app/b'))
+    const mirror = 'restore latest --only path:/app --how mirror'
     const saved = join(scratch(), 'plan.json')
-    await plan(`mirror --out ${saved}`)
-    expect(await plan(`mirror --expect-plan ${saved}`)).toContain('still holds')
-    await write(app, toCreate('/tight/app/later'))
-    expect(await plan(`mirror --expect-plan ${saved}`)).toContain('the deletion of znodes: 3 in the plan, and 4 now')
+    const run = `${mirror} --expect-plan ${saved} --confirm held`
+    await expectRun(`${mirror} --plan --out ${saved}`, 0, 'Will DELETE 2', env)
+    await expectRun(`${mirror} --plan --expect-plan ${saved}`, 0, 'still holds', env)
+
+    await write(app, toCreate('/held/app/later'))
+    await expectRun(run, 10, 'the deletion of znodes: 2 in the plan, and 3 now', env)
+    await expectRun(`${mirror} --plan --out ${saved}`, 2, 'give --out another name', env)
+
+    await write(app, toDelete('/held/app/b'))
+    await expectRun(`${mirror} --plan --expect-plan ${saved}`, 10, 'some are newer than those in the plan', env)
+
+    await write(app, toDelete('/held/app/later'))
+    await expectRun(run, 0, 'Will DELETE 1', env)
+    expect((await held(app, '/held/app')).size).toBe(1)
   })
 
   test('nobody is advised to empty the only server, and node list is for DC/OS', async () => {

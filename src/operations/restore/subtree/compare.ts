@@ -21,6 +21,7 @@ import {
 } from '../../../clients/zookeeper/temporary-acl.ts'
 import type { WalkedZnode } from '../../../clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
+import { maxZxid } from '../../../formats/zookeeper/choose-files.ts'
 import { isSameZnodeData } from '../../../formats/zookeeper/diff-states.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { getParentZnodePath, isAtOrBelowAny } from '../../../formats/zookeeper/znode-path.ts'
@@ -46,6 +47,8 @@ export interface SubtreeDiff extends PlannedCounters {
   readonly acls: readonly { readonly path: ByteString; readonly acl: readonly Acl[]; readonly version: number }[]
   /** Znodes to remove, children first. */
   readonly removes: readonly { readonly path: ByteString; readonly version: number; readonly bytesBefore: number }[]
+  /** The zxid that created the newest of `removes`. */
+  readonly newestRemovedCzxid: bigint
   /** Znodes that differ from the backup, but are left as they are. */
   readonly kept: {
     /** With `merge`: the number of znodes whose data or ACL differ. */
@@ -184,11 +187,15 @@ export class SubtreeComparer {
     }
   }
 
-  #removals(): Pick<SubtreeDiff, 'removes' | 'kept'> {
+  #removals(): Pick<SubtreeDiff, 'removes' | 'newestRemovedCzxid' | 'kept'> {
     const diffCount = this.#diffCount
     const liveOnlyZnodes = this.#extraZnodes.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLockPaths))
     if (this.#rule.mode !== 'mirror')
-      return { removes: [], kept: { diffCount, extraCount: liveOnlyZnodes.length, later: [], ephemeralCount: 0 } }
+      return {
+        removes: [],
+        newestRemovedCzxid: 0n,
+        kept: { diffCount, extraCount: liveOnlyZnodes.length, later: [], ephemeralCount: 0 },
+      }
     const wasCreatedAfterPlan = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
     const keptPaths = new Set<ByteString>()
     const keepWithParents = (kept: ByteString) => {
@@ -201,6 +208,7 @@ export class SubtreeComparer {
     const znodesToRemove = liveOnlyZnodes.filter(({ path }) => !keptPaths.has(path)).reverse()
     return {
       removes: znodesToRemove.map(({ path, version, bytesBefore }) => ({ path, version, bytesBefore })),
+      newestRemovedCzxid: znodesToRemove.map(({ czxid }) => czxid).reduce(maxZxid, 0n),
       kept: {
         diffCount,
         extraCount: liveOnlyZnodes.length - znodesToRemove.length,

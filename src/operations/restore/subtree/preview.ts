@@ -4,13 +4,14 @@ import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { parseQuotas, type Quota, quotasPath } from '../../../formats/zookeeper/quota.ts'
 import { isAtOrBelow, pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import { omitFalse } from '../../../plan/builders.ts'
-import { changeNote, comparedLossNote, lossNote, type Note } from '../../../plan/notes.ts'
+import { changeNote, comparedLossNote, lossNote, type Note, znodeDeletionLoss } from '../../../plan/notes.ts'
 import { formatSessions } from '../applications/znodes.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { getDiffEntryPath, isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
@@ -55,7 +56,7 @@ function describeChanges({ restore, desired, stateLabel, subtreeDiff }: SubtreeP
     buildChangeListNote('Will update the data of', sets),
     buildChangeListNote('Will update the ACL of', existingZnodeAclEdits),
     buildChangeListNote('Will DELETE', removes, text =>
-      comparedLossNote(text, [{ what: 'the deletion of znodes', count: removes.length }]),
+      comparedLossNote(text, [znodeDeletionLoss(removes.length, formatHex(subtreeDiff.newestRemovedCzxid))]),
     ),
     ...describeCounters(subtreeDiff),
   )

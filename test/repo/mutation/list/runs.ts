@@ -36,6 +36,15 @@ export const runMutations: readonly Mutation[] = [
     tests: ['test/security/guards/confirmation.test.ts'],
   },
   {
+    name: 'plan/expected-znodes',
+    rule: '`--expect-plan` refuses a run that would delete other znodes, even if they are no more.',
+    file: 'src/plan/expected-plan.ts',
+    find: 'hasNewerZnodes(loss, expected)',
+    replace: 'false',
+    tests: ['test/unit/operations/frameworks/znodes.test.ts'],
+    testTitle: 'no longer fit a saved plan',
+  },
+  {
     name: 'plan/of-a-release',
     rule: 'A plan that a release has saved runs without the steps that were added since.',
     file: 'src/runs/saved-plan.ts',

@@ -25,6 +25,7 @@ const kafka: FrameworkSummary = {
     znodes: 3,
     bytes: 10,
     held: 0,
+    newestCzxid: '0x1',
     created: '2026-03-02T09:00:00.000Z',
     changed: '2026-11-20T02:11:00.000Z',
   },

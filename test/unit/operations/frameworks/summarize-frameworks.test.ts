@@ -16,6 +16,7 @@ const znodesOf = (key: string, more: Partial<ServiceZnodeSummary> = {}): readonl
     znodes: 120,
     bytes: 1_300_000,
     held: 0,
+    newestCzxid: '0x1',
     created: '2026-03-02T09:00:00.000Z',
     changed: '2026-11-20T02:11:00.000Z',
     ...more,

@@ -5,10 +5,15 @@ import type { BatchClient } from '../../../../src/clients/zookeeper/batch/client
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { deleteServiceZnodesHandler } from '../../../../src/operations/frameworks/delete-service-znodes.ts'
 import { discoverFrameworks } from '../../../../src/operations/frameworks/discover-frameworks.ts'
+import { planFrameworkCleanup } from '../../../../src/operations/frameworks/plan-cleanup.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
+import { listDeviations } from '../../../../src/plan/expected-plan.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { unless } from '../../../utils/needs.ts'
+import { scratch } from '../../../utils/scratch.ts'
 import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
+import { toDelete, write } from '../../clients/zookeeper/walk/write-load.ts'
 import { create, held, realServer } from '../restore/subtree/real-tree.ts'
 
 const ephemeral = 1
@@ -95,6 +100,23 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
 
     await expect(deleteServiceZnodesHandler.perform(action, ctx, context())).rejects.toThrow('after the plan was made')
     expect((await held(pipe, top)).size).toBe(5)
+  })
+
+  test('no longer fit a saved plan once the scheduler has written new ones', async () => {
+    const top = await service('nifi')
+    const store = createDirectoryStore(scratch())
+    const plan = () => planFrameworkCleanup({ ...ctx, store: async () => store }, 'nifi', 'removed')
+    const saved = await plan()
+    await service('nifi-2')
+    expect(listDeviations(saved, await plan())).toEqual([])
+
+    await create(pipe, `${top}/Tasks/broker-1`)
+    expect(listDeviations(saved, await plan())).toEqual(['the deletion of znodes: 4 in the plan, and 5 now'])
+
+    await write(pipe, toDelete(`${top}/Tasks/broker-0`))
+    expect(listDeviations(saved, await plan())).toEqual([
+      'the deletion of znodes: some are newer than those in the plan',
+    ])
   })
 
   test('stay if another run has the lock', async () => {
