@@ -181,7 +181,9 @@ describe('bad input on the lab', unless(why), () => {
 
       expect(checked.exit).toBe(3)
       expect(checked.stdout.replaceAll(/\s+/g, ' ')).toContain(says)
-      expect(status).toMatchObject({ exit: 0, stderr: '' })
+      expect(status.exit).toBe(0)
+      // If the answers take more than 5 s, stderr has the progress notice, with the cause if that is known by then.
+      expect(status.stderr.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`^((.*${says}.*)?Waiting for the rest … )?$`))
       expect(status.stdout).toContain(says)
       for (const { stdout, stderr } of [checked, status]) expectNoStackTrace(stdout + stderr)
     })
