@@ -1,5 +1,5 @@
-// A control host with a home, an account and an /etc/cron.d of its own, for a released dcosctl that works on a lab.
-import type { ChildProcess } from 'node:child_process'
+// A control host with its own home, account, processes and /etc/cron.d, for a released dcosctl that works on a lab.
+import { type ChildProcess, execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -21,6 +21,15 @@ export interface ControlHost {
   close(): void
 }
 
+/**
+ * Returns the id of the first process of a new PID namespace. The releases were recorded without a cron daemon, so
+ * dcosctl must not see one of this machine, or of another test.
+ */
+function startPidNamespace(): number {
+  const script = `sh -c 'sleep 1d & wait' >/dev/null 2>&1 & echo $!`
+  return Number(execFileSync('unshare', ['--pid', 'sh', '-c', script], { encoding: 'utf8' }))
+}
+
 /** `program`: the folder of the dcosctl that is installed there, as /opt/dcosctl. */
 export function controlHost(lab: Lab, program: string): ControlHost {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-control-'))
@@ -35,6 +44,7 @@ export function controlHost(lab: Lab, program: string): ControlHost {
     LANG: 'C.UTF-8',
     ...(s3 && { AWS_ACCESS_KEY_ID: s3.accessKey, AWS_SECRET_ACCESS_KEY: s3.secretKey }),
   }
+  const initPid = startPidNamespace()
   let installed = program
   const script = `set -e
 program=$1
@@ -54,7 +64,8 @@ hostname control
 cd /home/ops
 exec /opt/dcosctl/bin/dcosctl "$@"`
   const typed = (args: readonly string[]) => [
-    ...['unshare', '--mount', '--uts', 'sh', '-c', script, 'sh', installed],
+    ...['nsenter', `--target=${initPid}`, '--pid', '--'],
+    ...['unshare', '--mount', '--mount-proc', '--uts', 'sh', '-c', script, 'sh', installed],
     ...args,
   ]
   return {
@@ -66,7 +77,10 @@ exec /opt/dcosctl/bin/dcosctl "$@"`
     install(other) {
       installed = other
     },
-    close: () => rmSync(folder, { recursive: true, force: true }),
+    close() {
+      process.kill(initPid, 'SIGKILL')
+      rmSync(folder, { recursive: true, force: true })
+    },
   }
 }
 
