@@ -169,6 +169,20 @@ describe('bad input on the lab', unless(why), () => {
   })
 
   describe('a cluster that answers something else', () => {
+    /** After 5 s, `status` prints what it knows by then. That depends on who has answered, and on the masters' age. */
+    function nothingButProgress(says: string): RegExp {
+      const answer = String.raw`(Mesos|Marathon) on m\d answered /\S+ with (${says}|401)( \(likewise [m\d, ]+\))?`
+      const sentences = [
+        answer,
+        `No Mesos master is known to lead with a recovered registry(; ${answer})+`,
+        `None of m1, m2, m3 answers: ${answer}`,
+        String.raw`[\w, ]+ (has|have) not answered yet`,
+        String.raw`[\w, ]+ was started [\w ]+ ago, and is not ready yet`,
+        String.raw`And \d more like that; --json lists them`,
+      ]
+      return new RegExp(String.raw`^(((${sentences.join('|')})\.\n)*Waiting for the rest …\n\n)?$`)
+    }
+
     test.for([
       ['unauthorized', ['m1', 'm2', 'm3'], '401: it requires a login'],
       ['html', ['m1'], 'an HTML page, not JSON'],
@@ -182,8 +196,7 @@ describe('bad input on the lab', unless(why), () => {
       expect(checked.exit).toBe(3)
       expect(checked.stdout.replaceAll(/\s+/g, ' ')).toContain(says)
       expect(status.exit).toBe(0)
-      // If the answers take more than 5 s, stderr has the progress notice, with the cause if that is known by then.
-      expect(status.stderr.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`^((.*${says}.*)?Waiting for the rest … )?$`))
+      expect(status.stderr.replaceAll('\n  ', ' ')).toMatch(nothingButProgress(says))
       expect(status.stdout).toContain(says)
       for (const { stdout, stderr } of [checked, status]) expectNoStackTrace(stdout + stderr)
     })
