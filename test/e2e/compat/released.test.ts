@@ -5,7 +5,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { stringify } from 'yaml'
 import { type ControlHost, clusterFile, controlHost } from '../../compat/control-host.ts'
 import { isException } from '../../compat/exceptions.ts'
@@ -56,11 +56,11 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     // Earlier releases refuse nodes with the role files of the cloud templates.
     for (const { name } of lab.description.nodes) await lab.node(name).exec('rm -f /etc/mesosphere/roles/a*')
     host = controlHost(lab, releasedDcosctl(release))
+    onTestFinished(() => host.close())
     const file = { ...clusterFile(lab), store: { directory: '/home/ops' }, encryption: 'none' }
     writeFileSync(join(host.home, 'dcosctl.yaml'), stringify(file), { mode: 0o600 })
     await untilComplete(lab)
     await healthy()
-    return () => host.close()
   })
 
   const healthy = () =>
