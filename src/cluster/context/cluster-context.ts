@@ -59,7 +59,7 @@ export interface ClusterContext {
   readonly signing: SigningKeys
   /** The status that each node reported to root at the last login, and when (`performance.now()`). */
   readonly atLogin?: ReadonlyMap<NodeName, NodeStatusAtLogin>
-  /** The ZooKeeper setup that each ensemble member reported at the last login, or after dcosctl changed it. */
+  /** The ZooKeeper setup that each ensemble member reported at the last login, or after it was changed or started. */
   readonly setupAtLogin?: Map<NodeName, ZookeeperSetup>
   /**
    * The members of an ensemble that a plan adds, removes or moves. They override the cluster file. Since their id and

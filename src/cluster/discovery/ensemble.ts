@@ -16,6 +16,11 @@ import { fetchZookeeperState } from './zookeeper-server.ts'
 export const inspectMemberHost = async (ctx: ClusterContext, memberName: NodeName): Promise<InspectedMemberHost> =>
   inspectMember(await ctx.hosts.host(memberName), getEnsembleMember(ctx, memberName))
 
+/** Replaces what the login has read. @throws UnreadableZookeeperSettingsError */
+export async function rereadMemberSetup(ctx: ClusterContext, memberName: NodeName): Promise<void> {
+  ctx.setupAtLogin?.set(memberName, await inspectMemberHost(ctx, memberName))
+}
+
 /**
  * The ZooKeeper modes to take a backup from, best first. The leader is the busiest, and an observer with
  * syncEnabled=false writes no files.

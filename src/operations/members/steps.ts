@@ -21,8 +21,8 @@ import {
   runOrReattachNodeScript,
 } from '../../cluster/context/node-script.ts'
 import { uploadInChunks } from '../../cluster/context/upload-chunks.ts'
+import { rereadMemberSetup } from '../../cluster/discovery/ensemble.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
-import { inspectMember } from '../../cluster/ensemble/server.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { isDataFolderKey } from '../../plan/actions/member.ts'
 import type { ActionOf } from '../../plan/actions.ts'
@@ -101,7 +101,7 @@ export const configureMemberHandler: ActionHandler<'configure-member'> = {
       : buildConfigureScript(serverToRestart, editSettingsScript)
     await runRestartScript(ctx, { node, script: changeScript, label: 'change' }, stepContext)
     // The gates go by some settings, such as leaderServes.
-    ctx.setupAtLogin?.set(node, await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node)))
+    await rereadMemberSetup(ctx, node)
     return `${zooCfgPath} was edited, and the server restarted`
   },
 }

@@ -89,6 +89,13 @@ describe('members in containers', unless(labUnavailable({ s3: false })), () => {
     await ensemble.untilServing()
   })
 
+  test('a run goes on past a member that had no container at the login', async () => {
+    await onNode(site.lab, 'zk3', 'systemctl stop zookeeper')
+
+    await expectExit(operator, 0, restart('zk3', 'zk1'))
+    await ensemble.untilServing()
+  })
+
   test('status quotes why a container has ended, and a restart brings a stopped one back', async () => {
     await onNode(
       site.lab,

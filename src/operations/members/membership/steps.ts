@@ -6,7 +6,7 @@ import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { hasScriptStarted, probeNodeScript, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
-import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import { inspectMemberHost, rereadMemberSetup } from '../../../cluster/discovery/ensemble.ts'
 import { inspectMember } from '../../../cluster/ensemble/server.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { describeServerRoles, formatServerList } from '../../../plan/server-lines.ts'
@@ -83,7 +83,7 @@ export const setServerListHandler: ActionHandler<'set-server-list'> = {
     if (action.donor && !isScriptStarted) await assertKeepsItsId(ctx, action, stepContext.signal)
     const setListScriptText = isScriptStarted ? '' : await buildSetListScript(ctx, action)
     await runNodeScriptOrThrow(ctx, { node, script: setListScriptText, label: 'restart' }, stepContext)
-    ctx.setupAtLogin?.set(node, await inspectMemberHost(ctx, node))
+    await rereadMemberSetup(ctx, node)
     if (action.donor && ctx.file.ssh.sudoPassword)
       await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node), 'login').catch(error =>
         stepContext.log(

@@ -21,6 +21,14 @@ export const memberMutations: readonly Mutation[] = [
     tests: [`${folder}/plans.test.ts`],
   },
   {
+    name: 'rollout/setup-after-start',
+    rule: 'The gates go by the settings that a member serves with, not by what a login found before its start.',
+    file: 'src/operations/members/checks.ts',
+    find: 'await completeSetups(ctx, listServing(allMemberStatuses))',
+    replace: '',
+    tests: ['test/unit/cluster/ensemble/election.test.ts'],
+  },
+  {
     name: 'rollout/down-only',
     rule: 'Beside a member that is down, only one that does not serve may stop.',
     file: 'src/operations/members/checks.ts',

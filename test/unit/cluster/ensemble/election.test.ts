@@ -6,6 +6,7 @@ import { withZookeeperSession } from '../../../../src/cluster/discovery/zookeepe
 import { mastersCanLeadCheck } from '../../../../src/cluster/gates/masters-can-lead.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
 import { quickHealthChecks } from '../../../../src/health/checks/default-checks.ts'
+import { membersServeCheck } from '../../../../src/operations/members/checks.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
 import { type FakeEnsemble, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
@@ -55,6 +56,20 @@ test('each member tries the voters as its own lines name them', async () => {
   expect(await ask('zk1')).toMatchObject({ well: true, saw: 'tried on 4 members' })
   expect(probes.get('zk2')).toEqual(['zk1/2888', 'zk1/3888', 'fd00::3/2999', 'fd00::3/3999'])
   expect(probes.get('zk4')).toHaveLength(6)
+})
+
+test('a member that had not started at the login is tried with the settings that it serves with', async () => {
+  const ensemble = fakeEnsemble()
+  ensemble.member(3).process = undefined
+  const { ctx, ask, probes } = await open(ensemble)
+  addSettings(ensemble, 'server.2=zk2:2999:3888', 3)
+  ensemble.member(3).process = usualProcess
+
+  const served = await membersServeCheck({ ask: 'members-serve', members: ['zk3'] }, ctx, new AbortController().signal)
+  await ask('zk1')
+
+  expect(served).toMatchObject({ well: true })
+  expect(probes.get('zk3')).toEqual(['zk1/2888', 'zk1/3888', 'zk2/2999', 'zk2/3888'])
 })
 
 test('a standalone server needs only its folders', async () => {
