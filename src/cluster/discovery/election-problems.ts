@@ -9,7 +9,6 @@ import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
-import { suggestRecreatingContainers } from '../ensemble/container/refusals.ts'
 import { findFailureAtOccasionalPort } from '../host/port-probes.ts'
 import { findFolderProblem } from '../host/writable-folders.ts'
 import {
@@ -189,7 +188,7 @@ async function findListenerProblems(
     return [
       {
         message: `the container on ${nodeName} does not publish port ${ownQuorumPort}, which it needs to lead`,
-        suggestion: suggestRecreatingContainers,
+        suggestion: suggest`publish it in the compose file, then:  dcosctl node restart ${nodeName} --install-command 'docker compose -f FILE up -d' --reason '…'`,
       },
     ]
   const getZkMode = async () => (await fetchZookeeperState(ctx, nodeName).catch(() => undefined))?.mode ?? ''

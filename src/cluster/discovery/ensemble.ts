@@ -7,7 +7,7 @@ import type { EnsembleBackupSources } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getEnsembleMember } from '../context/ensemble-kind.ts'
-import type { InspectedMemberHost } from '../ensemble/installation.ts'
+import { type InspectedMemberHost, ignoreUnreadable } from '../ensemble/installation.ts'
 import { describePrivatePath } from '../ensemble/private-mounts.ts'
 import { inspectMember } from '../ensemble/server.ts'
 import { NoLeaderError, provesServiceDown } from './outage.ts'
@@ -19,6 +19,21 @@ export const inspectMemberHost = async (ctx: ClusterContext, memberName: NodeNam
 /** Replaces what the login has read. @throws UnreadableZookeeperSettingsError */
 export async function rereadMemberSetup(ctx: ClusterContext, memberName: NodeName): Promise<void> {
   ctx.setupAtLogin?.set(memberName, await inspectMemberHost(ctx, memberName))
+}
+
+/** A restart may bring another container, zoo.cfg and JVM options, which can only be read once the server is up. */
+export function markSetupOutdated({ setupAtLogin }: ClusterContext, memberName: NodeName): void {
+  const setup = setupAtLogin?.get(memberName)
+  if (setup) setupAtLogin?.set(memberName, { ...setup, isOutdated: true })
+}
+
+/** Rereads each setup that is older than its server: from before a restart, or from a login while it was down. */
+export async function rereadOutdatedSetups(ctx: ClusterContext, servingNames: readonly NodeName[]): Promise<void> {
+  const outdatedNames = servingNames.filter(name => {
+    const setup = ctx.setupAtLogin?.get(name)
+    return setup?.properties === undefined || setup.isOutdated
+  })
+  await Promise.all(outdatedNames.map(name => rereadMemberSetup(ctx, name).catch(ignoreUnreadable)))
 }
 
 /**

@@ -61,6 +61,8 @@ export interface ZookeeperSetup {
   readonly container?: Container & { readonly ownSetup: ZookeeperSetup }
   /** Set if its container can't be asked. All but `myid` is then taken from the cluster file, or is empty. */
   readonly whySettingsAreUnknown?: string
+  /** True if a step has restarted the server since this was read. */
+  readonly isOutdated?: boolean
 }
 
 /** Returns a setting that zoo.cfg hands on as a system property, where it replaces a `-Dzookeeper.NAME`. */

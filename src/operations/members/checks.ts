@@ -8,13 +8,12 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { buildZookeeperLogsCommand, listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
-import { rereadMemberSetup } from '../../cluster/discovery/ensemble.ts'
+import { rereadOutdatedSetups } from '../../cluster/discovery/ensemble.ts'
 import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import { checkNoRunningSteps } from '../../cluster/discovery/running-steps.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import { suggestEarlierVolumes } from '../../cluster/ensemble/identity.ts'
-import { ignoreUnreadable } from '../../cluster/ensemble/installation.ts'
 import { measureMemberDiskAndClock } from '../../cluster/ensemble/upkeep.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { checkMembersHaveSameData } from '../../cluster/gates/members-agree.ts'
@@ -117,17 +116,8 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
     const suggestion = afterAbandoningRun(suggestDisagreementFix(znodeComparison, znodeComparison.leader))
     return { well: false, saw: formatDisagreement(znodeComparison), wanted: expectedText, remedy: suggestion }
   }
-  await completeSetups(ctx, listServing(allMemberStatuses))
+  await rereadOutdatedSetups(ctx, listServing(allMemberStatuses))
   return { well: true, saw: states.map(({ name, mode }) => `${name} ${mode}`).join(', '), wanted: expectedText }
-}
-
-/**
- * A login before the server's start, as after a reboot, finds none of its JVM options, and perhaps no container and no
- * zoo.cfg. Later gates go by all three.
- */
-async function completeSetups(ctx: ClusterContext, servingNames: readonly NodeName[]): Promise<void> {
-  const incompleteNames = servingNames.filter(name => ctx.setupAtLogin?.get(name)?.properties === undefined)
-  await Promise.all(incompleteNames.map(name => rereadMemberSetup(ctx, name).catch(ignoreUnreadable)))
 }
 
 export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({ to, members }, ctx) => {

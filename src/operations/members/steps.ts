@@ -21,7 +21,7 @@ import {
   runOrReattachNodeScript,
 } from '../../cluster/context/node-script.ts'
 import { uploadInChunks } from '../../cluster/context/upload-chunks.ts'
-import { rereadMemberSetup } from '../../cluster/discovery/ensemble.ts'
+import { markSetupOutdated, rereadMemberSetup } from '../../cluster/discovery/ensemble.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { isDataFolderKey } from '../../plan/actions/member.ts'
@@ -63,6 +63,7 @@ export function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart 
 const runRestartScript: typeof runMaskedScript = async (ctx, job, stepContext, maskSecrets) => {
   if (!(await hasScriptStarted(ctx, job.node, stepContext))) await noteServerTraits(ctx, job.node, stepContext)
   await runMaskedScript(ctx, job, stepContext, maskSecrets)
+  markSetupOutdated(ctx, job.node)
 }
 
 /** `mask` hides secrets in the script's output. */

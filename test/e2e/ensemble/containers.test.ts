@@ -6,6 +6,8 @@ import { composeFile, createScript } from '../../lab/containers/members.ts'
 import { startCounter } from '../../lab/counter/counter.ts'
 import { type Ensemble, startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { labUnavailable } from '../../lab/lab.ts'
+import { writeTo } from '../../lab/load/load.ts'
+import { create } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
 import { loadRelease, startMixedContainers } from '../helpers/container-site.ts'
 import { openSite, type Site, takeBackup } from '../helpers/ensemble-site.ts'
@@ -94,6 +96,25 @@ describe('members in containers', unless(labUnavailable({ s3: false })), () => {
 
     await expectExit(operator, 0, restart('zk3', 'zk1'))
     await ensemble.untilServing()
+    await writeTo(ensemble, create('/after-the-restart', ''))
+  })
+
+  test('a command that recreates a container without its quorum port pauses the run, and the advice repairs it', async () => {
+    const replacePort = (from: string, to: string) => [
+      '--install-command',
+      `[ $(hostname) != zk1 ] || { sed -i s/${from}/${to}/ ${composeFile} && docker-compose -f ${composeFile} up -d; }`,
+    ]
+    // So that zk1 follows, and the leader's turn comes after it.
+    await expectExit(operator, 0, restart('zk1'))
+
+    const paused = await expectExit(operator, 20, restart('--members', ...replacePort('2888:2888', '2889:2889')))
+
+    expect(paused).toContain('the container on zk1 does not publish port 2888')
+    expect(paused).toContain('dcosctl node restart zk1 --install-command')
+    await expectExit(operator, 0, abandon)
+    await expectExit(operator, 0, restart('zk1', ...replacePort('2889:2889', '2888:2888')))
+    expect(await expectExit(operator, 0, ['check'])).not.toContain('does not publish')
+    await writeTo(ensemble, create('/after-the-repair', ''))
   })
 
   test('status quotes why a container has ended, and a restart brings a stopped one back', async () => {

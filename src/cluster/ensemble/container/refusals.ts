@@ -12,7 +12,7 @@ const listMembersInContainers = ({ members = [] }: ClusterFile): readonly string
 
 export const hasContainers = (file: ClusterFile): boolean => listMembersInContainers(file).length > 0
 
-export const suggestRecreatingContainers = suggest`change the compose file on each member, then:  dcosctl node restart --members --install-command 'docker compose -f FILE up -d' --reason '…'`
+const suggestRecreatingContainers = suggest`change the compose file on each member, then:  dcosctl node restart --members --install-command 'docker compose -f FILE up -d' --reason '…'`
 
 const adviceByChange = {
   image: suggest`name the new image in the compose file on each member, then:  dcosctl upgrade --to VERSION --install-command 'docker compose -f FILE up -d'`,

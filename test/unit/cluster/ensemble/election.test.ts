@@ -8,6 +8,7 @@ import { runHealthChecks, selectHealthChecks } from '../../../../src/health/chec
 import { quickHealthChecks } from '../../../../src/health/checks/default-checks.ts'
 import { membersServeCheck } from '../../../../src/operations/members/checks.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
+import { restartMemberHandler } from '../../../../src/operations/members/steps.ts'
 import { type FakeEnsemble, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 /** @param says what each member's script prints after the lines of a healthy one */
@@ -70,6 +71,34 @@ test('a member that had not started at the login is tried with the settings that
 
   expect(served).toMatchObject({ well: true })
   expect(probes.get('zk3')).toEqual(['zk1/2888', 'zk1/3888', 'zk2/2999', 'zk2/3888'])
+})
+
+test('a member that a step has restarted is tried with its new settings', async () => {
+  const ensemble = fakeEnsemble()
+  const { ctx, ask, probes } = await open(ensemble)
+  const { signal } = new AbortController()
+  const stepContext = { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: () => {} }
+
+  await restartMemberHandler.perform({ do: 'restart-member', node: 'zk3' }, ctx, stepContext)
+  // An image may write zoo.cfg at its start, after the step has ended.
+  addSettings(ensemble, 'server.2=zk2:2999:3888', 3)
+  await membersServeCheck({ ask: 'members-serve', members: ['zk3'] }, ctx, signal)
+  await ask('zk1')
+
+  expect(probes.get('zk3')).toEqual(['zk1/2888', 'zk1/3888', 'zk2/2999', 'zk2/3888'])
+})
+
+test('a container that does not publish its quorum port is told a restart that this gate allows', async () => {
+  const { ctx, ask } = await open(fakeEnsemble())
+  const ownSetup = ctx.setupAtLogin.get('zk3')
+  const publishedPorts = new Map([2181, 3888].map(port => [port, { port }]))
+  ctx.setupAtLogin.set('zk3', { ...ownSetup, container: { ownSetup, hasHostNetwork: false, publishedPorts } })
+
+  const verdict = await ask('zk2')
+
+  expect(verdict).toMatchObject({ well: false, saw: expect.stringContaining('zk3 does not publish port 2888') })
+  expect(verdict.remedy).toEqual(expect.stringContaining('dcosctl node restart zk3 --install-command'))
+  expect(await ask('zk3')).toMatchObject({ well: true })
 })
 
 test('a standalone server needs only its folders', async () => {
