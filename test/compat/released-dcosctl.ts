@@ -1,7 +1,8 @@
 // A released dcosctl, as it was: its commit checked out and installed, once per machine.
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { keepFirst } from '../lab/debian-tree.ts'
 import { repository } from '../lab/paths.ts'
 
 const cache = '/var/cache/dcosctl-released'
@@ -35,6 +36,6 @@ export function releasedDcosctl(commit: string): string {
     cwd: unfinished,
     stdio: ['ignore', 2, 2],
   })
-  renameSync(unfinished, folder)
+  keepFirst(unfinished, folder)
   return folder
 }
