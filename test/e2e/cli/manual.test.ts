@@ -147,14 +147,15 @@ describe('DC/OS', suiteOptions, () => {
   })
 
   test('a schedule', async () => {
-    // `schedule show` looks for a running daemon. This one has another /etc/cron.d, so it starts no backup.
+    // `schedule show` looks for a daemon in its own PID namespace. This one has another /etc/cron.d, so it starts no backup.
     const cron = await cronHost(lab, 1)
     onTestFinished(() => cron.end())
     mkdirSync(join(desk.home, '.cron.d'))
     writeFileSync(join(desk.home, '.passwd'), 'root:x:0:0:root:/home/ops:/bin/sh\n')
+    const besideCron = `nsenter --target=${cron.pid} --pid unshare --mount-proc`
     // The desk's user is root already, and its mounts are its own.
     const adapt = (command: string) =>
-      `mount --bind .cron.d /etc/cron.d && mount --bind .passwd /etc/passwd && ${command.replace(/^sudo /, '')}`
+      `mount --bind .cron.d /etc/cron.d && mount --bind .passwd /etc/passwd && ${besideCron} ${command.replace(/^sudo /, '')}`
     for (const words of ['--cron', 'show', 'remove']) await show('tasks/schedule', words, { adapt })
   })
 

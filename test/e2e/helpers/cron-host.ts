@@ -14,6 +14,8 @@ import { hasKeyAlready } from '../../utils/signing.ts'
 import { rootOf } from '../../utils/unpacked.ts'
 
 export interface CronHost {
+  /** The daemon's process id on this machine. */
+  readonly pid: string
   /** Root's home on this host; `.ssh` and the state of runs are in it. */
   readonly home: string
   /** Any folder that tests write to; seen under the same path on the host. */
@@ -95,6 +97,7 @@ exec env -i PATH=/usr/sbin:/usr/bin:/bin LD_PRELOAD=${library()} FAKETIME='+0 x$
       NODE_COMPILE_CACHE: join(tmpdir(), 'dcosctl-compile-cache'),
     }
     return {
+      pid: daemon,
       home: at('home'),
       folder,
       cronFolder: at('cron.d'),
