@@ -12,11 +12,9 @@ const listMembersInContainers = ({ members = [] }: ClusterFile): readonly string
 
 export const hasContainers = (file: ClusterFile): boolean => listMembersInContainers(file).length > 0
 
-const suggestRecreatingContainers = suggest`change the compose file on each member, then:  dcosctl node restart --members --install-command 'docker compose -f FILE up -d' --reason '…'`
-
 const adviceByChange = {
   image: suggest`name the new image in the compose file on each member, then:  dcosctl upgrade --to VERSION --install-command 'docker compose -f FILE up -d'`,
-  settings: suggestRecreatingContainers,
+  settings: suggest`change the compose file on each member, then:  dcosctl node restart --members --install-command 'docker compose -f FILE up -d' --reason '…'`,
   'list of members': suggest`change it in the compose files, one member at a time, then write a new cluster file:  dcosctl init --zookeeper HOST --config new.yaml`,
 }
 
