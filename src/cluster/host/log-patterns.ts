@@ -14,6 +14,9 @@ export const knownFaultPatterns: readonly string[] = [
   `${portInUse}|Cannot assign requested address|Incompatible agent info|Configuration change not permitted|Migration is already in progress|EXIT with status|Check failed|Failed at step`,
 ]
 
+/** What ZooKeeper logs when its start fails (QuorumPeerMain.java). */
+export const abnormalExitText = 'exiting abnormally'
+
 /** Matches any error. Healthy services log such lines too. */
 export const anyErrorPattern = /FATAL|ERROR|Error|Exception|[Ff]ailed to|^[EF]\d{4} /
 

@@ -108,7 +108,10 @@ function parseUnitEvidence(
   const activeState = unitName === undefined ? (isListening ? 'active' : 'inactive') : getUnitProperty('ActiveState')
   if (portText === undefined || activeState === undefined) return undefined
 
-  const { exit, recentError } = parseUnitJournal(getValues(`journal ${service}`), hostUptimeSecs ?? 0, redact)
+  const journalLines = getValues(`journal ${service}`)
+  const { exit, recentError, hasChildCrashed } = parseUnitJournal(journalLines, hostUptimeSecs ?? 0, redact)
+  // ZooKeeper opens its port before it reads its files, so it also listens between two crashes.
+  const hasStarted = isListening && !hasChildCrashed
   const [, takenPort, pid, program] =
     /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(getValue(`taken ${service}`) ?? '') ?? []
   const [oddOwner, wanted] = service === 'zookeeper' ? [getValue('owner'), getValue('user')] : []
@@ -119,7 +122,7 @@ function parseUnitEvidence(
     unit: unitName,
     state: isStopped ? 'stopped' : getValue(`frozen ${service}`) ? 'frozen' : isRestarting ? 'restarting' : 'running',
     seconds: getSecondsSince(isStopped ? 'InactiveEnter' : 'ExecMainStart'),
-    log: exit ? exit.excerpt : isListening || isStopped ? undefined : recentError,
+    log: exit ? exit.excerpt : hasStarted || isStopped ? undefined : recentError,
     exit,
     closedPort: isListening ? undefined : Number(portText),
     portHolder: program ? { port: Number(takenPort), pid: Number(pid), name: program } : undefined,

@@ -2,7 +2,7 @@
 // ids nor a restart counter, so this goes by systemd's own messages (src/core/service.c, in 219 and 252).
 
 import type { KeyValues } from '../dcos/key-values.ts'
-import { anyErrorPattern, knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
+import { abnormalExitText, anyErrorPattern, knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
 
 /** An end of the unit's process that nobody asked for. */
 export interface ProcessExit {
@@ -24,6 +24,8 @@ export interface UnitJournal {
   readonly exit: ProcessExit | undefined
   /** A recent error that the present process has logged. */
   readonly recentError: string | undefined
+  /** True if ZooKeeper has crashed recently while the unit's process, such as Exhibitor, went on. */
+  readonly hasChildCrashed: boolean
 }
 
 export const exitWindowSeconds = 600
@@ -68,6 +70,7 @@ export function parseUnitJournal(
   const waitedSeconds = last?.end?.isBeforeMain ? uptimeSeconds - (fails[0]?.startedAt ?? 0) : Number.POSITIVE_INFINITY
   return {
     recentError: errorLine && toQuote(withRootException(errorLine, recentLogLines)),
+    hasChildCrashed: recentLogLines.some(logLine => logLine.includes(abnormalExitText)),
     exit: last?.end && {
       exitText: last.end.exitText,
       secondsAgo: Math.max(0, uptimeSeconds - last.end.uptime),
@@ -192,7 +195,7 @@ export function toQuote(logLines: readonly string[], maxLength = maxQuoteLength)
 }
 
 /** What scripts/journal.sh needs. */
-export const journalVariables = { knownFaults: knownFaultPatterns.join('|') }
+export const journalVariables = { knownFaults: [...knownFaultPatterns, abnormalExitText].join('|') }
 
 export interface FailingUnit {
   readonly unit: string

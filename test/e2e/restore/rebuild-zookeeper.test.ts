@@ -42,6 +42,16 @@ describe('one broken ZooKeeper server', unless(labUnavailable({ s3: false })), (
     )
   const oldData = () => onNode(lab, 'm2', `ls ${data}/.dcosctl-restore-*/old/*`)
 
+  /** A pipe among the snapshots holds the next start where a large snapshot would: after it has opened its port. */
+  async function checkWhileLoading() {
+    const pipe = `${data}/snapshot/version-2/snapshot.fffffffff`
+    await onNode(lab, 'm2', `mkfifo ${pipe}`)
+    await until('the server waits at the pipe', 60, async () =>
+      (await onNode(lab, 'm2', 'ps -L -C java -o wchan:32= || true')).includes('wait_for_partner'),
+    )
+    return operator.dcosctl(['check']).finally(() => onNode(lab, 'm2', `rm ${pipe} 3<>${pipe}`))
+  }
+
   test('data that is corrupt: check names the command; killed in its middle, a resume ends it', async () => {
     await onNode(lab, 'm2', corruptZookeeper)
     await until('the server gives up', 60, async () =>
@@ -49,6 +59,7 @@ describe('one broken ZooKeeper server', unless(labUnavailable({ s3: false })), (
     )
     const { stderr } = await operator.dcosctl(['check'])
     expect(stderr).toContain(`dcosctl ${rebuild.join(' ')}\n`)
+    expect((await checkWhileLoading()).stderr).toContain(`dcosctl ${rebuild.join(' ')}\n`)
     // A young 3.4.14 has a snapshot only if the leader happened to send it one.
     const dataFiles = (listing: string) => listing.match(/^(snapshot|log)\.\w+$/gm)?.toSorted()
     const before = dataFiles(await onNode(lab, 'm2', `ls ${data}/*/version-2`))

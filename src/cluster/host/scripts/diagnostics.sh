@@ -21,6 +21,22 @@ sayFullDisks() {
   done
 }
 
+# Is about $unit, whose properties are $shown and whose port $pid has.
+mayHaveJustRestarted() {
+  # Exhibitor restarts ZooKeeper by itself, unseen by systemd.
+  if [ "$unit" = dcos-exhibitor ]; then
+    ageSeconds=$(ps -o etimes= -p "$pid" 2>/dev/null | tr -dc 0-9)
+    [ "${ageSeconds:-0}" -le "$youngSeconds" ]
+    return
+  fi
+  for property in $shown; do
+    case $property in
+      NRestarts=0) return 1 ;;
+      ExecMainStart*=[0-9]*) [ $((${up%.*} - ${property#*=} / 1000000)) -le "$youngSeconds" ] || return 1 ;;
+    esac
+  done
+}
+
 # Reads the journal only of a service that does not listen on its port, or that may have just been restarted.
 sayServices() {
   findListeners
@@ -52,13 +68,7 @@ sayServices() {
     fi
     [ -z "${container-}" ] || sayContainer
     [ -n "$unit" ] || continue
-    [ -z "$listens" ] || for property in $shown; do
-      case $property in
-        # Exhibitor restarts ZooKeeper by itself, and that listens for a moment before each crash.
-        NRestarts=0) [ "$unit" = dcos-exhibitor ] || continue 2 ;;
-        ExecMainStart*=[0-9]*) [ $((${up%.*} - ${property#*=} / 1000000)) -le "$youngSeconds" ] || continue 2 ;;
-      esac
-    done
+    [ -z "$listens" ] || mayHaveJustRestarted || continue
     journal "$unit" "journal $service"
   done
 }

@@ -84,6 +84,28 @@ test("Java's message is quoted with the root of its exception", () => {
   ])
 })
 
+const damaged = 'ERROR QuorumPeer - Unable to load database on disk'
+const crashed = [damaged, 'ERROR QuorumPeerMain - Unexpected exception, exiting abnormally']
+
+test.each([
+  ['has just crashed', crashed, 2, damaged],
+  ['has crashed, and logged much at its next start', [...crashed, ...Array(100).fill('INFO reading')], 2, damaged],
+  ['has only refused a client', ['java.io.IOException: Unreasonable length = 2000000'], 2, undefined],
+  ['has run for long, so that its journal is not read', crashed, 9000, undefined],
+])('a ZooKeeper that listens under an old Exhibitor, and %s', (_, lines, ageSeconds, quoted) => {
+  const host = fakeHost({ ...master, uptime: '90000.00 0\n' })
+  const journal = lines.map(line => `[89995.000000] m1 java[7]: ${line}`)
+  host.prints('journalctl', journal.toReversed().join('\n'))
+  host.prints('systemctl', 'ActiveState=active\nSubState=running\nNRestarts=0\nExecMainStartTimestampMonotonic=1\n')
+  host.prints('ss', 'LISTEN 0 50 *:2181 *:* users:(("java",pid=99999999,fd=5))\n')
+  host.prints('ps', `   ${ageSeconds}\n`, '99999999')
+  const script = buildNodeDiagnosticsScript(dcosServiceLayout).replaceAll('/proc/uptime', `${host.root}/uptime`)
+
+  const [zookeeper] = parseNodeDiagnostics(host.run(script), String).units
+
+  expect(zookeeper).toMatchObject({ unit: 'dcos-exhibitor', closedPort: undefined, log: quoted })
+})
+
 test.each([
   ['has failed', 'failed', [], [{ unit: 'dcos-net', isStopped: true }]],
   ['is not installed', undefined, [], []],
