@@ -8,6 +8,7 @@ import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { snapCountFile } from '../../lab/services/zookeeper-server.ts'
 import { unless } from '../../utils/needs.ts'
+import { zookeeperData } from '../helpers/corrupt-zookeeper.ts'
 import { agentsOf, mastersOf, onNode } from '../helpers/lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
 import { all } from '../helpers/run-story.ts'
@@ -22,12 +23,31 @@ describe('on hardened nodes', unless(labUnavailable({ s3: false })), () => {
     lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 1, s3: false })
     operator = operatorOf(lab)
     await untilWell(operator)
-    // As on a cluster that has run for a while, each ZooKeeper has a snapshot.
+    await writeSnapshots()
+  })
+
+  /**
+   * As on a cluster that has run for a while. The low snapCount must not stay: a snapshot that 3.4.14 begins during
+   * a multi can lack it, and that member differs from the others after its next start (ZOOKEEPER-3127).
+   */
+  async function writeSnapshots(): Promise<void> {
+    await restartEachAfter(`echo 20 >${snapCountFile}`)
+    for (const master of mastersOf(lab))
+      await until(`${master} has a snapshot`, 60, async () => {
+        // Opening a session is a transaction.
+        const client = `/opt/lab/bin/node /opt/lab/repo/test/e2e/programs/znode.ts ${lab.node(master).address}:2181`
+        await onNode(lab, master, `${client} get /cluster-id`)
+        return (await onNode(lab, master, `ls ${zookeeperData}/snapshot/version-2`)).includes('snapshot.')
+      })
+    await restartEachAfter(`rm ${snapCountFile}`)
+  }
+
+  async function restartEachAfter(command: string): Promise<void> {
     for (const master of mastersOf(lab)) {
-      await onNode(lab, master, `echo 20 >${snapCountFile}; systemctl restart dcos-exhibitor`)
+      await onNode(lab, master, `${command}; systemctl restart dcos-exhibitor`)
       await untilWell(operator)
     }
-  })
+  }
 
   afterAll(async () => {
     await operator?.close()
