@@ -108,7 +108,7 @@ async function lookUpLastBackup(recordPath: string, clusterId: string, now: Date
   try {
     const lastRecord = await readLastBackupRecord(recordPath, clusterId)
     if (!lastRecord) return null
-    const backupState = await getPreviousBackupState(lastRecord, now)
+    const backupState = getPreviousBackupState(lastRecord, now)
     if (backupState.kind !== 'killed') return { lastRecord, backupState }
     const rereadRecord = await readLastBackupRecord(recordPath, clusterId)
     if (rereadRecord?.started === lastRecord.started && !rereadRecord.ended) return { lastRecord, backupState }

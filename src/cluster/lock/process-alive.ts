@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs'
 import { hasErrorCode } from '../../base/errors.ts'
 
 export function isProcessAlive(pid: number): boolean {
-  if (isThreadOfOtherProcess(pid)) return false
+  const status = readProcessStatus(pid)
+  if (isThreadOfOtherProcess(pid, status) || isZombie(status)) return false
   try {
     process.kill(pid, 0) // signal 0 only tests that the process exists
     return true
@@ -30,10 +31,20 @@ export const isSameProcessAlive = ({ pid, start }: { readonly pid: number; reado
   isProcessAlive(pid) && (start === undefined || (readProcessStart(pid) ?? start) === start)
 
 /** Linux gives the id of a dead process to threads too, and a signal to that id reaches their process. */
-function isThreadOfOtherProcess(pid: number): boolean {
+const isThreadOfOtherProcess = (pid: number, status: string): boolean =>
+  Number(/^Tgid:\s*(\d+)$/m.exec(status)?.[1] ?? pid) !== pid
+
+/**
+ * A killed process keeps its id until it is reaped, which never happens in a container without an init.
+ * The state is only that of the first thread: another may still be in the middle of a write.
+ */
+const isZombie = (status: string): boolean => /^State:\s*Z/m.test(status) && /^Threads:\s*1$/m.test(status)
+
+/** Empty if the process is gone or hidden, or if the host has no /proc. */
+function readProcessStatus(pid: number): string {
   try {
-    return Number(/^Tgid:\s*(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? pid) !== pid
+    return readFileSync(`/proc/${pid}/status`, 'utf8')
   } catch {
-    return false
+    return ''
   }
 }

@@ -10,6 +10,7 @@ import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForStore, listCopyStoreNames, listStoreNames } from '../../cluster/context/stores.ts'
+import { readProcessStart } from '../../cluster/lock/process-alive.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import { runStoppedAfterBackupError } from '../../runs/outcome.ts'
 import { parseBackupIdTime } from '../../store/manifest.ts'
@@ -27,7 +28,7 @@ import {
   type NewestBackupLookup,
   toGoodBackupSummary,
 } from './newest-good.ts'
-import { checkPreviousBackupEnded, getProcessFingerprint } from './previous-backup.ts'
+import { checkPreviousBackupEnded } from './previous-backup.ts'
 import {
   getLastBackupRecordPath,
   type LastBackupRecord,
@@ -66,13 +67,13 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   const { file, environment, warn } = options
   const startedAt = new Date().toISOString()
   const { pid } = process
-  const processFingerprint = await getProcessFingerprint(pid)
+  const processFingerprint = readProcessStart(pid)
   const lastBackupRecordPath = getLastBackupRecordPath(environment, file.cluster.name)
   const warnRecordNotSaved = (error: unknown): undefined => {
     warn(`The result of this backup can't be saved on this host: ${errorMessage(error)}.`)
   }
   const before = await readLastBackupRecord(lastBackupRecordPath, file.cluster.id).catch(warnRecordNotSaved)
-  const hangError = options.skipIfPreviousRuns ? await checkPreviousBackupEnded(before, new Date(startedAt)) : undefined
+  const hangError = options.skipIfPreviousRuns ? checkPreviousBackupEnded(before, new Date(startedAt)) : undefined
   const lastGoodLocalBackup = before?.lastSuccess ?? undefined
   const previousBackup = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
   const cachedStoreMetrics = await readCachedStoreMetrics(file, environment)

@@ -4,7 +4,7 @@ import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { clusterFileSchema } from '../../../src/cluster/config/schema.ts'
-import { getProcessFingerprint } from '../../../src/runs/backup-command/previous-backup.ts'
+import { readProcessStart } from '../../../src/cluster/lock/process-alive.ts'
 import {
   getLastBackupRecordPath,
   type LastBackupRecord,
@@ -79,8 +79,8 @@ const taken: LastBackupRecord = {
 }
 
 /** This process, as that of a backup. */
-async function living() {
-  const mark = await getProcessFingerprint(process.pid)
+function living() {
+  const mark = readProcessStart(process.pid)
   if (mark === undefined) throw new Error('this host has no /proc')
   return { pid: process.pid, mark }
 }
@@ -123,7 +123,7 @@ test('a schedule of weekdays may rest on Sunday', async () => {
 
 test('the night that is under way is not held against it', async () => {
   const { problems, last } = await host()
-  await last({ started: at(21, 2, 8).toISOString(), process: await living(), ended: null })
+  await last({ started: at(21, 2, 8).toISOString(), process: living(), ended: null })
 
   expect(await problems(at(21, 4))).toEqual([])
 })
@@ -158,7 +158,7 @@ test('a last one that never ended and whose process is gone is not well', async 
 test('a last one that has been under way for a day is not well', async () => {
   const { problems, good, last } = await host()
   await good(at(24, 1, 9))
-  await last({ started: at(23, 12).toISOString(), process: await living(), ended: null })
+  await last({ started: at(23, 12).toISOString(), process: living(), ended: null })
 
   expect(await problems(at(24, 11))).toEqual([])
   expect(await problems(at(24, 13))).toEqual([expect.stringContaining(`seems to hang (process ${process.pid})`)])

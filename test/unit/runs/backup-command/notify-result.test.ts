@@ -12,9 +12,9 @@ import { buildOnlineBackupPlan } from '../../../../runbooks/backup.ts'
 import { DcosctlError } from '../../../../src/base/errors.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import type { ClusterFile } from '../../../../src/cluster/config/schema.ts'
+import { readProcessStart } from '../../../../src/cluster/lock/process-alive.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'
 import { openBackupNotifier } from '../../../../src/runs/backup-command/notify-result.ts'
-import { getProcessFingerprint } from '../../../../src/runs/backup-command/previous-backup.ts'
 import {
   getLastBackupRecordPath,
   readLastBackupRecord,
@@ -25,6 +25,7 @@ import { bytesToStream as onceOnly } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { hasKeyAlready, ownKey } from '../../../utils/signing.ts'
+import { createZombie } from '../../../utils/zombie.ts'
 import { factsOf } from '../../runbooks/facts.ts'
 import { contentOf } from '../../store/content-of.ts'
 import { circumstances } from '../../store/sample-backup.ts'
@@ -295,15 +296,15 @@ test('while the one before is at work on this host another one that is to skip d
 const hoursAgo = (hours: number) => new Date(Date.now() - hours * 3_600_000).toISOString()
 
 /** A record of a backup that began so many hours ago and whose process, this one, lives. */
-async function underWay(hours: number) {
-  const mark = await getProcessFingerprint(process.pid)
+function underWay(hours: number) {
+  const mark = readProcessStart(process.pid)
   if (mark === undefined) throw new Error('this host has no /proc')
   return { ...remembered, started: hoursAgo(hours), process: { pid: process.pid, mark }, ended: null }
 }
 
 test('one that has hung for a day is told as a failure, each night, and none is begun beside it', async () => {
   const { watching, record, heard, metrics } = await night(url => ({ ping: { url: `${url}/p` } }))
-  const hung = await underWay(25)
+  const hung = underWay(25)
   await writeLastBackupRecord(record, hung)
 
   for (const _ of ['the first night', 'the second']) {
@@ -326,7 +327,7 @@ test('one that has hung for a day is told as a failure, each night, and none is 
 
 test('one that is slow, but no day old, is still skipped beside', async () => {
   const { watching, record } = await night()
-  await writeLastBackupRecord(record, await underWay(23))
+  await writeLastBackupRecord(record, underWay(23))
 
   const another = withBackupNotifications({ ...watching, skipIfPreviousRuns: true }, () =>
     Promise.reject(unreachable()),
@@ -345,4 +346,17 @@ test('one that was killed is not waited for, although its number lives on as ano
   )
 
   expect(error).toMatchObject({ code: 'REFUSED' })
+})
+
+test('one that was killed is not waited for, although nobody has reaped its process', async () => {
+  const { watching, record } = await night()
+  const pid = await createZombie()
+  await writeLastBackupRecord(record, { ...underWay(1), process: { pid, mark: String(readProcessStart(pid)) } })
+  const failure = unreachable()
+
+  const { error } = await withBackupNotifications({ ...watching, skipIfPreviousRuns: true }, () =>
+    Promise.reject(failure),
+  )
+
+  expect(error?.message).toBe(failure.message)
 })
