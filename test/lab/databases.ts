@@ -54,8 +54,10 @@ export async function untilDatabasesServe(lab: Lab, seconds = 120): Promise<void
 /** Waits until each master holds a copy of every range. */
 export async function untilIamHasAllCopies(lab: Lab, seconds = 240): Promise<void> {
   const masters = lab.description.nodes.filter(({ role }) => role === 'master').length
+  // `replicas` lists stores. If two members join at once, the id of a store can differ from that of its node.
   const lacking = `SELECT count(*) FROM crdb_internal.ranges_no_leases WHERE ${masters} > (
-    SELECT count(*) FROM crdb_internal.gossip_nodes WHERE is_live AND node_id = ANY replicas);`
+    SELECT count(*) FROM crdb_internal.gossip_nodes JOIN crdb_internal.kv_store_status USING (node_id)
+    WHERE is_live AND store_id = ANY replicas);`
   const hasAll = async () => (await runIamSql(lab, lacking).catch(() => '')) === 'count\n0\n'
   await until('CockroachDB has all copies', seconds, hasAll, 2000)
 }
