@@ -41,7 +41,7 @@ const isThreadOfOtherProcess = (pid: number, status: string): boolean =>
 const isZombie = (status: string): boolean => /^State:\s*Z/m.test(status) && /^Threads:\s*1$/m.test(status)
 
 /** Empty if the process is gone or hidden, or if the host has no /proc. */
-function readProcessStatus(pid: number): string {
+export function readProcessStatus(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/status`, 'utf8')
   } catch {

@@ -20,6 +20,7 @@ export function getPreviousBackupState({ started, process, ended }: LastBackupRe
   if (ended) return { kind: 'ended' }
   if (!process) return { kind: 'unknown' }
   const { pid, mark: fingerprint } = process
+  // Unlike `isSameProcessAlive`, this does not wait for a process that `hidepid` hides: it is another user's.
   if (!isProcessAlive(pid) || readProcessStart(pid) !== fingerprint) return { kind: 'killed', pid }
   return { kind: now.getTime() - Date.parse(started) < hungBackupThresholdHours * 3_600_000 ? 'at work' : 'hangs', pid }
 }
