@@ -55,7 +55,7 @@ export const agentsRegisteredGate = (wantedAgents: readonly NodeName[] | 'all-kn
 export const otherMastersHealthyGate = (excludedMaster: NodeName, masters: Masters, timing: GateTiming): CheckGate =>
   gate(
     'others-are-well',
-    'All other masters are healthy',
+    'The other masters keep a quorum',
     { ask: 'others-are-well', node: excludedMaster, others: masters.filter(candidate => candidate !== excludedMaster) },
     timing,
   )
@@ -108,8 +108,8 @@ export const healthyAsBeforeGate = (
   return gate('as-before', 'Agents and apps are as healthy as before', asBeforeCheck, timing)
 }
 
-export const clocksDisksAndDatabasesHealthyGate = (masters: Masters, timing: GateTiming): CheckGate =>
-  gate('hosts-ready', 'Hosts: clocks, disks and databases are healthy', { ask: 'hosts-ready', masters }, timing)
+export const hostsReadyGate = (masters: Masters, timing: GateTiming): CheckGate =>
+  gate('hosts-ready', 'Hosts: clocks and disks are healthy', { ask: 'hosts-ready', masters }, timing)
 
 export const storeWritableGate = (storeLocation: string, timing: GateTiming): CheckGate =>
   gate('store-writable', `${storeLocation} is writable`, { ask: 'store-writable', store: storeLocation }, timing)

@@ -11,6 +11,7 @@ import type { AgentFacts } from '../src/plan/facts/facts.ts'
 import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import { type Note, stopNote, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
+import { addRolloutGates } from '../src/plan/rollout-gates.ts'
 import type { Gate, GateTiming, NodeName, PlanPart, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
 import {
@@ -80,7 +81,7 @@ export function buildDcosMaintenancePlan(maintenanceWork: MaintenanceWork, optio
     budget: { failures },
     patience: timeouts.cluster,
   } as const
-  return {
+  return addRolloutGates<Action, Check>({
     format: 1,
     runbook: 'maintain-nodes',
     lock: orderedMasters.length > 0 ? chooseLockModeByMasterCount(allMasters) : 'changing',
@@ -133,7 +134,7 @@ export function buildDcosMaintenancePlan(maintenanceWork: MaintenanceWork, optio
           : []),
       ]),
     ),
-  }
+  })
 }
 
 const commandStep = (nodeName: NodeName, patchCommand: InstallCommand): Step<Action> =>

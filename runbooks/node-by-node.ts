@@ -7,6 +7,7 @@ import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
+import { listMasterConditions } from '../src/plan/rollout-conditions.ts'
 import type { Gate, GateTiming, NodeName, RollingPart, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
 import {
@@ -16,12 +17,10 @@ import {
   marathonConnectedGate,
   mastersCanLeadGate,
   mastersCanStartGate,
-  mesosHealthyGates,
   noDeploymentsGate,
   oneMesosLeaderGate,
   otherMastersHealthyGate,
   registrarRecoveredGate,
-  zookeeperQuorumGate,
 } from './gates.ts'
 import { tasksKeptGate, tasksReturnGate, tasksSurviveGate, toUpgradeTarget } from './tasks.ts'
 
@@ -53,14 +52,15 @@ export interface PerNodeRolloutOperation {
 export const chooseLockModeByMasterCount = (masters: readonly unknown[]): DcosPlan['lock'] =>
   masters.length === 1 ? 'changing-without-zookeeper' : 'changing'
 
+/** The first gates of every rollout. */
 export const clusterHealthyGates = (
   masterNames: readonly NodeName[],
   requiredAgents: readonly NodeName[] | 'all-known',
   timing: GateTiming,
+  repairedMaster?: NodeName,
 ): readonly Gate<Check>[] => [
-  exhibitorAllServingGate(masterNames, timing),
-  zookeeperQuorumGate(masterNames, timing),
-  ...mesosHealthyGates(masterNames, requiredAgents, timing),
+  ...listMasterConditions(masterNames, timing, repairedMaster),
+  agentsRegisteredGate(requiredAgents, timing),
   noDeploymentsGate(timing),
 ]
 
@@ -117,7 +117,6 @@ export const buildAgentRollout = (
     agents.map(({ name: node, id }) =>
       lane(node, [
         agentCanStartGate(node, nodeOperation.version(node), nodeOperation.isReinstall, timeouts.cluster),
-        // After the soak time, this gate shows whether the canary agents made any app less healthy.
         gate(
           'apps-no-worse',
           'Apps are as healthy as before',
@@ -138,7 +137,7 @@ export const buildAgentRollout = (
           timeouts.agent,
         ),
         nodeHealthyGate(node, 'agent', nodeOperation, timeouts.agent),
-        tasksKeptGate(`${node} has kept the tasks of the plan`, [{ name: node, id }], taskFacts, timeouts.cluster),
+        tasksKeptGate(`Mesos has lost no task on ${node}`, [{ name: node, id }], taskFacts, timeouts.cluster),
         tasksReturnGate(node, timeouts.agent),
       ]),
     ),

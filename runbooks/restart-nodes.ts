@@ -8,6 +8,7 @@ import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
 import { lossNote, type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
+import { addRolloutGates } from '../src/plan/rollout-gates.ts'
 import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
 import { type AgentNameAddressAndId, healthyAsBeforeGate } from './gates.ts'
 import {
@@ -32,7 +33,7 @@ export interface RollingDcosRestartOptions {
   readonly masters: readonly NodeToRestart<MasterFacts>[]
   readonly agents: readonly NodeToRestart<AgentFacts>[]
   /** The agents that Mesos lists and that are not being restarted. */
-  readonly otherAgents: readonly AgentNameAddressAndId[]
+  readonly otherAgents: readonly (AgentNameAddressAndId & Partial<Pick<AgentFacts, 'standing'>>)[]
   /** Agents that were asked for, but whose machines are down for maintenance. */
   readonly agentsInMaintenance?: readonly NodeName[]
   readonly marathon: ClusterFacts['marathon']
@@ -55,13 +56,14 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
     version: node => versionByNode.get(node) ?? '',
     isReinstall: false,
   })
-  // Don't require the chosen agents to be active: being inactive may be the reason for the restart.
-  const requiredActiveAgents = sortedAgents.every(({ standing }) => standing !== 'not active')
-    ? 'all-known'
-    : otherAgents.map(({ name }) => name)
+  // The restart of one master, or of an inactive agent, may be a repair. It ignores the agents that are broken now.
+  const repairedMaster = masterNames.length === 1 ? masterNames[0] : undefined
+  const isRepair = repairedMaster !== undefined || sortedAgents.some(({ standing }) => standing === 'not active')
+  const awaitedAgents = otherAgents.filter(({ standing }) => !isRepair || standing !== 'not active')
+  const requiredActiveAgents = isRepair ? awaitedAgents.map(({ name }) => name) : 'all-known'
   // When masters restart, every agent has to find a new leader, so compare all agents.
-  const watchedAgents = sortedMasters.length > 0 ? [...sortedAgents, ...otherAgents] : sortedAgents
-  return {
+  const watchedAgents = sortedMasters.length > 0 ? [...sortedAgents, ...awaitedAgents] : sortedAgents
+  const plan: DcosPlan = {
     format: 1,
     runbook: 'restart-nodes',
     lock: sortedMasters.length > 0 ? chooseLockModeByMasterCount(allMasters) : 'changing',
@@ -89,7 +91,7 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
       stage(
         'preflight',
         'Check that the cluster is healthy',
-        clusterHealthyGates(allMasters, requiredActiveAgents, timeouts.cluster),
+        clusterHealthyGates(allMasters, requiredActiveAgents, timeouts.cluster, repairedMaster),
       ),
       stage('masters', 'Restart the masters one at a time, leaders last', [
         buildMasterRollout(allMasters, masterNames, requiredActiveAgents, buildOperation('master'), timeouts),
@@ -99,10 +101,11 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
       ]),
       stage('after', 'Compare with the cluster before the restart', [
         healthyAsBeforeGate(watchedAgents, marathon, timeouts.cluster, sortedMasters.length > 0 ? {} : { otherAgents }),
-        tasksKeptGate('No framework has lost a task', watchedAgents, tasks, timeouts.cluster),
+        tasksKeptGate('Mesos has lost no task', watchedAgents, tasks, timeouts.cluster),
       ]),
     ),
   }
+  return addRolloutGates(plan)
 }
 
 export interface RestartServiceOptions {

@@ -57,7 +57,7 @@ export function tasksKeptGate(
 }
 
 export const tasksReturnGate = (node: NodeName, timing: GateTiming): Gate<Check> =>
-  gate('tasks-return', 'Other frameworks have their tasks back', { ask: 'tasks-return', node }, timing)
+  gate('tasks-return', 'Tasks that must return are back', { ask: 'tasks-return', node }, timing)
 
 /** Only a plan's preflight has several agents. */
 export function canDrainGate(

@@ -10,14 +10,14 @@ import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
 import { toNoteFields } from '../src/plan/notes.ts'
+import { addRolloutGates } from '../src/plan/rollout-gates.ts'
 import type { AcceptedRisk, Gate, GateTiming, NodeName, PartId, Step } from '../src/plan/types.ts'
 import { type BackupBeforeChange, buildBackupSteps } from './backup.ts'
 import { nodesInParallel } from './common.ts'
 import {
   agentCanStartGate,
-  clocksDisksAndDatabasesHealthyGate,
   healthyAsBeforeGate,
-  marathonConnectedGate,
+  hostsReadyGate,
   mastersCanLeadGate,
   mastersCanStartGate,
   storeWritableGate,
@@ -68,7 +68,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
     packages: script.packages,
   })
 
-  return {
+  return addRolloutGates<Action, Check>({
     format: 1,
     runbook: changesVersion ? 'upgrade' : 'reconfigure',
     lock: chooseLockModeByMasterCount(masterNames),
@@ -114,18 +114,18 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
       stage('after', 'Compare with the cluster before the upgrade', [
         buildVersionGate(`Every node of the plan runs ${script.to}`, allNodeNames),
         healthyAsBeforeGate(agents, facts.marathon, timeouts.cluster, { unreachable: options.unreachable }),
-        tasksKeptGate('No framework has lost a task', agents, taskFacts, timeouts.cluster),
+        tasksKeptGate('Mesos has lost no task', agents, taskFacts, timeouts.cluster),
         ...(options.bundle ? buildServeBundleSteps(options.bundle) : []),
       ]),
     ),
-  }
+  })
 }
 
 /** The first checks of an upgrade, and of its rehearsal. */
 const readyForUpgradeGates = (masterNames: readonly NodeName[], timing: GateTiming): readonly Gate<Check>[] => [
   ...clusterHealthyGates(masterNames, 'all-known', timing),
-  marathonConnectedGate('Marathon: it runs on every master, and can launch tasks', masterNames, timing),
-  clocksDisksAndDatabasesHealthyGate(masterNames, timing),
+  gate('etcd-runs', 'etcd: it runs on every master, and stays up', { ask: 'etcd-runs', masters: masterNames }, timing),
+  hostsReadyGate(masterNames, timing),
   mastersCanStartGate('Every master can start again', masterNames, true, timing),
   mastersCanLeadGate(masterNames, timing),
 ]

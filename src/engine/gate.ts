@@ -53,6 +53,20 @@ export async function waitForGates(driver: RunDriver, gates: readonly Gate[]): P
   }
 }
 
+/** Polls a gate for this long, and once more after that. Each failure gets the gate's time limit to recover. */
+export async function watchGate(driver: RunDriver, gate: Gate, seconds: number): Promise<RunStopReason | undefined> {
+  const { clock } = driver.ports
+  const endMs = clock.monotonic() + seconds * 1000
+  const startCountdown = () => startPollCountdown(gate.patience, clock, driver.stopSignal)
+  for (let poll: GatePoll = { gate, countdown: startCountdown() }; ; ) {
+    const isLastPoll = clock.monotonic() >= endMs
+    const stopReason = await pollOnce(driver, poll)
+    if (stopReason || (isLastPoll && poll.hasPassed)) return stopReason
+    await poll.countdown.wait(poll.hasPassed ? endMs - clock.monotonic() : undefined)
+    if (poll.hasPassed) poll = { gate, countdown: startCountdown(), hasPassed: true }
+  }
+}
+
 const msUntilSteady = ({ gate, wellSince }: GatePoll, nowMs: number): number =>
   wellSince === undefined ? Number.POSITIVE_INFINITY : gate.patience.steady * 1000 - (nowMs - wellSince)
 
@@ -62,17 +76,19 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   if (!poll.hasPassed) driver.ports.lookingAt?.(gateId)
   const answer = driver.halted(gateId) ? undefined : await runCheck(driver, gate, countdown)
   if (!answer) return driver.halted(gateId)
-  const verdict = answer.onlyWarns && countdown.isOver() ? { ...answer, well: true, warning: answer.saw } : answer
-  if (verdict.well && poll.hasPassed) return undefined
+  const { unknown: _, ...fields } = answer
+  const verdict = answer.onlyWarns && countdown.isOver() ? { ...fields, well: true, warning: answer.saw } : answer
+  const isFine = verdict.well || (gate.noOverride === undefined && isAccepted(verdict, driver.state))
+  if (isFine && poll.hasPassed && !verdict.baseline && !(verdict.well && verdict.differences)) return undefined
   driver.emit({ event: 'gate-asked', part: gateId, verdict, secondsLeft: countdown.secondsLeft() })
 
   const monotonicNowMs = driver.ports.clock.monotonic()
   const { override } = getPartOrThrow(driver.state.gates, gateId)
-  if (override && (verdict.affected ?? []).every(id => override.covers?.includes(id) ?? true)) poll.isOverridden = true
-  poll.wellSince = verdict.well ? (poll.wellSince ?? monotonicNowMs) : undefined
+  if (override && isCovered(verdict, override.covers)) poll.isOverridden = true
+  poll.wellSince = isFine ? (poll.wellSince ?? monotonicNowMs) : undefined
   poll.hasPassed = poll.isOverridden ?? msUntilSteady(poll, monotonicNowMs) <= 0
   if (poll.hasPassed) await driver.record({ event: 'gate-passed', part: gateId, verdict })
-  if (poll.hasPassed || verdict.well) {
+  if (poll.hasPassed || isFine) {
     poll.lastObserved = undefined
     return undefined
   }
@@ -83,6 +99,13 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   const hasDroppedNode = await dropGoneNodesThrottled(driver, isGateTimeUp)
   return isGateTimeUp && !hasDroppedNode ? (driver.halted(gateId) ?? toGateStop(gate, verdict)) : undefined
 }
+
+const isAccepted = ({ differences = [] }: CheckVerdict, { accepted }: RunState): boolean =>
+  differences.length > 0 && differences.every(difference => accepted.has(difference))
+
+/** An override of what the operator has seen by name covers nothing else, such as a check that no longer answers. */
+const isCovered = ({ well, affected, differences }: CheckVerdict, covers: readonly string[] | undefined): boolean =>
+  well || !covers || ((affected ?? differences)?.every(name => covers.includes(name)) ?? false)
 
 async function runCheck<C extends CheckData>(
   { ports, state }: { readonly ports: EnginePorts<ActionData, C>; readonly state: RunState },
@@ -100,7 +123,13 @@ async function runCheck<C extends CheckData>(
   } catch (error) {
     const errorSuggestion = findErrorSuggestion(error)
     const observedText = `${noAnswerPrefix}${errorMessage(error)}`
-    return { well: false, saw: observedText, wanted: 'an answer', ...(errorSuggestion && { remedy: errorSuggestion }) }
+    return {
+      well: false,
+      unknown: true,
+      saw: observedText,
+      wanted: 'an answer',
+      ...(errorSuggestion && { remedy: errorSuggestion }),
+    }
   }
 }
 

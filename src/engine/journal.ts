@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto'
 import { DcosctlError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
+import { addRolloutGates, isRolloutGateId } from '../plan/rollout-gates.ts'
 import { type RunEvent, runEventSchema } from './events.ts'
 
 const version = 1
@@ -65,12 +66,22 @@ export function decodeJournal(bytes: Uint8Array, journalPath: string): DecodedJo
   let lineStart = 0
   for (;;) {
     const end = bytes.indexOf(newline, lineStart)
-    if (end === -1) return { records, wholeBytes: lineStart }
+    if (end === -1) break
     const line = new TextDecoder().decode(bytes.subarray(lineStart, end))
-    if (line.includes(zeroedSector) && bytes.indexOf(newline, end + 1) === -1) return { records, wholeBytes: lineStart }
+    if (line.includes(zeroedSector) && bytes.indexOf(newline, end + 1) === -1) break
     records.push(decodeRecord(line, records, journalPath))
     lineStart = end + 1
   }
+  return { records: withRolloutGates(records), wholeBytes: lineStart }
+}
+
+/** A rollout from before 0.8.0 goes on with today's gates. One that has ended without them is shown as it was. */
+function withRolloutGates(records: readonly JournalRecord[]): readonly JournalRecord[] {
+  const [first] = records
+  if (first?.event.event !== 'run-started') return records
+  const hasEnded = records.some(({ event }) => event.event === 'run-finished' || event.event === 'run-abandoned')
+  if (hasEnded && !records.some(({ event }) => 'part' in event && isRolloutGateId(event.part))) return records
+  return records.with(0, { ...first, event: { ...first.event, plan: addRolloutGates(first.event.plan, true) } })
 }
 
 const newline = 0x0a

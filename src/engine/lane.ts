@@ -2,6 +2,7 @@
 
 import type { Lane, PartId, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
+import { isBlockedByFailures } from './budget.ts'
 import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
 import { haltsWholeRun } from './keep-going.ts'
@@ -20,17 +21,18 @@ export async function runLane(
   { node, parts }: Lane,
   whyNow: string | undefined,
   activeLanes: ActiveLanes,
-  isCanary: boolean,
 ): Promise<void> {
   const rollingId = rollingPart.id
+  const lane = { node, parts }
   const lostTurnStop: RunStopReason = { part: rollingId, why: 'gate', reason: `it is no longer the turn of ${node}` }
   const laneSteps = parts.filter(lanePart => lanePart.kind === 'step')
   const turnCheckIds = laneSteps.filter(({ isHook }, stepIndex) => stepIndex === 0 || !isHook).map(({ id }) => id)
   const isTooLate = (): boolean =>
-    !hasLaneBegun(driver.state, { node, parts }) && findWindowStop(driver, rollingPart) !== undefined
+    (!hasLaneBegun(driver.state, lane) && findWindowStop(driver, rollingPart) !== undefined) ||
+    isBlockedByFailures(driver.state, rollingPart, lane, activeLanes)
   // Confirm the node's turn before each step, since gates, a pause or the step before may have taken hours.
   const admit = async (partId: PartId): Promise<RunStopReason | undefined> =>
-    !turnCheckIds.includes(partId) || ((await isStillNodesTurn(driver, rollingPart, node, activeLanes)) && !isTooLate())
+    !turnCheckIds.includes(partId) || ((await isStillNodesTurn(driver, rollingPart, lane, activeLanes)) && !isTooLate())
       ? undefined
       : (driver.halted(partId) ?? lostTurnStop)
   const leaves = (partId: PartId): RunStopReason | undefined =>
@@ -44,7 +46,7 @@ export async function runLane(
     else if (stop === lostTurnStop) activeLanes.toRetry.unshift({ node })
     else if (haltsWholeRun(stop)) activeLanes.haltReason ??= stop
     else {
-      activeLanes.failedLanes.push({ node, stop, canary: isCanary })
+      activeLanes.failedLanes.push({ node, stop })
       await driver.record({ event: 'lane-stopped', rolling: rollingId, node, stop })
     }
   } catch (error) {

@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../base/errors.ts'
 import { formatTimeLimit } from '../plan/format-time-limit.ts'
-import type { NodeName, RollingPart } from '../plan/types.ts'
+import type { Lane, NodeName, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import { awaitUnlessAborted, sleepUnlessAborted, startPollCountdown } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
@@ -11,7 +11,7 @@ import { dropGoneNodesThrottled } from './membership.ts'
 import { visitPlan } from './plan-parts.ts'
 import type { LaneOverview, NextLaneChoice } from './ports.ts'
 import type { RunState } from './state.ts'
-import { hasLaneBegun } from './window.ts'
+import { hasLaneBegun, hasLaneWorked } from './window.ts'
 
 /** Returns the node to start, a stop, or `thinkAgain` if a lane has ended in the meantime or nothing new may start. */
 export async function chooseNextLane(
@@ -52,20 +52,24 @@ export async function chooseNextLane(
 }
 
 /**
- * Returns true if the node may still start, by choosing the next lane again. This matters only for the order
- * `as-listed`, the only one that counts the nodes that are down.
+ * Returns true if the node may still start, by choosing the next lane again. The order `as-listed` counts the nodes that
+ * are down. By rank, the node may have become a leader, which matters until its first step.
  */
 export async function isStillNodesTurn(
   driver: RunDriver,
   rollingPart: RollingPart,
-  node: NodeName,
+  lane: Lane,
   activeLanes: ActiveLanes,
 ): Promise<boolean> {
-  if (rollingPart.order !== 'as-listed') return true
+  const { node } = lane
+  const isRanked = rollingPart.order === 'by-rank' && !hasLaneBegun(driver.state, lane)
+  const rivals = isRanked ? activeLanes.waitingNodes : []
+  if (rollingPart.order !== 'as-listed' && rivals.length === 0) return true
   const countdown = startPollCountdown({ ...rollingPart.patience, within: 0 }, driver.ports.clock, driver.stopSignal)
-  const lanes = { ...lanesOf(activeLanes, [node]), underWay: [...activeLanes.underWay].filter(peer => peer !== node) }
-  const laneChoiceResult = await countdown.ask(() => choose(driver, rollingPart, lanes)).catch(toWaitChoice)
-  return laneChoiceResult !== undefined && 'start' in laneChoiceResult.value
+  const underWay = [...activeLanes.underWay].filter(peer => peer !== node)
+  const lanes = { ...lanesOf(activeLanes, [node, ...rivals]), underWay }
+  const choice = (await countdown.ask(() => choose(driver, rollingPart, lanes)).catch(toWaitChoice))?.value
+  return choice !== undefined && 'start' in choice && choice.start === node
 }
 
 const lanesOf = ({ underWay, failedLanes, toRetry }: ActiveLanes, waitingNodes: readonly NodeName[]): LaneOverview => ({
@@ -93,7 +97,7 @@ async function choose({ ports, state }: RunDriver, part: RollingPart, overview: 
 const listBegunLanes = (runState: RunState, { id: partId, lanes }: RollingPart): readonly NodeName[] =>
   lanes
     .filter(({ node }) => ['under-way', 'stopped'].includes(runState.rollings.get(partId)?.lanes.get(node)?.is ?? ''))
-    .filter(({ node, parts }) => hasLaneBegun(runState, { node, parts: parts.filter(inner => !('isHook' in inner)) }))
+    .filter(lane => hasLaneWorked(runState, lane))
     .map(({ node }) => node)
 
 function hasVerified({ plan, gates: gateStates }: RunState, checkType: string): boolean {

@@ -33,6 +33,7 @@ export function visitParts(parts: readonly PlanPart[], planVisitor: PlanVisitor)
         visitParts([part.open, ...part.parts, part.close], planVisitor)
         break
       case 'rolling':
+        if (part.soakGate) planVisitor.gate?.(part.soakGate)
         planVisitor.rolling?.(part)
         for (const lane of part.lanes) visitParts(lane.parts, planVisitor)
         break

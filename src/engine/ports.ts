@@ -1,16 +1,8 @@
 // The engine's dependencies: action handlers, gate checks, a journal, a clock and the lock.
 import type { Suggestion } from '../base/text/suggestion.ts'
-import type {
-  ActionData,
-  CheckData,
-  CheckVerdict,
-  NodeName,
-  PartId,
-  Plan,
-  RollingPart,
-  TaskCounts,
-} from '../plan/types.ts'
+import type { ActionData, CheckData, CheckVerdict, NodeName, PartId, Plan, RollingPart } from '../plan/types.ts'
 import type { NodeMissedByRun, RunEvent, RunProcessIdentity, RunStopReason, TimestampedRunEvent } from './events.ts'
+import type { RunState } from './state.ts'
 
 /**
  * The state of a step's work before the step runs. `under-way` means that an earlier process started it, and `perform`
@@ -78,15 +70,14 @@ export interface OverriddenCheck {
   readonly affectedIds: readonly string[] | undefined
 }
 
-type GateRunInfo = ExcusedNodes & {
-  readonly run?: string
-  readonly taskCounts?: ReadonlyMap<NodeName, TaskCounts>
-  /** Returns the checks of the gates that have passed only by an override. */
-  listOverridden?(): readonly OverriddenCheck[]
-}
+export type GateRunInfo = ExcusedNodes &
+  Partial<Omit<RunState, keyof ExcusedNodes>> & {
+    /** Returns the checks of the gates that have passed only by an override. */
+    listOverridden?(): readonly OverriddenCheck[]
+  }
 
 /**
- * Evaluates a gate's check; throwing counts as unhealthy. It is declared as a method so that a checker of one kind fits
+ * Evaluates a gate's check; throwing counts as unknown, which does not pass. It is declared as a method so that a checker of one kind fits
  * a map of all kinds.
  * @param isRetry true if the step after this gate was started before, and so may have left something broken
  */

@@ -4,6 +4,7 @@
 import type { Gate, PartId, Plan, PlanPart, Stage } from '../plan/types.ts'
 import { visitParts } from './plan-parts.ts'
 import { getPartOrThrow, type RunState } from './state.ts'
+import { hasLaneWorked } from './window.ts'
 
 export interface ResumeState {
   readonly state: RunState
@@ -65,6 +66,11 @@ function hasProgress({ parts }: Stage, { state, underWay: underWayStepIds }: Res
   visitParts(parts, {
     step: ({ id }) => {
       hasAnyStepBegun ||= underWayStepIds.has(id) || getPartOrThrow(state.steps, id).is === 'finished'
+    },
+    // Its node may be down, and the gates before the stage would then keep it so. A lane has gates of its own.
+    rolling: ({ id, lanes }) => {
+      const { failures } = getPartOrThrow(state.rollings, id)
+      hasAnyStepBegun ||= lanes.some(lane => failures.has(lane.node) && hasLaneWorked(state, lane))
     },
   })
   return hasAnyStepBegun

@@ -1,15 +1,17 @@
 // Runs a `rolling` part: canaries one at a time, a soak, then several lanes at once.
 
 import { formatTimeLimit } from '../plan/format-time-limit.ts'
-import type { NodeName, RollingPart } from '../plan/types.ts'
+import type { Lane, NodeName, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
+import { isBlockedByFailures, isCanaryPhase } from './budget.ts'
 import { sleepUnlessAborted } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
+import { watchGate } from './gate.ts'
 import { runLane } from './lane.ts'
 import { chooseNextLane } from './next-lane.ts'
 import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
-import { findWindowStop, hasLaneBegun } from './window.ts'
+import { findWindowStop, hasLaneBegun, hasLaneWorked } from './window.ts'
 
 /**
  * Runs a `rolling` part node by node, and returns why it stopped, or `undefined` if all lanes are done. Lanes that an
@@ -18,21 +20,30 @@ import { findWindowStop, hasLaneBegun } from './window.ts'
 export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart): Promise<RunStopReason | undefined> {
   const rollingState = getPartOrThrow(driver.state.rollings, rollingPart.id)
   const lanesByNode = new Map(rollingPart.lanes.map(lane => [lane.node, lane]))
-  const { resumedNodes, toRetry, waitingNodes } = buildLaneQueues(rollingPart, rollingState, driver.state.held)
-  const activeLanes: ActiveLanes = { underWay: new Set(), failedLanes: [], toRetry, laneEnded: Promise.withResolvers() }
+  const getLane = (node: NodeName): Lane => getPartOrThrow(lanesByNode, node)
+  const { resumedNodes, toRetry, waitingNodes } = buildLaneQueues(rollingPart, driver.state)
+  const activeLanes: ActiveLanes = {
+    underWay: new Set(),
+    failedLanes: [],
+    toRetry,
+    waitingNodes,
+    laneEnded: Promise.withResolvers(),
+  }
   let noNextLaneStopReason: RunStopReason | undefined
 
   const startLane = (node: NodeName, startReason?: string): void => {
-    const lane = getPartOrThrow(lanesByNode, node)
-    const isCanary = isCanaryPhase(rollingPart, rollingState)
     activeLanes.underWay.add(node)
-    runLane(driver, rollingPart, lane, startReason, activeLanes, isCanary).then(() => {
+    runLane(driver, rollingPart, getLane(node), startReason, activeLanes).then(() => {
       activeLanes.underWay.delete(node)
       activeLanes.laneEnded.resolve()
       activeLanes.laneEnded = Promise.withResolvers()
     })
   }
-  const countQueuedLanes = (): number => resumedNodes.length + toRetry.length + waitingNodes.length
+  const isAllowed = (node?: NodeName): boolean =>
+    !isBlockedByFailures(driver.state, rollingPart, node === undefined ? undefined : getLane(node), activeLanes)
+  const listRetries = (): readonly NodeName[] => toRetry.map(({ node }) => node).filter(isAllowed)
+  const hasQueuedLane = (): boolean =>
+    resumedNodes.some(isAllowed) || listRetries().length > 0 || (waitingNodes.length > 0 && isAllowed())
   let seenDroppedNodeCount = driver.state.dropped.size
   const removeDroppedNodes = (): void => {
     if (seenDroppedNodeCount === driver.state.dropped.size) return
@@ -47,41 +58,45 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     !activeLanes.laneError &&
     !noNextLaneStopReason &&
     !driver.stopSignal.aborted &&
-    !isOverBudget(rollingPart, activeLanes)
+    hasQueuedLane()
 
   for (;;) {
     removeDroppedNodes()
-    if (activeLanes.underWay.size === 0 && !(mayStartLane() && countQueuedLanes() > 0)) break
+    if (activeLanes.underWay.size === 0 && !mayStartLane()) break
     const maxParallelLanes = isCanaryPhase(rollingPart, rollingState) ? 1 : rollingPart.atMost
-    if (!mayStartLane() || activeLanes.underWay.size >= maxParallelLanes || countQueuedLanes() === 0) {
+    if (!mayStartLane() || activeLanes.underWay.size >= maxParallelLanes) {
       await activeLanes.laneEnded.promise
       continue
     }
-    const resumedNode = resumedNodes.shift()
+    const resumedNode = resumedNodes.find(isAllowed)
     if (resumedNode) {
+      keepOnly(resumedNodes, node => node !== resumedNode)
       startLane(resumedNode)
       continue
     }
     const timeWindowStopReason = findWindowStop(driver, rollingPart)
-    const retryableNodes = toRetry
-      .map(({ node }) => node)
-      .filter(node => !timeWindowStopReason || hasLaneBegun(driver.state, getPartOrThrow(lanesByNode, node)))
+    const retryableNodes = listRetries().filter(
+      node => !timeWindowStopReason || hasLaneBegun(driver.state, getLane(node)),
+    )
+    const isNodeHalfDone = retryableNodes.some(node => hasLaneBegun(driver.state, getLane(node)))
     if (timeWindowStopReason && retryableNodes.length === 0) {
       // A lane that is under way may yet ask for another turn.
       if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
       else noNextLaneStopReason = getHalfDoneStop(rollingPart, driver.state) ?? timeWindowStopReason
       continue
     }
-    if (mustSoak(rollingPart, rollingState)) {
+    if (mustSoak(rollingPart, rollingState) && !isNodeHalfDone) {
       if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
-      else await soak(driver, rollingPart)
+      else noNextLaneStopReason = await soak(driver, rollingPart)
       continue
     }
     // Retry failed lanes before new ones. A retry takes its node down again, so the chooser must approve it too. Offer
     // it all failed lanes, since the others may be waiting for one whose node is down.
-    const candidateNodes = retryableNodes.length > 0 ? retryableNodes : waitingNodes
+    const isRanked = rollingPart.order === 'by-rank' && !isNodeHalfDone
+    const candidateNodes =
+      retryableNodes.length > 0 ? [...retryableNodes, ...(isRanked ? waitingNodes : [])] : waitingNodes
     const nextLaneChoice = await chooseNextLane(driver, rollingPart, candidateNodes, activeLanes)
-    if ('start' in nextLaneChoice && mayStartLane()) {
+    if ('start' in nextLaneChoice && mayStartLane() && isAllowed(nextLaneChoice.start)) {
       const retriedLane = toRetry.find(({ node }) => node === nextLaneChoice.start)
       if (retriedLane) toRetry.splice(toRetry.indexOf(retriedLane), 1)
       else waitingNodes.splice(waitingNodes.indexOf(nextLaneChoice.start), 1)
@@ -104,53 +119,35 @@ function keepOnly<T>(list: T[], shouldKeep: (item: T) => boolean): void {
 }
 
 /** Sorts the unfinished lanes into queues. A hold excludes waiting and failed lanes, but not those in progress. */
-function buildLaneQueues(
-  { lanes }: RollingPart,
-  rollingState: RollingState,
-  holdByNode: ReadonlyMap<NodeName, { readonly by: string; readonly reason: string }>,
-) {
-  const nodesUnderWay: NodeName[] = []
+function buildLaneQueues({ id, lanes }: RollingPart, state: RunState) {
+  const rollingState = getPartOrThrow(state.rollings, id)
+  const underWay: Lane[] = []
   const retryLanes: ActiveLanes['toRetry'] = []
   const waitingNodes: NodeName[] = []
-  for (const { node } of lanes) {
+  for (const { node, parts } of lanes) {
     const lane = getPartOrThrow(rollingState.lanes, node)
     if (lane.is === 'finished' || lane.is === 'dropped') continue
-    if (lane.is === 'under-way') nodesUnderWay.push(node)
-    else if (holdByNode.has(node)) continue
+    if (lane.is === 'under-way') underWay.push({ node, parts })
+    else if (state.held.has(node)) continue
     else if (lane.is === 'stopped') retryLanes.push({ node, reason: `second try; it had failed: ${lane.stop.reason}` })
     else waitingNodes.push(node)
   }
-  return { resumedNodes: nodesUnderWay, toRetry: retryLanes, waitingNodes }
-}
-
-/**
- * Returns true while too few canaries have finished. Nodes that needed no work don't count, since they prove nothing.
- */
-function isCanaryPhase({ canaries, lanes }: RollingPart, { doneCount, skippedCount, dropped }: RollingState): boolean {
-  return doneCount - skippedCount < canaries && doneCount + dropped < lanes.length
+  // A node that may be down goes before one that is untouched.
+  underWay.sort((a, b) => Number(hasLaneWorked(state, b)) - Number(hasLaneWorked(state, a)))
+  return { resumedNodes: underWay.map(({ node }) => node), toRetry: retryLanes, waitingNodes }
 }
 
 function mustSoak(rollingPart: RollingPart, rollout: RollingState): boolean {
   return rollingPart.canaries > 0 && rollingPart.soak > 0 && !rollout.hasSoaked && !isCanaryPhase(rollingPart, rollout)
 }
 
-async function soak(driver: RunDriver, { id: rollingId, soak }: RollingPart): Promise<void> {
-  driver.emit({
-    event: 'waiting',
-    part: rollingId,
-    text: `the canaries are healthy; watching them for ${formatTimeLimit(soak)} before the others follow`,
-  })
-  await sleepUnlessAborted(driver.ports.clock, soak * 1000, driver.stopSignal)
-  if (!driver.stopSignal.aborted) await driver.record({ event: 'soaked', rolling: rollingId })
-}
-
-/** Returns true if more lanes have failed than the failure budget allows, or if a canary or a hook has failed. */
-function isOverBudget({ budget, lanes }: RollingPart, { failedLanes }: ActiveLanes): boolean {
-  const isAtHook = (node: NodeName, { part: failedPartId }: RunStopReason) =>
-    lanes.find(planned => planned.node === node)?.parts.some(part => part.id === failedPartId && 'isHook' in part)
-  return (
-    failedLanes.length > budget.failures || failedLanes.some(({ canary, node, stop }) => canary || isAtHook(node, stop))
-  )
+async function soak(driver: RunDriver, { id, soak, soakGate }: RollingPart): Promise<RunStopReason | undefined> {
+  const text = `${soakGate ? 'watching the canaries' : 'waiting'} for ${formatTimeLimit(soak)} before the others follow`
+  driver.emit({ event: 'waiting', part: id, text })
+  const stopReason = soakGate && (await watchGate(driver, soakGate, soak))
+  if (!soakGate) await sleepUnlessAborted(driver.ports.clock, soak * 1000, driver.stopSignal)
+  if (!stopReason && !driver.stopSignal.aborted) await driver.record({ event: 'soaked', rolling: id })
+  return stopReason
 }
 
 function getFailureStop({ budget, lanes }: RollingPart, { failedLanes }: ActiveLanes): RunStopReason | undefined {

@@ -25,12 +25,17 @@ interface GateGroup {
   readonly gates: Gate[]
 }
 
-/** Groups consecutive gates that must stay healthy for a while, so that their waits overlap. */
+/**
+ * Groups consecutive gates that must stay healthy for a while, so that their waits overlap. All gates right before one
+ * with `guardsRollout` join its group, so that none of their answers is old when the step starts.
+ */
 export function groupGatesThatMustStayHealthy<P extends PlanPart>(parts: readonly P[]): readonly (P | GateGroup)[] {
   const groupedParts: (P | GateGroup)[] = []
-  for (const part of parts) {
+  const leadsToGuard = (index: number): boolean =>
+    parts.slice(index).find(later => later.kind !== 'gate' || later.guardsRollout)?.kind === 'gate'
+  for (const [index, part] of parts.entries()) {
     const lastPartOrGroup = groupedParts.at(-1)
-    if (part.kind !== 'gate' || part.patience.steady === 0) groupedParts.push(part)
+    if (part.kind !== 'gate' || (part.patience.steady === 0 && !leadsToGuard(index))) groupedParts.push(part)
     else if (lastPartOrGroup?.kind === 'gates') lastPartOrGroup.gates.push(part)
     else groupedParts.push({ kind: 'gates', gates: [part] })
   }

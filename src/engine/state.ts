@@ -1,6 +1,17 @@
 // Computes the state of a run from its events.
 import { OperationError } from '../base/errors.ts'
-import type { CheckVerdict, DuringBlock, Lane, NodeName, PartId, Plan, TaskCounts } from '../plan/types.ts'
+import {
+  type AwaitedTask,
+  type CheckVerdict,
+  type DuringBlock,
+  type Lane,
+  listDifferences,
+  type NodeName,
+  type PartId,
+  type Plan,
+  type RolloutBaseline,
+  type TaskCounts,
+} from '../plan/types.ts'
 import type { NodeMissedByRun, RunEvent, RunProcessIdentity, RunStopReason, StepAbsentOrInPlace } from './events.ts'
 import { visitParts, visitPlan } from './plan-parts.ts'
 
@@ -47,8 +58,10 @@ export interface RollingState {
   /** The nodes in the order in which they were chosen, each with the reason. */
   readonly choices: readonly { readonly node: NodeName; readonly because: string }[]
   readonly doneCount: number
-  /** The number of finished lanes that found all their steps already done. */
-  readonly skippedCount: number
+  /** The nodes of finished lanes in the order of their end, without those that found all their steps already done. */
+  readonly changedNodes: readonly NodeName[]
+  /** The lanes that have failed, and have not passed or left the run since. */
+  readonly failures: ReadonlyMap<NodeName, RunStopReason>
   readonly dropped: number
 }
 
@@ -70,6 +83,9 @@ export interface RunState {
   readonly gates: ReadonlyMap<PartId, GateState>
   /** What gates have counted for the lanes that are not over. */
   readonly taskCounts: ReadonlyMap<NodeName, TaskCounts>
+  /** The differences that no gate waits for any more. */
+  readonly accepted: ReadonlySet<string>
+  readonly baseline: RolloutBaseline
   /** The ids that nodes have got since the plan was made. */
   readonly newIds: ReadonlyMap<NodeName, string>
   readonly blocks: ReadonlyMap<PartId, DuringState>
@@ -92,7 +108,8 @@ interface MutableRolling {
   readonly choices: { readonly node: NodeName; readonly because: string }[]
   hasSoaked: boolean
   doneCount: number
-  skippedCount: number
+  readonly changedNodes: NodeName[]
+  readonly failures: Map<NodeName, RunStopReason>
   dropped: number
 }
 
@@ -113,7 +130,8 @@ export function createInitialRunState({ run, plan, by: firstDriver }: Started): 
         choices: [],
         hasSoaked: false,
         doneCount: 0,
-        skippedCount: 0,
+        changedNodes: [],
+        failures: new Map(),
         dropped: 0,
       }),
   })
@@ -126,6 +144,8 @@ export function createInitialRunState({ run, plan, by: firstDriver }: Started): 
     names: new Map(),
     gates: gateStateById,
     taskCounts: new Map(),
+    accepted: new Set(),
+    baseline: { tasks: [] },
     newIds: new Map(),
     blocks: duringStateById,
     rollings: rollingStateById,
@@ -142,11 +162,22 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   const chosenNameByStepId = new Map(initialState.names)
   const gates = new Map(initialState.gates)
   const taskCounts = new Map(initialState.taskCounts)
+  const accepted = new Set(initialState.accepted)
+  const baseline: RolloutBaseline & { tasks: AwaitedTask[] } = {
+    ...initialState.baseline,
+    tasks: [...(initialState.baseline.tasks ?? [])],
+  }
   const newIds = new Map(initialState.newIds)
   const duringStateById = new Map(initialState.blocks)
   const rollings = new Map<PartId, MutableRolling>()
   for (const [rollingId, rollingState] of initialState.rollings)
-    rollings.set(rollingId, { ...rollingState, lanes: new Map(rollingState.lanes), choices: [...rollingState.choices] })
+    rollings.set(rollingId, {
+      ...rollingState,
+      lanes: new Map(rollingState.lanes),
+      choices: [...rollingState.choices],
+      changedNodes: [...rollingState.changedNodes],
+      failures: new Map(rollingState.failures),
+    })
   const holdByNode = new Map(initialState.held)
   const droppedNodeIdByName = new Map(initialState.dropped)
   const maintenanceNodes = new Set(initialState.inMaintenance)
@@ -215,8 +246,23 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         is: 'dropped',
         because: maintenanceNodes.has(node) ? 'it is in maintenance' : 'it is gone for good',
       })
+      rollingState.failures.delete(node)
       rollingState.dropped++
     }
+  }
+
+  function gatePassed(gateId: PartId, verdict: CheckVerdict): void {
+    gates.set(gateId, { is: 'passed', verdict })
+    if (verdict.taskCounts) taskCounts.set(verdict.taskCounts.node, verdict.taskCounts)
+    if (verdict.newId) newIds.set(verdict.newId.node, verdict.newId.id)
+    const { tasks = [], ...lists } = verdict.baseline ?? {}
+    Object.assign(baseline, lists)
+    for (const task of tasks) baseline.tasks.push(task)
+    accept(verdict)
+  }
+
+  function accept(verdict: CheckVerdict | undefined): void {
+    for (const difference of verdict ? listDifferences(verdict) : []) accepted.add(difference)
   }
 
   function hear(event: RunEvent): void {
@@ -249,9 +295,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         gates.set(event.part, { ...getPartOrThrow(gates, event.part), is: 'unwell', verdict: event.verdict })
         break
       case 'gate-passed':
-        gates.set(event.part, { is: 'passed', verdict: event.verdict })
-        if (event.verdict.taskCounts) taskCounts.set(event.verdict.taskCounts.node, event.verdict.taskCounts)
-        if (event.verdict.newId) newIds.set(event.verdict.newId.node, event.verdict.newId.id)
+        gatePassed(event.part, event.verdict)
         break
       case 'lane-started': {
         const { lanes, choices } = getPartOrThrow(rollings, event.rolling)
@@ -264,12 +308,14 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         rollingState.lanes.set(event.node, { is: 'finished', because: reasonOf(rollingState, event.node) })
         rollingState.doneCount++
         taskCounts.delete(event.node)
-        if (isSkipped(event.rolling, event.node)) rollingState.skippedCount++
+        rollingState.failures.delete(event.node)
+        if (!isSkipped(event.rolling, event.node)) rollingState.changedNodes.push(event.node)
         break
       }
       case 'lane-stopped': {
         const rolling = getPartOrThrow(rollings, event.rolling)
         rolling.lanes.set(event.node, { is: 'stopped', because: reasonOf(rolling, event.node), stop: event.stop })
+        rolling.failures.set(event.node, event.stop)
         doubted(event.stop)
         break
       }
@@ -288,7 +334,8 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         break
       case 'overridden': {
         const gate = getPartOrThrow(gates, event.part)
-        const covers = gate.verdict?.affected
+        const covers = gate.verdict?.affected ?? gate.verdict?.differences
+        accept(gate.verdict)
         gates.set(event.part, { ...gate, override: { by: event.by, reason: event.reason, ...(covers && { covers }) } })
         break
       }
@@ -332,6 +379,8 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       names: chosenNameByStepId,
       gates,
       taskCounts,
+      accepted,
+      baseline,
       newIds,
       blocks: duringStateById,
       rollings,

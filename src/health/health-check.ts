@@ -7,7 +7,7 @@ import type { HealthCheckDataSource, PastMetricsReadings } from './health-check-
 
 type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'
 
-export interface HealthFinding extends CheckVerdict {
+export type HealthFinding = CheckVerdict & {
   /** Set if this finding is less severe than the check's own `severity`. */
   readonly severity?: Severity
   /** The suggested fix (`remedy`) as a list of separate steps, if it has several. */

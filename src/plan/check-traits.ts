@@ -5,15 +5,15 @@ import type { Check } from './checks.ts'
 import type { CheckData } from './types.ts'
 
 interface CheckTraits {
-  /** What an override endangers. `node` is that a node starts again. */
-  readonly guards: 'quorum' | 'data' | 'tasks' | 'node' | 'nothing'
+  /** What an override endangers. `node` is that a node starts again, and `rollout` depends on what was found. */
+  readonly guards: 'quorum' | 'data' | 'tasks' | 'node' | 'rollout' | 'nothing'
   /** It only sees that a service fails. A diagnosis knows better what to do. */
   readonly onlySeesFailure?: true
   /** It is also asked before a node's first hook, so that no node leaves a load balancer while the others are unwell. */
   readonly asksOtherNodes?: true
   /** Steps that need the same condition. Before one of them, an override would only move the pause. */
   readonly neededBy?: readonly Action['do'][]
-  /** It writes to find its answer, so `--plan` does not ask it. */
+  /** It may write to find its answer, so `--plan` does not ask it. */
   readonly writes?: true
   /** A plan has it only where certain tasks run, so it moves with them. */
   readonly followsTasks?: true
@@ -38,9 +38,13 @@ const checks: Record<Check['ask'], CheckTraits> = {
   'can-drain': { guards: 'nothing', neededBy: ['drain-agent'] },
   'can-lose-tasks': { guards: 'tasks', asksOtherNodes: true },
   'databases-healthy': { guards: 'quorum' },
+  'dcos-checks': { guards: 'rollout' },
   'docker-supported': { guards: 'node' },
   'etcd-restored': { guards: 'nothing' },
+  'etcd-runs': { guards: 'quorum' },
   'gets-traffic': { guards: 'tasks' },
+  'healthy-before-turn': { guards: 'node' },
+  'hook-passes': { guards: 'rollout', writes: true },
   'host-changes': { guards: 'nothing' },
   'hosts-ready': { guards: 'nothing' },
   'iam-answers': { guards: 'nothing' },
@@ -89,6 +93,7 @@ const checks: Record<Check['ask'], CheckTraits> = {
   'servers-have-lists': { guards: 'quorum' },
   'servers-in-sync': { guards: 'quorum' },
   'service-answers': { guards: 'nothing' },
+  'still-healthy': { guards: 'rollout' },
   'store-writable': { guards: 'nothing', writes: true },
   'subtree-as-backup': { guards: 'nothing' },
   'survives-reboot': { guards: 'node' },

@@ -25,6 +25,9 @@ import {
 
 const names = z.array(nodeNameSchema)
 
+/** A master that is being repaired. Nothing is asked of it. */
+const except = nodeNameSchema.exactOptional()
+
 const appBaseline = z.strictObject({
   id: appIdSchema,
   instances: z.number(),
@@ -69,9 +72,9 @@ export const checkSchema = z.discriminatedUnion('ask', [
   /**
    * All masters serve, one ZooKeeper server leads, and no rolling configuration change is active.
    */
-  z.strictObject({ ask: z.literal('all-serving'), masters: names }),
+  z.strictObject({ ask: z.literal('all-serving'), masters: names, except }),
   /** One master is elected, all others name it, and it has recovered its registry. */
-  z.strictObject({ ask: z.literal('one-mesos-leader'), masters: names }),
+  z.strictObject({ ask: z.literal('one-mesos-leader'), masters: names, except }),
   z.strictObject({ ask: z.literal('registrar-recovered'), masters: names }),
   /**
    * The ZooKeeper servers follow one leader. `unreached` lists masters that can't be asked; one of them may be the
@@ -82,7 +85,22 @@ export const checkSchema = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('zookeeper-at-rest'), masters: names }),
   z.strictObject({ ask: z.literal('no-deployments') }),
   /** Marathon answers on these masters, and its leader is connected to Mesos. */
-  z.strictObject({ ask: z.literal('marathon-connected'), masters: names }),
+  z.strictObject({ ask: z.literal('marathon-connected'), masters: names, except }),
+  /** DC/OS' own checks pass on these masters, but for what the absence of `except` explains. */
+  z.strictObject({ ask: z.literal('dcos-checks'), masters: names, except }),
+  /** etcd is neither stopped nor crashing on these masters. */
+  z.strictObject({ ask: z.literal('etcd-runs'), masters: names }),
+  /** All that must stay true during a rollout. `node` is the one that goes down next. */
+  z.strictObject({
+    ask: z.literal('still-healthy'),
+    node: nodeNameSchema.exactOptional(),
+    /** Set if the step may be what makes `node` healthy. */
+    isRepair: z.literal(true).exactOptional(),
+  }),
+  /** The agent has the health that is demanded of it after its step. */
+  z.strictObject({ ask: z.literal('healthy-before-turn'), node: nodeNameSchema }),
+  /** The operator's `hooks.check` exits with 0. */
+  z.strictObject({ ask: z.literal('hook-passes') }),
   /** Each app and pod runs all its instances, passes any health checks, and has no deployment in progress. */
   z.strictObject({ ask: z.literal('apps-settled'), apps: z.array(appIdSchema), pods: z.array(appIdSchema) }),
   /** The scheduler of an SDK service has nothing left to deploy or recover. */
@@ -204,7 +222,7 @@ export const checkSchema = z.discriminatedUnion('ask', [
   z.strictObject({
     ask: z.literal('as-before'),
     baseline,
-    /** An app that was scaled down or deleted since needs only the instances that it wants now. */
+    /** An app that was deleted since is not missed. One that was scaled down never needs more than it wants now. */
     followsScaling: z.literal(true).exactOptional(),
     /** Set if the plan reboots agents. `machine-registered` has judged each new id then. */
     idsMayChange: z.literal(true).exactOptional(),

@@ -43,6 +43,10 @@ interface RunbookTraits {
   /** A node takes as long as the operator's command and a boot. */
   readonly patchesHosts?: true
   readonly isAlwaysNodeByNode?: true
+  /** On DC/OS, it asks all the way whether the cluster is still healthy. */
+  readonly hasRolloutGates?: true
+  /** It is a remedy for a sick node, and so demands no health of the node whose turn it is. */
+  readonly repairsNodes?: true
   /** It goes node by node, but without the cluster file's limits, zones and hooks. */
   readonly ignoresRolloutSettings?: true
   readonly hasRollback?: true
@@ -134,6 +138,7 @@ const runbooks = {
     summaryTopic: 'loss',
     fixedNotes: [changeNote('DC/OS on each node of the plan that lacks the new version.')],
     installsDcosVersion: true,
+    hasRolloutGates: true,
     followUpSuggestions: [suggest`see which packages to upgrade:  dcosctl frameworks upgrade`],
     abandonNote:
       'If this is urgent, abandon the upgrade: each node keeps the version that it has now, and `dcosctl upgrade` does the rest later.',
@@ -142,6 +147,7 @@ const runbooks = {
     failure: 'pauses',
     summaryTopic: 'loss',
     fixedNotes: [changeNote('The configuration of DC/OS on each node of the plan.')],
+    hasRolloutGates: true,
     abandonNote:
       'If this is urgent, abandon it: each node keeps the configuration that it has now, and `dcosctl upgrade` does the rest later.',
   },
@@ -162,8 +168,20 @@ const runbooks = {
   'configure-members': { failure: 'pauses', runNoun: 'change of settings', endsOutage: true, changesSettings: true },
   'change-membership': { failure: 'pauses', runNoun: 'change of members', endsOutage: true, changesMembers: true },
   // These two plans have no `rolling` if Mesos had lost all agents.
-  'restart-nodes': { failure: 'pauses', summaryTopic: 'loss', isAlwaysNodeByNode: true },
-  'maintain-nodes': { failure: 'pauses', runNoun: 'maintenance', patchesHosts: true, isAlwaysNodeByNode: true },
+  'restart-nodes': {
+    failure: 'pauses',
+    summaryTopic: 'loss',
+    isAlwaysNodeByNode: true,
+    hasRolloutGates: true,
+    repairsNodes: true,
+  },
+  'maintain-nodes': {
+    failure: 'pauses',
+    runNoun: 'maintenance',
+    patchesHosts: true,
+    isAlwaysNodeByNode: true,
+    hasRolloutGates: true,
+  },
   'restart-service': {
     failure: {
       message: 'The restart did not succeed',
@@ -172,7 +190,7 @@ const runbooks = {
     },
     summaryTopic: 'loss',
   },
-  'reinstall-node': { failure: 'pauses', summaryTopic: 'loss' },
+  'reinstall-node': { failure: 'pauses', summaryTopic: 'loss', hasRolloutGates: true, repairsNodes: true },
   'drain-agents': { failure: 'pauses', summaryTopic: 'loss', ignoresRolloutSettings: true },
   'activate-agents': { failure: 'pauses' },
   'forget-agent': {

@@ -58,6 +58,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     check: checkSchema,
     patience,
     noOverride: singleLineSchema.exactOptional(),
+    guardsRollout: z.literal(true).exactOptional(),
   } satisfies Fields<Gate<C>>)
   const duringBlockSchema = z.strictObject({
     kind: z.literal('during'),
@@ -78,6 +79,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
       atMost: z.int().min(1),
       canaries: count,
       soak: z.number().min(0),
+      soakGate: gateSchema.exactOptional(),
       budget: z.strictObject({ failures: count }),
       patience,
       zones: z.array(z.strictObject({ name: singleLineSchema, nodes: z.array(nodeNameSchema) })).exactOptional(),
@@ -105,6 +107,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     keyNotes: z.array(keyNoteSchema).exactOptional(),
     reportNotes: z.array(z.string()).exactOptional(),
     accepted: z.array(acceptedRiskSchema),
+    hasCheckHook: z.literal(true).exactOptional(),
     stages: z.array(stageSchema),
     madeFrom: planCommandLineOptionsSchema.exactOptional(),
   } satisfies Fields<Plan<A, C>>)

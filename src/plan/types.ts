@@ -64,6 +64,8 @@ export interface Gate<C extends CheckData = CheckData> {
   readonly patience: GateTiming
   /** If set, the gate can't be overridden, and this is the reason: it guards the last copy of something. */
   readonly noOverride?: string
+  /** If set, the gates right before it are asked again while it waits, and no other node starts once it has failed. */
+  readonly guardsRollout?: true
 }
 
 /** A block during which something is stopped: `open` stops it, and `close`, which always runs, starts it again. */
@@ -101,6 +103,8 @@ export interface RollingPart<A extends ActionData = ActionData, C extends CheckD
   readonly canaries: number
   /** The time to wait after the last canary, in seconds. */
   readonly soak: number
+  /** It is asked all through the soak. */
+  readonly soakGate?: Gate<C>
   /**
    * The number of lanes that may fail before no new one starts. After any failure, the run pauses at the end of the
    * `rolling`.
@@ -226,6 +230,8 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   /** The notes that the final report repeats, such as data that a backup leaves out. */
   readonly reportNotes?: readonly string[]
   readonly accepted: readonly AcceptedRisk[]
+  /** Set if the run executes `hooks.check`. The command is read from the cluster file, so that no plan can bring one. */
+  readonly hasCheckHook?: true
   readonly stages: readonly Stage<A, C>[]
   /** The command-line options that produced the plan. Set only in plans that can be saved and run later. */
   readonly madeFrom?: PlanCommandLineOptions
@@ -280,7 +286,19 @@ const taskCountsSchema = z.object({
 })
 export type TaskCounts = Immutable<z.infer<typeof taskCountsSchema>>
 
-export const checkVerdictSchema = z.object({
+const awaitedTaskSchema = z.object({ framework: z.string(), id: z.string(), node: z.string(), hasVolume: z.boolean() })
+/** A task that must return, as it was before its node's turn. */
+export type AwaitedTask = Immutable<z.infer<typeof awaitedTaskSchema>>
+
+const rolloutBaselineSchema = z.object({
+  apps: z.array(z.string()).exactOptional(),
+  agents: z.array(z.string()).exactOptional(),
+  tasks: z.array(awaitedTaskSchema).exactOptional(),
+})
+/** What a rollout has seen, and so must not lose. */
+export type RolloutBaseline = Immutable<z.infer<typeof rolloutBaselineSchema>>
+
+const verdictFieldsSchema = z.object({
   well: z.boolean(),
   saw: z.string(),
   wanted: z.string(),
@@ -294,6 +312,10 @@ export const checkVerdictSchema = z.object({
   deleted: z.array(z.string()).exactOptional(),
   /** The ids of what would be harmed. An override covers only those that the operator has seen. */
   affected: z.array(z.string()).exactOptional(),
+  /** A name for each thing that is wrong. An override accepts these for the rest of the run, as does a pass. */
+  differences: z.array(z.string()).exactOptional(),
+  /** Once the gate has passed, the run keeps it. Tasks are added to the earlier ones, and the rest replaces them. */
+  baseline: rolloutBaselineSchema.exactOptional(),
   /** Set if the gate only waits: when its time is up, it passes with a warning. */
   onlyWarns: z.literal(true).exactOptional(),
   /** Once the gate has passed, the run keeps them until the node's lane is over. */
@@ -301,4 +323,16 @@ export const checkVerdictSchema = z.object({
   /** Set if a node of the plan has another id now. Once the gate has passed, the run knows it by that id. */
   newId: z.object({ node: z.string(), id: z.string() }).exactOptional(),
 })
-export type CheckVerdict = Immutable<z.infer<typeof checkVerdictSchema>>
+export type VerdictFields = Immutable<z.infer<typeof verdictFieldsSchema>>
+
+/** Yes, no or unknown. Where a check can do without an answer, it says so with a `warning`. */
+export type CheckVerdict = VerdictFields &
+  ({ readonly well: true; readonly unknown?: never } | { readonly well: false })
+
+export const checkVerdictSchema = verdictFieldsSchema.transform(
+  ({ unknown, ...fields }): CheckVerdict => (unknown && !fields.well ? { ...fields, well: false, unknown } : fields),
+)
+
+/** A verdict without names has one difference: exactly what it saw. */
+export const listDifferences = ({ well, differences, saw }: CheckVerdict): readonly string[] =>
+  differences ?? (well ? [] : [saw])

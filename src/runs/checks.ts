@@ -52,10 +52,14 @@ import { restoredDataServedCheck } from '../operations/restore/swap/restored-dat
 import { rebuiltMemberSyncedCheck } from '../operations/restore/zookeeper/member-synced.ts'
 import { membersReadyForRestoreCheck } from '../operations/restore/zookeeper/members-ready.ts'
 import type { Check } from '../plan/checks.ts'
+import { healthyBeforeTurnCheck, hookPassesCheck, stillHealthyCheck } from './rollout/still-healthy.ts'
 
 export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   ...clusterGateChecks,
   ...checksBeforeTasksEnd,
+  'still-healthy': stillHealthyCheck,
+  'healthy-before-turn': healthyBeforeTurnCheck,
+  'hook-passes': hookPassesCheck,
   'apps-settled': appsDeployedAndHealthyCheck,
   'plans-complete': sdkPlansCompleteCheck,
   'gets-traffic': appGetsMarathonLbTrafficCheck,

@@ -70,6 +70,13 @@ async function chooseAgentInOrder(
   const busy = new Set([...runningSteps.map(({ node }) => node), ...unknownNodes, ...nodesInMaintenance])
   const { nextNode, obstacle } = await pickAgent(rolling, { candidates, underWay, nodesInMaintenance, down, busy }, ctx)
   if (!nextNode) return { wait: 'no node is waiting' }
+  // Finishing or restarting an agent that is down takes nothing away, however many others are.
+  if (
+    down.has(nextNode) &&
+    !busy.has(nextNode) &&
+    (hasStep(rolling, 'restart-node') || listBegun?.().includes(nextNode))
+  )
+    return { start: nextNode, reason: 'down already' }
   const longAbsentAgents = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !droppedNodes?.has(node))
   if (longAbsentAgents.length > 0)
     return {

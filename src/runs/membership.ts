@@ -99,7 +99,7 @@ function plannedAgents(plan: DcosPlan): ClusterBaseline['agents'] | undefined {
   return isNodeByNode && listBaselines(plan).length > 0 ? listAgentsInPlan(plan) : undefined
 }
 
-const listBaselines = (plan: DcosPlan): readonly ClusterBaseline[] =>
+export const listBaselines = (plan: DcosPlan): readonly ClusterBaseline[] =>
   listTopLevelParts(plan).flatMap(part =>
     part.kind === 'gate' && part.check.ask === 'as-before' ? [part.check.baseline] : [],
   )

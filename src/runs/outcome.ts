@@ -196,6 +196,7 @@ const dangerTexts = {
   data: ', which endangers data',
   tasks: ', which endangers running tasks',
   node: '; a node may then stay down',
+  rollout: ', and accept what it found for the rest of the run',
   nothing: '',
 }
 

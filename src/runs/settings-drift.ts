@@ -60,10 +60,11 @@ function agentSettings(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): re
 /** A hook's command is read from the cluster file when it runs, so only a hook that the plan has no step for differs. */
 function hookSettings(plan: DcosPlan, { hooks }: ClusterFile): readonly Setting[] {
   const firstLaneParts = listRollouts(plan).flatMap(({ lanes }) => lanes[0]?.parts ?? [])
-  const plannedHookNames = firstLaneParts.flatMap(part =>
+  const plannedHookNames: unknown[] = firstLaneParts.flatMap(part =>
     part.kind === 'step' && 'hook' in part.action ? part.action.hook : [],
   )
-  return (['beforeNode', 'afterNode'] as const)
+  if (plan.hasCheckHook) plannedHookNames.push('check')
+  return (['beforeNode', 'afterNode', 'check'] as const)
     .filter(hookName => hooks?.[hookName] && firstLaneParts.length > 0 && !plannedHookNames.includes(hookName))
     .map(hookName => [`hooks.${hookName}`, 'nothing', 'a command'])
 }

@@ -25,7 +25,7 @@ export function buildRollingProgressRow(
   ]
   if (statusMark === 'done' || statusMark === 'not-begun') return { mark: statusMark, lines: rowLines, rows: [] }
 
-  const rollingWaitStatus = tracker.statuses.get(part.id)
+  const rollingWaitStatus = tracker.statuses.get(part.soakGate?.id ?? '') ?? tracker.statuses.get(part.id)
   if (rollingWaitStatus && isRunInProgress(tracker.state))
     rowLines.push(`${rollingWaitStatus.text} (${formatRoughDuration((nowMs - rollingWaitStatus.reportedAtMs) / 1000)})`)
   return { mark: statusMark, lines: rowLines, rows: laneRows(part, rollingState, tracker, maxLaneLines, nowMs) }

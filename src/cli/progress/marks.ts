@@ -29,7 +29,7 @@ function getPartMark(part: PlanPart, tracker: ProgressTracker): StatusMark {
   const { state } = tracker
   const markIfStarted: StatusMark = isRunInProgress(state) ? 'under-way' : 'stands'
   const stop = getPauseOrFailureReason(state)
-  const hasStoppedHere = stop?.part === part.id
+  const hasStoppedHere = stop !== undefined && [part.id, 'soakGate' in part && part.soakGate.id].includes(stop.part)
   switch (part.kind) {
     case 'step': {
       const { is } = getPartOrThrow(state.steps, part.id)

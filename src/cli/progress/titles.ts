@@ -23,6 +23,7 @@ export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PlanPartLabel> {
         continue
       }
       partLabels.set(part.id, { title: part.title, stage })
+      if (part.soakGate) add(part.soakGate, stage)
       for (const { node, parts } of part.lanes) for (const child of parts) add(child, stage, { rolling: part.id, node })
     }
   return partLabels

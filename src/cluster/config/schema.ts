@@ -143,6 +143,12 @@ export const ensembleMemberSchema = z.strictObject({
 })
 export type EnsembleMember = z.output<typeof ensembleMemberSchema>
 
+const nodeHooksSchema = z.strictObject({
+  beforeNode: z.string().min(1).optional(),
+  afterNode: z.string().min(1).optional(),
+  timeLimit: durationSchema('5m').refine(limitText => parseDuration(limitText) !== 0, 'must be more than 0s'),
+})
+
 export const clusterFileSchema = z.strictObject({
   kind: z.literal('dcos', 'must be dcos or zookeeper').optional(),
   cluster: z.strictObject({
@@ -236,13 +242,7 @@ export const clusterFileSchema = z.strictObject({
     })
     .prefault({}),
   /** Commands for the control host, around each node of a rollout. */
-  hooks: z
-    .strictObject({
-      beforeNode: z.string().min(1).optional(),
-      afterNode: z.string().min(1).optional(),
-      timeLimit: durationSchema('5m').refine(limitText => parseDuration(limitText) !== 0, 'must be more than 0s'),
-    })
-    .optional(),
+  hooks: nodeHooksSchema.extend({ check: z.string().min(1).optional() }).optional(),
   upgrade: z
     .strictObject({
       secrets: commandSecretsSchema,
@@ -321,6 +321,7 @@ export const ensembleFileSchema = clusterFileSchema
   .extend({
     kind: z.literal('zookeeper', 'must be zookeeper in a file with members'),
     members: z.array(ensembleMemberSchema).min(1).max(255),
+    hooks: nodeHooksSchema.optional(),
     upgrade: ensembleUpgradeSchema.optional(),
   })
   .transform(parsedEnsembleFile => {
@@ -340,6 +341,7 @@ export const connectionStringFileSchema = clusterFileSchema
     ssh: clusterFileSchema.shape.ssh.prefault({}),
     kind: z.literal('zookeeper', 'must be zookeeper in a file with connect'),
     connect: connectionStringSchema,
+    hooks: nodeHooksSchema.optional(),
   })
   .transform(parsedFile => ({
     ...clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({}),

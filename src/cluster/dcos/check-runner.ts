@@ -19,11 +19,16 @@ const runnerOutputSchema = z.object({
     .optional(),
 })
 
-/**
- * Returns a message per failure, or nothing if all checks passed or there are none. The runner may exit with 0 and
- * still print an `error`.
- */
-export function parseFailedDcosChecks(scriptOutput: string): readonly string[] {
+interface FailedDcosCheck {
+  readonly kind: 'node-poststart' | 'cluster'
+  /** That of the check, or its kind if the runner has failed as a whole. */
+  readonly name: string
+  readonly message: string
+  readonly isUnknown?: true
+}
+
+/** Returns nothing if all checks passed or there is no runner. The runner may exit with 0 and still print an `error`. */
+export function parseFailedDcosChecks(scriptOutput: string): readonly FailedDcosCheck[] {
   if (!hasDcosCheckRunner(scriptOutput)) return []
   return (['node-poststart', 'cluster'] as const).flatMap(checkKind => {
     const checkKindJsonLine = scriptOutput.split('\n').find(outputLine => outputLine.startsWith(`${checkKind}=`))
@@ -31,21 +36,26 @@ export function parseFailedDcosChecks(scriptOutput: string): readonly string[] {
   })
 }
 
-function parseFailures(checkKind: 'node-poststart' | 'cluster', reportText: string): readonly string[] {
+function parseFailures(kind: FailedDcosCheck['kind'], reportText: string): readonly FailedDcosCheck[] {
+  const noResult = (message: string): readonly FailedDcosCheck[] => [{ kind, name: kind, message, isUnknown: true }]
   let runnerReport: z.output<typeof runnerOutputSchema>
   try {
     runnerReport = runnerOutputSchema.parse(JSON.parse(reportText))
   } catch {
-    return [`the ${checkKind} checks did not answer: ${JSON.stringify(reportText.slice(0, 80))}`]
+    return noResult(`the ${kind} checks did not answer: ${JSON.stringify(reportText.slice(0, 80))}`)
   }
-  if (runnerReport.error !== undefined) return [`the ${checkKind} checks were not run: ${runnerReport.error}`]
+  if (runnerReport.error !== undefined) return noResult(`the ${kind} checks were not run: ${runnerReport.error}`)
   const checks = runnerReport.checks && !Array.isArray(runnerReport.checks) ? runnerReport.checks : {}
   const failedChecks = Object.entries(checks).filter(([, checkResult]) => checkResult.status !== 0)
   if (failedChecks.length > 0)
-    return failedChecks.map(([checkName, check]) => `check ${checkName} says ${check.status}: ${check.output.trim()}`)
-  if (runnerReport.status !== 0) return [`the ${checkKind} checks ended with status ${runnerReport.status}`]
+    return failedChecks.map(([name, { status, output }]) => ({
+      kind,
+      name,
+      message: `check ${name} says ${status}: ${output.trim()}`,
+    }))
+  if (runnerReport.status !== 0) return noResult(`the ${kind} checks ended with status ${runnerReport.status}`)
   // Every runner has built-in node checks: if none ran, something is wrong.
-  if (checkKind === 'node-poststart' && Object.keys(checks).length === 0) return ['no node-poststart check was run']
+  if (kind === 'node-poststart' && Object.keys(checks).length === 0) return noResult('no node-poststart check was run')
   return []
 }
 

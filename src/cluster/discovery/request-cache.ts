@@ -75,5 +75,30 @@ export function sharePendingRequest<C extends NodeQueryContext, T>(
   }
 }
 
+/** How old an answer may be that the lanes of a rollout share. */
+export const maxSharedAgeMs = 10_000
+
+/**
+ * Lets lanes share an answer that no step of theirs makes wrong. Each caller says how old it may be, counted from its
+ * arrival. With 0, the cluster is asked again, and later callers get that answer.
+ */
+export function createSharedAnswers<T>() {
+  const getAnswers = oncePerContext(() => new Map<string, Omit<CachedRequest<T>, 'askedAt'>>())
+  return (ctx: ContextWithCache, key: string, maxAgeMs: number, ask: () => Promise<T>): Promise<T> => {
+    const answers = getAnswers(ctx)
+    const nowMs = performance.now()
+    for (const [old, { answeredAt = nowMs }] of answers) if (nowMs - answeredAt >= maxSharedAgeMs) answers.delete(old)
+    const last = answers.get(key)
+    if (last && nowMs - (last.answeredAt ?? nowMs) < maxAgeMs) return last.answer
+    const request: Omit<CachedRequest<T>, 'askedAt'> = { answer: ask() }
+    answers.set(key, request)
+    request.answer.then(
+      () => Object.assign(request, { answeredAt: performance.now() }),
+      () => answers.get(key) === request && answers.delete(key),
+    )
+    return request.answer
+  }
+}
+
 const getCacheAgeMs = ({ askedAt, answeredAt }: CachedRequest<unknown>, nowMs: number, sinceAnswer: boolean): number =>
   answeredAt === undefined ? Number.NEGATIVE_INFINITY : nowMs - (sinceAnswer ? answeredAt : askedAt)

@@ -35,9 +35,14 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const isAgentExcused = (agentName: NodeName | undefined) =>
     agentName !== undefined && (activeRunInfo?.dropped.has(agentName) || activeRunInfo?.held.has(agentName))
   const { agents, unreachable: unreachableCount } = await fetchAgents(ctx)
+  const asksAll = wantedNames === 'all-known'
   const unreachableAgents = unreachableCount > 0 ? await findUnreachableAgents(ctx) : []
   const drainedAgents = unreachableAgents.filter(isDrainedAndOff)
-  const lost = unreachableAgents.filter(lostAgent => !lostAgent.deactivated && !isAgentExcused(getNodeName(lostAgent)))
+  const isWanted = (agent: UnreachableAgent) =>
+    asksAll || (!agent.newId && wantedNames.includes(getNodeName(agent) ?? ''))
+  const lost = unreachableAgents.filter(
+    agent => !agent.deactivated && !isAgentExcused(getNodeName(agent)) && isWanted(agent),
+  )
   const agentStandings = [
     ...agents.map(listedAgent => ({ name: getAgentName(ctx, listedAgent), standing: listedAgent.standing })),
     ...drainedAgents.map(agent => ({ name: getNodeName(agent) ?? agent.id, standing: 'deactivated' as const })),
@@ -54,7 +59,7 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const requiredAgentNames = expectedNames.filter(agentName => !maintenanceNames.includes(agentName))
   const inactiveNames = requiredAgentNames.filter(requiredAgentName => !active.has(requiredAgentName))
   const expectedActiveText = `${requiredAgentNames.length} active`
-  const unidentifiedLostCount = unreachableCount - unreachableAgents.length
+  const unidentifiedLostCount = asksAll ? unreachableCount - unreachableAgents.length : 0
   const isNoneLost = lost.length === 0 && unidentifiedLostCount <= 0
   if (inactiveNames.length === 0 && isNoneLost)
     return {
@@ -73,13 +78,26 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   if (lost.length > 0) problemMessages.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
   else if (unidentifiedLostCount > 0) problemMessages.push(`${unidentifiedLostCount} unreachable`)
   const [first] = [...inactiveNames, ...lost.flatMap(lostAgent => getNodeName(lostAgent) ?? [])]
-  const isOnlyInFile = wantedNames === 'all-known' && isNoneLost && !agentStandings.some(({ name }) => name === first)
+  const isOnlyInFile = asksAll && isNoneLost && !agentStandings.some(({ name }) => name === first)
   const retiredHint = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
   const check = first === undefined ? undefined : prefixSuggestion(retiredHint, suggestUnitRestart(first, 'agent'))
   const remedy = refused[0]?.remedy ?? lostFix ?? (missing.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
   const fullExpectedText = unreachableCount > 0 ? `${expectedActiveText}, none unreachable` : expectedActiveText
-  return { well: false, saw: problemMessages.join('; '), wanted: fullExpectedText, ...(remedy && { remedy }) }
+  const differences = [
+    ...inactiveNames.map(nameAbsentAgent),
+    ...lost.map(agent => nameAbsentAgent((agent.newId ? undefined : getNodeName(agent)) ?? agent.id)),
+    ...(unidentifiedLostCount > 0 ? [`${unidentifiedLostCount} unreachable agents`] : []),
+  ]
+  return {
+    well: false,
+    saw: problemMessages.join('; '),
+    wanted: fullExpectedText,
+    ...(remedy && { remedy }),
+    differences,
+  }
 }
+
+export const nameAbsentAgent = (nodeOrId: string): string => `agent ${nodeOrId} is absent`
 
 /** Returns the agent's node, or undefined if its host is unknown. */
 const getNodeName = ({ host }: UnreachableAgent): NodeName | undefined => ('node' in host ? host.node : undefined)

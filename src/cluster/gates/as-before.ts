@@ -1,10 +1,11 @@
 // Checks that nothing runs worse than when the plan was made, at the end of a run and between two agents.
 
+import { errorMessage } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
-import { describeDegradedApps } from '../../plan/facts/missing-tasks.ts'
+import { describeMissingTasks, listDegradedApps, nameMissingTasks } from '../../plan/facts/missing-tasks.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
@@ -12,7 +13,16 @@ import { toAppBaselines } from '../discovery/discover.ts'
 import { findMarathonLeader } from '../discovery/marathon.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from '../discovery/mesos-leader.ts'
 import { createCachedRequest } from '../discovery/request-cache.ts'
+import { nameAbsentAgent } from './agents-registered.ts'
 import type { GateCheck } from './checker.ts'
+
+interface Difference {
+  readonly text: string
+  /** For an override, if not the text. */
+  readonly names?: readonly string[]
+}
+
+export const describeDeletedApp = (appId: string): string => `app ${appId} is gone`
 
 const continueWithoutDeletedSuggestion = suggest`go on without what was deleted, and restore it afterwards:  ${gateOverrideCommandTemplate}`
 
@@ -25,8 +35,8 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
 ) => {
   const expectedText = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
-  const currentApps = await fetchAppStatuses(marathon)
-  const worse: string[] = []
+  const currentApps = toAppBaselines(await fetchAppStatuses(marathon))
+  const worse: Difference[] = []
   const deletedAppIds: string[] = []
   // An agent that was drained in the meantime does not count as lost.
   const connectedAgents = agents.filter(({ standing }) => standing !== 'not active')
@@ -37,32 +47,50 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
       ?.listOverridden?.()
       .some(({ check }) => check.ask === 'agent-registered' && 'node' in check && check.node === node)
   for (const { node: agentName, id: baselineId } of baselineAgents) {
-    if (!currentAgentIdByNode.has(agentName)) worse.push(`agent ${agentName} is gone`)
+    if (!currentAgentIdByNode.has(agentName))
+      worse.push({ text: `agent ${agentName} is gone`, names: [nameAbsentAgent(agentName)] })
     else if (currentAgentIdByNode.get(agentName) !== baselineId && !idsMayChange && !isNewIdAccepted(agentName))
-      worse.push(`agent ${agentName} has a new id`)
+      worse.push({ text: `agent ${agentName} has a new id` })
   }
-  if (baseline.frameworkId !== info.frameworkId) worse.push(`Marathon's framework id is ${info.frameworkId ?? 'none'}`)
+  if (baseline.frameworkId !== info.frameworkId)
+    worse.push({ text: `Marathon's framework id is ${info.frameworkId ?? 'none'}` })
   const currentAppsById = new Map(currentApps.map(currentApp => [currentApp.id, currentApp]))
   for (const baselineApp of baseline.apps) {
     const currentApp = currentAppsById.get(baselineApp.id)
-    const neededTasks = followsScaling ? Math.min(baselineApp.running, currentApp?.instances ?? 0) : baselineApp.running
-    if (!currentApp && followsScaling) continue
-    if (!currentApp) deletedAppIds.push(baselineApp.id)
-    else if (currentApp.tasksRunning < neededTasks)
-      worse.push(`app ${baselineApp.id} runs ${currentApp.tasksRunning} of ${neededTasks}`)
-    else if (currentApp.tasksUnhealthy > baselineApp.unhealthy)
-      worse.push(`app ${baselineApp.id} has ${currentApp.tasksUnhealthy} unhealthy tasks`)
+    if (!currentApp && !followsScaling) deletedAppIds.push(baselineApp.id)
+    if (!currentApp) continue
+    const { id, instances, running, unhealthy } = currentApp
+    const neededTasks = Math.min(baselineApp.running, instances)
+    if (running - unhealthy >= Math.min(baselineApp.running - baselineApp.unhealthy, instances)) continue
+    const text = `app ${id} ${running < neededTasks ? `runs ${running} of ${neededTasks}` : `has ${unhealthy} unhealthy tasks`}`
+    worse.push({ text, names: nameMissingTasks(currentApp) })
   }
   if (worse.length + deletedAppIds.length === 0) {
     // A gate that follows scaling is that of one agent, and the end of the run has one more.
-    const warning = followsScaling ? undefined : await warnOfAbsentSchedulers(ctx).catch(() => undefined)
+    const warning = followsScaling
+      ? undefined
+      : await warnOfAbsentSchedulers(ctx).catch(
+          error => `can't tell whether all schedulers are connected: ${errorMessage(error)}`,
+        )
     const saw = `agents: ${baselineAgents.length}, apps: ${baseline.apps.length}`
     return { well: true, saw, wanted: expectedText, ...(warning && { warning }) }
   }
   // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
   const remedy = worse.length === 0 ? continueWithoutDeletedSuggestion : suggest`see the whole cluster:  dcosctl status`
-  const saw = formatShortList([...worse, ...deletedAppIds.map(deletedAppId => `app ${deletedAppId} is gone`)], '; ')
-  return { well: false, saw, wanted: expectedText, remedy, ...(deletedAppIds.length > 0 && { deleted: deletedAppIds }) }
+  const found: readonly Difference[] = [...worse, ...deletedAppIds.map(appId => ({ text: describeDeletedApp(appId) }))]
+  const saw = formatShortList(
+    found.map(({ text }) => text),
+    '; ',
+  )
+  const differences = found.flatMap(({ text, names }) => names ?? text)
+  return {
+    well: false,
+    saw,
+    wanted: expectedText,
+    remedy,
+    differences,
+    ...(deletedAppIds.length > 0 && { deleted: deletedAppIds }),
+  }
 }
 
 /** Some schedulers never find a new leader. Their tasks run on, but nobody replaces one that ends. */
@@ -80,6 +108,8 @@ async function warnOfAbsentSchedulers(ctx: ClusterContext): Promise<string | und
  */
 const getCachedApps = createCachedRequest(fetchAppStatuses, 2000, 'marathon')
 
+export const fetchRecentApps = async (ctx: ClusterContext) => getCachedApps(ctx, (await findMarathonLeader(ctx)).node)
+
 export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, baseline }, ctx) => {
   const expectedText = 'no app lacks more tasks than before'
   const { agents } = await fetchAgents(ctx)
@@ -87,14 +117,13 @@ export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, basel
   // Apps may be missing the tasks of this agent. The following steps bring it back, so don't block them.
   if (!agentOfNode || agentOfNode.standing === 'not active')
     return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted: expectedText }
-  const { node: marathonLeaderName } = await findMarathonLeader(ctx)
-  const currentAppTaskCounts = toAppBaselines(await getCachedApps(ctx, marathonLeaderName))
-  const degradedAppTexts = describeDegradedApps(currentAppTaskCounts, baseline)
-  if (degradedAppTexts.length === 0) return { well: true, saw: 'none lacks more tasks', wanted: expectedText }
+  const degradedApps = listDegradedApps(toAppBaselines(await fetchRecentApps(ctx)), baseline)
+  if (degradedApps.length === 0) return { well: true, saw: 'none lacks more tasks', wanted: expectedText }
   return {
     well: false,
-    saw: formatShortList(degradedAppTexts),
+    saw: formatShortList(degradedApps.map(describeMissingTasks)),
     wanted: expectedText,
-    remedy: 'fix or suspend these apps; or accept them as they are: abandon this run and start it again',
+    remedy: suggest`fix or suspend these apps; or accept them as they are:  ${gateOverrideCommandTemplate}`,
+    differences: degradedApps.flatMap(nameMissingTasks),
   }
 }

@@ -7,6 +7,7 @@ import { agentPort } from '../../clients/mesos/agents.ts'
 import { fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
+import { suggestUnitRestart } from '../dcos/units.ts'
 import { discoverAgents, fetchAgents, findLeadingMaster, getAgentName } from '../discovery/mesos-leader.ts'
 import { fetchNextStart } from '../discovery/next-start.ts'
 import { createCachedRequest } from '../discovery/request-cache.ts'
@@ -17,7 +18,7 @@ import { findInvalidFlags } from '../next-start/mesos-problems.ts'
 import { isFlagOn, type MesosStart } from '../next-start/mesos-start.ts'
 import { findStartProblems, suggestStartFix, type UnitProblem } from '../next-start/next-start.ts'
 import { collectProblems, type FoundProblems } from '../next-start/problem.ts'
-import type { GateCheck } from './checker.ts'
+import { type GateCheck, mayRepairNode } from './checker.ts'
 import { probeRegistration } from './registration.ts'
 
 const wanted = 'nothing that keeps it from starting'
@@ -28,7 +29,8 @@ export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
 ) => {
   const nextStartConfig = await fetchNextStart(ctx, node, reinstalls)
   // Pass if the agent is already down, since the following steps may start it again.
-  if (!nextStartConfig) return { well: true, saw: `not compared: the agent on ${node} is not running`, wanted }
+  const notComparedText = `not compared: the agent on ${node} is not running`
+  if (!nextStartConfig) return { well: true, saw: notComparedText, wanted, warning: notComparedText }
   const { mesos: start } = nextStartConfig
   // MESOS_RECONFIGURATION_POLICY=additive came with DC/OS 1.11 (dcos/dcos gen/dcos-config.yaml).
   const reconfigurationPolicy = version.startsWith('1.10.') ? 'equal' : 'additive'
@@ -77,7 +79,13 @@ async function findRefusedDomain(
   return blameFlag('domain', `gives it a fault domain, and ${leader} has none`)
 }
 
-export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async ({ masters, reinstalls }, ctx) => {
+export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async (
+  { masters, reinstalls },
+  ctx,
+  _signal,
+  isRetry,
+  run,
+) => {
   const masterCount = listMasterNames(ctx).length
   const problemsPerMaster = await Promise.all(
     masters.map(async masterName => {
@@ -94,7 +102,12 @@ export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async ({ mas
     }),
   )
   const byMaster = new Map(problemsPerMaster.flat())
-  return byMaster.size === 0 ? { well: true, saw: 'not checked: Mesos is not running', wanted } : toVerdict(byMaster)
+  const verdict = toVerdict(byMaster)
+  const stopped = masters.filter(master => !byMaster.has(master))
+  if (!verdict.well || stopped.length === 0) return verdict
+  const saw = `Mesos is not running on ${formatShortList(stopped)}, so dcosctl can't tell how it would start`
+  if (mayRepairNode(isRetry, run)) return { well: true, saw, wanted, warning: saw }
+  return { well: false, unknown: true, saw, wanted, remedy: suggestUnitRestart(stopped[0] ?? '', 'mesosMaster') }
 }
 
 /** A master with the first flag refuses each agent without the second (Master::reregisterSlave). */

@@ -2,53 +2,111 @@
 
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from '../../clients/mesos/master-metrics.ts'
+import type { ScriptResult } from '../../clients/ssh/host.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { getOrCreate } from '../context/cache.ts'
 import { createNodeServiceHttpClient } from '../context/cluster-context.ts'
+import type { HostFacts } from '../dcos/host-facts.ts'
+import type { KeyValues } from '../dcos/key-values.ts'
 import { diagnoseEtcdScript } from '../dcos/programs.ts'
-import { buildJournalctlCommand, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
+import { buildJournalctlCommand, buildNodeLogsCommand, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
+import { surveyElection } from '../discovery/election-survey.ts'
 import { fetchBasicHostFacts } from '../discovery/host-facts.ts'
+import { parseFailingUnits } from '../host/unit-journal.ts'
 import type { GateCheck } from './checker.ts'
-import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
+import { checkEveryNode, formatNOfNNodes, type NamedProblem } from './every-node.ts'
 
+const iamProblems = {
+  silent: 'gets no answer from CockroachDB',
+  'no-majority': 'has no contact with a majority of CockroachDB',
+  'no-copies': "has no copies of CockroachDB's data yet (those of a lost disk are replaced after five minutes)",
+}
+
+/** During an upgrade that brings a database, only the upgraded masters have it. */
 export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ masters: masterNames }, ctx) => {
-  const checkedMasters = ctx.file.masters.filter(({ name }) => masterNames.includes(name))
-  // The copies of an excluded master may be missing. But while its CockroachDB works, it may hold one of the last two.
-  const excludedMasters = await Promise.all(
-    ctx.file.masters
-      .filter(({ name }) => !masterNames.includes(name))
-      .map(async ({ name: masterName }) => ({
-        name: masterName,
-        iamRanges: (await fetchBasicHostFacts(ctx, masterName).catch(() => undefined))?.iamRanges,
-      })),
+  const iamByMaster = new Map<NodeName, Promise<HostFacts['iamRanges']>>()
+  const etcdByMaster = new Map<NodeName, Promise<ScriptResult>>()
+  const askIam = (node: NodeName) =>
+    getOrCreate(iamByMaster, node, async () => (await fetchBasicHostFacts(ctx, node)).iamRanges)
+  const askEtcd = (node: NodeName) =>
+    getOrCreate(etcdByMaster, node, async () =>
+      (await ctx.hosts.host(node)).run(diagnoseEtcdScript, {
+        purpose: 'checking etcd',
+        runAs: 'root',
+        timeoutMs: 60_000,
+      }),
+    )
+  const masters = await Promise.all(
+    ctx.file.masters.map(async ({ name, address }) => {
+      const isAsked = masterNames.includes(name)
+      const [iamRanges, etcd] = await Promise.all([
+        askIam(name).catch(() => undefined),
+        isAsked ? askEtcd(name).catch(() => undefined) : undefined,
+      ])
+      return { name, address, isAsked, iamRanges, hasEtcd: etcd !== undefined && etcd.stdout.trim() !== 'none' }
+    }),
   )
-  const requiresAllReplicas = excludedMasters.every(({ iamRanges }) => typeof iamRanges === 'number')
-  const stillNeededMaster = requiresAllReplicas ? excludedMasters.find(({ iamRanges }) => iamRanges !== 0) : undefined
+  // The copies of an excluded master may be missing. But while its CockroachDB works, it may hold one of the last two.
+  const requiresAllCopies = masters.every(({ isAsked, iamRanges }) =>
+    isAsked ? iamRanges !== undefined : typeof iamRanges === 'number',
+  )
+  const stillNeeded = requiresAllCopies && masters.find(({ isAsked, iamRanges }) => !isAsked && iamRanges !== 0)
+
+  async function findIamProblem(node: NodeName): Promise<NamedProblem | undefined> {
+    const ranges = await askIam(node)
+    if (typeof ranges === 'string')
+      return { name: ranges, message: iamProblems[ranges], isUnknown: ranges === 'silent' }
+    const lacking = (count: unknown): string => `has ${count} ranges of CockroachDB without enough copies`
+    if (ranges && requiresAllCopies) return { name: 'copies', message: lacking(ranges) }
+    return stillNeeded
+      ? { name: 'copies', message: `still needs ${stillNeeded.name}, which ${lacking(stillNeeded.iamRanges)}` }
+      : undefined
+  }
+
+  async function findEtcdProblem(node: NodeName): Promise<NamedProblem | undefined> {
+    const { exit, stdout } = await askEtcd(node)
+    if (exit !== 0)
+      return { name: 'etcd', message: `has no healthy etcd: ${stdout.trim().split('\n').at(-1) || `exit ${exit}`}` }
+    if (stdout.trim() === 'none') return undefined
+    // A member has no name until it has started (dcos/dcos etcd_discovery.py).
+    const missing = masters.find(({ address, hasEtcd }) => hasEtcd && !stdout.includes(`"etcd-${address}"`))
+    return missing && { name: `etcd of ${missing.name}`, message: `does not list ${missing.name} as a member of etcd` }
+  }
+
   const verdictWording = {
+    topic: 'databases',
     passText: `on ${formatNOfNNodes(masterNames, 'master')}`,
     wanted: 'overlay log recovered, CockroachDB and etcd healthy',
     remedy: (failedMaster: string) =>
       suggest`see why:  ${buildSudoExecCommand([failedMaster], shell`${buildJournalctlCommand('iamDatabase')} -u ${dcosUnits.etcd} -n 30`)}`,
   }
   return checkEveryNode(masterNames, verdictWording, async node => {
-    if (getOverlayLogRecoveredMetric(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, node, 'mesos'))) === 0)
-      return 'has not recovered its overlay log'
-    const { iamRanges } = await fetchBasicHostFacts(ctx, node)
-    if (iamRanges === 'silent') return 'gets no answer from CockroachDB'
-    if (iamRanges === 'no-majority') return 'has no contact with a majority of CockroachDB'
-    if (iamRanges === 'no-copies')
-      return "has no copies of CockroachDB's data yet (those of a lost disk are replaced after five minutes)"
-    if (iamRanges && requiresAllReplicas) return `has ${iamRanges} ranges of CockroachDB without enough copies`
-    if (stillNeededMaster)
-      return `still needs ${stillNeededMaster.name}, which has ${stillNeededMaster.iamRanges} ranges of CockroachDB without enough copies`
-    const masterHost = await ctx.hosts.host(node)
-    const { exit, stdout } = await masterHost.run(diagnoseEtcdScript, {
-      purpose: 'checking etcd',
-      runAs: 'root',
-      timeoutMs: 60_000,
-    })
-    if (exit !== 0) return `has no healthy etcd: ${stdout.trim().split('\n').at(-1) || `exit ${exit}`}`
-    if (stdout.trim() === 'none') return undefined
-    // A member has no name until it has started (dcos/dcos etcd_discovery.py).
-    const masterMissingFromEtcd = checkedMasters.find(({ address }) => !stdout.includes(`"etcd-${address}"`))
-    return masterMissingFromEtcd && `does not list ${masterMissingFromEtcd.name} as a member of etcd`
+    const metrics = await fetchMasterMetrics(createNodeServiceHttpClient(ctx, node, 'mesos'))
+    const overlay = getOverlayLogRecoveredMetric(metrics) === 0 && {
+      name: 'overlay',
+      message: 'has not recovered its overlay log',
+    }
+    return [overlay || undefined, await findIamProblem(node), await findEtcdProblem(node)].filter(
+      problem => problem !== undefined,
+    )
+  })
+}
+
+/** Quotes nothing: the diagnosis does that, without secrets. */
+export function findFailingEtcd(masterReport: KeyValues): string | undefined {
+  const [failingEtcdUnit] = parseFailingUnits(masterReport, Number(masterReport.getValue('uptime') ?? 0), () => '')
+  return failingEtcdUnit && (failingEtcdUnit.isStopped ? 'stopped' : `keeps ending (${failingEtcdUnit.exit?.exitText})`)
+}
+
+/** An etcd that keeps crashing answers now and then. */
+export const etcdRunsCheck: GateCheck<'etcd-runs'> = async ({ masters }, ctx) => {
+  const { reports, errors } = await surveyElection(ctx, 1)
+  const remedy = (node: NodeName) => suggest`read its log:  ${buildNodeLogsCommand('etcd', node)} --since 5m`
+  const texts = { passText: 'it has not crashed or stopped', wanted: 'running on every master that has it', remedy }
+  return checkEveryNode(masters, texts, async node => {
+    const report = reports.get(node)
+    if (!report) throw errors.get(node)
+    const problem = findFailingEtcd(report.lines)
+    return problem && `has an etcd that ${problem === 'stopped' ? 'is stopped' : problem}`
   })
 }

@@ -5,37 +5,81 @@ import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatCount } from '../../base/text/format.ts'
 import { formatNodeProblems } from '../../base/text/node-problems.ts'
 import type { Suggestion } from '../../base/text/suggestion.ts'
-import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 
-/** A short description of the problem, or undefined if the node is healthy. */
-type Problem = string | undefined
+export interface NamedProblem {
+  /** It stays the same while the problem lasts, so that an override can accept it. */
+  readonly name: string
+  readonly message: string
+  readonly isUnknown?: boolean
+}
 
-/**
- * Runs a check on all nodes in parallel, and returns one verdict. A node that can't be asked counts as unhealthy, with
- * the reason.
- */
+/** A short description of the problem, or a list of them. A healthy node has none. */
+type Problems = string | undefined | readonly NamedProblem[]
+
+interface VerdictTexts {
+  readonly passText: string
+  readonly wanted: string
+  readonly remedy?: (failedNode: NodeName) => Suggestion
+  /** If set, the verdict names its differences, and an override accepts them for the rest of the run. */
+  readonly topic?: string
+}
+
+export const nameDifference = (topic: string, node: NodeName, { name }: NamedProblem): string =>
+  `${topic} of ${node}: ${name}`
+
+/** Runs a check on all nodes in parallel, and returns one verdict. A node that can't be asked makes it unknown. */
 export async function checkEveryNode(
   nodes: readonly NodeName[],
-  texts: { readonly passText: string; readonly wanted: string; readonly remedy?: (failedNode: NodeName) => Suggestion },
-  findProblem: (node: NodeName) => Promise<Problem>,
+  { passText, wanted, remedy: suggestFor, topic }: VerdictTexts,
+  findProblems: (node: NodeName) => Promise<Problems>,
 ): Promise<CheckVerdict> {
-  const failurePerNode = await mapParallel(nodes, maxParallelNodes, async node => {
+  const results = await mapParallel(nodes, maxParallelNodes, async node => {
     try {
-      const problemText = await findProblem(node)
-      return problemText === undefined ? undefined : { node, message: `${node} ${problemText}` }
+      const found = (await findProblems(node)) ?? []
+      return { node, problems: typeof found === 'string' ? [{ name: found, message: found }] : found }
     } catch (error) {
-      const nodeErrorText = `${node} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
-      return { node, message: nodeErrorText, error, isUnknown: !provesServiceDown(error) }
+      const message = `can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
+      return { node, problems: [{ name: 'no answer', message, isUnknown: !provesServiceDown(error) }], error }
     }
   })
-  const nodeFailures = failurePerNode.filter(failure => failure !== undefined)
-  const [firstFailure] = nodeFailures
-  if (!firstFailure) return { well: true, saw: texts.passText, wanted: texts.wanted }
-  const failureText = formatNodeProblems(nodeFailures)
-  const remedy = findErrorSuggestion(firstFailure.error) ?? texts.remedy?.(firstFailure.node)
-  const unknown = nodeFailures.every(({ isUnknown }) => isUnknown)
-  return { well: false, ...(unknown && { unknown }), saw: failureText, wanted: texts.wanted, ...(remedy && { remedy }) }
+  const failures = results.filter(({ problems }) => problems.length > 0)
+  const [firstFailure] = failures
+  if (!firstFailure) return { well: true, saw: passText, wanted }
+  const saw = formatNodeProblems(
+    failures.map(({ node, problems }) => ({
+      node,
+      message: `${node} ${problems.map(({ message }) => message).join(', ')}`,
+    })),
+  )
+  const remedy = findErrorSuggestion(firstFailure.error) ?? suggestFor?.(firstFailure.node)
+  const unknown = failures.every(({ problems }) => problems.every(({ isUnknown }) => isUnknown))
+  const differences =
+    topic && failures.flatMap(({ node, problems }) => problems.map(each => nameDifference(topic, node, each)))
+  return {
+    well: false,
+    ...(unknown && { unknown }),
+    saw,
+    wanted,
+    ...(remedy && { remedy }),
+    ...(differences && { differences }),
+  }
+}
+
+/** Joins the verdicts that are not well into one, with the first remedy. Returns undefined if all are well. */
+export function mergeFailures(verdicts: readonly CheckVerdict[], wanted: string): CheckVerdict | undefined {
+  const failures = verdicts.filter(({ well }) => !well)
+  if (failures.length === 0) return undefined
+  const remedy = failures.find(failure => failure.remedy)?.remedy
+  return {
+    well: false,
+    ...(failures.every(({ unknown }) => unknown) && { unknown: true }),
+    saw: [...new Set(failures.map(({ saw }) => saw))].join('; '),
+    wanted,
+    ...(remedy && { remedy }),
+    differences: [...new Set(failures.flatMap(listDifferences))],
+  }
 }
 
 /** Returns text like `3 of 3 masters`. */

@@ -13,7 +13,8 @@ import { allAgentsRegisteredCheck } from './agents-registered.ts'
 import { agentsAndAppsMatchBaselineCheck, appsNoWorseCheck } from './as-before.ts'
 import { freshBackupCheck, storeWritableCheck } from './backups.ts'
 import { agentCanStartCheck, mastersCanStartCheck } from './can-start.ts'
-import { databasesHealthyCheck } from './databases-healthy.ts'
+import { databasesHealthyCheck, etcdRunsCheck } from './databases-healthy.ts'
+import { mastersPassDcosChecksCheck } from './dcos-checks.ts'
 import { hostsReadyForUpgradeCheck, upgradeScriptReachableCheck } from './hosts-ready.ts'
 import { nodeHealthyCheck, sameVersionCheck } from './installed-version.ts'
 import { marathonAnswersCheck, marathonConnectedCheck } from './marathon.ts'
@@ -46,6 +47,8 @@ const checks = {
   'agent-not-awaited': agentNotAwaitingReregistrationCheck,
   'agent-joined': reinstalledAgentJoinedCheck,
   'databases-healthy': databasesHealthyCheck,
+  'dcos-checks': mastersPassDcosChecksCheck,
+  'etcd-runs': etcdRunsCheck,
   'overlay-subnets': overlaySubnetsCheck,
   'agent-standing': agentDrainStateCheck,
   'hosts-ready': hostsReadyForUpgradeCheck,

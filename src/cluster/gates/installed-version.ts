@@ -1,55 +1,50 @@
 // Checks the DC/OS that nodes run: that it works on one node after its upgrade, and that all have the same version.
 
 import { formatShortList } from '../../base/text/format.ts'
-import { shell, suggest } from '../../base/text/suggestion.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { Check } from '../../plan/checks.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { getOrCreate } from '../context/cache.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { hasDcosCheckRunner, parseFailedDcosChecks, runDcosChecksScript } from '../dcos/check-runner.ts'
 import { interruptedInstallSuggestion } from '../dcos/interrupted-swap.ts'
 import { dcosVersionFile } from '../dcos/master-files.ts'
-import { buildSudoExecCommand, dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
+import { dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
-import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
-
-const checksTimeoutMs = 120_000
+import { dcosChecksTopic, runDcosChecks, suggestNodeWarnings } from './dcos-checks.ts'
+import { checkEveryNode, formatNOfNNodes, nameDifference } from './every-node.ts'
 
 export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, version, packages }, ctx) => {
-  const { hosts, cache } = ctx
   const expectedText = `DC/OS ${version}, services running, DC/OS' own checks passing`
-  const nodeStatus = await fetchNodeStatus({ hosts, cache }, node)
+  const nodeStatus = await fetchNodeStatus(ctx, node)
   const problems: string[] = []
   if (nodeStatus.brokenSwap) problems.push(`a package installation was interrupted (${nodeStatus.brokenSwap})`)
   if (nodeStatus.version !== version) problems.push(`it runs ${nodeStatus.version ?? 'an unknown version'}`)
   else if (packages !== undefined && nodeStatus.packages !== packages) problems.push('it lacks the new configuration')
   const unitId = role === 'master' ? 'mesosMaster' : 'agent'
-  let checksPassedText = 'checks pass'
   const isDown = ![dcosUnits[unitId], dcosUnits.publicAgent].some(unitName => nodeStatus.activeUnits.includes(unitName))
   if (isDown) problems.push(`${dcosUnits[unitId]} is not running`)
-  if (problems.length === 0) {
-    const host = await hosts.host(node)
-    const dcosChecksRunResult = await host.run(runDcosChecksScript, {
-      purpose: "running DC/OS' checks",
-      runAs: 'root',
-      timeoutMs: checksTimeoutMs,
-    })
-    problems.push(...parseFailedDcosChecks(dcosChecksRunResult.stdout))
-    if (!hasDcosCheckRunner(dcosChecksRunResult.stdout)) checksPassedText = 'this release has no checks of its own'
-  }
   // The script of an abandoned upgrade may have changed the version since the plan was made. Waiting won't fix that.
   const hasOtherVersion = nodeStatus.version !== undefined && nodeStatus.version !== version && !nodeStatus.brokenSwap
   const fixSuggestion = isDown
     ? suggestUnitRestart(node, unitId)
     : hasOtherVersion
       ? suggest`the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
-      : suggest`look for the reason:  ${buildSudoExecCommand([node], shell`journalctl -n 30 -b -p warning`)}`
-  return problems.length === 0
-    ? { well: true, saw: `DC/OS ${version}, ${checksPassedText}`, wanted: expectedText }
-    : { well: false, saw: problems.join('; '), wanted: expectedText, remedy: fixSuggestion }
+      : suggestNodeWarnings(node)
+  if (problems.length > 0) return { well: false, saw: problems.join('; '), wanted: expectedText, remedy: fixSuggestion }
+  const { problems: failedChecks, hasRunner, warning } = await runDcosChecks(ctx, node)
+  const saw = `DC/OS ${version}, ${hasRunner ? 'checks pass' : 'this release has no checks of its own'}`
+  if (failedChecks.length === 0) return { well: true, saw, wanted: expectedText, ...(warning && { warning }) }
+  return {
+    well: false,
+    ...(failedChecks.every(({ isUnknown }) => isUnknown) && { unknown: true }),
+    saw: failedChecks.map(({ message }) => message).join('; '),
+    wanted: expectedText,
+    remedy: fixSuggestion,
+    differences: failedChecks.map(check => nameDifference(dcosChecksTopic, node, check)),
+  }
 }
 
 export const sameVersionCheck: GateCheck<'one-version'> = async (oneVersionCheck, ctx, _signal, _again, runInfo) => {

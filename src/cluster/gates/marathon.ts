@@ -10,14 +10,19 @@ import { provesServiceDown } from '../discovery/outage.ts'
 import type { GateCheck } from './checker.ts'
 
 /** Passes if Marathon answers on each master, and its leader can launch tasks. */
-export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ masters: masterNames }, ctx) => {
+export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async (
+  { masters: masterNames, except },
+  ctx,
+) => {
   const wanted = 'Marathon answering, and connected to Mesos'
-  const pingPromises = masterNames.map(masterName =>
-    pingMarathonOnNode(ctx, masterName).then(
-      () => [],
-      (error: unknown) => [{ node: masterName, error }],
-    ),
-  )
+  const pingPromises = masterNames
+    .filter(name => name !== except)
+    .map(masterName =>
+      pingMarathonOnNode(ctx, masterName).then(
+        () => [],
+        (error: unknown) => [{ node: masterName, error }],
+      ),
+    )
   const frameworksPromise = findRegisteredFrameworks(ctx)
   await frameworksPromise.catch(() => {})
   const failedPings = (await Promise.all(pingPromises)).flat()
@@ -33,6 +38,8 @@ export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ 
   const registeredFrameworks = await frameworksPromise
   const disconnectedMessage = describeDisconnectedMarathon(registeredFrameworks)
   if (disconnectedMessage === undefined) return { well: true, saw: 'it answers, and is connected to Mesos', wanted }
+  if (registeredFrameworks.marathonLeader === except)
+    return { well: true, saw: `it answers, and ${except} leads it`, wanted }
   return { well: false, saw: disconnectedMessage, wanted, remedy: suggestLog(registeredFrameworks.marathonLeader) }
 }
 

@@ -44,8 +44,12 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
     .filter(service => stopping === undefined || survey.errors.has(stopping) || isRunning(survey, stopping, service))
   if (services.length === 0) return { well: true, saw: `${stopping} is down already`, wanted: describeWanted(ctx) }
 
-  const { next: _, ...verdict } = await judgeElection(ctx, survey, { masters, services, restarting: stopping })
-  if (!verdict.well) return verdict
+  const scope = { masters, services, restarting: stopping }
+  const { next: _, ...judged } = await judgeElection(ctx, survey, scope)
+  if (!judged.well) return judged
+  const untried = survey.hasMesos ? listSurveyGaps({ ...survey, note: undefined }, scope) : []
+  const warnings = [judged.warning ?? [], untried.map(gap => `election not fully tried: ${gap}`)].flat()
+  const verdict = { ...judged, ...(warnings.length > 0 && { warning: warnings.join('; ') }) }
   for (const masterName of masters) {
     const mayMesosHang = isRetry && masterName === stopping
     const error = survey.errors.get(masterName) ?? (mayMesosHang ? undefined : findFlagsOutage(survey, masterName))

@@ -12,17 +12,19 @@ import { getMasterHealth } from '../discovery/master-health.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
-export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ masters: masterNames }, ctx) => {
+export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ masters: masterNames, except }, ctx) => {
   const wanted = 'one leader, recovered and known to every master'
   const rows = await Promise.all(
-    masterNames.map(async masterName => {
-      const mesosClient = createNodeServiceHttpClient(ctx, masterName, 'mesos')
-      const [{ standing, logMemberCount }, reportedLeader] = await Promise.all([
-        getMasterHealth(ctx, masterName),
-        fetchReportedLeader(mesosClient),
-      ])
-      return { name: masterName, standing, logMemberCount, reportedLeader }
-    }),
+    masterNames
+      .filter(name => name !== except)
+      .map(async masterName => {
+        const mesosClient = createNodeServiceHttpClient(ctx, masterName, 'mesos')
+        const [{ standing, logMemberCount }, reportedLeader] = await Promise.all([
+          getMasterHealth(ctx, masterName),
+          fetchReportedLeader(mesosClient),
+        ])
+        return { name: masterName, standing, logMemberCount, reportedLeader }
+      }),
   )
   const leaders = rows.filter(({ standing }) => standing === 'leading')
   const unrecoveredLeaders = rows.filter(({ standing }) => standing === 'elected-not-recovered')
@@ -32,6 +34,12 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
     const notRecoveredText = `${unrecoveredLeaders.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
     return { well: false, saw: notRecoveredText, wanted, remedy }
   }
+  const namesAsLeader =
+    (name: string) =>
+    ({ reportedLeader }: (typeof rows)[number]) =>
+      reportedLeader === ctx.nodes.get(name)?.address || reportedLeader === name
+  if (!leader && except && rows.every(namesAsLeader(except)))
+    return { well: true, saw: `the others follow ${except}`, wanted }
   if (!leader || leaders.length > 1) {
     return { well: false, saw: leader ? `${leaders.length} leaders` : 'no master is leading', wanted, remedy }
   }
@@ -39,8 +47,7 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
     const observed = `${leader.name} leads, but reaches only ${leader.logMemberCount} of ${masterNames.length} replicated logs: it will stop soon`
     return { well: false, saw: observed, wanted, remedy: suggest`check the other masters:  dcosctl status` }
   }
-  const leaderIp = ctx.nodes.get(leader.name)?.address
-  const dissenters = rows.filter(({ reportedLeader }) => reportedLeader !== leaderIp && reportedLeader !== leader.name)
+  const dissenters = rows.filter(row => !namesAsLeader(leader.name)(row))
   if (dissenters.length > 0) {
     const otherLeaderClaimsText = dissenters
       .map(({ name, reportedLeader }) =>

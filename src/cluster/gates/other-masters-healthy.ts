@@ -8,20 +8,22 @@ import { buildZookeeperLogsCommand, listZookeeperVoters } from '../context/kind.
 import { restoreReplicatedLogsSuggestion } from '../discovery/lost-logs.ts'
 import { checkNoRunningSteps } from '../discovery/running-steps.ts'
 import { fetchZookeeperMembers } from '../discovery/zookeeper-members.ts'
-import type { GateCheck } from './checker.ts'
+import { type GateCheck, mayRepairNode } from './checker.ts'
+import { mergeFailures } from './every-node.ts'
 import { checkMembersHaveSameData } from './members-agree.ts'
 import { registrarRecoveredCheck } from './mesos-masters.ts'
 import { exhibitorAllServingCheck, zookeeperQuorumCheck } from './zookeeper-quorum.ts'
 
 /**
- * Checks that a master can safely go down. Before the step's first attempt, that master must be healthy too. On a retry
- * only the others count, since the retry may be what starts that master again.
+ * Checks that a master can safely go down. Before the step's first attempt, that master must be healthy too. In a retry
+ * or a restart only the others count, since the step may be what starts that master again.
  */
 export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   { node, others },
   ctx,
   signal,
-  isRetry = false,
+  isRetry,
+  run,
 ) => {
   const wanted = 'all other masters healthy'
   const quorumSize = getQuorumSize(others.length + 1)
@@ -39,25 +41,24 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   // Report a running step first: it may stop its master at any moment, or be the reason why that master is unhealthy.
   if (runningStepVerdict && !runningStepVerdict.unknown) return runningStepVerdict
   const allMasters = [node, ...others]
-  const exhibitorAndZkVerdicts = isRetry
+  const exhibitorAndZkVerdicts = mayRepairNode(isRetry, run)
     ? []
     : await Promise.all([
         exhibitorAllServingCheck({ ask: 'all-serving', masters: allMasters }, ctx, signal),
         zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: allMasters }, ctx, signal),
       ])
-  const failedVerdicts = [...exhibitorAndZkVerdicts.filter(({ well }) => !well), ...failedPeerVerdicts]
-  if (failedVerdicts.length === 0) {
+  const failure = mergeFailures([...exhibitorAndZkVerdicts, ...failedPeerVerdicts], wanted)
+  if (!failure) {
     const mismatchOrStepVerdict = (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? runningStepVerdict
     return mismatchOrStepVerdict ?? { well: true, saw: describeHealthy(others), wanted }
   }
-  const saw = [...new Set(failedVerdicts.map(({ saw }) => saw))].join('; ')
-  if (failedVerdicts.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
-    return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
+  if (failedPeerVerdicts.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
+    return { ...failure, remedy: restoreReplicatedLogsSuggestion }
   if (failedPeerVerdicts.length > 0)
-    return { well: false, saw, wanted, remedy: suggest`${node} was not changed; fix the others first:  dcosctl check` }
+    return { ...failure, remedy: suggest`${node} was not changed; fix the others first:  dcosctl check` }
   return {
-    well: false,
-    saw: `${node} itself is not healthy: ${saw}`,
+    ...failure,
+    saw: `${node} itself is not healthy: ${failure.saw}`,
     wanted: `${node} and all other masters healthy`,
     remedy: suggest`${node} was not changed; see what is wrong with it:  dcosctl check`,
   }
@@ -66,7 +67,7 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
 const describeHealthy = (otherMasters: readonly NodeName[]): string =>
   otherMasters.length === 0
     ? 'there is no other master'
-    : `${otherMasters.join(' and ')} ${otherMasters.length === 1 ? 'is' : 'are'} healthy`
+    : `ZooKeeper and Mesos are healthy on ${otherMasters.join(' and ')}`
 
 /**
  * Returns the failing ZooKeeper and registrar verdicts of the other masters. `masterToStop` is not checked: it may be

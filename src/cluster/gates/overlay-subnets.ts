@@ -38,7 +38,7 @@ export function findOverlayMismatch(
   })[0]
 }
 
-export interface OverlayVerdict extends CheckVerdict {
+export type OverlayVerdict = CheckVerdict & {
   /** The first agent that differs. */
   readonly node?: string
   readonly isComplete: boolean
@@ -85,7 +85,13 @@ export async function compareOverlaySubnets(ctx: ClusterContext, maxAgentsToAsk 
 
 /** An agent that can't be asked is named, but does not keep a restore from finishing. */
 export const overlaySubnetsCheck: GateCheck<'overlay-subnets'> = async (_, ctx) => {
-  const { well, saw, wanted } = await compareOverlaySubnets(ctx)
+  const { well, saw, wanted, isComplete } = await compareOverlaySubnets(ctx)
   const repairSuggestion = suggest`the repair needs a run of its own, which \`dcosctl check overlay-subnets\` names; first end this one:  ${gateOverrideCommandTemplate}`
-  return { well, saw, wanted, ...(!well && { remedy: repairSuggestion }) }
+  return {
+    well,
+    saw,
+    wanted,
+    ...(!well && { remedy: repairSuggestion }),
+    ...(!isComplete && { warning: `overlay subnets: ${saw}` }),
+  }
 }

@@ -78,16 +78,18 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   return { well: false, ...(unknown && { unknown }), saw: problemTexts.join('; '), wanted, ...(remedy && { remedy }) }
 }
 
-export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ masters }, ctx) => {
+export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ masters: allMasters, except }, ctx) => {
+  const masters = allMasters.filter(master => master !== except)
   const expected = `${masters.length} of ${masters.length} serving, one leader`
-  const [servers, isRollingConfig] = await queryNodesUntilOneAnswers(masters, async queriedMaster => {
+  const [allServers, isRollingConfig] = await queryNodesUntilOneAnswers(masters, async queriedMaster => {
     const exhibitorClient = createNodeServiceHttpClient(ctx, queriedMaster, 'exhibitor')
     // Ask in sequence, so that the same failure gives the same message each time.
     const exhibitorStatus = await fetchExhibitorStatus(exhibitorClient)
     return [exhibitorStatus, await isExhibitorRollInProgress(exhibitorClient)] as const
   })
+  const servers = allServers.filter(({ hostname }) => findNodeName(ctx, hostname) !== except)
   const servingServers = servers.filter(({ code }) => code === exhibitorServingCode)
-  const leaders = servers.filter(({ isLeader }) => isLeader).length
+  const leaders = allServers.filter(({ isLeader }) => isLeader).length
   if (isRollingConfig) {
     return {
       well: false,

@@ -1,14 +1,12 @@
 // Basic health checks of masters and members that look healthy now: whether they could lead, and whether their etcd stays up.
 
 import { errorMessage } from '../../base/errors.ts'
-import type { NodeCheckProblem } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import type { KeyValues } from '../../cluster/dcos/key-values.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { renewCertificates } from '../../cluster/discovery/election-handshakes.ts'
 import { listElectedServices } from '../../cluster/discovery/election-survey.ts'
+import { findFailingEtcd } from '../../cluster/gates/databases-healthy.ts'
 import { judgeElection } from '../../cluster/gates/masters-can-lead.ts'
-import { parseFailingUnits } from '../../cluster/host/unit-journal.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
 import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
@@ -57,13 +55,13 @@ const etcdRunsHealthCheck: HealthCheck = {
       return electionReport ? { node, value: electionReport.lines } : { node, trouble: errorMessage(errors.get(node)) }
     })
     const hasEtcd = getSuccessfulAnswerValues(masterAnswers).some(({ getValue }) => getValue('etcd'))
-    const etcdFailingNodes = masterAnswers.flatMap(({ node, value }) => (value && findEtcdProblem(value) ? [node] : []))
+    const etcdFailingNodes = masterAnswers.flatMap(({ node, value }) => (value && findFailingEtcd(value) ? [node] : []))
     const wording = {
       saw: hasEtcd ? 'it has not crashed or stopped' : 'this cluster has no etcd',
       wanted: 'running on every master',
       remedy: suggest`read its log:  ${buildNodeLogsCommand('etcd', ...etcdFailingNodes)} --since 5m`,
     }
-    return evaluateRespondingNodes(masterAnswers, wording, runLoginCheckSuggestion, findEtcdProblem)
+    return evaluateRespondingNodes(masterAnswers, wording, runLoginCheckSuggestion, findFailingEtcd)
   },
 }
 
@@ -72,9 +70,3 @@ export const electionHealthChecks: readonly WithRequiredClusterFeature<HealthChe
   ...markAllAsRequiringFeature('dcos', [mastersCanLeadHealthCheck, etcdRunsHealthCheck]),
   { ...membersCanLeadHealthCheck, needs: 'member-hosts' },
 ]
-
-/** Quotes nothing: the diagnosis does that, without secrets. */
-function findEtcdProblem(masterReport: KeyValues): NodeCheckProblem {
-  const [failingEtcdUnit] = parseFailingUnits(masterReport, Number(masterReport.getValue('uptime') ?? 0), () => '')
-  return failingEtcdUnit && (failingEtcdUnit.isStopped ? 'stopped' : `keeps ending (${failingEtcdUnit.exit?.exitText})`)
-}

@@ -1,7 +1,6 @@
 // The rule of every rollout for frameworks beside Marathon: what one agent's turn takes is back before they lose more.
 
 import { formatShortList } from '../../base/text/format.ts'
-import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { normalizeServiceName, serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
 import {
@@ -11,13 +10,13 @@ import {
   mustReturnByName,
 } from '../../cluster/discovery/framework-tasks.ts'
 import { fetchAgentStatus, fetchAgents, findAgentOnMachine } from '../../cluster/discovery/mesos-leader.ts'
+import { checkAwaitedTasks, waitForTasksSuggestion } from '../../cluster/gates/awaited-tasks.ts'
 import { canDrainCheck } from '../../cluster/gates/can-drain.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { tasksSurviveCheck } from '../../cluster/gates/tasks.ts'
 import type { Check } from '../../plan/checks.ts'
 import { countTasks, listShortfalls, mergeTaskCounts, type Shortfall, type Turn } from '../../plan/facts/task-counts.ts'
 import { includesTask } from '../../plan/facts/tasks.ts'
-import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { CheckVerdict, TaskCounts } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { canLoseTasksCheck } from './checks.ts'
@@ -79,7 +78,7 @@ function toVerdict(shortfalls: readonly Shortfall[]): CheckVerdict {
     wanted,
     // Not the bare names, which an override of their loss would cover.
     affected: shortfalls.map(({ name }) => `return of ${name}`),
-    remedy: suggest`wait for them, or repair them; if they are not meant to return:  ${gateOverrideCommandTemplate}`,
+    remedy: waitForTasksSuggestion,
   }
 }
 
@@ -146,10 +145,32 @@ export const checksBeforeTasksEnd = {
   ),
 }
 
-export const tasksReturnCheck: GateCheck<'tasks-return'> = async ({ node }, ctx, signal, _isRetry, run) => {
+/** Waits for the tasks whose end was foreseen, and for those that must return, however they have ended. */
+export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, signal, isRetry, run) => {
+  const { node } = check
+  const foreseen = await foreseenTasksReturnCheck(check, ctx, signal, isRetry, run)
+  if (!run?.baseline?.tasks?.some(task => task.node === node)) return foreseen
+  const scope = {
+    isExcused: (other: string) => other !== node,
+    isTouched: () => true,
+    records: () => false,
+    maxAgeMs: 0,
+  }
+  const awaited = await checkAwaitedTasks(ctx, run, scope)
+  if (awaited.well) return foreseen.well ? { ...foreseen, saw: awaited.saw } : foreseen
+  if (!foreseen.affected) return awaited
+  const names = awaited.differences ?? []
+  return {
+    ...foreseen,
+    affected: [...foreseen.affected, ...names],
+    differences: [...foreseen.affected.map(name => `${name} after ${node}`), ...names],
+  }
+}
+
+const foreseenTasksReturnCheck: GateCheck<'tasks-return'> = async ({ node }, ctx, signal, _isRetry, run) => {
   const turns = await listOpenTurns(ctx, run)
   const counts = turns.find(turn => turn.node === node)
-  if (!counts?.frameworks.length) return { ...toVerdict([]), saw: 'none was to lose a task' }
+  if (!counts?.frameworks.length) return { ...toVerdict([]), saw: 'none is awaited' }
   const tasks = await fetchOtherTasks(ctx)
   const otherTurns = turns.filter(turn => turn !== counts)
   const shortfalls = listShortfalls(counts, otherTurns, tasks)

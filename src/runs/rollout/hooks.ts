@@ -1,4 +1,4 @@
-// The operator's commands before and after each node of a rollout, which run on the control host.
+// The operator's commands for a rollout, which run on the control host.
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -6,14 +6,17 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
-import { durationToSeconds } from '../../cluster/config/time-limits.ts'
-import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
+import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import type { Action, ActionOf } from '../../plan/actions.ts'
-import { step } from '../../plan/builders.ts'
+import { gate, step } from '../../plan/builders.ts'
 import { getCheckTraits } from '../../plan/check-traits.ts'
 import type { Check } from '../../plan/checks.ts'
-import type { Gate, RollingPart, Step } from '../../plan/types.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addNotes, stopNote } from '../../plan/notes.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
+import type { CheckVerdict, NodeName, RollingPart, Step } from '../../plan/types.ts'
 
 type HookName = ActionOf<'run-hook'>['hook']
 
@@ -24,10 +27,11 @@ export function addHooks(rollingPart: RollingPart<Action, Check>, { hooks }: Clu
       ...step(`${rollingPart.id}/${node}/${hook}`, `Run hooks.${hook} for ${node}`, { do: 'run-hook', node, hook }),
       isHook: true,
     })
-    const peersGate = parts.find(
-      (part): part is Gate<Check> => part.kind === 'gate' && getCheckTraits(part.check).asksOtherNodes === true,
-    )
-    const prelude = [...(peersGate ? [{ ...peersGate, id: `${peersGate.id}-for-hook` }] : []), toHookStep('beforeNode')]
+    const peersGates = [
+      parts.find(part => part.kind === 'gate' && getCheckTraits(part.check).asksOtherNodes),
+      parts.find(part => 'guardsRollout' in part),
+    ].flatMap(part => (part ? { ...part, id: `${part.id}-for-hook` } : []))
+    const prelude = [...peersGates, toHookStep('beforeNode')]
     return {
       node,
       parts: [...(hooks?.beforeNode ? prelude : []), ...parts, ...(hooks?.afterNode ? [toHookStep('afterNode')] : [])],
@@ -44,42 +48,88 @@ const beforeProgramPattern = new RegExp(
 )
 
 /** Shows only the program, since its arguments may hold a token, and a plan is kept. */
-export const describeHooks = ({ hooks }: ClusterFile): readonly string[] =>
-  (['beforeNode', 'afterNode'] as const).flatMap(hookName => {
+export const describeHooks = ({ hooks }: ClusterFile, hookNames: readonly (HookName | 'check')[] = ['beforeNode', 'afterNode']): readonly string[] =>
+  hookNames.flatMap(hookName => {
     const [program, ...args] = hooks?.[hookName]?.trim().replace(beforeProgramPattern, '').split(/\s+/) ?? []
     const programOnlyText = `${program?.replace(/=.*/, '=')}${args.length > 0 ? ' …' : ''}`
     return program ? `hooks.${hookName} runs \`${programOnlyText}\` on this host, for up to ${hooks?.timeLimit}.` : []
   })
 
+/** A repair may begin with a node that is down, so it first asks the hook where it knows that: at the node's turn. */
+export function addCheckHook(plan: DcosPlan, file: ClusterFile): DcosPlan {
+  const { hasRolloutGates, repairsNodes } = getRunbookTraits(plan)
+  const [first, ...laterStages] = plan.stages
+  if (!hasRolloutGates || file.hooks?.check === undefined || !first) return plan
+  const timing = { ...getGateTimeouts(file).cluster, steady: 0 }
+  const gates = repairsNodes
+    ? []
+    : [gate(`${first.id}/hooks.check`, 'hooks.check passes', { ask: 'hook-passes' }, timing)]
+  const stages = [{ ...first, parts: [...first.parts, ...gates] }, ...laterStages]
+  return addNotes({ ...plan, hasCheckHook: true, stages }, describeHooks(file, ['check']).map(stopNote))
+}
+
+/** Returns how the hook has failed, or undefined if it has ended with 0. */
+async function runHook(
+  ctx: ClusterContext,
+  command: string,
+  {
+    run,
+    node,
+    nodesOut,
+  }: { readonly run: string | undefined; readonly node: NodeName | undefined; readonly nodesOut?: readonly NodeName[] },
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { hooks: { timeLimit = '5m' } = {}, cluster } = ctx.file
+  const { address, role } = ctx.nodes.get(node ?? '') ?? {}
+  const hookEnvironment = {
+    DCOSCTL_CLUSTER: cluster.name,
+    DCOSCTL_RUN: run,
+    DCOSCTL_NODE: node,
+    DCOSCTL_NODE_ADDRESS: address,
+    DCOSCTL_NODE_ROLE: node && (role === 'agent' ? role : getMasterOrMemberNoun(ctx)),
+    DCOSCTL_NODES_OUT: nodesOut?.join(' '),
+  }
+  const timeoutSignal = AbortSignal.timeout(Math.ceil(durationToSeconds(timeLimit) * 1000))
+  const { exit, lastLine } = await runInShell(command, hookEnvironment, AbortSignal.any([signal, timeoutSignal]))
+  if (exit === 0) return undefined
+  const howHookEndedText = timeoutSignal.aborted
+    ? `was ended after ${timeLimit} (hooks.timeLimit)`
+    : `has ended with exit ${exit}`
+  return `${howHookEndedText}.${lastLine && ` Its last output: ${lastLine}`}`
+}
+
 export const runHookHandler: ActionHandler<'run-hook'> = {
   /** Nothing shows whether it has run, so it runs again after a crash. */
   probe: async () => 'absent',
-  async perform({ node, hook: hookName }, ctx, { run: runName, signal, log }) {
-    const { hooks, cluster } = ctx.file
-    const hookCommand = hooks?.[hookName]
-    if (!hooks || hookCommand === undefined) {
+  async perform({ node, hook: hookName }, ctx, { run, signal, log }) {
+    const hookCommand = ctx.file.hooks?.[hookName]
+    if (hookCommand === undefined) {
       log(`the cluster file no longer has hooks.${hookName}`, 'warning')
       return 'there is no such hook'
     }
-    const { address, role } = ctx.nodes.get(node) ?? {}
-    const hookEnvironment = {
-      DCOSCTL_CLUSTER: cluster.name,
-      DCOSCTL_RUN: runName,
-      DCOSCTL_NODE: node,
-      DCOSCTL_NODE_ADDRESS: address,
-      DCOSCTL_NODE_ROLE: role === 'agent' ? role : getMasterOrMemberNoun(ctx),
-    }
-    const timeoutSignal = AbortSignal.timeout(Math.ceil(durationToSeconds(hooks.timeLimit) * 1000))
-    const { exit, lastLine } = await runInShell(hookCommand, hookEnvironment, AbortSignal.any([signal, timeoutSignal]))
-    if (exit === 0) return 'the hook has ended with exit 0'
-    const howHookEndedText = timeoutSignal.aborted
-      ? `was ended after ${hooks.timeLimit} (hooks.timeLimit)`
-      : `has ended with exit ${exit}`
+    const failure = await runHook(ctx, hookCommand, { run, node }, signal)
+    if (failure === undefined) return 'the hook has ended with exit 0'
     throw new DcosctlError('FAILED', {
-      what: `it ${howHookEndedText}.${lastLine && ` Its last output: ${lastLine}`}`,
+      what: `it ${failure}`,
       next: [`repair hooks.${hookName}; a resume runs it as the cluster file has it then`],
     })
   },
+}
+
+export async function askCheckHook(
+  ctx: ClusterContext,
+  signal: AbortSignal,
+  turn: Required<Parameters<typeof runHook>[2]>,
+): Promise<CheckVerdict> {
+  const wanted = 'exit 0'
+  const command = ctx.file.hooks?.check
+  const failure =
+    command === undefined ? 'is in the plan, but not in the cluster file' : await runHook(ctx, command, turn, signal)
+  if (failure === undefined) return { well: true, saw: wanted, wanted }
+  const saw = `hooks.check ${failure.replace(/\.$/, '')}`
+  const remedy = 'repair what it reports, or the hook; a resume runs it as the cluster file has it then'
+  // Times and counts in its output change while the cause stays.
+  return { well: false, saw, wanted, remedy, differences: [saw.replaceAll(/(?<!exit )\b\d+/g, '')] }
 }
 
 const keptOutputLength = 400

@@ -4,7 +4,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollouts } from '../../plan/estimate.ts'
 import { addNotes, changeNote, stopNote } from '../../plan/notes.ts'
-import { addHooks, describeHooks } from './hooks.ts'
+import { addCheckHook, addHooks, describeHooks } from './hooks.ts'
 import { addZones, describeZones } from './zones.ts'
 
 export async function applyRolloutSettings(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
@@ -19,5 +19,6 @@ export async function applyRolloutSettings(ctx: ClusterContext, plan: DcosPlan):
     }),
   )
   const zoneNotes = listRollouts({ stages: stagesWithSettings }).flatMap(describeZones).map(stopNote)
-  return addNotes({ ...plan, stages: stagesWithSettings }, [...zoneNotes, ...describeHooks(ctx.file).map(changeNote)])
+  const hookNotes = describeHooks(ctx.file).map(changeNote)
+  return addCheckHook(addNotes({ ...plan, stages: stagesWithSettings }, [...zoneNotes, ...hookNotes]), ctx.file)
 }

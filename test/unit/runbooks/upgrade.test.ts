@@ -73,7 +73,8 @@ describe.each(Object.entries(topologies))('%s', (name, topology) => {
       expect(lane.parts[0]).toMatchObject({ kind: 'gate', check: { ask: 'others-are-well', node: lane.node } })
       expect(lane.parts[1]).toMatchObject({ kind: 'gate', check: { ask: 'masters-can-lead', stopping: lane.node } })
       expect(lane.parts[2]).toMatchObject({ kind: 'gate', check: { ask: 'masters-can-start', masters: [lane.node] } })
-      expect(lane.parts[3]).toMatchObject({ kind: 'step', action: { do: 'upgrade-node', node: lane.node } })
+      expect(lane.parts[3]).toMatchObject({ guardsRollout: true, check: { ask: 'still-healthy', node: lane.node } })
+      expect(lane.parts[4]).toMatchObject({ kind: 'step', action: { do: 'upgrade-node', node: lane.node } })
     }
   })
 
@@ -94,6 +95,8 @@ test('no agent goes down before its next start, the apps and its tasks were chec
       { kind: 'gate', check: { ask: 'attributes-kept', node } },
       { kind: 'gate', check: { ask: 'apps-no-worse', node, baseline: [] } },
       { kind: 'gate', check: { ask: 'tasks-survive', node } },
+      { kind: 'gate', check: { ask: 'healthy-before-turn', node } },
+      { kind: 'gate', guardsRollout: true, check: { ask: 'still-healthy', node } },
     ])
   }
 })

@@ -76,9 +76,12 @@ export function preflight(it: Recording): void {
   it.pass(5)
   it.gate('preflight/one-mesos-leader', 'm1 leads')
   it.gate('preflight/registrar-recovered', 'recovered on 3 masters')
+  it.gate('preflight/marathon-connected', 'it answers, and is connected to Mesos')
+  it.gate('preflight/databases', 'on 3 of 3 masters')
+  it.gate('preflight/dcos-checks', 'on 3 of 3 nodes')
   it.gate('preflight/agents-registered', '4 active')
   it.gate('preflight/no-deployments', 'none')
-  it.gate('preflight/marathon-connected', 'it answers, and is connected to Mesos')
+  it.gate('preflight/etcd-runs', 'it has not crashed or stopped')
   it.gate('preflight/hosts-ready', 'on 7 of 7 nodes')
   it.gate('preflight/masters-can-start', 'nothing speaks against it')
   it.gate('preflight/masters-can-lead', 'tried on 3 masters and 4 agents')
@@ -129,6 +132,7 @@ export function masters(it: Recording): void {
     masterEnds(it, node)
   }
   it.gate('masters/one-version', '2.2.1 on 3 masters')
+  it.gate('masters/still-healthy', 'nothing is lost')
   const name = '2026-11-20T220549Z-09c1'
   it.stepBegins('backup-2/take')
   it.emit({ event: 'step-named', part: 'backup-2/take', name })

@@ -9,9 +9,11 @@ const passed = JSON.stringify({
 const none = JSON.stringify({ status: 0, checks: {} })
 const said = (poststart: string, cluster = none) => `node-poststart=${poststart}\ncluster=${cluster}\n`
 
+const listFailures = (output: string) => parseFailedDcosChecks(output).map(({ message }) => message)
+
 test('checks that ran and passed are well; a cluster without cluster checks too', () => {
-  expect(parseFailedDcosChecks(said(passed))).toEqual([])
-  expect(parseFailedDcosChecks(said(passed, passed))).toEqual([])
+  expect(listFailures(said(passed))).toEqual([])
+  expect(listFailures(said(passed, passed))).toEqual([])
 })
 
 test('each failed check is named with its status and its words', () => {
@@ -24,34 +26,34 @@ test('each failed check is named with its status and its words', () => {
     },
   })
 
-  expect(parseFailedDcosChecks(said(failed))).toEqual(['check clock says 2: not in step', 'check ip says 1: warns'])
+  expect(listFailures(said(failed))).toEqual(['check clock says 2: not in step', 'check ip says 1: warns'])
 })
 
 test('a release without checks has none that failed', () => {
-  expect(parseFailedDcosChecks('runner=none\n')).toEqual([])
+  expect(listFailures('runner=none\n')).toEqual([])
   expect(hasDcosCheckRunner('runner=none\n')).toBe(false)
   expect(hasDcosCheckRunner(`runner=dcos-diagnostics\n${said(passed)}`)).toBe(true)
 })
 
 describe('what is not a pass, though nothing failed', () => {
   test('a runner that refused, which exits 0 with an error', () => {
-    expect(parseFailedDcosChecks(said(JSON.stringify({ error: 'Node checks are not permitted' })))).toEqual([
+    expect(listFailures(said(JSON.stringify({ error: 'Node checks are not permitted' })))).toEqual([
       'the node-poststart checks were not run: Node checks are not permitted',
     ])
   })
 
   test('an overall status that is not 0', () => {
     expect(
-      parseFailedDcosChecks(said(JSON.stringify({ status: 3, checks: { xz: { status: 0, output: '' } } }))),
+      listFailures(said(JSON.stringify({ status: 3, checks: { xz: { status: 0, output: '' } } }))),
     ).toEqual(['the node-poststart checks ended with status 3'])
-    expect(parseFailedDcosChecks(said(passed, JSON.stringify({ checks: {} })))).toEqual([
+    expect(listFailures(said(passed, JSON.stringify({ checks: {} })))).toEqual([
       'the cluster checks ended with status undefined',
     ])
   })
 
   test('no node check at all, or only their names', () => {
-    expect(parseFailedDcosChecks(said(none))).toEqual(['no node-poststart check was run'])
-    expect(parseFailedDcosChecks(said(JSON.stringify({ status: 0, checks: ['xz', 'tar'] })))).toEqual([
+    expect(listFailures(said(none))).toEqual(['no node-poststart check was run'])
+    expect(listFailures(said(JSON.stringify({ status: 0, checks: ['xz', 'tar'] })))).toEqual([
       'no node-poststart check was run',
     ])
   })
@@ -64,10 +66,10 @@ describe('what is not a pass, though nothing failed', () => {
     '{"status": "0"}',
     '{"status": 0, "checks": {"xz": {}}}',
   ])('an answer like %j', text => {
-    expect(parseFailedDcosChecks(said(text)).join()).toContain('the node-poststart checks did not answer')
+    expect(listFailures(said(text)).join()).toContain('the node-poststart checks did not answer')
   })
 
   test('nothing at all', () => {
-    expect(parseFailedDcosChecks('')).toHaveLength(2)
+    expect(listFailures('')).toHaveLength(2)
   })
 })

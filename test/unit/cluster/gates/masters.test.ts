@@ -287,8 +287,8 @@ describe('others-are-well', () => {
 
   test.each([
     [1, 'there is no other master'],
-    [3, 'm2 and m3 are healthy'],
-    [5, 'm2 and m3 and m4 and m5 are healthy'],
+    [3, 'ZooKeeper and Mesos are healthy on m2 and m3'],
+    [5, 'ZooKeeper and Mesos are healthy on m2 and m3 and m4 and m5'],
   ])('of %d masters that are well one may go down', async (amount, saw) => {
     expect(await ask(fakeContext({ masters: amount }), 'm1')).toMatchObject({ well: true, saw })
   })
@@ -337,7 +337,7 @@ describe('others-are-well', () => {
     })
 
     test('can be tried again, as that may start it', async () => {
-      expect(await ask(down(), 'm3', true)).toMatchObject({ well: true, saw: 'm1 and m2 are healthy' })
+      expect(await ask(down(), 'm3', true)).toMatchObject({ well: true, saw: 'ZooKeeper and Mesos are healthy on m1 and m2' })
     })
 
     test('waits while another one is not healthy either', async () => {

@@ -144,10 +144,6 @@ describe('hosts-ready', () => {
     ['clock: not in sync', 'a1', { hostSays: ['clock=no'] }],
     ['disks: 0.3 GB free on / and 1.1 GB free on /var/lib/dcos', 'a1', { freeKib: 300_000 }],
     ['packages: interrupted while packages were replaced (install_progress)', 'm2', { swap: 'install_progress' }],
-    ['IAM database: 3 ranges without enough copies', 'm2', { hostSays: ['iam=3'] }],
-    ['IAM database: no copies on this master yet', 'm2', { hostSays: ['iam=no-copies'] }],
-    ['IAM database: no contact with a majority of its members', 'm2', { hostSays: ['iam=no-majority'] }],
-    ['overlay log: not recovered', 'm2', { overlayRecovered: 0 }],
   ])('%s stops an upgrade', async (says, node, change) => {
     expect(await ask(fake => Object.assign(fake.node(node), change))).toMatchObject({
       well: false,
@@ -186,8 +182,8 @@ describe('hosts-ready', () => {
     })
 
     expect(verdict.well).toBe(true)
-    expect(verdict.saw).toContain('m1 has a problem with its disks: 0.6 GB free on /')
-    expect(verdict.saw).toContain("a2 has a problem with its clock: can't tell if it is in sync")
+    expect(verdict.warning).toContain('m1 has a problem with its disks: 0.6 GB free on /')
+    expect(verdict.warning).toContain("a2 has a problem with its clock: can't tell if it is in sync")
   })
 
   test('the limit is that of the health check', async () => {

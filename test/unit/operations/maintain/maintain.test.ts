@@ -161,16 +161,16 @@ describe('gates', () => {
   })
 
   test.each([
-    [{ instances: 3, tasksRunning: 3 }, true],
-    [undefined, true],
-    [{ instances: 3, tasksRunning: 2 }, false],
-    [{ instances: 3, tasksRunning: 3, tasksUnhealthy: 1 }, false],
-  ])('after an app of 4 has become %j, a lane passes: %s; the end of the run does not', async (change, well) => {
+    [{ instances: 3, tasksRunning: 3 }, true, true],
+    [undefined, true, false],
+    [{ instances: 3, tasksRunning: 2 }, false, false],
+    [{ instances: 3, tasksRunning: 3, tasksUnhealthy: 1 }, false, false],
+  ])('after an app of 4 has become %j, a lane passes: %s; the end of the run: %s', async (change, well, atEnd) => {
     const fake = cluster(['a1', 'a2', 'a3', 'a4'])
     const checks = listChecks(await plan(fake)).filter(check => check.ask === 'as-before')
     fake.marathon.apps = change ? fake.marathon.apps.map(app => ({ ...app, ...change })) : []
     const verdicts = await Promise.all(checks.map(check => gateChecks['as-before'](check, fake.ctx, signal)))
-    expect(verdicts.map(verdict => verdict.well)).toEqual([well, well, well, well, false])
+    expect(verdicts.map(verdict => verdict.well)).toEqual([well, well, well, well, atEnd])
   })
 
   test('an agent that has got a new id since the plan is judged by the tasks that it has now', async () => {
@@ -307,7 +307,7 @@ describe('gates', () => {
 describe('the plan', () => {
   test('drains first, and checks the host between the command and the reboot', async () => {
     expect(firstLane(await plan(cluster(), { command: 'true' }))).toMatch(
-      /can-lose-tasks can-drain drain-agent agent-standing run-command docker-supported .*survives-reboot .*reboot-node machine-registered deactivate-agent same-machine docker-supported node-is-well machine-registered masters-reach-agent activate-agent .*tasks-return/,
+      /can-lose-tasks can-drain healthy-before-turn still-healthy drain-agent agent-standing run-command docker-supported .*survives-reboot .*reboot-node machine-registered deactivate-agent same-machine docker-supported node-is-well machine-registered masters-reach-agent activate-agent .*tasks-return/,
     )
   })
 
@@ -334,7 +334,7 @@ describe('the plan', () => {
   test('with --keep-tasks, drains nothing, compares the tasks, and refuses a reboot', async () => {
     const flags = { command: 'true', keepsTasks: true }
     const lane = firstLane(await plan(cluster(['a1']), { ...flags, reboot: 'never' }))
-    expect(lane).toMatch(/apps-no-worse run-command .*tasks-kept/)
+    expect(lane).toMatch(/apps-no-worse healthy-before-turn still-healthy run-command .*tasks-kept/)
     expect(lane).not.toMatch(/drain|activate|reboot/)
     await expect(plan(cluster(), { ...flags, reboot: 'if-needed' })).rejects.toThrow("--keep-tasks can't be used")
   })
@@ -393,7 +393,7 @@ describe('the plan', () => {
     fake.node('m1').mesosVersion = '1.8.2'
     const planned = await plan(fake, { command: 'true' })
     expect(firstLane(planned)).not.toMatch(/drain|activate/)
-    expect(firstLane(planned)).toContain('can-lose-tasks reboot-node')
+    expect(firstLane(planned)).toContain('can-lose-tasks still-healthy reboot-node')
     expect(planned.notes.join()).toContain('ends the tasks on that agent: /web')
   })
 

@@ -28,12 +28,13 @@ describe('the plan', () => {
 
   test('a master waits for all others, also for those that are not restarted', async () => {
     const [masters] = rollings(await plan(fakeContext(), 'm2'))
-    const [first, second, third, fourth] = masters?.lanes[0]?.parts ?? []
+    const [first, second, third, fourth, fifth] = masters?.lanes[0]?.parts ?? []
 
     expect(first).toMatchObject({ check: { ask: 'others-are-well', others: ['m1', 'm3'] } })
     expect(second).toMatchObject({ check: { ask: 'masters-can-lead', stopping: 'm2' } })
     expect(third).toMatchObject({ check: { ask: 'masters-can-start', masters: ['m2'] } })
-    expect(fourth).toMatchObject({ id: 'masters/m2/restart', action: { do: 'restart-node', node: 'm2' } })
+    expect(fourth).toMatchObject({ check: { ask: 'still-healthy', node: 'm2', isRepair: true } })
+    expect(fifth).toMatchObject({ id: 'masters/m2/restart', action: { do: 'restart-node', node: 'm2' } })
   })
 
   test('agents have to find a new leader when masters restart, so all of them are asked for between masters and at the end', async () => {

@@ -1,0 +1,62 @@
+// Runs DC/OS' own checks on nodes: before their turn, after it, and while a rollout goes on.
+
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { hasDcosCheckRunner, parseFailedDcosChecks, runDcosChecksScript } from '../dcos/check-runner.ts'
+import { buildSudoExecCommand } from '../dcos/units.ts'
+import { fetchNodeStatus, runAsRootOnNode } from '../discovery/node.ts'
+import { createSharedAnswers } from '../discovery/request-cache.ts'
+import type { GateCheck } from './checker.ts'
+import { checkEveryNode, formatNOfNNodes, type NamedProblem } from './every-node.ts'
+
+export const dcosChecksTopic = "DC/OS' checks"
+
+const replicationCheck = 'cockroachdb_replication'
+
+interface DcosCheckResults {
+  readonly problems: readonly (NamedProblem & { readonly kind?: string })[]
+  readonly hasRunner: boolean
+  readonly warning?: string
+}
+
+const shareResults = createSharedAnswers<DcosCheckResults>()
+
+export const runDcosChecks = (ctx: ClusterContext, node: NodeName, maxAgeMs = 0): Promise<DcosCheckResults> =>
+  shareResults(ctx, node, maxAgeMs, async () => {
+    const options = { purpose: "running DC/OS' checks", timeoutMs: 120_000 }
+    const stdout = await runAsRootOnNode(ctx, node, runDcosChecksScript, options)
+    if (hasDcosCheckRunner(stdout)) return { problems: parseFailedDcosChecks(stdout), hasRunner: true }
+    const { version } = await fetchNodeStatus(ctx, node)
+    const mayLackRunner = version !== undefined && compareNamesNaturally(version, '1.12') < 0
+    const missingRunner = { name: 'runner', message: 'dcos-check-runner is missing', isUnknown: true }
+    return { problems: mayLackRunner ? [] : [missingRunner], hasRunner: false }
+  })
+
+export const suggestNodeWarnings = (node: NodeName): Suggestion =>
+  suggest`look for the reason:  ${buildSudoExecCommand([node], shell`journalctl -n 30 -b -p warning`)}`
+
+/** @param lacksMaster ignores the checks about the whole cluster, which a master's absence may explain */
+export async function checkNodesPassDcosChecks(
+  ctx: ClusterContext,
+  nodes: readonly NodeName[],
+  { lacksMaster = false, maxAgeMs = 0 } = {},
+): Promise<CheckVerdict> {
+  const passText = `on ${formatNOfNNodes(nodes, 'node')}`
+  const texts = { topic: dcosChecksTopic, passText, wanted: "DC/OS' own checks passing", remedy: suggestNodeWarnings }
+  let warning: string | undefined
+  const verdict = await checkEveryNode(nodes, texts, async node => {
+    const results = await runDcosChecks(ctx, node, maxAgeMs)
+    warning ??= results.warning
+    return results.problems
+      .filter(({ kind, name }) => !lacksMaster || (kind !== 'cluster' && name !== replicationCheck))
+      .map((problem, index) =>
+        index === 0 ? { ...problem, message: `fails DC/OS' checks: ${problem.message}` } : problem,
+      )
+  })
+  return { ...verdict, ...(warning && { warning }) }
+}
+
+export const mastersPassDcosChecksCheck: GateCheck<'dcos-checks'> = ({ masters, except }, ctx) =>
+  checkNodesPassDcosChecks(ctx, masters, { lacksMaster: except !== undefined })

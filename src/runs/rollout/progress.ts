@@ -1,0 +1,63 @@
+// Says which nodes a rollout has touched, which are out, and which it still watches. Pure.
+
+import type { GateRunInfo } from '../../engine/ports.ts'
+import { hasLaneBegun, hasLaneWorked } from '../../engine/window.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { listRollouts } from '../../plan/estimate.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
+import { listTopLevelSteps, type NodeName } from '../../plan/types.ts'
+import { listAgentsInPlan, listBaselines } from '../membership.ts'
+
+export interface RolloutProgress {
+  readonly repairsNodes: boolean
+  readonly plannedAgents: readonly NodeName[]
+  readonly plannedApps: readonly string[]
+  /** A step other than a hook has begun there. */
+  readonly touchedNodes: ReadonlySet<NodeName>
+  /** The touched nodes whose turn goes on. */
+  readonly workingNodes: ReadonlySet<NodeName>
+  /** These need not be registered: they are in their turn, have failed, are on hold, or have left the run. */
+  readonly excusedNodes: Pick<ReadonlySet<NodeName>, 'has'>
+  /** Their turn has begun, if only with a hook, and has not ended well. */
+  readonly nodesOut: readonly NodeName[]
+  /** The canaries, and the agents of the last turn. */
+  readonly watchedAgents: readonly NodeName[]
+}
+
+/** Without a run, as for `--plan`, nothing is touched. */
+export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dropped }: GateRunInfo): RolloutProgress {
+  // A run's plan was validated before its start.
+  const dcosPlan = { stages: [], runbook: 'reinstall-node', ...plan } as DcosPlan
+  const rollouts = listRollouts(dcosPlan).map(part => ({ ...part, state: rollings?.get(part.id) }))
+  const begunLanes = rollouts.flatMap(({ lanes, state }) =>
+    lanes.flatMap(lane => {
+      const { is = 'waiting' } = state?.lanes.get(lane.node) ?? {}
+      return is !== 'waiting' && hasLaneBegun({ steps }, lane)
+        ? { is, node: lane.node, hasWorked: hasLaneWorked({ steps }, lane) }
+        : []
+    }),
+  )
+  const reinstalledNodes = listTopLevelSteps(dcosPlan).flatMap(({ id, action }) =>
+    action.do === 'install-node' && steps.get(id)?.is !== 'not-started' ? action.node : [],
+  )
+  const workingNodes = new Set(
+    begunLanes.flatMap(({ is, node, hasWorked }) => (hasWorked && is === 'under-way' ? node : [])),
+  )
+  const hasFailed = (node: NodeName): boolean => rollouts.some(({ state }) => state?.failures.has(node))
+  const watchedAgents = rollouts.flatMap(({ order, canaries, atMost, state: { changedNodes = [] } = {} }) =>
+    order === 'as-listed' ? [...changedNodes.slice(0, canaries), ...changedNodes.slice(-atMost)] : [],
+  )
+  return {
+    repairsNodes: getRunbookTraits(dcosPlan).repairsNodes === true,
+    plannedAgents: listAgentsInPlan(dcosPlan).map(({ node }) => node),
+    plannedApps: listBaselines(dcosPlan).flatMap(({ apps }) => apps.map(({ id }) => id)),
+    touchedNodes: new Set([
+      ...begunLanes.flatMap(({ node, hasWorked }) => (hasWorked ? node : [])),
+      ...reinstalledNodes,
+    ]),
+    workingNodes,
+    excusedNodes: { has: node => workingNodes.has(node) || hasFailed(node) || held.has(node) || dropped.has(node) },
+    nodesOut: begunLanes.flatMap(({ is, node }) => (is === 'finished' ? [] : node)),
+    watchedAgents: [...new Set(watchedAgents)].filter(node => !dropped.has(node)),
+  }
+}
