@@ -31,6 +31,7 @@ const versions: Readonly<Record<string, string>> = {
   '335216ac': '0.4.0',
   '2b2694d2': '0.5.0',
   '2d6c1255': '0.6.0',
+  '014e3005': '0.7.0',
 }
 
 // The bundle, as it is installed, starts in a fraction of the sources' time.
