@@ -1,11 +1,11 @@
-// `dcosctl run abandon`: restarts whatever a run had stopped, then ends the run permanently.
+// `dcosctl run abandon`: starts what a run had stopped, if it can, then ends the run permanently.
 import { Flags } from '@oclif/core'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunAbandon extends BaseCommand {
   static override summary = 'End a run for good and release the lock on the cluster.'
   static override description =
-    'First starts everything again that the run had stopped. Completed steps are not undone, and steps still running on nodes go on there: it names them, and their nodes count as down until they end.'
+    'First starts the services that the run had stopped, but not those of a recovery. A node of DC/OS is started only if its installation is complete and no step runs there; otherwise you are told that it is down, and what to type. Completed steps are not undone, and steps still running on nodes go on there: it names them, and their nodes count as down until they end.'
   static override examples = [
     "<%= config.bin %> run abandon --reason 'window closed, m3 stays on 2.1.1 until Sunday'",
     {
@@ -34,8 +34,11 @@ export default class RunAbandon extends BaseCommand {
     const { reportRun } = await import('../../src/runs/plan-and-run.ts')
     const { formatLostRunLockReleased } = await import('../../src/runs/report.ts')
     return withCluster(flags, async ctx => {
-      if (!flags.lost)
-        return reportRun(this, ctx, await abandonRun(ctx, await pickRunToContinue(ctx, args.run), flags.reason))
+      if (!flags.lost) {
+        const result = await abandonRun(ctx, await pickRunToContinue(ctx, args.run), flags.reason)
+        const { stoppedNodes = [] } = result
+        return { ...(await reportRun(this, ctx, result)), ...(stoppedNodes.length > 0 && { stoppedNodes }) }
+      }
       const lostRunName = requireLostRunName(args.run)
       await releaseLockOfLostRun(ctx, lostRunName)
       const runningSteps = await findStepsOfLostRun(ctx)

@@ -22,6 +22,7 @@ import { getRunbookTraits } from '../plan/runbooks.ts'
 import { listSteps, type NodeName } from '../plan/types.ts'
 import type { RunResult } from './drive.ts'
 import { describeSettingsDrift } from './settings-drift.ts'
+import type { StoppedNode } from './stopped-nodes.ts'
 
 export interface PauseDiagnosis {
   /** Says which service is down, if one is. */
@@ -39,6 +40,8 @@ export interface Aftermath {
   readonly deactivatedNodes?: readonly NodeName[] | undefined
   /** For an abandoned run: the steps that are still running on nodes. */
   readonly runningSteps?: RunningStepSearchResult
+  /** For an abandoned run: the nodes that it had left down, or may have. */
+  readonly stoppedNodes?: readonly StoppedNode[]
 }
 
 export type RunResultWithDetails = RunResult & Aftermath

@@ -121,7 +121,7 @@ const wrapProse = (line: Suggestion): readonly string[] =>
 
 /** Returns the output for a run that has ended or paused, with an error if it did not succeed. */
 export function buildRunReport(runResult: RunResultWithDetails): CommandReport<RunOutcomeJson> {
-  const { run: runName, outcome, state, runningSteps, deactivatedNodes } = runResult
+  const { run: runName, outcome, state, runningSteps, deactivatedNodes, stoppedNodes = [] } = runResult
   const missedNodesField = state.status.is === 'finished' && state.status.behind && { behind: state.status.behind }
   if (runResult.onlyReleased) {
     const lockReleasedMessage = `Run ${runName} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
@@ -133,11 +133,17 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
   }
   const error = getRunError(runResult)
   const swapOutcomeText = describeSwapOutcome(state)
+  const { steps = [], unknown = [] } = runningSteps ?? {}
+  // Each node gets one sentence: that of its running step, or else that of its services.
+  const stoppedNodeEnds = stoppedNodes
+    .filter(({ node }) => !steps.some(step => step.node === node))
+    .map(({ says, remedy }) => ({ state: says.replace(/\.?$/, '.'), suggestion: remedy }))
+  const otherUnknown = unknown.filter(({ node }) => !stoppedNodes.some(stopped => stopped.node === node))
   const looseEnds =
     outcome.run === 'abandoned'
-      ? listUnfinishedWork(state, deactivatedNodes)
+      ? [...stoppedNodeEnds, ...listUnfinishedWork(state, deactivatedNodes)]
       : listNodesOutOfService(state, deactivatedNodes)
-  const runningStepsReport = explainRunningSteps(runningSteps ?? { steps: [], unknown: [] })
+  const runningStepsReport = explainRunningSteps({ steps, unknown: otherUnknown })
   const goneNodes = listGoneNodes(state)
   const secondBackupName = findBackupAfterMasterUpgrade(state)
   const runWarnings = collectRunWarnings(state)

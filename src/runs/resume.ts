@@ -26,6 +26,7 @@ import { assertJournalIsPrivate } from './journal-owner.ts'
 
 import { addPlanNodesToContext } from './plan-nodes.ts'
 import { releaseAndClose, relock } from './relock.ts'
+import { type StoppedNode, startNodesOfRun } from './stopped-nodes.ts'
 
 type Continuation =
   /** `decisionEvents` are the operator's decisions, which are journaled first. */
@@ -66,7 +67,8 @@ export async function abandonRun(
     // Give up if the run has left a service stopped: without the lock, it can't restart that service.
     if (!(error instanceof LockNotHeldError) || [...state.blocks.values()].includes('open')) throw error
     if (!(await markJournalAbandoned(folder, state, reason))) throw error
-    return addSettingsDriftAndRunningSteps(ctx, { run, outcome: { run: 'abandoned' }, state })
+    const result = await addSettingsDriftAndRunningSteps(ctx, { run, outcome: { run: 'abandoned' }, state })
+    return { ...result, stoppedNodes: await startNodesOfRun(ctx, state) }
   })
 }
 
@@ -108,8 +110,13 @@ async function continueRun(
     await letGo('ended').finally(() => journal.close())
     return { run, outcome, state, onlyReleased: true }
   }
-  const result = await executeRunAndReleaseLock(ctx, journal, held.session, held.lock, flags, interrupts, execute)
-  return addSettingsDriftAndRunningSteps(ctx, result)
+  let stoppedNodes: readonly StoppedNode[] = []
+  const runEngine = async (ports: EnginePorts): Promise<RunOutcome> => {
+    if (continuation.kind === 'abandon') stoppedNodes = await startNodesOfRun(ctx, state, ports.lock)
+    return execute(ports)
+  }
+  const result = await executeRunAndReleaseLock(ctx, journal, held.session, held.lock, flags, interrupts, runEngine)
+  return { ...(await addSettingsDriftAndRunningSteps(ctx, result)), stoppedNodes }
 }
 
 const nothingToContinueError = ({ run, status }: RunState): DcosctlError =>

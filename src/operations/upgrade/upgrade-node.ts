@@ -78,7 +78,7 @@ const isInstalled = (nodeStatus: NodeStatus, { to, packages: packagesHash }: Pin
   hasInstalled(nodeStatus, { version: to, packages: packagesHash })
 
 /** Starts the services that pkgpanda stopped. Its recovery at boot doesn't start them. */
-const startStoppedServices = (ctx: ClusterContext, node: string): Promise<string> =>
+export const startStoppedServices = (ctx: ClusterContext, node: string): Promise<string> =>
   runAsRootOnNode(ctx, node, startDcosServicesCommand, { purpose: 'starting its services', timeoutMs: 60_000 })
 
 /**

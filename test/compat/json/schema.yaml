@@ -3810,6 +3810,12 @@ run abandon:
   .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused" | "released"'
   .stop: <stop>
+  .stoppedNodes: array
+  .stoppedNodes[]: object
+  .stoppedNodes[].node: string
+  .stoppedNodes[].remedy: string
+  .stoppedNodes[].says: string
+  .stoppedNodes[].state: '"down" | "started" | "unknown"'
   .warnings: array
   .warnings[]: object
   .warnings[].error: string
