@@ -13,7 +13,7 @@ import {
   sortLeadersLast,
 } from '../src/plan/facts/ranks.ts'
 import { formatCancelRebootCommand, formatScheduledReboot } from '../src/plan/facts/scheduled-reboot.ts'
-import { lossNote, type Note, stopNote, wayBackNote } from '../src/plan/notes.ts'
+import { type KeyNote, lossNote, type Note, stopNote, wayBackNote } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 
 export const formatUpgradeTitle = (
@@ -30,6 +30,7 @@ export function buildUpgradeNotes(
 ): readonly Note[] {
   const alreadyUpgraded = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
   const areMastersUpgraded = masters.every(({ version }) => version === script.to)
+  const restoreText = hasTwoVersions(masters) ? 'a restore of an earlier backup' : 'a restore'
   return omitFalse<Note>(
     ...buildRebootNotes(masters),
     alreadyUpgraded.length > 0 &&
@@ -38,7 +39,7 @@ export function buildUpgradeNotes(
     ...buildDeactivatedAgentNotes(agents, 'upgraded'),
     !areMastersUpgraded &&
       wayBackNote(
-        `Point of no return: the first Marathon leader on ${script.to} migrates Marathon's state. After that, only a restore takes you back to ${script.from}.`,
+        `Point of no return: the first Marathon leader on ${script.to} migrates Marathon's state. After that, only ${restoreText} takes you back to ${script.from}.`,
       ),
     !areMastersUpgraded &&
       masters.length > 1 &&
@@ -49,6 +50,15 @@ export function buildUpgradeNotes(
     ...getReleaseNotesForUpgrade(script.from, script.to),
   )
 }
+
+export const hasTwoVersions = (masters: readonly MasterFacts[]): boolean =>
+  new Set(masters.map(({ version }) => version)).size > 1
+
+/** @param backup the newest one that has all masters on `from`, if it is known */
+export const buildEarlierBackupNote = (from: string, backup: string | undefined): KeyNote =>
+  wayBackNote(
+    `This run's first backup will hold two versions. To go back to ${from}, use ${backup ? `backup ${backup}.` : "the backup of the earlier run, which has that run's name:  dcosctl backup list"}`,
+  )
 
 export const buildReconfigureNotes = ({ masters, agents }: ClusterFacts): readonly Note[] => [
   ...buildRebootNotes(masters),

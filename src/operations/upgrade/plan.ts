@@ -2,6 +2,7 @@
 
 import { planBackupBeforeChange } from '../../../runbooks/backup.ts'
 import { buildUpgradePlan, buildUpgradeRehearsalPlan } from '../../../runbooks/upgrade.ts'
+import { buildEarlierBackupNote, hasTwoVersions } from '../../../runbooks/upgrade-notes.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { redactUrl } from '../../base/redact-url.ts'
@@ -21,15 +22,18 @@ import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
 import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-answers.ts'
 import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { findNewestBackup } from '../../cluster/discovery/newest-backup.ts'
 import type { PinnedUpgradeScript } from '../../plan/actions/upgrade.ts'
 import type { ClusterBaseline } from '../../plan/checks.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterFacts } from '../../plan/facts/facts.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
+import { addNotes } from '../../plan/notes.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import { webUrlSchema } from '../../plan/values.ts'
 import { sha256Hex } from '../../store/bytes.ts'
+import { getBackupDcosVersions } from '../../store/restorable.ts'
 import { findBundleToServe } from './bundle/plan-finish.ts'
 import { checkUpgradePath, createRiskAcceptanceChecker } from './risks.ts'
 import { addSkippedAgentsNote } from './skipped-agents.ts'
@@ -68,13 +72,23 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, oper
     unreachable: await findUnreachableIds(ctx),
     ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
   })
+  const wayBackNotes = hasTwoVersions(facts.masters)
+    ? [buildEarlierBackupNote(script.from, await findBackupOfVersion(ctx, script.from))]
+    : []
   const alreadyUpgradedNodes = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
   const planWithTimeEstimates = await addTimeEstimates(
-    await addSkippedAgentsNote(ctx, basePlan),
+    await addSkippedAgentsNote(ctx, addNotes(basePlan, wayBackNotes)),
     new Set(alreadyUpgradedNodes.map(({ name }) => name)),
   )
   return addSigningKeyNoteToPlan(ctx, { ...planWithTimeEstimates, madeFrom: { command: 'upgrade', scriptUrl } })
 }
+
+/** A store that can't be read is left to the checks. */
+const findBackupOfVersion = (ctx: ClusterContext, version: string): Promise<string | undefined> =>
+  findNewestBackup(ctx, ({ manifest }) => getBackupDcosVersions(manifest).join() === version).then(
+    ({ newest }) => newest?.backup,
+    () => undefined,
+  )
 
 async function findUnreachableIds(ctx: ClusterContext): Promise<ClusterBaseline['unreachable']> {
   if ((await fetchAgents(ctx)).unreachable === 0) return []

@@ -13,6 +13,8 @@ interface Taken {
   readonly readBack?: boolean
   readonly apps?: readonly { readonly id: string; readonly cmd: string }[]
   readonly finished?: Date
+  /** The version of DC/OS on each master. */
+  readonly versions?: readonly string[]
   readonly signedBy?: PrivateSshKey | 'nobody'
 }
 
@@ -21,13 +23,17 @@ export async function takeBackupAt(
   store: Store,
   cluster: ClusterNameAndId,
   at: string,
-  { apps, readBack = true, finished = new Date(circumstances.finished), signedBy = ownKey }: Taken = {},
+  { apps, versions = [], readBack = true, finished = new Date(circumstances.finished), signedBy = ownKey }: Taken = {},
 ): Promise<string> {
   const backup = backupAt(at)
   const writer = createBackupWriter({ store, cluster, backup, encryption: 'none', readBack, signedBy })
   await writer.object('mesos/state.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
   const root = bytesToStream(Buffer.from(JSON.stringify({ id: '/', apps, groups: [], pods: [] })))
   if (apps) await writer.object('marathon/groups.json', root, () => contentOf('marathon-groups', { apps: apps.length }))
+  for (const [index, version] of versions.entries())
+    await writer.object(`nodes/m${index + 1}/files.tar`, bytesToStream(Buffer.from('{}')), () =>
+      contentOf('node-files', { version }),
+    )
   await writer.commit({ ...circumstances, finished: finished.toISOString() })
   return backup
 }

@@ -9,6 +9,7 @@ import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
+import { takeBackupAt } from '../../store/history.ts'
 
 const url = 'http://bootstrap.example/upgrade/0123/dcos_node_upgrade.sh'
 const scriptFor = (from: string, to: string, packages = '') =>
@@ -161,4 +162,28 @@ test('a master with other data stops an upgrade at its first checks, but may sti
     says: expect.stringContaining('m1 has 5 znodes fewer'),
     remedy: expect.stringContaining('dcosctl restore --only zookeeper --node m1'),
   })
+})
+
+test('with masters on two versions, the way back is the last backup that has only the old one', async () => {
+  const store = createDirectoryStore(scratch())
+  const fake = fakeContext({ store })
+  fake.node('m1').script = scriptFor('2.1.1', '2.2.1')
+  const readWayBack = async () =>
+    (await planUpgrade(fake.ctx, { scriptUrl: url }, 'ann')).keyNotes?.flatMap(({ topic, text }) =>
+      topic === 'way-back' ? text : [],
+    )
+  expect(await readWayBack()).toEqual([expect.stringContaining('only a restore takes you back')])
+
+  fake.node('m2').version = '2.2.1'
+  expect(await readWayBack()).toEqual([
+    expect.stringContaining('only a restore of an earlier backup takes you back'),
+    expect.stringMatching(/use the backup of the earlier run.*dcosctl backup list$/),
+  ])
+
+  const { cluster } = fake.ctx.file
+  const earlier = await takeBackupAt(store, cluster, '2026-11-20T02', { versions: ['2.1.1', '2.1.1'] })
+  await takeBackupAt(store, cluster, '2026-11-21T02', { versions: ['2.1.1', '2.2.1'] })
+  expect((await readWayBack())?.[1]).toBe(
+    `This run's first backup will hold two versions. To go back to 2.1.1, use backup ${earlier}.`,
+  )
 })
