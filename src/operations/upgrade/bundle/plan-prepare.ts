@@ -11,7 +11,7 @@ import { readInstalledConfigYamlScript } from '../../../cluster/dcos/config-yaml
 import { findHostUpgradeBlockers, findHostUpgradeWarnings } from '../../../cluster/dcos/host-compatibility.ts'
 import { freeDiskSpaceLimit } from '../../../cluster/dcos/host-problems.ts'
 import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
-import { dcosVersionFile, parseDcosVariant } from '../../../cluster/dcos/master-files.ts'
+import { dcosVersionFile, expandedConfigFile, parseDcosVariant } from '../../../cluster/dcos/master-files.ts'
 import type { DcosSettings } from '../../../cluster/dcos/parse-config-yaml.ts'
 import { discoverClusterWithAgents } from '../../../cluster/discovery/discover.ts'
 import { fetchHostFacts } from '../../../cluster/discovery/host-facts.ts'
@@ -48,7 +48,7 @@ export async function planUpgradePrepare(
   const { to } = flags
   const genconfPath = getGenconfPath(ctx)
   const installerPath = validateBootstrapPath(flags.installer)
-  const requireRiskAccepted = createRiskAcceptanceChecker(flags, operatorName)
+  const accept = createRiskAcceptanceChecker(flags, operatorName)
   const { cluster, masters, agents } = await discoverClusterWithAgents(ctx)
   const nodeVersions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
   const [fromVersion = to, ...otherVersions] = new Set(nodeVersions.filter(nodeVersion => nodeVersion !== to))
@@ -58,24 +58,26 @@ export async function planUpgradePrepare(
       `The nodes don't run one version: ${formatShortList([fromVersion, ...otherVersions])}.`,
       suggest`see which:  dcosctl check`,
     )
-  const upgradePathRisks = checkUpgradePath(fromVersion, to, requireRiskAccepted)
+  const upgradePathRisks = checkUpgradePath(fromVersion, to, accept)
 
   const { variant, installerSha256, config: configBytes } = await inspectBootstrapHost(ctx, genconfPath, installerPath)
   const runOnMaster = (shellScript: string) =>
     runAsRootOnNode(ctx, master.name, shellScript, { purpose: 'reading its installation', timeoutMs: 30_000 })
-  const liveDcosEdition = parseDcosVariant(await runOnMaster(`cat /${dcosVersionFile}`))
+  const liveDcosEdition = await findInstalledEdition(runOnMaster)
   if (liveDcosEdition && variant && liveDcosEdition !== variant)
     throw refusedError(`${installerPath} installs ${variant} DC/OS, but ${cluster.name} runs ${liveDcosEdition} DC/OS.`)
+  const editionDoubt = `${master.name} does not say which edition it runs, so the installer may be of the other one.`
+  const editionRisks = liveDcosEdition ? [] : [accept('unknown-edition', editionDoubt)]
 
   const liveConfigYaml = await runOnMaster(readInstalledConfigYamlScript)
   const settingsComparison = compareSettings(
     { path: `${genconfPath}/config.yaml`, contents: configBytes },
     { master: master.name, text: liveConfigYaml },
-    requireRiskAccepted,
+    accept,
   )
   const { settings, changedKeys } = settingsComparison
   const detectScriptComparison = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconfPath, settings)
-  const hostReadinessFindings = await checkHosts(ctx, to, settings, requireRiskAccepted)
+  const hostReadinessFindings = await checkHosts(ctx, to, settings, accept)
 
   return buildPrepareBundlePlan({
     cluster,
@@ -91,16 +93,30 @@ export async function planUpgradePrepare(
     },
     savedConfigName: `config-${master.version}-${sha256Hex(liveConfigYaml).slice(0, 8)}.yaml`,
     changedKeys,
-    warnings: [...settingsComparison.doubts, ...detectScriptComparison.changeNotes, ...hostReadinessFindings.doubts],
-    accepted: [...upgradePathRisks, ...settingsComparison.risks, ...hostReadinessFindings.risks],
+    warnings: [
+      ...(variant ? [] : [`${installerPath} is a custom build. Make sure that it is of the cluster's edition.`]),
+      ...settingsComparison.doubts,
+      ...detectScriptComparison.changeNotes,
+      ...hostReadinessFindings.doubts,
+    ],
+    accepted: [...upgradePathRisks, ...editionRisks, ...settingsComparison.risks, ...hostReadinessFindings.risks],
   })
 }
 
-/** Maps the variant on an installer's second line to the DC/OS edition. Custom builds have other names. */
+/** Maps an installer's variant to the edition. Nodes have `None` as an empty text. Custom builds have other names. */
 const variants = new Map([
   ['None', 'open'],
+  ['', 'open'],
   ['ee', 'enterprise'],
 ])
+
+/** Older releases record only the variant of their installer (dcos/dcos gen/calc.py, gen/build_deploy/bash.py). */
+async function findInstalledEdition(runOnMaster: (script: string) => Promise<string>): Promise<string | undefined> {
+  const edition = parseDcosVariant(await runOnMaster(`cat /${dcosVersionFile}`))
+  if (edition) return edition
+  const line = await runOnMaster(`grep '^ *"bootstrap_variant":' /${expandedConfigFile} || true`)
+  return variants.get(/"bootstrap_variant": *"(\w*)"/.exec(line)?.[1] ?? 'unknown')
+}
 
 async function inspectBootstrapHost(ctx: ClusterContext, genconfPath: string, installer: string) {
   const output = await runOnBootstrapHost(ctx, inspectBootstrapHostScript, { genconf: genconfPath, installer }).catch(
@@ -112,7 +128,7 @@ async function inspectBootstrapHost(ctx: ClusterContext, genconfPath: string, in
   )
   const { getValue } = parseKeyValues(output)
   return {
-    variant: variants.get(getValue('variant') ?? ''),
+    variant: variants.get(getValue('variant') || 'unknown'),
     installerSha256: getValue('installer') ?? '',
     config: Buffer.from(getValue('config') ?? '', 'base64'),
   }

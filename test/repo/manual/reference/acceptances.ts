@@ -66,6 +66,8 @@ const meanings: Readonly<Record<string, string>> = {
   'undocumented-path': 'The vendor does not document an upgrade between these two versions.',
   'unfit-hosts': 'A node lacks something that DC/OS needs, such as ipset, IPv6 or 5 GB in `/opt/mesosphere`.',
   'unhealthy-master': 'A second master is down while this one is rebuilt. The others must still be a quorum.',
+  'unknown-edition':
+    "dcosctl can't tell whether the cluster runs open DC/OS or Enterprise. You know that the installer is of the same edition.",
   'unknown-kafka-leaders': "Some partitions get the backup's leaders and epochs, which can lose their messages.",
   'unknown-signer': 'The backup was signed with a key that you do not trust.',
   'unsaved-iam': "The current IAM database can't be saved before it is replaced.",

@@ -82,6 +82,35 @@ describe('the plan', needs, () => {
     await expect(planned(await fakeBootstrap(), { to: '2.2.0' })).rejects.toThrow('must not be installed')
   })
 
+  async function withOldRelease(variant: string | undefined): Promise<FakeBootstrap> {
+    const host = await fakeBootstrap()
+    host.write('m1/dcos-version.json', '{"version": "2.1.1"}')
+    if (variant !== undefined)
+      host.write('m1/expanded.config.json', JSON.stringify({ bootstrap_variant: variant, provider: 'onprem' }, null, 2))
+    return host
+  }
+
+  test('takes the edition of an old release from the variant that has installed it', async () => {
+    expect((await planned(await withOldRelease(''))).accepted).toEqual([])
+    await expect(planned(await withOldRelease('ee'))).rejects.toThrow('open DC/OS, but orchard runs enterprise')
+  })
+
+  test.each([undefined, 'own'])('needs an acceptance if that variant is %s', async variant => {
+    const host = await withOldRelease(variant)
+
+    await expect(planned(host)).rejects.toThrow('m1 does not say which edition it runs')
+    expect((await planned(host, { accept: ['unknown-edition'], reason: 'r' })).accepted).toMatchObject([
+      { what: 'unknown-edition' },
+    ])
+  })
+
+  test.each(['# variant: own\n#EOF#\n', '#EOF#\n'])('notes that the installer %j is a custom build', async text => {
+    const host = await fakeBootstrap()
+    host.write('installer.sh', text)
+
+    expect((await planned(host)).notes).toContainEqual(expect.stringContaining('is a custom build'))
+  })
+
   const zones = 'echo echo a >genconf/fault-domain-detect'
   test.each<[string, Record<string, unknown>, readonly string[]]>([
     [':', {}, []],

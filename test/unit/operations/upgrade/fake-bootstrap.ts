@@ -9,7 +9,7 @@ import type { Host, ScriptResult } from '../../../../src/clients/ssh/host.ts'
 import { startStepScript } from '../../../../src/clients/ssh/step-scripts.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { readInstalledConfigYamlScript } from '../../../../src/cluster/dcos/config-yaml.ts'
-import { dcosVersionFile } from '../../../../src/cluster/dcos/master-files.ts'
+import { dcosVersionFile, expandedConfigFile } from '../../../../src/cluster/dcos/master-files.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { repository } from '../../../lab/paths.ts'
 import { userConfig } from '../../../lab/services/genconf.ts'
@@ -56,6 +56,7 @@ export async function fakeBootstrap() {
   for (const name of ['docker', 'pidof', 'sync']) program(name, '')
   for (const name of [...entryFiles, 'packages/java/java--1.tar.xz']) write(`genconf/serve/${name}`, 'old')
   for (const path of ['genconf/ip-detect', 'm1/detect_ip', 'm1/detect_ip_public']) write(path, 'echo eth0\n')
+  write('m1/dcos-version.json', '{"dcos-variant": "open"}')
   write('installer.sh', await installerOf('2.2.1', packages, { node: process.execPath, repository }))
 
   function sh(script: string, args: readonly string[] = []): ScriptResult {
@@ -93,7 +94,8 @@ export async function fakeBootstrap() {
     ...m1.host,
     async run(script, options) {
       if (script === readInstalledConfigYamlScript) return printed(userConfig(settings))
-      if (script === `cat /${dcosVersionFile}`) return printed('{"dcos-variant": "open"}')
+      if ([dcosVersionFile, expandedConfigFile].some(file => script.includes(` /${file}`)) && !script.includes('\n'))
+        return sh(script.replace('/opt/mesosphere/etc', 'm1'))
       const installed = options.args?.map(path => path.replace('/opt/mesosphere/bin', 'm1'))
       if (installed?.[0]?.startsWith('m1/')) return sh(script, installed)
       const served = options.args?.[0]?.replace(settings.bootstrap_url, 'genconf/serve')
