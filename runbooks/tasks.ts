@@ -1,5 +1,5 @@
 // The gates that keep a restart of agents from ending tasks unasked, and what its plan says of those that end.
-import { formatCount } from '../src/base/text/format.ts'
+import { formatCount, formatShortList } from '../src/base/text/format.ts'
 import { gate } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
@@ -74,14 +74,17 @@ export function canDrainGate(
 
 export function summarizeEndingTasks({
   ending,
+  unasked = [],
   totals = [],
   accepted,
   acceptedFrameworks,
 }: TaskFacts): Pick<DcosPlan, 'summary'> {
-  if (ending.length === 0) return {}
+  const doubt = `may end on ${formatShortList(unasked)}, which could not be asked`
+  if (ending.length === 0) return unasked.length === 0 ? {} : { summary: { title: `Tasks ${doubt}`, lines: [] } }
+  const doubts = unasked.length === 0 ? [] : [`More ${doubt}`]
   const isEveryLossAccepted = ending.every(
     ({ task, node }) => includesTask(accepted.get(node) ?? [], task) || acceptedFrameworks.includes(task.framework.id),
   )
   const summaryTitle = `${formatCount(ending.length, 'task')} will end${isEveryLossAccepted ? '' : `, which needs --accept ${taskLossRisk}`}`
-  return { summary: { title: summaryTitle, lines: [...totals, ...describeTasks(ending)] } }
+  return { summary: { title: summaryTitle, lines: [...totals, ...describeTasks(ending), ...doubts] } }
 }

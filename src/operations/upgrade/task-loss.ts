@@ -12,6 +12,7 @@ import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isOnlyShown, type PlanFlags } from '../../plan/expected-plan.ts'
 import type { AgentFacts } from '../../plan/facts/facts.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { describeTaskTotals } from '../../plan/facts/task-totals.ts'
 import {
   describeTasks,
@@ -23,7 +24,7 @@ import {
   taskLossRisk,
   toTaskIds,
 } from '../../plan/facts/tasks.ts'
-import { type AcceptedRisk, listChecks } from '../../plan/types.ts'
+import { type AcceptedRisk, listChecks, type NodeName } from '../../plan/types.ts'
 import type { AcceptRiskFlagValues } from './risks.ts'
 
 export interface TaskLossFlags extends AcceptRiskFlagValues, PlanFlags {
@@ -48,18 +49,24 @@ export async function planTaskLoss(
     allTasks.filter(task => getTaskOutcome(task) === 'running'),
     ({ agentId }) => agentId,
   )
+  const unasked: NodeName[] = []
   const endingTasksPerAgent = await mapParallel(agentsToStop, maxParallelNodes, async ({ name, id, standing }) => {
     // The gate waits for tasks that are starting. It also asks again a host that does not answer now.
     const agentTasks = (runningTasksByAgent.get(id) ?? []).filter(
       ({ state, framework }) => state !== 'TASK_STAGING' || !framework.checkpoints,
     )
     if (standing === 'not active') return []
-    return findEndingTasks(ctx, name, agentTasks, reinstalls).catch(() => listEndingTasks(name, agentTasks, undefined))
+    return findEndingTasks(ctx, name, agentTasks, reinstalls).catch(() => {
+      unasked.push(name)
+      return listEndingTasks(name, agentTasks, undefined)
+    })
   })
   const ending = endingTasksPerAgent.flat()
   const idsByAgent = new Map([...runningTasksByAgent].map(([agentId, agentTasks]) => [agentId, toTaskIds(agentTasks)]))
   const { risks, ...acceptance } = flags.savedPlan ? readAcceptance(flags.savedPlan) : accept(ending, flags, userName)
-  return { tasks: { idsByAgent, ending, totals: await describeTotals(ctx, ending), ...acceptance }, accepted: risks }
+  unasked.sort(compareNamesNaturally)
+  const totals = await describeTotals(ctx, ending)
+  return { tasks: { idsByAgent, ending, unasked, totals, ...acceptance }, accepted: risks }
 }
 
 async function describeTotals(ctx: ClusterContext, ending: readonly EndingTask[]): Promise<readonly string[]> {

@@ -85,6 +85,8 @@ export interface TaskFacts {
   /** By the id of their agent. */
   readonly idsByAgent: ReadonlyMap<string, TaskIds>
   readonly ending: readonly EndingTask[]
+  /** The agents that could not be asked whether their tasks would end. */
+  readonly unasked?: readonly NodeName[]
   /** A text for each framework that loses tasks. */
   readonly totals?: readonly string[]
   /** The tasks that may end, by the name of their agent. */

@@ -1,5 +1,6 @@
 // What a restart does to the tasks of all frameworks: before it, in the plan, and afterwards.
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
+import { unitStartsScript } from '../../../../src/cluster/next-start/units.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
 import { planTaskLoss } from '../../../../src/operations/upgrade/task-loss.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
@@ -125,6 +126,20 @@ describe('the plan', () => {
 
   test("also names those that only the agent's host shows", async () => {
     await expect(plan(clusterWith([task('job', { isDocker: true })]))).rejects.toThrow('lack the containerizer docker')
+  })
+
+  test('names an agent that could not be asked, with or without tasks that are known to end', async () => {
+    const fake = clusterWith([task('job', { isDocker: true })])
+    const { host } = fake.node('a1')
+    const { run } = host
+    vi.spyOn(host, 'run').mockImplementation(async (script, options) =>
+      script === unitStartsScript ? { exit: 1, stdout: '', stderr: 'Connection timed out' } : run(script, options),
+    )
+
+    expect((await plan(fake)).summary).toEqual({ title: 'Tasks may end on a1, which could not be asked', lines: [] })
+    fake.frameworks.push({ id: 'F2', name: 'cron', roles: [], connected: true, checkpoint: false, tasks: [task('t')] })
+    const { summary } = await plan({ ...fake, ctx: { ...fake.ctx, cache: new Map() } }, { plan: true })
+    expect(summary?.lines.at(-1)).toBe('More may end on a1, which could not be asked')
   })
 
   test('for a hung agent alone needs the acceptance too, if Mesos has a leader to ask', async () => {
