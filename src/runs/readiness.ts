@@ -1,13 +1,14 @@
 // Answers "could this plan start now?" by asking its first checks once. Changes nothing.
 
 import { errorMessage, findErrorSuggestion, refusedError } from '../base/errors.ts'
-import { type Suggestion, uniqueSuggestions } from '../base/text/suggestion.ts'
+import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findNewestBackup } from '../cluster/discovery/newest-backup.ts'
 import { describeLockHolder, findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import type { RunState } from '../engine/state.ts'
+import { getOpenRisks } from '../operations/upgrade/risks.ts'
 import { getCheckTraits } from '../plan/check-traits.ts'
 import type { Check } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
@@ -78,7 +79,12 @@ export async function findBlockers(plan: DcosPlan, ctx: ClusterContext, endsRun?
       ? []
       : { id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) }
   })
-  return (await Promise.all(blockers)).flat()
+  const openRisks = [...getOpenRisks(ctx)].map(name => ({
+    id: 'risk',
+    says: `The risk ${name} is not accepted.`,
+    remedy: suggest`read the plan, then accept it:  --accept ${name} --reason '…'`,
+  }))
+  return [...(await Promise.all(blockers)).flat(), ...openRisks]
 }
 
 /** @param subject such as `the upgrade` */

@@ -28,7 +28,7 @@ import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { addNotes, changeNote, lossNote, stopNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { assertAllRegistered, withVersions } from '../nodes/plan-restart.ts'
-import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { createRiskAcceptanceChecker, getOpenRisks } from '../upgrade/risks.ts'
 import { addSkippedAgentsNote } from '../upgrade/skipped-agents.ts'
 import { planTaskLoss } from '../upgrade/task-loss.ts'
 import { fetchWorkloads } from './fetch-workloads.ts'
@@ -116,6 +116,7 @@ export async function planDcosMaintenance(
       description: 'There is only one master: meanwhile, the cluster has none.',
     })
   const openRisks = isOnlyShown(flags) ? risks.filter(({ name }) => !flags.accept?.includes(name)) : []
+  for (const { name } of openRisks) getOpenRisks(ctx).add(name)
 
   const plan = buildDcosMaintenancePlan(work, {
     cluster: file.cluster,

@@ -2,6 +2,7 @@
 
 import { refusedError, toAcceptFlag } from '../../base/errors.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { oncePerContext } from '../../cluster/context/cache.ts'
 import { classifyUpgradePath, findIntermediateReleases } from '../../cluster/dcos/upgrade-paths.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 
@@ -11,6 +12,9 @@ export interface AcceptRiskFlagValues {
   /** Risks that were already accepted in a saved plan, with their reasons. */
   readonly accepted?: readonly AcceptedRisk[] | undefined
 }
+
+/** The risks that a plan which is only shown has left unaccepted. Without `--plan`, the command is refused for them. */
+export const getOpenRisks = oncePerContext(() => new Set<string>())
 
 /**
  * Returns the operator's acceptance of the risk `riskName`.

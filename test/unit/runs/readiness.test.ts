@@ -5,6 +5,8 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { getSuggestedArgs } from '../../../src/base/text/suggestion.ts'
 import * as lock from '../../../src/cluster/lock/lock-holder.ts'
 import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
+import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
+import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { listChecks } from '../../../src/plan/types.ts'
 import { describePlanReadiness, findBlockers, refuseIfStepsCannotWork } from '../../../src/runs/readiness.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
@@ -75,4 +77,24 @@ test('a paused run is in the way of a change, but not of the one that ends it', 
   expect(await findBlockers(plan, fake.ctx)).toMatchObject([{ id: 'lock' }])
   expect(await findBlockers(plan, fake.ctx, 'r1')).toEqual([])
   expect(await findBlockers({ ...plan, lock: 'reading' }, fake.ctx)).toEqual([])
+})
+
+test.each<[string, (fake: FakeContext, flags: object) => Promise<DcosPlan>]>([
+  ['restart', ({ ctx }, flags) => planNodeRestart(ctx, { names: ['a1'], reason: 'r', ...flags }, 'ann')],
+  [
+    'maintenance',
+    ({ ctx }, flags) =>
+      getRolloutStrategy(ctx).planMaintenance(ctx, { names: ['a1'], reboot: 'always', reason: 'r', ...flags }, 'ann'),
+  ],
+])('a %s that would be refused for a risk does not say that it can start', async (_, plan) => {
+  const show = async (flags: object) => {
+    const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+    const tasks = [{ id: 'job', slave_id: fake.agent('a1').id, state: 'TASK_RUNNING' }]
+    fake.frameworks.push({ id: 'F', name: 'batch', roles: [], connected: true, checkpoint: false, tasks })
+    return describePlanReadiness(await plan(fake, flags), fake.ctx)
+  }
+
+  await expect(show({})).rejects.toMatchObject({ exitCode: 10 })
+  expect(await show({ plan: true })).toMatch(/^No, .*The risk task-loss is not accepted.*--accept task-loss --reason/s)
+  expect(await show({ plan: true, accept: ['task-loss'] })).toMatch(/^Yes, /)
 })

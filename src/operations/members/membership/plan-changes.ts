@@ -22,7 +22,7 @@ import { listNames } from '../../../plan/facts/server-list.ts'
 import { changeNote, getNoteText, lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { describeListEdits, formatHost, hasGroups, listVoters } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { createRiskAcceptanceChecker } from '../../upgrade/risks.ts'
+import { createRiskAcceptanceChecker, getOpenRisks } from '../../upgrade/risks.ts'
 import { prepareClusterFileEdits } from '../cluster-file.ts'
 import { assertEditsAreSafe, describeEditedSettings } from '../edited-settings.ts'
 import { describeRoles } from '../order.ts'
@@ -95,6 +95,7 @@ export async function planChanges(
     },
   )
   const requireAccepted = createRiskAcceptanceChecker(flags, operatorName)
+  for (const { name } of risks) if (isOnlyShown(flags) && !flags.accept?.includes(name)) getOpenRisks(ctx).add(name)
   const standaloneNode = getEnsembleMember(ctx, donor).id === undefined ? donor : undefined
   const rolloutOptions = {
     cluster: ctx.file.cluster,

@@ -18,6 +18,7 @@ import {
 import { identifyMachine } from '../../../../../src/operations/members/membership/new-machine.ts'
 import { type MembershipRequest, planMembershipChange } from '../../../../../src/operations/members/membership/plan.ts'
 import { planEditedList } from '../../../../../src/operations/members/membership/plan-edited-list.ts'
+import { getOpenRisks } from '../../../../../src/operations/upgrade/risks.ts'
 import type { Check } from '../../../../../src/plan/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../../src/plan/dcos-plan.ts'
 import { gateChecks } from '../../../../../src/runs/checks.ts'
@@ -76,6 +77,15 @@ describe('a removal', () => {
     prints(2, 'ESTABLISHED', '0000000000000000FFFF0000090200C0\n090200C0\nB80D0120000000000000000001000000\n')
     await expect(plan({ remove: ['zk2'] })).rejects.toThrow('zk2 has clients on 192.0.2.9, 2001:db8::1.')
     expect((await plan({ remove: ['zk2'], accept: ['connected-clients'] })).accepted).toHaveLength(1)
+  })
+
+  test('that is only shown knows which acceptance its run would lack', async () => {
+    const { plan, member, ctx } = await ensemble(3)
+    member(2).process = undefined
+    await plan({ remove: ['zk2'], plan: true, accept: ['outage'] })
+    expect([...getOpenRisks(ctx)]).toEqual([])
+    await plan({ remove: ['zk2'], plan: true })
+    expect([...getOpenRisks(ctx)]).toEqual(['outage'])
   })
 
   test('needs an acceptance for an outage, and offers the old address of a dead server first', async () => {
