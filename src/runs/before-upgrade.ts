@@ -6,7 +6,7 @@ import type { CommandReport } from '../cli/base-command.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { planUpgrade } from '../operations/upgrade/plan.ts'
 import { taskLossRisk } from '../plan/facts/tasks.ts'
-import { type Blocker, describeReadiness, findBlockers } from './readiness.ts'
+import { askFirstChecks, type Blocker, describeReadiness } from './readiness.ts'
 
 interface Readiness {
   readonly ready: boolean
@@ -21,15 +21,20 @@ export async function reportWhetherUpgradeCanStart(
   scriptUrl: string | undefined,
 ): Promise<CommandReport<Readiness>> {
   const flags = { scriptUrl, accept: ['undocumented-path', 'single-master-outage', taskLossRisk], reason: 'only asked' }
-  const { obstacles, toAccept } = await planUpgrade(ctx, flags, 'nobody').then(
+  const {
+    blockers: obstacles,
+    warnings,
+    toAccept,
+  } = await planUpgrade(ctx, flags, 'nobody').then(
     async upgradePlan => ({
-      obstacles: await findBlockers(upgradePlan, ctx),
+      ...(await askFirstChecks(upgradePlan, ctx)),
       toAccept: upgradePlan.accepted.map(({ what }) => what),
     }),
     (error: unknown) => {
       if (![DcosctlError, OperationError, AggregateError].some(errorClass => error instanceof errorClass)) throw error
       return {
-        obstacles: [{ id: 'plan', says: errorMessage(error), remedy: findErrorSuggestion(error) ?? null }],
+        warnings: [],
+        blockers: [{ id: 'plan', says: errorMessage(error), remedy: findErrorSuggestion(error) ?? null }],
         toAccept: [],
       }
     },
@@ -42,7 +47,7 @@ export async function reportWhetherUpgradeCanStart(
   const notReadyText = `${ctx.file.cluster.name} is not ready for an upgrade.`
   return {
     text: [
-      describeReadiness('the upgrade', obstacles),
+      describeReadiness('the upgrade', { blockers: obstacles, warnings }),
       ...toAccept.map(riskName => suggest`You will have to accept a risk:  --accept ${riskName}`),
     ].join('\n'),
     json: { ready: isReady, obstacles, toAccept },

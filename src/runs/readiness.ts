@@ -2,7 +2,7 @@
 
 import { errorMessage, findErrorSuggestion, refusedError } from '../base/errors.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
-import { formatBulletPoints } from '../base/text/wrap.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findNewestBackup } from '../cluster/discovery/newest-backup.ts'
 import { describeLockHolder, findLockHolder } from '../cluster/lock/lock-holder.ts'
@@ -21,6 +21,12 @@ export interface Blocker {
   readonly id: string
   readonly says: string
   readonly remedy: Suggestion | null
+}
+
+interface FirstAnswers {
+  readonly blockers: readonly Blocker[]
+  /** Of the checks that pass. */
+  readonly warnings: readonly string[]
 }
 
 /** It is long because, before an upgrade, every node downloads the script. */
@@ -56,7 +62,7 @@ async function askLock({ lock }: DcosPlan, ctx: ClusterContext, endsRun: string 
 }
 
 /** Before an upgrade, it also asks about running steps and the store. Whether that is writable takes a write to know. */
-export async function findBlockers(plan: DcosPlan, ctx: ClusterContext, endsRun?: string): Promise<readonly Blocker[]> {
+export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRun?: string): Promise<FirstAnswers> {
   const command = plan.madeFrom?.command
   const questions = listFirstGates(plan).map(({ check, title }): Question => [check.ask, title, askCheck(check, ctx)])
   if (plan.lock !== 'none') questions.push(['lock', 'No other run holds the lock', askLock(plan, ctx, endsRun)])
@@ -68,38 +74,41 @@ export async function findBlockers(plan: DcosPlan, ctx: ClusterContext, endsRun?
     ])
   if (command === 'upgrade' || command === 'upgrade-ensemble')
     questions.push(['store', 'The store can be read', findNewestBackup(ctx).then(() => ({ well: true, saw: '' }))])
-  const blockers = questions.map(async ([id, title, answer]) => {
-    const { well, saw, remedy } = await answer.catch(error => ({
-      well: false,
-      saw: errorMessage(error),
-      remedy: findErrorSuggestion(error),
-    }))
+  const toFailure = (error: unknown): Answer => {
+    const remedy = findErrorSuggestion(error)
+    return { well: false, saw: errorMessage(error), ...(remedy && { remedy }) }
+  }
+  const answers = await Promise.all(
+    questions.map(async ([id, title, answer]) => ({ id, title, ...(await answer.catch(toFailure)) })),
+  )
+  const blockers = answers.flatMap(({ id, title, well, saw, remedy }) =>
     // An override only makes sense during a run.
-    return well
-      ? []
-      : { id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) }
-  })
+    well ? [] : { id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) },
+  )
   const openRisks = [...getOpenRisks(ctx)].map(name => ({
     id: 'risk',
     says: `The risk ${name} is not accepted.`,
     remedy: suggest`read the plan, then accept it:  --accept ${name} --reason '…'`,
   }))
-  return [...(await Promise.all(blockers)).flat(), ...openRisks]
+  const warnings = answers.flatMap(({ well, warning }) => (well && warning) || [])
+  return { blockers: [...blockers, ...openRisks], warnings: [...new Set(warnings)] }
 }
 
 /** @param subject such as `the upgrade` */
-export const describeReadiness = (subject: string, blockers: readonly Blocker[]): string =>
-  blockers.length === 0
-    ? `Yes, ${subject} can start: its first checks pass now.`
-    : [`No, ${subject} can't start now:`, ...formatBulletPoints(blockers.map(({ says }) => says))].join('\n')
+export const describeReadiness = (subject: string, { blockers, warnings }: FirstAnswers): string =>
+  [
+    blockers.length === 0 ? `Yes, ${subject} can start: its first checks pass now.` : `No, ${subject} can't start now:`,
+    ...formatBulletPoints(blockers.map(({ says }) => says)),
+    ...warnings.flatMap(warning => wrapText(`Warning: ${warning.replace(/\.?$/, '.')}`, defaultWrapColumns)),
+  ].join('\n')
 
 /** Returns what stands at the top of a plan that is only shown. */
 export async function describePlanReadiness(plan: DcosPlan, ctx: ClusterContext, endsRun?: string): Promise<string> {
-  const blockers = await findBlockers(plan, ctx, endsRun)
-  const remedies = uniqueSuggestions(blockers.flatMap(({ remedy }) => remedy ?? []))
+  const answers = await askFirstChecks(plan, ctx, endsRun)
+  const remedies = uniqueSuggestions(answers.blockers.flatMap(({ remedy }) => remedy ?? []))
   const subject = plan.madeFrom?.command.startsWith('upgrade') ? 'the upgrade' : 'this'
   return [
-    describeReadiness(subject, blockers),
+    describeReadiness(subject, answers),
     ...(remedies.length > 0 ? ['Try this:', ...formatBulletPoints(remedies)] : []),
   ].join('\n')
 }

@@ -8,12 +8,15 @@ import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
 import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { listChecks } from '../../../src/plan/types.ts'
-import { describePlanReadiness, findBlockers, refuseIfStepsCannotWork } from '../../../src/runs/readiness.ts'
+import { gateChecks } from '../../../src/runs/checks.ts'
+import { askFirstChecks, describePlanReadiness, refuseIfStepsCannotWork } from '../../../src/runs/readiness.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 
 beforeEach(() => void vi.spyOn(lock, 'findLockHolder').mockResolvedValue(undefined))
 afterEach(() => void vi.restoreAllMocks())
+
+const findBlockers = async (...args: Parameters<typeof askFirstChecks>) => (await askFirstChecks(...args)).blockers
 
 const maintain = ({ ctx }: FakeContext, name = 'a1') =>
   getRolloutStrategy(ctx).planMaintenance(
@@ -97,4 +100,16 @@ test.each<[string, (fake: FakeContext, flags: object) => Promise<DcosPlan>]>([
   await expect(show({})).rejects.toMatchObject({ exitCode: 10 })
   expect(await show({ plan: true })).toMatch(/^No, .*The risk task-loss is not accepted.*--accept task-loss --reason/s)
   expect(await show({ plan: true, accept: ['task-loss'] })).toMatch(/^Yes, /)
+})
+
+test('the warning of a check that passes stands below the answer', async () => {
+  const fake = fakeContext()
+  const warning = `${'word '.repeat(15)}end`
+  vi.spyOn(gateChecks, 'can-drain').mockResolvedValue({ well: true, saw: '', wanted: '', warning })
+
+  expect((await describePlanReadiness(await drain(fake), fake.ctx)).split('\n')).toEqual([
+    'Yes, this can start: its first checks pass now.',
+    `Warning:${' word'.repeat(14)}`,
+    'word end.',
+  ])
 })

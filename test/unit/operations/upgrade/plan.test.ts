@@ -1,10 +1,11 @@
 // Making the plan of an upgrade: the script is read and judged before anything is planned.
 import { createHash } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { openObjectSource } from '../../../../src/backup/objects/open-and-decode.ts'
 import { planUpgrade, type UpgradeFlags } from '../../../../src/operations/upgrade/plan.ts'
 import { reportWhetherUpgradeCanStart } from '../../../../src/runs/before-upgrade.ts'
+import { gateChecks } from '../../../../src/runs/checks.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -186,4 +187,13 @@ test('with masters on two versions, the way back is the last backup that has onl
   expect((await readWayBack())?.[1]).toBe(
     `This run's first backup will hold two versions. To go back to 2.1.1, use backup ${earlier}.`,
   )
+})
+
+test('asked before an upgrade, the answer has the warnings of the checks that pass', async () => {
+  const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  fake.node('m1').script = scriptFor('2.1.1', '2.2.1')
+  vi.spyOn(gateChecks, 'hosts-ready').mockResolvedValue({ well: true, saw: '', wanted: '', warning: 'a9 not checked' })
+  onTestFinished(() => void vi.restoreAllMocks())
+
+  expect((await reportWhetherUpgradeCanStart(fake.ctx, url)).text).toMatch(/\nWarning: a9 not checked\.$/)
 })
