@@ -80,7 +80,7 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
         ...(sortedMasters.length > 0 ? buildMasterOrderNotes(sortedMasters, allMasters.length === 1, 'restarted') : []),
         sortedAgents.length > 0 &&
           stopNote(
-            `${tasks.ending.length === 0 ? 'The' : 'All other'} tasks keep running while the agent below them restarts.`,
+            `${tasks.ending.length === 0 && !tasks.unasked?.length ? 'The' : 'All other'} tasks keep running while the agent below them restarts.`,
           ),
         ...buildDeactivatedAgentNotes(sortedAgents, 'restarted'),
         ...buildMaintenanceNotes(options.agentsInMaintenance),

@@ -71,11 +71,7 @@ async function chooseAgentInOrder(
   const { nextNode, obstacle } = await pickAgent(rolling, { candidates, underWay, nodesInMaintenance, down, busy }, ctx)
   if (!nextNode) return { wait: 'no node is waiting' }
   // Finishing or restarting an agent that is down takes nothing away, however many others are.
-  if (
-    down.has(nextNode) &&
-    !busy.has(nextNode) &&
-    (hasStep(rolling, 'restart-node') || listBegun?.().includes(nextNode))
-  )
+  if (down.has(nextNode) && (hasStep(rolling, 'restart-node') || listBegun?.().includes(nextNode)))
     return { start: nextNode, reason: 'down already' }
   const longAbsentAgents = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !droppedNodes?.has(node))
   if (longAbsentAgents.length > 0)

@@ -114,6 +114,21 @@ export interface RunOutcomeJson {
   readonly hosts?: readonly HostChange[]
   /** Steps that have failed without stopping the run. */
   readonly warnings?: readonly FailedOptionalStep[]
+  /** What checks have passed with, such as a question that got no answer. */
+  readonly checkWarnings?: readonly CheckWarning[]
+}
+
+interface CheckWarning {
+  readonly part: string
+  readonly warning: string
+}
+
+/** Lists each warning once, with the last gate that has it. */
+function listCheckWarnings({ gates }: RunState): readonly CheckWarning[] {
+  const warnings = [...gates].flatMap(([part, { verdict }]) =>
+    verdict?.warning ? [[verdict.warning, part] as const] : [],
+  )
+  return [...new Map(warnings)].map(([warning, part]) => ({ part, warning }))
 }
 
 const wrapProse = (line: Suggestion): readonly string[] =>
@@ -148,6 +163,7 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
   const secondBackupName = findBackupAfterMasterUpgrade(state)
   const runWarnings = collectRunWarnings(state)
   const hostChanges = listHostChanges(state)
+  const checkWarnings = listCheckWarnings(state)
   const reportLines = [
     `${state.plan.title}: ${outcome.run}. Run ${runName}.`,
     ...(swapOutcomeText?.split('\n') ?? []),
@@ -187,6 +203,7 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
       ...(hostChanges.length > 0 && { hosts: hostChanges }),
       ...(secondBackupName !== undefined && { secondBackup: secondBackupName }),
       ...(runWarnings.warnings.length > 0 && { warnings: runWarnings.warnings }),
+      ...(checkWarnings.length > 0 && { checkWarnings }),
     },
     error,
   }

@@ -12,6 +12,7 @@ import { type GateCheck, mayRepairNode } from './checker.ts'
 import { mergeFailures } from './every-node.ts'
 import { checkMembersHaveSameData } from './members-agree.ts'
 import { registrarRecoveredCheck } from './mesos-masters.ts'
+import { findNodeOutage } from './service-answers.ts'
 import { exhibitorAllServingCheck, zookeeperQuorumCheck } from './zookeeper-quorum.ts'
 
 /**
@@ -26,6 +27,8 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   run,
 ) => {
   const wanted = 'all other masters healthy'
+  if (isRetry && run && (await findNodeOutage(ctx, node)) === 'whole')
+    return { well: true, saw: `${node} is down, and has to come back first`, wanted }
   const quorumSize = getQuorumSize(others.length + 1)
   if (others.length > 0 && others.length < quorumSize) {
     return {

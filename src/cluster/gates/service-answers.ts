@@ -5,7 +5,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { NodeTimeoutError, PortClosedError } from '../../clients/ssh/errors.ts'
 import type { NodeService } from '../../plan/actions/node.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import { AwaitingQuorumError, fetchZookeeperState, ZookeeperDownError } from '../discovery/zookeeper-server.ts'
 import type { GateCheck } from './checker.ts'
 
@@ -41,4 +41,16 @@ export async function explainNoAnswer(
       return errorMessage(error)
     throw error
   }
+}
+
+/**
+ * Says how much of a node is down already. After a `whole` outage, its stop takes nothing away; the only master is in one
+ * as soon as any service is. A node that can't be reached may be up.
+ */
+export async function findNodeOutage(ctx: ClusterContext, node: NodeName): Promise<'whole' | 'partial' | 'none'> {
+  const masters = listMasterNames(ctx)
+  const services = masters.includes(node) ? (['zookeeper', 'mesos', 'marathon'] as const) : (['agent'] as const)
+  const reasons = await Promise.all(services.map(service => explainNoAnswer(ctx, node, service).catch(() => undefined)))
+  if (reasons.every(reason => reason === undefined)) return 'none'
+  return masters.length === 1 || !reasons.includes(undefined) ? 'whole' : 'partial'
 }

@@ -15,7 +15,7 @@ import { checkNodesPassDcosChecks } from '../../cluster/gates/dcos-checks.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
 import { checkHosts } from '../../cluster/gates/hosts-ready.ts'
 import { type ClusterCheck, clusterGateChecks } from '../../cluster/gates/index.ts'
-import { explainNoAnswer } from '../../cluster/gates/service-answers.ts'
+import { findNodeOutage } from '../../cluster/gates/service-answers.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
@@ -136,16 +136,6 @@ const conditions: Readonly<Record<string, Condition>> = {
   },
 }
 
-/** A node that can't be reached may be up. */
-async function isNodeDown(ctx: ClusterContext, node: NodeName): Promise<boolean> {
-  const masters = listMasterNames(ctx)
-  const ofMaster =
-    masters.length === 1 ? (['zookeeper', 'mesos', 'marathon'] as const) : (['zookeeper', 'mesos'] as const)
-  const services = masters.includes(node) ? ofMaster : (['agent'] as const)
-  const reasons = await Promise.all(services.map(service => explainNoAnswer(ctx, node, service).catch(() => undefined)))
-  return reasons.some(reason => reason !== undefined)
-}
-
 /** After a failure, no lane is satisfied with an older answer. */
 const getMemory = oncePerContext(() => ({ hasFailed: false }))
 
@@ -158,8 +148,8 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
   isRetry,
   run = noRun,
 ) => {
-  const isOwnNodeDown = node !== undefined && (await isNodeDown(ctx, node))
-  if (isRetry && isOwnNodeDown) return { well: true, saw: `${node} is down, and has to come back first`, wanted }
+  const outage = node === undefined ? 'none' : await findNodeOutage(ctx, node)
+  if (isRetry && outage === 'whole') return { well: true, saw: `${node} is down, and has to come back first`, wanted }
   const memory = getMemory(ctx)
   const isAgentsTurn = node !== undefined && !listMasterNames(ctx).includes(node)
   const question: Question = {
@@ -169,7 +159,7 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
     run,
     node,
     repairedNode: isRetry || isRepair ? node : undefined,
-    isDown: isOwnNodeDown,
+    isDown: outage !== 'none',
     maxAgeMs: isAgentsTurn ? (memory.hasFailed ? 1000 : maxSharedAgeMs) : 0,
   }
   const answers = await Promise.all(
@@ -209,7 +199,8 @@ export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async (
     ...(installsDcos(run) ? [checkHosts(ctx, [node])] : []),
   ])
   const failure = mergeFailures(verdicts, wanted)
-  if (failure) return (await isNodeDown(ctx, node)) ? { well: true, saw: 'it is down already', wanted } : failure
+  if (failure)
+    return (await findNodeOutage(ctx, node)) === 'whole' ? { well: true, saw: 'it is down already', wanted } : failure
   const warning = verdicts.flatMap(verdict => verdict.warning ?? []).join('; ')
   return { well: true, saw: 'its checks pass', wanted, ...(warning && { warning }) }
 }

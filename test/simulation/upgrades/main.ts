@@ -1,31 +1,12 @@
 // Plays seeds: `node test/simulation/upgrades/main.ts 1-300` lists those that fail, and a single seed prints all that happens in it.
 import { writeSync } from 'node:fs'
-import { registerHooks } from 'node:module'
-import { installVirtualDisk } from './virtual-disk.ts'
-import { installVirtualTime } from './virtual-time.ts'
+import { installVirtualMachine } from './install.ts'
 
 const [, first, last] = /^(\d+)(?:-(\d+))?$/.exec(process.argv[2] ?? '') ?? []
 if (first === undefined) throw new Error('usage: node test/simulation/upgrades/main.ts SEED|FIRST-LAST')
 
-const standIns = [
-  {
-    importer: /\/src\/(runs\/start|runs\/resume|runs\/relock|health\/status-parts)\.ts$/,
-    module: /\/lock\/(acquire|zookeeper-and-disks|lock-holder|session)\.ts$/,
-    file: 'fake-lock.ts',
-  },
-  { importer: /\/src\/engine\/journal-file\.ts$/, module: /\/journal\.ts$/, file: 'cached-journal.ts' },
-]
-registerHooks({
-  resolve(specifier, context, next) {
-    const found = standIns.find(
-      ({ importer, module }) => importer.test(context.parentURL ?? '') && module.test(specifier),
-    )
-    return next(found ? new URL(found.file, import.meta.url).href : specifier, context)
-  },
-})
 const { simulate } = await import('./simulation.ts')
-installVirtualTime()
-installVirtualDisk()
+installVirtualMachine()
 
 // Thousands of expected errors are thrown.
 if (last !== undefined) Error.stackTraceLimit = 0

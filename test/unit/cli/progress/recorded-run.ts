@@ -208,6 +208,7 @@ function resumeAndFinish(it: Recording): void {
   it.gate('after/one-version', '2.2.1 on 7 nodes')
   it.gate('after/as-before', '4 agents, 12 apps as before')
   it.gate('after/tasks-kept', '30 still running')
+  it.gate('after/still-healthy', 'nothing is lost')
   it.emit({ event: 'run-finished' })
 }
 

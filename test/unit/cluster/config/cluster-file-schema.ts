@@ -124,9 +124,11 @@ const descriptions: Readonly<Record<string, string>> = {
   'upgrade.agents.zoneBy.attribute': 'The name of that attribute, such as rack.',
   'upgrade.frameworks':
     'Whether the tasks of a framework have to come back, such as `kafka: must-return` or `spark: may-end`. If a framework is not listed, only its tasks with a reservation or a volume must return.',
-  hooks: 'Commands that the control host runs around each node that a rollout takes down.',
+  hooks: 'Commands that the control host runs during a rollout.',
   'hooks.beforeNode': 'Runs before a node is taken out of service.',
   'hooks.afterNode': 'Runs once the node serves again.',
+  'hooks.check':
+    'DC/OS: runs before each node stops, and all through the soak. Unless it exits with 0, the run pauses.',
   'hooks.timeLimit': 'How long a hook may take before it is ended, and the run pauses.',
   'patience.reboot': 'How long a host may take to reboot.',
   patience: 'Time limits of checks.',

@@ -274,9 +274,13 @@ describe('afterwards', () => {
     ['has 4 ranges of CockroachDB without enough copies', { hostSays: ['iam=4'] }, true],
     ['does not list m2 as a member of etcd', { etcd: { exit: 0, stdout: members } }, true],
   ])('the run waits while a master %s', async (saw, m1, passesWithoutM2) => {
-    const ask = (...masters: string[]) => verdictOf(cluster({ m1 }), { ask: 'databases-healthy', masters })
+    const all = JSON.stringify({ members: [11, 12, 13].map(host => ({ name: `etcd-127.0.0.${host}` })) })
+    const healthy = { hostSays: ['iam=0'], etcd: { exit: 0, stdout: all } }
+    const fake = cluster({ m1: { ...healthy, ...m1 }, m2: healthy, m3: healthy })
+    const ask = (...masters: string[]) => verdictOf(fake, { ask: 'databases-healthy', masters })
 
     expect(await ask('m1', 'm2', 'm3')).toMatchObject({ well: false, saw: `m1 ${saw}` })
+    Object.assign(fake.node('m2'), { hostSays: [] })
     expect(await ask('m1', 'm3')).toMatchObject({ well: passesWithoutM2 })
   })
 
@@ -287,9 +291,16 @@ describe('afterwards', () => {
     ['iam=4', 'iam=no-copies', true],
     ['iam=0', 'iam=0', true],
   ])('with %s on m1 and %s on m2, the others can do without m2: %s', async (onM1, onM2, well) => {
-    const fake = cluster({ m1: { hostSays: [onM1] }, m2: { hostSays: [onM2] } })
+    const fake = cluster({ m1: { hostSays: [onM1] }, m2: { hostSays: [onM2] }, m3: { hostSays: ['iam=0'] } })
 
     expect(await verdictOf(fake, { ask: 'databases-healthy', masters: ['m1', 'm3'] })).toMatchObject({ well })
+  })
+
+  test('while an upgrade brings the databases, the masters that lack them are not missed', async () => {
+    const alone = JSON.stringify({ members: [{ name: 'etcd-127.0.0.11' }] })
+    const fake = cluster({ m1: { hostSays: ['iam=20'], etcd: { exit: 0, stdout: alone } } })
+
+    expect(await verdictOf(fake, { ask: 'databases-healthy', masters: fake.masters })).toMatchObject({ well: true })
   })
 
   test('an agent is back when Mesos lists its new id, and no longer its old one', async () => {
