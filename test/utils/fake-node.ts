@@ -19,6 +19,7 @@ import { agentIdScript } from '../../src/cluster/dcos/agent-id.ts'
 import { runDcosChecksScript } from '../../src/cluster/dcos/check-runner.ts'
 import { detectOptionalMasterComponentsScript } from '../../src/cluster/dcos/components.ts'
 import { allHostFactsScript, hostFactsForUpgradeScript } from '../../src/cluster/dcos/host-facts.ts'
+import { iamMembersScript } from '../../src/cluster/dcos/iam-members.ts'
 import { startDcosServicesCommand } from '../../src/cluster/dcos/interrupted-swap.ts'
 import { nodeInventoryScript } from '../../src/cluster/dcos/inventory.ts'
 import { nodeStatusScript } from '../../src/cluster/dcos/node.ts'
@@ -132,6 +133,8 @@ export interface FakeNode {
   roles: string
   /** What it has of DC/OS, as the script of a reinstallation prints it. */
   inventory: readonly string[]
+  /** What the script that lists CockroachDB's members prints; undefined: it does not answer. */
+  iamMembers?: string | undefined
   etcd: Pick<ScriptResult, 'exit' | 'stdout'>
   /** What the check runner prints, by kind. */
   checks: { 'node-poststart': string; cluster: string }
@@ -240,6 +243,7 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunS
   if (script === hostProbesScript) return said(answerProbes(cluster, node, options.args ?? []))
   if (script.includes('df -Pk')) return said(`${node.freeKib}\n`)
   if (script === nodeInventoryScript) return said(node.inventory.join('\n'))
+  if (script === iamMembersScript) return { ...said(node.iamMembers ?? ''), exit: node.iamMembers ? 0 : 7 }
   if (script === diagnoseEtcdScript) return { ...node.etcd, stderr: '' }
   if (script === detectOptionalMasterComponentsScript) return said(hasOf(node))
   if (script === masterElectionScript || script === agentElectionScript)

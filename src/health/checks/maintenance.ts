@@ -16,6 +16,7 @@ import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { getSuccessfulAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { defineMasterAndAgentHostCheck, defineMasterHostCheck } from '../host-checks.ts'
+import { withDeadIamMembers } from './dead-iam-members.ts'
 
 const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
 
@@ -86,18 +87,20 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       return supportedDistributions.includes(osReleaseId) ? undefined : osReleaseId
     },
   }),
-  defineMasterHostCheck({
-    id: 'iam-replicated',
-    title: 'IAM database: no copies are missing',
-    category: 'masters',
-    severity: 'error',
-    why: 'If a master goes down while copies are missing, nobody can log in.',
-    source: upgradeDocsUrl,
-    okText: 'no copies are missing',
-    wanted: 'no unavailable and no underreplicated ranges',
-    remedy: suggest`wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
-    findProblem: findIamReplicationProblem,
-  }),
+  withDeadIamMembers(
+    defineMasterHostCheck({
+      id: 'iam-replicated',
+      title: 'IAM database: no copies are missing',
+      category: 'masters',
+      severity: 'error',
+      why: 'If a master goes down while copies are missing, nobody can log in. A dead member that is not retired is a warning. A retired one is a note, if its last report fails the check of DC/OS.',
+      source: upgradeDocsUrl,
+      okText: 'no copies are missing',
+      wanted: 'no unavailable and no underreplicated ranges',
+      remedy: suggest`wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
+      findProblem: findIamReplicationProblem,
+    }),
+  ),
   defineMasterAndAgentHostCheck({
     id: 'no-automatic-updates',
     title: 'Nodes: automatic updates are off',
