@@ -50,14 +50,15 @@ interface MasterDetails {
    */
   readonly workingAgents: readonly AgentNameAddressAndId[]
   readonly marathon: ClusterFacts['marathon']
+  readonly hasCockroach: boolean
 }
 
 export function buildReinstallMasterPlan(
   options: ReinstallOptions,
-  { tls, workingAgents, marathon }: MasterDetails,
+  { tls, workingAgents, marathon, hasCockroach }: MasterDetails,
 ): DcosPlan {
   const { masters, installAction, timeouts } = options
-  const { node } = installAction
+  const { node, address } = installAction
   const otherMasterNames = masters.filter(candidate => candidate !== node)
   const otherMasterGates = [
     ...[
@@ -77,6 +78,12 @@ export function buildReinstallMasterPlan(
     ),
     mastersCanLeadGate(otherMasterNames, timeouts.cluster, node),
   ]
+  // CockroachDB replaces the copies of a lost member only once it calls it dead, so the gate waits for that too.
+  const retireParts = [
+    exhibitorAllServingGate(masters, { ...timeouts.master, steady: 0 }),
+    databasesReplicatedGate(masters, { ...timeouts.master, steady: 0 }),
+    step('retire', `Retire the old member of ${node}, if it has one`, { do: 'retire-iam-member', node, address }),
+  ]
   return buildPlan(
     options,
     stage(
@@ -86,6 +93,7 @@ export function buildReinstallMasterPlan(
     ),
     stage('preflight', `Check that the other masters can do without ${node}`, otherMasterGates),
     stage('install', 'Install DC/OS', [installStep(options)]),
+    stage('iam', 'Retire a dead member of CockroachDB', hasCockroach ? retireParts : []),
     stage('after', `Check that ${node} is a full member again`, [
       exhibitorAllServingGate(masters, timeouts.master),
       memberSyncedGate(`ZooKeeper on ${node} is in sync`, node, otherMasterNames, timeouts.master),

@@ -74,6 +74,8 @@ function listLines(action: Action): readonly Line[] {
       return action.lines.map(settingLine => `remove ${settingLine}`)
     case 'install-node':
       return [`script ${action.url} ${action.role}`, detail(`sha256 ${action.sha256}`)]
+    case 'retire-iam-member':
+      return [`only if it is dead, a new member has ${action.address}, and no copy is missing`]
     case 'save-master-data':
       return [action.kinds.join(', ')]
     case 'prepare-data-folders':

@@ -43,6 +43,7 @@ import { activateAgentHandler, deactivateAgentHandler, drainAgentHandler } from 
 import { markAgentGoneHandler } from '../operations/nodes/mark-agent-gone.ts'
 import { restoreExhibitorTlsHandler } from '../operations/nodes/reinstall/exhibitor-tls.ts'
 import { installNodeHandler } from '../operations/nodes/reinstall/install-node.ts'
+import { retireIamMemberHandler } from '../operations/nodes/reinstall/retire-iam-member.ts'
 import { restartNodeServicesHandler } from '../operations/nodes/restart-node-services.ts'
 import { saveMasterDataHandler } from '../operations/recover/master-data.ts'
 import { writeMasterListHandler } from '../operations/recover/master-list.ts'
@@ -126,6 +127,7 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'remove-settings': removeSettingsHandler,
   'install-node': withNodeFactsRecorded(installNodeHandler, ({ node }) => [node]),
   'restore-exhibitor-tls': restoreExhibitorTlsHandler,
+  'retire-iam-member': retireIamMemberHandler,
   'hold-master': holdMasterHandler,
   'release-services': releaseServicesHandler,
   'save-master-data': saveMasterDataHandler,

@@ -104,8 +104,11 @@ const saveNewPlanSuggestion = suggest`save a new plan, with this in place of --e
 export async function holdToExpectedPlan(plan: DcosPlan, expectedPlanPath: string): Promise<DcosPlan> {
   const expectedPlan = await readPlanFile(expectedPlanPath)
   assertSameCluster(expectedPlan, plan.cluster, saveNewPlanSuggestion)
-  const deviations = listDeviations(expectedPlan, plan)
-  if (deviations.length === 0) return limitZnodeDeletionsToSavedPlan(expectedPlan, plan)
+  // Up to 0.7.0 a reinstallation had no such step, so nobody has approved it.
+  const isReinstall = plan.runbook === 'reinstall-node'
+  const prunedPlan = isReinstall ? omitStepsNewerThanSavedPlan(expectedPlan, plan, [['retire-iam-member']]) : plan
+  const deviations = listDeviations(expectedPlan, prunedPlan)
+  if (deviations.length === 0) return limitZnodeDeletionsToSavedPlan(expectedPlan, prunedPlan)
   throw refusedError(
     [`The plan differs from the one in ${expectedPlanPath}:`, ...formatDifferences(deviations)],
     saveNewPlanSuggestion,

@@ -188,6 +188,7 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'stop-for-swap': { do: 'stop-for-swap', what: 'zookeeper', masters, backAfter: 9 },
   'swap-data': { do: 'swap-data', what: 'zookeeper', masters, backAfter: 9 },
   'start-after-swap': { do: 'start-after-swap', what: 'zookeeper', masters },
+  'retire-iam-member': { do: 'retire-iam-member', node: 'm1', address: '10.0.0.11' },
   'mark-agent-gone': {
     do: 'mark-agent-gone',
     id: '68f22737-S0',

@@ -65,6 +65,8 @@ export const nodeActionSchemas = [
     /** Set if the script was compared with a backup, because there are no masters to compare it with. */
     inRecovery: z.literal(true).exactOptional(),
   }),
+  /** Decommissions the dead members of CockroachDB at this master's address, if a new one has replaced them. */
+  z.strictObject({ do: z.literal('retire-iam-member'), node: nodeNameSchema, address: z.ipv4() }),
   /** Ends the agent's tasks, giving each at most `grace` seconds. Null means no limit. */
   z.strictObject({ do: z.literal('drain-agent'), ...agent, grace: z.number().nullable() }),
   /** Deactivates an agent: its tasks keep running, but no new ones start. */

@@ -568,6 +568,11 @@
   .source.object: string
   .source.sha256: string
   .source.store: string
+<action retire-iam-member>:
+  .: object
+  .address: string
+  .do: '"retire-iam-member"'
+  .node: string
 <action retire-server>:
   .: object
   .do: '"retire-server"'
@@ -1953,12 +1958,12 @@
     remove-leftover> | <action remove-named-backup> | <action remove-settings> | <action reset-cluster-id> | <action
     restart-calico> | <action restart-member> | <action restart-node> | <action restore-etcd-v2-keys> | <action
     restore-exhibitor-tls> | <action restore-iam> | <action restore-master-files> | <action restore-subtree> | <action
-    retire-server> | <action return-to-version> | <action run-command> | <action run-hook> | <action
-    run-install-command> | <action save-iam> | <action save-master-data> | <action scale-app> | <action serve-bundle> |
-    <action set-server-list> | <action sign-backup> | <action stage-archive> | <action start-after-swap> | <action
-    start-again> | <action start-beside> | <action stop-for-swap> | <action swap-data> | <action switch-programs> |
-    <action take-backup> | <action take-second-backup> | <action unreserve> | <action upgrade-node> | <action
-    write-master-list> | object
+    retire-iam-member> | <action retire-server> | <action return-to-version> | <action run-command> | <action run-hook>
+    | <action run-install-command> | <action save-iam> | <action save-master-data> | <action scale-app> | <action
+    serve-bundle> | <action set-server-list> | <action sign-backup> | <action stage-archive> | <action start-after-swap>
+    | <action start-again> | <action start-beside> | <action stop-for-swap> | <action swap-data> | <action
+    switch-programs> | <action take-backup> | <action take-second-backup> | <action unreserve> | <action upgrade-node> |
+    <action write-master-list> | object
   .action.do: string
   .id: string
   .isHook: boolean

@@ -72,6 +72,14 @@ describe('with a real CockroachDB', unless(labUnavailable({ s3: false }) ?? data
 
     await site.loseAndReinstall('m2')
 
+    // The member that m3 was before the last test is dead too, and is not this run's to retire.
+    const listRetired = 'SELECT count(*) FROM crdb_internal.gossip_liveness WHERE decommissioning;'
+    expect(await runIamSql(site.lab, listRetired)).toBe('count\n1\n')
+    const advice = await type('check iam-replicated --fail-on warning', 3)
+    expect(advice).toContain('(10.77.0.13) is dead and not retired')
+    await type(/dcosctl (node exec .*--host=\S+)/.exec(advice)?.[1] ?? advice)
+    await expect.poll(() => type('check iam-replicated'), { timeout: 30_000 }).not.toContain('not retired')
+
     await kill('m3')
     await expect.poll(() => listIamUsers(site.lab, 'm2'), { timeout: 60_000 }).toHaveLength(253)
   })

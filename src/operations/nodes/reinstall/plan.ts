@@ -22,6 +22,7 @@ import { dcosInstallDir, oldInstallDir, parseInstallScriptCommit } from '../../.
 import { recoverSuggestion } from '../../../cluster/dcos/recovery-hold.ts'
 import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
 import { discoverMarathon } from '../../../cluster/discovery/discover.ts'
+import { fetchBasicHostFacts } from '../../../cluster/discovery/host-facts.ts'
 import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
 import { findUnreachableAgents } from '../../../cluster/discovery/unreachable-agents.ts'
 import { otherMastersHealthyCheck } from '../../../cluster/gates/other-masters-healthy.ts'
@@ -100,12 +101,14 @@ export async function planNodeReinstall(
     ...lacking.map(path => `What you put into ${path}. Other masters have it; see nodes/${node}.tar in a backup.`),
   )
   const needsTlsFiles = !inventory.hasTls && peers.some(peerInventory => peerInventory.hasTls)
+  const peerFacts = await Promise.all(otherMasters.map(master => fetchBasicHostFacts(ctx, master)))
   return buildReinstallMasterPlan(
     { ...reinstallOptions, lossLines: masterLossLines },
     {
       tls: needsTlsFiles ? await findExhibitorTlsFilesInBackup(ctx, node, ageIdentityFile) : undefined,
       workingAgents: (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active'),
       marathon: await discoverMarathon(ctx),
+      hasCockroach: peerFacts.some(({ iamRanges }) => iamRanges !== undefined),
     },
   )
 }

@@ -155,4 +155,28 @@ export const databaseMutations: readonly Mutation[] = [
     tests: ['test/unit/cli/restore-from-other-cluster.test.ts'],
     testTitle: 'nothing is written',
   },
+  {
+    name: 'iam/retire-only-dead',
+    rule: 'A member of CockroachDB is retired only if it is dead.',
+    file: 'src/operations/nodes/reinstall/retire-iam-member.ts',
+    find: "state !== 'dead'",
+    replace: 'false',
+    tests: ['test/unit/operations/nodes/iam-members.test.ts'],
+  },
+  {
+    name: 'iam/retire-only-replaced',
+    rule: 'It is retired only if a living member has its address.',
+    file: 'src/operations/nodes/reinstall/retire-iam-member.ts',
+    find: 'member.address === address &&',
+    replace: '',
+    tests: ['test/unit/operations/nodes/iam-members.test.ts'],
+  },
+  {
+    name: 'iam/retire-only-whole',
+    rule: 'It is retired only if the living members have every copy.',
+    file: 'src/operations/nodes/reinstall/retire-iam-member.ts',
+    find: 'if (!membership.isWhole)',
+    replace: 'if (false)',
+    tests: ['test/unit/operations/nodes/iam-members.test.ts'],
+  },
 ]

@@ -1,5 +1,7 @@
 // Reinstalling a node: what the plan says, what is refused, what the step finds, and what its gates see.
 
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { pack } from 'tar-stream'
 import { describe, expect, test } from 'vitest'
 import { probeNodeScriptState } from '../../../../src/cluster/context/node-script.ts'
@@ -12,6 +14,7 @@ import { installNodeHandler } from '../../../../src/operations/nodes/reinstall/i
 import { planNodeReinstall, type ReinstallFlags } from '../../../../src/operations/nodes/reinstall/plan.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { buildRunReport } from '../../../../src/runs/report.ts'
+import { holdToExpectedPlan } from '../../../../src/runs/saved-plan.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { FakeNode } from '../../../utils/fake-node.ts'
@@ -66,6 +69,22 @@ describe('the plan', () => {
       '../../../fixtures/golden/reinstall, a wiped master, short.txt',
     )
     expect(partsOf(plan).slice(0, 2)).toMatchObject(Array(2).fill({ noOverride: expect.stringContaining('last copy') }))
+  })
+
+  test('of a master with CockroachDB retires a dead member, unless the expected plan lacks that step', async () => {
+    const plan = await planOf(cluster({ m1: { hostSays: ['iam=0'] } }), 'm2')
+    const olderPlan = await planOf(cluster(), 'm2')
+    const holdTo = async (expected: DcosPlan) => {
+      const path = join(scratch(), 'plan.json')
+      writeFileSync(path, JSON.stringify(expected))
+      return holdToExpectedPlan(plan, path)
+    }
+
+    await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot(
+      '../../../fixtures/golden/reinstall, with CockroachDB.txt',
+    )
+    expect(stepsOf(await holdTo(plan))).toEqual(['install-node', 'retire-iam-member'])
+    expect((await holdTo(olderPlan)).stages).toEqual(olderPlan.stages)
   })
 
   test('of a wiped agent names its volumes, and forgets its id last', async () => {
