@@ -6,6 +6,7 @@ import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/b
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import { toNoteFields } from '../src/plan/notes.ts'
+import { addRolloutGates, stillHealthyGate } from '../src/plan/rollout-gates.ts'
 import type { NodeName } from '../src/plan/types.ts'
 import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import { buildDrainAgentSteps, type DrainAgentsPlanOptions } from './drain.ts'
@@ -77,6 +78,7 @@ export function buildReinstallMasterPlan(
       timeouts.cluster,
     ),
     mastersCanLeadGate(otherMasterNames, timeouts.cluster, node),
+    restIsHealthyGate(options),
   ]
   // CockroachDB replaces the copies of a lost member only once it calls it dead, so the gate waits for that too.
   const retireParts = [
@@ -143,6 +145,7 @@ export function buildReinstallAgentPlan(
       ...mesosRegistryWritableGates(masters, timeouts.cluster),
       ...(idIfActive ? gatesIfActive : []),
       ...(drainOptions ? [canDrainGate(drainOptions.agents, timeouts.cluster)] : []),
+      restIsHealthyGate(options),
     ]),
     stage(
       'drain',
@@ -178,6 +181,11 @@ export function buildReinstallAgentPlan(
   )
 }
 
+const restIsHealthyGate = ({ installAction: { node }, timeouts }: ReinstallOptions) => ({
+  ...stillHealthyGate('still-healthy', timeouts.cluster, { node, isRepair: true }),
+  title: `The cluster is healthy, apart from ${node}`,
+})
+
 const installStep = ({ installAction }: ReinstallOptions) =>
   step('node', `Install DC/OS ${installAction.version} on ${installAction.node}`, installAction)
 
@@ -187,11 +195,14 @@ const healthyGate = ({ installAction, packages: digest, timeouts }: ReinstallOpt
 const buildPlan = (
   { cluster, installAction, lossLines, notes, accepted }: ReinstallOptions,
   ...stages: DcosPlan['stages']
-): DcosPlan => ({
-  ...resumablePlanFields('reinstall-node', cluster),
-  title: `Reinstall DC/OS ${installAction.version} on ${installAction.node} of ${cluster.name}`,
-  ...(lossLines.length > 0 && { summary: { title: `What ${installAction.node} does not get back`, lines: lossLines } }),
-  ...toNoteFields(notes),
-  accepted,
-  stages: nonEmptyStages(...stages),
-})
+): DcosPlan =>
+  addRolloutGates({
+    ...resumablePlanFields('reinstall-node', cluster),
+    title: `Reinstall DC/OS ${installAction.version} on ${installAction.node} of ${cluster.name}`,
+    ...(lossLines.length > 0 && {
+      summary: { title: `What ${installAction.node} does not get back`, lines: lossLines },
+    }),
+    ...toNoteFields(notes),
+    accepted,
+    stages: nonEmptyStages(...stages),
+  })

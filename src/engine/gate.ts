@@ -6,6 +6,7 @@ import type { ActionData, CheckData, CheckVerdict, Gate, PartId } from '../plan/
 import { type PollCountdown, startPollCountdown } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
+import { createFlapTracker } from './flapping.ts'
 import { dropGoneNodesThrottled } from './membership.ts'
 import { findGate, findStepAfterGate } from './plan-parts.ts'
 import type { EnginePorts, GateChecker, OverriddenCheck } from './ports.ts'
@@ -24,6 +25,7 @@ interface GatePoll {
   lastObserved?: string | undefined
   hasPassed?: boolean
   isOverridden?: true
+  trackFlaps?: ReturnType<typeof createFlapTracker>
 }
 
 /**
@@ -76,8 +78,11 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   if (!poll.hasPassed) driver.ports.lookingAt?.(gateId)
   const answer = driver.halted(gateId) ? undefined : await runCheck(driver, gate, countdown)
   if (!answer) return driver.halted(gateId)
-  const { unknown: _, ...fields } = answer
-  const verdict = answer.onlyWarns && countdown.isOver() ? { ...fields, well: true, warning: answer.saw } : answer
+  poll.trackFlaps ??= createFlapTracker(gate.patience.within * 1000)
+  const course = answer.mayFlap && poll.trackFlaps(answer.differences ?? [], driver.ports.clock.monotonic())
+  const { unknown: _, differences: _names, ...fields } = answer
+  const isOnlyWarning = (answer.onlyWarns || course === 'flapping') && countdown.isOver()
+  const verdict: CheckVerdict = isOnlyWarning ? { ...fields, well: true, warning: answer.saw } : answer
   const isFine = verdict.well || (gate.noOverride === undefined && isAccepted(verdict, driver.state))
   if (isFine && poll.hasPassed && !verdict.baseline && !(verdict.well && verdict.differences)) return undefined
   driver.emit({ event: 'gate-asked', part: gateId, verdict, secondsLeft: countdown.secondsLeft() })
@@ -94,7 +99,7 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   }
   if (verdict.saw !== poll.lastObserved) await driver.record({ event: 'gate-unwell', part: gateId, verdict })
   poll.lastObserved = verdict.saw
-  const isGateTimeUp = countdown.isOver()
+  const isGateTimeUp = countdown.isOver() && course !== 'new'
   // If a node has just been dropped, poll again: the answer may be different without it.
   const hasDroppedNode = await dropGoneNodesThrottled(driver, isGateTimeUp)
   return isGateTimeUp && !hasDroppedNode ? (driver.halted(gateId) ?? toGateStop(gate, verdict)) : undefined

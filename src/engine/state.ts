@@ -340,7 +340,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         break
       }
       case 'resolved':
-        if (event.as === 'done') stepEnded(event.part, 'in-place', `${event.by} says it is done: ${event.reason}`)
+        if (event.as === 'done') stepEnded(event.part, 'absent', `${event.by} says it is done: ${event.reason}`)
         else
           steps.set(event.part, {
             is: 'resolved-not-done',

@@ -41,7 +41,8 @@ export async function runStep(driver: RunDriver, step: Step): Promise<RunStopRea
   const { is: status } = getPartOrThrow(driver.state.steps, part)
   const newEvents = status === 'started' ? [] : [{ event: 'step-started', part } as const]
   if (probeResult.result === 'in-place') {
-    await driver.record(...newEvents, { event: 'step-finished', part, found: 'in-place', evidence: 'was done already' })
+    const found = status === 'not-started' ? 'in-place' : 'absent'
+    await driver.record(...newEvents, { event: 'step-finished', part, found, evidence: 'was done already' })
     return undefined
   }
   if (typeof probeResult.result === 'object' && status !== 'resolved-not-done')

@@ -24,7 +24,7 @@ const stoppingActions: ReadonlySet<string> = new Set<Action['do']>([
   'drain-agent',
 ])
 
-export const takesNodeDown = (part: PlanPart): boolean => part.kind === 'step' && stoppingActions.has(part.action.do)
+const takesNodeDown = (part: PlanPart): boolean => part.kind === 'step' && stoppingActions.has(part.action.do)
 
 export const isRolloutGateId = (partId: string): boolean => /(still-healthy|healthy-before-turn)$/.test(partId)
 
@@ -70,7 +70,8 @@ export function addRolloutGates<A extends ActionData, C extends CheckData>(
     }
   })
   // The checks of dcosctl's plans include those that were added, and a journal's plan has any check.
-  return { ...plan, stages } as Plan<A, C>
+  const guardedPlan: Plan = { ...plan, stages }
+  return guardedPlan as Plan<A, C>
 }
 
 function guardLanes(rolling: RollingPart, isRepair: true | undefined): RollingPart {

@@ -316,6 +316,8 @@ const verdictFieldsSchema = z.object({
   differences: z.array(z.string()).exactOptional(),
   /** Once the gate has passed, the run keeps it. Tasks are added to the earlier ones, and the rest replaces them. */
   baseline: rolloutBaselineSchema.exactOptional(),
+  /** Set if each difference has the gate's time limit to itself, since some keep coming and going. */
+  mayFlap: z.literal(true).exactOptional(),
   /** Set if the gate only waits: when its time is up, it passes with a warning. */
   onlyWarns: z.literal(true).exactOptional(),
   /** Once the gate has passed, the run keeps them until the node's lane is over. */

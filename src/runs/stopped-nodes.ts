@@ -37,8 +37,7 @@ const listNodesTakenDown = ({ plan, steps, rollings, dropped }: RunState): reado
       const action = step?.is !== 'not-started' && actionSchema.safeParse(storedAction).data
       if (!step || !action) return []
       // It had the new version before its turn.
-      if (action.do === 'upgrade-node')
-        return step.is === 'finished' && step.found === 'in-place' && step.attempt === 1 ? [] : action.node
+      if (action.do === 'upgrade-node') return step.is === 'finished' && step.found === 'in-place' ? [] : action.node
       // Until then, it has the installation that was to be replaced. The report says so.
       if (action.do === 'install-node') return step.is === 'finished' ? action.node : []
       if (action.do === 'restart-node') return action.service ? [] : action.node

@@ -14,22 +14,26 @@ import { fetchZookeeperState } from './zookeeper-server.ts'
 
 /**
  * Returns the services that each master leads.
- * @throws if a master can't be asked: the order of masters depends on all of them
+ * @param repairedMaster it may be down, and then leads nothing
+ * @throws if another master can't be asked: the order of masters depends on all of them
  */
 export async function findLeadersByMaster(
   ctx: ClusterContext,
+  repairedMaster?: NodeName,
 ): Promise<ReadonlyMap<NodeName, readonly ServiceWithLeader[]>> {
   const masterNames = listMasterNames(ctx)
   const marathonLeaderPromise = tryFetchMarathonLeaderAddress(ctx)
   const ledServicesPerMaster = await Promise.all(
     masterNames.map(async (masterName): Promise<readonly [NodeName, readonly ServiceWithLeader[]]> => {
+      const mayFail = <T>(answer: Promise<T>) =>
+        masterName === repairedMaster ? answer.catch(() => undefined) : answer
       const [zookeeperState, mesosHealth, marathonLeaderAddress] = await Promise.all([
-        fetchZookeeperState(ctx, masterName),
-        getMasterHealth(ctx, masterName),
+        mayFail(fetchZookeeperState(ctx, masterName)),
+        mayFail(getMasterHealth(ctx, masterName)),
         marathonLeaderPromise,
       ])
       const isMarathonLeader = marathonLeaderAddress === ctx.nodes.get(masterName)?.address
-      return [masterName, listServicesLedByMaster(zookeeperState.mode, mesosHealth.standing, isMarathonLeader)]
+      return [masterName, listServicesLedByMaster(zookeeperState?.mode, mesosHealth?.standing, isMarathonLeader)]
     }),
   )
   return new Map(ledServicesPerMaster)

@@ -20,6 +20,7 @@ interface Difference {
   readonly text: string
   /** For an override, if not the text. */
   readonly names?: readonly string[]
+  readonly isApp?: true
 }
 
 export const describeDeletedApp = (appId: string): string => `app ${appId} is gone`
@@ -63,7 +64,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
     const neededTasks = Math.min(baselineApp.running, instances)
     if (running - unhealthy >= Math.min(baselineApp.running - baselineApp.unhealthy, instances)) continue
     const text = `app ${id} ${running < neededTasks ? `runs ${running} of ${neededTasks}` : `has ${unhealthy} unhealthy tasks`}`
-    worse.push({ text, names: nameMissingTasks(currentApp) })
+    worse.push({ text, names: nameMissingTasks(currentApp), isApp: true })
   }
   if (worse.length + deletedAppIds.length === 0) {
     // A gate that follows scaling is that of one agent, and the end of the run has one more.
@@ -89,6 +90,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
     wanted: expectedText,
     remedy,
     differences,
+    ...(found.every(({ isApp }) => isApp) && { mayFlap: true }),
     ...(deletedAppIds.length > 0 && { deleted: deletedAppIds }),
   }
 }
@@ -125,5 +127,6 @@ export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, basel
     wanted: expectedText,
     remedy: suggest`fix or suspend these apps; or accept them as they are:  ${gateOverrideCommandTemplate}`,
     differences: degradedApps.flatMap(nameMissingTasks),
+    mayFlap: true,
   }
 }

@@ -5,13 +5,14 @@ import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from '../../clients/
 import type { ScriptResult } from '../../clients/ssh/host.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { getOrCreate } from '../context/cache.ts'
-import { createNodeServiceHttpClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import type { HostFacts } from '../dcos/host-facts.ts'
 import type { KeyValues } from '../dcos/key-values.ts'
 import { diagnoseEtcdScript } from '../dcos/programs.ts'
 import { buildJournalctlCommand, buildNodeLogsCommand, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
 import { surveyElection } from '../discovery/election-survey.ts'
 import { fetchBasicHostFacts } from '../discovery/host-facts.ts'
+import { fetchNodeVersion } from '../discovery/node.ts'
 import { parseFailingUnits } from '../host/unit-journal.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes, type NamedProblem } from './every-node.ts'
@@ -22,7 +23,18 @@ const iamProblems = {
   'no-copies': "has no copies of CockroachDB's data yet (those of a lost disk are replaced after five minutes)",
 }
 
-/** During an upgrade that brings a database, only the upgraded masters have it. */
+/** During an upgrade that brings a database, only the upgraded masters have it. Returns those that should, and don't. */
+async function findMastersThatLack(
+  ctx: ClusterContext,
+  masters: readonly NodeName[],
+  has: (master: NodeName) => boolean | undefined,
+): Promise<readonly NodeName[]> {
+  const [holders, lacking] = [masters.filter(master => has(master)), masters.filter(master => has(master) === false)]
+  if (holders.length === 0 || lacking.length === 0) return []
+  const versions = await Promise.all([...lacking, ...holders].map(master => fetchNodeVersion(ctx, master)))
+  return lacking.filter((_, index) => versions.includes(versions[index], lacking.length))
+}
+
 export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ masters: masterNames }, ctx) => {
   const iamByMaster = new Map<NodeName, Promise<HostFacts['iamRanges']>>()
   const etcdByMaster = new Map<NodeName, Promise<ScriptResult>>()
@@ -43,17 +55,23 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
         askIam(name).catch(() => undefined),
         isAsked ? askEtcd(name).catch(() => undefined) : undefined,
       ])
-      return { name, address, isAsked, iamRanges, hasEtcd: etcd !== undefined && etcd.stdout.trim() !== 'none' }
+      return { name, address, isAsked, iamRanges, hasEtcd: etcd && etcd.stdout.trim() !== 'none' }
     }),
   )
+  const getMaster = (node: NodeName) => masters.find(({ name }) => name === node)
+  const [lackingIam, lackingEtcd] = await Promise.all([
+    findMastersThatLack(ctx, masterNames, node => getMaster(node)?.iamRanges !== undefined),
+    findMastersThatLack(ctx, masterNames, node => getMaster(node)?.hasEtcd),
+  ])
   // The copies of an excluded master may be missing. But while its CockroachDB works, it may hold one of the last two.
-  const requiresAllCopies = masters.every(({ isAsked, iamRanges }) =>
-    isAsked ? iamRanges !== undefined : typeof iamRanges === 'number',
+  const requiresAllCopies = masters.every(({ name, isAsked, iamRanges }) =>
+    isAsked ? iamRanges !== undefined || lackingIam.includes(name) : typeof iamRanges === 'number',
   )
   const stillNeeded = requiresAllCopies && masters.find(({ isAsked, iamRanges }) => !isAsked && iamRanges !== 0)
 
   async function findIamProblem(node: NodeName): Promise<NamedProblem | undefined> {
     const ranges = await askIam(node)
+    if (lackingIam.includes(node)) return { name: 'CockroachDB', message: 'has no CockroachDB, unlike other masters' }
     if (typeof ranges === 'string')
       return { name: ranges, message: iamProblems[ranges], isUnknown: ranges === 'silent' }
     const lacking = (count: unknown): string => `has ${count} ranges of CockroachDB without enough copies`
@@ -67,6 +85,7 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
     const { exit, stdout } = await askEtcd(node)
     if (exit !== 0)
       return { name: 'etcd', message: `has no healthy etcd: ${stdout.trim().split('\n').at(-1) || `exit ${exit}`}` }
+    if (lackingEtcd.includes(node)) return { name: 'etcd', message: 'has no etcd, unlike other masters' }
     if (stdout.trim() === 'none') return undefined
     // A member has no name until it has started (dcos/dcos etcd_discovery.py).
     const missing = masters.find(({ address, hasEtcd }) => hasEtcd && !stdout.includes(`"etcd-${address}"`))
@@ -103,7 +122,11 @@ export const etcdRunsCheck: GateCheck<'etcd-runs'> = async ({ masters }, ctx) =>
   const { reports, errors } = await surveyElection(ctx, 1)
   const remedy = (node: NodeName) => suggest`read its log:  ${buildNodeLogsCommand('etcd', node)} --since 5m`
   const texts = { passText: 'it has not crashed or stopped', wanted: 'running on every master that has it', remedy }
+  const hasEtcd = (node: NodeName) =>
+    reports.has(node) ? Boolean(reports.get(node)?.lines.getValue('etcd')) : undefined
+  const lacking = await findMastersThatLack(ctx, masters, hasEtcd)
   return checkEveryNode(masters, texts, async node => {
+    if (lacking.includes(node)) return 'has no etcd, unlike other masters'
     const report = reports.get(node)
     if (!report) throw errors.get(node)
     const problem = findFailingEtcd(report.lines)

@@ -6,6 +6,7 @@ import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { hasDcosCheckRunner, parseFailedDcosChecks, runDcosChecksScript } from '../dcos/check-runner.ts'
 import { buildSudoExecCommand } from '../dcos/units.ts'
+import { explainByDeadIamMembers } from '../discovery/iam-members.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../discovery/node.ts'
 import { createSharedAnswers } from '../discovery/request-cache.ts'
 import type { GateCheck } from './checker.ts'
@@ -27,7 +28,12 @@ export const runDcosChecks = (ctx: ClusterContext, node: NodeName, maxAgeMs = 0)
   shareResults(ctx, node, maxAgeMs, async () => {
     const options = { purpose: "running DC/OS' checks", timeoutMs: 120_000 }
     const stdout = await runAsRootOnNode(ctx, node, runDcosChecksScript, options)
-    if (hasDcosCheckRunner(stdout)) return { problems: parseFailedDcosChecks(stdout), hasRunner: true }
+    const problems = parseFailedDcosChecks(stdout)
+    const others = problems.filter(({ name }) => name !== replicationCheck)
+    // That check counts a dead member's last report for ever.
+    const warning = others.length < problems.length ? await explainByDeadIamMembers(ctx) : undefined
+    if (warning) return { problems: others, hasRunner: true, warning }
+    if (hasDcosCheckRunner(stdout)) return { problems, hasRunner: true }
     const { version } = await fetchNodeStatus(ctx, node)
     const mayLackRunner = version !== undefined && compareNamesNaturally(version, '1.12') < 0
     const missingRunner = { name: 'runner', message: 'dcos-check-runner is missing', isUnknown: true }

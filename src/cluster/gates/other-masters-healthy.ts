@@ -27,7 +27,7 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   run,
 ) => {
   const wanted = 'all other masters healthy'
-  if (isRetry && run && (await findNodeOutage(ctx, node)) === 'whole')
+  if (isRetry && run && (await findNodeOutage(ctx, node, true)) === 'whole')
     return { well: true, saw: `${node} is down, and has to come back first`, wanted }
   const quorumSize = getQuorumSize(others.length + 1)
   if (others.length > 0 && others.length < quorumSize) {

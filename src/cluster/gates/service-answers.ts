@@ -26,6 +26,7 @@ export async function explainNoAnswer(
   ctx: ClusterContext,
   node: NodeName,
   serviceName: NodeService,
+  countsHang = true,
 ): Promise<string | undefined> {
   await ctx.hosts.host(node)
   try {
@@ -36,7 +37,7 @@ export async function explainNoAnswer(
       })
     return undefined
   } catch (error) {
-    if (error instanceof AwaitingQuorumError) return undefined
+    if (error instanceof AwaitingQuorumError || (!countsHang && error instanceof NodeTimeoutError)) return undefined
     if ([PortClosedError, NodeTimeoutError, ZookeeperDownError].some(errorClass => error instanceof errorClass))
       return errorMessage(error)
     throw error
@@ -46,11 +47,18 @@ export async function explainNoAnswer(
 /**
  * Says how much of a node is down already. After a `whole` outage, its stop takes nothing away; the only master is in one
  * as soon as any service is. A node that can't be reached may be up.
+ * @param countsHang for a repair, whose node may hang. Any other may only be slow
  */
-export async function findNodeOutage(ctx: ClusterContext, node: NodeName): Promise<'whole' | 'partial' | 'none'> {
+export async function findNodeOutage(
+  ctx: ClusterContext,
+  node: NodeName,
+  countsHang: boolean,
+): Promise<'whole' | 'partial' | 'none'> {
   const masters = listMasterNames(ctx)
   const services = masters.includes(node) ? (['zookeeper', 'mesos', 'marathon'] as const) : (['agent'] as const)
-  const reasons = await Promise.all(services.map(service => explainNoAnswer(ctx, node, service).catch(() => undefined)))
+  const reasons = await Promise.all(
+    services.map(service => explainNoAnswer(ctx, node, service, countsHang).catch(() => undefined)),
+  )
   if (reasons.every(reason => reason === undefined)) return 'none'
   return masters.length === 1 || !reasons.includes(undefined) ? 'whole' : 'partial'
 }

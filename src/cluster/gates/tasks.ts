@@ -23,6 +23,7 @@ import { findEndingTasks } from '../discovery/ending-tasks.ts'
 import { isOfMarathon } from '../discovery/framework-tasks.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from '../discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
+import { nameAbsentAgent } from './agents-registered.ts'
 import type { GateCheck } from './checker.ts'
 
 export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (tasksSurviveParams, ctx) => {
@@ -88,7 +89,7 @@ const outcomeWords = {
 export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, ctx, _signal, _again, activeRunInfo) => {
   const wanted = 'no lost task'
   const plannedAgents = tasksKeptParams.agents.filter(({ node }) => !activeRunInfo?.dropped.has(node))
-  const tasksByAgentId = await fetchRecords(ctx, plannedAgents)
+  const { tasksByAgentId, silentNodes } = await fetchRecords(ctx, plannedAgents)
   // A run is named like a backup, after its start.
   const runStartSeconds = parseBackupIdTime(activeRunInfo?.run ?? '').getTime() / 1000
   const commandNode = tasksKeptParams.isAfterCommand && plannedAgents[0]?.node
@@ -127,6 +128,10 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, c
       affected: listFrameworkIds(unacceptedLostTasks),
       remedy: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
     }
+  if (silentNodes.length > 0) {
+    const saw = `the leader has forgotten tasks on ${formatShortList(silentNodes)}, and no agent answers there`
+    return { well: false, unknown: true, saw, wanted, differences: silentNodes.map(nameAbsentAgent) }
+  }
   const taskOutcomes = [
     ...tasksWithAgent.map(({ task }) => getTaskOutcome(task)),
     ...plannedAgents.flatMap(agent => listMissing(agent, tasksByAgentId.get(agent.id))).map(() => 'forgotten'),
@@ -171,7 +176,8 @@ const listMissing = ({ running: plannedTasks }: PlannedAgent, knownTasks: TasksB
 async function fetchRecords(
   ctx: ClusterContext,
   agents: readonly PlannedAgent[],
-): Promise<ReadonlyMap<string, TasksByKey>> {
+): Promise<{ readonly tasksByAgentId: ReadonlyMap<string, TasksByKey>; readonly silentNodes: readonly NodeName[] }> {
+  const unanswered = new Set<NodeName>()
   const tasksByAgentId = new Map<string, TasksByKey>()
   const addTasks = (taskRecords: readonly TaskRecord[]): void => {
     for (const [agentId, agentTasks] of Map.groupBy(taskRecords, task => task.agentId)) {
@@ -183,6 +189,7 @@ async function fetchRecords(
   const addFromAgent = async ({ node }: PlannedAgent): Promise<boolean> => {
     const agentReply = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
     addTasks(agentReply?.tasks.map(task => markLostInRecovery(task, agentReply.startedAtSeconds)) ?? [])
+    if (!agentReply) unanswered.add(node)
     return agentReply !== undefined
   }
   const listIncompleteAgents = () => agents.filter(agent => listMissing(agent, tasksByAgentId.get(agent.id)).length > 0)
@@ -193,7 +200,10 @@ async function fetchRecords(
     await addFromLeader()
     await mapParallel(listIncompleteAgents(), maxParallelNodes, addFromAgent)
   }
-  return tasksByAgentId
+  return {
+    tasksByAgentId,
+    silentNodes: listIncompleteAgents().flatMap(({ node }) => (unanswered.has(node) ? node : [])),
+  }
 }
 
 /** An agent waits at most this long for its executors (MAX_EXECUTOR_REREGISTRATION_TIMEOUT). */

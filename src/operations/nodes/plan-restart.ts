@@ -62,7 +62,7 @@ export async function planNodeRestart(
   const outageAcceptances =
     chosenMasters.length > 0 && allMasters.length === 1 ? [requireOutageAcceptance({ ...flags, reason }, userName)] : []
   const [ledServicesByNode, allAgents, marathonFacts] = await Promise.all([
-    findLeadersByMaster(ctx),
+    findLeadersByMaster(ctx, chosenMasters.length === 1 ? chosenMasters[0] : undefined),
     discoverAgents(ctx),
     discoverMarathon(ctx),
   ])

@@ -10,7 +10,7 @@ export const nameAwaitedTask = ({ framework, id }: AwaitedTask): string => `task
 const getPlace = ({ framework, node, hasVolume }: AwaitedTask): string => `${hasVolume ? node : ''} ${framework}`
 
 /**
- * Pairs each awaited task that has ended with a new one of its framework. It does not matter how it has ended.
+ * Pairs each awaited task that has ended with a new one of its framework, on the same node if there is one. It does not matter how it has ended.
  * @param isExcused such a task is not missed, and takes a successor only if one is left over
  * @returns the `missing` tasks, and the `added` ones, which replace none
  */
@@ -26,8 +26,13 @@ export function matchAwaitedTasks(
     getPlace,
   )
   const ended = [...awaitedByName].flatMap(([name, task]) => (servingNames.has(name) ? [] : task))
-  const missing = ended.filter(task => !isExcused(task) && !successors.get(getPlace(task))?.pop())
-  for (const task of ended.filter(isExcused)) successors.get(getPlace(task))?.pop()
+  const unpaired = ended.filter(task => {
+    const candidates = successors.get(getPlace(task)) ?? []
+    const sameNodeIndex = candidates.findIndex(({ node }) => node === task.node)
+    return sameNodeIndex === -1 || !candidates.splice(sameNodeIndex, 1)
+  })
+  const missing = unpaired.filter(task => !isExcused(task) && !successors.get(getPlace(task))?.pop())
+  for (const task of unpaired.filter(isExcused)) successors.get(getPlace(task))?.pop()
   return { missing, added: [...successors.values()].flat() }
 }
 

@@ -148,7 +148,8 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
   isRetry,
   run = noRun,
 ) => {
-  const outage = node === undefined ? 'none' : await findNodeOutage(ctx, node)
+  const mayRepair = isRetry === true || isRepair === true
+  const outage = node === undefined ? 'none' : await findNodeOutage(ctx, node, mayRepair)
   if (isRetry && outage === 'whole') return { well: true, saw: `${node} is down, and has to come back first`, wanted }
   const memory = getMemory(ctx)
   const isAgentsTurn = node !== undefined && !listMasterNames(ctx).includes(node)
@@ -158,7 +159,7 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
     signal,
     run,
     node,
-    repairedNode: isRetry || isRepair ? node : undefined,
+    repairedNode: mayRepair ? node : undefined,
     isDown: outage !== 'none',
     maxAgeMs: isAgentsTurn ? (memory.hasFailed ? 1000 : maxSharedAgeMs) : 0,
   }
@@ -200,7 +201,9 @@ export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async (
   ])
   const failure = mergeFailures(verdicts, wanted)
   if (failure)
-    return (await findNodeOutage(ctx, node)) === 'whole' ? { well: true, saw: 'it is down already', wanted } : failure
+    return (await findNodeOutage(ctx, node, false)) === 'whole'
+      ? { well: true, saw: 'it is down already', wanted }
+      : failure
   const warning = verdicts.flatMap(verdict => verdict.warning ?? []).join('; ')
   return { well: true, saw: 'its checks pass', wanted, ...(warning && { warning }) }
 }

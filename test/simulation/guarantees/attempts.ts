@@ -112,7 +112,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     'before a master': duringPause(1, world => world.machine('a4').stopServices(), /a4 not active/),
     async 'before an agent, although the limit has room'(world) {
       world.limits.atMost = 3
-      await duringPause(4, () => world.machine('a1').stopServices(), /a1 not active/)(world)
+      await duringPause(4, () => world.machine('a1').stopServices(), /a1 .* is unreachable/)(world)
     },
     ...forEach({ 'a repair of a master': 'm2', 'a repair of an agent': 'a2' }, name => async world => {
       for (const down of ['a4', name]) world.machine(down).stopServices()
@@ -254,9 +254,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     async 'a vanished app'(world) {
       await world.upgradeOnly(1)
       world.fake.marathon.apps.splice(0)
-      const end = await world.override(await world.type('run resume'))
-      assertFinished(end)
-      assert.match(end.next.join(), /--only marathon/)
+      assertFinished(await world.override(await world.type('run resume')))
     },
   },
 

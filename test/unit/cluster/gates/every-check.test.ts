@@ -141,7 +141,7 @@ const ofMembers: readonly Check['ask'][] = [
 ]
 /** test/e2e/ensemble/ensemble-maintain.test.ts */
 const ofKafka: Check['ask'] = 'kafka-in-sync'
-/** test/unit/runs/guarantees.test.ts */
+/** test/unit/runs/check-hook.test.ts */
 const ofHook: Check['ask'] = 'hook-passes'
 const testedElsewhere = [
   ofHook,
