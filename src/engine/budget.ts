@@ -2,8 +2,8 @@
 
 import type { Lane, NodeName, PartId, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
+import { hasLaneWorked } from './lane-progress.ts'
 import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
-import { hasLaneWorked } from './window.ts'
 
 /**
  * Returns true while too few canaries have finished. Nodes that needed no work don't count, since they prove nothing.

@@ -6,10 +6,11 @@ import { isBlockedByFailures } from './budget.ts'
 import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
 import { haltsWholeRun } from './keep-going.ts'
+import { hasLaneBegun } from './lane-progress.ts'
 import { dropGoneNodesFromRun, isNodeDropped } from './membership.ts'
 import { isStillNodesTurn } from './next-lane.ts'
 import { runPartsInOrder } from './sequence.ts'
-import { findWindowStop, hasLaneBegun } from './window.ts'
+import { findWindowStop } from './window.ts'
 
 /**
  * Runs one lane and records the result in `activeLanes`; never rejects. If `reason` is undefined, the lane was started

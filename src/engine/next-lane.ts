@@ -7,11 +7,11 @@ import type { ActiveLanes } from './active-lanes.ts'
 import { awaitUnlessAborted, sleepUnlessAborted, startPollCountdown } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
+import { hasLaneBegun, hasLaneWorked } from './lane-progress.ts'
 import { dropGoneNodesThrottled } from './membership.ts'
 import { visitPlan } from './plan-parts.ts'
 import type { LaneOverview, NextLaneChoice } from './ports.ts'
 import type { RunState } from './state.ts'
-import { hasLaneBegun, hasLaneWorked } from './window.ts'
 
 /** Returns the node to start, a stop, or `thinkAgain` if a lane has ended in the meantime or nothing new may start. */
 export async function chooseNextLane(

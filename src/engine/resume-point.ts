@@ -2,9 +2,9 @@
 // Gates before a finished or running step are not asked again. Gates after the last finished step
 // are. So are gates before a step that was intended but never started: hours may have passed.
 import type { Gate, PartId, Plan, PlanPart, Stage } from '../plan/types.ts'
+import { hasLaneWorked } from './lane-progress.ts'
 import { visitParts } from './plan-parts.ts'
 import { getPartOrThrow, type RunState } from './state.ts'
-import { hasLaneWorked } from './window.ts'
 
 export interface ResumeState {
   readonly state: RunState

@@ -9,9 +9,10 @@ import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
 import { watchGate } from './gate.ts'
 import { runLane } from './lane.ts'
+import { hasLaneBegun, hasLaneWorked } from './lane-progress.ts'
 import { chooseNextLane } from './next-lane.ts'
 import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
-import { findWindowStop, hasLaneBegun, hasLaneWorked } from './window.ts'
+import { findWindowStop } from './window.ts'
 
 /**
  * Runs a `rolling` part node by node, and returns why it stopped, or `undefined` if all lanes are done. Lanes that an

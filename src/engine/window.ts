@@ -1,16 +1,8 @@
 // Keeps a node from starting that would not be done before the operator's window ends.
 import { formatApproximateDuration } from '../plan/estimate.ts'
-import type { Lane, RollingPart } from '../plan/types.ts'
+import type { RollingPart } from '../plan/types.ts'
 import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
-import type { RunState } from './state.ts'
-
-export const hasLaneBegun = ({ steps }: Pick<RunState, 'steps'>, { parts }: Lane): boolean =>
-  parts.some(({ kind, id }) => kind === 'step' && steps.get(id)?.is !== 'not-started')
-
-/** Hooks only accompany the work on a node. */
-export const hasLaneWorked = (state: Pick<RunState, 'steps'>, { node, parts }: Lane): boolean =>
-  hasLaneBegun(state, { node, parts: parts.filter(part => !('isHook' in part)) })
 
 /** A lane that has begun is never held up by this, since its node may be out of service. */
 export function findWindowStop({ ports }: RunDriver, { id: rollingId, order }: RollingPart): RunStopReason | undefined {

@@ -59,7 +59,7 @@ async function askGateAgain(
   if (!check || getCheckTraits(check).writes) return undefined
   const ask = async (): Promise<CheckVerdict> => {
     const { askCheck } = await import('../runs/readiness.ts')
-    const { listAgentsInPlan } = await import('../runs/membership.ts')
+    const { listAgentsInPlan } = await import('../plan/baselines.ts')
     ctx.addAgents(listAgentsInPlan(parsePlan(state.plan)).map(({ node, address }) => ({ name: node, address })))
     return askCheck(check, ctx, state)
   }

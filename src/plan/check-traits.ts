@@ -38,7 +38,7 @@ const checks: Record<Check['ask'], CheckTraits> = {
   'can-drain': { guards: 'nothing', neededBy: ['drain-agent'] },
   'can-lose-tasks': { guards: 'tasks', asksOtherNodes: true },
   'databases-healthy': { guards: 'quorum' },
-  'dcos-checks': { guards: 'rollout' },
+  'node-checks': { guards: 'rollout' },
   'docker-supported': { guards: 'node' },
   'etcd-restored': { guards: 'nothing' },
   'etcd-runs': { guards: 'quorum' },

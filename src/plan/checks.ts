@@ -87,7 +87,7 @@ export const checkSchema = z.discriminatedUnion('ask', [
   /** Marathon answers on these masters, and its leader is connected to Mesos. */
   z.strictObject({ ask: z.literal('marathon-connected'), masters: names, except }),
   /** DC/OS' own checks pass on these masters, but for what the absence of `except` explains. */
-  z.strictObject({ ask: z.literal('dcos-checks'), masters: names, except }),
+  z.strictObject({ ask: z.literal('node-checks'), masters: names, except }),
   /** etcd is neither stopped nor crashing on these masters. */
   z.strictObject({ ask: z.literal('etcd-runs'), masters: names }),
   /** All that must stay true during a rollout. `node` is the one that goes down next. */

@@ -14,7 +14,7 @@ type MasterCheck = Extract<
       | 'registrar-recovered'
       | 'marathon-connected'
       | 'databases-healthy'
-      | 'dcos-checks'
+      | 'node-checks'
   }
 >
 
@@ -47,7 +47,7 @@ export function listMasterConditions(
       { ask: 'marathon-connected', masters, ...except },
     ],
     ['databases', 'Overlay log, CockroachDB and etcd have all copies', { ask: 'databases-healthy', masters: others }],
-    ['dcos-checks', `DC/OS' own checks pass on ${every}`, { ask: 'dcos-checks', masters: others, ...except }],
+    ['node-checks', `DC/OS' own checks pass on ${every}`, { ask: 'node-checks', masters: others, ...except }],
   ]
   return conditions.map(([id, title, check]) => ({ ...gate(id, title, check, timing), check }))
 }

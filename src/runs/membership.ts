@@ -23,6 +23,7 @@ import type { NodeMissedByRun } from '../engine/events.ts'
 import type { NodeMembershipProvider, PlannedNodeMissingFromCluster } from '../engine/ports.ts'
 import type { PinnedUpgradeScript } from '../plan/actions/upgrade.ts'
 import type { Action } from '../plan/actions.ts'
+import { listAgentsInPlan, listBaselines } from '../plan/baselines.ts'
 import type { Check, ClusterBaseline } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { listRollingParts } from '../plan/estimate.ts'
@@ -98,15 +99,6 @@ function plannedAgents(plan: DcosPlan): ClusterBaseline['agents'] | undefined {
   const isNodeByNode = listRollingParts(plan).length > 0 || getRunbookTraits(plan).isAlwaysNodeByNode
   return isNodeByNode && listBaselines(plan).length > 0 ? listAgentsInPlan(plan) : undefined
 }
-
-export const listBaselines = (plan: DcosPlan): readonly ClusterBaseline[] =>
-  listTopLevelParts(plan).flatMap(part =>
-    part.kind === 'gate' && part.check.ask === 'as-before' ? [part.check.baseline] : [],
-  )
-
-/** Returns the agents that the plan works on, and those that its gates only wait for. */
-export const listAgentsInPlan = (plan: DcosPlan): ClusterBaseline['agents'] =>
-  listBaselines(plan).flatMap(({ agents, otherAgents = [] }) => [...agents, ...otherAgents])
 
 /** Returns the script of a plan that upgrades or reconfigures nodes. */
 export function findUpgradeScriptInPlan(plan: DcosPlan): PinnedUpgradeScript | undefined {

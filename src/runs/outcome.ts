@@ -12,9 +12,9 @@ import {
   uniqueSuggestions,
 } from '../base/text/suggestion.ts'
 import type { RunOutcome, RunStopReason } from '../engine/events.ts'
+import { hasLaneBegun } from '../engine/lane-progress.ts'
 import { findGate, listStepsAfterGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
-import { hasLaneBegun } from '../engine/window.ts'
 import { suggestRollback } from '../operations/members/plan-rollback.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
 import { getCheckTraits } from '../plan/check-traits.ts'

@@ -5,10 +5,10 @@ import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { addChangingMembers } from '../operations/members/cluster-file.ts'
 import { allowAcceptedMachines } from '../operations/recover/acceptances.ts'
 import { listAgentsInRecovery } from '../operations/recover/outcome.ts'
+import { listAgentsInPlan } from '../plan/baselines.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import { isAccepted, listTopLevelSteps } from '../plan/types.ts'
-import { listAgentsInPlan } from './membership.ts'
 
 /**
  * Adds the plan's nodes to the context, including agents that Mesos no longer lists and machines that were accepted as

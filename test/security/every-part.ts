@@ -245,7 +245,7 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
     baseline: [{ id: '/web', tasks: 1 }],
   },
   'can-drain': { ask: 'can-drain', agents: [{ node: 'a1', id: '68f22737-S0' }] },
-  'dcos-checks': { ask: 'dcos-checks', masters: ['m1', 'm3'], except: 'm2' },
+  'node-checks': { ask: 'node-checks', masters: ['m1', 'm3'], except: 'm2' },
   'etcd-runs': { ask: 'etcd-runs', masters: ['m1', 'm2', 'm3'] },
   'still-healthy': { ask: 'still-healthy', node: 'a1', isRepair: true },
   'healthy-before-turn': { ask: 'healthy-before-turn', node: 'a1' },

@@ -36,7 +36,7 @@ export const runDcosChecks = (ctx: ClusterContext, node: NodeName, maxAgeMs = 0)
     if (hasDcosCheckRunner(stdout)) return { problems, hasRunner: true }
     const { version } = await fetchNodeStatus(ctx, node)
     const mayLackRunner = version !== undefined && compareNamesNaturally(version, '1.12') < 0
-    const missingRunner = { name: 'runner', message: 'dcos-check-runner is missing', isUnknown: true }
+    const missingRunner = { name: 'runner', message: 'its check runner is missing', isUnknown: true }
     return { problems: mayLackRunner ? [] : [missingRunner], hasRunner: false }
   })
 
@@ -64,5 +64,5 @@ export async function checkNodesPassDcosChecks(
   return { ...verdict, ...(warning && { warning }) }
 }
 
-export const mastersPassDcosChecksCheck: GateCheck<'dcos-checks'> = ({ masters, except }, ctx) =>
+export const mastersPassDcosChecksCheck: GateCheck<'node-checks'> = ({ masters, except }, ctx) =>
   checkNodesPassDcosChecks(ctx, masters, { lacksMaster: except !== undefined })

@@ -47,7 +47,7 @@ const checks = {
   'agent-not-awaited': agentNotAwaitingReregistrationCheck,
   'agent-joined': reinstalledAgentJoinedCheck,
   'databases-healthy': databasesHealthyCheck,
-  'dcos-checks': mastersPassDcosChecksCheck,
+  'node-checks': mastersPassDcosChecksCheck,
   'etcd-runs': etcdRunsCheck,
   'overlay-subnets': overlaySubnetsCheck,
   'agent-standing': agentDrainStateCheck,

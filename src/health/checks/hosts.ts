@@ -35,7 +35,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     category: 'nodes',
     severity: 'error',
     why: "Certificates, logins and the IAM database depend on the time. CockroachDB stops when the masters' clocks drift apart. DC/OS' own check, if the cluster has it, also fails at more than 100 ms.",
-    source: 'https://github.com/dcos/dcos-checks',
+    source: 'https://github.com/dcos/node-checks',
     okText: 'in sync on every node',
     wanted: 'a clock that NTP keeps in sync',
     remedy: suggest`see why on that node:  timedatectl`,

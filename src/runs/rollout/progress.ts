@@ -1,12 +1,12 @@
 // Says which nodes a rollout has touched, which are out, and which it still watches. Pure.
 
+import { hasLaneBegun, hasLaneWorked } from '../../engine/lane-progress.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
-import { hasLaneBegun, hasLaneWorked } from '../../engine/window.ts'
+import { listAgentsInPlan, listBaselines } from '../../plan/baselines.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollouts } from '../../plan/estimate.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import { listTopLevelSteps, type NodeName } from '../../plan/types.ts'
-import { listAgentsInPlan, listBaselines } from '../membership.ts'
 
 export interface RolloutProgress {
   readonly repairsNodes: boolean

@@ -818,6 +818,7 @@
 <check all-serving>:
   .: object
   .ask: '"all-serving"'
+  .except: string
   .masters: array
   .masters[]: string
 <check applications-stopped>:
@@ -939,6 +940,11 @@
   .ask: '"etcd-restored"'
   .masters: array
   .masters[]: string
+<check etcd-runs>:
+  .: object
+  .ask: '"etcd-runs"'
+  .masters: array
+  .masters[]: string
 <check gets-traffic>:
   .: object
   .app: string
@@ -947,6 +953,13 @@
   .balancers[]: string
   .drained: null | string
   .instances: number
+<check healthy-before-turn>:
+  .: object
+  .ask: '"healthy-before-turn"'
+  .node: string
+<check hook-passes>:
+  .: object
+  .ask: '"hook-passes"'
 <check host-changes>:
   .: object
   .ask: '"host-changes"'
@@ -1006,6 +1019,7 @@
 <check marathon-connected>:
   .: object
   .ask: '"marathon-connected"'
+  .except: string
   .masters: array
   .masters[]: string
 <check marathon-knows-tasks>:
@@ -1124,6 +1138,12 @@
   .: object
   .ask: '"no-running-step"'
   .except: string
+<check node-checks>:
+  .: object
+  .ask: '"node-checks"'
+  .except: string
+  .masters: array
+  .masters[]: string
 <check node-is-well>:
   .: object
   .ask: '"node-is-well"'
@@ -1139,6 +1159,7 @@
 <check one-mesos-leader>:
   .: object
   .ask: '"one-mesos-leader"'
+  .except: string
   .masters: array
   .masters[]: string
 <check one-version>:
@@ -1324,6 +1345,11 @@
   .ask: '"service-answers"'
   .node: string
   .service: '"agent" | "marathon" | "mesos" | "zookeeper"'
+<check still-healthy>:
+  .: object
+  .ask: '"still-healthy"'
+  .isRepair: boolean
+  .node: string
 <check store-writable>:
   .: object
   .ask: '"store-writable"'
@@ -1441,8 +1467,22 @@
   .verdict: object
   .verdict.affected: array
   .verdict.affected[]: string
+  .verdict.baseline: object
+  .verdict.baseline.agents: array
+  .verdict.baseline.agents[]: string
+  .verdict.baseline.apps: array
+  .verdict.baseline.apps[]: string
+  .verdict.baseline.tasks: array
+  .verdict.baseline.tasks[]: object
+  .verdict.baseline.tasks[].framework: string
+  .verdict.baseline.tasks[].hasVolume: boolean
+  .verdict.baseline.tasks[].id: string
+  .verdict.baseline.tasks[].node: string
   .verdict.deleted: array
   .verdict.deleted[]: string
+  .verdict.differences: array
+  .verdict.differences[]: string
+  .verdict.mayFlap: boolean
   .verdict.newId: object
   .verdict.newId.id: string
   .verdict.newId.node: string
@@ -1473,8 +1513,22 @@
   .verdict: object
   .verdict.affected: array
   .verdict.affected[]: string
+  .verdict.baseline: object
+  .verdict.baseline.agents: array
+  .verdict.baseline.agents[]: string
+  .verdict.baseline.apps: array
+  .verdict.baseline.apps[]: string
+  .verdict.baseline.tasks: array
+  .verdict.baseline.tasks[]: object
+  .verdict.baseline.tasks[].framework: string
+  .verdict.baseline.tasks[].hasVolume: boolean
+  .verdict.baseline.tasks[].id: string
+  .verdict.baseline.tasks[].node: string
   .verdict.deleted: array
   .verdict.deleted[]: string
+  .verdict.differences: array
+  .verdict.differences[]: string
+  .verdict.mayFlap: boolean
   .verdict.newId: object
   .verdict.newId.id: string
   .verdict.newId.node: string
@@ -1505,8 +1559,22 @@
   .verdict: object
   .verdict.affected: array
   .verdict.affected[]: string
+  .verdict.baseline: object
+  .verdict.baseline.agents: array
+  .verdict.baseline.agents[]: string
+  .verdict.baseline.apps: array
+  .verdict.baseline.apps[]: string
+  .verdict.baseline.tasks: array
+  .verdict.baseline.tasks[]: object
+  .verdict.baseline.tasks[].framework: string
+  .verdict.baseline.tasks[].hasVolume: boolean
+  .verdict.baseline.tasks[].id: string
+  .verdict.baseline.tasks[].node: string
   .verdict.deleted: array
   .verdict.deleted[]: string
+  .verdict.differences: array
+  .verdict.differences[]: string
+  .verdict.mayFlap: boolean
   .verdict.newId: object
   .verdict.newId.id: string
   .verdict.newId.node: string
@@ -1703,22 +1771,24 @@
     agents-registered> | <check agents-returned> | <check all-serving> | <check applications-stopped> | <check
     apps-no-worse> | <check apps-settled> | <check apps-spread> | <check as-before> | <check attributes-kept> | <check
     backup-fresh> | <check calico-network> | <check can-drain> | <check can-lose-tasks> | <check databases-healthy> |
-    <check docker-supported> | <check etcd-restored> | <check gets-traffic> | <check host-changes> | <check hosts-ready>
-    | <check iam-answers> | <check iam-restored> | <check kafka-in-sync> | <check machine-has-files> | <check
-    machine-is-empty> | <check machine-registered> | <check marathon-answers> | <check marathon-connected> | <check
-    marathon-knows-tasks> | <check marathon-recovered> | <check masters-can-lead> | <check masters-can-start> | <check
-    masters-reach-agent> | <check member-can-stop> | <check member-has-settings> | <check member-has-snapshot> | <check
-    member-is-filled> | <check members-can-start> | <check members-can-upgrade> | <check members-ready> | <check
-    members-serve> | <check no-deployments> | <check no-running-step> | <check node-is-well> | <check
-    old-masters-silent> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check
-    others-are-well> | <check others-can-fill> | <check overlay-subnets> | <check plans-complete> | <check
-    ready-for-swap> | <check registrar-recovered> | <check restored-data-serves> | <check same-as-model> | <check
-    same-machine> | <check same-server> | <check script-reachable> | <check server-can-stop> | <check server-has-joined>
-    | <check server-kept-data> | <check servers-can-elect> | <check servers-have-lists> | <check servers-in-sync> |
-    <check service-answers> | <check store-writable> | <check subtree-as-backup> | <check survives-reboot> | <check
-    tasks-kept> | <check tasks-return> | <check tasks-survive> | <check version-reads-data> | <check zookeeper-at-rest>
-    | <check zookeeper-quorum> | object
+    <check docker-supported> | <check etcd-restored> | <check etcd-runs> | <check gets-traffic> | <check
+    healthy-before-turn> | <check hook-passes> | <check host-changes> | <check hosts-ready> | <check iam-answers> |
+    <check iam-restored> | <check kafka-in-sync> | <check machine-has-files> | <check machine-is-empty> | <check
+    machine-registered> | <check marathon-answers> | <check marathon-connected> | <check marathon-knows-tasks> | <check
+    marathon-recovered> | <check masters-can-lead> | <check masters-can-start> | <check masters-reach-agent> | <check
+    member-can-stop> | <check member-has-settings> | <check member-has-snapshot> | <check member-is-filled> | <check
+    members-can-start> | <check members-can-upgrade> | <check members-ready> | <check members-serve> | <check
+    no-deployments> | <check no-running-step> | <check node-checks> | <check node-is-well> | <check old-masters-silent>
+    | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> | <check
+    others-can-fill> | <check overlay-subnets> | <check plans-complete> | <check ready-for-swap> | <check
+    registrar-recovered> | <check restored-data-serves> | <check same-as-model> | <check same-machine> | <check
+    same-server> | <check script-reachable> | <check server-can-stop> | <check server-has-joined> | <check
+    server-kept-data> | <check servers-can-elect> | <check servers-have-lists> | <check servers-in-sync> | <check
+    service-answers> | <check still-healthy> | <check store-writable> | <check subtree-as-backup> | <check
+    survives-reboot> | <check tasks-kept> | <check tasks-return> | <check tasks-survive> | <check version-reads-data> |
+    <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
+  .guardsRollout: boolean
   .id: string
   .kind: '"gate"'
   .noOverride: string
@@ -1868,6 +1938,7 @@
   .estimates[].of: string
   .estimates[].run: string
   .format: number
+  .hasCheckHook: boolean
   .keepGoing: boolean
   .keyNotes: array
   .keyNotes[]: object
@@ -1937,6 +2008,7 @@
   .patience.steady: number
   .patience.within: number
   .soak: number
+  .soakGate: <gate>
   .title: string
   .zones: array
   .zones[]: object
@@ -1991,6 +2063,10 @@ agent forget:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2027,6 +2103,10 @@ apps apply:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2063,6 +2143,10 @@ apps cancel:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2129,6 +2213,10 @@ apps rollback:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2165,6 +2253,10 @@ backup:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .disagreement: object
   .disagreement.hasMajority: boolean
   .disagreement.oddMembers: array
@@ -2356,6 +2448,10 @@ backup prune:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .copies: array
   .copies[]: object
   .copies[].behind: array
@@ -2363,6 +2459,10 @@ backup prune:
   .copies[].behind[].lostId: string
   .copies[].behind[].node: string
   .copies[].behind[].saw: string
+  .copies[].checkWarnings: array
+  .copies[].checkWarnings[]: object
+  .copies[].checkWarnings[].part: string
+  .copies[].checkWarnings[].warning: string
   .copies[].decisions: array
   .copies[].decisions[]: object
   .copies[].decisions[].backup: string
@@ -2460,6 +2560,10 @@ backup remove:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2575,6 +2679,10 @@ backup sign:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2860,12 +2968,26 @@ check:
   .checks[]: object
   .checks[].affected: array
   .checks[].affected[]: string
+  .checks[].baseline: object
+  .checks[].baseline.agents: array
+  .checks[].baseline.agents[]: string
+  .checks[].baseline.apps: array
+  .checks[].baseline.apps[]: string
+  .checks[].baseline.tasks: array
+  .checks[].baseline.tasks[]: object
+  .checks[].baseline.tasks[].framework: string
+  .checks[].baseline.tasks[].hasVolume: boolean
+  .checks[].baseline.tasks[].id: string
+  .checks[].baseline.tasks[].node: string
   .checks[].category: '"agents" | "apps" | "backups" | "masters" | "mesos" | "nodes" | "security" | "zookeeper"'
   .checks[].cause: string
   .checks[].deleted: array
   .checks[].deleted[]: string
+  .checks[].differences: array
+  .checks[].differences[]: string
   .checks[].healthy: boolean
   .checks[].id: string
+  .checks[].mayFlap: boolean
   .checks[].newId: object
   .checks[].newId.id: string
   .checks[].newId.node: string
@@ -2932,6 +3054,10 @@ disk:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .cluster: object
   .cluster.id: string
   .cluster.name: string
@@ -3015,6 +3141,10 @@ frameworks cleanup:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3088,6 +3218,10 @@ frameworks upgrade:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dcos: null | string
   .dropped: array
   .dropped[]: string
@@ -3325,6 +3459,10 @@ node activate:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3361,6 +3499,10 @@ node add:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3397,6 +3539,10 @@ node configure:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3447,6 +3593,10 @@ node drain:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3531,6 +3681,10 @@ node maintain:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3567,6 +3721,10 @@ node reinstall:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3603,6 +3761,10 @@ node remove:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3639,6 +3801,10 @@ node replace:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3675,6 +3841,10 @@ node restart:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3717,6 +3887,10 @@ recover:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3753,6 +3927,10 @@ restore:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3789,6 +3967,10 @@ run abandon:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3832,6 +4014,10 @@ run adopt:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3934,6 +4120,10 @@ run resume:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3970,6 +4160,10 @@ run rollback:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -4020,8 +4214,22 @@ run show:
   .gates.*.verdict: object
   .gates.*.verdict.affected: array
   .gates.*.verdict.affected[]: string
+  .gates.*.verdict.baseline: object
+  .gates.*.verdict.baseline.agents: array
+  .gates.*.verdict.baseline.agents[]: string
+  .gates.*.verdict.baseline.apps: array
+  .gates.*.verdict.baseline.apps[]: string
+  .gates.*.verdict.baseline.tasks: array
+  .gates.*.verdict.baseline.tasks[]: object
+  .gates.*.verdict.baseline.tasks[].framework: string
+  .gates.*.verdict.baseline.tasks[].hasVolume: boolean
+  .gates.*.verdict.baseline.tasks[].id: string
+  .gates.*.verdict.baseline.tasks[].node: string
   .gates.*.verdict.deleted: array
   .gates.*.verdict.deleted[]: string
+  .gates.*.verdict.differences: array
+  .gates.*.verdict.differences[]: string
+  .gates.*.verdict.mayFlap: boolean
   .gates.*.verdict.newId: object
   .gates.*.verdict.newId.id: string
   .gates.*.verdict.newId.node: string
@@ -4753,6 +4961,10 @@ upgrade:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -4795,6 +5007,10 @@ upgrade finish:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -4831,6 +5047,10 @@ upgrade prepare:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .checkWarnings: array
+  .checkWarnings[]: object
+  .checkWarnings[].part: string
+  .checkWarnings[].warning: string
   .dropped: array
   .dropped[]: string
   .hosts: array

@@ -15,6 +15,7 @@ import { nextStartMutations } from './list/next-start.ts'
 import { nodeMutations } from './list/nodes.ts'
 import { pruneMutations } from './list/prune.ts'
 import { recoverMutations } from './list/recover.ts'
+import { rolloutMutations } from './list/rollout.ts'
 import { runMutations } from './list/runs.ts'
 import { securedZookeeperMutations } from './list/secured.ts'
 import { sshConfigMutations } from './list/ssh-config.ts'
@@ -32,6 +33,7 @@ export const mutations: readonly Mutation[] = [
   ...applicationMutations,
   ...databaseMutations,
   ...runMutations,
+  ...rolloutMutations,
   ...trustMutations,
   ...securedZookeeperMutations,
   ...connectionStringMutations,

@@ -104,8 +104,9 @@ describe('a hook', () => {
     const lanes = listRollouts(await planUpgrade(cluster({ hooks }))).flatMap(({ lanes }) => lanes)
     expect(lanes).toHaveLength(6)
     for (const { parts } of lanes)
-      expect([parts[0], parts[1], parts.at(-1)]).toMatchObject([
+      expect([parts[0], parts[1], parts[2], parts.at(-1)]).toMatchObject([
         { kind: 'gate' },
+        { check: { ask: 'still-healthy' } },
         { action: { hook: 'beforeNode' } },
         { action: { hook: 'afterNode' } },
       ])

@@ -130,7 +130,7 @@ export const clusterMutations: readonly Mutation[] = [
     name: 'masters/others-healthy',
     rule: 'No master goes down while another one is unhealthy.',
     file: 'src/cluster/gates/other-masters-healthy.ts',
-    find: 'if (failedVerdicts.length === 0)',
+    find: 'if (!failure)',
     replace: 'if (true)',
     tests: ['test/unit/cluster/gates/masters.test.ts'],
     testTitle: 'others-are-well',

@@ -49,7 +49,7 @@ export const nextStartMutations: readonly Mutation[] = [
     name: 'next-start/override-of-what-was-seen',
     rule: 'An override ends no task of a framework that the pause did not name.',
     file: 'src/engine/gate.ts',
-    find: 'override.covers?.includes(id) ?? true',
+    find: 'covers.includes(name)',
     replace: 'true',
     tests: ['test/unit/engine/gate.test.ts'],
   },

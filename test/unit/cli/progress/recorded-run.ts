@@ -78,7 +78,7 @@ export function preflight(it: Recording): void {
   it.gate('preflight/registrar-recovered', 'recovered on 3 masters')
   it.gate('preflight/marathon-connected', 'it answers, and is connected to Mesos')
   it.gate('preflight/databases', 'on 3 of 3 masters')
-  it.gate('preflight/dcos-checks', 'on 3 of 3 nodes')
+  it.gate('preflight/node-checks', 'on 3 of 3 nodes')
   it.gate('preflight/agents-registered', '4 active')
   it.gate('preflight/no-deployments', 'none')
   it.gate('preflight/etcd-runs', 'it has not crashed or stopped')

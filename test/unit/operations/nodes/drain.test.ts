@@ -69,7 +69,7 @@ describe('the plan', () => {
                tasks get at most 5 min to end by themselves
            ? Every task on a1 has ended (waits up to 15 min)
            ? Its apps run elsewhere (waits up to 10 min)
-           ? Other frameworks have their tasks back (waits up to 10 min)
+           ? Tasks that must return are back (waits up to 10 min)
 
       Notes
          - Reason: new disks

@@ -317,7 +317,7 @@ describe('afterwards', () => {
 
   test('while an upgrade brings the databases, the masters that lack them are not missed', async () => {
     const alone = JSON.stringify({ members: [{ name: 'etcd-127.0.0.11' }] })
-    const fake = cluster({ m1: { hostSays: ['iam=20'], etcd: { exit: 0, stdout: alone } } })
+    const fake = cluster({ m1: { version: '2.2.1', hostSays: ['iam=20'], etcd: { exit: 0, stdout: alone } } })
 
     expect(await verdictOf(fake, { ask: 'databases-healthy', masters: fake.masters })).toMatchObject({ well: true })
   })

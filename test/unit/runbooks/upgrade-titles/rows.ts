@@ -344,7 +344,7 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
       set('m1', { hostSays: ['iam=3'] }),
     ),
   ],
-  'preflight/dcos-checks': dcosChecks('m2'),
+  'preflight/node-checks': dcosChecks('m2'),
   'preflight/agents-registered': agentsRegistered('a4'),
   'preflight/no-deployments': [
     isFalse('an app is being deployed', '/web', ({ marathon }) =>
