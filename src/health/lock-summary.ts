@@ -20,6 +20,7 @@ import { findGate } from '../engine/plan-parts.ts'
 import { getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
 import type { RunState } from '../engine/state.ts'
 import { describeHeldServices } from '../operations/recover/outcome.ts'
+import { listAgentsInPlan } from '../plan/baselines.ts'
 import { getCheckTraits } from '../plan/check-traits.ts'
 import { checkSchema } from '../plan/checks.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
@@ -57,11 +58,13 @@ async function askGateAgain(
 ): Promise<CheckVerdict | undefined> {
   const check = why === 'gate' ? checkSchema.safeParse(findGate(state.plan, part)?.check).data : undefined
   if (!check || getCheckTraits(check).writes) return undefined
-  const ask = async (): Promise<CheckVerdict> => {
+  const ask = async (): Promise<CheckVerdict | undefined> => {
     const { askCheck } = await import('../runs/readiness.ts')
-    const { listAgentsInPlan } = await import('../plan/baselines.ts')
     ctx.addAgents(listAgentsInPlan(parsePlan(state.plan)).map(({ node, address }) => ({ name: node, address })))
-    return askCheck(check, ctx, state)
+    // Only a run executes the hook, and without it a pass says too little.
+    const { hasCheckHook, ...plan } = state.plan
+    const verdict = await askCheck(check, ctx, { ...state, plan })
+    return verdict.well && hasCheckHook && check.ask === 'still-healthy' ? undefined : verdict
   }
   return withTimeLimit(gateTimeoutMs, ask(), () => new OperationError('no answer')).catch(() => undefined)
 }

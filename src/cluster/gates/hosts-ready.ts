@@ -15,12 +15,15 @@ import {
 } from '../dcos/host-problems.ts'
 import { fetchScriptDigest } from '../dcos/upgrade-script.ts'
 import { fetchBasicHostFacts, findWhyNodeCannotRunSteps } from '../discovery/host-facts.ts'
+import { findLeadingMaster } from '../discovery/mesos-leader.ts'
 import { sampleAgents } from '../discovery/sample-agents.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes, mergeFailures, type NamedProblem } from './every-node.ts'
 import { checkAllMembersHaveSameData } from './members-agree.ts'
 
 export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ masters: masterNames }, ctx) => {
+  // Without a leader, the sample would only be empty.
+  await findLeadingMaster(ctx)
   const { agents: sampledAgents, sampleNote } = await sampleAgents(ctx)
   const activeAgentNames = sampledAgents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const hostsVerdict = await checkHosts(ctx, [...masterNames, ...activeAgentNames], { asksSteps: true })

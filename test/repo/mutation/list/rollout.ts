@@ -9,7 +9,6 @@ export const rolloutMutations: readonly Mutation[] = [
     find: 'gates.map(({ id, check })',
     replace: 'gates.slice(0, 4).map(({ id, check })',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 1 holds',
   },
   {
     name: 'rollout/fresh-answers',
@@ -18,7 +17,6 @@ export const rolloutMutations: readonly Mutation[] = [
     find: "later.guardsRollout)?.kind === 'gate'",
     replace: "later.guardsRollout)?.kind === 'none'",
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 1 holds',
   },
   {
     name: 'rollout/before-turn',
@@ -27,7 +25,6 @@ export const rolloutMutations: readonly Mutation[] = [
     find: "if (isRetry) return { well: true, saw: 'its step",
     replace: "if (true) return { well: true, saw: 'its step",
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 2 holds',
   },
   {
     name: 'rollout/agents',
@@ -36,7 +33,6 @@ export const rolloutMutations: readonly Mutation[] = [
     find: 'wanted: names }',
     replace: 'wanted: [] }',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 3 holds',
   },
   {
     name: 'rollout/soak',
@@ -45,7 +41,6 @@ export const rolloutMutations: readonly Mutation[] = [
     find: 'const isLastPoll = clock.monotonic() >= endMs',
     replace: 'const isLastPoll = true',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 4 holds',
   },
   {
     name: 'rollout/last-turn',
@@ -54,7 +49,6 @@ export const rolloutMutations: readonly Mutation[] = [
     find: 'changedNodes.slice(-atMost)',
     replace: '[]',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 4 holds',
   },
   {
     name: 'rollout/tasks',
@@ -63,7 +57,6 @@ export const rolloutMutations: readonly Mutation[] = [
     find: 'if (missing.length > 0)',
     replace: 'if (false)',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 5 holds',
   },
   {
     name: 'rollout/apps',
@@ -72,7 +65,6 @@ export const rolloutMutations: readonly Mutation[] = [
     find: '!apps.has(id)',
     replace: 'false',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 6 holds',
   },
   {
     name: 'rollout/hook',
@@ -89,7 +81,6 @@ export const rolloutMutations: readonly Mutation[] = [
     find: 'rolling.failures.set(event.node, event.stop)',
     replace: '',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 8 holds',
   },
   {
     name: 'rollout/named-override',
@@ -98,7 +89,6 @@ export const rolloutMutations: readonly Mutation[] = [
     find: 'every(name => run.accepted?.has(name))',
     replace: 'every(() => run.accepted?.size)',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 10 holds',
   },
   {
     name: 'rollout/finish-down-node',
@@ -107,6 +97,5 @@ export const rolloutMutations: readonly Mutation[] = [
     find: "if (isRetry && outage === 'whole')",
     replace: 'if (false)',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
-    testTitle: 'guarantee 11 holds',
   },
 ]
