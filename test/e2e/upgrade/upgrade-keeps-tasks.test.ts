@@ -60,7 +60,7 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
     expect(await type('backup')).toMatchObject({ exit: 0 })
     expect(await type('upgrade', '--rehearse')).toMatchObject({ exit: 0 })
     expect(await type('upgrade', '--confirm', 'lab', '--verbose')).toEqual(
-      exits(0, 'No framework has lost a task (6 still running)'),
+      exits(0, 'Mesos has lost no task (6 still running)'),
     )
 
     expect(await versionOn(lab, 'a2')).toBe('2.2.1')

@@ -1,5 +1,7 @@
 // A pause says what is true now, and its advice leads on.
 
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { buildRemoveBackupPlan } from '../../../runbooks/sign-or-remove-backups.ts'
 import { suggest } from '../../../src/base/text/suggestion.ts'
@@ -124,6 +126,30 @@ test('status asks the gate of a paused run again, and repeats no old advice', as
   fake.agent('a2').active = false
   expect(await describe()).toMatch(/Found: .*a2/)
   expect(await describe()).not.toMatch(/old (finding|advice)/)
+})
+
+test('status does not run hooks.check, and so does not say that its gate passes', async () => {
+  const ran = join(scratch(), 'ran')
+  const fake = fakeContext({ file: { hooks: { check: `touch ${ran}` } } })
+  const stop: RunStopReason = { part: 'after/still-healthy', why: 'gate', reason: 'hooks.check has ended with exit 1' }
+  await saveRun(fake, { ...(await maintain(fake)), hasCheckHook: true }, { event: 'run-paused', stop })
+  const holder = {
+    cluster: fake.ctx.file.cluster.id,
+    run,
+    runbook: 'maintain-nodes',
+    who: by,
+    since: '2026-11-20T02:00:00Z',
+  }
+
+  const lock = await summarizeLockHolder(fake.ctx, {
+    ...holder,
+    state: 'paused',
+    driver: undefined,
+    where: 'ZooKeeper',
+  })
+
+  expect(lock.run.says).not.toContain('passes now')
+  expect(existsSync(ran)).toBe(false)
 })
 
 test('the drained old id of an agent that is back with a new one does not count as that agent', async () => {

@@ -166,7 +166,7 @@ export function agentsUntilPause(it: Recording): void {
   it.emit({
     event: 'waiting',
     part: 'agents',
-    text: 'the canaries are healthy; watching them for 5 min before the others follow',
+    text: 'watching the canaries for 5 min before the others follow',
   })
   it.pass(300)
   it.emit({ event: 'soaked', rolling: 'agents' })

@@ -143,12 +143,12 @@ test('while the canaries soak it says for how long already', () => {
     screenAfter(done('note/first'), done('m1/start'), {
       event: 'waiting',
       part: 'agents',
-      text: 'the canaries are healthy; watching them for 5 min before the others follow',
+      text: 'watching the canaries for 5 min before the others follow',
     }).slice(1, 4),
   ).toEqual([
     'under-way: agents',
     '  under-way: roll agents: 0 of 3 done',
-    '    the canaries are healthy; watching them for 5 min before the others follow (30 s)',
+    '    watching the canaries for 5 min before the others follow (30 s)',
   ])
 })
 
