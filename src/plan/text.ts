@@ -58,7 +58,9 @@ function rollingLines(part: RollingPart<Action, Check>, stageTitle: string, isVe
   const laneGroups = groupLanesThatLookAlike(part)
   return [
     ...wrapText(`   ${describeRolling(part)} ${formatNodeNames(part.lanes)}`, defaultWrapColumns, '   '),
-    ...(part.soakGate ? lanePartLines({ ...part.soakGate, title: `All through the soak: ${part.soakGate.title}` }, '   ', isVerbose) : []),
+    ...(part.soakGate
+      ? lanePartLines({ ...part.soakGate, title: `All through the soak: ${part.soakGate.title}` }, '   ', isVerbose)
+      : []),
     ...laneGroups.flatMap(([sampleLane, ...lookalikes]) => {
       if (!sampleLane) return []
       const namesText = formatNodeNames([sampleLane, ...lookalikes])

@@ -325,7 +325,7 @@ const verdictFieldsSchema = z.object({
   /** Set if a node of the plan has another id now. Once the gate has passed, the run knows it by that id. */
   newId: z.object({ node: z.string(), id: z.string() }).exactOptional(),
 })
-export type VerdictFields = Immutable<z.infer<typeof verdictFieldsSchema>>
+type VerdictFields = Immutable<z.infer<typeof verdictFieldsSchema>>
 
 /** Yes, no or unknown. Where a check can do without an answer, it says so with a `warning`. */
 export type CheckVerdict = VerdictFields &

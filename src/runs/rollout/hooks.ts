@@ -48,7 +48,10 @@ const beforeProgramPattern = new RegExp(
 )
 
 /** Shows only the program, since its arguments may hold a token, and a plan is kept. */
-export const describeHooks = ({ hooks }: ClusterFile, hookNames: readonly (HookName | 'check')[] = ['beforeNode', 'afterNode']): readonly string[] =>
+export const describeHooks = (
+  { hooks }: ClusterFile,
+  hookNames: readonly (HookName | 'check')[] = ['beforeNode', 'afterNode'],
+): readonly string[] =>
   hookNames.flatMap(hookName => {
     const [program, ...args] = hooks?.[hookName]?.trim().replace(beforeProgramPattern, '').split(/\s+/) ?? []
     const programOnlyText = `${program?.replace(/=.*/, '=')}${args.length > 0 ? ' …' : ''}`

@@ -63,7 +63,7 @@ const askClusterCheck = <A extends ClusterCheck['ask']>(
   { ctx, signal }: Question,
 ): Promise<CheckVerdict> => clusterGateChecks[check.ask](check, ctx, signal)
 
-const conditions: Readonly<Record<string, Condition>> = {
+export const rolloutConditions: Readonly<Record<string, Condition>> = {
   async 'the masters'(question) {
     const { ctx, repairedNode, maxAgeMs } = question
     const masters = listMasterNames(ctx)
@@ -164,7 +164,7 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
     maxAgeMs: isAgentsTurn ? (memory.hasFailed ? 1000 : maxSharedAgeMs) : 0,
   }
   const answers = await Promise.all(
-    Object.entries(conditions).map(([topic, ask]) => answerOrUnknown(topic, ask(question))),
+    Object.entries(rolloutConditions).map(([topic, ask]) => answerOrUnknown(topic, ask(question))),
   )
   const isAccepted = (verdict: CheckVerdict): boolean => listDifferences(verdict).every(name => run.accepted?.has(name))
   const verdicts = answers.flat().filter(verdict => verdict.well || !isAccepted(verdict))

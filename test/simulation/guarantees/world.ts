@@ -13,7 +13,7 @@ function findQuietSeed(): number {
   }
 }
 
-export const failingChecks = (name = 'components') => `{"status":2,"checks":{"${name}":{"status":2,"output":"bad"}}}`
+const failingChecks = (name = 'components') => `{"status":2,"checks":{"${name}":{"status":2,"output":"bad"}}}`
 
 export class World {
   readonly simulation = new Simulation(findQuietSeed())

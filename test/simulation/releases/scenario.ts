@@ -1,7 +1,7 @@
 // What a seed decides before anything happens: the limits of the rollout, what is wrong with the release, and the churn.
 import { Random } from '../upgrades/random.ts'
 
-export const taskHarms = ['task fails', 'task is killed', 'task finishes', 'task vanishes', 'task is lost'] as const
+const taskHarms = ['task fails', 'task is killed', 'task finishes', 'task vanishes', 'task is lost'] as const
 export const agentHarms = ["agent fails DC/OS' checks", 'Mesos agent dies', ...taskHarms] as const
 export const masterHarms = [
   'etcd is sick',
@@ -9,11 +9,11 @@ export const masterHarms = [
   'Marathon is sick',
   "master fails DC/OS' checks",
 ] as const
-export const stateHarms = ['app vanishes', 'framework vanishes'] as const
+const stateHarms = ['app vanishes', 'framework vanishes'] as const
 export const harms = [...agentHarms, ...masterHarms, ...stateHarms] as const
 export type Harm = (typeof harms)[number]
 
-export const churns = [
+const churns = [
   'jobs',
   'reserved jobs',
   'replica restart',

@@ -43,9 +43,9 @@ describe('what is not a pass, though nothing failed', () => {
   })
 
   test('an overall status that is not 0', () => {
-    expect(
-      listFailures(said(JSON.stringify({ status: 3, checks: { xz: { status: 0, output: '' } } }))),
-    ).toEqual(['the node-poststart checks ended with status 3'])
+    expect(listFailures(said(JSON.stringify({ status: 3, checks: { xz: { status: 0, output: '' } } })))).toEqual([
+      'the node-poststart checks ended with status 3',
+    ])
     expect(listFailures(said(passed, JSON.stringify({ checks: {} })))).toEqual([
       'the cluster checks ended with status undefined',
     ])

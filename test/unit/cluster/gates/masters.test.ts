@@ -337,7 +337,10 @@ describe('others-are-well', () => {
     })
 
     test('can be tried again, as that may start it', async () => {
-      expect(await ask(down(), 'm3', true)).toMatchObject({ well: true, saw: 'ZooKeeper and Mesos are healthy on m1 and m2' })
+      expect(await ask(down(), 'm3', true)).toMatchObject({
+        well: true,
+        saw: 'ZooKeeper and Mesos are healthy on m1 and m2',
+      })
     })
 
     test('waits while another one is not healthy either', async () => {

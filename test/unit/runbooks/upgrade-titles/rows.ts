@@ -314,18 +314,26 @@ const mastersAreHealthy = (master: string): readonly Row[] =>
     rowsFor => rowsFor(master),
   )
 
-const stillHealthy: readonly Row[] = [
-  ...mastersAreHealthy('m2'),
-  ...agentsRegistered('a4'),
-  ...tasksRun('a1'),
-  ...hookPasses,
-]
+/** For each of the conditions that `still-healthy` asks. */
+export const rowsByCondition = {
+  'the masters': mastersAreHealthy('m2'),
+  "the masters' hosts": hostIsHealthy('m2'),
+  'the agents': agentsRegistered('a4'),
+  'the agents that are done': dcosChecks('a1'),
+  'the tasks': tasksRun('a1'),
+  'the apps': [
+    isFalse('an app vanishes', '/web', deleteApp),
+    noAnswer('Marathon does not list its apps', 'did not answer', silenceAppList),
+  ],
+  'hooks.check': hookPasses,
+} satisfies Record<string, readonly Row[]>
 
+const stillHealthy = (['the masters', 'the agents', 'the tasks', 'hooks.check'] as const).flatMap(
+  condition => rowsByCondition[condition],
+)
 /** Between the first master's stop and the first agent's. */
-const noAppVanishes: readonly Row[] = [
-  isFalse('an app vanishes', '/web', deleteApp),
-  noAnswer('Marathon does not list its apps', 'did not answer', silenceAppList),
-]
+const noAppVanishes = rowsByCondition['the apps']
+const canaryPasses = rowsByCondition['the agents that are done']
 
 /** m1 leads, so m3 follows m2. a1 is the canary, and a3 follows a2. The other lanes have the same gates. */
 export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
@@ -412,7 +420,7 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
     ...noAppVanishes,
     ...databases('m3'),
     ...dcosChecks('m3'),
-    ...hostIsHealthy('m2'),
+    ...rowsByCondition["the masters' hosts"],
     isFalse(
       'a reboot of m2 is scheduled',
       /m2.*reboot/,
@@ -428,7 +436,7 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
   'masters/one-version': oneVersion('m2'),
   'masters/still-healthy': [...stillHealthy, ...noAppVanishes],
 
-  'agents/still-healthy': [...stillHealthy, ...dcosChecks('a1'), ...agentsRegistered('a1'), replicaFinishes('a1')],
+  'agents/still-healthy': [...stillHealthy, ...canaryPasses, ...agentsRegistered('a1'), replicaFinishes('a1')],
   'agents/a3/attributes-kept': [
     ...canStart('a3'),
     isFalse('an attribute of a3 would change', /a3.*rack/, scene =>
@@ -494,5 +502,5 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
     ),
   ],
   'after/tasks-kept': tasksKept('a3'),
-  'after/still-healthy': [...stillHealthy, ...dcosChecks('a1'), ...dcosChecks('a4'), replicaFinishes('a2')],
+  'after/still-healthy': [...stillHealthy, ...canaryPasses, ...dcosChecks('a4'), replicaFinishes('a2')],
 }

@@ -24,7 +24,7 @@ const script = 'echo "Expecting to upgrade DC/OS from 2.1.1 to 2.2.1."\npkgpanda
 const newRelease = { version: '2.2.1', packages: hashPackageIds(['dcos-config--new']) }
 
 export const masters = ['m1', 'm2', 'm3']
-export const agents = ['a1', 'a2', 'a3', 'a4']
+const agents = ['a1', 'a2', 'a3', 'a4']
 
 export interface Scene extends FakeContext {
   readonly store: Store

@@ -1,7 +1,8 @@
 // @module-tag heavy
 // Each check of an upgrade asks all that its title says, and does not pass without an answer.
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { rowsByGate } from './rows.ts'
+import { rolloutConditions } from '../../../../src/runs/rollout/still-healthy.ts'
+import { type Row, rowsByCondition, rowsByGate } from './rows.ts'
 import { askAt, listMoments, now } from './scene.ts'
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now: new Date(now) }))
@@ -16,13 +17,24 @@ async function findMoment(gateId: string) {
   return moment
 }
 
-test('every gate of the plan has a row in which its title is false, and one without an answer', async () => {
-  const inAnyLane = (gateId: string) => gateId.replace(/\/[ma]\d+\//, '/*/')
-  const complete = Object.entries(rowsByGate).flatMap(([gateId, rows]) =>
-    rows.some(({ kind }) => kind === 'is false') && rows.some(({ kind }) => kind !== 'is false') ? gateId : [],
+const listComplete = (table: Readonly<Record<string, readonly Row[]>>) =>
+  Object.entries(table).flatMap(([name, rows]) =>
+    rows.some(({ kind }) => kind === 'is false') && rows.some(({ kind }) => kind !== 'is false') ? name : [],
   )
 
-  expect(new Set(complete.map(inAnyLane))).toEqual(new Set([...(await getMoments()).keys()].map(inAnyLane)))
+test('every gate of the plan has a row in which its title is false, and one without an answer', async () => {
+  const inAnyLane = (gateId: string) => gateId.replace(/\/[ma]\d+\//, '/*/')
+
+  expect(new Set(listComplete(rowsByGate).map(inAnyLane))).toEqual(
+    new Set([...(await getMoments()).keys()].map(inAnyLane)),
+  )
+})
+
+test('so has every condition of still-healthy, and some gate is asked with each of those rows', () => {
+  const asked = new Set(Object.values(rowsByGate).flat())
+
+  expect(listComplete(rowsByCondition)).toEqual(Object.keys(rolloutConditions))
+  expect(Object.values(rowsByCondition).flatMap(rows => rows.filter(row => !asked.has(row)))).toEqual([])
 })
 
 describe.each(Object.entries(rowsByGate))('%s', (gateId, rows) => {
