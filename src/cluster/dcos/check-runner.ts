@@ -51,7 +51,7 @@ function parseFailures(kind: FailedDcosCheck['kind'], reportText: string): reado
     return failedChecks.map(([name, { status, output }]) => ({
       kind,
       name,
-      message: `check ${name} says ${status}: ${output.trim()}`,
+      message: `check ${name} says ${status}: ${output.trim().replace(/;$/, '')}`,
     }))
   if (runnerReport.status !== 0) return noResult(`the ${kind} checks ended with status ${runnerReport.status}`)
   // Every runner has built-in node checks: if none ran, something is wrong.

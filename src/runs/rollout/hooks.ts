@@ -119,6 +119,9 @@ export const runHookHandler: ActionHandler<'run-hook'> = {
   },
 }
 
+/** Dates, times of day and durations change while the cause stays. A count or an address may be a new alarm. */
+const timePattern = /\b(\d{4}-\d\d-\d\d(T[\d:.]+)?|\d\d?:\d\d(:\d\d(\.\d+)?)?\b|\d+(\.\d+)? ?(ms|s|m|min|h)\b)/g
+
 export async function askCheckHook(
   ctx: ClusterContext,
   signal: AbortSignal,
@@ -131,8 +134,7 @@ export async function askCheckHook(
   if (failure === undefined) return { well: true, saw: wanted, wanted }
   const saw = `hooks.check ${failure.replace(/\.$/, '')}`
   const remedy = 'repair what it reports, or the hook; a resume runs it as the cluster file has it then'
-  // Times and counts in its output change while the cause stays.
-  return { well: false, saw, wanted, remedy, differences: [saw.replaceAll(/(?<!exit )\b\d+/g, '')] }
+  return { well: false, saw, wanted, remedy, differences: [saw.replaceAll(timePattern, '')] }
 }
 
 const keptOutputLength = 400

@@ -55,15 +55,20 @@ test('it is told which node is next, and which are out', async () => {
   expect(readFileSync(told, 'utf8')).toBe('a2/a1\n')
 })
 
-test('an override accepts its finding, whatever the numbers in it, and no other', async () => {
-  const { fake, ask, applyEvent } = await restartWith('echo 31 alarms at 04:10; exit 1')
+test('an override accepts its finding, whatever the times in it, and no other', async () => {
+  const { fake, ask, applyEvent } = await restartWith(
+    'echo 1 alarm on 10.0.0.7 for 3.5 min at 2026-11-20T23:59:58Z; exit 1',
+  )
   const part = 'agents/a1/still-healthy'
   applyEvent({ event: 'gate-unwell', part, verdict: await ask('a1') })
   applyEvent({ event: 'overridden', part, by: 'ann', reason: 'known' })
   const askWith = (check: string) => Object.assign(fake.ctx.file.hooks ?? {}, { check }) && ask('a2')
 
-  expect(await askWith('echo 2 alarms at 04:11; exit 1')).toMatchObject({ well: true })
-  expect(await askWith('echo the shop is down; exit 1')).toMatchObject({ well: false })
+  const later = 'for 12 min at 2026-11-21T00:08:28Z'
+
+  expect(await askWith(`echo 1 alarm on 10.0.0.7 ${later}; exit 1`)).toMatchObject({ well: true })
+  for (const other of ['3 alarm on 10.0.0.7', '1 alarm on 10.0.0.8', 'the shop is down'])
+    expect(await askWith(`echo ${other} ${later}; exit 1`)).toMatchObject({ well: false })
 })
 
 test('a hook of the plan that has lost its command does not pass', async () => {

@@ -462,6 +462,12 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
   'agents/a3/healthy-before-turn': [
     ...dcosChecks('a3'),
     ...hostIsHealthy('a3'),
+    onlyWarns(
+      'the agent on a3 is down',
+      'a3 was down before its turn',
+      setChecks('a3', 'node-poststart', failedChecks),
+      set('a3', { flags: undefined, units: [] }),
+    ),
     isFalse(
       'a3 fails its checks and is slow with its metrics, while it is active and its tasks run',
       'dcos-net',
