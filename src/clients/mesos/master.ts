@@ -7,7 +7,7 @@ import {
   parseJsonResponse,
   type ServiceResponse,
 } from '../http/service.ts'
-import { fetchMasterMetrics } from './master-metrics.ts'
+import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from './master-metrics.ts'
 
 export const mesosMasterPort = 5050
 
@@ -18,6 +18,8 @@ export interface MasterHealth {
   readonly standing: LeadershipState
   /** `registrar/log/recovered`: this replica of the registry's log is VOTING. */
   readonly recovered: boolean
+  /** Also true without an overlay network. */
+  readonly hasOverlayLogRecovered: boolean
   /** `registrar/log/ensemble_size`: masters that take part in the registry's log. */
   readonly logMemberCount: number | undefined
   readonly uptimeSeconds: number
@@ -47,6 +49,7 @@ export async function fetchMasterLeadershipAndRecovery(master: HttpService): Pro
   return {
     standing: isLeading ? 'leading' : isElected ? 'elected-not-recovered' : 'standby',
     recovered: metrics['registrar/log/recovered'] === 1,
+    hasOverlayLogRecovered: getOverlayLogRecoveredMetric(metrics) !== 0,
     logMemberCount: metrics['registrar/log/ensemble_size'],
     uptimeSeconds: metrics['master/uptime_secs'] ?? 0,
     unreachable: metrics['master/slaves_unreachable'] ?? 0,

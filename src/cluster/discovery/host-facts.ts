@@ -6,6 +6,7 @@ import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { allHostFactsScript, type HostFacts, hostFactsForUpgradeScript, parseHostFacts } from '../dcos/host-facts.ts'
 import { runAsRootOnNode } from './node.ts'
+import { createNodeCache } from './request-cache.ts'
 
 /** Reading the systemd journals alone may take 40 s. */
 const scriptOptions = { purpose: 'inspecting the host', timeoutMs: 57_000 }
@@ -23,11 +24,14 @@ export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>
 }
 
 /**
- * Collects only the host facts that are quick to read: the clock, disks, packages and IAM database.
+ * Collects only the host facts that are quick to read: the clock, disks, packages and IAM database. Callers that ask
+ * at the same time share the answer.
  * @throws the same errors as `runAsRootOnNode`
  */
-export const fetchBasicHostFacts = async (ctx: Pick<ClusterContext, 'hosts'>, node: NodeName): Promise<HostFacts> =>
-  parseHostFacts(await runAsRootOnNode(ctx, node, hostFactsForUpgradeScript, scriptOptions))
+export const fetchBasicHostFacts = createNodeCache(
+  async (ctx, node) => parseHostFacts(await runAsRootOnNode(ctx, node, hostFactsForUpgradeScript, scriptOptions)),
+  0,
+)
 
 /**
  * Returns why steps can't run on this node, or undefined if they can.

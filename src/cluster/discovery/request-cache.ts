@@ -1,11 +1,13 @@
 // Shares one response from Mesos or Marathon among callers that ask at about the same time.
+import { OperationError } from '../../base/errors.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
 import type { HttpService } from '../../clients/http/service.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
 import { createNodeServiceHttpClient, type NodeQueryContext } from '../context/cluster-context.ts'
 
 interface CachedRequest<T> {
-  readonly askedAt: number
+  askedAt: number
   readonly answer: Promise<T>
   answeredAt?: number
 }
@@ -37,6 +39,7 @@ export const createCachedRequest = <T>(
 
 /**
  * Wraps `queryNode` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.
+ * If a step has outdated it, the next one waits for it, up to `maxAgeMs`, and serves all who ask meanwhile.
  */
 export function createNodeCache<T>(queryNode: (ctx: NodeQueryContext, node: NodeName) => Promise<T>, maxAgeMs: number) {
   const getRequestsByNode = oncePerContext(() => new Map<NodeName, CachedRequest<T>>())
@@ -48,8 +51,15 @@ export function createNodeCache<T>(queryNode: (ctx: NodeQueryContext, node: Node
     if (last && last.askedAt > invalidatedAt && getCacheAgeMs(last, nowMs, reusesLonger) < maxAgeMs) return last.answer
     // A rollout asks thousands of nodes, each only for a moment.
     for (const [otherNode, { answeredAt = nowMs }] of cache) if (nowMs - answeredAt >= maxAgeMs) cache.delete(otherNode)
-    const pendingResponse = queryNode(ctx, node)
-    const cachedRequest: CachedRequest<T> = { askedAt: nowMs, answer: pendingResponse }
+    const isQueued = last !== undefined && last.answeredAt === undefined
+    const pendingResponse: Promise<T> = isQueued
+      ? waitAtMost(maxAgeMs, last.answer).then(() => {
+          cachedRequest.askedAt = performance.now()
+          return queryNode(ctx, node)
+        })
+      : queryNode(ctx, node)
+    const askedAt = isQueued ? Number.POSITIVE_INFINITY : nowMs
+    const cachedRequest: CachedRequest<T> = { askedAt, answer: pendingResponse }
     cache.set(node, cachedRequest)
     const markAnswered = () => {
       cachedRequest.answeredAt = performance.now()
@@ -99,6 +109,9 @@ export function createSharedAnswers<T>() {
     return request.answer
   }
 }
+
+const waitAtMost = (ms: number, answer: Promise<unknown>): Promise<unknown> =>
+  withTimeLimit(ms, answer, () => new OperationError('no answer')).catch(() => undefined)
 
 const getCacheAgeMs = ({ askedAt, answeredAt }: CachedRequest<unknown>, nowMs: number, sinceAnswer: boolean): number =>
   answeredAt === undefined ? Number.NEGATIVE_INFINITY : nowMs - (sinceAnswer ? answeredAt : askedAt)

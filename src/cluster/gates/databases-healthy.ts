@@ -1,17 +1,17 @@
 // Checks the overlay log, CockroachDB and etcd on masters, as far as the cluster has them.
 
 import { shell, suggest } from '../../base/text/suggestion.ts'
-import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from '../../clients/mesos/master-metrics.ts'
 import type { ScriptResult } from '../../clients/ssh/host.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { getOrCreate } from '../context/cache.ts'
-import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import type { HostFacts } from '../dcos/host-facts.ts'
 import type { KeyValues } from '../dcos/key-values.ts'
 import { diagnoseEtcdScript } from '../dcos/programs.ts'
 import { buildJournalctlCommand, buildNodeLogsCommand, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
 import { surveyElection } from '../discovery/election-survey.ts'
 import { fetchBasicHostFacts } from '../discovery/host-facts.ts'
+import { getMasterHealth } from '../discovery/master-health.ts'
 import { fetchNodeVersion } from '../discovery/node.ts'
 import { parseFailingUnits } from '../host/unit-journal.ts'
 import type { GateCheck } from './checker.ts'
@@ -48,6 +48,8 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
         timeoutMs: 60_000,
       }),
     )
+  // Asked now, since the other conditions of a rollout then share the answer.
+  const healthByMaster = new Map(masterNames.map(node => [node, getMasterHealth(ctx, node)]))
   const masters = await Promise.all(
     ctx.file.masters.map(async ({ name, address }) => {
       const isAsked = masterNames.includes(name)
@@ -100,8 +102,7 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
       suggest`see why:  ${buildSudoExecCommand([failedMaster], shell`${buildJournalctlCommand('iamDatabase')} -u ${dcosUnits.etcd} -n 30`)}`,
   }
   return checkEveryNode(masterNames, verdictWording, async node => {
-    const metrics = await fetchMasterMetrics(createNodeServiceHttpClient(ctx, node, 'mesos'))
-    const overlay = getOverlayLogRecoveredMetric(metrics) === 0 && {
+    const overlay = !(await healthByMaster.get(node))?.hasOverlayLogRecovered && {
       name: 'overlay',
       message: 'has not recovered its overlay log',
     }

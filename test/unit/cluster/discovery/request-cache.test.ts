@@ -40,20 +40,44 @@ test('after a step everybody gets a new answer, also where an old question is st
 
   invalidateRequestCache(ctx)
   const after = [ask(ctx, 'm1'), ask(ctx, 'm1')]
-  for (const answer of open) answer()
+  open[0]?.()
+  await vi.waitUntil(() => open[1])
+  open[1]?.()
 
   expect(await before).toBe(1)
   expect(await Promise.all(after)).toEqual([2, 2])
 })
 
+test('the steps of many lanes that end while a question is open cost one more question', async () => {
+  const { ctx } = fakeContext()
+  const { ask, open } = counted()
+  const answers = Array.from({ length: 20 }, () => {
+    invalidateRequestCache(ctx)
+    return ask(ctx, 'm1')
+  })
+  expect(open).toHaveLength(1)
+  open[0]?.()
+  await vi.waitUntil(() => open[1])
+
+  invalidateRequestCache(ctx)
+  const afterItWasSent = ask(ctx, 'm1')
+  open[1]?.()
+  await vi.waitUntil(() => open[2])
+  open[2]?.()
+
+  expect(await Promise.all([...answers, afterItWasSent])).toEqual([1, ...Array(19).fill(2), 3])
+})
+
 test('an old question that fails late does not take the new answer away', async () => {
   const { ctx } = fakeContext()
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
   let asked = 0
   const { promise: old, reject } = Promise.withResolvers<number>()
   const ask = createCachedRequest(() => (++asked === 1 ? old : Promise.resolve(asked)), 60_000)
   const before = ask(ctx, 'm1')
   invalidateRequestCache(ctx)
-  await ask(ctx, 'm1')
+  await Promise.all([ask(ctx, 'm1'), vi.advanceTimersByTimeAsync(60_000)])
 
   reject(new Error('too late'))
   await expect(before).rejects.toThrow('too late')
