@@ -8,9 +8,8 @@ import { gate, plan, stage } from './plans.ts'
 import { type Disk, Workstation } from './workstation.ts'
 
 const names = ['a', 'b', 'c', 'd']
-const patience = { within: 60, every: 5, steady: 10 }
 
-function fourGates(isWell: (gate: string, second: number) => boolean) {
+function fourGates(isWell: (gate: string, second: number) => boolean, { steady = 10, lastGuards = false } = {}) {
   const cluster = new FakeCluster(['m1'])
   const disk: Disk = []
   const seconds = () => cluster.clock.monotonic() / 1000
@@ -24,7 +23,10 @@ function fourGates(isWell: (gate: string, second: number) => boolean) {
     checkers: { ...ports.checkers, 'others-serve': answer },
   })
   const first = new Workstation(cluster, disk)
-  const gates = names.map(node => gate(node, { ask: 'others-serve', node }, patience))
+  const gates = names.map(node => ({
+    ...gate(node, { ask: 'others-serve', node }, { within: 60, every: 5, steady }),
+    ...(lastGuards && node === 'd' && { guardsRollout: true as const }),
+  }))
   return {
     first,
     seconds,
@@ -71,6 +73,16 @@ test('gates that fail in turn pause the run', async () => {
   const { run } = fourGates((name, second) => name !== (second % 10 === 0 ? 'a' : 'd'))
 
   expect(await run()).toMatchObject({ run: 'paused', stop: { why: 'gate' } })
+})
+
+test('while a gate that guards the rollout waits, the gates before it are asked again', async () => {
+  const isWell = (name: string, second: number) => (name === 'd' ? second >= 20 : name !== 'a' || second < 10)
+
+  expect(await fourGates(isWell, { steady: 0 }).run()).toEqual({ run: 'finished' })
+  expect(await fourGates(isWell, { steady: 0, lastGuards: true }).run()).toMatchObject({
+    run: 'paused',
+    stop: { part: 'a' },
+  })
 })
 
 test('an override lets one gate pass, and no other', async () => {

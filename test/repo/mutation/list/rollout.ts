@@ -16,7 +16,7 @@ export const rolloutMutations: readonly Mutation[] = [
     file: 'src/engine/sequence.ts',
     find: "later.guardsRollout)?.kind === 'gate'",
     replace: "later.guardsRollout)?.kind === 'none'",
-    tests: ['test/simulation/guarantees/guarantees.test.ts'],
+    tests: ['test/unit/engine/gates-together.test.ts'],
   },
   {
     name: 'rollout/before-turn',
