@@ -15,6 +15,7 @@ import { checkEveryNode, formatNOfNNodes, type NamedProblem } from './every-node
 export const dcosChecksTopic = "DC/OS' checks"
 
 const replicationCheck = 'cockroachdb_replication'
+const showWarnings = shell`journalctl -n 30 -b -p warning`
 
 interface DcosCheckResults {
   readonly problems: readonly (NamedProblem & { readonly kind?: string })[]
@@ -40,8 +41,11 @@ export const runDcosChecks = (ctx: ClusterContext, node: NodeName, maxAgeMs = 0)
     return { problems: mayLackRunner ? [] : [missingRunner], hasRunner: false }
   })
 
-export const suggestNodeWarnings = (node: NodeName): Suggestion =>
-  suggest`look for the reason:  ${buildSudoExecCommand([node], shell`journalctl -n 30 -b -p warning`)}`
+/** The checks `components_master` and `components_agent` fail while a service is down. */
+export const suggestForFailedChecks = (node: NodeName, failed: readonly NamedProblem[] = []): Suggestion =>
+  failed.some(({ name }) => name.startsWith('components_'))
+    ? suggest`look for the reason, and start what is stopped:  ${buildSudoExecCommand([node], shell`'${showWarnings}; systemctl start --no-block dcos.target'`)}`
+    : suggest`look for the reason:  ${buildSudoExecCommand([node], showWarnings)}`
 
 /** @param lacksMaster ignores the checks about the whole cluster, which a master's absence may explain */
 export async function checkNodesPassDcosChecks(
@@ -50,7 +54,12 @@ export async function checkNodesPassDcosChecks(
   { lacksMaster = false, maxAgeMs = 0 } = {},
 ): Promise<CheckVerdict> {
   const passText = `on ${formatNOfNNodes(nodes, 'node')}`
-  const texts = { topic: dcosChecksTopic, passText, wanted: "DC/OS' own checks passing", remedy: suggestNodeWarnings }
+  const texts = {
+    topic: dcosChecksTopic,
+    passText,
+    wanted: "DC/OS' own checks passing",
+    remedy: suggestForFailedChecks,
+  }
   let warning: string | undefined
   const verdict = await checkEveryNode(nodes, texts, async node => {
     const results = await runDcosChecks(ctx, node, maxAgeMs)

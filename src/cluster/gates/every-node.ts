@@ -21,7 +21,7 @@ type Problems = string | undefined | readonly NamedProblem[]
 interface VerdictTexts {
   readonly passText: string
   readonly wanted: string
-  readonly remedy?: (failedNode: NodeName) => Suggestion
+  readonly remedy?: (failedNode: NodeName, problems: readonly NamedProblem[]) => Suggestion
   /** If set, the verdict names its differences, and an override accepts them for the rest of the run. */
   readonly topic?: string
 }
@@ -53,7 +53,7 @@ export async function checkEveryNode(
       message: `${node} ${problems.map(({ message }) => message).join(', ')}`,
     })),
   )
-  const remedy = findErrorSuggestion(firstFailure.error) ?? suggestFor?.(firstFailure.node)
+  const remedy = findErrorSuggestion(firstFailure.error) ?? suggestFor?.(firstFailure.node, firstFailure.problems)
   const unknown = failures.every(({ problems }) => problems.every(({ isUnknown }) => isUnknown))
   const differences =
     topic && failures.flatMap(({ node, problems }) => problems.map(each => nameDifference(topic, node, each)))

@@ -6,6 +6,7 @@ import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { formatCancelRebootCommand, formatScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { oncePerContext } from '../context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import {
   findClockSyncProblem,
@@ -21,12 +22,23 @@ import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes, mergeFailures, type NamedProblem } from './every-node.ts'
 import { checkAllMembersHaveSameData } from './members-agree.ts'
 
+/** When each agent has passed the first checks, by `performance.now()`. */
+const getReadyTimes = oncePerContext(() => new Map<NodeName, number>())
+
+/** Disks and clocks change slowly. */
+const staysReadyMs = 10 * 60_000
+
+export const wasHostJustReady = (ctx: ClusterContext, agent: NodeName): boolean =>
+  performance.now() - (getReadyTimes(ctx).get(agent) ?? Number.NEGATIVE_INFINITY) < staysReadyMs
+
 export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ masters: masterNames }, ctx) => {
   // Without a leader, the sample would only be empty.
   await findLeadingMaster(ctx)
   const { agents: sampledAgents, sampleNote } = await sampleAgents(ctx)
   const activeAgentNames = sampledAgents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const hostsVerdict = await checkHosts(ctx, [...masterNames, ...activeAgentNames], { asksSteps: true })
+  getReadyTimes(ctx).clear()
+  if (hostsVerdict.well) for (const name of activeAgentNames) getReadyTimes(ctx).set(name, performance.now())
   const zkDataMismatchVerdict = await checkAllMembersHaveSameData(ctx, masterNames)
   if (zkDataMismatchVerdict && hostsVerdict.well) return zkDataMismatchVerdict
   const verdict =

@@ -13,7 +13,7 @@ import { dcosVersionFile } from '../dcos/master-files.ts'
 import { dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
-import { dcosChecksTopic, runDcosChecks, suggestNodeWarnings } from './dcos-checks.ts'
+import { dcosChecksTopic, runDcosChecks, suggestForFailedChecks } from './dcos-checks.ts'
 import { checkEveryNode, formatNOfNNodes, nameDifference } from './every-node.ts'
 
 export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, version, packages }, ctx) => {
@@ -32,7 +32,7 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, 
     ? suggestUnitRestart(node, unitId)
     : hasOtherVersion
       ? suggest`the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
-      : suggestNodeWarnings(node)
+      : suggestForFailedChecks(node)
   if (problems.length > 0) return { well: false, saw: problems.join('; '), wanted: expectedText, remedy: fixSuggestion }
   const { problems: failedChecks, hasRunner, warning } = await runDcosChecks(ctx, node)
   const saw = `DC/OS ${version}, ${hasRunner ? 'checks pass' : 'this release has no checks of its own'}`
@@ -42,7 +42,7 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, 
     ...(failedChecks.every(({ isUnknown }) => isUnknown) && { unknown: true }),
     saw: failedChecks.map(({ message }) => message).join('; '),
     wanted: expectedText,
-    remedy: fixSuggestion,
+    remedy: suggestForFailedChecks(node, failedChecks),
     differences: failedChecks.map(check => nameDifference(dcosChecksTopic, node, check)),
   }
 }

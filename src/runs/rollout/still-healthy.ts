@@ -13,7 +13,7 @@ import { checkAwaitedTasks } from '../../cluster/gates/awaited-tasks.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { checkNodesPassDcosChecks } from '../../cluster/gates/dcos-checks.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
-import { checkHosts } from '../../cluster/gates/hosts-ready.ts'
+import { checkHosts, wasHostJustReady } from '../../cluster/gates/hosts-ready.ts'
 import { type ClusterCheck, clusterGateChecks } from '../../cluster/gates/index.ts'
 import { findNodeOutage } from '../../cluster/gates/service-answers.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
@@ -197,7 +197,7 @@ export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async (
   if (isRetry) return { well: true, saw: 'its step has begun, and may repair it', wanted }
   const verdicts = await Promise.all([
     checkNodesPassDcosChecks(ctx, [node]),
-    ...(installsDcos(run) ? [checkHosts(ctx, [node])] : []),
+    ...(installsDcos(run) && !wasHostJustReady(ctx, node) ? [checkHosts(ctx, [node])] : []),
   ])
   const failure = mergeFailures(verdicts, wanted)
   if (failure)

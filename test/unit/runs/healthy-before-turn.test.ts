@@ -1,0 +1,34 @@
+// What is asked of an agent right before its turn.
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { hostsReadyForUpgradeCheck } from '../../../src/cluster/gates/hosts-ready.ts'
+import { healthyBeforeTurnCheck } from '../../../src/runs/rollout/still-healthy.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
+
+const { signal } = new AbortController()
+const upgrade = { dropped: new Set(), held: new Set(), plan: { madeFrom: { command: 'upgrade' } } } as never
+const ask = ({ ctx }: FakeContext) =>
+  healthyBeforeTurnCheck({ ask: 'healthy-before-turn', node: 'a1' }, ctx, signal, false, upgrade)
+
+test('its host is inspected again once the first checks are ten minutes old', async () => {
+  const now = vi.spyOn(performance, 'now').mockReturnValue(0)
+  onTestFinished(() => now.mockRestore())
+  const fake = fakeContext()
+  const first = await hostsReadyForUpgradeCheck({ ask: 'hosts-ready', masters: ['m1', 'm2', 'm3'] }, fake.ctx, signal)
+  expect(first.well).toBe(true)
+  fake.node('a1').swap = 'install_progress'
+
+  now.mockReturnValue(599_000)
+  expect(await ask(fake)).toMatchObject({ well: true })
+  now.mockReturnValue(600_000)
+  expect(await ask(fake)).toMatchObject({ well: false, saw: expect.stringContaining('packages') })
+})
+
+test('for a stopped service, the advice starts it', async () => {
+  const fake = fakeContext()
+  fake.node('a1').checks['node-poststart'] =
+    '{"status":1,"checks":{"components_agent":{"status":1,"output":"dcos-net.service: ActiveState=inactive; "}}}'
+
+  expect(String((await ask(fake)).remedy)).toContain(
+    "dcosctl node exec a1 --sudo -- 'journalctl -n 30 -b -p warning; systemctl start --no-block dcos.target'",
+  )
+})
