@@ -109,6 +109,7 @@ export async function describePlanReadiness(plan: DcosPlan, ctx: ClusterContext,
   const subject = plan.madeFrom?.command.startsWith('upgrade') ? 'the upgrade' : 'this'
   return [
     describeReadiness(subject, answers),
+    ...(plan.hasCheckHook ? ['hooks.check was not asked: only a run executes it.'] : []),
     ...(remedies.length > 0 ? ['Try this:', ...formatBulletPoints(remedies)] : []),
   ].join('\n')
 }

@@ -4,6 +4,7 @@
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
+import { hasLaneBegun } from '../../engine/lane-progress.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
 import type { NodeName, PartId, Stage } from '../../plan/types.ts'
 import { describeDroppedNode } from './describe-event.ts'
@@ -89,7 +90,11 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
         // If the run stops because of it, its error gives the reason.
         const endsRun = ++failedCount === 1 && findRolling(event.rolling)?.budget.failures === 0 && !tracker.stopMessage
         if (!endsRun) return [formatWarning(event.stop.reason, event.node)]
-        return [`! ${event.node} has failed at "${labels.get(event.stop.part)?.title}"`]
+        const title = labels.get(event.stop.part)?.title
+        const lane = findRolling(event.rolling)?.lanes.find(({ node }) => node === event.node)
+        return lane && !hasLaneBegun(tracker.state, lane)
+          ? [`! ${event.node} was not touched: "${title}" did not pass`]
+          : [`! ${event.node} has failed at "${title}"`]
       }
       case 'node-dropped':
         return [`! ${event.node} ${describeDroppedNode(event)}`, ...describeEndedStages(eventMs)]

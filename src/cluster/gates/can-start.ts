@@ -29,7 +29,7 @@ export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
 ) => {
   const nextStartConfig = await fetchNextStart(ctx, node, reinstalls)
   // Pass if the agent is already down, since the following steps may start it again.
-  const notComparedText = `not compared: the agent on ${node} is not running`
+  const notComparedText = `the agent on ${node} is not running, so its next start was not checked`
   if (!nextStartConfig) return { well: true, saw: notComparedText, wanted, warning: notComparedText }
   const { mesos: start } = nextStartConfig
   // MESOS_RECONFIGURATION_POLICY=additive came with DC/OS 1.11 (dcos/dcos gen/dcos-config.yaml).

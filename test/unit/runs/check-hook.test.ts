@@ -83,8 +83,8 @@ test('the plan names its program, and --plan does not run it', async () => {
   const { ctx } = fakeContext({ file: { hooks: { check: `touch ${ran}` } } })
   const flags = { names: ['a1'], reboot: 'never', command: 'true', keepsTasks: true, reason: 'test' } as const
   const plan = await getRolloutStrategy(ctx).planMaintenance(ctx, flags, 'ann')
-  await describePlanReadiness(plan, ctx)
 
+  expect(await describePlanReadiness(plan, ctx)).toContain('hooks.check was not asked')
   expect(plan.notes).toContain('hooks.check runs `touch …` on this host, for up to 5m.')
   expect(listChecks(plan)).toContainEqual({ ask: 'hook-passes' })
   expect(() => readFileSync(ran)).toThrow('ENOENT')

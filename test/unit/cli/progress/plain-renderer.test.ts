@@ -141,3 +141,12 @@ test('warnings are shown at once, each as one harmless line, and that of a check
     '! m3: continued by your override, although 2 of 3',
   ])
 })
+
+test('a node whose gate pauses the run before its first step is not called failed', () => {
+  const run = started()
+  const stop = { part: 'agents/a1/still-healthy', why: 'gate', reason: 'm2 is down' } as const
+  run.emit({ event: 'lane-started', rolling: 'agents', node: 'a1', because: 'it is next' })
+  run.emit({ event: 'lane-stopped', rolling: 'agents', node: 'a1', stop })
+
+  expect(render(run.told)).toContain('! a1 was not touched: "The cluster is still healthy" did not pass')
+})

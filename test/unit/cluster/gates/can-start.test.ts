@@ -222,7 +222,7 @@ describe('an agent', () => {
   test('that is down is not held back, and not called unchanged', async () => {
     expect(await askAgent((_start, node) => Object.assign(node, { flags: undefined }))).toMatchObject({
       well: true,
-      saw: 'not compared: the agent on a1 is not running',
+      saw: 'the agent on a1 is not running, so its next start was not checked',
     })
   })
 
