@@ -29,7 +29,7 @@ const typed = (line: string, backup: string): readonly string[] =>
   line
     .replaceAll("'", '')
     .replace(everyNight, 'SCHEDULE')
-    .replaceAll(/2026-12-\d\dT\d+Z-\w+/g, backup)
+    .replaceAll(/202\d-\d\d-\d\dT\d+Z-\w+/g, backup)
     .split(' ')
     .map(word => (word === 'SCHEDULE' ? everyNight : word))
 

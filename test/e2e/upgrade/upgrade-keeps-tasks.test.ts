@@ -115,6 +115,10 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
 
     await onNode(lab, 'a2', `rm ${dropIn}; systemctl daemon-reload`)
     expect(await type('run', 'resume', '--override', 'agents/a2/tasks-kept', '--reason', 'a test')).toEqual(
+      exits(20, 'db lacks 1 task that ran on a2'),
+    )
+    // The first override has allowed its loss, and only this one ends the wait for its return.
+    expect(await type('run', 'resume', '--override', 'agents/a2/tasks-return', '--reason', 'a test')).toEqual(
       exits(0, 'finished'),
     )
   })
