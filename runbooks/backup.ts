@@ -59,8 +59,8 @@ export interface OnlineBackupOptions extends BackupPlanOptions {
 export interface ClusterFactsForBackup extends Pick<ClusterFacts, 'cluster' | 'masters' | 'holds'> {
   /** Services that still have no leader after waiting. Data that only the leader has is left out. */
   readonly leaderlessServices?: readonly LeaderService[]
-  /** The services listed in `leaderlessServices` whose leader is unknown because they require a login. */
-  readonly servicesBehindLogin?: readonly LeaderService[]
+  /** Why the leader of such a service is unknown, if that is no outage. */
+  readonly failureByService?: { readonly [S in LeaderService]?: string }
 }
 
 type LeaderService = 'mesos' | 'marathon' | 'metronome'
@@ -204,7 +204,7 @@ const leaderOnlyData: { readonly [L in LeaderService]: ComponentAbsentFromBackup
 }
 
 function listMissingLeaderData(
-  { leaderlessServices = [], servicesBehindLogin = [] }: ClusterFactsForBackup,
+  { leaderlessServices = [], failureByService = {} }: ClusterFactsForBackup,
   downMasters: readonly UnavailableMaster[],
 ): readonly ComponentAbsentFromBackup[] {
   const unreachedMasterNames = filterUnreachable(downMasters).map(({ name }) => name)
@@ -212,7 +212,7 @@ function listMissingLeaderData(
   return leaderlessServices.map(leaderlessService => ({
     ...leaderOnlyData[leaderlessService],
     ...(unreachedMasterNames.length > 0 && { why: whyLeaderless }),
-    ...(servicesBehindLogin.includes(leaderlessService) && { why: 'the service requires a login' }),
+    ...(failureByService[leaderlessService] && { why: failureByService[leaderlessService] }),
   }))
 }
 

@@ -1,6 +1,6 @@
 // Signs or removes backups that the operator names, and records the reason.
 
-import type { PinnedBackupReference } from '../src/plan/actions/backup.ts'
+import type { PinnedBackupReference, RemovalImpact } from '../src/plan/actions/backup.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AcceptedRisk } from '../src/plan/types.ts'
@@ -13,13 +13,13 @@ interface CommonOptions {
 }
 
 export type SignOrRemoveBackupOptions = CommonOptions & PinnedBackupReference
-type Backup = Omit<PinnedBackupReference, 'store'>
+type Backup = Omit<PinnedBackupReference, 'store'> & { readonly impact?: RemovalImpact }
 
 export const buildSignOneBackupPlan = (options: SignOrRemoveBackupOptions): DcosPlan =>
   buildSignSeveralBackupsPlan(options, [options])
 export const buildSignSeveralBackupsPlan = (options: CommonOptions, backups: readonly Backup[]): DcosPlan =>
   buildPlan(options, backups, 'sign-backup', 'Sign')
-export const buildRemoveBackupPlan = (options: SignOrRemoveBackupOptions): DcosPlan =>
+export const buildRemoveBackupPlan = (options: SignOrRemoveBackupOptions & Backup): DcosPlan =>
   buildPlan(options, [options], 'remove-named-backup', 'Remove')
 
 function buildPlan(
@@ -43,7 +43,9 @@ function buildPlan(
       stage(
         'backup',
         stageTitle,
-        backups.map(({ backup, manifest }) => step(backup, `${verb} ${backup}`, { do: act, store, backup, manifest })),
+        backups.map(({ backup, manifest, impact }) =>
+          step(backup, `${verb} ${backup}`, { do: act, store, backup, manifest, ...(impact && { impact }) }),
+        ),
       ),
     ),
   }

@@ -7,10 +7,10 @@ export default class Backup extends BaseCommand {
   static override summary = 'Back up ZooKeeper, the Mesos replicated logs and other cluster state.'
   static override description =
     `The cluster keeps running, and nothing is stopped unless you pass \`--way stopped\`. Every file is checked while it is copied, then read back from the store. An interrupted backup is never listed.
-Without a terminal, as in cron, only failures are printed. The result is sent to everyone listed under \`notify\` in the cluster file.
+Without a terminal, as in cron, only warnings and failures are printed. The result is sent to everyone listed under \`notify\` in the cluster file.
 
 ${formatExitCodeHelp({
-  CHECK_FAILED: 'the backup is kept, but it lacks a part, or a store lacks it or has lost one',
+  CHECK_FAILED: 'it is kept, but incomplete, unsigned or empty; or a store lacks a backup',
   FAILED: 'there is no new backup; earlier ones are unchanged',
   SKIPPED: 'skipped because another run is active',
 })}`
@@ -30,7 +30,7 @@ ${formatExitCodeHelp({
     progress: progressAndConfirmFlags.progress,
     plan: Flags.boolean({ description: 'show what would be copied, and exit', exclusive: ['progress'] }),
     quiet: Flags.boolean({
-      description: 'print only failures (default without a terminal)',
+      description: 'print only warnings and failures (default without a terminal)',
       relationships: [{ type: 'none', flags: ['progress'] }],
     }),
     way: Flags.string({
@@ -46,6 +46,10 @@ ${formatExitCodeHelp({
     ...buildAcceptRiskFlags(['no-majority-lock', 'single-master-outage']),
     unattended: Flags.boolean({
       description: 'for cron: never ask, and skip if the previous backup is still running',
+    }),
+    'probe-stores': Flags.boolean({
+      description: 'with --unattended --plan: also write and delete a test object in each store',
+      dependsOn: ['plan', 'unattended'],
     }),
     'skip-if-busy': Flags.boolean({
       description: 'skip the backup if an upgrade or restore is running',

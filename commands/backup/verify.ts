@@ -15,7 +15,7 @@ export default class BackupVerify extends BaseCommand {
 
 The result is saved in the store, and \`dcosctl backup list\` shows it.
 
-${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
+${formatExitCodeHelp({ CHECK_FAILED: 'it is damaged, did not reach the level that you asked for, or there is none' })}`
   static override examples = [
     '<%= config.bin %> backup verify',
     {
@@ -68,8 +68,8 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' }
   protected override readonly isQuietWithoutTerminal = true
 
   async run() {
-    const { args, flags: parsedFlags } = await this.parse(BackupVerify)
-    const flags = withIdentity(parsedFlags)
+    const { args, flags: parsedFlags, metadata } = await this.parse(BackupVerify)
+    const flags = { ...withIdentity(parsedFlags), isLevelGiven: !metadata.flags.level?.setFromDefault }
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { verifyBackupsInEveryStore } = await import('../../src/backup/verify/verify-backups.ts')
     const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')

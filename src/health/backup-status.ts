@@ -1,6 +1,8 @@
 // Collects and formats the backup and schedule sections of `dcosctl status`.
-import { describeWhatCannotBeRestored } from '../backup/read/restorable-text.ts'
-import type { Suggestion } from '../base/text/suggestion.ts'
+
+import { readWarningRecord } from '../backup/create/warnings.ts'
+import { describeWhatCannotBeRestored, listObjectWarnings } from '../backup/read/restorable-text.ts'
+import { type Suggestion, toStoredSuggestion } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import { formatAge } from '../cluster/config/duration.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -40,6 +42,8 @@ export interface BackupStatus {
     readonly znodes?: number | undefined
     readonly zxid?: string | undefined
   } | null
+  /** What the newest good backup has warned of, and the standing warnings of the last one on this host. */
+  readonly backupWarnings?: readonly string[]
   /** Set if the newest backup contains far less than the one before it. */
   readonly shrunk?: { readonly before: string; readonly says: string } | undefined
   /** The number of apps in the newest backup, preferably a good one. */
@@ -82,9 +86,15 @@ export async function getBackupStatus(
   const readableBackups = passedOver.flatMap(({ assessed }) => assessed ?? [])
   const backupForCount = newest ?? readableBackups.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
   const backupAndAppCount = findAppCount(backupForCount ? [backupForCount] : [])
+  const { standing } = ctx.stateFolder === undefined ? { standing: [] } : await readWarningRecord(ctx.stateFolder)
+  const warnings = [
+    ...new Set([...(newest ? listObjectWarnings(newest.manifest) : []).map(toStoredSuggestion), ...standing]),
+  ]
+  const warningsField = warnings.length > 0 && { backupWarnings: warnings }
   if (!newest)
     return {
       newest: null,
+      ...warningsField,
       apps: backupAndAppCount,
       passedOver: skippedBackups,
       deletedHint: await findVersionedBucketUndeleteHint(await ctx.store()),
@@ -100,6 +110,7 @@ export async function getBackupStatus(
   const isOutdated = restoreLimitations.length > 0 && running.length === 1
   return {
     newest: { ...getBackedUpZnodeTreeSize(newest), host: manifest.host, limits: restoreLimitations, isOutdated },
+    ...warningsField,
     shrunk: shrinkage && { before: shrinkage.earlierBackup, says: shrinkage.says },
     apps: backupAndAppCount,
     appsBefore: findAppCount(earlierBackups),
@@ -121,7 +132,10 @@ function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] 
   return null
 }
 
-export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupStatus, now: Date): readonly string[] {
+export function formatBackupStatus(
+  { newest, passedOver, deletedHint, backupWarnings = [] }: BackupStatus,
+  now: Date,
+): readonly string[] {
   const newestBackupLine = newest
     ? `${newest.backup}, ${formatAge(newest.finished, now)} old`
     : passedOver.length > 0
@@ -137,6 +151,7 @@ export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupSt
   return [
     newestBackupLine,
     ...(newest?.limits ?? []),
+    ...backupWarnings.map(warning => `Warning: ${warning}`),
     ...(deletedHint ? [deletedHint.says] : []),
     ...formatSkipReasonCounts(newest ? 'Newer, but not usable' : 'Not usable', unusable),
     ...formatSkipReasonCounts(newest ? 'Newer and restorable, but not good' : 'Restorable, but not good', restorable),

@@ -14,6 +14,7 @@ import { createPlainRenderer } from '../cli/progress/plain-renderer.ts'
 import { createJsonRenderer, type RunRenderer } from '../cli/progress/renderer.ts'
 import { createWriterIgnoringStreamErrors } from '../cli/progress/stream-failure.ts'
 import { createTimeLeftEstimator } from '../cli/progress/time-left.ts'
+import { findWarning } from '../cli/progress/warnings.ts'
 import type { ProgressOutputFormat } from '../cli/run-flags.ts'
 import { whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -45,6 +46,8 @@ export interface RunResult {
   readonly run: string
   readonly outcome: RunOutcome
   readonly state: RunState
+  /** What its steps and gates have warned of, in this process. */
+  readonly warnings?: readonly string[]
   /** Set if the run had already ended, and only its lock had to be released. */
   readonly onlyReleased?: true
 }
@@ -62,10 +65,17 @@ export async function executeRunAndReleaseLock(
   const restoreWaitIndicator = flags.quiet && !canRedrawTerminal(process.stderr) ? undefined : hideWaitIndicator()
   const closeDebugLog = startDebugLogFile(dirname(journal.path))
   let renderer: RunRenderer | undefined
+  const warnings = new Set<string>()
   const runAndRender = async (): Promise<RunOutcome> => {
     renderer = await createRenderer(flags.progress, flags.quiet === true)
     renderer.replay(journal.records.map(({ at, event }) => ({ ...event, at })))
-    const ports = withWindow(createEnginePorts(ctx, journal, lock.handle, interrupts, renderer), journal, flags.until)
+    const displayPorts = createEnginePorts(ctx, journal, lock.handle, interrupts, renderer)
+    const emit: typeof displayPorts.emit = event => {
+      const warning = findWarning(event)
+      if (warning !== undefined) warnings.add(warning)
+      displayPorts.emit(event)
+    }
+    const ports = withWindow({ ...displayPorts, emit }, journal, flags.until)
     return runAndLogOperation(
       { kind: 'run', node: '-', purpose: `dcosctl ${dcosctlVersion}` },
       () => runEngine(ports),
@@ -83,7 +93,7 @@ export async function executeRunAndReleaseLock(
     })
     const runState = replayRunEvents((await readJournal(dirname(journal.path))).map(({ event }) => event))
     if (!runState) throw new Error(`the journal of the run is empty: ${journal.path}`)
-    return { run: runState.run, outcome, state: runState }
+    return { run: runState.run, outcome, state: runState, warnings: [...warnings] }
   } finally {
     interrupts.off()
     // Close the renderer, the session and the journal, even if one of them fails.

@@ -14,6 +14,26 @@ const reasons = {
 
 type Signal = keyof typeof reasons
 
+const listHandledSignals = (): readonly Signal[] =>
+  isSighupIgnored(process.env) ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGHUP']
+
+const runListeners = new Set<unknown>()
+
+/** Calls back on the first signal that no run handles; the next one kills. Returns the function that ends this. */
+export function onSignalOutsideRun(callback: (reason: string) => void): () => void {
+  const off = (): void => {
+    for (const signalName of listHandledSignals()) process.off(signalName, onSignal)
+  }
+  function onSignal(signalName: Signal): void {
+    if (runListeners.size > 0) return
+    off()
+    if (signalName === 'SIGHUP') process.on(signalName, () => {})
+    callback(reasons[signalName] ?? 'dcosctl received Ctrl-C')
+  }
+  for (const signalName of listHandledSignals()) process.on(signalName, onSignal)
+  return off
+}
+
 export interface InterruptListener extends InterruptSignals {
   off(): void
 }
@@ -23,9 +43,7 @@ export interface InterruptListener extends InterruptSignals {
  * while it holds the lock.
  */
 export function listenForInterrupts(): InterruptListener {
-  const handledSignalNames: readonly Signal[] = isSighupIgnored(process.env)
-    ? ['SIGINT', 'SIGTERM']
-    : ['SIGINT', 'SIGTERM', 'SIGHUP']
+  const handledSignalNames = listHandledSignals()
   const stopController = new AbortController()
   const detachController = new AbortController()
   let firstSignalName: Signal | undefined
@@ -40,6 +58,7 @@ export function listenForInterrupts(): InterruptListener {
     } else (stopController.signal.aborted ? detachController : stopController).abort()
   }
 
+  runListeners.add(onSignal)
   for (const signalName of handledSignalNames) process.on(signalName, onSignal)
   return {
     stop: stopController.signal,
@@ -48,6 +67,7 @@ export function listenForInterrupts(): InterruptListener {
       return firstSignalName && reasons[firstSignalName]
     },
     off: () => {
+      runListeners.delete(onSignal)
       for (const signalName of handledSignalNames) process.off(signalName, onSignal)
     },
   }

@@ -57,7 +57,7 @@ export async function showOrRunPlan(
   ctx: ClusterContext,
   newPlan: DcosPlan,
   flags: PlanRunFlags,
-  beforeRun?: () => Promise<void>,
+  beforeRun?: () => Promise<unknown>,
 ): Promise<PlanJson | RunOutcomeJson> {
   await refuseIfSettingsChanged(ctx, newPlan)
   const expectedPlanPath = flags['expect-plan']

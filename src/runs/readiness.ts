@@ -23,7 +23,7 @@ export interface Blocker {
   readonly remedy: Suggestion | null
 }
 
-interface FirstAnswers {
+export interface FirstAnswers {
   readonly blockers: readonly Blocker[]
   /** Of the checks that pass. */
   readonly warnings: readonly string[]
@@ -103,8 +103,10 @@ export const describeReadiness = (subject: string, { blockers, warnings }: First
   ].join('\n')
 
 /** Returns what stands at the top of a plan that is only shown. */
-export async function describePlanReadiness(plan: DcosPlan, ctx: ClusterContext, endsRun?: string): Promise<string> {
-  const answers = await askFirstChecks(plan, ctx, endsRun)
+export const describePlanReadiness = async (plan: DcosPlan, ctx: ClusterContext, endsRun?: string): Promise<string> =>
+  formatPlanReadiness(plan, await askFirstChecks(plan, ctx, endsRun))
+
+export function formatPlanReadiness(plan: DcosPlan, answers: FirstAnswers): string {
   const remedies = uniqueSuggestions(answers.blockers.flatMap(({ remedy }) => remedy ?? []))
   const subject = plan.madeFrom?.command.startsWith('upgrade') ? 'the upgrade' : 'this'
   return [

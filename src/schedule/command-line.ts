@@ -27,6 +27,7 @@ export const getScheduledBackupFlags = ({
   // Nobody watches the output of a scheduled backup.
   json: false,
   plan: false,
+  'probe-stores': false,
   progress: false,
   verbose: false,
   // An operator chooses these flags for a single backup.

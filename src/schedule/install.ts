@@ -42,7 +42,8 @@ export async function installSchedule(
   }
   for (const fileDiff of fileDiffTexts) if (fileDiff !== undefined) promptOptions.show(`${fileDiff.trimEnd()}\n`)
   promptOptions.show(`Trying the backup command as cron would run it, as ${account.name} …`)
-  await dryRunScheduledCommand(renderedSchedule.schedule, account)
+  const trialWarnings = await dryRunScheduledCommand(renderedSchedule.schedule, account)
+  if (trialWarnings !== '') promptOptions.show(trialWarnings)
   await confirmByTypingName(
     metadata.cluster,
     `Back up ${metadata.cluster} at ${metadata.cron}, as ${account.name}`,

@@ -11,20 +11,24 @@ import type { Schedule } from './files.ts'
 const timeoutMs = 300_000
 
 /**
- * Runs the schedule's backup command with `--plan`, the way cron would.
+ * Runs the schedule's backup command with `--plan`, the way cron would, and lets it write a test object. Returns its
+ * warnings.
  * @throws DcosctlError REFUSED with the output of the command
  */
-export async function dryRunScheduledCommand({ command, environment }: Schedule, account: UserAccount): Promise<void> {
-  const shellCommand = `${quoteShellCommand(buildScheduledArgv(command))} --plan`
+export async function dryRunScheduledCommand(
+  { command, environment }: Schedule,
+  account: UserAccount,
+): Promise<string> {
+  const shellCommand = `${quoteShellCommand(buildScheduledArgv(command))} --probe-stores --plan`
   const { exit, said: stderrText } = await runShellAsAccount(account, shellCommand, environment, timeoutMs)
-  if (exit === 0) return
+  if (exit === 0) return stderrText.trimEnd()
   const told = stderrText.trimEnd() || 'It printed nothing.'
   throw new DcosctlError('REFUSED', {
     what: [`The backup command fails when cron runs it as ${account.name} (exit ${exit}):`, '', ...indented(told), ''],
     state: 'Nothing was installed.',
     next: [
       'fix that, then try again',
-      suggest`or try it as ${account.name}:  env -i ${assignments(environment)} ${buildScheduledArgv(command)} --plan`,
+      suggest`or try it as ${account.name}:  env -i ${assignments(environment)} ${buildScheduledArgv(command)} --probe-stores --plan`,
     ],
   })
 }

@@ -8,6 +8,7 @@ import { parseFailedObjectNames } from './merge-verification.ts'
 import { type BackupDateWithClockVerdict, dateBackupByName } from './order.ts'
 import {
   checkRestorableIfIntact,
+  emptyTreeText,
   getBackupDcosVersions,
   getObjectsForRestore,
   getRestoreKindsForBackup,
@@ -29,6 +30,8 @@ export interface ManifestWithIntegrityInfo {
   /** When the store received its manifest, by the store's own clock. */
   readonly written?: Date
   readonly dating?: BackupDateWithClockVerdict
+  /** For a backup of an empty tree: the last earlier one that has znodes. */
+  readonly lastWithZnodes?: string | undefined
 }
 
 export interface RunningAndBackupDcosVersions {
@@ -38,9 +41,9 @@ export interface RunningAndBackupDcosVersions {
   readonly backupVersions?: readonly string[] | undefined
 }
 
-/** The reason why a backup does not count as good. Only the operator may remove such a backup. */
+/** The reason why a backup does not count as good. Only the operator may remove such a backup, unless it is `empty`. */
 export interface BackupProblem {
-  readonly kind: 'damaged' | 'untrusted' | 'dated-in-future' | 'never-verified' | 'archived'
+  readonly kind: 'damaged' | 'untrusted' | 'dated-in-future' | 'never-verified' | 'archived' | 'empty'
   /** A few words, the same for all backups with the same problem. */
   readonly brief: string
   readonly why: string
@@ -109,7 +112,7 @@ export const isFlawedButRestorable = ({
   signed,
   damaged: damagedObjectNames,
 }: BackupAssessment & ManifestWithIntegrityInfo): boolean =>
-  problem !== undefined && signed.by === 'trusted' && damagedObjectNames.length === 0
+  problem !== undefined && problem.kind !== 'empty' && signed.by === 'trusted' && damagedObjectNames.length === 0
 
 function lostObjects({ manifest, sizes }: ManifestWithIntegrityInfo): readonly DamagedObject[] {
   return manifest.objects.flatMap(({ name: object, bytes: wantedBytes }): readonly DamagedObject[] => {
@@ -122,7 +125,7 @@ function lostObjects({ manifest, sizes }: ManifestWithIntegrityInfo): readonly D
 }
 
 function findProblem(evidence: ManifestWithIntegrityInfo, losses: readonly DamagedObject[]): BackupProblem | undefined {
-  const { manifest, signed, verification, written, dating } = evidence
+  const { manifest, signed, verification, written, dating, lastWithZnodes } = evidence
   if (signed.by === 'bad-signature')
     return { kind: 'damaged', brief: 'badly signed', why: formatSignatureStatus(signed) }
   if (losses.length > 0) return createDamageProblem(formatShortList(losses.map(formatDamagedObject)))
@@ -138,6 +141,7 @@ function findProblem(evidence: ManifestWithIntegrityInfo, losses: readonly Damag
   }
   if (!manifest.levels.stored && Object.keys(verification?.reached ?? {}).length === 0)
     return { kind: 'never-verified', brief: 'never verified', why: 'it was never read back from the store' }
+  if (lastWithZnodes) return { kind: 'empty', brief: 'empty', why: `it ${emptyTreeText}, unlike ${lastWithZnodes}` }
   return undefined
 }
 

@@ -1,8 +1,8 @@
 // Removes the folder of a backup, and finds out how long the store protects it from deletion.
 import { ignoreMissing } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
-import { measureStream } from './bytes.ts'
-import { getVerificationRecordKey } from './folders.ts'
+import { bytesToStream, measureStream } from './bytes.ts'
+import { getDeletionRecordKey, getVerificationRecordKey } from './folders.ts'
 import { manifestFileName } from './manifest.ts'
 import { type ClusterNameAndId, maxConcurrentStoreRequests } from './read-manifest.ts'
 import { isObjectNotFoundError, type ObjectLockStatus, type Store, StoreError } from './store.ts'
@@ -21,7 +21,7 @@ export async function hashStoredManifestFile(
 
 /**
  * Deletes a backup's folder. The manifest goes first: without it, what is left no longer counts as a backup.
- * @param keysOutsideFolder removed right after the manifest
+ * @param keysOutsideFolder removed right after the manifest, in this order
  */
 export async function deleteBackupFolder(
   store: Store,
@@ -30,7 +30,7 @@ export async function deleteBackupFolder(
 ): Promise<void> {
   if (!/^[^/]+\/[^/]+\/$/.test(backupFolder)) throw new Error(`${backupFolder} is not the folder of one backup`)
   await store.delete([backupFolder + manifestFileName])
-  if (keysOutsideFolder.length > 0) await store.delete(keysOutsideFolder)
+  for (const key of keysOutsideFolder) await store.delete([key])
   const listedObjects = await Array.fromAsync(store.list(backupFolder))
   await store.delete(listedObjects.map(({ key }) => key))
   for await (const { discard } of store.unfinished(backupFolder)) await discard()
@@ -39,7 +39,15 @@ export async function deleteBackupFolder(
 /** Removes what a killed backup left. @throws StoreError if there is a manifest */
 export async function deleteIncompleteBackup(store: Store, backupFolder: string): Promise<void> {
   await assertFolderHasNoManifest(store, backupFolder)
-  await deleteBackupFolder(store, backupFolder)
+  // A locked bucket refuses even the deletion of nothing.
+  if (await hasRemains(store, backupFolder)) await deleteBackupFolder(store, backupFolder)
+}
+
+/** True if the folder has an object or an unfinished upload. @throws StoreError */
+export async function hasRemains(store: Store, backupFolder: string): Promise<boolean> {
+  for await (const _ of store.list(backupFolder)) return true
+  for await (const _ of store.unfinished(backupFolder)) return true
+  return false
 }
 
 /**
@@ -78,12 +86,16 @@ export function describeObjectLocks(lockStatuses: readonly ObjectLockStatus[]): 
 }
 
 /**
- * Removes a backup and its verification record: the record right after the manifest, so it never
- * outlives the backup. If this is interrupted, the next prune removes the rest.
+ * Removes a backup and its records: those right after the manifest, so that they never outlive the backup. Until then,
+ * one more record says that the manifest was not lost. If this is interrupted, the next prune removes the rest.
  */
 export async function deleteBackup(store: Store, cluster: ClusterNameAndId, backupName: string): Promise<void> {
-  const verificationKeys = (await Array.fromAsync(store.list(getVerificationRecordKey(cluster.name, backupName)))).map(
-    ({ key }) => key,
-  )
-  await deleteBackupFolder(store, getBackupFolder(cluster, backupName), verificationKeys)
+  const deletionKey = getDeletionRecordKey(cluster.name, backupName)
+  const records = await Array.fromAsync(store.list(getVerificationRecordKey(cluster.name, backupName)))
+  const recordKeys = records.flatMap(({ key }) => (key === deletionKey ? [] : key))
+  // A full store, and credentials that may only delete, must still be able to prune.
+  if (recordKeys.length > 0)
+    await ignoreMissing(store.put(deletionKey, bytesToStream(Buffer.from('\n'))), error => error instanceof StoreError)
+  const keysOutsideFolder = records.length > 0 ? [...recordKeys, deletionKey] : []
+  await deleteBackupFolder(store, getBackupFolder(cluster, backupName), keysOutsideFolder)
 }

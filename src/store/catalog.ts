@@ -1,4 +1,5 @@
 // The backups in a store, assessed and sorted. The store is listed once, and everything else is read on demand.
+import { errorMessage } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
 import { assessBackup, type BackupAssessment, type ManifestWithIntegrityInfo } from './assessment.ts'
 import { type BackupFolder, type FinishedBackupFolder, isFinishedBackupFolder, listBackupFolders } from './folders.ts'
@@ -13,9 +14,10 @@ import {
   pairMisdatedBackupsWithReferences,
 } from './order.ts'
 import { type ClusterNameAndId, maxConcurrentStoreRequests, readManifest } from './read-manifest.ts'
+import { isBackupOfEmptyTree } from './restorable.ts'
 import { readLastRestoreTime } from './restored.ts'
 import { checkBackupSignature, type SignatureStatus, type TrustedSigner } from './signed.ts'
-import { isObjectArchivedError, type Store } from './store.ts'
+import { isFaultOfOneObject, isObjectArchivedError, type Store } from './store.ts'
 import { readVerificationRecord, type VerificationRecordWithSignature } from './verified.ts'
 
 /**
@@ -23,6 +25,8 @@ import { readVerificationRecord, type VerificationRecordWithSignature } from './
  * add huge ones.
  */
 const maxManifestBytesInAll = 128 * maxManifestBytes
+
+export const lostManifestReason = `${manifestFileName} is missing`
 
 interface StoredEvidence
   extends ManifestWithIntegrityInfo,
@@ -58,7 +62,7 @@ export interface BackupListing {
   readonly leftovers: readonly Leftover[]
 }
 
-/** A folder without a manifest: a killed backup, or one that is being written now. */
+/** A folder that never had a manifest: a killed backup, or one that is being written now. */
 type Leftover = Pick<BackupFolder, 'backup' | 'lastWrite' | 'bytes'>
 
 /** The backups in one store. Methods throw StoreError. */
@@ -83,6 +87,10 @@ export interface CatalogOptions {
   readonly signers: readonly TrustedSigner[]
   readonly now?: Date
   readonly cache?: BackupMetadataCache | undefined
+  /** Returns the backups that this host has completed there, and that no prune has begun to delete. */
+  listWrittenHere?(): Promise<readonly (string | undefined)[]>
+  /** Lists a backup that can't be read as damaged, for a caller that reads it again and reports the cause. */
+  readonly goesOnIfUnreadable?: true
 }
 
 /**
@@ -96,9 +104,13 @@ export async function openCatalog(
 ): Promise<BackupCatalog> {
   const { signers, now = new Date(), cache = createBackupMetadataCache() } = catalogOptions
   const backupFolders = await listBackupFolders(store, cluster.name)
-  const finishedFolders = backupFolders.filter(isFinishedBackupFolder)
+  const writtenHere = backupFolders.every(isFinishedBackupFolder) ? [] : await catalogOptions.listWrittenHere?.()
+  const wasComplete = (folder: BackupFolder) => folder.hasLostManifest || writtenHere?.includes(folder.backup)
+  const finishedFolders = backupFolders
+    .map(folder => (!folder.written && wasComplete(folder) ? { ...folder, written: folder.lastWrite } : folder))
+    .filter(isFinishedBackupFolder)
   const foldersWithoutManifest = backupFolders
-    .filter(folder => !isFinishedBackupFolder(folder))
+    .filter(folder => !folder.written && !wasComplete(folder))
     .map(({ backup, lastWrite, bytes }) => ({ backup, lastWrite, bytes }))
   const dateReferenceByBackup = pairMisdatedBackupsWithReferences(finishedFolders, now)
   const futureDated = findFutureDatedBackups(finishedFolders, now)
@@ -107,20 +119,36 @@ export async function openCatalog(
 
   function read(folder: FinishedBackupFolder): Promise<Read> {
     const tooLarge = { kind: 'damaged', reason: 'its manifest is too large to be read beside the others' } as const
+    const readOrSkip = () =>
+      readEvidence(store, cluster, folder, signers, cache).catch((error: unknown): Read => {
+        if (catalogOptions.goesOnIfUnreadable && isFaultOfOneObject(error))
+          return { kind: 'damaged', reason: errorMessage(error) }
+        throw error
+      })
     const evidencePromise =
       evidenceByBackupId.get(folder.backup) ??
-      (idsThatFit.has(folder.backup) ? readEvidence(store, cluster, folder, signers, cache) : Promise.resolve(tooLarge))
+      (idsThatFit.has(folder.backup) ? readOrSkip() : Promise.resolve(tooLarge))
     evidenceByBackupId.set(folder.backup, evidencePromise)
     return evidencePromise
+  }
+
+  let backupsWithZnodes: Promise<readonly string[]> | undefined
+  const listBackupsWithZnodes = (): Promise<readonly string[]> => {
+    backupsWithZnodes ??= mapParallel(finishedFolders, maxConcurrentStoreRequests, read).then(all =>
+      all.flatMap(other => (other.kind === 'whole' && !isBackupOfEmptyTree(other.manifest) ? other.backup : [])),
+    )
+    return backupsWithZnodes
   }
 
   async function entryOf(folder: FinishedBackupFolder): Promise<CatalogEntry> {
     const referenceFolder = dateReferenceByBackup.get(folder.backup)
     const [evidence, referenceBackup] = await Promise.all([read(folder), referenceFolder && read(referenceFolder)])
     if (evidence.kind !== 'whole') return { ...evidence, ...dateBackupByName(folder.backup) }
+    const earlier = isBackupOfEmptyTree(evidence.manifest) ? await listBackupsWithZnodes() : []
     const trustsRef = referenceBackup?.kind === 'whole' && referenceBackup.signed.by === 'trusted'
     return assessBackup({
       ...evidence,
+      lastWithZnodes: earlier.findLast(name => name < folder.backup),
       dating: determineBackupDate(evidence, trustsRef ? referenceBackup : undefined, futureDated.has(evidence.backup)),
     })
   }
@@ -204,7 +232,8 @@ async function readEvidence(
   try {
     const cachedManifest = metadataCache.manifests.get(name)
     const manifestRead = cachedManifest ? { manifest: cachedManifest } : await readManifest(store, cluster.name, name)
-    if (!('manifest' in manifestRead)) return { kind: 'damaged', reason: manifestRead.problem }
+    if (!('manifest' in manifestRead))
+      return { kind: 'damaged', reason: manifestRead.missing ? lostManifestReason : manifestRead.problem }
     const { manifest } = manifestRead
     metadataCache.manifests.set(name, manifest)
     if (manifest.cluster.id !== cluster.id) return { kind: 'foreign', clusterId: manifest.cluster.id }

@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { constants } from 'node:fs'
-import { type FileHandle, link, lstat, mkdir, open, rename, rm, rmdir, stat, unlink } from 'node:fs/promises'
+import { type FileHandle, link, lstat, mkdir, open, realpath, rename, rm, rmdir, stat, unlink } from 'node:fs/promises'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { hasErrorCode } from '../base/errors.ts'
 import { fsyncFolder, fsyncFolderHandle } from '../base/files/atomic-write.ts'
@@ -30,7 +30,8 @@ export function createDirectoryStore(
   const where = resolve(rootPath)
   const assertRootExists = async () => {
     if (!(await stat(where)).isDirectory()) throw new StoreError('no-such-place', where, 'is not a directory')
-    const missing = findMissingMount(where, await readMounts())
+    const mounts = await readMounts()
+    const missing = findMissingMount(await realpath(where), mounts) ?? findMissingMount(where, mounts)
     if (missing === undefined) return
     const remedy = `mount ${missing}`
     throw new StoreError('no-such-place', where, `/etc/fstab has a mount at ${missing}, and it is missing`, { remedy })

@@ -11,6 +11,8 @@ export interface BackupFolder {
   /** The size in bytes of each object, by its name in the folder. */
   readonly sizeByObjectName: ReadonlyMap<string, number>
   readonly hasVerificationRecord: boolean
+  /** True if it has no manifest, although a record shows that it had one, and no deletion of it has begun. */
+  readonly hasLostManifest: boolean
   /** When the record of a restore was written. */
   readonly restoreRecordAt: Date | undefined
   /**
@@ -36,11 +38,17 @@ export const getVerificationRecordKey = (clusterName: string, backupName: string
 export const getRestoreRecordKey = (clusterName: string, backupName: string): string =>
   `${getVerificationRecordKey(clusterName, backupName)}.restored`
 
+/** Returns the key of the record that the deletion of a verified backup has begun. It is deleted in the same way. */
+export const getDeletionRecordKey = (clusterName: string, backupName: string): string =>
+  `${getVerificationRecordKey(clusterName, backupName)}.deleting`
+
 /** Returns the cluster's backup folders, sorted by name. @throws StoreError */
 export async function listBackupFolders(store: Store, cluster: string): Promise<readonly BackupFolder[]> {
   const folderByBackupName = new Map<
     string,
-    Omit<BackupFolder, 'hasVerificationRecord' | 'restoreRecordAt'> & { readonly sizeByObjectName: Map<string, number> }
+    Omit<BackupFolder, 'hasVerificationRecord' | 'hasLostManifest' | 'restoreRecordAt'> & {
+      readonly sizeByObjectName: Map<string, number>
+    }
   >()
   const modifiedAtByRecordKey = new Map<string, Date>()
   const add = ({ key, modifiedAt, bytes: objectBytes, isInArchive }: ListedObject, isUnfinishedUpload = false) => {
@@ -63,10 +71,15 @@ export async function listBackupFolders(store: Store, cluster: string): Promise<
   }
   for await (const listedObject of store.list(`${cluster}/`)) add(listedObject)
   for await (const { key, since } of store.unfinished(`${cluster}/`)) add({ key, modifiedAt: since, bytes: 0 }, true)
+  const hasRecord = (key: string): boolean => modifiedAtByRecordKey.has(key)
   return [...folderByBackupName.values()]
     .map(folder => ({
       ...folder,
-      hasVerificationRecord: modifiedAtByRecordKey.has(getVerificationRecordKey(cluster, folder.backup)),
+      hasVerificationRecord: hasRecord(getVerificationRecordKey(cluster, folder.backup)),
+      hasLostManifest:
+        folder.written === undefined &&
+        [getVerificationRecordKey, getRestoreRecordKey].some(getKey => hasRecord(getKey(cluster, folder.backup))) &&
+        !hasRecord(getDeletionRecordKey(cluster, folder.backup)),
       restoreRecordAt: modifiedAtByRecordKey.get(getRestoreRecordKey(cluster, folder.backup)),
     }))
     .sort((a, b) => (a.backup < b.backup ? -1 : 1))

@@ -38,7 +38,8 @@ export async function findNewestGoodBackup(
     if (entry.kind === 'whole' && !problem && isSuitable(entry)) return { newest: entry, passedOver: skippedBackups }
     if (problem)
       skippedBackups.push({ backup: entry.backup, ...problem, ...(entry.kind === 'whole' && { assessed: entry }) })
-    if (++checkedBackupCount >= maxLookedAt) break
+    // Empty ones have all been read already, and a good one is behind them.
+    if (problem?.kind !== 'empty' && ++checkedBackupCount >= maxLookedAt) break
   }
   return { newest: undefined, passedOver: skippedBackups }
 }
@@ -50,7 +51,8 @@ export function getReasonBackupIsNotGood(entry: CatalogEntryOfThisCluster): Back
 
 /**
  * Returns the good backups before `newerBackup`, newest first, until each of its counts is found in one, as `findBackupShrinkage`
- * needs. If `newerBackup` has a problem itself, backups with the same kind of problem count too.
+ * needs. If `newerBackup` has a problem itself, backups with the same kind of problem count too. If there is none, untrusted
+ * ones do, as after the loss of the signing key.
  * @throws StoreError
  */
 export async function findEarlierBackupsForShrinkCheck(
@@ -59,14 +61,15 @@ export async function findEarlierBackupsForShrinkCheck(
 ): Promise<readonly AssessedBackup[]> {
   const missingCountNames = new Set(getBackupZnodeAndAppCounts(newerBackup.manifest).keys())
   const earlierBackups: AssessedBackup[] = []
+  const untrusted: AssessedBackup[] = []
   let checkedBackupCount = 0
   for await (const entry of catalog.newestFirst()) {
     if (compareBackupsOldestFirst(entry, newerBackup) >= 0) continue
     if (entry.kind === 'whole' && (!entry.problem || entry.problem.kind === newerBackup.problem?.kind)) {
       earlierBackups.push(entry)
       for (const countName of getBackupZnodeAndAppCounts(entry.manifest).keys()) missingCountNames.delete(countName)
-    }
+    } else if (entry.kind === 'whole' && entry.problem?.kind === 'untrusted') untrusted.push(entry)
     if ((earlierBackups.length > 0 && missingCountNames.size === 0) || ++checkedBackupCount >= maxLookedAt) break
   }
-  return earlierBackups
+  return earlierBackups.length > 0 ? earlierBackups : untrusted
 }

@@ -164,6 +164,11 @@ function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | 
     const createBucketSuggestion = `create the bucket or correct ${setting(s3ErrorContext, 'bucket')}: ${bucket}`
     return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy: createBucketSuggestion }
   }
+  // With IRSA or an assumed role, STS has answered, and the bucket was never asked.
+  if (accessKeyId === undefined && status !== undefined && status < 500) {
+    const remedy = 'check the role and its trust policy (AWS_ROLE_ARN, or role_arn in ~/.aws/config), and the token'
+    return { trouble: 'denied', why: 'the request for credentials was refused', remedy }
+  }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
   if (name === 'CredentialsProviderError') {
     const suggestion = profileSuggestion ?? 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws'

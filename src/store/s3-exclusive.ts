@@ -52,7 +52,9 @@ export async function supportsConditionalPut(
     return false
   } catch (error) {
     const { status } = getS3ErrorInfo(error)
-    if (status === 412 || isS3NotImplemented(error)) return status === 412
+    // A bucket that is locked refuses every overwrite: R2 with 409, Google with 403.
+    if (status === 412 || status === 409 || status === 403) return true
+    if (isS3NotImplemented(error)) return false
     throw error
   }
 }

@@ -195,12 +195,13 @@ export async function createS3Store(
       const createParams = buildS3CreateParams({ ...s3Options, objectLock: undefined }, getNow())
       const probeParams = { ...toBucketAndKey(probeKey), ...createParams, Body: randomBytes(32) }
       await withStoreErrors("can't write", () => client.send(new sdk.PutObjectCommand(probeParams)))
+      const caveats: string[] = []
       try {
         if (!(await objectHasBytes(probeKey, probeParams.Body))) {
           throw new StoreError('damaged', location, 'an object does not read back as written')
         }
         const isExclusive = await withStoreErrors("can't write", () => supportsConditionalPut(sdk, client, probeParams))
-        return isExclusive ? [] : [`${location} lets two writers overwrite the same object`]
+        if (!isExclusive) caveats.push(`${location} lets two writers overwrite the same object`)
       } catch (error) {
         if (!isObjectArchivedError(error)) throw error
         const suggestion = 'use another storageClass, such as GLACIER_IR, and let a lifecycle rule archive old backups'
@@ -208,8 +209,11 @@ export async function createS3Store(
           remedy: suggestion,
         })
       } finally {
-        await store.delete([probeKey])
+        await store.delete([probeKey]).catch(() => {
+          caveats.push(`${location} did not delete a test object, so dcosctl-check-… stays there, and a prune may fail`)
+        })
       }
+      return caveats
     },
   }
   return store

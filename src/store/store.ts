@@ -134,6 +134,10 @@ export function isObjectNotFoundError(error: unknown): error is StoreError {
 export const isObjectArchivedError = (error: unknown): boolean =>
   error instanceof StoreError && error.kind === 'archived'
 
+/** False if the whole store is away, so that other objects would fail too. */
+export const isFaultOfOneObject = (error: unknown): error is StoreError =>
+  error instanceof StoreError && !['unreachable', 'busy', 'no-such-place'].includes(error.kind)
+
 /** The name prefix of unfinished files in a directory store. No key may contain it. */
 export const unfinishedFilePrefix = '.dcosctl-part-'
 

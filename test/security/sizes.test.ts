@@ -60,7 +60,11 @@ test('a huge file below /etc/mesosphere passes by and is not held', async () => 
     }
   }
 
-  expect(await summarizeNodeFilesArchive(Readable.from(watched()))).toEqual({ files: 2, clusterId: 'an-id' })
+  expect(await summarizeNodeFilesArchive(Readable.from(watched()))).toEqual({
+    files: 2,
+    clusterId: 'an-id',
+    unreadable: [],
+  })
 
   expect(most / MiB).toBeLessThan(size / 2)
 })

@@ -15,7 +15,8 @@ import {
   suggestInStore,
 } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
-import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
+import { readWrittenBackupsStateFile, updateWrittenBackupsStateFile } from '../../cluster/discovery/written-backups.ts'
+import { type AssessedBackup, type BackupListing, lostManifestReason } from '../../store/catalog.ts'
 import { copyBackup } from '../../store/copy-backup.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
@@ -33,7 +34,6 @@ import {
   recordWrittenBackup,
 } from './lost-backups.ts'
 import { findMissingBackups, findMissingRestoreRecords } from './missing.ts'
-import { readWrittenBackupsStateFile, updateWrittenBackupsStateFile } from './written-backups.ts'
 
 export interface BackupCopyResult {
   /** The name of the target store. */
@@ -176,7 +176,8 @@ export const getRetentionRulesIfConfigured = (ctx: ClusterContext): PruneRules |
 /** Maps the name of each unusable backup to the reason. */
 const getProblemsByBackup = ({ assessed, damaged }: BackupListing): ReadonlyMap<string, string> =>
   new Map([
-    ...damaged.map(({ backup }) => [backup, 'damaged'] as const),
+    // A copy only writes signed bytes, so it can mend a backup that has lost its manifest.
+    ...damaged.flatMap(({ backup, why }) => (why === lostManifestReason ? [] : [[backup, 'damaged'] as const])),
     ...assessed.flatMap(({ backup, problem }) => (problem ? [[backup, problem.brief] as const] : [])),
   ])
 

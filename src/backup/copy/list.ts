@@ -10,7 +10,7 @@ import {
   toFlags,
   whileSuggestingStore,
 } from '../../base/text/suggestion.ts'
-import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapReportLine, wrapText } from '../../base/text/wrap.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
@@ -24,6 +24,7 @@ import type { BackupListing } from '../../store/catalog.ts'
 import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import { maxConcurrentStoreRequests } from '../../store/read-manifest.ts'
 import { wasBackupRemovedOnPurpose } from '../../store/removed.ts'
+import { describeBackupsKeptInDoubt } from '../prune/kept-in-doubt.ts'
 import { backupAssessmentToJson, formatBackupTable } from '../read/report.ts'
 import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
 import { getRetentionRulesIfConfigured, listBackupsInStore } from './copy.ts'
@@ -89,7 +90,10 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
   const undeleteHint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
   const undeleteHintLines = undeleteHint ? [undeleteHint.says, ...formatBulletPoints([undeleteHint.next])] : []
   const reportText = [
-    await whileSuggestingStore(toStoreFlag(only), () => formatBackupTable(backups, now)),
+    ...(await whileSuggestingStore(toStoreFlag(only), () => [
+      formatBackupTable(backups, now),
+      ...describeBackupsKeptInDoubt(backups, now).flatMap(wrapReportLine),
+    ])),
     ...undeleteHintLines,
     ...copyStoreStates.flatMap(formatCopyState),
   ].join('\n')

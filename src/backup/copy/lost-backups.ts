@@ -13,17 +13,17 @@ import {
   withStoreTimeLimit,
 } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import {
+  findBackupWrittenByOlderDcosctl,
+  readWrittenBackupsStateFile,
+  updateWrittenBackupsStateFile,
+} from '../../cluster/discovery/written-backups.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import { findNewestCatalogEntry } from '../../store/catalog.ts'
 import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import { manifestFileName } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst, dateBackupByName } from '../../store/order.ts'
 import { storeHasObject, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
-import {
-  findBackupWrittenByOlderDcosctl,
-  readWrittenBackupsStateFile,
-  updateWrittenBackupsStateFile,
-} from './written-backups.ts'
 
 export interface LostBackup {
   readonly backup: string

@@ -2,7 +2,7 @@
 
 import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
-import { decideRetention, type PruneRules } from '../prune/retention.ts'
+import { decideRetention, followsRules, type PruneRules } from '../prune/retention.ts'
 
 /**
  * Returns the backups that `sourceListing` has and `targetListing` lacks, newest first. Skips backups that have a problem, are archived, or
@@ -16,7 +16,9 @@ export function findMissingBackups(
 ): readonly AssessedBackup[] {
   // A backup that is only wrongly dated in the target has the same bytes, so it counts as present: nobody should remove
   // it to copy it again.
-  const intactInTarget = targetListing.assessed.filter(({ problem }) => !problem || problem.kind === 'dated-in-future')
+  const intactInTarget = targetListing.assessed.filter(
+    backup => followsRules(backup) || backup.problem?.kind === 'dated-in-future',
+  )
   const targetNames = new Set([...intactInTarget, ...targetListing.archived].map(targetBackup => targetBackup.backup))
   const missingBackups = sourceListing.assessed.filter(
     sourceBackup => !sourceBackup.problem && !targetNames.has(sourceBackup.backup) && !sourceBackup.hasArchivedObjects,

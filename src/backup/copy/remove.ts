@@ -4,15 +4,10 @@ import { errorMessage } from '../../base/errors.ts'
 import { whoami } from '../../cli/whoami.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
+import { getBackupFolder, hasRemains } from '../../store/backup-folder.ts'
 import { recordBackupRemoval, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
-import { planRemoveBackup } from '../prune/plan-remove.ts'
+import { noManifestDigest, planRemoveBackup } from '../prune/plan-remove.ts'
 import { findLostBackup } from './lost-backups.ts'
-
-/**
- * A manifest digest that matches no manifest. The plan to forget a lost backup uses it, so that nothing is deleted if
- * the backup reappears in the meantime.
- */
-const placeholderDigest = '0'.repeat(64)
 
 /**
  * Plans to remove a backup or, if the store has lost it, to stop reporting it as lost.
@@ -23,11 +18,13 @@ export async function planRemoveOrForgetLostBackup(
   backup: string,
   reason: string,
 ): ReturnType<typeof planRemoveBackup> {
-  if ((await findLostBackup(ctx))?.backup !== backup) return planRemoveBackup(ctx, backup, reason)
-  const { where: store } = await ctx.store()
   const { cluster } = ctx.file
+  const isLost = (await findLostBackup(ctx))?.backup === backup
+  if (!isLost || (await hasRemains(await ctx.store(), getBackupFolder(cluster, backup))))
+    return planRemoveBackup(ctx, backup, reason)
+  const { where: store } = await ctx.store()
   return {
-    plan: buildRemoveBackupPlan({ store, cluster, backup, manifest: placeholderDigest, user: whoami().user, reason }),
+    plan: buildRemoveBackupPlan({ store, cluster, backup, manifest: noManifestDigest, user: whoami().user, reason }),
     preview: `${backup} is no longer in ${store}.\nIt will not be reported as lost any more.\n`,
     warning: '',
   }

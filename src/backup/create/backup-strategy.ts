@@ -20,11 +20,10 @@ import {
   catchTransientOutage,
   discoverDespiteMissingLeaders,
   excludeUnavailableMasters,
-  isLoginRequiredError,
   type WaitingCallback,
 } from '../../cluster/discovery/discover-in-outage.ts'
 import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
-import { NoLeaderError } from '../../cluster/discovery/outage.ts'
+import { isTransientOutage, NoLeaderError } from '../../cluster/discovery/outage.ts'
 import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/top-znodes.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
@@ -53,7 +52,12 @@ const dcosBackups: BackupStrategy = {
   defaultMethod: 'files',
   async planOnline(ctx, planOptions, { timeoutSeconds: leaderWaitSeconds, onWaiting }) {
     // If the leader just went down, the next one has to recover first.
-    const attemptPlan = () => catchTransientOutage(planFromAvailableMasters(ctx, planOptions))
+    const attemptPlan = () =>
+      catchTransientOutage(
+        planFromAvailableMasters(ctx, planOptions).catch((error: unknown) =>
+          isTransientOutage(error) ? Promise.reject(error) : planWithoutLeaders(ctx, planOptions, error),
+        ),
+      )
     const polledPlanOrOutage = await pollUntil(
       leaderWaitSeconds,
       attemptPlan,
@@ -124,11 +128,11 @@ async function planFromAvailableMasters(ctx: ClusterContext, options: OnlineBack
       throw new NoLeaderError('No ZooKeeper server leads.', checkSuggestion)
     return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison: dataComparison }, getGateTiming(ctx))
   } catch (error) {
-    if (isLoginRequiredError(error)) return planWithoutLeaders(ctx, options, error)
     if (!(error instanceof NoLeaderError) || unavailable.length === 0) throw error
     throw new NoLeaderError(
       `${unavailable.map(({ reason }) => reason).join('; ')}. Of the other masters: ${error.message}`,
       checkSuggestion,
+      error.queryErrors,
     )
   }
 }
@@ -145,8 +149,8 @@ const zookeeperMayLead = (masters: readonly MasterFacts[], downMasters: readonly
   downMasters.some(({ isInQuorum, isReached }) => isInQuorum || !isReached)
 
 /**
- * Plans a backup of a cluster without a Mesos or Marathon leader.
- * @throws `error` if ZooKeeper has no leader either
+ * Plans a backup that lacks whatever fails, such as a service without a leader.
+ * @throws `error` if ZooKeeper has no leader either; the error of a refused login or a wrong machine
  */
 async function planWithoutLeaders(
   ctx: ClusterContext,

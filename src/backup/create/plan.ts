@@ -2,7 +2,6 @@
 
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
-import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -12,8 +11,15 @@ import { refuseWhileRecoveryIsUnfinished } from '../../cluster/discovery/held-ma
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type BackupMethodFlags, planBackupByMethod } from './backup-method.ts'
 import { addSigningKeyNoteToPlan } from './signature-notes.ts'
+import { formatWarningLines, type Warn } from './warnings.ts'
 
-export async function planBackup(ctx: ClusterContext, flags: BackupMethodFlags = {}): Promise<DcosPlan> {
+const printWarning: Warn = (warning, traits) => writeStderr(`${formatWarningLines(warning, traits)}\n`)
+
+export async function planBackup(
+  ctx: ClusterContext,
+  flags: BackupMethodFlags = {},
+  warn: Warn = printWarning,
+): Promise<DcosPlan> {
   const store = await ctx.store()
   const { encryption = 'none' } = ctx.file
   const statusLine = createProgressLine(process.stderr)
@@ -28,9 +34,6 @@ export async function planBackup(ctx: ClusterContext, flags: BackupMethodFlags =
   const [backupPlan] = await Promise.all([plan, refuseWhileRecoveryIsUnfinished(ctx)]).finally(() => statusLine.close())
   // Also in a scheduled backup: it is good, but a restore would be refused.
   const changedSettings = findChangedSettings(ctx)
-  if (changedSettings) {
-    const settingsWarningLines = wrapText(`Warning: ${formatChangedSettings(changedSettings)}`, defaultWrapColumns)
-    writeStderr(`${[...settingsWarningLines, ...formatBulletPoints(changedSettings.suggestions)].join('\n')}\n`)
-  }
+  if (changedSettings) warn(formatChangedSettings(changedSettings), { next: changedSettings.suggestions })
   return addSigningKeyNoteToPlan(ctx, backupPlan)
 }

@@ -28,18 +28,19 @@ const signerLine = (keyOwner: string, publicKey: Buffer): string => `${keyOwner}
 
 /**
  * Creates the signing key if there is none, and prints its fingerprint for the operator to keep.
- * @param isQuiet prints only problems: a new key should not trigger a mail from a nightly job, and the run's notes name
- * it
+ * Returns a sentence for those who don't see that, if anything was printed.
  */
 export async function ensureSigningKey(
   { signing: keyring, file }: ClusterContext,
   printNotice: (notice: string) => void,
-  { isQuiet = false }: { readonly isQuiet?: boolean } = {},
-): Promise<void> {
+): Promise<string | undefined> {
   const wasKeyMissing = (await keyring.ownKey()).kind === 'missing'
   const signingKeyStatus = await keyring.ownOrNewKey()
-  if (signingKeyStatus.kind === 'unusable') return printNotice(`Warning: ${formatUnsignedWarning(signingKeyStatus)}`)
-  if (!wasKeyMissing || isQuiet) return
+  if (signingKeyStatus.kind === 'unusable') {
+    printNotice(`Warning: ${formatUnsignedWarning(signingKeyStatus)}`)
+    return formatUnsignedWarning(signingKeyStatus)
+  }
+  if (!wasKeyMissing) return undefined
   const { publicKey, comment } = signingKeyStatus.key
   const quotedSignerLine = `'${signerLine(comment, publicKey)}'`
   const trustInstruction =
@@ -50,4 +51,5 @@ export async function ensureSigningKey(
 elsewhere. If this host is lost, it proves which backups are yours:
   ${sshKeyFingerprint(publicKey)}
 For others to trust them, ${trustInstruction}`)
+  return `This account had no signing key, and now signs with ${sshKeyFingerprint(publicKey)}.`
 }

@@ -21,14 +21,13 @@ import { backupObjectKinds } from '../../plan/backup-objects.ts'
 import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
 import { type BackupWriter, createBackupWriter } from '../../store/backup-writer.ts'
-import { apiBackupLacksContainerAndTtlNote } from '../../store/gaps.ts'
+import { apiBackupLacksContainerAndTtlNote, gapWarningPrefix } from '../../store/gaps.ts'
 import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import { StoreError } from '../../store/store.ts'
 import { openObjectSource } from '../objects/open-and-decode.ts'
-import { describeReplicatedLogProblems } from '../read/restorable-text.ts'
-import { describeUnprovenZnodes } from '../read/unproven-znodes.ts'
+import { describeReplicatedLogProblems, listObjectWarnings } from '../read/restorable-text.ts'
 
 export const takeBackupHandler: ActionHandler<'take-backup'> = {
   async probe(_action, ctx, { run }) {
@@ -66,16 +65,17 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
       for await (const copiedOrAbsent of copyInOrder(objects, copy)) {
         if ('why' in copiedOrAbsent) {
           omittedComponents.push(copiedOrAbsent)
-          log(`not included: ${copiedOrAbsent.what}: ${copiedOrAbsent.why}`, 'warning')
+          log(`${gapWarningPrefix}${copiedOrAbsent.what}: ${copiedOrAbsent.why}`, 'warning')
           continue
         }
         totalBytes += copiedOrAbsent.bytes
         log(`${copiedOrAbsent.name}: ${formatBytes(copiedOrAbsent.bytes)}`)
-        if (hasObjectKind(copiedOrAbsent, 'zookeeper-znodes'))
-          for (const znodeWarning of describeUnprovenZnodes(copiedOrAbsent.content)) log(znodeWarning, 'warning')
-        if (hasObjectKind(copiedOrAbsent, 'replicated-logs'))
-          for (const replicatedLogWarning of describeReplicatedLogProblems({ objects: [copiedOrAbsent] }))
-            log(toStoredSuggestion(replicatedLogWarning), 'warning')
+        const copied = { objects: [copiedOrAbsent] }
+        const logProblems = hasObjectKind(copiedOrAbsent, 'replicated-logs')
+          ? describeReplicatedLogProblems(copied)
+          : []
+        for (const warning of [...listObjectWarnings(copied), ...logProblems])
+          log(toStoredSuggestion(warning), 'warning')
       }
       const finishedAt = (await getSkewCorrectedBackupTime(ctx)).toISOString()
       await backupWriter.commit({
@@ -165,9 +165,7 @@ export async function copyBackupObject(
       isSourceOpen = true
       sourcesDownAtMs = undefined
       const name = getObjectName(object, source.sourceNode ?? sourceToTry)
-      const copied = await writer.object(name, source.plain, source.content)
-      for (const warning of source.warnings?.() ?? []) log(warning, 'warning')
-      return copied
+      return await writer.object(name, source.plain, source.content)
     } catch (error) {
       if (signal.aborted || error instanceof StoreError) throw error
       if (error instanceof ScriptFailedError && error.exit === timeoutExitCode) {

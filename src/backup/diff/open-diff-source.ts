@@ -1,5 +1,6 @@
 // Opens the inputs of `backup diff`: backups, or the live cluster.
 
+import { writeStderr } from '../../base/text/terminal.ts'
 import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
 import { fetchMesosVersion } from '../../clients/mesos/master.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
@@ -12,9 +13,11 @@ import { getBackupChroot } from '../../store/restorable.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
 import { getBackupStrategyForClusterKind } from '../create/backup-strategy.ts'
+import { formatWarningLines } from '../create/warnings.ts'
 import { openObjectSource } from '../objects/open-and-decode.ts'
 import { loadBackupManifest, passOverEmptyBackups } from '../read/find-backup.ts'
 import { missingAgeKeyError } from '../read/pinned-object.ts'
+import { describeOddMembers } from '../read/restorable-text.ts'
 import { comparedObjectKinds, type DiffSource, type DiffSourceObject } from './diff-side.ts'
 
 /**
@@ -96,7 +99,9 @@ function liveObject(ctx: ClusterContext, plannedObject: PlannedBackupObject, sig
     plainBytes: undefined,
     content() {
       if (!openedObjectSource) throw new Error('the content is known once it was read')
-      return openedObjectSource.content()
+      const content = openedObjectSource.content()
+      for (const warning of describeOddMembers([{ content }])) writeStderr(`${formatWarningLines(warning)}\n`)
+      return content
     },
     async open() {
       openedObjectSource = await openObjectSource(ctx, plannedObject, signal, placeholderRunId)

@@ -1,14 +1,9 @@
 // Chooses the member that ZooKeeper is copied from: one with the data of the majority.
 
-import { writeStderr } from '../../base/text/terminal.ts'
-import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
+import { prefixSuggestion, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import {
-  compareMembersZnodeByZnode,
-  compareMemberZnodeCounts,
-  type MemberComparisonResult,
-} from '../../cluster/discovery/compare-members.ts'
+import { compareMembersZnodeByZnode, compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { isKnownDiverged } from '../../cluster/discovery/diverged-members.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
 import {
@@ -23,23 +18,18 @@ import type { NodeName } from '../../plan/types.ts'
 export interface ZookeeperMemberToCopyFrom {
   readonly from: NodeName
   /** Fields to add to the object's content in the manifest. */
-  readonly marks: { readonly noMajority?: true; readonly oddMembers?: NodeName[] }
+  readonly marks: { readonly noMajority?: true; readonly oddMembers?: NodeName[]; readonly warnings?: string[] }
 }
 
-interface EarlierTries {
-  /** Members whose files produced a wrong tree, or no tree at all. */
-  readonly rejected: Set<NodeName>
-  readonly shownWarnings: Set<string>
-}
-
-const getEarlierTries = oncePerContext((): EarlierTries => ({ rejected: new Set(), shownWarnings: new Set() }))
+/** Members whose files produced a wrong tree, or no tree at all. */
+const getRejectedMembers = oncePerContext(() => new Set<NodeName>())
 
 /**
  * Marks a member as a bad source. The next attempt prefers other members, and first finds out which ones have the right
  * tree.
  */
 export const markMemberAsBadCopySource = (ctx: ClusterContext, memberName: NodeName): void =>
-  void getEarlierTries(ctx).rejected.add(memberName)
+  void getRejectedMembers(ctx).add(memberName)
 
 /**
  * Chooses the member to copy from. The members are compared again, because the plan may be days old.
@@ -52,30 +42,20 @@ export async function chooseZookeeperMemberToCopyFrom(
   membersToCompare: readonly NodeName[] = [planned, ...orElse],
 ): Promise<ZookeeperMemberToCopyFrom> {
   if (membersToCompare.length < 2) return { from: planned, marks: {} }
-  const { rejected: badNames } = getEarlierTries(ctx)
+  const badNames = getRejectedMembers(ctx)
   // Use the order of the cluster file, so that every attempt produces the same message.
   const names = ctx.file.masters.flatMap(({ name }) => (membersToCompare.includes(name) ? [name] : []))
   const compared = await (badNames.size > 0 ? compareMembersZnodeByZnode : compareMemberZnodeCounts)(ctx, names, signal)
   const from = sortMembersByAgreement([planned, ...orElse], compared).find(name => !badNames.has(name)) ?? planned
   if (!hasDivergedMembers(compared)) return { from, marks: isKnownDiverged(ctx, from) ? { noMajority: true } : {} }
-  warnOnce(ctx, compared)
   const isFromMajority = compared.hasMajority && compared.groups[0]?.includes(from)
   const oddMembers = [...findDivergedMembers(compared)]
-  return { from, marks: { ...(!isFromMajority && { noMajority: true }), ...(oddMembers.length > 0 && { oddMembers }) } }
-}
-
-/**
- * Warns once that ZooKeeper's members disagree, even in scheduled backups: the backup is good, but somebody has to
- * repair the member.
- */
-function warnOnce(ctx: ClusterContext, memberComparison: MemberComparisonResult): void {
-  const { shownWarnings } = getEarlierTries(ctx)
-  const repairSuggestion = suggestDisagreementFix(memberComparison, memberComparison.leader)
-  if (shownWarnings.has(String(repairSuggestion))) return
-  shownWarnings.add(String(repairSuggestion))
-  const warningLines = wrapText(
-    `Warning: ZooKeeper's members disagree: ${formatDisagreement(memberComparison)}.`,
-    defaultWrapColumns,
-  )
-  writeStderr(`${[...warningLines, ...formatBulletPoints([repairSuggestion])].join('\n')}\n`)
+  const disagreement = `ZooKeeper's members disagree: ${formatDisagreement(compared)}; `
+  const warnings = [
+    toStoredSuggestion(prefixSuggestion(disagreement, suggestDisagreementFix(compared, compared.leader))),
+  ]
+  return {
+    from,
+    marks: { ...(!isFromMajority && { noMajority: true }), ...(oddMembers.length > 0 && { oddMembers }), warnings },
+  }
 }

@@ -57,8 +57,12 @@ export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, abortSig
   const warning = `the keys of etcd's v2 API could not be exported on ${from}. After a restore of this backup, Docker's network calico gets a new id, which running containers don't have`
   return {
     plain: stream,
-    content: () => ({ kind: 'etcd', from, ...getSummary() }),
-    warnings: () => (entryNames.has(noV2KeysName) ? [warning] : []),
+    content: () => ({
+      kind: 'etcd',
+      from,
+      ...getSummary(),
+      ...(entryNames.has(noV2KeysName) && { warnings: [warning] }),
+    }),
   }
 }
 

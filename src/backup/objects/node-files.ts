@@ -1,9 +1,10 @@
 // Backs up the files and settings that are needed to rebuild a master, a member of an ensemble or the bootstrap host.
 
 import { dirname } from 'node:path/posix'
-import { OperationError } from '../../base/errors.ts'
+import { OperationError, truncateMessage } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { wrapScriptAsWriter } from '../../clients/ssh/other-user.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { clusterIdFile, dcosVersionFile, masterConfigFiles } from '../../cluster/dcos/master-files.ts'
@@ -12,6 +13,7 @@ import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
 import { recordNodeFacts } from '../../cluster/discovery/node-records.ts'
 import { readTarEntries } from '../../formats/tar.ts'
 import { bytesToStream, readStreamToBuffer } from '../../store/bytes.ts'
+import type { ObjectContent } from '../../store/content.ts'
 import { decodeWhileCopying, type ObjectSourceOpener, streamIdleTimeoutMs } from './object-source.ts'
 
 const packMasterFilesScript = readScript(import.meta, 'scripts/pack-master-files.sh')
@@ -40,7 +42,12 @@ interface NodeFilesSummary {
   readonly clusterId: string | undefined
   /** DC/OS version. */
   readonly version: string | undefined
+  /** The paths that the script could not read. */
+  readonly unreadable: readonly string[]
 }
+
+/** The entry in which the scripts list those, one on each line. */
+const unreadableListName = './dcosctl-unreadable'
 
 /** The size limit for the cluster id file (a UUID) and the version file (a version and three other fields). */
 const maxFactFileBytes = 65_536
@@ -54,15 +61,16 @@ export async function summarizeNodeFilesArchive(tarStream: AsyncIterable<unknown
   const idAndVersionByPath = new Map<string, string>()
   for await (const tarEntry of readTarEntries(tarStream)) {
     const { name } = tarEntry.header
-    // Hold only the cluster id file and the version file in memory: other files in the archive may have any size.
-    if (name === `./${clusterIdFile}` || name === `./${dcosVersionFile}`)
+    // Hold only these in memory: other files in the archive may have any size.
+    if ([`./${clusterIdFile}`, `./${dcosVersionFile}`, unreadableListName].includes(name))
       idAndVersionByPath.set(name, (await readStreamToBuffer(tarEntry, maxFactFileBytes)).toString('utf8').trim())
     else for await (const _ of tarEntry);
-    if (tarEntry.header.type === 'file') fileCount++
+    if (tarEntry.header.type === 'file' && name !== unreadableListName) fileCount++
     if (tarEntry.header.type === 'symlink') throw new OperationError(`${name} is a link, not what it leads to`)
   }
   return {
     files: fileCount,
+    unreadable: idAndVersionByPath.get(unreadableListName)?.split('\n') ?? [],
     clusterId: idAndVersionByPath.get(`./${clusterIdFile}`),
     version: parseDcosVersionFile(idAndVersionByPath.get(`./${dcosVersionFile}`)),
   }
@@ -93,7 +101,12 @@ export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { fro
     signal,
   })
   const { stream, result: getSummary } = decodeWhileCopying(tarStream, summarizeNodeFilesArchive)
-  return { plain: stream, content: () => ({ kind: 'node-files', from, files: getSummary().files }) }
+  const content = (): ObjectContent => {
+    const { files, unreadable } = getSummary()
+    const warning = `The settings of ${from} lack what could not be read there: ${formatShortList(unreadable)}.`
+    return { kind: 'node-files', from, files, ...(unreadable.length > 0 && { warnings: [truncateMessage(warning)] }) }
+  }
+  return { plain: stream, content }
 }
 
 /** Also keeps the facts of `from` and `orElse` as their last healthy records. Leaves out a node that can't be asked. */

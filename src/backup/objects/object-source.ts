@@ -12,10 +12,8 @@ export interface ObjectSource {
   readonly sourceNode?: NodeName
   /** The unencrypted bytes. Reading them fails if the content can't be decoded. */
   readonly plain: AsyncIterable<Uint8Array>
-  /** Returns the object's description for the manifest. Call this after `plain` has ended. */
+  /** Returns the object's description for the manifest, with any `warnings`. Call this after `plain` has ended. */
   content(): ObjectContent
-  /** Returns what the object lacks. Call this after `plain` has ended. */
-  warnings?(): readonly string[]
 }
 
 /** Opens the source of a backup object. `runId` identifies the copies that this run made on nodes. */

@@ -1,7 +1,7 @@
 // Plans `backup remove`.
 
 import { buildRemoveBackupPlan } from '../../../runbooks/sign-or-remove-backups.ts'
-import { DcosctlError } from '../../base/errors.ts'
+import { DcosctlError, OperationError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
@@ -9,9 +9,10 @@ import { whoami } from '../../cli/whoami.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getStoreName, suggestInStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { type RemovalImpact, removalImpacts } from '../../plan/actions/backup.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { mayBeRestorable } from '../../store/assessment.ts'
-import { hashStoredManifestFile } from '../../store/backup-folder.ts'
+import { getBackupFolder, hashStoredManifestFile, hasRemains } from '../../store/backup-folder.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { allRestoreKinds } from '../../store/restorable.ts'
@@ -41,20 +42,19 @@ export async function planRemoveBackup(
       state: 'Nothing was removed.',
     })
   }
+  const assessed = 'manifest' in result ? (await (await getBackupCatalog(ctx)).all()).assessed : []
+  const toRemove = assessed.find(candidate => candidate.backup === resolvedName)
+  const { impact, warnings: impactWarnings } = assessRemoval(ctx, resolvedName, assessed)
   const plan = buildRemoveBackupPlan({
     store: store.where,
     cluster,
     backup: resolvedName,
     manifest: manifestHash,
+    impact,
     user: whoami().user,
     reason: operatorReason,
   })
   if (!('manifest' in result)) return { plan, preview: `${resolvedName} is damaged: ${result.problem}\n`, warning: '' }
-  const { assessed } = await (await getBackupCatalog(ctx)).all()
-  const toRemove = assessed.find(candidate => candidate.backup === resolvedName)
-  const impactWarnings = toRemove
-    ? describeRemovalImpact(toRemove, assessed, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id], new Date())
-    : []
   const warningLines =
     impactWarnings.length > 0
       ? [
@@ -69,10 +69,14 @@ export async function planRemoveBackup(
   return { plan, preview: `${toRemove ? formatBackupDetails(toRemove) : resolvedName}\n`, warning: removalWarningText }
 }
 
+/** Matches no manifest, so that nothing is deleted if one appears before the step. */
+export const noManifestDigest = '0'.repeat(64)
+
 async function digestOf(ctx: ClusterContext, backupName: string): Promise<string> {
   const store = await ctx.store()
   const manifestHash = await hashStoredManifestFile(store, ctx.file.cluster, backupName)
   if (manifestHash !== undefined) return manifestHash
+  if (await hasRemains(store, getBackupFolder(ctx.file.cluster, backupName))) return noManifestDigest
   throw new DcosctlError('CHECK_FAILED', {
     what: `There is no backup ${backupName} in ${store.where}.`,
     state: 'Nothing was changed.',
@@ -80,34 +84,49 @@ async function digestOf(ctx: ClusterContext, backupName: string): Promise<string
   })
 }
 
+/** A prune may have run while the operator was asked. @throws OperationError, StoreError */
+export async function refuseIfImpactHasGrown(
+  ctx: ClusterContext,
+  backup: string,
+  planned: RemovalImpact,
+): Promise<void> {
+  const { impact, warnings } = assessRemoval(ctx, backup, (await (await getBackupCatalog(ctx)).all()).assessed)
+  if (removalImpacts.indexOf(impact) > removalImpacts.indexOf(planned))
+    throw new OperationError(`the store has changed since you were asked: ${warnings.join(' ')}`)
+}
+
 /**
  * Returns warnings about removing the backup, or none if other backups can replace it.
  * @param backups all backups in the store, oldest first
  */
-function describeRemovalImpact(
-  target: AssessedBackup,
+function assessRemoval(
+  { file }: ClusterContext,
+  targetName: string,
   backups: readonly AssessedBackup[],
-  shrinkLimit: number | undefined,
-  now: Date,
-): readonly string[] {
-  const { backup: targetName, problem } = target
+): { readonly impact: RemovalImpact; readonly warnings: readonly string[] } {
+  const target = backups.find(({ backup }) => backup === targetName)
+  if (!target) return { impact: 'none', warnings: [] }
   const goodBackups = backups.filter(listedBackup => !listedBackup.problem)
   const otherGoodBackups = goodBackups.filter(candidate => candidate !== target)
-  if (!problem && otherGoodBackups.length === 0) return [`${targetName} is the ONLY good backup in this store.`]
+  if (!target.problem && otherGoodBackups.length === 0)
+    return { impact: 'only', warnings: [`${targetName} is the ONLY good backup in this store.`] }
   const newestWarnings = goodBackups.at(-1) === target ? [`${targetName} is the NEWEST good backup in this store.`] : []
   const lastWayBackPrefix = `${newestWarnings.length > 0 ? 'It' : targetName} is the LAST WAY BACK in this store:`
   const lostRestoreKinds = allRestoreKinds.filter(
     kind => mayBeRestorable(target, kind) && !otherGoodBackups.some(otherBackup => mayBeRestorable(otherBackup, kind)),
   )
+  const asLastWayBack = (why: string) =>
+    ({ impact: 'last-way-back', warnings: [...newestWarnings, `${lastWayBackPrefix} ${why}.`] }) as const
   if (lostRestoreKinds.length > 0)
-    return [
-      ...newestWarnings,
-      `${lastWayBackPrefix} no other good backup restores ${formatFullList(lostRestoreKinds.map(restoreKind => restoreTargetLabels[restoreKind]))}.`,
-    ]
+    return asLastWayBack(
+      `no other good backup restores ${formatFullList(lostRestoreKinds.map(kind => restoreTargetLabels[kind]))}`,
+    )
   // Find a protected restore point that depends on this backup. The newest backup is the best candidate for nearly
   // every one, so it counts only if it is the sole candidate.
-  const way = [...findUpgradeRestorePoints(backups, now), ...findProtectedRestorePoints(goodBackups, shrinkLimit)].find(
-    ({ candidates }) => candidates[0] === target && (newestWarnings.length === 0 || candidates.length === 1),
-  )
-  return way ? [...newestWarnings, `${lastWayBackPrefix} prune keeps it (${way.reason}).`] : newestWarnings
+  const way = [
+    ...findUpgradeRestorePoints(backups, new Date()),
+    ...findProtectedRestorePoints(goodBackups, file.checks.limits[backupShrinkCheckIdAndDefault.id]),
+  ].find(({ candidates }) => candidates[0] === target && (newestWarnings.length === 0 || candidates.length === 1))
+  if (way) return asLastWayBack(`prune keeps it (${way.reason})`)
+  return { impact: newestWarnings.length > 0 ? 'newest' : 'none', warnings: newestWarnings }
 }

@@ -4,7 +4,7 @@ import { buildPruneBackupsPlan } from '../../../runbooks/prune.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatBytes, formatShortList } from '../../base/text/format.ts'
-import { parseStoredSuggestion, suggest } from '../../base/text/suggestion.ts'
+import { parseStoredSuggestion, suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatAge, parseDuration } from '../../cluster/config/duration.ts'
@@ -20,8 +20,9 @@ import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { maxConcurrentStoreRequests } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
 import { findUploadsOutsideIncompleteBackups } from './discard-uploads.ts'
+import { describeBackupsKeptInDoubt } from './kept-in-doubt.ts'
 import { getPruneMetadataCache, getPruneRules } from './read-back.ts'
-import { decideRetention, type PruneRules, type RetentionDecision } from './retention.ts'
+import { decideRetention, followsRules, type PruneRules, type RetentionDecision } from './retention.ts'
 
 export interface PrunePlan {
   readonly plan: DcosPlan
@@ -49,7 +50,7 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
   const leftoverGraceSeconds = parseDuration(retention.leftoversAfter) ?? 0
   const store = await ctx.store()
   const backupListing = await (await getBackupCatalog(ctx, { now, cache: getPruneMetadataCache(ctx) })).all()
-  const pruneRules = getPruneRules(ctx, retention)
+  const pruneRules = getPruneRules(ctx, retention, now)
   const retentionResult = decideRetention(backupListing.assessed, pruneRules, now)
   const isPastGracePeriod = (writtenAt: Date) => now.getTime() - writtenAt.getTime() >= leftoverGraceSeconds * 1000
   const formatAgeOfWrite = (writtenAt: Date) => formatAge(writtenAt, now, 1)
@@ -81,7 +82,7 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
         clockDependentNames.length > 0 &&
           `The days for which ${formatShortList(clockDependentNames)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
       ),
-      ...notesOnKept(backupListing),
+      ...notesOnKept(backupListing, now),
       ...backupListing.leftovers
         .filter(({ lastWrite }) => !isPastGracePeriod(lastWrite))
         .map(
@@ -127,14 +128,17 @@ async function respectObjectLocks(
   }
 }
 
-function notesOnKept({ assessed, damaged, foreign, archived }: BackupListing): readonly string[] {
-  const backupProblems = assessed.flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
+function notesOnKept(listing: BackupListing, now: Date): readonly string[] {
+  const { assessed, foreign } = listing
+  const backupProblems = assessed
+    .filter(backup => !followsRules(backup))
+    .flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
   const newestGoodBackup = assessed.findLast(({ problem }) => !problem)
   // A flawed but restorable backup may be the best available until a newer good backup exists.
   const areFlawedSuperseded =
     newestGoodBackup &&
     assessed.every(backup => !isFlawedButRestorable(backup) || compareBackupsOldestFirst(newestGoodBackup, backup) > 0)
-  return omitFalse(
+  const notes = omitFalse(
     ...backupProblems.map(
       ({ backup: backupName, kind: problemKind, why: whyIgnored }) =>
         `${backupName} is ${problemKind === 'damaged' ? 'damaged. It is ' : ''}kept, and the rules ignore it: ${whyIgnored}`,
@@ -147,10 +151,10 @@ function notesOnKept({ assessed, damaged, foreign, archived }: BackupListing): r
         : 'Delete none of them before you have a newer good backup:  dcosctl backup'),
     backupProblems.some(({ kind }) => kind === 'dated-in-future') &&
       'Compare the clocks of this host and the store:  timedatectl',
-    ...damaged.map(({ backup, why }) => `${backup} is kept: its manifest is damaged: ${why}`),
-    ...archived.map(({ backup }) => `${backup} is kept: it is archived`),
     ...foreign.map(({ backup, clusterId }) => `${backup} is kept: it belongs to cluster ${clusterId}`),
+    ...describeBackupsKeptInDoubt(listing, now).map(toStoredSuggestion),
   )
+  return notes.filter((note, index) => notes.lastIndexOf(note) === index)
 }
 
 export function formatPruneTable({ plan, decisions, takenAt, clockDependentBackups }: PrunePlan, now: Date): string {

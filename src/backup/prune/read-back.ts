@@ -12,7 +12,7 @@ import { type AssessedBackup, type BackupMetadataCache, createBackupMetadataCach
 import { getRestoreRecordKey } from '../../store/folders.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { backupShrinkCheckIdAndDefault } from '../../store/shrunk.ts'
-import { type Store, StoreError } from '../../store/store.ts'
+import { isFaultOfOneObject, type Store } from '../../store/store.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
 import { verifyBackupToRecordDamage } from '../verify/record-damage.ts'
@@ -38,7 +38,12 @@ const getCache = (ctx: ClusterContext): PruneCache =>
 /** The plan fills it, so that the run need not read each manifest again. */
 export const getPruneMetadataCache = (ctx: ClusterContext): BackupMetadataCache => getCache(ctx).cache
 
-export const getPruneRules = ({ file }: Pick<ClusterContext, 'file'>, retentionRules: RetentionRules): PruneRules => ({
+export const getPruneRules = (
+  { file }: Pick<ClusterContext, 'file'>,
+  retentionRules: RetentionRules,
+  today = new Date(),
+): PruneRules => ({
+  today,
   keep: retentionRules.keep,
   zone: retentionRules.zone,
   shrinkLimit: file.checks.limits[backupShrinkCheckIdAndDefault.id],
@@ -131,7 +136,7 @@ async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }:
     await verifyBackupToRecordDamage(ctx, store, backup)
     return { kind: 'damaged', reason: formatShortList(damagedObjects.map(formatDamagedObject)) }
   } catch (error) {
-    if (!(error instanceof StoreError) || ['unreachable', 'busy', 'no-such-place'].includes(error.kind)) throw error
+    if (!isFaultOfOneObject(error)) throw error
     return { kind: 'unreadable', reason: errorMessage(error) }
   }
 }

@@ -9,10 +9,12 @@ import {
   findObjectLockReason,
   getBackupFolder,
   hashStoredManifestFile,
+  hasRemains,
 } from '../../store/backup-folder.ts'
 import { listBackupFolders } from '../../store/folders.ts'
 import { type ClusterNameAndId, readManifest } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
+import { refuseIfImpactHasGrown } from './plan-remove.ts'
 import { recheckReasonToKeepBackup } from './read-back.ts'
 
 async function probeBackupFolder(
@@ -46,12 +48,13 @@ export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
 export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
   probe: probeBackupFolder,
 
-  async perform({ store: storeLocation, backup, manifest: plannedHash }, ctx) {
+  async perform({ store: storeLocation, backup, manifest: plannedHash, impact }, ctx) {
     const store = await openStoreNamedInPlan(ctx, storeLocation)
     const { cluster } = ctx.file
     const manifestHash = await hashStoredManifestFile(store, cluster, backup)
     // If the manifest is gone, we removed it before we were interrupted.
     if (manifestHash !== undefined && manifestHash !== plannedHash) throw backupReplacedSincePlanningError(backup)
+    if (manifestHash !== undefined && impact !== undefined) await refuseIfImpactHasGrown(ctx, backup, impact)
     const removalResult = await removeBackupUnlessLocked(store, cluster, backup)
     if (removalResult.kind === 'locked') throw new OperationError(`${backup} is ${removalResult.reason}`)
     return `${removalResult.objects} objects`
@@ -61,10 +64,7 @@ export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
 export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
   async probe({ backup, store: storeLocation }, ctx) {
     const store = await openStoreNamedInPlan(ctx, storeLocation)
-    const backupFolderPrefix = getBackupFolder(ctx.file.cluster, backup)
-    for await (const _ of store.list(backupFolderPrefix)) return 'absent'
-    for await (const _ of store.unfinished(backupFolderPrefix)) return 'absent'
-    return 'in-place'
+    return (await hasRemains(store, getBackupFolder(ctx.file.cluster, backup))) ? 'absent' : 'in-place'
   },
 
   async perform({ backup, store: storeLocation, olderThan: minAgeSeconds }, ctx) {
@@ -77,6 +77,7 @@ export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
       listedBackupFolder => listedBackupFolder.backup === backup && !listedBackupFolder.written,
     )
     if (leftover === undefined) return 'gone'
+    if (leftover.hasLostManifest) return 'not deleted: it has lost its manifest'
     if (Date.now() - leftover.lastWrite.getTime() < minAgeSeconds * 1000)
       return `not deleted: something was written to it at ${leftover.lastWrite.toISOString()}`
     const removal = await removeBackupUnlessLocked(store, cluster, backup)

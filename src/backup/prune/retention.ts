@@ -1,14 +1,31 @@
 // Decides which backups to keep, by the retention rules and by built-in protections. Used by `prune` and `copy`. Pure.
-import { parseDuration } from '../../cluster/config/duration.ts'
+import { parsePeriod, spellOutPeriod } from '../../cluster/config/retention-period.ts'
 import type { RetentionRules } from '../../plan/actions/backup.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import { compareBackupsOldestFirst, type DatedBackup } from '../../store/order.ts'
+import { compareBackupsOldestFirst, type DatedBackup, maxClockSkewMs } from '../../store/order.ts'
+import { lacksZookeeperMajority } from '../../store/restorable.ts'
 import { daysKeptAfterRestore } from '../../store/restored.ts'
 import { findProtectedRestorePoints, findUpgradeRestorePoints, type ProtectedRestorePoint } from './restore-points.ts'
 
 export interface PruneRules extends RetentionRules {
   readonly shrinkLimit?: number | undefined
+  /** This host's time. A backup that is dated later is kept. */
+  readonly today?: Date
 }
+
+export const followsRules = ({ problem }: AssessedBackup): boolean => !problem || problem.kind === 'empty'
+
+/** Returns why a backup is kept although nothing is wrong with it. Such a backup does not count for the rules. */
+export function findDoubt(
+  { hasArchivedObjects, takenAt }: AssessedBackup,
+  today: Date | undefined,
+): string | undefined {
+  if (hasArchivedObjects) return 'archived'
+  return today && takenAt.getTime() > today.getTime() + maxClockSkewMs ? 'dated in the future' : undefined
+}
+
+const isIncomplete = ({ gaps, problem, manifest }: AssessedBackup): boolean =>
+  gaps.length > 0 || problem !== undefined || lacksZookeeperMajority(manifest)
 
 interface RetentionResult {
   /**
@@ -28,8 +45,16 @@ export function decideRetention(
   unreadableBackups: ReadonlySet<string> = new Set(),
 ): RetentionResult {
   const oldestFirst = backups.toSorted(compareBackupsOldestFirst)
-  const goodBackups = oldestFirst.filter(({ problem }) => !problem)
-  const decisionByBackup = new Map(applyRetention(goodBackups, rules).map(decision => [decision.backup, decision]))
+  const ruledBackups = oldestFirst.filter(followsRules)
+  const goodBackups = ruledBackups.filter(backup => findDoubt(backup, rules.today) === undefined)
+  const decisionByBackup = new Map<string, RetentionDecision>(
+    ruledBackups.map(one => [
+      one.backup,
+      { backup: one.backup, isKept: true, because: `${findDoubt(one, rules.today)}` },
+    ]),
+  )
+  for (const decision of applyRetention(goodBackups, rules, isIncomplete))
+    decisionByBackup.set(decision.backup, decision)
   const reliedOn = new Set<AssessedBackup>()
 
   /** Marks a backup as kept. Returns true if it was not kept before. */
@@ -39,8 +64,10 @@ export function decideRetention(
     return isNewlyKept
   }
   const keepRestorePoint = ({ reason, candidates }: ProtectedRestorePoint): boolean => {
-    const toKeep = selectCandidatesToKeep(candidates, unreadableBackups)
-    for (const kept of toKeep) if (!kept.hasArchivedObjects && !unreadableBackups.has(kept.backup)) reliedOn.add(kept)
+    // An archived one stays anyway, but can't be read back.
+    const readable = candidates.findIndex(one => !one.hasArchivedObjects && !unreadableBackups.has(one.backup))
+    const toKeep = readable === -1 ? candidates : candidates.slice(0, readable + 1)
+    if (candidates[readable]) reliedOn.add(candidates[readable])
     const getKeepReason = (index: number) => (index === 0 ? reason : `${toKeep[index - 1]?.backup} can't be read back`)
     return toKeep.map(({ backup }, candidateIndex) => keep(backup, getKeepReason(candidateIndex))).includes(true)
   }
@@ -56,23 +83,6 @@ export function decideRetention(
   return { decisions: [...decisionByBackup.values()], reliedOn: [...reliedOn] }
 }
 
-/**
- * Returns a restore point's backups up to and including the first readable one. Archived backups can't be read back, so
- * it stops at the second of those, or else Glacier would block all pruning.
- */
-function selectCandidatesToKeep(
-  candidates: readonly AssessedBackup[],
-  unreadableBackupNames: ReadonlySet<string>,
-): readonly AssessedBackup[] {
-  const keptBackups: AssessedBackup[] = []
-  for (const candidate of candidates) {
-    const hasKeptArchivedBackup = keptBackups.some(({ hasArchivedObjects }) => hasArchivedObjects)
-    keptBackups.push(candidate)
-    if (candidate.hasArchivedObjects ? hasKeptArchivedBackup : !unreadableBackupNames.has(candidate.backup)) break
-  }
-  return keptBackups
-}
-
 export interface RetentionDecision {
   readonly backup: string
   readonly isKept: boolean
@@ -85,9 +95,10 @@ export interface RetentionDecision {
  * decisions, so prunes can be interrupted, repeated and run concurrently.
  * @param backups backups that are known to be good
  */
-export function applyRetention(
-  backups: readonly DatedBackup[],
+export function applyRetention<B extends DatedBackup>(
+  backups: readonly B[],
   { keep: countByRule, zone }: RetentionRules,
+  lacksPart: (backup: B) => boolean = () => false,
 ): readonly RetentionDecision[] {
   const backupsNewestFirst = backups.toSorted(compareBackupsOldestFirst).toReversed()
   const ruleEvaluators = [
@@ -98,20 +109,20 @@ export function applyRetention(
     ),
   ]
   return backupsNewestFirst
-    .map(({ backup: backupName, takenAt }, index) => {
-      const ruleVerdicts = ruleEvaluators.map(applyRule => applyRule(takenAt))
+    .map((backup, index) => {
+      const ruleVerdicts = ruleEvaluators.map(applyRule => applyRule(backup.takenAt, !lacksPart(backup)))
       const keepReasons = [
         ...ruleVerdicts.flatMap(({ keepReason: ruleKeepReason }) => ruleKeepReason ?? []),
         ...(index === 0 ? ['newest that is signed and verified'] : []),
       ]
       const reasons = keepReasons.length > 0 ? keepReasons : ruleVerdicts.flatMap(({ not }) => not ?? [])
-      return { backup: backupName, isKept: keepReasons.length > 0, because: reasons.join('; ') }
+      return { backup: backup.backup, isKept: keepReasons.length > 0, because: reasons.join('; ') }
     })
     .toReversed()
 }
 
 /** A rule is called once for each backup, newest first. It returns an empty object if it is not configured. */
-type RetentionRule = (takenAt: Date) => { readonly keepReason?: string; readonly not?: string }
+type RetentionRule = (takenAt: Date, isComplete: boolean) => { readonly keepReason?: string; readonly not?: string }
 
 function keepLastRule(backupsToKeepCount: number): RetentionRule {
   let seenBackupCount = 0
@@ -122,16 +133,20 @@ function keepLastRule(backupsToKeepCount: number): RetentionRule {
   }
 }
 
-/** It counts from the newest backup, so that the others don't expire while no new ones are taken. */
+/** It counts from the newest backup, and for a complete one from the newest complete one: none expires while backups fail. */
 function keepWithinRule(duration: string | undefined): RetentionRule {
   if (duration === undefined) return () => ({})
   // A duration that can't be read must not delete anything.
-  const maxAgeMs = (parseDuration(duration) ?? Number.POSITIVE_INFINITY) * 1000
+  const maxAgeMs = (parsePeriod(duration) ?? Number.POSITIVE_INFINITY) * 1000
   let newestMs: number | undefined
-  return takenAt => {
+  let newestCompleteMs: number | undefined
+  const period = spellOutPeriod(duration)
+  return (takenAt, isComplete) => {
     newestMs ??= takenAt.getTime()
-    const words = `within ${duration} of the newest`
-    return newestMs - takenAt.getTime() <= maxAgeMs ? { keepReason: words } : { not: `not ${words}` }
+    if (isComplete) newestCompleteMs ??= takenAt.getTime()
+    const fromMs = (isComplete ? newestCompleteMs : undefined) ?? newestMs
+    const words = `within ${period} of the newest${fromMs === newestMs ? '' : ' complete one'}`
+    return fromMs - takenAt.getTime() <= maxAgeMs ? { keepReason: words } : { not: `not ${words}` }
   }
 }
 

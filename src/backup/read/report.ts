@@ -2,7 +2,7 @@
 
 import { formatBytes, formatCount, formatFullList } from '../../base/text/format.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
-import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { prefixSuggestion, type Suggestion, suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
@@ -19,9 +19,9 @@ import {
   describeRestorability,
   explainRestoresColumn,
   formatRestoresColumn,
+  listObjectWarnings,
 } from './restorable-text.ts'
 import { formatRestoreCommands } from './restore-commands.ts'
-import { describeUnprovenZnodes } from './unproven-znodes.ts'
 
 /** Returns the level to which the backup was verified when it was taken. */
 const levelOf = ({ levels }: Manifest): string => (levels.stored ? 'stored' : 'decoded')
@@ -45,11 +45,19 @@ const twoDaysMs = 2 * 24 * 3600 * 1000
 const bytesOf = ({ objects }: Manifest): number => objects.reduce((totalBytes, { bytes }) => totalBytes + bytes, 0)
 
 /** Returns the JSON fields that describe a backup's assessment, identical in every command. */
-export const backupAssessmentToJson = ({ problem, damaged, restores, takenAt, misdated }: BackupAssessment) => ({
+export const backupAssessmentToJson = ({
+  problem,
+  damaged,
+  restores,
+  takenAt,
+  misdated,
+  manifest,
+}: BackupAssessment & Pick<AssessedBackup, 'manifest'>) => ({
   restores,
   isGood: problem === undefined,
   problem: problem ? { kind: problem.kind, why: problem.why } : null,
   damagedObjects: damaged,
+  backupWarnings: listObjectWarnings(manifest).map(toStoredSuggestion),
   takenAt: takenAt.toISOString(),
   ...(misdated && { misdated }),
 })
@@ -107,9 +115,10 @@ export function formatBackupTable(
       ...(backup.hasArchivedObjects ? ['archived'] : []),
     ].join(', '),
   ])
+  const restoresWidth = tableRows.some(row => row.includes('untrusted')) ? 9 : 8
   const tableText =
     tableRows.length > 0
-      ? formatTable(['backup', 'age', 'size', 'restores', 'verified'], tableRows, [23, 12, 10, 8], false)
+      ? formatTable(['backup', 'age', 'size', 'restores', 'verified'], tableRows, [23, 12, 10, restoresWidth], false)
       : archived.length > 0
         ? 'No backup can be read.'
         : 'There are no backups.'
@@ -118,6 +127,8 @@ export function formatBackupTable(
   if (lastFinishedAt !== undefined && now.getTime() - Date.parse(lastFinishedAt) > twoDaysMs)
     footnotes.push(suggest`No backup for ${formatAge(lastFinishedAt, now, 1)}. See why:  dcosctl backup schedule show`)
   footnotes.push(...assessed.flatMap(({ manifest }) => describeBackupGaps(manifest)))
+  for (const { backup, manifest } of assessed.slice(-1))
+    footnotes.push(...listObjectWarnings(manifest).map(warning => prefixSuggestion(`${backup}: `, warning)))
   footnotes.push(...limitLines(assessed), ...signerLines(assessed))
   for (const { backup } of archived) footnotes.push(`Archived: ${backup}, can't be read until you retrieve it`)
   for (const { backup, why } of damaged) footnotes.push(`Damaged: ${backup}: ${why}`)
@@ -167,6 +178,7 @@ export function formatBackupDetails(assessedBackup: AssessedBackup): string {
     encryption === 'none' ? 'not encrypted' : formatRecipients(manifest),
     formatSignatureStatus(signed),
     ...objects.flatMap(({ content }) => formatKeyFacts(content)),
+    ...listObjectWarnings(manifest),
     ...objects.flatMap(({ content }) =>
       content.kind === 'cluster-file' && content.withoutLock !== undefined
         ? `Taken without a lock, so a restore may have run meanwhile: ${toPrintableLine(content.withoutLock)}.`
@@ -224,7 +236,6 @@ function formatKeyFacts(content: ObjectContent): readonly string[] {
         : `exact at zxid ${String(zxid)}${exactness === 'except' ? `, except ${String(changedCount)} znodes that kept changing` : ''}`
     return [
       `ZooKeeper from ${content.from}, through its API: ${exactnessText}, ZooKeeper version ${content.serverVersion}`,
-      ...describeUnprovenZnodes(content),
     ]
   }
   if (content.kind === 'cluster-file' && content.connect !== undefined)

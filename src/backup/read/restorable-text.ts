@@ -2,11 +2,12 @@
 
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
-import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { parseStoredSuggestion, type Suggestion, suggest, toSingleLineSuggestion } from '../../base/text/suggestion.ts'
 import { selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
 import type { BackupAssessment, ManifestWithIntegrityInfo, RestoreVerdicts } from '../../store/assessment.ts'
-import type { Manifest } from '../../store/manifest.ts'
+import type { BackupObject, Manifest } from '../../store/manifest.ts'
 import {
+  checkDcosVersionAllowsRestore,
   checkReplicatedLogsRestorable,
   formatRepairLogsCommand,
   getBackupDcosVersions,
@@ -17,6 +18,7 @@ import {
   type RestoreKind,
   type RestoreVerdict,
 } from '../../store/restorable.ts'
+import { describeUnprovenZnodes } from './unproven-znodes.ts'
 
 export const restoreTargetLabels: { readonly [W in RestoreKind]: string } = {
   zookeeper: 'ZooKeeper as a whole',
@@ -67,11 +69,12 @@ export function describeRestorability({ restores, problem }: BackupAssessment): 
 }
 
 /**
- * Returns `all`, `parts`, `nothing` or, if no master answers, the DC/OS version that the backup can be restored into.
+ * Returns `all`, `parts`, `nothing`, `untrusted` or, if no master answers, the DC/OS version that the backup can be restored into.
  */
 export function formatRestoresColumn(backup: BackupAssessment & ManifestWithIntegrityInfo): string {
   const { manifest, restores, damaged: damagedNames, gaps } = backup
   if (restores.every(({ can }) => can === 'no' || can === 'absent')) return 'nothing'
+  if (backup.problem?.kind === 'untrusted') return 'untrusted'
   if (damagedNames.length > 0 || getRestorabilityRules(manifest).filterSeriousGaps(gaps).length > 0) return 'parts'
   // Ignore Metronome here, because not every DC/OS has it. If it is installed but not backed up, that is already a gap.
   const requiredVerdicts = restores.filter(({ what }) => what !== 'metronome')
@@ -82,7 +85,7 @@ export function formatRestoresColumn(backup: BackupAssessment & ManifestWithInte
 /** Returns a line for each reason why the "restores" column is not `all`. Gaps are reported separately. */
 export function explainRestoresColumn(backup: BackupAssessment & ManifestWithIntegrityInfo): readonly string[] {
   const { manifest, restores, damaged: damagedNames } = backup
-  const cell = formatRestoresColumn(backup)
+  const cell = formatRestoresColumn({ ...backup, problem: undefined })
   if (cell === 'all') return []
   const neededObjectNames = restores.flatMap(({ what }) => getObjectsForRestore(manifest, what).map(({ name }) => name))
   const otherNames = damagedNames.filter(objectName => !neededObjectNames.includes(objectName))
@@ -99,13 +102,38 @@ export const describeReplicatedLogProblems = (manifest: Pick<Manifest, 'objects'
   ...describeIncompleteReplicatedLogs(manifest),
 ]
 
+/** Returns what the copy of these objects has warned of. */
+export const listObjectWarnings = ({
+  objects,
+}: {
+  readonly objects: readonly Pick<BackupObject, 'content'>[]
+}): readonly Suggestion[] =>
+  objects.flatMap(({ content }) => [
+    ...(content.kind === 'zookeeper-znodes' ? [describeUnprovenZnodes(content).join(' ') || []].flat() : []),
+    ...('warnings' in content && Array.isArray(content.warnings) ? content.warnings : []).map(warning =>
+      toSingleLineSuggestion(parseStoredSuggestion(String(warning))),
+    ),
+  ])
+
+/** Returns the warning about ZooKeeper's members that had other data, which somebody has to repair. */
+export const describeOddMembers = (objects: readonly Pick<BackupObject, 'content'>[]): readonly Suggestion[] =>
+  listObjectWarnings({ objects: objects.filter(({ content }) => 'oddMembers' in content || 'noMajority' in content) })
+
 /** Returns the warnings that the operator should see about a new backup, even though it is complete. */
 export const describeBackupWarnings = (manifest: Manifest): readonly Suggestion[] =>
   selectByClusterKind(getClusterKindOfBackup(manifest), {
-    dcos: describeReplicatedLogProblems,
+    dcos: (backup: Manifest): readonly Suggestion[] => [
+      ...describeReplicatedLogProblems(backup),
+      ...describeMixedVersions(backup),
+    ],
     zookeeper: describeMissingQuorum,
     'connection-string': () => [],
   })(manifest)
+
+function describeMixedVersions(manifest: Manifest): readonly string[] {
+  const verdict = checkDcosVersionAllowsRestore([], getBackupDcosVersions(manifest))
+  return verdict.can === 'no' ? [`${manifest.backup} ${verdict.why}, so it restores only apps, jobs and paths.`] : []
+}
 
 function describeMissingQuorum(manifest: Pick<Manifest, 'objects' | 'backup'>): readonly Suggestion[] {
   return manifest.objects.flatMap(({ content }) =>

@@ -1,6 +1,6 @@
 // Starts a scratch ZooKeeper from a backup and compares every znode.
 
-import { OperationError } from '../../base/errors.ts'
+import { DcosctlError, OperationError } from '../../base/errors.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
 import type { ReplayedZookeeperFiles } from './open-zookeeper.ts'
@@ -53,7 +53,12 @@ export async function runTrialRestore(
     runningServer = await servingOn(trialHost, replayedBackup)
   } catch (error) {
     if (!(error instanceof ScratchServerExitedError)) throw error
-    return { ...emptyResult, problem: error.message }
+    if (error.blamesData) return { ...emptyResult, problem: error.message }
+    throw new DcosctlError('CHECK_FAILED', {
+      what: `The drill ${trialHost.label} has proven nothing: ${error.message}.`,
+      state: 'That says nothing against the backup.',
+      next: ['see whether that host is short of memory or disk space, then try again'],
+    })
   }
   const { server, serverVersion, zxid: servedZxid } = runningServer
   try {

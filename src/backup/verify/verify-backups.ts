@@ -1,6 +1,6 @@
 // Runs `backup verify` for one backup or all.
 
-import { DcosctlError, ignoreMissing, usageError } from '../../base/errors.ts'
+import { DcosctlError, usageError } from '../../base/errors.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
@@ -9,7 +9,7 @@ import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { parseDuration } from '../../cluster/config/duration.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
-import { runInEveryStore } from '../../cluster/context/stores.ts'
+import { listStoreNames, runInEveryStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { refuseWhileRunIsActive } from '../../cluster/lock/session.ts'
 import { ClusterBusyError } from '../../cluster/lock/zookeeper/errors.ts'
@@ -18,7 +18,7 @@ import { getBackupFolder } from '../../store/backup-folder.ts'
 import type { BackupListing } from '../../store/catalog.ts'
 import { isBackupId } from '../../store/manifest.ts'
 import { WrongIdentityError } from '../../store/open-object.ts'
-import { isObjectArchivedError } from '../../store/store.ts'
+import { isFaultOfOneObject } from '../../store/store.ts'
 import type { VerificationLevel } from '../../store/verified.ts'
 import { ensureSigningKey } from '../create/signature-notes.ts'
 import { noBackupError, resolveBackupName } from '../read/find-backup.ts'
@@ -28,8 +28,8 @@ import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
 import { type VerifyBackupRequest, verifyAndRecordBackup } from './verify-one.ts'
 import {
   type AssessedVerificationResult,
-  damagedOrUntrustedBackupsError,
   formatVerification,
+  verificationError,
   verificationToJson,
 } from './verify-text.ts'
 
@@ -40,15 +40,29 @@ interface VerifyFlags extends Omit<VerifyBackupRequest, 'level' | 'identity'> {
   readonly identity?: string | undefined
   readonly all: boolean
   readonly within?: string | undefined
+  /** False if `level` is the default, which without a key settles for the stored bytes. */
+  readonly isLevelGiven?: boolean
+  /** The number of stores that share the time of `within`. */
+  readonly storeCount?: number
 }
 
 type OneJson = ReturnType<typeof verificationToJson>
+
+interface UnreadableBackup {
+  readonly backup: string
+  readonly why: string
+}
 
 interface Answer {
   readonly text: string
   readonly json: { readonly store: string } & (
     | OneJson
-    | { readonly backups: readonly OneJson[]; readonly left: number; readonly archived: readonly string[] }
+    | {
+        readonly backups: readonly OneJson[]
+        readonly left: number
+        readonly archived: readonly string[]
+        readonly unreadable: readonly UnreadableBackup[]
+      }
   )
   readonly error: DcosctlError | undefined
 }
@@ -66,6 +80,7 @@ export function verifyBackupsInEveryStore(ctx: ClusterContext, backupName: strin
     drillNode: rawFlags['drill-on'],
     zookeeperHome: rawFlags['zookeeper-home'],
     record: !rawFlags['no-record'],
+    storeCount: rawFlags.store === undefined ? listStoreNames(ctx).length : 1,
   }
   return runInEveryStore(ctx, rawFlags.store, async storeCtx => {
     const isCopyStore = storeCtx !== ctx
@@ -105,16 +120,18 @@ export async function verifyBackups(
   if (verifyRequest.drillNode !== undefined) await refuseDuringRun(ctx)
   const store = await ctx.store()
   const { cluster } = ctx.file
-  const names = flags.all
-    ? orderBackupsToVerify(await (await getBackupCatalog(ctx)).all(), verifyRequest.level)
+  const listing = flags.all && (await (await getBackupCatalog(ctx, { goesOnIfUnreadable: true })).all())
+  const names = listing
+    ? orderBackupsToVerify(listing, verifyRequest.level)
     : [await resolveBackupName(ctx, backupName)]
   if (names.length === 0) throw noBackupError(store, cluster) // Having nothing to verify must not count as success.
-  const deadlineMs =
-    performance.now() + 1000 * (flags.within === undefined ? Number.POSITIVE_INFINITY : secondsOf(flags.within))
+  const seconds = flags.within === undefined ? Number.POSITIVE_INFINITY : secondsOf(flags.within)
+  const deadlineMs = performance.now() + (1000 * seconds) / (flags.storeCount ?? 1)
   if (flags.record) await ensureSigningKey(ctx, signingKeyNotice => writeStderr(`${signingKeyNotice}\n`))
   const runningVersionsPromise = fetchMasterDcosVersions(ctx.file)
   const verifyResults: AssessedVerificationResult[] = []
   const archivedNames: string[] = []
+  const unreadable: UnreadableBackup[] = []
   const progressLine = createProgressLine(process.stderr)
   try {
     for (const nameToVerify of names) {
@@ -123,18 +140,19 @@ export async function verifyBackups(
         verifyAndRecordBackup(ctx, store, nameToVerify, { ...verifyRequest, level }, progressText =>
           progressLine.show(flags.all ? `${nameToVerify}: ${progressText}` : progressText),
         )
-      const pendingResult = verifyAtLevel(verifyRequest.level).catch((error: unknown) => {
+      const pendingResult = verifyAtLevel(verifyRequest.level).catch(async (error: unknown) => {
         if (error instanceof WrongIdentityError) error.backup = nameToVerify
         if (!flags.all || !(error instanceof WrongIdentityError)) throw error
-        writeStderr(`Warning: ${nameToVerify} is encrypted for another key, so only its stored bytes are checked.\n`)
-        return verifyAtLevel('stored')
+        writeStderr(`Warning: ${nameToVerify} is ${otherKeyText}, so only its stored bytes are checked.\n`)
+        return { ...(await verifyAtLevel('stored')), short: otherKeyText }
       })
-      const verifyResult = await ignoreMissing(pendingResult, error => flags.all && isObjectArchivedError(error))
+      const verifyResult = await pendingResult.catch((error: unknown) => {
+        if (!flags.all || !isFaultOfOneObject(error)) throw error
+        if (error.kind === 'archived') archivedNames.push(nameToVerify)
+        else unreadable.push({ backup: nameToVerify, why: error.message })
+      })
       progressLine.show('')
-      if (!verifyResult) {
-        archivedNames.push(nameToVerify)
-        continue
-      }
+      if (!verifyResult) continue
       const { manifest, signed, verification } = verifyResult
       const backupVersions = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
       const versionsToCompare = { running: await runningVersionsPromise, backupVersions }
@@ -149,9 +167,10 @@ export async function verifyBackups(
     progressLine.close()
   }
   if (archivedNames.length === names.length) throw allArchivedError(store.where)
-  const leftCount = names.length - verifyResults.length - archivedNames.length
+  const leftCount = names.length - verifyResults.length - archivedNames.length - unreadable.length
   const reportSections = [
     ...verifyResults.map(result => {
+      if (result.short === otherKeyText && result.findings.length === 0) return formatVerification(result)
       if (result.assessment && result.findings.length === 0)
         return [formatVerification(result), ...describeRestorability(result.assessment).flatMap(wrapReportLine)].join(
           '\n',
@@ -164,10 +183,26 @@ export async function verifyBackups(
   const [firstResult] = verifyResults
   const json =
     flags.all || !firstResult
-      ? { store: store.where, backups: verifyResults.map(verificationToJson), left: leftCount, archived: archivedNames }
+      ? {
+          store: store.where,
+          backups: verifyResults.map(verificationToJson),
+          left: leftCount,
+          archived: archivedNames,
+          unreadable,
+        }
       : { store: store.where, ...verificationToJson(firstResult) }
-  return { text: reportSections.join('\n'), json, error: damagedOrUntrustedBackupsError(store.where, verifyResults) }
+  const newestName = listing ? listing.assessed.at(-1)?.backup : names[0]
+  const isLevelAsked = verifyRequest.level !== 'decoded' || flags.isLevelGiven || flags.identity !== undefined
+  const newest = verifyResults.find(({ backup }) => backup === newestName)
+  const whyShort = archivedNames.includes(newestName ?? '') ? 'it is archived' : isLevelAsked && newest?.short
+  const notVerified = [
+    ...unreadable.map(({ backup, why }) => `${backup} can't be read: ${why}.`),
+    ...(whyShort ? [`${newestName} did not reach the level ${verifyRequest.level}: ${whyShort}.`] : []),
+  ]
+  return { text: reportSections.join('\n'), json, error: verificationError(store.where, verifyResults, notVerified) }
 }
+
+const otherKeyText = 'encrypted for another key'
 
 const allArchivedError = (storeLocation: string): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
@@ -227,8 +262,8 @@ async function refuseDuringRun(ctx: ClusterContext): Promise<void> {
 }
 
 /**
- * Returns backup names in the order to verify them: damaged backups first, then those whose last verification at this
- * level is oldest.
+ * Returns backup names in the order to verify them: the newest if it has never reached this level, then damaged
+ * backups, then those whose last verification at this level is oldest.
  */
 function orderBackupsToVerify(
   { assessed, damaged, archived }: BackupListing,
@@ -237,5 +272,6 @@ function orderBackupsToVerify(
   const stalestFirst = assessed
     .map(({ backup, verification }) => ({ backup, at: verification?.reached[verificationLevel] ?? '' }))
     .sort((a, b) => Number(a.at > b.at) - Number(a.at < b.at))
-  return [...damaged, ...stalestFirst, ...archived].map(({ backup }) => backup)
+  const newest = assessed.slice(-1).filter(({ verification }) => !verification?.reached[verificationLevel])
+  return [...new Set([...newest, ...damaged, ...stalestFirst, ...archived].map(({ backup }) => backup))]
 }

@@ -60,11 +60,23 @@ function findingsTable({ findings, drilled: drillResult }: BackupVerificationRes
   return hiddenZnodeCount > 0 ? `${tableText}\nand ${hiddenZnodeCount} znodes more` : tableText
 }
 
-/** Returns the error for damaged or untrusted backups, or undefined if all are intact and trusted. */
-export const damagedOrUntrustedBackupsError = (
+/**
+ * Returns one error for all that is damaged, untrusted or not verified, or undefined if there is nothing of the kind.
+ * @param notVerified a sentence for each backup
+ */
+export function verificationError(
   storeLocation: string,
   results: readonly BackupVerificationResult[],
-): DcosctlError | undefined => backupDamageError(storeLocation, results) ?? trustError(storeLocation, results)
+  notVerified: readonly string[] = [],
+): DcosctlError | undefined {
+  const error = backupDamageError(storeLocation, results) ?? trustError(storeLocation, results)
+  if (notVerified.length === 0) return error
+  return new DcosctlError('CHECK_FAILED', {
+    what: [...(error?.message.split('\n') ?? []), ...notVerified],
+    state: error?.state ?? 'No damage was found in what could be checked.',
+    next: error?.next ?? [suggest`see its files, and the keys that open it:  dcosctl backup show NAME`],
+  })
+}
 
 export function backupDamageError(
   storeLocation: string,

@@ -5,7 +5,7 @@ import { type RecordByClusterKind, selectByClusterKind } from '../../plan/facts/
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import { isArchiveStorageClass } from '../../store/store.ts'
 import { findRecipientProblem } from './age-recipient.ts'
-import { parseDuration } from './duration.ts'
+import { findAmbiguousPeriod, parsePeriod } from './retention-period.ts'
 import { type ClusterFile, mainStoreName } from './schema.ts'
 
 interface BrokenRule {
@@ -114,7 +114,7 @@ const storageClassIsReadable: Rule = clusterFile =>
     }))
 
 const retentionKeepsSomething: Rule = ({ retention }) =>
-  retention && Object.values(retention.keep).every(rule => !(typeof rule === 'string' ? parseDuration(rule) : rule))
+  retention && Object.values(retention.keep).every(rule => !(typeof rule === 'string' ? parsePeriod(rule) : rule))
     ? [
         {
           path: ['retention', 'keep'],
@@ -122,6 +122,11 @@ const retentionKeepsSomething: Rule = ({ retention }) =>
         },
       ]
     : []
+
+const retentionPeriodIsClear: Rule = ({ retention }) => {
+  const text = findAmbiguousPeriod(retention?.keep.within)
+  return text === undefined ? [] : [{ path: ['retention', 'keep', 'within'], text, isWarning: true }]
+}
 
 const tlsKeyDependencies = [
   ['caPassword', 'ca'],
@@ -146,6 +151,7 @@ const rules: readonly Rule[] = [
   storageClassIsReadable,
   recipientsAreValid,
   retentionKeepsSomething,
+  retentionPeriodIsClear,
   tlsKeysAreComplete,
 ]
 

@@ -9,6 +9,7 @@ import { hostNameSchema, nodePathSchema } from '../../plan/values.ts'
 import { parseSigner } from '../../store/signed.ts'
 import { connectionStringSchema, nameServers } from './connect.ts'
 import { maxWaitDurationText, maxWaitSeconds, parseDuration } from './duration.ts'
+import { parsePeriod } from './retention-period.ts'
 
 // Each schema is used only a few times, so compiling it would cost more time than it saves.
 z.config({ jitless: true })
@@ -194,7 +195,10 @@ export const clusterFileSchema = z.strictObject({
     .strictObject({
       keep: z.strictObject({
         last: keepCountSchema,
-        within: z.string().refine(isDuration, invalidDurationMessage).optional(),
+        within: z
+          .string()
+          .refine(text => parsePeriod(text) !== undefined, 'is not a time such as 36h, 7d, 2w, 6 months or 1y')
+          .optional(),
         hourly: z.int().min(0).optional(),
         daily: keepCountSchema,
         weekly: keepCountSchema,

@@ -1,6 +1,6 @@
 // Finds out which components this cluster has to back up, and why the others are absent.
 
-import { refusedError } from '../../base/errors.ts'
+import { errorMessage, refusedError } from '../../base/errors.ts'
 import type { ScriptVariables } from '../../base/shell/script.ts'
 import { formatBytes } from '../../base/text/format.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
@@ -28,11 +28,12 @@ const scriptTimeoutMs = 60_000
 /**
  * Finds the optional components to back up, and the node to take each from. One that can't be queried now is assumed to
  * exist: its backup fails later and says why.
+ * @param mayLack if set, a script that fails and a genconf that is missing are no refusal
  */
 export async function discoverComponentsToBackUp(
   ctx: ClusterContext,
   leadsByNode: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
-  bootstrapDownReason?: string,
+  mayLack = false,
 ): Promise<OptionalComponentSources> {
   const rankedMasters = sortLeadersLast([...leadsByNode].map(([name, ledServices]) => ({ name, leads: ledServices })))
   const leastLeadingMaster = rankedMasters[0]?.name ?? ''
@@ -42,8 +43,9 @@ export async function discoverComponentsToBackUp(
   const markAbsent = (componentLabel: string, reason: string) => omissions.push({ what: componentLabel, why: reason })
 
   // Each of `iam` and `etcd` is true, or the reason why the cluster lacks it.
-  const { metronome, iam, etcd } = parseMasterComponents(
-    await runScriptAsRoot(ctx, mesosLeader, detectOptionalMasterComponentsScript),
+  const { metronome, iam, etcd } = await runScriptAsRoot(ctx, mesosLeader, detectOptionalMasterComponentsScript).then(
+    parseMasterComponents,
+    error => (mayLack ? ({ metronome: true, iam: true, etcd: true } as const) : Promise.reject(error)),
   )
   if (metronome) sourceNodeByComponent.metronome = await findMetronomeNode(ctx, leastLeadingMaster)
   else markAbsent('Metronome jobs', `${componentNotInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
@@ -61,18 +63,21 @@ export async function discoverComponentsToBackUp(
 
   const { bootstrap } = ctx.file
   if (!bootstrap) markAbsent('bootstrap genconf', noBootstrapHostReason)
-  else if (bootstrapDownReason !== undefined) markAbsent('bootstrap genconf', bootstrapDownReason)
-  else {
-    const genconfInfo = parseGenconfInfo(
-      await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, { folder: bootstrap.genconf }),
-    )
-    if (!genconfInfo.isGenconfFolder) throw missingGenconfError(bootstrap.genconf)
-    sourceNodeByComponent.genconf = bootstrapHostName
-    if (!bootstrap.serve && genconfInfo.serveFolderBytes > 0) {
-      const serveAbsentReason = `${formatBytes(genconfInfo.serveFolderBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
-      markAbsent(genconfServeLabel, serveAbsentReason)
+  else
+    try {
+      const genconfInfo = parseGenconfInfo(
+        await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, { folder: bootstrap.genconf }),
+      )
+      if (!genconfInfo.isGenconfFolder) throw missingGenconfError(bootstrap.genconf)
+      sourceNodeByComponent.genconf = bootstrapHostName
+      if (!bootstrap.serve && genconfInfo.serveFolderBytes > 0) {
+        const serveAbsentReason = `${formatBytes(genconfInfo.serveFolderBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
+        markAbsent(genconfServeLabel, serveAbsentReason)
+      }
+    } catch (error) {
+      if (!mayLack) throw error
+      markAbsent('bootstrap genconf', errorMessage(error))
     }
-  }
   return { from: sourceNodeByComponent, absent: omissions }
 }
 

@@ -1,5 +1,5 @@
 // Collects the facts for a backup while masters, leaders or the bootstrap host are down: waits, or does without them.
-import { DcosctlError, errorMessage, ignoreMissing } from '../../base/errors.ts'
+import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { UnexpectedResponseError } from '../../clients/http/service.ts'
@@ -11,7 +11,7 @@ import type {
   UnavailableMaster,
 } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { bootstrapHostName, type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
+import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { discoverComponentsToBackUp } from './components.ts'
 import { discoverCluster } from './discover.ts'
 import { listServicesLedByMaster } from './leaders.ts'
@@ -99,28 +99,29 @@ async function describeOutage(clusterQueryPromise: Promise<unknown>): Promise<st
   return 'outageError' in valueOrOutage ? errorMessage(valueOrOutage.outageError) : undefined
 }
 
-export const isLoginRequiredError = (error: unknown): boolean =>
+const isLoginRequiredError = (error: unknown): boolean =>
   error instanceof NoLeaderError
     ? error.queryErrors.some(isLoginRequiredError)
     : error instanceof UnexpectedResponseError && [401, 403].includes(error.status)
 
 /**
- * Collects the facts for a backup even if Mesos, Marathon or Metronome has no leader. Uses only the masters with a
+ * Collects the facts for a backup even if Mesos, Marathon, Metronome or the bootstrap host fails. Uses only the masters with a
  * working ZooKeeper.
  * @throws DcosctlError REFUSED if one of them can't answer
  */
 export async function discoverDespiteMissingLeaders(ctxWithAllMasters: ClusterContext) {
   const { ctx, unavailable } = await excludeUnavailableMasters(ctxWithAllMasters, 'zookeeper')
-  const servicesBehindLogin: ('marathon' | 'metronome')[] = []
-  const makeIsOutageOrLogin = (service: (typeof servicesBehindLogin)[number]) => (error: unknown) => {
-    if (isLoginRequiredError(error)) servicesBehindLogin.push(service)
-    return isLoginRequiredError(error) || isTransientOutage(error)
+  const failureByService: { [S in 'mesos' | 'marathon' | 'metronome']?: string } = {}
+  const noteFailure = (service: keyof typeof failureByService) => (error: unknown) => {
+    if (isLoginRequiredError(error)) failureByService[service] = 'the service requires a login'
+    else if (!isTransientOutage(error)) failureByService[service] = errorMessage(error)
+    return undefined
   }
-  const marathonLeader = await ignoreMissing(findMarathonLeader(ctx), makeIsOutageOrLogin('marathon'))
+  const marathonLeader = await findMarathonLeader(ctx).catch(noteFailure('marathon'))
   const masters = await Promise.all(
     listMasterNames(ctx).map(async (name): Promise<MasterFacts> => {
       const [{ version }, { mode }] = await Promise.all([fetchNodeStatus(ctx, name), fetchZookeeperState(ctx, name)])
-      const health = await ignoreMissing(getMasterHealth(ctx, name), isTransientOutage)
+      const health = await getMasterHealth(ctx, name).catch(noteFailure('mesos'))
       return { name, version, leads: listServicesLedByMaster(mode, health?.standing, marathonLeader?.node === name) }
     }),
   )
@@ -129,12 +130,12 @@ export async function discoverDespiteMissingLeaders(ctxWithAllMasters: ClusterCo
   const { holds, hasMetronome } =
     listMasterNames(ctx).length === 0
       ? noComponents
-      : await discoverAvailableComponents(ctx, leadsByNode, hasLeader('mesos'), makeIsOutageOrLogin('metronome'))
+      : await discoverAvailableComponents(ctx, leadsByNode, hasLeader('mesos'), noteFailure('metronome'))
   const leaderlessServices = [
     ...(['mesos', 'marathon'] as const).filter(service => !hasLeader(service)),
     ...(hasMetronome ? [] : ['metronome' as const]),
   ]
-  return { facts: { cluster: ctx.file.cluster, masters, holds, leaderlessServices, servicesBehindLogin }, unavailable }
+  return { facts: { cluster: ctx.file.cluster, masters, holds, leaderlessServices, failureByService }, unavailable }
 }
 
 const noComponents = { holds: { from: {}, absent: [] }, hasMetronome: true }
@@ -147,13 +148,11 @@ async function discoverAvailableComponents(
   ctx: ClusterContext,
   leadsByNode: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
   hasMesosLeader: boolean,
-  isOutageError: (error: unknown) => boolean,
+  noteFailure: (error: unknown) => undefined,
 ) {
-  const bootstrapDownReason =
-    ctx.file.bootstrap && (await ctx.hosts.host(bootstrapHostName).then(() => undefined, errorMessage))
-  const { from: nodeByComponent, absent } = await discoverComponentsToBackUp(ctx, leadsByNode, bootstrapDownReason)
+  const { from: nodeByComponent, absent } = await discoverComponentsToBackUp(ctx, leadsByNode, true)
   const { overlay, metronome: metronomeNode, ...otherSources } = nodeByComponent
-  const metronomeLeader = metronomeNode && (await ignoreMissing(findMetronomeLeader(ctx), isOutageError))
+  const metronomeLeader = metronomeNode && (await findMetronomeLeader(ctx).catch(noteFailure))
   const componentSources: OptionalComponentSources = {
     from: {
       ...otherSources,

@@ -1,11 +1,13 @@
 // Lists the backups of a cluster and finds the newest good one.
+
 import { OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { type AssessedBackup, type BackupCatalog, type CatalogOptions, openCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
 import { type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
-import type { ClusterContext } from '../context/cluster-context.ts'
+import type { BackupStoreContext, ClusterContext } from '../context/cluster-context.ts'
 import { isLongerResponseCachingEnabled } from './request-cache.ts'
+import { readWrittenBackupsStateFile } from './written-backups.ts'
 
 const getPendingListings = oncePerContext(() => new Map<ClusterContext['store'], Promise<BackupCatalog>>())
 
@@ -14,10 +16,16 @@ const getPendingListings = oncePerContext(() => new Map<ClusterContext['store'],
  * @throws StoreError
  */
 export function getBackupCatalog(
-  { file, signing, store, cache }: Pick<ClusterContext, 'file' | 'signing' | 'store'> & Partial<ContextWithCache>,
+  ctx: BackupStoreContext & Partial<ContextWithCache>,
   options?: Omit<CatalogOptions, 'signers'>,
 ): Promise<BackupCatalog> {
-  const open = async () => openCatalog(await store(), file.cluster, { ...options, signers: await signing.trusted() })
+  const { file, signing, store, cache } = ctx
+  const listWrittenHere = async () => {
+    const record = (await readWrittenBackupsStateFile(ctx).catch(() => undefined))?.stores[(await store()).where]
+    return [record?.newest, record?.lost]
+  }
+  const open = async () =>
+    openCatalog(await store(), file.cluster, { ...options, listWrittenHere, signers: await signing.trusted() })
   if (options || !cache || !isLongerResponseCachingEnabled({ cache })) return open()
   const pendingListings = getPendingListings({ cache })
   return getOrCreate(pendingListings, store, () => open().finally(() => pendingListings.delete(store)))

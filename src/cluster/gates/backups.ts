@@ -17,7 +17,7 @@ export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ct
   const expected = 'a writable store'
   try {
     const storeWarnings = await backupStore.check()
-    const saw = ['wrote, read and deleted a test object', ...storeWarnings].join('; ')
+    const saw = storeWarnings.length > 0 ? storeWarnings.join('; ') : 'wrote, read and deleted a test object'
     return { well: true, saw, wanted: expected, ...(storeWarnings.length > 0 && { warning: storeWarnings.join('; ') }) }
   } catch (error) {
     const verdict = { well: false, saw: errorMessage(error), wanted: expected }
@@ -60,8 +60,8 @@ async function checkOwnBackup(ctx: ClusterContext, backupId: string, maxAgeSecon
 }
 
 /**
- * Returns the run's backup, or why it does not count. A backup that the store dates differently still counts, since it
- * can be restored; `backup` reports the mismatch afterwards.
+ * Returns the run's backup, or why it does not count. One that is empty, or that the store dates differently, still
+ * holds what the cluster has now; `backup` reports its problem afterwards.
  */
 async function findOwnBackup(
   backupCatalog: BackupCatalog,
@@ -71,7 +71,7 @@ async function findOwnBackup(
   const catalogEntry = await backupCatalog.get(backupId)
   if (!catalogEntry || catalogEntry.kind === 'foreign') return `${backupId} is not in the store`
   const problem = getReasonBackupIsNotGood(catalogEntry)
-  if (catalogEntry.kind === 'whole' && problem?.kind === 'dated-in-future')
+  if (catalogEntry.kind === 'whole' && (problem?.kind === 'dated-in-future' || problem?.kind === 'empty'))
     return { ...catalogEntry, finished: catalogEntry.manifest.finished }
   if (catalogEntry.kind === 'whole' && (!problem || isUnsignedForLackOfKey(catalogEntry, hasKey))) return catalogEntry
   return `${backupId}: ${problem?.why}`

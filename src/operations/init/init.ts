@@ -222,7 +222,7 @@ async function onNewControlHost(
   const outputLines = [
     `Created ${path}${json.knownHosts === undefined ? '' : ` and ${json.knownHosts}`} from backup ${json.backup} of ${json.cluster}.`,
     ...json.notes,
-    'Backups contain no SSH keys or other secrets. Copy the files that the cluster file names to this host.',
+    'Backups lack the SSH keys and passwords that the cluster file names. Copy those files to this host.',
     suggest`Next, see what state the cluster is in:  dcosctl status`,
   ]
   return { text: outputLines.join('\n'), json }

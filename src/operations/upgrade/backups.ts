@@ -7,7 +7,6 @@ import {
   toFailedCopyResult,
 } from '../../backup/copy/copy.ts'
 import { withRecordingOfWrittenBackup } from '../../backup/copy/lost-backups.ts'
-import { recordPendingCopyToMainStore } from '../../backup/copy/written-backups.ts'
 import { planBackupByMethod } from '../../backup/create/backup-method.ts'
 import { takeBackupHandler } from '../../backup/create/take-backup.ts'
 import { errorMessage, OperationError } from '../../base/errors.ts'
@@ -19,6 +18,7 @@ import { probeStore, trackStoreErrors } from '../../cluster/context/store-failur
 import { getContextForStore, getStoreName, listCopyStoreNames } from '../../cluster/context/stores.ts'
 import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { recordPendingCopyToMainStore } from '../../cluster/discovery/written-backups.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { createRunName } from '../../engine/runs.ts'

@@ -77,6 +77,10 @@ const namedBackup = { store: singleLineSchema, backup: storeObjectNameSchema, ma
 const namedBackupData = z.strictObject(namedBackup)
 export type PinnedBackupReference = Immutable<z.infer<typeof namedBackupData>>
 
+/** What a backup is for its store, from the smallest loss to the largest. */
+export const removalImpacts = ['none', 'newest', 'last-way-back', 'only'] as const
+export type RemovalImpact = (typeof removalImpacts)[number]
+
 const encryption = z.union([z.literal('none'), lines])
 
 export const backupActionSchemas = [
@@ -118,8 +122,12 @@ export const backupActionSchemas = [
     because: z.string(),
   }),
   z.strictObject({ do: z.literal('sign-backup'), ...namedBackup }),
-  /** Removes a backup regardless of the retention rules. */
-  z.strictObject({ do: z.literal('remove-named-backup'), ...namedBackup }),
+  /** Removes a backup regardless of the retention rules, unless that now has more `impact`, which older plans lack. */
+  z.strictObject({
+    do: z.literal('remove-named-backup'),
+    ...namedBackup,
+    impact: z.enum(removalImpacts).exactOptional(),
+  }),
   /** Removes a partial backup that a killed run left, if it was last written at least `olderThan` seconds ago. */
   z.strictObject({
     do: z.literal('remove-leftover'),

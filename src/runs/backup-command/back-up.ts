@@ -1,12 +1,16 @@
 // Implements `dcosctl backup`, for cron or a user. `backUp` shows what happens in which order.
 
+import { dirname } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { BackupMethodFlags } from '../../backup/create/backup-method.ts'
 import { planBackup } from '../../backup/create/plan.ts'
 import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
+import { type BackupWarnings, collectBackupWarnings, type Warn } from '../../backup/create/warnings.ts'
 import { isVerbose } from '../../base/debug-log.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { trackWait } from '../../base/text/pending-waits.ts'
+import { parseStoredSuggestion } from '../../base/text/suggestion.ts'
+import { writeStderr } from '../../base/text/terminal.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import { ZooKeeperError } from '../../clients/zookeeper/session/errors.ts'
@@ -21,32 +25,37 @@ import {
   listCopyStoreNames,
   listStoreNames,
 } from '../../cluster/context/stores.ts'
-import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
+import { getRunsFolder } from '../../engine/runs.ts'
 import { type DcosPlan, toPlanJson } from '../../plan/dcos-plan.ts'
 import { formatPlan } from '../../plan/text.ts'
-import { abandonCrashedBackups } from '../../runs/abandon-crashed-backups.ts'
-import type { RunDisplayFlags, RunResult } from '../../runs/drive.ts'
-import { buildRunReport, type RunOutcomeJson } from '../../runs/report.ts'
-import { startRun } from '../../runs/start.ts'
-import { createNoActiveRunAssertion, runWhenNotBusy } from '../../runs/when-not-busy.ts'
+import { gapWarningPrefix } from '../../store/gaps.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
-import { describePlanReadiness } from '../readiness.ts'
+import { abandonCrashedBackups } from '../abandon-crashed-backups.ts'
+import type { RunDisplayFlags, RunResult } from '../drive.ts'
+import { askFirstChecks, formatPlanReadiness } from '../readiness.ts'
+import { buildRunReport, type RunOutcomeJson } from '../report.ts'
+import { startRun } from '../start.ts'
+import { createNoActiveRunAssertion, runWhenNotBusy } from '../when-not-busy.ts'
 import { backUpToFirstWorkingStore } from './fail-over.ts'
 import { type BackupNotifyOptions, openBackupNotifier } from './notify-result.ts'
 import { getStartDelaySeconds, isQuietRun, parseBusyPolicy, type ScheduledBackupFlags } from './options.ts'
 import { assessAndCopyBackup, type BackupOutcome } from './shortfall.ts'
-import { assertCanRunUnattended } from './unattended.ts'
+import { findLocalProblems, tryTheNight } from './trial.ts'
+import { assertCanRunUnattended, findUnreadableFailureAddresses } from './unattended.ts'
 
 interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunDisplayFlags, ConfigFlag {
   readonly unattended: boolean
   readonly plan: boolean
+  /** With `plan`: writes a test object to each store, which only `backup schedule` asks for. */
+  readonly 'probe-stores'?: boolean | undefined
   readonly store?: string | undefined
 }
 
 interface BackupJson extends RunOutcomeJson {
   readonly store: string
+  readonly backupWarnings: readonly string[]
   /** Set only if ZooKeeper's members had different data. */
   readonly disagreement?: ZookeeperDataDisagreement
 }
@@ -57,16 +66,16 @@ interface BackupJson extends RunOutcomeJson {
  */
 export async function runBackupCommand(
   flags: BackupFlags,
-  warn: (warning: string) => void,
+  print: (text: string) => void,
   saveCheckMeasurements: (ctx: ClusterContext) => Promise<void>,
 ): Promise<CommandReport<BackupJson | ReturnType<typeof toPlanJson>>> {
   const environment = process.env
   const { file, path, warnings } = await loadClusterFile(listConfigLocations(flags.config, environment, process.cwd()))
   // Every other command prints these warnings, so they need not trigger a mail from cron.
-  if (!flags.unattended) warnings.forEach(warn)
+  if (!flags.unattended) warnings.forEach(print)
   if (flags.store !== undefined) assertStoreExists({ file }, flags.store)
   if (flags.plan) {
-    const { plan, readiness } = await planOnly(file, flags, environment)
+    const { plan, readiness } = await planOnly(file, flags, environment, print)
     return {
       text: `${readiness}\n\n${formatPlan(plan, { isVerbose: isVerbose() })}`,
       json: toPlanJson(plan),
@@ -74,19 +83,38 @@ export async function runBackupCommand(
     }
   }
   const isQuiet = isQuietRun(flags)
+  const isUnattended = flags.unattended || (isQuiet && process.stderr.isTTY !== true)
+  const backupWarnings = collectBackupWarnings(
+    dirname(getRunsFolder(environment, file.cluster.name)),
+    isUnattended,
+    print,
+  )
+  const { warn } = backupWarnings
   const notifyOptions = { file, configPath: path, environment, skipIfPreviousRuns: flags.unattended, warn }
-  const { result, backup, error } = await backUp(notifyOptions, { ...flags, quiet: isQuiet })
+  const { result, backup, error } = await backUp(notifyOptions, { ...flags, quiet: isQuiet }, backupWarnings).catch(
+    async (failure: unknown) => {
+      const isSkipped = failure instanceof DcosctlError && failure.code === 'SKIPPED'
+      await backupWarnings.finish({ wasTaken: false, hasFailed: !isSkipped })
+      throw failure
+    },
+  )
   // The backup is stored and the notifications are sent, so a failure here loses only the measurements.
   if (flags.unattended)
     await withClusterFromFile(file, saveCheckMeasurements).catch(error =>
       warn(`The numbers for dcosctl check --since could not be saved: ${errorMessage(error)}.`),
     )
+  await backupWarnings.finish({ wasTaken: backup !== undefined, hasFailed: error !== undefined })
   const { text, json } = buildRunReport(result)
   const copiedToStoreLines = result.stores.copyTargetStores.map(copyStoreName => `Copied to ${copyStoreName}.`)
   const zookeeperDisagreement = backup && findZookeeperDisagreementInManifest(backup.manifest)
   return {
     text: isQuiet ? '' : [text, ...copiedToStoreLines].join('\n'),
-    json: { ...json, store: result.stores.used, ...(zookeeperDisagreement && { disagreement: zookeeperDisagreement }) },
+    json: {
+      ...json,
+      store: result.stores.used,
+      backupWarnings: backupWarnings.list(),
+      ...(zookeeperDisagreement && { disagreement: zookeeperDisagreement }),
+    },
     error,
   }
 }
@@ -98,15 +126,21 @@ export async function runBackupCommand(
 async function backUp(
   notifyOptions: BackupNotifyOptions,
   flags: BackupFlags,
+  { warn, list: listWarnings }: BackupWarnings,
 ): Promise<BackupOutcome & { readonly error: DcosctlError | undefined }> {
-  const { file, environment, warn } = notifyOptions
+  const { file, environment } = notifyOptions
   const busyPolicy = parseBusyPolicy(flags)
   const startDelayMs = getStartDelaySeconds(flags, file.cluster.id) * 1000
   await trackWait({ subject: 'the delay of', target: '--start-within' }, pause(startDelayMs))
   const notifier = await openBackupNotifier(notifyOptions)
   try {
     assertValidRecipients(file)
-    if (flags.unattended) await assertCanRunUnattended(file, environment)
+    if (flags.unattended) {
+      // A notification that can't be sent is only a warning.
+      await assertCanRunUnattended({ ...file, notify: {} }, environment)
+      for (const warning of await findUnreadableFailureAddresses(file, environment)) warn(warning)
+    }
+    const startUnlessStopped: typeof startRun = (...args) => notifier.unlessStopped().then(() => startRun(...args))
 
     const runResult = await withClusterFromFile(file, async ctx => {
       const usesOneStore = flags.store !== undefined || listCopyStoreNames(ctx).length === 0
@@ -115,14 +149,18 @@ async function backUp(
       const attemptBackup = () =>
         runWhenNotBusy(busyPolicy, createNoActiveRunAssertion(ctx), () => {
           notifier.sendStart()
-          return backUpToFirstWorkingStore(ctx, flags.store, storeCtx => planAndStartBackup(storeCtx, flags, warn))
+          return backUpToFirstWorkingStore(ctx, flags.store, storeCtx =>
+            planAndStartBackup(storeCtx, flags, warn, startUnlessStopped),
+          )
         })
       const firstAttemptResult = await attemptBackup()
       return hasLostReadLock(firstAttemptResult) ? attemptBackup() : firstAttemptResult
     })
 
+    for (const warning of runResult.warnings ?? [])
+      if (!warning.startsWith(gapWarningPrefix)) warn(parseStoredSuggestion(warning), { wasShown: !flags.quiet })
     const backupOutcome = await assessAndCopyBackup(file, environment, runResult, warn)
-    return { ...backupOutcome, error: await notifier.sendResult(backupOutcome) }
+    return { ...backupOutcome, error: await notifier.sendResult({ ...backupOutcome, warningTexts: listWarnings() }) }
   } catch (error) {
     throw await notifier.sendFailure(toUserFacingError(error))
   } finally {
@@ -139,19 +177,20 @@ async function backUp(
 export async function planAndStartBackup(
   ctx: ClusterContext,
   flags: BackupMethodFlags & RunDisplayFlags,
-  warn: (warning: string) => void,
+  warn: Warn,
   startBackupRun: typeof startRun = startRun,
 ): Promise<RunResult> {
   const ensureKeyAndStart = async (plan: DcosPlan) => {
-    await ensureSigningKey(ctx, warn, { isQuiet: flags.unattended ?? false })
+    const keyNews = await ensureSigningKey(ctx, notice => writeStderr(`${notice}\n`))
+    if (keyNews !== undefined) warn(keyNews, { wasShown: true, repeats: true })
     return startBackupRun(ctx, plan, flags)
   }
-  const plan = await planBackup(ctx, flags)
+  const plan = await planBackup(ctx, flags, warn)
   try {
     return await ensureKeyAndStart(plan)
   } catch (error) {
     if (plan.lock !== 'reading' || !(error instanceof ZooKeeperError)) throw error
-    return ensureKeyAndStart(await planBackup(ctx, { ...flags, probeLock: async () => error }))
+    return ensureKeyAndStart(await planBackup(ctx, { ...flags, probeLock: async () => error }, warn))
   }
 }
 
@@ -162,23 +201,27 @@ export async function planAndStartBackup(
 const hasLostReadLock = ({ outcome, state }: RunResult): boolean =>
   state.plan.lock.startsWith('reading') && outcome.run === 'failed' && outcome.stop.why === 'claim-lost'
 
-/** Builds the plan, and tests the keys and stores that an unattended backup needs. */
+/** Builds the plan. With `--unattended`, it is the trial of a schedule. */
 async function planOnly(
   file: ClusterFile,
   flags: BackupFlags,
   environment: NodeJS.ProcessEnv,
+  print: (text: string) => void,
 ): Promise<{ readonly plan: DcosPlan; readonly readiness: string }> {
   // Validate the flags now, so that a schedule with bad ones fails when it is tried out, not at night.
   parseBusyPolicy(flags)
   getStartDelaySeconds(flags, file.cluster.id)
   assertValidRecipients(file)
-  if (flags.unattended) await assertCanRunUnattended(file, environment)
+  const storeNames = flags.store === undefined ? listStoreNames({ file }) : [flags.store]
+  if (flags.unattended)
+    await assertCanRunUnattended(file, environment, await findLocalProblems(file, storeNames, environment))
   return withClusterFromFile(file, async ctx => {
     const plan = await planBackup(getContextForStore(ctx, flags.store), flags)
-    const readiness = await describePlanReadiness(plan, ctx)
-    if (flags.store !== undefined) return { plan, readiness }
+    const answers = await askFirstChecks(plan, ctx)
     if (flags.unattended)
-      for (const name of listStoreNames(ctx)) await (await getBackupCatalog(getContextForStore(ctx, name))).all()
+      await tryTheNight(ctx, plan, answers, { storeNames, writes: flags['probe-stores'] === true, print })
+    const readiness = formatPlanReadiness(plan, answers)
+    if (flags.store !== undefined) return { plan, readiness }
     const copyNotes = listCopyStoreNames(ctx).map(copyStore => `Afterwards it is copied to ${copyStore}.`)
     return { plan: { ...plan, notes: [...plan.notes, ...copyNotes] }, readiness }
   })

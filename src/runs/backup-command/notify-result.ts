@@ -2,18 +2,19 @@
 
 import { hostname } from 'node:os'
 import type { StoreHealthStatus } from '../../backup/copy/store-states.ts'
-import { readWrittenBackupsStateFile } from '../../backup/copy/written-backups.ts'
 import { DcosctlError, errorMessage, exitCodes, getLegacyErrorCode } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/format.ts'
+import { writeStderr } from '../../base/text/terminal.ts'
 import { formatErrorText } from '../../cli/failure.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForStore, listCopyStoreNames, listStoreNames } from '../../cluster/context/stores.ts'
+import { readWrittenBackupsStateFile } from '../../cluster/discovery/written-backups.ts'
 import { readProcessStart } from '../../cluster/lock/process-alive.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
-import { runStoppedAfterBackupError } from '../../runs/outcome.ts'
 import { parseBackupIdTime } from '../../store/manifest.ts'
+import { onSignalOutsideRun } from '../interruption.ts'
 import type {
   BackupEndedNotice,
   BackupStartedNotice,
@@ -22,6 +23,7 @@ import type {
 } from '../notify/backup-notice.ts'
 import { defaultRetryPolicy } from '../notify/http-notification.ts'
 import { sendNotifications } from '../notify/notify.ts'
+import { runStoppedAfterBackupError } from '../outcome.ts'
 import {
   describeNewestBackup,
   findNewestGoodBackupInAllStores,
@@ -44,7 +46,6 @@ export interface BackupNotifyOptions {
   readonly environment: NodeJS.ProcessEnv
   /** If true, this backup is skipped while the previous one is running, and fails if that one hangs. */
   readonly skipIfPreviousRuns: boolean
-  /** Prints to stderr. */
   readonly warn: (warning: string) => void
 }
 
@@ -55,13 +56,15 @@ export interface BackupNotifier {
   sendResult(backupOutcome: BackupOutcome): Promise<DcosctlError | undefined>
   /** Records and sends an error that left no result. Returns it as the operator should see it. */
   sendFailure(error: Error): Promise<Error>
-  /** Until this is called, a crash of dcosctl is sent as a failure. */
+  /** Never resolves after a signal, since the process is about to end. */
+  unlessStopped(): Promise<void>
+  /** Until this is called, a crash of dcosctl, and a signal that no run handles, are sent as a failure. */
   close(): void
 }
 
 /**
  * Records on this host that a backup has begun, and returns the means to say how it goes on.
- * @throws DcosctlError SKIPPED while the previous backup is running; REFUSED if it hangs, which is sent as a failure
+ * @throws DcosctlError SKIPPED while the previous backup is running; REFUSED if it hangs. Both are sent
  */
 export async function openBackupNotifier(options: BackupNotifyOptions): Promise<BackupNotifier> {
   const { file, environment, warn } = options
@@ -73,7 +76,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     warn(`The result of this backup can't be saved on this host: ${errorMessage(error)}.`)
   }
   const before = await readLastBackupRecord(lastBackupRecordPath, file.cluster.id).catch(warnRecordNotSaved)
-  const hangError = options.skipIfPreviousRuns ? checkPreviousBackupEnded(before, new Date(startedAt)) : undefined
+  const busyError = options.skipIfPreviousRuns ? checkPreviousBackupEnded(before, new Date(startedAt)) : undefined
   const lastGoodLocalBackup = before?.lastSuccess ?? undefined
   const previousBackup = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
   const cachedStoreMetrics = await readCachedStoreMetrics(file, environment)
@@ -92,13 +95,16 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     lastGoodBackup: GoodBackupSummary | undefined,
   ): Promise<void> {
     const deliveryOptions = { environment, retryPolicy: defaultRetryPolicy }
-    for (const { to, trouble } of await sendNotifications(file.notify, notice, lastGoodBackup, deliveryOptions))
+    // The metrics belong to the backup that is at work.
+    const { textfile: _, ...withoutMetrics } = file.notify
+    const recipients = busyError?.code === 'SKIPPED' ? withoutMetrics : file.notify
+    for (const { to, trouble } of await sendNotifications(recipients, notice, lastGoodBackup, deliveryOptions))
       if (trouble !== undefined) warn(`${to} could not be notified: ${trouble}.`)
   }
 
   async function record(ending: LastBackupRecord['ended'], goodBackup: GoodBackupSummary | undefined): Promise<void> {
-    // Keep the record of the hanging backup, or the next scheduled run would start another one.
-    if (hangError) return
+    // Keep the record of the running backup, or the next scheduled run would start another one.
+    if (busyError) return
     await writeLastBackupRecord(lastBackupRecordPath, {
       format: 'dcosctl-last-backup',
       version: 1,
@@ -116,7 +122,8 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     warnings: readonly string[],
     lastGoodBackup: GoodBackupSummary | undefined,
   ): Promise<void> {
-    const perStore = buildStoreMetrics(states, cachedStoreMetrics)
+    stopListening()
+    const perStore = states.length > 0 ? buildStoreMetrics(states, cachedStoreMetrics) : cachedStoreMetrics
     const endNotice = buildEndNotification({ ...startNotice, stores: perStore }, error, getGoodBackup(lookup), warnings)
     const { ended: endedAt, exit, code: errorCode, what } = endNotice
     await record({ at: endedAt, exit, code: errorCode, was: getLegacyErrorCode(errorCode), what }, lastGoodBackup)
@@ -143,7 +150,9 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   }
 
   async function sendFailure(failure: Error): Promise<Error> {
-    const inspectedStores = await findNewestGoodBackupInAllStores(file, environment)
+    const inspectedStores: InspectedStores = isStopped
+      ? { newest: { unknown: 'the stores were not asked' }, states: [] }
+      : await findNewestGoodBackupInAllStores(file, environment)
     const needsHostContext = failure instanceof DcosctlError && failure.code !== 'SKIPPED'
     const error = needsHostContext ? addContextToError(failure, options, describeNewest(inspectedStores)) : failure
     await recordAndSendEnd(error, inspectedStores, [], lastGoodLocalBackup)
@@ -153,20 +162,37 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   function sendCrashAndExit(error: unknown): void {
     process.off('uncaughtException', sendCrashAndExit)
     const crashError = toUserFacingError(error)
-    warn(formatErrorText(crashError, { colours: false }).trimEnd())
+    writeStderr(formatErrorText(crashError, { colours: false }))
     void sendFailure(crashError).finally(() => process.exit(exitCodes.BUG.exit))
   }
 
-  if (hangError) throw await sendFailure(hangError)
+  async function sendSignalAndExit(reason: string): Promise<void> {
+    isStopped = true
+    const error = await sendFailure(
+      new DcosctlError('INTERRUPTED', { what: `${reason}, and did not finish the backup.` }),
+    )
+    writeStderr(formatErrorText(error, { colours: false }))
+    process.exit(exitCodes.INTERRUPTED.exit)
+  }
+
+  let isStopped = false
+  let stopListening = (): void => {}
+  const unlessStopped = (): Promise<void> => (isStopped ? new Promise(() => {}) : Promise.resolve())
+  if (busyError) throw await sendFailure(busyError)
   await record(null, lastGoodLocalBackup)
+  stopListening = onSignalOutsideRun(reason => void sendSignalAndExit(reason))
   process.on('uncaughtException', sendCrashAndExit)
   return {
     sendStart() {
       startNoticeDelivery = send(startNotice, lastGoodLocalBackup)
     },
-    sendResult,
-    sendFailure,
-    close: () => process.off('uncaughtException', sendCrashAndExit),
+    sendResult: outcome => unlessStopped().then(() => sendResult(outcome)),
+    sendFailure: error => unlessStopped().then(() => sendFailure(error)),
+    unlessStopped,
+    close() {
+      stopListening()
+      process.off('uncaughtException', sendCrashAndExit)
+    },
   }
 }
 
@@ -183,9 +209,7 @@ async function inspectStores(
   { file, environment }: BackupNotifyOptions,
   { result, backup, gapError }: BackupOutcome,
 ): Promise<InspectedStores> {
-  // Accept an unsigned backup: without a usable key it can't be signed, and the run has warned about that.
-  if (!backup || (backup.problem && backup.problem.kind !== 'untrusted'))
-    return findNewestGoodBackupInAllStores(file, environment)
+  if (!backup || backup.problem) return findNewestGoodBackupInAllStores(file, environment)
   const newBackupSummary = toGoodBackupSummary(backup)
   const isInEveryStore = !gapError && result.stores.copyTargetStores.length === listCopyStoreNames({ file }).length
   const newest: NewestBackupLookup = { good: newBackupSummary, where: '', passedOver: [] }
@@ -213,7 +237,7 @@ function buildEndNotification(
   newestGoodBackup: GoodBackupSummary | null | undefined,
   warnings: readonly string[],
 ): BackupEndedNotice {
-  const baseNotice = { ...startNotice, ended: new Date().toISOString(), newest: newestGoodBackup }
+  const baseNotice = { ...startNotice, ended: new Date().toISOString(), newest: newestGoodBackup, warnings }
   if (!failure) {
     const successMessage = newestGoodBackup
       ? `New backup of ${startNotice.cluster.name}: ${newestGoodBackup.backup}, ${newestGoodBackup.objects} objects, ${formatBytes(newestGoodBackup.bytes)}.`

@@ -26,8 +26,7 @@ export function getPreviousBackupState({ started, process, ended }: LastBackupRe
 }
 
 /**
- * Returns an error if the previous backup hangs, or undefined if this one may start.
- * @throws DcosctlError SKIPPED while the previous backup is running
+ * Returns SKIPPED while the previous backup is running, REFUSED if it hangs, or undefined if this one may start.
  */
 export function checkPreviousBackupEnded(
   lastBackupRecord: LastBackupRecord | undefined,
@@ -39,7 +38,8 @@ export function checkPreviousBackupEnded(
   const { pid } = previousBackupState
   const stillRunningText = `The backup that started at ${lastBackupRecord.started} on this host (process ${pid}) is still running`
   const state = 'No other backup was started.'
-  if (previousBackupState.kind === 'at work') throw new DcosctlError('SKIPPED', { what: `${stillRunningText}.`, state })
+  if (previousBackupState.kind === 'at work')
+    return new DcosctlError('SKIPPED', { what: `${stillRunningText}.`, state })
   return new DcosctlError('REFUSED', {
     what: `${stillRunningText} after ${formatAge(lastBackupRecord.started, now)}. It seems to hang, and no other backup can start.`,
     state,

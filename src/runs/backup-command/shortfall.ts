@@ -8,14 +8,15 @@ import {
   toFailedCopyResult,
 } from '../../backup/copy/copy.ts'
 import { findAndDescribeLostBackups, type StoreProblem } from '../../backup/copy/lost-backups.ts'
-import { recordPendingCopyToMainStore } from '../../backup/copy/written-backups.ts'
-import { describeBackupWarnings } from '../../backup/read/restorable-text.ts'
+import type { Warn } from '../../backup/create/warnings.ts'
+import { describeBackupWarnings, describeOddMembers } from '../../backup/read/restorable-text.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { type Suggestion, suggest, toStoredSuggestion, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { recordPendingCopyToMainStore } from '../../cluster/discovery/written-backups.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import type { BackupAssessment, ManifestWithIntegrityInfo } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
@@ -38,20 +39,24 @@ export interface BackupOutcome {
   readonly gapError?: DcosctlError | undefined
 }
 
-/** If the run has finished, prints the warnings about its backup and copies it to the other stores. */
+/** If the run has finished, warns about its backup and copies it to the other stores. */
 export async function assessAndCopyBackup(
   clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
   runResult: BackupRunResult,
-  warn: (warning: string) => void,
+  warn: Warn,
 ): Promise<BackupOutcome> {
   const runError = getRunError(runResult)
   if (runError) return { result: runResult, runError, warningTexts: [] }
   const { backup, losses: shrinkages = [] } = await assessNewBackup(clusterFile, environment, runResult)
   const warnings = backup
-    ? [...describeBackupWarnings(backup.manifest), ...shrinkages.map(loss => formatShrinkWarning(backup.backup, loss))]
+    ? [
+        ...describeBackupWarnings(backup.manifest),
+        ...describeOddMembers(backup.manifest.objects),
+        ...shrinkages.map(loss => formatShrinkWarning(backup.backup, loss)),
+      ]
     : []
-  for (const warning of warnings) warn(String(warning))
+  for (const warning of warnings) warn(warning, { repeats: true })
   const gapError = await copyBackupAndReportGaps(clusterFile, environment, backup, runResult.stores)
   return { result: runResult, backup, warningTexts: warnings.map(toStoredSuggestion), gapError }
 }
@@ -98,7 +103,7 @@ export async function copyBackupAndReportGaps(
     ...(lacksZookeeperMajority(manifest)
       ? [`${manifest.backup} may lack data: the ZooKeeper servers disagree, and no majority has the same.`]
       : []),
-    ...(problem && problem.kind !== 'untrusted' ? [`${manifest.backup} does not count: ${problem.why}.`] : []),
+    ...(problem ? [`${manifest.backup} does not count: ${problem.why}.`] : []),
   ]
   const { results, losses } = await withClusterFromFile(
     clusterFile,
@@ -116,8 +121,16 @@ export async function copyBackupAndReportGaps(
   const suggestions = uniqueSuggestions([...stores.failedStores.flatMap(({ remedy }) => remedy ?? []), ...failed.next])
   if (problemTexts.length === 0) return undefined
   return incompleteBackupError(clusterFile, problemTexts, [
-    ...(missingDataSentences.length > 0
+    ...(problem?.kind === 'untrusted'
+      ? [suggest`repair the signing key, then sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]
+      : []),
+    ...(missingDataSentences.length > (problem?.kind === 'untrusted' ? 1 : 0)
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
+      : []),
+    ...(problem?.kind === 'empty'
+      ? [
+          suggest`if it is meant to be empty, delete the backups that have znodes:  dcosctl backup remove NAME --reason '…'`,
+        ]
       : []),
     ...(failed.what.length + stores.failedStores.length > 0
       ? [...suggestions, suggest`then copy it:  dcosctl backup copy`]

@@ -1,7 +1,7 @@
 // Refuses a schedule that would need a passphrase, an SSH agent or a terminal.
 
 import { access, constants } from 'node:fs/promises'
-import { errorMessage, refusedError } from '../../base/errors.ts'
+import { type DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { resolveSshRoute } from '../../clients/ssh/route.ts'
 import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
@@ -18,20 +18,44 @@ import { getNotificationUrlSources, isSecretSource } from '../notify/notify.ts'
  * Checks that the SSH keys and secrets of a backup work without user input.
  * @throws DcosctlError REFUSED that lists everything that would need it, or USAGE for TLS files that can't be used
  */
-export async function assertCanRunUnattended(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<void> {
+export async function assertCanRunUnattended(
+  file: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+  otherProblems: readonly Problem[] = [],
+): Promise<void> {
   const faults = await Promise.all(secretsOf(file).map(([key, source]) => findSecretProblem(key, source, environment)))
-  const problems = [...(await findKeyProblems(file)), ...faults.flatMap(secretProblem => secretProblem ?? [])]
+  const problems = [
+    ...(await findKeyProblems(file)),
+    ...faults.flatMap(secretProblem => secretProblem ?? []),
+    ...otherProblems,
+  ]
   if (problems.length === 0) {
     if (file.zookeeper.tls) await loadZookeeperTlsContext(file.zookeeper.tls, environment)
     return
   }
-  throw refusedError(
+  throw cannotRunUnattendedError(problems)
+}
+
+/** A good night does not use these, so nobody would learn that they are broken before a backup fails. */
+export async function findUnreadableFailureAddresses(
+  { notify }: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+): Promise<readonly string[]> {
+  const sourceByKey = getNotificationUrlSources(notify)
+  const troubles = ['notify.webhook.url', 'notify.ping.failure'].map(async key => {
+    const source = sourceByKey[key]
+    return source && isSecretSource(source) ? readSecret(key, source, environment).then(() => [], errorMessage) : []
+  })
+  return (await Promise.all(troubles)).flat().map(trouble => `A failure could not be reported: ${trouble}`)
+}
+
+export const cannotRunUnattendedError = (problems: readonly Problem[]): DcosctlError =>
+  refusedError(
     ["This backup can't run unattended:", ...problems.map(({ message }) => `  ${message}`)],
     ...uniqueSuggestions(problems.map(({ suggestion }) => suggestion)),
   )
-}
 
-interface Problem {
+export interface Problem {
   readonly message: string
   readonly suggestion: Suggestion
 }
@@ -93,6 +117,7 @@ async function findSecretProblem(
       'file' in secretSource
         ? `let this user read ${secretSource.file}`
         : `read ${configKey} from a file, or from a command that needs no input`
-    return { message: errorMessage(error).replace(/\.$/, ''), suggestion }
+    const reason = errorMessage(error).replace(/\.$/, '')
+    return { message: reason.includes(configKey) ? reason : `${configKey} can't be read: ${reason}`, suggestion }
   }
 }

@@ -48,6 +48,7 @@ export interface BackupEndedNotice extends BackupStartedNotice, FinishedBackup {
   readonly what: string
   readonly state?: string
   readonly next: readonly Suggestion[]
+  readonly warnings?: readonly string[]
   /** The newest good backup, this one included. Null if there is none, undefined if unknown. */
   readonly newest: GoodBackupSummary | null | undefined
 }

@@ -28,6 +28,7 @@ export function buildWebhookMessage(backupNotice: BackupStartedNotice | BackupEn
     what: resultText,
     state: stateText,
     next,
+    backupWarnings: backupNotice.warnings ?? [],
     /** Null if there is none; missing in the JSON if that is unknown. */
     newestGood: newest,
   }

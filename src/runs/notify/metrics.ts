@@ -40,6 +40,7 @@ export function formatBackupMetrics(
     ['last_exit_code', 'Its exit code: 0 if it succeeded, 5 if it was skipped, else it failed.', ended?.exit],
     ['last_skipped', '1 if it was skipped because another run was active.', ended && Number(ended.exit === skipped)],
     ['last_failed', '1 if it failed.', ended && Number(ended.exit !== 0 && ended.exit !== skipped)],
+    ['last_warnings', 'How many warnings it had.', 'code' in notice ? notice.warnings?.length : undefined],
     [
       'last_success_timestamp_seconds',
       'When the latest successful backup from this host ended.',

@@ -464,6 +464,7 @@
   .: object
   .backup: string
   .do: '"remove-named-backup"'
+  .impact: '"last-way-back" | "newest" | "none" | "only"'
   .manifest: string
   .store: string
 <action remove-settings>:
@@ -1804,6 +1805,8 @@
   .absent[].what: string
   .absent[].why: string
   .backup: string
+  .backupWarnings: array
+  .backupWarnings[]: string
   .cluster: object
   .cluster.id: string
   .cluster.name: string
@@ -1881,7 +1884,7 @@
   .objects[].restoreCommand: string
   .objects[].sha256: string
   .problem: null | object
-  .problem.kind: '"archived" | "damaged" | "dated-in-future" | "never-verified" | "untrusted"'
+  .problem.kind: '"archived" | "damaged" | "dated-in-future" | "empty" | "never-verified" | "untrusted"'
   .problem.why: string
   .restores: array
   .restores[]: object
@@ -2248,6 +2251,8 @@ apps rollback:
   .warnings[].part: string
 backup:
   .: <plan> | object
+  .backupWarnings: array
+  .backupWarnings[]: string
   .behind: array
   .behind[]: object
   .behind[].lostId: string
@@ -2384,6 +2389,8 @@ backup list:
   .restorable: array
   .restorable[]: object
   .restorable[].backup: string
+  .restorable[].backupWarnings: array
+  .restorable[].backupWarnings[]: string
   .restorable[].damagedObjects: array
   .restorable[].damagedObjects[]: string
   .restorable[].isGood: boolean
@@ -2393,7 +2400,7 @@ backup list:
   .restorable[].lacks[].why: string
   .restorable[].misdated: '"too-early" | "too-late"'
   .restorable[].problem: null | object
-  .restorable[].problem.kind: '"archived" | "damaged" | "dated-in-future" | "never-verified" | "untrusted"'
+  .restorable[].problem.kind: '"archived" | "damaged" | "dated-in-future" | "empty" | "never-verified" | "untrusted"'
   .restorable[].problem.why: string
   .restorable[].restores: array
   .restorable[].restores[]: object
@@ -2889,6 +2896,10 @@ backup verify:
   .copies[].signed.name: string
   .copies[].signed.why: string
   .copies[].store: string
+  .copies[].unreadable: array
+  .copies[].unreadable[]: object
+  .copies[].unreadable[].backup: string
+  .copies[].unreadable[].why: string
   .copies[].unrecorded: string
   .copies[].well: boolean
   .copies[].zookeeper: object
@@ -2941,6 +2952,10 @@ backup verify:
   .signed.name: string
   .signed.why: string
   .store: string
+  .unreadable: array
+  .unreadable[]: object
+  .unreadable[].backup: string
+  .unreadable[].why: string
   .unrecorded: string
   .well: boolean
   .zookeeper: object
@@ -4448,6 +4463,8 @@ status:
   .backup.last.value.appsBefore: null | object
   .backup.last.value.appsBefore.backup: string
   .backup.last.value.appsBefore.count: number
+  .backup.last.value.backupWarnings: array
+  .backup.last.value.backupWarnings[]: string
   .backup.last.value.deletedHint: object
   .backup.last.value.deletedHint.next: string
   .backup.last.value.deletedHint.says: string
@@ -4483,6 +4500,8 @@ status:
   .backup.value.appsBefore.backup: string
   .backup.value.appsBefore.count: number
   .backup.value.backup: string
+  .backup.value.backupWarnings: array
+  .backup.value.backupWarnings[]: string
   .backup.value.deletedHint: object
   .backup.value.deletedHint.next: string
   .backup.value.deletedHint.says: string
@@ -4750,6 +4769,8 @@ status (ensemble):
   .backup.last.value.appsBefore: null | object
   .backup.last.value.appsBefore.backup: string
   .backup.last.value.appsBefore.count: number
+  .backup.last.value.backupWarnings: array
+  .backup.last.value.backupWarnings[]: string
   .backup.last.value.deletedHint: object
   .backup.last.value.deletedHint.next: string
   .backup.last.value.deletedHint.says: string
@@ -4784,6 +4805,8 @@ status (ensemble):
   .backup.value.appsBefore: null | object
   .backup.value.appsBefore.backup: string
   .backup.value.appsBefore.count: number
+  .backup.value.backupWarnings: array
+  .backup.value.backupWarnings[]: string
   .backup.value.deletedHint: object
   .backup.value.deletedHint.next: string
   .backup.value.deletedHint.says: string
@@ -5083,6 +5106,8 @@ upgrade prepare:
   .warnings[].part: string
 webhook:
   .: object
+  .backupWarnings: array
+  .backupWarnings[]: string
   .cluster: object
   .cluster.id: string
   .cluster.name: string

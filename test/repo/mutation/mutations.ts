@@ -12,6 +12,7 @@ import { inputMutations } from './list/input.ts'
 import { maintenanceMutations } from './list/maintain.ts'
 import { memberMutations } from './list/members.ts'
 import { nextStartMutations } from './list/next-start.ts'
+import { nightMutations } from './list/nights.ts'
 import { nodeMutations } from './list/nodes.ts'
 import { pruneMutations } from './list/prune.ts'
 import { recoverMutations } from './list/recover.ts'
@@ -34,6 +35,7 @@ export const mutations: readonly Mutation[] = [
   ...databaseMutations,
   ...runMutations,
   ...rolloutMutations,
+  ...nightMutations,
   ...trustMutations,
   ...securedZookeeperMutations,
   ...connectionStringMutations,

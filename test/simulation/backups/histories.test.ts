@@ -62,6 +62,8 @@ const event = fc.oneof(
   { weight: 2, arbitrary: fc.record({ is: is('upgrade-one-master'), isMarked: fc.boolean() }) },
   { weight: 2, arbitrary: fc.record({ is: is('prune'), store, offMs }) },
   fc.record({ is: is('lose-or-deploy-apps') }),
+  fc.record({ is: is('archive'), store, fromNewest: fc.nat(4) }),
+  fc.record({ is: is('lose-key'), nights: fc.constantFrom(1, 3) }),
   fc.record({ is: is('wait'), days: fc.constantFrom(10, 40) }),
   fc.record({ is: is('go-or-come'), store }),
   fc.record({ is: is('copy'), store }),
@@ -70,13 +72,21 @@ const event = fc.oneof(
 type Event = typeof event extends fc.Arbitrary<infer E> ? E : never
 
 const history = fc.record({
-  keep: fc.constantFrom({ last: 1 }, { last: 2 }, { last: 1, daily: 2 }, { weekly: 1, monthly: 2 }),
+  keep: fc.constantFrom(
+    { last: 1 },
+    { last: 2 },
+    { last: 1, daily: 2 },
+    { weekly: 1, monthly: 2 },
+    { within: '3d' },
+    { within: '2w', hourly: 2 },
+    { hourly: 1 },
+  ),
   events: fc.array(event, { minLength: 3, maxLength: 18, size: 'max' }),
   looksAt: store,
 })
 
 /** What has happened, by a clock that is right. */
-function startModel(keep: object) {
+function startModel(keep: { within?: string; [rule: string]: unknown }) {
   startFakeClock()
   const stores = { main: memoryStore('/main'), offsite: memoryStore('/offsite') }
   for (const name of names) opened.set(`/${name}`, stores[name])
@@ -90,6 +100,11 @@ function startModel(keep: object) {
     taken: [] as string[],
     versions: [1, 1],
     apps: 10,
+    /** Nights until the signing key is back. */
+    unsignedNights: 0,
+    withinMs: { '3d': 3 * dayMs, '2w': 14 * dayMs }[keep.within ?? ''],
+    /** By the right clock; only of the complete ones. */
+    completedMs: new Map<string, number>(),
     wereClocksRight: true,
     upgrades: [] as { version: string; settledMs?: number }[],
     /** `STORE BACKUP OBJECT`, if a verification has seen that it is damaged. */
@@ -102,7 +117,15 @@ function take(model: Model, more: Night): void {
   vi.setSystemTime(Date.now() + dayMs)
   const versions = model.versions.map(minor => `2.${minor}.0`)
   const up = Object.values(model.stores).filter(({ isDown }) => !isDown)
-  model.taken.push(writeNight(up, model.cluster, model.taken.length + 1, { ...more, versions, apps: model.apps }))
+  const isSigned = model.unsignedNights-- <= 0
+  const backup = writeNight(up, model.cluster, model.taken.length + 1, {
+    ...more,
+    versions,
+    apps: model.apps,
+    isSigned,
+  })
+  model.taken.push(backup)
+  if (isSigned && !more.lacks?.length && !more.noMajority) model.completedMs.set(backup, Date.now())
   if (versions[0] === versions[1])
     for (const upgrade of model.upgrades) if (upgrade.version !== versions[0]) upgrade.settledMs ??= Date.now()
 }
@@ -130,6 +153,15 @@ async function play(model: Model, event: Event): Promise<void> {
     }
     case 'lose-or-deploy-apps':
       model.apps = 11 - model.apps
+      return
+    case 'archive': {
+      const store = model.stores[event.store]
+      const prefix = `orchard/${nthNewest(model, store, event.fromNewest)}/zookeeper/`
+      for (const key of store.objects.keys()) if (key.startsWith(prefix)) store.archived.add(key)
+      return
+    }
+    case 'lose-key':
+      model.unsignedNights = event.nights
       return
     case 'wait':
       return void vi.setSystemTime(Date.now() + event.days * dayMs)
@@ -164,6 +196,13 @@ async function prune(model: Model, name: StoreName, offMs: number): Promise<void
   const after = readTruth(store)
 
   expect(heldBy(after), 'the kinds of data after a prune').toEqual(heldBy(before))
+  const inDoubt = before.filter(({ isArchived, isSigned }) => isArchived || !isSigned).map(({ backup }) => backup)
+  expect(backupsIn(store), 'archived and unsigned backups').toEqual(expect.arrayContaining(inDoubt))
+  const completeMs = (truth: (typeof before)[number]) => model.completedMs.get(truth.backup) ?? Number.NEGATIVE_INFINITY
+  const youngEnoughMs = Math.max(...before.map(completeMs)) - (model.withinMs ?? Number.NEGATIVE_INFINITY)
+  for (const truth of model.wereClocksRight ? before : [])
+    if (model.completedMs.has(truth.backup) && completeMs(truth) >= youngEnoughMs)
+      expect(backupsIn(store), 'the complete backups within the time').toContain(truth.backup)
   const newest = model.taken.findLast(backup => before.some(one => one.backup === backup && one.isIntact))
   if (newest) expect(backupsIn(store), 'the intact backup that was taken last').toContain(newest)
   const restores = (truths: typeof before, version: string) => truths.some(one => one.restoresVersion === version)
@@ -183,7 +222,8 @@ async function copy(model: Model, from: StoreName): Promise<void> {
   for (const { backup, isIntact } of readTruth(model.stores[to]))
     if (first.includes(backup)) expect(isIntact, `the copy of ${backup}`).toBe(true)
   const isAllWell =
-    model.wereClocksRight && names.every(name => readTruth(model.stores[name]).every(one => one.isIntact))
+    model.wereClocksRight &&
+    names.every(name => readTruth(model.stores[name]).every(one => one.isIntact && !one.isArchived))
   if (!isAllWell) return
   await prune(model, to, 0)
   expect(backupsIn(model.stores[to]), 'what prune keeps of what was copied').toEqual(expect.arrayContaining(first))
@@ -193,13 +233,13 @@ async function copy(model: Model, from: StoreName): Promise<void> {
 async function verify(model: Model, name: StoreName, fromNewest: number): Promise<void> {
   const store = model.stores[name]
   const truth = readTruth(store).find(({ backup }) => backup === nthNewest(model, store, fromNewest))
-  if (!truth || store.isDown) return
+  if (!truth || truth.isArchived || store.isDown) return
   const flags = { level: 'stored', open: false, drill: false, all: false, record: true } as const
   const asked = { ...flags, drillNode: undefined, zookeeperHome: undefined }
   const { json, error } = await verifyBackups(model.worldOf(name), truth.backup, asked)
 
   for (const object of truth.wrong) model.shown.add(`${name} ${truth.backup} ${object}`)
-  expect(error === undefined, 'whether verify passes').toBe(truth.isIntact)
+  expect(error === undefined, 'whether verify passes').toBe(truth.isIntact && truth.isSigned)
   expectNoFalsePromise(model, name, truth.backup, 'restores' in json ? json.restores : [])
 }
 

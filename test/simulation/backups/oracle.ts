@@ -12,6 +12,9 @@ interface StoredObject {
 export interface Truth {
   readonly backup: string
   readonly isIntact: boolean
+  readonly isSigned: boolean
+  /** Some of its objects are in Glacier. */
+  readonly isArchived: boolean
   /** Objects whose bytes are not those of the manifest. */
   readonly wrong: readonly string[]
   /** Those of them that a listing gives away. */
@@ -32,7 +35,7 @@ const kindsRead = {
   iam: ['iam-database'],
 }
 
-export function readTruth({ objects: stored }: MemoryStore): readonly Truth[] {
+export function readTruth({ objects: stored, archived }: MemoryStore): readonly Truth[] {
   return [...stored].flatMap(([key, { bytes }]) => {
     if (!key.endsWith('/manifest.json')) return []
     const { backup, objects } = JSON.parse(bytes.toString()) as { backup: string; objects: StoredObject[] }
@@ -53,6 +56,8 @@ export function readTruth({ objects: stored }: MemoryStore): readonly Truth[] {
     return {
       backup,
       isIntact: objects.every(isRight),
+      isSigned: stored.has(`${key}.sig`),
+      isArchived: objects.some(({ name }) => archived.has(key.replace('manifest.json', name))),
       wrong: names(objects.filter(one => !isRight(one))),
       wrongInListing: names(objects.filter(one => bytesOf(one)?.length !== one.bytes)),
       reads: Object.fromEntries(

@@ -1,5 +1,6 @@
 // A share that is missing at its place: known by /etc/fstab and by what is mounted, in the formats of both.
 
+import { mkdirSync, realpathSync, symlinkSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { bytesToStream } from '../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
@@ -44,4 +45,13 @@ test('a store at a place where a share is missing is refused, read and written, 
 
 test('this host says what it mounts', async () => {
   expect((await readLocalMounts()).present).toContain('/')
+})
+
+test('a link to a mount point that is missing leads to no write', async () => {
+  const folder = realpathSync(scratch())
+  mkdirSync(`${folder}/nas`)
+  symlinkSync('nas', `${folder}/backups`)
+  const store = createDirectoryStore(`${folder}/backups`, async () => ({ wanted: [`${folder}/nas`], present: ['/'] }))
+
+  await expect(store.createExclusive('a', Buffer.from('x'))).rejects.toThrow('it is missing')
 })

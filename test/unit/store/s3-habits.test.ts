@@ -67,7 +67,8 @@ test('a backup in Glacier is listed as archived and kept, and reading it says wh
   expect(decisions.filter(({ isKept }) => !isKept)).toMatchObject([{ backup: backupAt(days[1]) }])
   expect(plan.notes).toEqual([
     expect.stringMatching(/^Before anything is deleted/),
-    `${oldest} is kept: it is archived`,
+    `Prune keeps backups that are archived: ${oldest}`,
+    expect.stringContaining('dcosctl backup remove NAME'),
   ])
   await expect(verifyBackupAgainstManifest(store, 'orchard', oldest, { level: 'stored' })).rejects.toMatchObject({
     kind: 'archived',

@@ -4,6 +4,7 @@ import type { Operation, Route } from './route.ts'
 
 interface Asked extends Route {
   readonly headers: ReadonlyMap<string, string>
+  readonly overwrites: boolean
 }
 
 const notImplemented = (status: number) =>
@@ -39,6 +40,9 @@ const refusals = {
   'own storage classes': () => false,
   'no path style': ({ isPathStyle }) =>
     isPathStyle && new Refusal(403, 'SecondLevelDomainForbidden', 'Please use virtual hosted style to access.'),
+  'bucket lock': ({ operation, overwrites }) =>
+    (isOneOf(operation, 'DeleteObjects', 'DeleteObject') || (operation === 'PutObject' && overwrites)) &&
+    new Refusal(409, 'ObjectLockedByBucketPolicy', 'The object is locked by the bucket policy.'),
   'read only': ({ operation }) =>
     !isOneOf(operation, 'GetObject', 'HeadObject', 'ListObjectsV2', 'ListObjects') && denied(),
 } satisfies Record<string, (asked: Asked) => Refusal | false>

@@ -155,7 +155,8 @@ async function answerTo(
   try {
     const seed = checkSignature(signed, secrets, state.now())
     refuseByFault(fault)
-    refuseByHabit(state.habits, { ...route, headers: signed.headers })
+    const overwrites = state.buckets.get(route.bucket)?.objects.has(route.key) === true
+    refuseByHabit(state.habits, { ...route, headers: signed.headers, overwrites })
     const payload = payloadOf(Buffer.concat(chunks), signed.headers, seed)
     const perform = operations[route.operation]
     if (perform === undefined) throw new Refusal(501, 'NotImplemented', 'This double does not know that operation.')

@@ -155,6 +155,13 @@ export class ScratchServerExitedError extends OperationError {
     super(`the scratch ZooKeeper ended by itself: ${lastError(serverLog)}`)
     this.serverLog = serverLog
   }
+  /** False if it was killed, or if this host is at fault. */
+  get blamesData(): boolean {
+    return (
+      /IOException|EOFException|KeeperException|Unable to load database/.test(this.serverLog) &&
+      !/No space left|quota exceeded|Permission denied|Too many open files|Address already in use/.test(this.serverLog)
+    )
+  }
   /** True if another process was using the port. */
   get portWasTaken(): boolean {
     return this.serverLog.includes('Address already in use')

@@ -47,6 +47,7 @@ test.for(kinds)('%s: random bytes are no content', async kind => {
 test('files of a node tell how many they are and whose', async () => {
   expect(await summarizeNodeFilesArchive(Readable.from([await clusterIdIn('0b76\n')]))).toEqual({
     files: 2,
+    unreadable: [],
     clusterId: '0b76',
   })
 })

@@ -128,10 +128,11 @@ keep   2026-11-22T140000Z-7f3a 2 d       last 1; daily 2026-11-22; newest that
                                          is signed and verified
 
 Before anything is deleted, dcosctl reads back 2026-11-22T140000Z-7f3a.
-2026-11-20T020000Z-7f3a is kept: its manifest is damaged: its bytes do not have
-  the digest that its last line says: it is damaged or was cut off.
 2026-11-19T020000Z-7f3a is kept: it belongs to cluster
   ffffffff-0000-4000-8000-00000000cafe.
+Prune keeps backups that are without a valid manifest: 2026-11-20T020000Z-7f3a.
+When you no longer need one of them, delete it:
+      dcosctl backup remove NAME --reason '…'
 `)
   await prune(worldOf(store))
   expect(await keys(store, 'orchard/2026-11-20')).toHaveLength(4)

@@ -47,9 +47,9 @@ describe('by example', () => {
     const all = moments('2020-11-19T01:55Z', '2020-11-19T02:00Z', '2020-11-20T02:00Z')
 
     expect(decide(all, rules({ within: '1d' })).map(({ because }) => because)).toEqual([
-      'not within 1d of the newest',
-      'within 1d of the newest',
-      'within 1d of the newest; newest that is signed and verified',
+      'not within 1 day of the newest',
+      'within 1 day of the newest',
+      'within 1 day of the newest; newest that is signed and verified',
     ])
   })
 

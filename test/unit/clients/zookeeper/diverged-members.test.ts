@@ -204,11 +204,6 @@ describe('a backup', () => {
   let warnings = ''
   beforeEach(() => {
     warnings = ''
-    const stderr = vi.spyOn(process.stderr, 'write').mockImplementation(text => {
-      warnings += text
-      return true
-    })
-    onTestFinished(() => stderr.mockRestore())
   })
 
   /** As a saved plan has it, which knows of no odd member. */
@@ -219,7 +214,13 @@ describe('a backup', () => {
     await takeBackupHandler.perform(
       { do: 'take-backup', way: 'files', store: store.where, encryption: 'none', objects, absent: [] },
       ctx,
-      { ...contextOf(), run: '2026-11-20T020000Z-7f3a' },
+      {
+        ...contextOf(),
+        run: '2026-11-20T020000Z-7f3a',
+        log(text, level) {
+          if (level === 'warning') warnings += text
+        },
+      },
     )
     const [object] = (await listBackups(store, ctx.file.cluster)).whole[0]?.objects ?? []
     if (!object) throw new Error('there is no backup')

@@ -54,7 +54,8 @@ test('etcd and IAM can be restored only if they are intact, and into the same ve
 test('a backup of a DC/OS without them restores all', async () => {
   const assessed = assess(await backupOf(...older), '2.2.1')
 
-  expect(formatRestoresColumn(assessed)).toBe('all')
+  expect(formatRestoresColumn(assessed)).toBe('untrusted')
+  expect(formatRestoresColumn({ ...assessed, problem: undefined })).toBe('all')
   expect(describeRestorability({ ...assessed, problem: undefined })).toEqual(['Everything in it can be restored now.'])
 })
 

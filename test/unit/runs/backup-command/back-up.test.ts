@@ -65,7 +65,8 @@ test.each([
 
   const { json } = await runBackupCommand(flags, vi.fn(), vi.fn())
 
-  expect(json).toEqual({ run, status: 'finished', store: 'main', disagreement })
+  const backupWarnings = ["The replicated logs can't be restored: not in the backup."]
+  expect(json).toEqual({ run, status: 'finished', store: 'main', backupWarnings, disagreement })
 })
 
 const facts = factsOf({ masters: 3, agents: 1 })

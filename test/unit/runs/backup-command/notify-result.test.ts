@@ -277,7 +277,7 @@ test('a record that was damaged is none: the next backup writes it anew', async 
   expect(await readLastBackupRecord(record, cluster.id)).toMatchObject({ ended: { exit: 10 }, lastSuccess: null })
 })
 
-test('while the one before is at work on this host another one that is to skip does so, and touches nothing', async () => {
+test('while the one before is at work on this host another one that is to skip does so, and only tells the webhook', async () => {
   const { watching, record, heard } = await night(url => ({ ping: { url }, webhook: { url, on: ['skipped'] } }))
 
   await withBackupNotifications(watching, async () => {
@@ -290,7 +290,7 @@ test('while the one before is at work on this host another one that is to skip d
     throw unreachable()
   })
 
-  expect(heard).toEqual([expect.stringContaining('GET /fail')])
+  expect(heard).toEqual([expect.stringContaining('"event":"skipped"'), expect.stringContaining('GET /fail')])
 })
 
 const hoursAgo = (hours: number) => new Date(Date.now() - hours * 3_600_000).toISOString()

@@ -14,7 +14,7 @@ test.each([
 
   expect(await night(20)).toMatchObject({ exit: 0 })
 
-  expect(complaints.filter(line => line.includes('far smaller'))).toEqual(
+  expect(complaints.map(String).filter(line => line.includes('far smaller'))).toEqual(
     Array(warnings).fill(expect.stringContaining(`1 apps, ${had} in ${before}`)),
   )
 })

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { ignoreMissing } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
-import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import { listTopLevelParts } from '../../plan/types.ts'
 import { isBackupId } from '../../store/manifest.ts'
+import type { BackupStoreContext } from '../context/cluster-context.ts'
 
 const backupNameSchema = z.string().refine(isBackupId)
 

@@ -1,0 +1,83 @@
+// The trial of a schedule, `backup --plan --unattended`: it fails where the night would.
+
+import { access, constants } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { formatWarningLines } from '../../backup/create/warnings.ts'
+import { errorMessage, findErrorSuggestion, hasErrorCode } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
+import { probeStore } from '../../cluster/context/store-failures.ts'
+import { getContextForStore } from '../../cluster/context/stores.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { getRunsFolder } from '../../engine/runs.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { listTopLevelSteps } from '../../plan/types.ts'
+import { describeBackupGaps } from '../../store/gaps.ts'
+import type { FirstAnswers } from '../readiness.ts'
+import { cannotRunUnattendedError, type Problem } from './unattended.ts'
+
+/** Finds, without writing, the folders that this account may not write to, and a signing key that it can't use. */
+export async function findLocalProblems(
+  file: ClusterFile,
+  storeNames: readonly string[],
+  environment: NodeJS.ProcessEnv,
+): Promise<readonly Problem[]> {
+  const stores = storeNames.map(name => (name === mainStoreName ? file.store : file.copies?.[name]))
+  const directories = stores.flatMap(store => (store && 'directory' in store ? store.directory : []))
+  const { textfile } = file.notify
+  const folderProblems = await Promise.all([
+    ...[...directories, ...(textfile === undefined ? [] : [dirname(textfile)])].map(path => findFolderProblem(path)),
+    ...directories.map(path => findFolderProblem(join(path, file.cluster.name), 'is ignored')),
+    findFolderProblem(getRunsFolder(environment, file.cluster.name), 'is made'),
+  ])
+  const key = await openAccountSigningKeys(file, environment).ownKey()
+  const keyProblems =
+    key.kind === 'unusable' ? [{ message: `${key.path} can't sign: ${key.reason}`, suggestion: 'repair that key' }] : []
+  return [...folderProblems.flatMap(problem => problem ?? []), ...keyProblems]
+}
+
+async function findFolderProblem(path: string, ifMissing?: 'is made' | 'is ignored'): Promise<Problem | undefined> {
+  try {
+    await access(path, constants.W_OK | constants.X_OK)
+    return undefined
+  } catch (error) {
+    if (!hasErrorCode(error, 'ENOENT'))
+      return { message: `this account may not write to ${path}`, suggestion: suggest`see why:  namei -l ${path}` }
+    if (ifMissing) return ifMissing === 'is made' ? findFolderProblem(dirname(path), ifMissing) : undefined
+    return { message: `there is no folder ${path}`, suggestion: `create ${path}, or mount it` }
+  }
+}
+
+interface TrialOptions {
+  readonly storeNames: readonly string[]
+  readonly writes: boolean
+  readonly print: (text: string) => void
+}
+
+/**
+ * A busy lock is no fault, since it ends. A gap is only a warning, since such a backup is better than none.
+ * @throws DcosctlError REFUSED; StoreError if a store can't be listed
+ */
+export async function tryTheNight(
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  { blockers }: FirstAnswers,
+  { storeNames, writes, print }: TrialOptions,
+): Promise<void> {
+  const checkSuggestion = suggest`find out more:  dcosctl check`
+  const problems = blockers.flatMap(({ id, says, remedy }): Problem | [] =>
+    id === 'lock' ? [] : { message: says, suggestion: remedy ?? checkSuggestion },
+  )
+  for (const storeCtx of storeNames.map(name => getContextForStore(ctx, name))) {
+    await (await getBackupCatalog(storeCtx)).all()
+    const error = writes && (await probeStore(storeCtx))
+    if (error)
+      problems.push({ message: errorMessage(error), suggestion: findErrorSuggestion(error) ?? checkSuggestion })
+  }
+  if (problems.length > 0) throw cannotRunUnattendedError(problems)
+  const absent = listTopLevelSteps(plan).flatMap(({ action }) => (action.do === 'take-backup' ? action.absent : []))
+  for (const gap of describeBackupGaps({ backup: 'A backup now exits with 3, because it', absent }))
+    print(formatWarningLines(gap))
+}

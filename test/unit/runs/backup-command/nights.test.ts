@@ -1,0 +1,261 @@
+// Breaks one thing at a time, runs the line that cron runs on a real ZooKeeper, and looks at all that reports the result.
+// @module-tag heavy
+import { execFile } from 'node:child_process'
+import { once } from 'node:events'
+import { appendFileSync, chmodSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { createServer as createTcpServer } from 'node:net'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { opCodes } from '../../../../src/clients/zookeeper/batch/protocol.ts'
+import { buildScheduledArgv } from '../../../../src/schedule/command-line.ts'
+import { hangLimitMs } from '../../../utils/hang-limit.ts'
+import { launcher } from '../../../utils/launcher.ts'
+import { unless } from '../../../utils/needs.ts'
+import { startS3Double } from '../../../utils/s3-double/s3-double.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { hasKeyAlready } from '../../../utils/signing.ts'
+import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
+import { create, realServer } from '../../operations/restore/subtree/real-tree.ts'
+
+describe('a night', unless(ensembleUnavailable), () => {
+  const server = realServer()
+  let siteCount = 0
+
+  async function openSite() {
+    const folder = scratch()
+    const path = (name: string) => join(folder, name)
+    const chroot = `/site${++siteCount}`
+    const zookeeper = await server.pipe()
+    const znodes = ['a', 'b', 'c'].map(name => `${chroot}/${name}`)
+    for (const znode of [chroot, ...znodes]) await create(zookeeper, znode)
+    const heard: { url: string; body: string }[] = []
+    const receiver = createServer(async (request, response) => {
+      heard.push({ url: request.url ?? '', body: (await request.toArray()).join('') })
+      response.end()
+    }).listen(0, '127.0.0.1')
+    await once(receiver, 'listening')
+    onTestFinished(() => void receiver.close())
+    const url = `http://127.0.0.1:${(receiver.address() as { port: number }).port}`
+    mkdirSync(path('store'))
+    hasKeyAlready(path('state'))
+    const env: NodeJS.ProcessEnv = { PATH: process.env.PATH, HOME: folder, XDG_STATE_HOME: path('state') }
+    const file = {
+      kind: 'zookeeper',
+      cluster: { name: 'zk', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
+      connect: `127.0.0.1:${server.member.port}${chroot}`,
+      store: { directory: path('store') } as object,
+      encryption: 'none',
+      notify: {
+        ping: { url: `${url}/ping` },
+        webhook: { url: `${url}/hook` as unknown, on: ['success', 'failure'] },
+        textfile: path('zk.prom'),
+      },
+    }
+    const configPath = path('dcosctl.yaml')
+    function start(...args: readonly string[]) {
+      writeFileSync(configPath, JSON.stringify(file))
+      const { promise, resolve } = Promise.withResolvers<{ exit: number; stdout: string; stderr: string }>()
+      const child = execFile(launcher, args, { env, cwd: folder }, (error, stdout, stderr) =>
+        resolve({ exit: typeof error?.code === 'number' ? error.code : error ? -1 : 0, stdout, stderr }),
+      )
+      return Object.assign(promise, { child })
+    }
+    const [, ...cronArgs] = buildScheduledArgv({
+      launcherPath: launcher,
+      configPath,
+      maxStartDelay: undefined,
+      waitIfBusy: undefined,
+    })
+    const metric = (name: string) =>
+      Number(new RegExp(`^dcosctl_backup_${name}\\{.* (\\S+)$`, 'm').exec(readFileSync(path('zk.prom'), 'utf8'))?.[1])
+    const site = {
+      file,
+      env,
+      path,
+      heard,
+      start,
+      metric,
+      night: (...more: readonly string[]) => start(...cronArgs, ...more),
+      countBackups: () => globSync('store/zk/*/manifest.json', { cwd: folder }).length,
+      async empty() {
+        for (const znode of znodes) await zookeeper.call(opCodes.delete, znode, to => to.string(znode).int(-1))
+      },
+    }
+    return site
+  }
+  type Site = Awaited<ReturnType<typeof openSite>>
+
+  async function useLockedBucket(site: Site) {
+    const double = await startS3Double({ buckets: { backups: {} }, habits: ['bucket lock'] })
+    onTestFinished(() => double.stop())
+    site.file.store = { s3: { bucket: 'backups', endpoint: double.endpoint, region: 'us-east-1', pathStyle: true } }
+    Object.assign(site.env, {
+      AWS_ACCESS_KEY_ID: double.accessKey,
+      AWS_SECRET_ACCESS_KEY: double.secretKey,
+      AWS_EC2_METADATA_DISABLED: 'true',
+    })
+    site.countBackups = () =>
+      [...(double.buckets.get('backups')?.objects.keys() ?? [])].filter(key => key.endsWith('/manifest.json')).length
+    return double
+  }
+
+  interface Row {
+    readonly broken: string
+    breakIt(site: Site): unknown
+    readonly exit: number
+    /** On stderr. Without it, the night is silent. */
+    readonly says?: RegExp
+    readonly isTaken?: false
+    /** The next night is silent, and `status` still has the warning. */
+    readonly stands?: true
+  }
+
+  const rows: readonly Row[] = [
+    { broken: 'nothing', breakIt: () => {}, exit: 0 },
+    { broken: 'nothing, in a tree that has always been empty', breakIt: site => site.empty(), exit: 0 },
+    {
+      broken: 'the data, which is gone',
+      breakIt: site =>
+        site
+          .night()
+          .then(site.empty)
+          .then(() => site.night()),
+      exit: 3,
+      says: /does not count: it holds no znode/,
+    },
+    {
+      broken: "the signing key's mode",
+      breakIt: site => chmodSync(site.path('state/dcosctl/signing-key'), 0o640),
+      exit: 3,
+      says: /does not count: not signed/,
+    },
+    {
+      broken: 'the signing key, which is gone',
+      breakIt: site => rmSync(site.path('state/dcosctl/signing-key')),
+      exit: 0,
+      says: /now has a key/,
+    },
+    {
+      broken: "the file with the webhook's address",
+      breakIt: site => Object.assign(site.file.notify.webhook, { url: { file: site.path('gone') }, on: ['failure'] }),
+      exit: 0,
+      says: /A failure could not be reported/,
+      stands: true,
+    },
+    { broken: 'deleting in the bucket', breakIt: useLockedBucket, exit: 0, says: /did not delete/, stands: true },
+    {
+      broken: 'the chroot',
+      breakIt: site => Object.assign(site.file, { connect: `${site.file.connect}-typo` }),
+      exit: 10,
+      says: /does not exist/,
+      isTaken: false,
+    },
+  ]
+
+  test.each(rows)(
+    'with $broken broken ends with $exit everywhere',
+    async ({ breakIt, exit, says, isTaken, stands }) => {
+      const site = await openSite()
+      await breakIt(site)
+      const [countBefore, startSeconds] = [site.countBackups(), Date.now() / 1000]
+      site.heard.length = 0
+
+      const night = await site.night()
+
+      expect(night).toEqual({ exit, stdout: '', stderr: says ? expect.anything() : '' })
+      expect(night.stderr.replaceAll(/\s+/g, ' ')).toMatch(says ?? /^$/)
+      expect(site.countBackups()).toBe(countBefore + (isTaken === false ? 0 : 1))
+      const pings = site.heard.map(({ url }) => url).filter(url => url.startsWith('/ping'))
+      expect(pings).toEqual(['/ping/start', exit === 0 ? '/ping' : '/ping/fail'])
+      expect([site.metric('last_exit_code'), site.metric('last_failed')]).toEqual([exit, Number(exit !== 0)])
+      expect(site.metric('newest_good_timestamp_seconds') >= startSeconds).toBe(exit === 0)
+      if (exit === 0) expect(site.metric('last_warnings')).toBe(says ? 1 : 0)
+      if (typeof site.file.notify.webhook.url === 'string')
+        expect(JSON.parse(site.heard.find(({ url }) => url === '/hook')?.body ?? '')).toMatchObject({ exit })
+      if (isTaken === false) return
+      const { restorable } = JSON.parse((await site.start('backup', 'list', '--json')).stdout)
+      expect(restorable.at(-1).isGood).toBe(exit === 0)
+      if (!stands) return
+      const next = await site.night('--json')
+      expect(next).toMatchObject({ exit: 0, stderr: '' })
+      expect(JSON.parse(next.stdout).backupWarnings).toEqual([expect.stringMatching(says ?? '')])
+      expect((await site.start('status')).stdout.replaceAll(/\s+/g, ' ')).toMatch(says ?? '')
+    },
+  )
+
+  test('that is stopped while it waits for a quorum is reported as a failure', async () => {
+    const site = await openSite()
+    const noQuorum = createTcpServer(socket =>
+      socket.on('error', () => {}).end('This ZooKeeper instance is not currently serving requests\n'),
+    ).listen(0, '127.0.0.1')
+    await once(noQuorum, 'listening')
+    onTestFinished(() => void noQuorum.close())
+    site.file.connect = `127.0.0.1:${(noQuorum.address() as { port: number }).port}`
+
+    const night = site.night()
+    await vi.waitUntil(() => site.heard.length > 0, hangLimitMs)
+    night.child.kill('SIGTERM')
+
+    expect(await night).toMatchObject({ exit: 130, stderr: expect.stringContaining('SIGTERM') })
+    expect(site.heard.map(({ url }) => url).toSorted()).toEqual(['/hook', '/ping/fail', '/ping/start'])
+    expect(site.metric('last_failed')).toBe(1)
+  })
+
+  test('of an emptied tree still expires, and the last backup with znodes stays', async () => {
+    const site = await openSite()
+    Object.assign(site.file, { retention: { keep: { last: 1 } } })
+    await site.night().then(site.empty)
+    for (const _ of [1, 2]) await site.night()
+
+    expect(await site.start('backup', 'prune', '--quiet')).toEqual({ exit: 0, stdout: '', stderr: '' })
+    const { restorable } = JSON.parse((await site.start('backup', 'list', '--json')).stdout)
+    expect(restorable.map(({ isGood }: { isGood: boolean }) => isGood)).toEqual([true, false])
+  })
+
+  test('fails in its trial too, which names all causes and writes nothing', async () => {
+    const site = await openSite()
+    expect(await site.night('--plan')).toMatchObject({ exit: 0, stderr: '' })
+    expect(globSync('{store,state}/**/zk', { cwd: site.path('') })).toEqual([])
+    site.file.notify.webhook.url = { file: site.path('gone') }
+    // Not even root can make a folder below a file.
+    appendFileSync(site.path('state/dcosctl/zk'), '')
+    chmodSync(site.path('state/dcosctl/signing-key'), 0o640)
+
+    const { exit, stderr } = await site.night('--plan')
+
+    expect(exit).toBe(10)
+    for (const cause of ['notify.webhook.url', 'may not write to', "can't sign"]) expect(stderr).toContain(cause)
+  })
+
+  test('in a bucket that takes no object fails only in the trial that writes', async () => {
+    const site = await openSite()
+    const double = await useLockedBucket(site)
+    double.inject({ fault: { name: 'precondition-failed' }, on: 'PutObject' })
+
+    expect(await site.night('--plan')).toMatchObject({ exit: 0 })
+    expect(double.requests.map(({ operation }) => operation)).not.toContain('PutObject')
+    expect(await site.night('--plan', '--probe-stores')).toMatchObject({
+      exit: 10,
+      stderr: expect.stringContaining("can't write"),
+    })
+  })
+
+  test('is not verified by a key that does not open it', async () => {
+    const { generateIdentity, identityToRecipient } = await import('age-encryption')
+    const site = await openSite()
+    Object.assign(site.file, { encryption: [await identityToRecipient(await generateIdentity())] })
+    writeFileSync(site.path('other.key'), await generateIdentity(), { mode: 0o600 })
+    await site.night()
+
+    const [wrongKey, noKey, asked] = await Promise.all(
+      [['--all', '--open', '--age-identity', 'other.key'], [], ['--level', 'decoded']].map(flags =>
+        site.start('backup', 'verify', '--no-record', ...flags),
+      ),
+    )
+
+    expect(wrongKey).toMatchObject({ exit: 3, stderr: expect.stringContaining('did not reach the level opened') })
+    expect(wrongKey?.stdout).not.toContain('can be restored')
+    expect([noKey?.exit, asked?.exit]).toEqual([0, 3])
+  })
+})
