@@ -16,11 +16,17 @@ export default class Completion extends BaseCommand {
   async run() {
     const { args } = await this.parse(Completion)
     const { buildCompletionScript } = await import('../src/cli/completion.ts')
-    const { dcosHealthChecks } = await import('../src/health/checks/index.ts')
+    const { getHealthChecksForClusterKind } = await import('../src/health/checks/index.ts')
     const completionScript = buildCompletionScript(
       args.shell,
       this.config.commands.map(({ id, flags }) => ({ words: id.split(':'), flags: Object.keys(flags) })),
-      dcosHealthChecks.map(({ id }) => id),
+      [
+        ...new Set(
+          (['dcos', 'zookeeper', 'connection-string'] as const)
+            .flatMap(getHealthChecksForClusterKind)
+            .map(({ id }) => id),
+        ),
+      ],
     )
     this.printResult(completionScript)
     return { script: completionScript }

@@ -6,6 +6,7 @@ import type { ActionOf } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
+import { toLoss } from '../src/plan/losses.ts'
 import { changeNote, lossNote, type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { AcceptedRisk, GateTiming, RestoreMode } from '../src/plan/types.ts'
@@ -203,6 +204,12 @@ function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode
     appsToRemove.length > 0 &&
       lossNote(
         `Will delete, with all tasks: ${formatShortList(appsToRemove.map(app => `${app.id} (${formatCount(app.instancesNow, 'instance')})`))}.`,
+        [
+          toLoss(
+            'the deletion of apps',
+            appsToRemove.map(({ id }) => id),
+          ),
+        ],
       ),
     surplusApps.length > appsToRemove.length &&
       `Not in ${sourceName}, and kept (--how mirror would delete them): ${formatShortList(surplusApps.map(({ id }) => id))}.`,

@@ -5,7 +5,8 @@ import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/bu
 import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentStatus } from '../src/plan/facts/agent-status.ts'
-import { changeNote, comparedLossNote, type KeyNote, type Loss, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
+import type { Loss } from '../src/plan/losses.ts'
+import { changeNote, type KeyNote, lossNote, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime, resumablePlanFields } from './common.ts'
@@ -40,7 +41,7 @@ export interface DrainAgentsPlanOptions extends CommonOptions {
 }
 
 export const buildDrainLossNote = ({ losses }: DrainAgentsPlanOptions): KeyNote =>
-  comparedLossNote('Tasks that start there before the drain begins end too.', losses)
+  lossNote('Tasks that start there before the drain begins end too.', losses)
 
 export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
   const { cluster, masters, agents, endingTasks: endingLines, timeouts } = options

@@ -3,7 +3,7 @@
 import type { PinnedBackupReference, RemovalImpact } from '../src/plan/actions/backup.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk } from '../src/plan/types.ts'
+import { withExtent } from '../src/plan/risks.ts'
 
 interface CommonOptions {
   readonly cluster: DcosPlan['cluster']
@@ -28,7 +28,7 @@ function buildPlan(
   act: 'sign-backup' | 'remove-named-backup',
   verb: string,
 ): DcosPlan {
-  const operatorReasonRecord: AcceptedRisk = { what: act, by: user, reason }
+  const operatorReasonRecord = withExtent({ what: act, by: user, reason }, { extent: backups.length })
   const stageTitle = `${verb} ${backups.length === 1 ? backups[0]?.backup : `${backups.length} backups`}`
   return {
     format: 1,

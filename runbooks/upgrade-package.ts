@@ -4,11 +4,14 @@ import type { CosmosPackageSource } from '../src/plan/actions/app.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../src/plan/facts/facts.ts'
+import { toLoss } from '../src/plan/losses.ts'
 import { changeNote, lossNote, type Note, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
 import type { AcceptedRisk, GateTiming } from '../src/plan/types.ts'
 import { buildBackupSteps } from './backup.ts'
 import { resumablePlanFields } from './common.ts'
 import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
+
+const editsLoss = 'the loss of changes that were made in Marathon'
 
 export interface PackageUpgradeOptions {
   readonly id: string
@@ -94,9 +97,12 @@ function buildNotes(upgradeOptions: PackageUpgradeOptions): readonly Note[] {
     lost === undefined
       ? lossNote(
           `If you changed ${id} directly in Marathon, that is lost. dcosctl can't tell: Cosmos did not render ${oldPackageVersion} as it was installed.`,
+          [toLoss(editsLoss, 'unknown')],
         )
       : lost.length > 0 &&
-          lossNote(`Changed directly in Marathon, and lost unless you set it with --options: ${lost.join(', ')}.`),
+          lossNote(`Changed directly in Marathon, and lost unless you set it with --options: ${lost.join(', ')}.`, [
+            toLoss(editsLoss, lost),
+          ]),
     ...extraNotes,
     'The backup contains its old definition, its options and its state in ZooKeeper, but not the data on its volumes.',
     canGoBack

@@ -1,7 +1,7 @@
 // `dcosctl node configure`: changes keys of zoo.cfg without taking the ensemble down.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { planAndRunFlags, runExitCodesHelp, windowFlag } from '../../src/cli/run-flags.ts'
+import { planAndRunFlags, rolloutFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 const repeatable = { multiple: true, multipleNonGreedy: true } as const
@@ -23,7 +23,7 @@ ${runExitCodesHelp}`
   }
   static override flags = {
     ...planAndRunFlags,
-    ...windowFlag,
+    ...rolloutFlags,
     members: Flags.boolean({ description: 'all members' }),
     set: Flags.string({
       description: 'give a key this value (can be repeated)',

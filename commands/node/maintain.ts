@@ -1,7 +1,7 @@
 // `dcosctl node maintain`: patches and reboots hosts without taking the cluster down.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { planAndRunFlags, runExitCodesHelp, windowFlag } from '../../src/cli/run-flags.ts'
+import { planAndRunFlags, rolloutFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 export default class NodeMaintain extends DiagnosingCommand {
@@ -22,7 +22,7 @@ ${runExitCodesHelp}`
   }
   static override flags = {
     ...planAndRunFlags,
-    ...windowFlag,
+    ...rolloutFlags,
     masters: Flags.boolean({ description: 'all masters; in an ensemble: --members', aliases: ['members'] }),
     agents: Flags.boolean({ description: 'all agents that Mesos lists' }),
     command: Flags.string({ description: 'run this as root on each node', helpValue: 'COMMAND' }),

@@ -1,7 +1,7 @@
 // `dcosctl node restart`: restarts DC/OS on nodes without taking the cluster down.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { planFlags, progressAndConfirmFlags, runExitCodesHelp, windowFlag } from '../../src/cli/run-flags.ts'
+import { planFlags, progressAndConfirmFlags, rolloutFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 export default class NodeRestart extends DiagnosingCommand {
@@ -26,7 +26,7 @@ ${runExitCodesHelp}`
     node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }),
   }
   static override flags = {
-    ...windowFlag,
+    ...rolloutFlags,
     ...progressAndConfirmFlags,
     masters: Flags.boolean({ description: 'all masters; in an ensemble: --members', aliases: ['members'] }),
     agents: Flags.boolean({ description: 'all agents that Mesos lists' }),

@@ -1,7 +1,7 @@
 // `dcosctl run adopt`: continues a run that was started on another host.
 
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
+import { progressAndConfirmFlags, windowFlag } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 export default class RunAdopt extends DiagnosingCommand {
@@ -18,7 +18,7 @@ If the folder is lost, release the lock instead:  dcosctl run abandon RUN --lost
     '<%= config.bin %> run adopt 2026-11-20T020000Z-7f3a',
   ]
   static override args = { run: stringArgumentWithoutStdin({ description: 'name of the run', required: true }) }
-  static override flags = progressAndConfirmFlags
+  static override flags = { ...windowFlag, ...progressAndConfirmFlags }
 
   async run() {
     const { args, flags } = await this.parse(RunAdopt)

@@ -23,8 +23,11 @@ export default class RunResume extends DiagnosingCommand {
     ...windowFlag,
     progress: progressAndConfirmFlags.progress,
     override: Flags.string({
-      description: 'let this gate pass once, although its check fails',
+      description:
+        'let this gate pass once, although its check fails; or waive a hook that has no command (can be repeated)',
       helpValue: 'GATE',
+      multiple: true,
+      multipleNonGreedy: true,
       dependsOn: ['reason'],
     }),
     reason: Flags.string({ description: 'why you override it; recorded in the journal', dependsOn: ['override'] }),
@@ -38,14 +41,10 @@ export default class RunResume extends DiagnosingCommand {
     const { offerRepairAndResume } = await import('../../src/runs/repair-if-agreed.ts')
     const { reportRun } = await import('../../src/runs/plan-and-run.ts')
     const { createGateOverrideByCurrentUser } = await import('../../src/runs/record-decision.ts')
-    const { describeWindowEnd } = await import('../../src/cli/window.ts')
     return withCluster(flags, async ctx => {
-      if (flags.until && flags.until !== 'none') this.printNote(describeWindowEnd(flags.until))
       const localRun = await loadRun(ctx.file.cluster.name, await pickRunToContinue(ctx, args.run))
-      const events =
-        flags.override && flags.reason
-          ? [createGateOverrideByCurrentUser(localRun.state, flags.override, flags.reason)]
-          : []
+      const { override: names = [], reason = '' } = flags
+      const events = names.map(name => createGateOverrideByCurrentUser(localRun.state, name, reason))
       return reportRun(this, ctx, await offerRepairAndResume(ctx, await resumeRun(ctx, localRun, events, flags), flags))
     })
   }

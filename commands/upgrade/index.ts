@@ -7,8 +7,8 @@ import {
   listExplicitFlags,
   planFlags,
   progressAndConfirmFlags,
+  rolloutFlags,
   runExitCodesHelp,
-  windowFlag,
 } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
@@ -44,14 +44,14 @@ ${runExitCodesHelp}`
     planfile: stringArgumentWithoutStdin({ description: 'plan file saved with --out (default: make a new plan)' }),
   }
   static override usage = [
-    'upgrade [--script-url URL] [--plan [--out FILE]]',
-    'upgrade --rehearse [--script-url URL] [--plan]',
+    'upgrade [--to VERSION | --script-url URL] [--plan [--out FILE]]',
+    'upgrade --rehearse [--to VERSION | --script-url URL] [--plan]',
     'upgrade --to VERSION --archive URL|FILE --sha512 HEX [--plan]',
     'upgrade --to VERSION --install-command COMMAND [--plan]',
     'upgrade PLANFILE [--confirm CLUSTER]',
   ]
   static override flags = {
-    ...windowFlag,
+    ...rolloutFlags,
     ...progressAndConfirmFlags,
     ...planFlags,
     rehearse: Flags.boolean({
@@ -59,7 +59,7 @@ ${runExitCodesHelp}`
       exclusive: ['out', 'expect-plan'],
     }),
     to: Flags.string({
-      description: 'version to upgrade to; on DC/OS it must match the upgrade script',
+      description: 'version to upgrade to; on DC/OS it finds the bundle that `upgrade prepare` has made',
       helpValue: 'VERSION',
     }),
     'script-url': Flags.string({

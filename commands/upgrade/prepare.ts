@@ -45,7 +45,9 @@ Exits with 10 or 11 if it is refused, and with 4 if the installer fails.`
       if (!('run' in planOrRunResult)) return planOrRunResult
       const preparedBundles = planOrRunResult.status === 'finished' ? await listPreparedBundles(ctx) : []
       const upgradeScriptUrl = preparedBundles.find(({ name }) => name === planOrRunResult.run)?.url ?? null
-      if (upgradeScriptUrl) this.printResult(suggest`Next:  dcosctl upgrade --plan --script-url ${upgradeScriptUrl}`)
+      // The script of the cluster file would win, if it is for the same version.
+      const choice = ctx.file.upgrade.scriptUrl ? ['--script-url', upgradeScriptUrl ?? ''] : ['--to', flags.to]
+      if (upgradeScriptUrl) this.printResult(suggest`Next:  dcosctl upgrade --plan ${choice}`)
       return { ...planOrRunResult, scriptUrl: upgradeScriptUrl }
     })
   }

@@ -25,6 +25,7 @@ export const exitCodes = {
   PAUSED_BUDGET: { exit: 23, means: 'paused because too many nodes failed' },
   PAUSED_LOCK: { exit: 24, was: 'PAUSED_CLAIM', means: 'paused because the lock on the cluster was lost' },
   PAUSED_WINDOW: { exit: 25, means: 'paused because the next node would not be done by --until' },
+  PAUSED_PLANNED: { exit: 26, means: 'paused at the point that --pause-after names' },
   INTERRUPTED: { exit: 130, means: 'interrupted by Ctrl-C or a signal, at a safe point' },
 } as const
 

@@ -95,8 +95,13 @@ export abstract class BaseCommand extends Command {
     refusePlaceholders(parseResult.flags)
     const { config: clusterFilePath, until } = parseResult.flags as ParsedValues
     // Not in the flag's own parser, whose errors oclif rewords.
-    if (this.ctor.flags?.until === windowFlag.until && typeof until === 'string')
-      Object.assign(parseResult.flags, { until: (await import('./window.ts')).parseWindowEnd(until, Date.now()) })
+    if (this.ctor.flags?.until === windowFlag.until && typeof until === 'string') {
+      const { ambiguousMinutes, findRangeWarning, parseWindowEnd } = await import('./window.ts')
+      const doubtMinutes = id.startsWith('run:') ? ambiguousMinutes.continuedRun : ambiguousMinutes.newRun
+      Object.assign(parseResult.flags, { until: parseWindowEnd(until, Date.now(), doubtMinutes) })
+      const warning = findRangeWarning(until)
+      if (warning && parseResult.flags.progress !== 'jsonl') this.printNote(warning)
+    }
     setSuggestedConfig(typeof clusterFilePath === 'string' ? clusterFilePath : undefined)
     if (this.#reportsLongWaits(parseResult.flags))
       this.#stopReportingWaits ??= (await import('./progress/command-waits.ts')).reportLongCommandWaits()

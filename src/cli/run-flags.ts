@@ -42,8 +42,19 @@ export const windowFlag = {
   }),
 }
 
+/** The flags that end a rollout early. */
+export const rolloutFlags = {
+  ...windowFlag,
+  'pause-after': Flags.option({
+    options: ['masters', 'canaries'] as const,
+    description: 'pause there, with exit 26, until you resume the run (can be repeated)',
+    multiple: true,
+    multipleNonGreedy: true,
+  })(),
+}
+
 export const runExitCodesHelp =
-  'Exits with 10 or 11 if it is refused, and with 20 to 25 if it pauses. See "Exit codes" in the manual.'
+  'Exits with 10 or 11 if it is refused, and with 20 to 26 if it pauses. See "Exit codes" in the manual.'
 
 /** Builds the `--accept` and `--reason` flags. `riskNames` lists the allowed risks, if there are only a few. */
 export const buildAcceptRiskFlags = (riskNames?: readonly string[]) => ({

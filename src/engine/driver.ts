@@ -30,6 +30,8 @@ export interface RunDriver extends ResumeState {
   readonly underWay: Set<PartId>
   /** Set within a lane, and called right before a step starts new work. Returns a reason if the step must not start. */
   admit?(partId: PartId): Promise<RunStopReason | undefined>
+  /** Set within a lane, and asked before a hook. */
+  isOnlyChecked?(): Promise<boolean>
 }
 
 export function createRunDriver(initialState: RunState, enginePorts: EnginePorts): RunDriver {
@@ -105,6 +107,7 @@ export function createStepContext(
     token: ports.lock.token,
     finished: () => finishedActions(state),
     planned: () => listActions(state.plan),
+    isAccepted: name => state.accepted.has(name),
     recordName: chosenName => record({ event: 'step-named', part, name: chosenName }),
     nameOf: stepId => state.names.get(stepId),
     signal: stepAbortSignal,

@@ -2,13 +2,14 @@
 
 import { errorMessage } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
-import type { DuringBlock, Plan, Step } from '../plan/types.ts'
+import type { DuringBlock, Plan, Stage, Step } from '../plan/types.ts'
 import { createRunDriver, type RunDriver } from './driver.ts'
 import { RunRefusedError } from './errors.ts'
 import type { NodeMissedByRun, RunOutcome, RunStopReason } from './events.ts'
 import { haltsWholeRun, runPartsUntilOneStops } from './keep-going.ts'
 import { dropGoneNodesFromRun } from './membership.ts'
 import { findDuplicatePartIds, visitPlan } from './plan-parts.ts'
+import { findPlannedStop } from './planned-stop.ts'
 import type { EnginePorts } from './ports.ts'
 import { findResumeStageIndex, listRemainingParts } from './resume-point.ts'
 import { runRollingPart } from './rolling.ts'
@@ -69,10 +70,14 @@ function getDriverIdentity({ processIdentity, lock }: EnginePorts) {
 
 async function runRemainingParts(driver: RunDriver): Promise<RunOutcome> {
   const { plan } = driver.state
-  const stopReason = await runPartsUntilOneStops(driver, plan.stages.slice(findResumeStageIndex(plan, driver)), stage =>
-    runPartsUntilOneStops(driver, groupGatesThatMustStayHealthy(listRemainingParts(stage.parts, driver)), stagePart =>
-      stagePart.kind === 'rolling' ? runRollingPart(driver, stagePart) : runPart(driver, stagePart),
-    ),
+  const runStage = async ({ id, parts }: Stage): Promise<RunStopReason | undefined> =>
+    (await runPartsUntilOneStops(driver, groupGatesThatMustStayHealthy(listRemainingParts(parts, driver)), part =>
+      part.kind === 'rolling' ? runRollingPart(driver, part) : runPart(driver, part),
+    )) ?? findPlannedStop(driver.state, 'masters', id)
+  const stopReason = await runPartsUntilOneStops(
+    driver,
+    plan.stages.slice(findResumeStageIndex(plan, driver)),
+    runStage,
   )
   if (stopReason) return pauseOrFail(driver, stopReason)
   return finish(driver)

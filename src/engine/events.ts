@@ -43,7 +43,7 @@ export type StepAbsentOrInPlace = z.infer<typeof stepPresence>
 const stop = z.object({
   /** The part at which the run stopped. */
   part,
-  why: z.enum(['gate', 'step', 'in-doubt', 'budget', 'claim-lost', 'interrupted', 'window']),
+  why: z.enum(['gate', 'step', 'in-doubt', 'budget', 'claim-lost', 'interrupted', 'window', 'planned']),
   /** The cause of the stop, in one or two sentences. */
   reason: text,
   /** A suggested fix, if the check or action has one. */
@@ -94,7 +94,7 @@ export const runEventSchema = z.discriminatedUnion('event', [
   z.object({ event: z.literal('node-dropped'), node, id: text, inMaintenance: z.literal(true).exactOptional() }),
   z.object({ event: z.literal('held'), node, by: text, reason: text }),
   z.object({ event: z.literal('released'), node, by: text }),
-  /** An operator lets a gate pass once, with a reason. */
+  /** An operator lets a gate pass once, or waives a hook that has lost its command, with a reason. */
   z.object({ event: z.literal('overridden'), part, by: text, reason: text }),
   /** An operator says whether a step in doubt is done, or has it repaired and tried again. */
   z.object({ event: z.literal('resolved'), part, as: z.enum(['done', 'not-done', 'repair']), by: text, reason: text }),

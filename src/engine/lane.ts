@@ -8,8 +8,10 @@ import type { RunStopReason } from './events.ts'
 import { haltsWholeRun } from './keep-going.ts'
 import { hasLaneBegun } from './lane-progress.ts'
 import { dropGoneNodesFromRun, isNodeDropped } from './membership.ts'
+import { isOnlyChecked, wasFoundInPlace } from './needless-hooks.ts'
 import { isStillNodesTurn } from './next-lane.ts'
 import { runPartsInOrder } from './sequence.ts'
+import { runStep } from './step.ts'
 import { findWindowStop } from './window.ts'
 
 /**
@@ -32,15 +34,22 @@ export async function runLane(
     (!hasLaneBegun(driver.state, lane) && findWindowStop(driver, rollingPart) !== undefined) ||
     isBlockedByFailures(driver.state, rollingPart, lane, activeLanes)
   // Confirm the node's turn before each step, since gates, a pause or the step before may have taken hours.
-  const admit = async (partId: PartId): Promise<RunStopReason | undefined> =>
+  const confirmTurn = async (partId: PartId): Promise<RunStopReason | undefined> =>
     !turnCheckIds.includes(partId) || ((await isStillNodesTurn(driver, rollingPart, lane, activeLanes)) && !isTooLate())
       ? undefined
       : (driver.halted(partId) ?? lostTurnStop)
+  // A node that needed no work at its first hook may need some after a pause.
+  const [firstStep] = laneSteps
+  const admit = async (partId: PartId): Promise<RunStopReason | undefined> =>
+    (firstStep?.isHook && wasFoundInPlace(driver.state, firstStep) ? await runStep(driver, firstStep) : undefined) ??
+    confirmTurn(partId)
   const leaves = (partId: PartId): RunStopReason | undefined =>
     isNodeDropped(driver, node) ? { part: partId, why: 'step', reason: `${node} has left the run` } : undefined
   try {
     if (whyNow !== undefined) await driver.record({ event: 'lane-started', rolling: rollingId, node, because: whyNow })
-    const stop = await runPartsInOrder({ ...driver, admit, halted: part => driver.halted(part) ?? leaves(part) }, parts)
+    const halted = (partId: PartId) => driver.halted(partId) ?? leaves(partId)
+    const laneDriver = { ...driver, admit, halted, isOnlyChecked: () => isOnlyChecked(driver, lane) }
+    const stop = await runPartsInOrder(laneDriver, parts)
     if (stop && !haltsWholeRun(stop)) await dropGoneNodesFromRun(driver)
     if (isNodeDropped(driver, node)) return
     if (!stop) await driver.record({ event: 'lane-finished', rolling: rollingId, node })

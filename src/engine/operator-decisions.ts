@@ -1,6 +1,7 @@
 // Validates an operator's decisions about a paused run (override, resolve, hold, release) and turns them into events.
 import { suggest } from '../base/text/suggestion.ts'
-import type { NodeName, PartId } from '../plan/types.ts'
+import { isHookWaiver } from '../plan/override.ts'
+import { listActions, type NodeName, type PartId } from '../plan/types.ts'
 import { RunRefusedError } from './errors.ts'
 import type { RunEvent } from './events.ts'
 import { findGate } from './plan-parts.ts'
@@ -10,8 +11,10 @@ import type { RunState } from './state.ts'
 export function createOverrideGateEvent(state: RunState, gateId: PartId, userName: string, reason: string): RunEvent {
   assertUnfinished(state)
   const gate = findGate(state.plan, gateId)
-  if (!gate) throw new RunRefusedError(`Run ${state.run} has no gate ${gateId}.`, suggestOverrides(state))
-  if (gate.noOverride !== undefined) throw new RunRefusedError(`${gateId} can't be overridden: ${gate.noOverride}.`)
+  const isWaiver =
+    isHookWaiver(gateId) && listActions(state.plan).some(one => 'hook' in one && `hooks.${one.hook}` === gateId)
+  if (!gate && !isWaiver) throw new RunRefusedError(`Run ${state.run} has no gate ${gateId}.`, suggestOverrides(state))
+  if (gate?.noOverride !== undefined) throw new RunRefusedError(`${gateId} can't be overridden: ${gate.noOverride}.`)
   return { event: 'overridden', part: gateId, by: userName, reason: requireReason(reason) }
 }
 

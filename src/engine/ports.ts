@@ -35,6 +35,8 @@ export interface StepContext {
   finished?(): readonly ActionData[]
   /** Returns the actions of all steps, in plan order. */
   planned?(): readonly ActionData[]
+  /** True if an operator's override has accepted this for the rest of the run. */
+  isAccepted?(name: string): boolean
   /** Journals the name of what the step is about to create, so that it is found again after a crash. */
   recordName?(chosenName: string): Promise<void>
   /** Returns the last name that the given step recorded with `recordName`. */

@@ -11,6 +11,7 @@ import { watchGate } from './gate.ts'
 import { runLane } from './lane.ts'
 import { hasLaneBegun, hasLaneWorked } from './lane-progress.ts'
 import { chooseNextLane } from './next-lane.ts'
+import { findPlannedStop } from './planned-stop.ts'
 import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
 import { findWindowStop } from './window.ts'
 
@@ -64,7 +65,8 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
   for (;;) {
     removeDroppedNodes()
     if (activeLanes.underWay.size === 0 && !mayStartLane()) break
-    const maxParallelLanes = isCanaryPhase(rollingPart, rollingState) ? 1 : rollingPart.atMost
+    const awaitsPlannedStop = findPlannedStop(driver.state, 'canaries', rollingPart.id) !== undefined
+    const maxParallelLanes = awaitsPlannedStop || isCanaryPhase(rollingPart, rollingState) ? 1 : rollingPart.atMost
     if (!mayStartLane() || activeLanes.underWay.size >= maxParallelLanes) {
       await activeLanes.laneEnded.promise
       continue
@@ -73,6 +75,11 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     if (resumedNode) {
       keepOnly(resumedNodes, node => node !== resumedNode)
       startLane(resumedNode)
+      continue
+    }
+    const plannedStop = mustSoak(rollingPart, rollingState) ? undefined : findCanaryStop(rollingPart, driver.state)
+    if (plannedStop && !listRetries().some(node => hasLaneBegun(driver.state, getLane(node)))) {
+      noNextLaneStopReason = plannedStop
       continue
     }
     const timeWindowStopReason = findWindowStop(driver, rollingPart)
@@ -111,7 +118,8 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     activeLanes.haltReason ??
     getFailureStop(rollingPart, activeLanes) ??
     noNextLaneStopReason ??
-    getHeldNodesStop(rollingPart, driver.state)
+    getHeldNodesStop(rollingPart, driver.state) ??
+    findCanaryStop(rollingPart, driver.state)
   )
 }
 
@@ -140,6 +148,13 @@ function buildLaneQueues({ id, lanes }: RollingPart, state: RunState) {
 
 function mustSoak(rollingPart: RollingPart, rollout: RollingState): boolean {
   return rollingPart.canaries > 0 && rollingPart.soak > 0 && !rollout.hasSoaked && !isCanaryPhase(rollingPart, rollout)
+}
+
+/** Where the plan has no canaries, the first node that was changed is one. */
+function findCanaryStop(rollingPart: RollingPart, state: RunState): RunStopReason | undefined {
+  const rollout = getPartOrThrow(state.rollings, rollingPart.id)
+  const areDone = rollout.changedNodes.length > 0 && !isCanaryPhase(rollingPart, rollout)
+  return areDone ? findPlannedStop(state, 'canaries', rollingPart.id) : undefined
 }
 
 async function soak(driver: RunDriver, { id, soak, soakGate }: RollingPart): Promise<RunStopReason | undefined> {

@@ -1,5 +1,6 @@
 // Computes the state of a run from its events.
 import { OperationError } from '../base/errors.ts'
+import { isHookWaiver } from '../plan/override.ts'
 import {
   type AwaitedTask,
   type CheckVerdict,
@@ -83,7 +84,9 @@ export interface RunState {
   readonly gates: ReadonlyMap<PartId, GateState>
   /** What gates have counted for the lanes that are not over. */
   readonly taskCounts: ReadonlyMap<NodeName, TaskCounts>
-  /** The differences that no gate waits for any more. */
+  /** The parts at which the run has made a planned stop. */
+  readonly pausedAsPlanned: ReadonlySet<PartId>
+  /** The differences that no gate waits for any more, and the hooks that were waived. */
   readonly accepted: ReadonlySet<string>
   readonly baseline: RolloutBaseline
   /** The ids that nodes have got since the plan was made. */
@@ -144,6 +147,7 @@ export function createInitialRunState({ run, plan, by: firstDriver }: Started): 
     names: new Map(),
     gates: gateStateById,
     taskCounts: new Map(),
+    pausedAsPlanned: new Set(),
     accepted: new Set(),
     baseline: { tasks: [] },
     newIds: new Map(),
@@ -162,6 +166,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   const chosenNameByStepId = new Map(initialState.names)
   const gates = new Map(initialState.gates)
   const taskCounts = new Map(initialState.taskCounts)
+  const pausedAsPlanned = new Set(initialState.pausedAsPlanned)
   const accepted = new Set(initialState.accepted)
   const baseline: RolloutBaseline & { tasks: AwaitedTask[] } = {
     ...initialState.baseline,
@@ -265,6 +270,14 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
     for (const difference of verdict ? listDifferences(verdict) : []) accepted.add(difference)
   }
 
+  function overridden({ part, by, reason }: Extract<RunEvent, { event: 'overridden' }>): void {
+    if (isHookWaiver(part)) return void accepted.add(part)
+    const gate = getPartOrThrow(gates, part)
+    const covers = gate.verdict?.affected ?? gate.verdict?.differences
+    accept(gate.verdict)
+    gates.set(part, { ...gate, override: { by, reason, ...(covers && { covers }) } })
+  }
+
   function hear(event: RunEvent): void {
     // Ignore late events of a lane whose node was dropped while it was writing them.
     if ('rolling' in event && 'node' in event && droppedNodeIdByName.has(event.node)) return
@@ -332,13 +345,9 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       case 'released':
         holdByNode.delete(event.node)
         break
-      case 'overridden': {
-        const gate = getPartOrThrow(gates, event.part)
-        const covers = gate.verdict?.affected ?? gate.verdict?.differences
-        accept(gate.verdict)
-        gates.set(event.part, { ...gate, override: { by: event.by, reason: event.reason, ...(covers && { covers }) } })
+      case 'overridden':
+        overridden(event)
         break
-      }
       case 'resolved':
         if (event.as === 'done') stepEnded(event.part, 'absent', `${event.by} says it is done: ${event.reason}`)
         else
@@ -352,6 +361,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         break
       case 'run-paused':
         runStatus = { is: 'paused', stop: event.stop }
+        if (event.stop.why === 'planned') pausedAsPlanned.add(event.stop.part)
         doubted(event.stop)
         break
       case 'run-failed':
@@ -379,6 +389,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       names: chosenNameByStepId,
       gates,
       taskCounts,
+      pausedAsPlanned,
       accepted,
       baseline,
       newIds,

@@ -24,7 +24,10 @@ export async function runStep(driver: RunDriver, step: Step): Promise<RunStopRea
   if (haltReason) return haltReason
 
   driver.ports.lookingAt?.(part)
-  const probeResult = await probeWhetherStepIsDone(driver, step, driver.stopSignal)
+  const probeResult =
+    step.isHook && (await driver.isOnlyChecked?.())
+      ? ({ result: 'in-place' } as const)
+      : await probeWhetherStepIsDone(driver, step, driver.stopSignal)
   if (!probeResult) return driver.halted(part)
   if ('error' in probeResult) {
     const failureText = `${step.title}: can't tell whether it was done already: ${errorMessage(probeResult.error)}`

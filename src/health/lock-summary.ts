@@ -62,9 +62,9 @@ async function askGateAgain(
     const { askCheck } = await import('../runs/readiness.ts')
     ctx.addAgents(listAgentsInPlan(parsePlan(state.plan)).map(({ node, address }) => ({ name: node, address })))
     // Only a run executes the hook, and without it a pass says too little.
-    const { hasCheckHook, ...plan } = state.plan
+    const { hooks, ...plan } = state.plan
     const verdict = await askCheck(check, ctx, { ...state, plan })
-    return verdict.well && hasCheckHook && check.ask === 'still-healthy' ? undefined : verdict
+    return verdict.well && hooks?.check && check.ask === 'still-healthy' ? undefined : verdict
   }
   return withTimeLimit(gateTimeoutMs, ask(), () => new OperationError('no answer')).catch(() => undefined)
 }

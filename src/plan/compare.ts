@@ -14,9 +14,11 @@ import { type Gate, listTopLevelParts, type PartId, type PlanPart, type RollingP
 export const listPlanDifferences = (savedPlan: DcosPlan, freshPlan: DcosPlan): readonly string[] => [
   ...differences('the plan: cluster', { id: savedPlan.cluster.id }, { id: freshPlan.cluster.id }),
   ...differences('the plan: on failure', savedPlan.onFailure, freshPlan.onFailure),
-  ...listDifferences('the plan: accepted', savedPlan.accepted, freshPlan.accepted),
+  ...listDifferences('the plan: accepted', withoutLosses(savedPlan), withoutLosses(freshPlan)),
   ...sequenceDifferences('the plan', listTopLevelParts(savedPlan), listTopLevelParts(freshPlan)),
 ]
+
+const withoutLosses = ({ accepted }: DcosPlan) => accepted.map(({ losses: _, ...acceptance }) => acceptance)
 
 type DcosPart = PlanPart<Action, Check>
 type DcosRolling = RollingPart<Action, Check>

@@ -31,7 +31,11 @@ const kinds: { readonly [L in RequiredLockKind]: 'changing' | 'reading' } = {
   none: 'reading',
 }
 
-export type PlanJson<P = DcosPlan> = P & { readonly kind: 'changing' | 'reading' }
+export type PlanJson<P = DcosPlan> = P & {
+  readonly kind: 'changing' | 'reading'
+  /** Why it can't start now. */
+  readonly obstacles?: readonly unknown[]
+}
 
 export const toPlanJson = <P extends Plan | DcosPlan>(plan: P): PlanJson<P> => ({
   ...plan,

@@ -1,10 +1,10 @@
-// Decides whether a plan stays within the one that `--expect-plan` names.
+// Decides whether a plan stays within a saved one: that of `--expect-plan`, `upgrade FILE` or `restore FILE`.
 
 import { formatCount } from '../base/text/format.ts'
 import { listAddedFields, listPlanDifferences } from './compare.ts'
 import type { DcosPlan } from './dcos-plan.ts'
-import type { Loss } from './notes.ts'
-import { isAccepted, listChecks, listSteps } from './types.ts'
+import { type Loss, listLargerLosses } from './losses.ts'
+import { hookNames, isAccepted, listChecks, listSteps } from './types.ts'
 
 export interface PlanFlags {
   readonly plan?: boolean | undefined
@@ -28,34 +28,59 @@ export function listDeviations(expectedPlan: DcosPlan, newPlan: DcosPlan): reado
     ...newPlan.accepted
       .filter(({ what }) => !isAccepted(expectedPlan.accepted, what))
       .map(({ what }) => `--accept ${what} is not in the plan`),
-    ...listNewOutages(expectedPlan, newPlan),
-    ...listNewTaskLosses(expectedPlan, newPlan),
-    ...listNewNotedLosses(expectedPlan, newPlan),
+    ...listUnapproved(expectedPlan, newPlan, true),
   ]
 }
 
-const groupNotedLosses = ({ keyNotes = [] }: DcosPlan): ReadonlyMap<string, readonly Loss[]> =>
-  Map.groupBy(
-    keyNotes.flatMap(({ losses = [] }) => losses),
-    ({ what }) => what,
-  )
-
-const sumCounts = (losses: readonly Loss[]): number => losses.reduce((sum, { count = 0 }) => sum + count, 0)
-
-const hasNewerZnodes = (loss: Loss, expected: readonly Loss[]): boolean =>
-  expected.every(({ newestCzxid }) => BigInt(loss.newestCzxid ?? 0) > BigInt(newestCzxid ?? 0))
-
-function listNewNotedLosses(expectedPlan: DcosPlan, newPlan: DcosPlan): readonly string[] {
-  const expectedLosses = groupNotedLosses(expectedPlan)
-  return [...groupNotedLosses(newPlan)].flatMap(([what, losses]) => {
-    const expected = expectedLosses.get(what)
-    if (!expected) return `${what} is not in the plan`
-    if (sumCounts(losses) > sumCounts(expected))
-      return `${what}: ${sumCounts(expected)} in the plan, and ${sumCounts(losses)} now`
-    if (losses.some(loss => hasNewerZnodes(loss, expected))) return `${what}: some are newer than those in the plan`
-    return []
-  })
+/**
+ * Describes where the new plan loses more than the saved one, or lacks its planned stops or its hooks. What the saved
+ * plan's release could not record is not compared.
+ * @param isFrom07 it is known to be of 0.7.0 or later, which recorded the losses that are only counted
+ */
+export function listUnapproved(saved: DcosPlan, fresh: DcosPlan, isFrom07 = false): readonly string[] {
+  const taskLosses = [...listNewOutages(saved, fresh), ...listNewTaskLosses(saved, fresh)]
+  const approved = listLosses(saved)
+  const wasRecorded = ({ what, items, isUnknown }: Loss): boolean =>
+    saved.release !== undefined ||
+    approved.some(other => other.what === what) ||
+    (isFrom07 && !items && !isUnknown && !what.startsWith('--accept'))
+  const acceptedByBoth = fresh.accepted.filter(({ what }) => isAccepted(saved.accepted, what))
+  const savedTexts = listUncountedLosses(saved)
+  return [
+    ...taskLosses,
+    // The checks name the same tasks more exactly.
+    ...listLargerLosses(
+      approved,
+      listLosses({ ...fresh, accepted: taskLosses.length > 0 ? [] : acceptedByBoth }).filter(wasRecorded),
+    ),
+    ...(saved.release !== undefined && saved.release === fresh.release ? listUncountedLosses(fresh) : [])
+      .filter(text => !savedTexts.includes(text))
+      .map(text => `this is not in the plan: ${text}`),
+    ...(saved.plannedStops ?? [])
+      .filter(({ after }) => !fresh.plannedStops?.some(stop => stop.after === after))
+      .map(({ after }) => `--pause-after ${after} is in the plan, and would not be now`),
+    ...hookNames.flatMap(name => {
+      const [before, now = 'nothing'] = [saved.hooks?.[name], fresh.hooks?.[name]]
+      return before === undefined || before === now
+        ? []
+        : `hooks.${name} runs ${before} in the plan, and would run ${now} now`
+    }),
+  ]
 }
+
+/** Returns a sentence about what `listUnapproved` has left out. */
+export function describeUncompared({ release }: DcosPlan, fresh: DcosPlan): string | undefined {
+  if (release === fresh.release) return undefined
+  return release === undefined
+    ? "A release before 0.8.0 saved this plan. It has no window, and most of its losses and its hooks' programs were not compared."
+    : `dcosctl ${release} saved this plan, so losses without names or numbers were not compared.`
+}
+
+const listLosses = ({ keyNotes = [], accepted }: DcosPlan): readonly Loss[] =>
+  [...keyNotes, ...accepted].flatMap(({ losses = [] }) => losses)
+
+const listUncountedLosses = ({ keyNotes = [] }: DcosPlan): readonly string[] =>
+  keyNotes.flatMap(({ topic, text, losses }) => (topic === 'loss' && !losses ? text : []))
 
 /** Returns the apps and frameworks that may fall below their capacity, each with whether it may stop altogether. */
 const listOutages = (plan: DcosPlan): ReadonlyMap<string, boolean> =>

@@ -1,23 +1,10 @@
 // Lets a planner mark the notes that belong in the summary of its plan.
 
+import type { Loss } from './losses.ts'
+
 /** The rows of a summary that notes can fill, in their order. */
 export const noteTopics = ['loss', 'change', 'stop', 'way-back'] as const
 export type NoteTopic = (typeof noteTopics)[number]
-
-/** A loss that no step or check names, because it depends on what runs or is stored. `--expect-plan` compares it. */
-export interface Loss {
-  /** Such as `the outage of /shop/web`. */
-  readonly what: string
-  readonly count?: number
-  /** For znodes: the zxid that created the newest of them. Equally many could otherwise be other ones. */
-  readonly newestCzxid?: string
-}
-
-export const znodeDeletionLoss = (count: number, newestCzxid: string): Loss => ({
-  what: 'the deletion of znodes',
-  count,
-  newestCzxid,
-})
 
 export interface KeyNote {
   readonly topic: NoteTopic
@@ -27,8 +14,14 @@ export interface KeyNote {
 
 export type Note = string | KeyNote
 
-export const lossNote = (noteText: string): KeyNote => ({ topic: 'loss', text: noteText })
-export const comparedLossNote = (text: string, losses: readonly Loss[]): KeyNote => ({ topic: 'loss', text, losses })
+/** A saved plan is compared by `losses`, or without them by the text. So give them for a text that has names or numbers. */
+export const lossNote = (text: string, losses?: readonly Loss[]): KeyNote => ({
+  topic: 'loss',
+  text,
+  ...(losses && { losses }),
+})
+/** For what clients write to ZooKeeper, which grows all the time. */
+export const uncomparedLossNote = (text: string): KeyNote => lossNote(text, [])
 export const changeNote = (noteText: string): KeyNote => ({ topic: 'change', text: noteText })
 export const stopNote = (noteText: string): KeyNote => ({ topic: 'stop', text: noteText })
 export const wayBackNote = (noteText: string): KeyNote => ({ topic: 'way-back', text: noteText })
@@ -48,3 +41,11 @@ export function addNotes<P extends ReturnType<typeof toNoteFields>>(plan: P, add
   if (added.length === 0) return plan
   return { ...plan, notes: [...plan.notes, ...added.map(getNoteText)], keyNotes: [...(plan.keyNotes ?? []), ...added] }
 }
+
+/** Adds a note that the plan shows, and that the report of its run repeats. */
+export const addReportNote = <
+  P extends { readonly notes: readonly string[]; readonly reportNotes?: readonly string[] },
+>(
+  plan: P,
+  note: string,
+): P => ({ ...plan, notes: [...plan.notes, note], reportNotes: [...(plan.reportNotes ?? []), note] })

@@ -28,6 +28,8 @@ const additions: readonly (readonly PartName[])[] = [
 
 /** Returns the new plan without the added features that the saved plan lacks, because nobody approved them. */
 export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, newPlan: DcosPlan, rows = additions): DcosPlan {
+  // Every row is older than the field `release`.
+  if (savedPlan.release !== undefined) return newPlan
   const savedPartNames = listActionAndCheckNames(savedPlan)
   const omittedNames = new Set(rows.filter(addedNames => !addedNames.some(name => savedPartNames.has(name))).flat())
   const isPartKept = (stepOrGate: Step<Action> | Gate<Check>) => !omittedNames.has(getName(stepOrGate))
@@ -45,8 +47,14 @@ export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, newPlan: DcosPl
     const keptParts = stage.parts.flatMap(pruneTopLevelPart)
     return keptParts.length === 0 || losesAllSteps(stage.parts, keptParts) ? [] : [{ ...stage, parts: keptParts }]
   })
-  const omittedStages = newPlan.stages.filter(stage => !stages.some(({ id }) => id === stage.id))
-  const notes = omittedStages.map(({ title }) => `Not done, because an earlier version made the plan: ${title}.`)
+  const omitted = newPlan.stages.flatMap((stage): readonly { readonly title: string }[] =>
+    stages.some(({ id }) => id === stage.id)
+      ? stage.parts.filter(part => part.kind === 'step' && part.optional && !isPartKept(part))
+      : [stage],
+  )
+  const notes = [
+    ...new Set(omitted.map(({ title }) => `Not done, because an earlier version made the plan: ${title}.`)),
+  ]
   return { ...newPlan, stages, ...(notes.length > 0 && { reportNotes: [...(newPlan.reportNotes ?? []), ...notes] }) }
 }
 
@@ -68,13 +76,14 @@ function losesAllSteps(oldParts: readonly DcosPart[], newParts: readonly DcosPar
 const olderPlan = z.looseObject({ kind: z.enum(['changing', 'reading']), runbook: z.string(), stages: z.unknown() })
 
 /**
- * Replaces `kind`, which older versions have saved and `--json` still prints, with `lock`. Other input is returned
+ * Replaces `kind`, which older versions have saved and `--json` still prints, with `lock`, and drops the `obstacles`
+ * of `--json`. Other input is returned
  * unchanged, for the schema to validate.
  */
 export function addLockFieldToOldPlan(planJson: unknown): unknown {
   const oldPlanParseResult = olderPlan.safeParse(planJson)
   if (!oldPlanParseResult.success) return planJson
-  const { kind, ...plan } = oldPlanParseResult.data
+  const { kind, obstacles: _, ...plan } = oldPlanParseResult.data
   if ('lock' in plan) return plan
   const readsDisks = kind === 'reading' && JSON.stringify(plan.stages).includes('"zookeeper-files-at-rest"')
   return { ...plan, lock: readsDisks ? 'reading-without-zookeeper' : (getRunbookTraits(plan).lockInOlderPlans ?? kind) }

@@ -40,6 +40,8 @@ interface RunbookTraits {
   readonly holdsServices?: true
   /** A node takes longer than for a restart, and earlier backups don't fit it afterwards. */
   readonly installsDcosVersion?: true
+  /** It changes the masters' version, so a window lets all of them go, or none. */
+  readonly mastersGoTogether?: true
   /** A node takes as long as the operator's command and a boot. */
   readonly patchesHosts?: true
   readonly isAlwaysNodeByNode?: true
@@ -138,6 +140,7 @@ const runbooks = {
     summaryTopic: 'loss',
     fixedNotes: [changeNote('DC/OS on each node of the plan that lacks the new version.')],
     installsDcosVersion: true,
+    mastersGoTogether: true,
     hasRolloutGates: true,
     followUpSuggestions: [suggest`see which packages to upgrade:  dcosctl frameworks upgrade`],
     abandonNote:

@@ -1,7 +1,8 @@
 // Validates the structure of a plan, for any set of actions and checks.
 
 import { z } from 'zod'
-import { type KeyNote, type Loss, noteTopics } from './notes.ts'
+import { lossSchema } from './losses.ts'
+import { type KeyNote, noteTopics } from './notes.ts'
 import { addLockFieldToOldPlan } from './older-plans.ts'
 import { storedRunbookNameSchema } from './runbooks.ts'
 import {
@@ -10,16 +11,18 @@ import {
   type CheckData,
   type DuringBlock,
   type Gate,
+  hookNames,
   type Lane,
   type Plan,
   gateTimingSchema as patience,
   planCommandLineOptionsSchema,
+  plannedStopSchema,
   type RollingPart,
   requiredLockKindSchema,
   type Stage,
   type Step,
 } from './types.ts'
-import { nodeNameSchema, singleLineSchema, zxidSchema } from './values.ts'
+import { nodeNameSchema, singleLineSchema } from './values.ts'
 
 /**
  * A schema for every field of `T`. Optional fields need one too, because a forgotten one would get lost in a journal.
@@ -27,12 +30,6 @@ import { nodeNameSchema, singleLineSchema, zxidSchema } from './values.ts'
 type Fields<T> = { readonly [K in keyof T]-?: z.ZodType }
 
 const count = z.int().min(0)
-
-const lossSchema = z.strictObject({
-  what: z.string(),
-  count: count.exactOptional(),
-  newestCzxid: zxidSchema.exactOptional(),
-} satisfies Fields<Loss>)
 
 const keyNoteSchema = z.strictObject({
   topic: z.enum(noteTopics),
@@ -107,7 +104,11 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     keyNotes: z.array(keyNoteSchema).exactOptional(),
     reportNotes: z.array(z.string()).exactOptional(),
     accepted: z.array(acceptedRiskSchema),
-    hasCheckHook: z.literal(true).exactOptional(),
+    hooks: z.partialRecord(z.enum(hookNames), z.string()).exactOptional(),
+    until: z.iso.datetime().exactOptional(),
+    plannedStops: z.array(plannedStopSchema).exactOptional(),
+    alreadyUpgraded: z.array(nodeNameSchema).exactOptional(),
+    release: singleLineSchema.exactOptional(),
     stages: z.array(stageSchema),
     madeFrom: planCommandLineOptionsSchema.exactOptional(),
   } satisfies Fields<Plan<A, C>>)

@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { type CommandSuggestion, parseStoredSuggestion } from '../base/text/suggestion.ts'
 import { parseKafkaBrokers } from './kafka-brokers.ts'
+import { lossSchema } from './losses.ts'
 import type { KeyNote } from './notes.ts'
 import type { RunbookName, StoredRunbookName } from './runbooks.ts'
 import {
@@ -129,11 +130,19 @@ export interface Stage<A extends ActionData = ActionData, C extends CheckData = 
   readonly parts: readonly PlanPart<A, C>[]
 }
 
-/** A risk that the operator accepted before the run. */
-export const acceptedRiskSchema = z.strictObject({ what: singleLineSchema, by: singleLineSchema, reason: z.string() })
-export type AcceptedRisk = Immutable<z.infer<typeof acceptedRiskSchema>>
+/** The operator's consent to a risk, from the command line or a stored plan. */
+export const acceptedRiskSchema = z.strictObject({
+  what: singleLineSchema,
+  by: singleLineSchema,
+  reason: z.string(),
+  losses: z.array(lossSchema).exactOptional(),
+})
+export type Acceptance = Immutable<z.infer<typeof acceptedRiskSchema>>
 
-export const isAccepted = (acceptances: readonly AcceptedRisk[], riskName: string): boolean =>
+/** What a runbook takes: an acceptance with what the risk puts at stake (`risks.ts`). */
+export type AcceptedRisk = Required<Acceptance>
+
+export const isAccepted = (acceptances: readonly Acceptance[], riskName: string): boolean =>
   acceptances.some(({ what }) => what === riskName)
 
 /**
@@ -203,6 +212,15 @@ export interface RollingTimeEstimate {
   readonly run?: string
 }
 
+export const hookNames = ['beforeNode', 'afterNode', 'check'] as const
+export type HookName = (typeof hookNames)[number]
+
+export const pausePoints = ['masters', 'canaries'] as const
+
+/** `part` is the stage at whose end the run pauses, or the `rolling` that has the canaries. */
+export const plannedStopSchema = z.strictObject({ after: z.enum(pausePoints), part: singleLineSchema })
+export type PlannedStop = Immutable<z.infer<typeof plannedStopSchema>>
+
 export interface Plan<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   /** The version of the plan format. Readers refuse versions that they don't know. */
   readonly format: 1
@@ -229,9 +247,16 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly keyNotes?: readonly KeyNote[]
   /** The notes that the final report repeats, such as data that a backup leaves out. */
   readonly reportNotes?: readonly string[]
-  readonly accepted: readonly AcceptedRisk[]
-  /** Set if the run executes `hooks.check`. The command is read from the cluster file, so that no plan can bring one. */
-  readonly hasCheckHook?: true
+  readonly accepted: readonly Acceptance[]
+  /** The program of each hook that the run executes. Its command is read from the cluster file: no plan can bring one. */
+  readonly hooks?: { readonly [H in HookName]?: string }
+  /** The end of the window in which it was meant to run, in ISO 8601. */
+  readonly until?: string
+  readonly plannedStops?: readonly PlannedStop[]
+  /** The nodes of an upgrade that had the new version before. */
+  readonly alreadyUpgraded?: readonly NodeName[]
+  /** The release of dcosctl that made it, from 0.8.0 on. */
+  readonly release?: string
   readonly stages: readonly Stage<A, C>[]
   /** The command-line options that produced the plan. Set only in plans that can be saved and run later. */
   readonly madeFrom?: PlanCommandLineOptions

@@ -4,6 +4,7 @@ import { DcosctlError, errorMessage, findErrorSuggestion, OperationError } from 
 import { suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import type { CommandReport } from '../cli/base-command.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { findPreparedScript } from '../operations/upgrade/bundle/plan-finish.ts'
 import { planUpgrade } from '../operations/upgrade/plan.ts'
 import { taskLossRisk } from '../plan/facts/tasks.ts'
 import { askFirstChecks, type Blocker, describeReadiness } from './readiness.ts'
@@ -21,11 +22,15 @@ export async function reportWhetherUpgradeCanStart(
   scriptUrl: string | undefined,
 ): Promise<CommandReport<Readiness>> {
   const flags = { scriptUrl, accept: ['undocumented-path', 'single-master-outage', taskLossRisk], reason: 'only asked' }
+  const plan = async () => {
+    const isNamed = (scriptUrl ?? ctx.file.upgrade.scriptUrl) !== undefined
+    return planUpgrade(ctx, { ...flags, to: isNamed ? undefined : (await findPreparedScript(ctx))?.to }, 'nobody')
+  }
   const {
     blockers: obstacles,
     warnings,
     toAccept,
-  } = await planUpgrade(ctx, flags, 'nobody').then(
+  } = await plan().then(
     async upgradePlan => ({
       ...(await askFirstChecks(upgradePlan, ctx)),
       toAccept: upgradePlan.accepted.map(({ what }) => what),

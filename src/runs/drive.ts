@@ -5,8 +5,9 @@ import { isVerbose, runAndLogOperation } from '../base/debug-log.ts'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import { startDebugLogFile } from '../base/files/debug-log-file.ts'
 import { suggest } from '../base/text/suggestion.ts'
-import { canRedrawTerminal } from '../base/text/terminal.ts'
+import { canRedrawTerminal, writeStderr } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
+import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import { dcosctlVersion } from '../base/version.ts'
 import { createLogRenderer } from '../cli/progress/log-renderer.ts'
 import { withLongWaitNotices } from '../cli/progress/long-waits.ts'
@@ -17,6 +18,7 @@ import { createTimeLeftEstimator } from '../cli/progress/time-left.ts'
 import { findWarning } from '../cli/progress/warnings.ts'
 import type { ProgressOutputFormat } from '../cli/run-flags.ts'
 import { whoami } from '../cli/whoami.ts'
+import { describeWindowEnd } from '../cli/window.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
 import type { AcquiredLock } from '../cluster/lock/acquire.ts'
@@ -67,6 +69,9 @@ export async function executeRunAndReleaseLock(
   let renderer: RunRenderer | undefined
   const warnings = new Set<string>()
   const runAndRender = async (): Promise<RunOutcome> => {
+    const until = getWindowEnd(journal, flags.until)
+    if (until !== undefined && !flags.quiet && flags.progress !== 'jsonl')
+      writeStderr(`${wrapText(describeWindowEnd(until), defaultWrapColumns).join('\n')}\n`)
     renderer = await createRenderer(flags.progress, flags.quiet === true)
     renderer.replay(journal.records.map(({ at, event }) => ({ ...event, at })))
     const displayPorts = createEnginePorts(ctx, journal, lock.handle, interrupts, renderer)
@@ -75,7 +80,7 @@ export async function executeRunAndReleaseLock(
       if (warning !== undefined) warnings.add(warning)
       displayPorts.emit(event)
     }
-    const ports = withWindow({ ...displayPorts, emit }, journal, flags.until)
+    const ports = withWindow({ ...displayPorts, emit }, journal, until)
     return runAndLogOperation(
       { kind: 'run', node: '-', purpose: `dcosctl ${dcosctlVersion}` },
       () => runEngine(ports),
@@ -142,21 +147,24 @@ function createEnginePorts(
   }
 }
 
-function withWindow(
-  enginePorts: EnginePorts<Action, Check, ClusterContext>,
-  { records }: JournalFile,
-  untilFlag: string | undefined,
-): EnginePorts<Action, Check, ClusterContext> {
+function getWindowEnd({ records }: JournalFile, untilFlag: string | undefined): string | undefined {
   const lastStartOrResume = records
     .map(({ event }) => event)
     .findLast(event => event.event === 'run-started' || event.event === 'run-resumed')
-  const windowEndIsoOrNone = untilFlag ?? lastStartOrResume?.by.until ?? 'none'
-  if (windowEndIsoOrNone === 'none') return enginePorts
+  return untilFlag === 'none' ? undefined : (untilFlag ?? lastStartOrResume?.by.until)
+}
+
+function withWindow(
+  enginePorts: EnginePorts<Action, Check, ClusterContext>,
+  { records }: JournalFile,
+  until: string | undefined,
+): EnginePorts<Action, Check, ClusterContext> {
+  if (until === undefined) return enginePorts
   const timeLeftEstimator = createTimeLeftEstimator()
   for (const { at, event } of records) timeLeftEstimator.handleEvent({ ...event, at })
   return {
     ...enginePorts,
-    processIdentity: { ...enginePorts.processIdentity, until: windowEndIsoOrNone },
+    processIdentity: { ...enginePorts.processIdentity, until },
     estimateLaneSeconds: timeLeftEstimator.getSlowestSeconds,
     emit(event) {
       timeLeftEstimator.handleEvent(event)

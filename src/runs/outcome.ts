@@ -29,6 +29,7 @@ import type { Aftermath, RunResultWithDetails } from './aftermath.ts'
 import { chooseNextSteps, describeStop, maxNextSteps, suggestsRollback } from './brief-outcome.ts'
 import { buildMissingAgentHints, nodesJoinedDuringRunError } from './missing-agents.ts'
 import { pointsToCheck, pointsToOverview } from './overview-hints.ts'
+import { describePlannedStop } from './rollout/planned-stop-advice.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
 import { collectRunWarnings } from './upgrade-backups.ts'
 
@@ -40,6 +41,7 @@ const codes: { readonly [W in RunStopReason['why']]: ErrorCode } = {
   'claim-lost': 'PAUSED_LOCK',
   interrupted: 'INTERRUPTED',
   window: 'PAUSED_WINDOW',
+  planned: 'PAUSED_PLANNED',
 }
 
 /** Returns the error to report for a run, or undefined if it was abandoned, or finished without missing a node. */
@@ -92,7 +94,8 @@ function pausedError(
     ...suggestForPausedRun(stopReason, runState, settingsDriftNotes.length > 0, hasCause),
   ])
   const seeAllSuggestion = suggest`see the other steps, and how to go on:  dcosctl ${hasCause ? 'status' : ['run', 'show']}`
-  const shownSuggestions = chooseNextSteps(next, seeAllSuggestion)
+  const isPlanned = stopReason.why === 'planned'
+  const shownSuggestions = isPlanned ? next : chooseNextSteps(next, seeAllSuggestion)
   const hasHiddenSuggestions = shownSuggestions.length < next.length && !shownSuggestions.includes(seeAllSuggestion)
   const hiddenRollback = next.find(candidate => suggestsRollback(candidate) && !shownSuggestions.includes(candidate))
   const seeMoreSuggestion = hiddenRollback
@@ -102,6 +105,7 @@ function pausedError(
     what: [...diagnosisLines, `Run ${runName} is paused: ${stopReason.reason}.`.replace(/\.\.$/, '.')],
     state: [
       ...describeNodeStates(runState).split('\n'),
+      ...(isPlanned ? describePlannedStop(runState, stopReason.part).state : []),
       ...listUnfinishedWork(runState, deactivatedNodes).map(unfinishedWork => unfinishedWork.state),
       ...collectRunWarnings(runState).text,
       ...settingsDriftNotes,
@@ -132,6 +136,7 @@ export function suggestForPausedRun(
   const abandonStep = hasSettingsDrift
     ? suggest`to use the cluster file's values, end this run, and start a new one:  dcosctl run abandon --reason '…'`
     : suggest`or give up:  dcosctl run abandon --reason '…'`
+  if (stop.why === 'planned') return describePlannedStop(runState, stop.part).next
   if (stop.why === 'window')
     return [
       suggest`continue in the next window:  dcosctl run resume --until ${runState.drivers.at(-1)?.until?.slice(11, 16) ?? '…'}`,
@@ -255,6 +260,7 @@ function describeNodeStates(runState: RunState): string {
   const { holdsServices, changesMembers } = getRunbookTraits(plan)
   if (holdsServices || changesMembers) return describeDoneSteps(runState)
   const rollingParts = listRollingParts(plan)
+  const upgradedBefore = new Set(plan.alreadyUpgraded)
   const rollingStateSentences = rollingParts.flatMap(({ id, title: rolloutTitle, lanes }) => {
     const begunNodes = new Set(lanes.filter(lane => hasLaneBegun(runState, lane)).map(({ node }) => node))
     // A node whose turn ended at a gate before its first step is as it was.
@@ -266,7 +272,10 @@ function describeNodeStates(runState: RunState): string {
     const done = nodesIn('finished')
     const unfinished = [...nodesIn('stopped'), ...nodesIn('under-way')]
     if (done.length + unfinished.length === 0) return []
-    const nodesByStatus = Object.entries({ done, unfinished, gone: nodesIn('dropped'), untouched: nodesIn('waiting') })
+    const waiting = Object.groupBy(nodesIn('waiting'), node =>
+      upgradedBefore.has(node) ? 'upgraded before' : 'untouched',
+    )
+    const nodesByStatus = Object.entries({ done, unfinished, gone: nodesIn('dropped'), ...waiting })
     const nodesPerStatusTexts = nodesByStatus
       .filter(([, nodes]) => nodes.length > 0)
       .map(([statusLabel, nodes]) => `${statusLabel}: ${formatNodes(nodes)}`)

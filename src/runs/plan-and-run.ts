@@ -1,8 +1,8 @@
 // Runs a command that makes a plan: shows it, or asks you and carries it out.
 
 import { isVerbose } from '../base/debug-log.ts'
+import { dcosctlVersion } from '../base/version.ts'
 import type { BaseCommand, CommandReport } from '../cli/base-command.ts'
-import { describeWindowEnd } from '../cli/window.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { refuseIfSettingsChanged } from '../cluster/discovery/changed-settings.ts'
@@ -11,22 +11,25 @@ import { haltsWholeRun } from '../engine/keep-going.ts'
 import { type RehearsalResult, reportRehearsal } from '../operations/upgrade/rehearsal/report.ts'
 import { type DcosPlan, type PlanJson, toPlanJson } from '../plan/dcos-plan.ts'
 import type { PlanFlags } from '../plan/expected-plan.ts'
-import { addNotes, stopNote } from '../plan/notes.ts'
 import { formatPlan } from '../plan/text.ts'
+import type { PlannedStop } from '../plan/types.ts'
 import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
 import { confirmPlan } from './confirm.ts'
 import type { RunDisplayFlags } from './drive.ts'
 import { notifyOfRun } from './notify/run-notice.ts'
-import { describePlanReadiness, refuseIfStepsCannotWork } from './readiness.ts'
+import { askFirstChecks, formatPlanReadiness, refuseIfStepsCannotWork } from './readiness.ts'
 import { planOrRefuseOnce } from './refuse-once.ts'
 import { offerRepairAndResume } from './repair-if-agreed.ts'
 import { buildRunReport, type RunOutcomeJson } from './report.ts'
+import { addPlannedStops } from './rollout/planned-stops.ts'
+import { applyWindow } from './rollout/window.ts'
 import { holdToExpectedPlan, savePlan } from './saved-plan.ts'
 import { startRun } from './start.ts'
 
 export interface PlanRunFlags extends RunDisplayFlags, PlanFlags {
   readonly plan: boolean
   readonly confirm?: string | undefined
+  readonly 'pause-after'?: readonly PlannedStop['after'][] | undefined
   /** The paused run that this one takes the place of. */
   readonly endsRun?: string
 }
@@ -61,23 +64,23 @@ export async function showOrRunPlan(
 ): Promise<PlanJson | RunOutcomeJson> {
   await refuseIfSettingsChanged(ctx, newPlan)
   const expectedPlanPath = flags['expect-plan']
-  const plan = expectedPlanPath === undefined ? newPlan : await holdToExpectedPlan(newPlan, expectedPlanPath)
-  // The window is no part of a saved plan, which may run on another night.
-  const { until = 'none' } = flags
-  const planWithWindowNote = addNotes(plan, until === 'none' ? [] : [stopNote(describeWindowEnd(until))])
+  const ownPlan = addPlannedStops({ ...newPlan, release: dcosctlVersion }, flags['pause-after'])
+  const heldPlan = expectedPlanPath === undefined ? ownPlan : await holdToExpectedPlan(ownPlan, expectedPlanPath)
+  const plan = applyWindow(heldPlan, flags.until, Date.now())
   if (flags.plan) {
     if (expectedPlanPath !== undefined) command.printResult(`The plan in ${expectedPlanPath} still holds.\n`)
     const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0) ?? true
-    if (hasWork && !command.jsonEnabled())
-      command.printResult(`${await describePlanReadiness(plan, ctx, flags.endsRun)}\n\n`)
-    command.printResult(formatPlan(planWithWindowNote, { isVerbose: isVerbose() }))
+    const answers = hasWork ? await askFirstChecks(plan, ctx, flags.endsRun) : undefined
+    if (answers) command.printResult(`${formatPlanReadiness(plan, answers)}\n\n`)
+    command.printResult(formatPlan(plan, { isVerbose: isVerbose() }))
     if (flags.out) await savePlan(flags.out, plan)
-    return toPlanJson(planWithWindowNote)
+    return { ...toPlanJson(plan), obstacles: answers?.blockers ?? [] }
   }
   await refuseIfStepsCannotWork(plan, ctx)
-  await confirmPlan(planWithWindowNote, flags.confirm)
+  await confirmPlan(plan, flags.confirm)
   await beforeRun?.()
-  return reportRun(command, ctx, await offerRepairAndResume(ctx, await startRun(ctx, plan, flags), flags))
+  const result = await startRun(ctx, plan, { ...flags, until: plan.until })
+  return reportRun(command, ctx, await offerRepairAndResume(ctx, result, flags))
 }
 
 /** Prints how a run has ended or paused. Returns the output for `--json`. */

@@ -8,6 +8,7 @@ import { findNewestBackup } from '../cluster/discovery/newest-backup.ts'
 import { describeLockHolder, findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import type { RunState } from '../engine/state.ts'
+import { findWindowBlocker } from '../engine/window.ts'
 import { getOpenRisks } from '../operations/upgrade/risks.ts'
 import { getCheckTraits } from '../plan/check-traits.ts'
 import type { Check } from '../plan/checks.ts'
@@ -90,8 +91,11 @@ export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRu
     says: `The risk ${name} is not accepted.`,
     remedy: suggest`read the plan, then accept it:  --accept ${name} --reason '…'`,
   }))
+  const lateness = findWindowBlocker(plan, Date.now())
+  const remedy = suggest`give it a later end:  --until TIME`
+  const window = lateness === undefined ? [] : [{ id: 'window', says: `The window is too short: ${lateness}.`, remedy }]
   const warnings = answers.flatMap(({ well, warning }) => (well && warning) || [])
-  return { blockers: [...blockers, ...openRisks], warnings: [...new Set(warnings)] }
+  return { blockers: [...blockers, ...openRisks, ...window], warnings: [...new Set(warnings)] }
 }
 
 /** @param subject such as `the upgrade` */
@@ -103,15 +107,12 @@ export const describeReadiness = (subject: string, { blockers, warnings }: First
   ].join('\n')
 
 /** Returns what stands at the top of a plan that is only shown. */
-export const describePlanReadiness = async (plan: DcosPlan, ctx: ClusterContext, endsRun?: string): Promise<string> =>
-  formatPlanReadiness(plan, await askFirstChecks(plan, ctx, endsRun))
-
 export function formatPlanReadiness(plan: DcosPlan, answers: FirstAnswers): string {
   const remedies = uniqueSuggestions(answers.blockers.flatMap(({ remedy }) => remedy ?? []))
   const subject = plan.madeFrom?.command.startsWith('upgrade') ? 'the upgrade' : 'this'
   return [
     describeReadiness(subject, answers),
-    ...(plan.hasCheckHook ? ['hooks.check was not asked: only a run executes it.'] : []),
+    ...(plan.hooks?.check ? ['hooks.check was not asked: only a run executes it.'] : []),
     ...(remedies.length > 0 ? ['Try this:', ...formatBulletPoints(remedies)] : []),
   ].join('\n')
 }

@@ -62,14 +62,16 @@ export async function abandonRun(
   flags: RunDisplayFlags = {},
 ): Promise<RunResultWithDetails> {
   const loadedRun = await loadRunAllowingDamage(ctx.file.cluster.name, runName)
-  return continueRun(ctx, loadedRun, flags, { kind: 'abandon', reason }).catch(async (error: unknown) => {
-    const { run, folder, state } = loadedRun
-    // Give up if the run has left a service stopped: without the lock, it can't restart that service.
-    if (!(error instanceof LockNotHeldError) || [...state.blocks.values()].includes('open')) throw error
-    if (!(await markJournalAbandoned(folder, state, reason))) throw error
-    const result = await addSettingsDriftAndRunningSteps(ctx, { run, outcome: { run: 'abandoned' }, state })
-    return { ...result, stoppedNodes: await startNodesOfRun(ctx, state) }
-  })
+  return continueRun(ctx, loadedRun, { ...flags, until: 'none' }, { kind: 'abandon', reason }).catch(
+    async (error: unknown) => {
+      const { run, folder, state } = loadedRun
+      // Give up if the run has left a service stopped: without the lock, it can't restart that service.
+      if (!(error instanceof LockNotHeldError) || [...state.blocks.values()].includes('open')) throw error
+      if (!(await markJournalAbandoned(folder, state, reason))) throw error
+      const result = await addSettingsDriftAndRunningSteps(ctx, { run, outcome: { run: 'abandoned' }, state })
+      return { ...result, stoppedNodes: await startNodesOfRun(ctx, state) }
+    },
+  )
 }
 
 async function continueRun(

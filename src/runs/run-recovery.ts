@@ -19,7 +19,7 @@ import { addKnownNeeds } from '../operations/recover/missing-flags.ts'
 import { planRecovery } from '../operations/recover/plan-recovery.ts'
 import { type ApplicationFlags, toApplicationChoices } from '../operations/restore/applications/options.ts'
 import { isBackupTrustRisk, loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
-import type { AcceptedRisk } from '../plan/types.ts'
+import type { Acceptance } from '../plan/types.ts'
 import { willPromptForConfirmation } from './confirm.ts'
 import type { PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
 import { showOrRunRestorePlan } from './run-restore.ts'
@@ -64,7 +64,7 @@ async function findBackup(
   baseCtx: ClusterContext,
   backupName: string,
   flags: RecoverFlags,
-  acceptedRisks: readonly AcceptedRisk[],
+  acceptedRisks: readonly Acceptance[],
 ) {
   const backupLocation = await findStoreThatHasBackup(baseCtx, backupName, flags.store)
   const store = backupLocation?.store ?? flags.store
@@ -77,7 +77,7 @@ async function planAndRunRecovery(
   backupName: string,
   flags: RecoverFlags,
   loadedClusterConfig: Awaited<ReturnType<typeof loadConfigWithPath>>,
-  acceptedRisks: readonly AcceptedRisk[],
+  acceptedRisks: readonly Acceptance[],
 ): ReturnType<typeof showOrRunPlan> {
   const identity = flags.identity === undefined ? undefined : resolve(flags.identity)
   const addressEdit = await changeMasterAddresses(loadedClusterConfig, flags['new-address'] ?? [])

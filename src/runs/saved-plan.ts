@@ -5,11 +5,13 @@ import { DcosctlError, errorMessage, hasErrorCode, OperationError, refusedError,
 import { readValidTextFile } from '../base/files/text-file.ts'
 import { type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
+import { dcosctlVersion } from '../base/version.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { limitZnodeDeletionsToSavedPlan, listPlanDifferences } from '../plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
-import { listDeviations } from '../plan/expected-plan.ts'
+import { describeUncompared, listDeviations, listUnapproved } from '../plan/expected-plan.ts'
 import { inferPlanCommandLineOptions } from '../plan/made-from.ts'
+import { addReportNote } from '../plan/notes.ts'
 import { listActionAndCheckNames, omitStepsNewerThanSavedPlan } from '../plan/older-plans.ts'
 import type { PlanCommandLineOptions } from '../plan/types.ts'
 import { applyRolloutSettings } from './rollout/settings.ts'
@@ -98,7 +100,7 @@ export async function readPlanFile(planFilePath: string, commandName?: string): 
 const saveNewPlanSuggestion = suggest`save a new plan, with this in place of --expect-plan and --confirm:  --plan --out FILE`
 
 /**
- * Returns the plan, with its deletions of znodes limited to those of the expected one. Nothing else is taken from the file.
+ * Returns the plan, with the limits of the expected one.
  * @throws DcosctlError USAGE if the file is no plan, and REFUSED if the plan goes beyond it
  */
 export async function holdToExpectedPlan(plan: DcosPlan, expectedPlanPath: string): Promise<DcosPlan> {
@@ -108,11 +110,21 @@ export async function holdToExpectedPlan(plan: DcosPlan, expectedPlanPath: strin
   const isReinstall = plan.runbook === 'reinstall-node'
   const prunedPlan = isReinstall ? omitStepsNewerThanSavedPlan(expectedPlan, plan, [['retire-iam-member']]) : plan
   const deviations = listDeviations(expectedPlan, prunedPlan)
-  if (deviations.length === 0) return limitZnodeDeletionsToSavedPlan(expectedPlan, prunedPlan)
+  if (deviations.length === 0) return applySavedLimits(expectedPlan, prunedPlan)
   throw refusedError(
     [`The plan differs from the one in ${expectedPlanPath}:`, ...formatDifferences(deviations)],
     saveNewPlanSuggestion,
   )
+}
+
+/** Takes the window, and the newest znode that may be deleted. Nothing else comes from the file. */
+function applySavedLimits(savedPlan: DcosPlan, freshPlan: DcosPlan): DcosPlan {
+  const plan = {
+    ...limitZnodeDeletionsToSavedPlan(savedPlan, freshPlan),
+    ...(savedPlan.until && { until: savedPlan.until }),
+  }
+  const note = describeUncompared(savedPlan, freshPlan)
+  return note === undefined ? plan : addReportNote(plan, note)
 }
 
 function assertSameCluster({ cluster: saved }: DcosPlan, cluster: DcosPlan['cluster'], suggestion: Suggestion): void {
@@ -133,6 +145,7 @@ const flagsAllowedWithPlanFile: ReadonlySet<string> = new Set([
   'confirm',
   'progress',
   'until',
+  'pause-after',
 ])
 
 /**
@@ -204,9 +217,14 @@ export async function replanAndCompare(
         : error
     })
     const prunedPlan = omitStepsNewerThanSavedPlan(savedPlan, unprunedPlan)
-    const freshPlan = planOptions.command === 'restore' ? prunedPlan : await applyRolloutSettings(ctx, prunedPlan)
-    const differences = listPlanDifferences(savedPlan, freshPlan)
-    if (differences.length === 0) return limitZnodeDeletionsToSavedPlan(savedPlan, freshPlan)
+    const { plannedStops } = savedPlan
+    const freshPlan = {
+      ...(planOptions.command === 'restore' ? prunedPlan : await applyRolloutSettings(ctx, prunedPlan)),
+      release: dcosctlVersion,
+      ...(plannedStops && { plannedStops }),
+    }
+    const differences = [...listPlanDifferences(savedPlan, freshPlan), ...listUnapproved(savedPlan, freshPlan)]
+    if (differences.length === 0) return applySavedLimits(savedPlan, freshPlan)
     if (fewestDifferences.length === 0 || differences.length < fewestDifferences.length) fewestDifferences = differences
   }
   throw refusedError(

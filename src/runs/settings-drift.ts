@@ -63,7 +63,7 @@ function hookSettings(plan: DcosPlan, { hooks }: ClusterFile): readonly Setting[
   const plannedHookNames: unknown[] = firstLaneParts.flatMap(part =>
     part.kind === 'step' && 'hook' in part.action ? part.action.hook : [],
   )
-  if (plan.hasCheckHook) plannedHookNames.push('check')
+  if (plan.hooks?.check) plannedHookNames.push('check')
   return (['beforeNode', 'afterNode', 'check'] as const)
     .filter(hookName => hooks?.[hookName] && firstLaneParts.length > 0 && !plannedHookNames.includes(hookName))
     .map(hookName => [`hooks.${hookName}`, 'nothing', 'a command'])

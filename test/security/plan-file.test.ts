@@ -5,6 +5,7 @@ import { setImmediate as immediately } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { buildRestoreSubtreePlan } from '../../runbooks/restore-subtree.ts'
 import { shellQuote } from '../../src/base/text/shell-quote.ts'
+import { dcosctlVersion } from '../../src/base/version.ts'
 import type { Host } from '../../src/clients/ssh/host.ts'
 import { invalidateRequestCache } from '../../src/cluster/discovery/request-cache.ts'
 import { replayRunEvents } from '../../src/engine/state.ts'
@@ -31,7 +32,8 @@ describe('an upgrade from a saved plan', () => {
   async function saved(change: (text: string) => string = text => text) {
     const fake = fakeContext({ store: createDirectoryStore(scratch()), agents: 1 })
     for (const name of ['m1', 'm2', 'm3', 'a1']) Object.assign(fake.node(name), { script: scriptText })
-    const plan = await planUpgrade(fake.ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }, 'ann')
+    const made = await planUpgrade(fake.ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }, 'ann')
+    const plan = { ...made, release: dcosctlVersion }
     const path = join(scratch(), 'plan.json')
     const text = JSON.stringify(plan)
     await writeFile(path, change(text))
@@ -82,7 +84,7 @@ describe('an upgrade from a saved plan', () => {
     const withoutSecondBackup = ({ stages }: DcosPlan) => stages.filter(({ id }) => id !== 'backup-2')
     const old = await saved(text => {
       const plan = parsePlan(JSON.parse(text))
-      return JSON.stringify({ ...plan, stages: withoutSecondBackup(plan) })
+      return JSON.stringify({ ...plan, release: undefined, stages: withoutSecondBackup(plan) })
     })
     expect(old.plan.stages.map(({ id }) => id)).toContain('backup-2')
 

@@ -30,6 +30,7 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hasDivergedMembers } from '../../plan/facts/member-comparison.ts'
 import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import { withExtent } from '../../plan/risks.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import { getBackupStrategyForClusterKind } from './backup-strategy.ts'
 
@@ -163,7 +164,8 @@ function quorumUnknownError({ errors }: Exclude<NoQuorum, 'none'>): DcosctlError
 
 function acceptOutage({ accept, reason }: BackupMethodFlags, operatorName: string): AcceptedRisk {
   const outageRiskName = 'single-master-outage'
-  if (accept?.includes(outageRiskName) && reason) return { what: outageRiskName, by: operatorName, reason }
+  if (accept?.includes(outageRiskName) && reason)
+    return withExtent({ what: outageRiskName, by: operatorName, reason }, { extent: 1 })
   throw refusedError(
     'There is only one master: while its ZooKeeper is stopped, the cluster has none.',
     suggest`take a backup without stopping anything:  dcosctl backup`,
@@ -188,7 +190,8 @@ async function acceptMissingLock(
     return []
   }
   const noLockRiskName = 'no-majority-lock'
-  if (accept?.includes(noLockRiskName) && reason) return [{ what: noLockRiskName, by: operatorName, reason }]
+  if (accept?.includes(noLockRiskName) && reason)
+    return [withExtent({ what: noLockRiskName, by: operatorName, reason }, { extent: 'unknown' })]
   throw refusedError(
     `No ZooKeeper server that answers has a quorum, and ${reached.length} of ${masterCount} ${getMasterOrMemberNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
     `make sure that you can reach another ${getMasterOrMemberNoun(ctx)} by SSH`,

@@ -95,7 +95,7 @@ export async function prepareTrialRestoreOnMaster(
     for (const file of files.names)
       await uploadInChunks([{ ...uploadTarget, path: `${folder}/${file}` }], fileOf(join(files.folder, file), onUpload))
   } catch (error) {
-    await tearDownDrill()
+    await tearDownDrill().catch(() => {}) // The timer on the node cleans up too.
     throw error
   }
   return {

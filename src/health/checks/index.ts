@@ -61,6 +61,3 @@ const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
 
 export const getHealthChecksForClusterKind = (clusterKind: HasClusterKind['kind']): readonly HealthCheck[] =>
   keepItemsSupportedByCluster({ kind: clusterKind }, allHealthChecks)
-
-/** The checks of a DC/OS cluster. */
-export const dcosHealthChecks = getHealthChecksForClusterKind('dcos')

@@ -20,7 +20,9 @@ import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../../plan/facts/facts.ts'
-import { comparedLossNote, lossNote, type Note, wayBackNote, znodeDeletionLoss } from '../../plan/notes.ts'
+import { znodeDeletionLoss } from '../../plan/losses.ts'
+import { lossNote, type Note, wayBackNote } from '../../plan/notes.ts'
+import { withExtent } from '../../plan/risks.ts'
 import { type DiscoveredFrameworks, discoverFrameworks } from './discover-frameworks.ts'
 import { formatServiceZnodeSummary, formatVolumeCountAndSize, hasReservationsOrZnodes } from './list-text.ts'
 import type { FrameworkSummary } from './summarize-frameworks.ts'
@@ -42,7 +44,15 @@ export async function planFrameworkCleanup(
     cluster: { name: clusterIdentity.name, id: clusterIdentity.id },
     masters: listMasterNames(ctx),
     notes: buildNotes(framework, discoveredFrameworks),
-    accepted: givenReason === undefined ? [] : [{ what: 'framework-removed', by: whoami().user, reason: givenReason }],
+    accepted:
+      givenReason === undefined
+        ? []
+        : [
+            withExtent(
+              { what: 'framework-removed', by: whoami().user, reason: givenReason },
+              { extent: [framework.name] },
+            ),
+          ],
     timing: getGateTimeouts(ctx.file).cluster,
   })
   return framework.znodes ? addSigningKeyNoteToPlan(ctx, cleanupPlan) : cleanupPlan
@@ -136,7 +146,7 @@ function buildNotes(
       lossNote(`The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`),
     ...(znodes
       ? [
-          comparedLossNote(`${znodes.path} is deleted.`, [znodeDeletionLoss(znodes.znodes, znodes.newestCzxid)]),
+          lossNote(`${znodes.path} is deleted.`, [znodeDeletionLoss(znodes.znodes, znodes.newestCzxid)]),
           wayBackNote(`The backup that is taken first contains its znodes (${formatServiceZnodeSummary(znodes)}).`),
           wayBackNote(`To get them back:  dcosctl restore BACKUP --only ${shellQuoteIfNeeded(`path:${znodes.path}`)}`),
         ]

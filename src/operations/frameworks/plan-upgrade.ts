@@ -23,6 +23,7 @@ import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import { createCosmosClient, fetchPackageRelease, type PackageRelease } from '../../cluster/discovery/cosmos.ts'
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { withExtent } from '../../plan/risks.ts'
 import { fetchLiveMarathonState } from '../apps/app-sources.ts'
 import { predictMarathonRejections } from '../apps/deploy/compare.ts'
 import { formatPackageNameAndVersion, renderAppFromPackage } from '../apps/deploy/load-definition.ts'
@@ -93,7 +94,14 @@ export async function planPackageUpgrade(
     canGoBack: isVersionListedOrWildcard(targetRelease.downgradesTo, version),
     hasPlans: { before: hasSdkPlans(liveApp), after: hasSdkPlans(definition) },
     extraNotes: predictMarathonRejections([{ kind: 'app', id: appId, definition, dependsOn: [] }], apps, settings),
-    accepted: acceptReason ? [{ what: 'undocumented-path', by: whoami().user, reason: acceptReason }] : [],
+    accepted: acceptReason
+      ? [
+          withExtent(
+            { what: 'undocumented-path', by: whoami().user, reason: acceptReason },
+            { extent: [`${version} to ${targetRelease.version}`] },
+          ),
+        ]
+      : [],
     backupOptions: await planBackupBeforeFrameworkChange(ctx, facts),
     timeouts: getGateTimeouts(ctx.file),
     timeoutSeconds,

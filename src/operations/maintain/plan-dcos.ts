@@ -26,6 +26,7 @@ import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { describeTaskTotals } from '../../plan/facts/task-totals.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { addNotes, changeNote, lossNote, stopNote } from '../../plan/notes.ts'
+import { riskNote } from '../../plan/risks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { assertAllRegistered, withVersions } from '../nodes/plan-restart.ts'
 import { createRiskAcceptanceChecker, getOpenRisks } from '../upgrade/risks.ts'
@@ -105,6 +106,7 @@ export async function planDcosMaintenance(
   const accept = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
   const risks = [...Map.groupBy(outages, ({ risk }) => risk)].map(([riskName, riskOutages]) => ({
     name: riskName,
+    extent: riskOutages.map(({ name }) => name),
     description: `${formatShortList(
       riskOutages.map(({ description }) => description),
       '. ',
@@ -113,6 +115,7 @@ export async function planDcosMaintenance(
   if (chosenMasters.length > 0 && allMasterNames.length === 1)
     risks.push({
       name: 'single-master-outage',
+      extent: [...chosenMasters],
       description: 'There is only one master: meanwhile, the cluster has none.',
     })
   const openRisks = isOnlyShown(flags) ? risks.filter(({ name }) => !flags.accept?.includes(name)) : []
@@ -139,7 +142,7 @@ export async function planDcosMaintenance(
     },
     notes: [
       ...openRisks.map(({ name }) => lossNote(`This needs --accept ${name}.`)),
-      ...outages.map(({ description }) => lossNote(`${description}.`)),
+      ...outages.map(({ description }) => riskNote({ description: `${description}.` })),
       ...[...totals].flatMap(([name, text]) =>
         outages.some(outage => outage.name === name) ? [] : stopNote(`${text}.`),
       ),
@@ -150,7 +153,9 @@ export async function planDcosMaintenance(
           isApp && countByAgentId.size > 1 && [...countByAgentId.keys()].some(id => nodeById.has(id)),
       )
       .map(({ name }) => name),
-    accepted: risks.filter(risk => !openRisks.includes(risk)).map(({ name, description }) => accept(name, description)),
+    accepted: risks
+      .filter(risk => !openRisks.includes(risk))
+      .map(({ name, extent, description }) => accept(name, extent, description)),
     backup: chosenMasters.length > 0 ? await planBackup(ctx) : [],
     agentLimits: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
     timeouts: getGateTimeouts(file),

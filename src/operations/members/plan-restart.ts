@@ -52,7 +52,7 @@ export async function getRolloutOptions(
     // A server that has written nothing reports 0 or -1.
     standaloneZxid: standaloneState && standaloneState.zxid > 0n ? formatHex(standaloneState.zxid) : undefined,
     timeouts: getGateTimeouts(ctx.file),
-    accepted: quorumCriticalNodes.length > 0 ? [acceptRisk(outageRisk, outageWarning)] : [],
+    accepted: quorumCriticalNodes.length > 0 ? [acceptRisk(outageRisk, quorumCriticalNodes, outageWarning)] : [],
   }
 }
 
@@ -86,7 +86,9 @@ export async function describeInstallCommand(
   const allServerTraits = await Promise.all(nodes.map(node => readServerTraits(ctx, node)))
   const dependentUnits = [...new Set(allServerTraits.flatMap(traits => Object.keys(traits?.dependents ?? {})))]
   return omitFalse<Note>(
-    ...checkedNodes.flatMap(node => describeAnonymousVolumes(node, ctx.setupAtLogin?.get(node)) ?? []).map(lossNote),
+    ...checkedNodes
+      .flatMap(node => describeAnonymousVolumes(node, ctx.setupAtLogin?.get(node)) ?? [])
+      .map(text => lossNote(text)),
     wayBackNote(
       hasContainers(ctx.file)
         ? "The trial has today's image. The one that your command brings was not tried, and dcosctl can't roll it back."

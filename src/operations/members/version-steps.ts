@@ -33,7 +33,7 @@ export function checkVersionStep(from: string, to: string, acceptRisk: RiskAccep
       suggest`to undo an upgrade from an archive:  dcosctl run rollback`,
     )
   const dataLossBugText = describeNewDataLossBug(from, to)
-  const bugRisks = dataLossBugText ? [acceptRisk(knownBugRisk, `ZooKeeper ${dataLossBugText}.`)] : []
+  const bugRisks = dataLossBugText ? [acceptRisk(knownBugRisk, [to], `ZooKeeper ${dataLossBugText}.`)] : []
   if (isDocumented(from, to)) return bugRisks
   const viaVersions: string[] = []
   for (let nextStopVersion: string | undefined = from; nextStopVersion && !isDocumented(nextStopVersion, to); ) {
@@ -44,7 +44,15 @@ export function checkVersionStep(from: string, to: string, acceptRisk: RiskAccep
     if (nextStopVersion) viaVersions.push(nextStopVersion)
   }
   const suggestions = omitFalse(viaVersions.length > 0 && `upgrade to ${viaVersions.join(', then to ')} first`)
-  return [...bugRisks, acceptRisk('undocumented-path', `${from} to ${to} is not a documented upgrade.`, ...suggestions)]
+  return [
+    ...bugRisks,
+    acceptRisk(
+      'undocumented-path',
+      [`${from} to ${to}`],
+      `${from} to ${to} is not a documented upgrade.`,
+      ...suggestions,
+    ),
+  ]
 }
 
 /** What decides which settings a running server needs for another version. */

@@ -7,7 +7,7 @@ import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import type { MesosTask } from '../../clients/mesos/tasks.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
-import type { Loss } from '../../plan/notes.ts'
+import type { Loss } from '../../plan/losses.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 /** The effect of a drain on one app, one pod, or all tasks of another framework. */

@@ -19,7 +19,8 @@ import {
 } from '../../cluster/discovery/unreachable-agents.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
-import { lossNote, wayBackNote } from '../../plan/notes.ts'
+import { wayBackNote } from '../../plan/notes.ts'
+import { riskNote, withExtent } from '../../plan/risks.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import type { AcceptRiskFlagValues } from '../upgrade/risks.ts'
@@ -56,7 +57,9 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
     notes: [
       `${agentToForget.description}.`,
       verdict.kind === 'unclear'
-        ? lossNote(`Nobody can tell whether it still runs tasks: ${verdict.why}. If it comes back, Mesos kills them.`)
+        ? riskNote({
+            description: `Nobody can tell whether it still runs tasks: ${verdict.why}. If it comes back, Mesos kills them.`,
+          })
         : 'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
       wayBackNote("You can't undo this."),
     ],
@@ -111,7 +114,8 @@ function requireAcceptance(
   unclearReason: string,
   { accept, reason }: ForgetAgentFlags,
 ): AcceptedRisk {
-  if (accept?.includes(mayReturn) && reason) return { what: mayReturn, by: whoami().user, reason }
+  if (accept?.includes(mayReturn) && reason)
+    return withExtent({ what: mayReturn, by: whoami().user, reason }, { extent: [agent.id] })
   const unknownHostNote = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
   throw refusedError(
     `${agent.description}. It may still run tasks: ${unclearReason}${unknownHostNote}. If it comes back after this, Mesos kills them.`,

@@ -24,6 +24,7 @@ import { describeLockHolder, findLockHolder } from '../../cluster/lock/lock-hold
 import { readLockFromFirstServingMember } from '../../cluster/lock/session.ts'
 import type { NodeService } from '../../plan/actions/node.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { withExtent } from '../../plan/risks.ts'
 import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
 import { addSkippedAgentsNote } from '../upgrade/skipped-agents.ts'
 import { planTaskLoss, type TaskLossFlags } from '../upgrade/task-loss.ts'
@@ -138,7 +139,8 @@ function requireOutageAcceptance(
   { accept, reason: operatorReason }: NodeRestartFlags & { readonly reason: string },
   operatorName: string,
 ): AcceptedRisk {
-  if (accept?.includes(outage)) return { what: outage, by: operatorName, reason: operatorReason }
+  if (accept?.includes(outage))
+    return withExtent({ what: outage, by: operatorName, reason: operatorReason }, { extent: 1 })
   throw refusedError(
     'There is only one master: while it restarts, the cluster has no ZooKeeper, no Mesos leader and no Marathon.',
     suggest`accept the outage:  --accept ${outage}`,

@@ -3,7 +3,7 @@
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
-import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
+import { type Acceptance, isAccepted } from '../../plan/types.ts'
 import { applicationRiskNames } from '../restore/applications/index.ts'
 
 /** Use the backup, although masters have newer data. */
@@ -42,7 +42,7 @@ export const isRecoveryRisk = (riskName: string): boolean =>
   recoveryRisks.includes(riskName) || riskName.startsWith(clusterIdPrefix)
 
 /** Lets dcosctl log in to the empty masters and other cluster ids that the operator has accepted. */
-export function allowAcceptedMachines(ctx: ClusterContext, acceptances: readonly AcceptedRisk[]): void {
+export function allowAcceptedMachines(ctx: ClusterContext, acceptances: readonly Acceptance[]): void {
   if (isAccepted(acceptances, emptyMachineAcceptFlagValue))
     for (const masterName of listMasterNames(ctx)) ctx.mayBeEmpty?.add(masterName)
   for (const { what: riskName } of acceptances)

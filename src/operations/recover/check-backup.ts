@@ -3,7 +3,8 @@
 import { refusedError } from '../../base/errors.ts'
 import { shell, suggest, toFlags } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
+import { withExtent } from '../../plan/risks.ts'
+import { type Acceptance, type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import { formatDamagedObject } from '../../store/assessment.ts'
 import type { ObjectContent } from '../../store/content.ts'
 import type { Manifest } from '../../store/manifest.ts'
@@ -17,7 +18,8 @@ import { damagedBackupRisk } from './acceptances.ts'
 const requiredKinds: readonly ObjectContent['kind'][] = ['zookeeper-files', 'replicated-logs', 'node-files']
 const optionalKinds: readonly ObjectContent['kind'][] = ['etcd', 'iam-database', 'mesos-state']
 
-interface CheckOptions extends Pick<RestoreOptions, 'identity' | 'accepted'> {
+interface CheckOptions extends Pick<RestoreOptions, 'identity'> {
+  readonly accepted: readonly Acceptance[]
   readonly store: string | undefined
 }
 
@@ -64,6 +66,8 @@ export async function checkBackupForRecovery(
       ...(damageFindings.length > 0 ? [`${damageSummaryText} The recovery does without that.`] : []),
       ...(await checkBackupRestorable(ctx, restoreRequest, manifest)),
     ],
-    accepted: accepted.filter(({ what }) => what === damagedBackupRisk && damageFindings.length > 0),
+    accepted: accepted
+      .filter(({ what }) => what === damagedBackupRisk && damageFindings.length > 0)
+      .map(one => withExtent(one, { extent: damageFindings.map(({ object }) => object) })),
   }
 }

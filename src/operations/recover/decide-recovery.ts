@@ -12,9 +12,9 @@ import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { RestoredDataKind, ZnodeEdits } from '../../plan/actions/restore.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { omitFalse } from '../../plan/builders.ts'
-import { type AcceptedRisk, isAccepted, type NodeName } from '../../plan/types.ts'
+import type { Risk } from '../../plan/risks.ts'
+import { type Acceptance, isAccepted, type NodeName } from '../../plan/types.ts'
 import { sha256Hex } from '../../store/bytes.ts'
-import type { Risk } from '../restore/risks.ts'
 import { supportsContainerZnodes } from '../restore/subtree/changes.ts'
 import { loseDamagedDataRisk, loseNewerDataRisk, loseNewerUsersRisk } from './acceptances.ts'
 import type { BackedUpMaster, BackupData } from './backup-data.ts'
@@ -30,7 +30,7 @@ export interface RecoveryFacts {
   readonly masters: readonly SurveyedMaster[]
   /** The masters' addresses in the cluster file. */
   readonly addresses: readonly string[]
-  readonly accepted: readonly AcceptedRisk[]
+  readonly accepted: readonly Acceptance[]
 }
 
 export interface DataSources {
@@ -97,14 +97,16 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
       logs: fromBackup,
       etcd: fromBackup,
       goesBack: true,
-      risks: [{ name: loseNewerDataRisk, description: riskDescription }],
+      risks: [{ name: loseNewerDataRisk, description: riskDescription, extent: 'unknown' }],
     }
   }
   const labelByKind = { zookeeper: 'ZooKeeper', logs: 'Mesos', etcd: 'etcd' } as const
   const damagedDataRisks = (['zookeeper', 'logs', 'etcd'] as const).flatMap(dataKind => {
     const { origin, unreadable } = choiceByKind[dataKind]
     const riskText = `The data of ${labelByKind[dataKind]} may be newer than the backup's, but can't be used on ${unreadable}.`
-    return origin === 'backup' && unreadable !== undefined ? [{ name: loseDamagedDataRisk, description: riskText }] : []
+    return origin === 'backup' && unreadable !== undefined
+      ? [{ name: loseDamagedDataRisk, description: riskText, extent: [dataKind] }]
+      : []
   })
   return { ...choiceByKind, goesBack: false, risks: damagedDataRisks }
 }
@@ -113,7 +115,9 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
 export function findUsersRisk(facts: RecoveryFacts): readonly Risk[] {
   const nodesWithIamFiles = listOwnMasters(facts).flatMap(({ node, hasIamFiles }) => (hasIamFiles ? [node] : []))
   const riskDescription = `The IAM database on ${formatFullList(nodesWithIamFiles)} can be read only while CockroachDB runs on most masters. It is moved aside, and changes to users since ${facts.backup.startedAt} are lost.`
-  return nodesWithIamFiles.length > 0 ? [{ name: loseNewerUsersRisk, description: riskDescription }] : []
+  return nodesWithIamFiles.length > 0
+    ? [{ name: loseNewerUsersRisk, description: riskDescription, extent: 'unknown' }]
+    : []
 }
 
 /** Returns the masters that lack this version, or these packages. */

@@ -7,9 +7,10 @@ import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { getUntrustedHostKey, NodeError, showHostKeysCommand } from '../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { EmptyMasterError, OtherClusterIdError } from '../../cluster/context/dcos-kind.ts'
-import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
+import type { Risk } from '../../plan/risks.ts'
+import type { Acceptance, NodeName } from '../../plan/types.ts'
 import { type TrustNodeResult, trustNodeHostKey } from '../nodes/trust-node.ts'
-import { type Risk, requireAccepted } from '../restore/risks.ts'
+import { requireAccepted } from '../restore/risks.ts'
 import { getClusterIdRisk } from './acceptances.ts'
 
 interface FailedLogin {
@@ -60,7 +61,7 @@ const newHostKeysError = (newKeyNodes: readonly NodeName[], ...extraSuggestions:
  * Logs in to every master, and names all that the operator has to accept first.
  * @throws DcosctlError REFUSED
  */
-export async function requireAllMasters(ctx: ClusterContext, acceptances: readonly AcceptedRisk[]): Promise<void> {
+export async function requireAllMasters(ctx: ClusterContext, acceptances: readonly Acceptance[]): Promise<void> {
   const failedLogins = await listFailedLogins(ctx)
   const newKeyNodes = failedLogins.filter(hasNewHostKey).map(({ node }) => node)
   if (newKeyNodes.length > 0)
@@ -105,12 +106,20 @@ export function listIdentityRisks(masterIdentities: readonly MasterIdentity[], o
   const risks: Risk[] = []
   if (emptyMasters.length > 0) {
     const emptyMachineRiskText = `${formatNodesHave(emptyMasters)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`
-    risks.push({ name: emptyMachineAcceptFlagValue, description: emptyMachineRiskText })
+    risks.push({
+      name: emptyMachineAcceptFlagValue,
+      description: emptyMachineRiskText,
+      extent: emptyMasters.map(({ node }) => node),
+    })
   }
   for (const [otherClusterId, masterGroup] of Map.groupBy(masterIdentities, ({ otherClusterId }) => otherClusterId)) {
     if (otherClusterId === undefined) continue
     const otherClusterRiskText = `${formatNodesHave(masterGroup)} the cluster id ${otherClusterId}, not ${ownClusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`
-    risks.push({ name: getClusterIdRisk(otherClusterId), description: otherClusterRiskText })
+    risks.push({
+      name: getClusterIdRisk(otherClusterId),
+      description: otherClusterRiskText,
+      extent: masterGroup.map(({ node }) => node),
+    })
   }
   return risks
 }

@@ -7,10 +7,9 @@ import { isOlderMesosVersion } from '../../clients/mesos/master.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { type AgentOutOfService, isSameAgent } from '../../formats/replicated-log/out-of-service.ts'
 import { omitFalse } from '../../plan/builders.ts'
-import { taskLossRisk } from '../../plan/facts/tasks.ts'
-import { lossNote, type Note } from '../../plan/notes.ts'
+import type { Note } from '../../plan/notes.ts'
+import { type Risk, riskNote } from '../../plan/risks.ts'
 import { describeAgentsOutOfService } from '../restore/replicated-log/preview.ts'
-import type { Risk } from '../restore/risks.ts'
 import { endNewerTasksRisk } from './acceptances.ts'
 import { getInstanceUuid, type ZookeeperTreeSummary } from './describe-data.ts'
 import type { AgentTask, SurveyedAgent, SurveyedMaster } from './survey.ts'
@@ -99,7 +98,7 @@ export function judgeTasks(
     const agentIdentity = { hostname: address, id: 'id' in agentAnswer ? agentAnswer.id : undefined }
     return outOfService.find(outOfServiceAgent => isSameAgent(agentIdentity, outOfServiceAgent))?.reason
   })
-  const outOfServiceNotes = [...agentsByCause].flatMap(([outOfServiceReason, agentGroup]) => {
+  const outOfServiceRisks = [...agentsByCause].flatMap(([outOfServiceReason, agentGroup]) => {
     const agentNames = agentGroup.map(({ node }) => node)
     return outOfServiceReason ? [describeAgentsOutOfService(outOfServiceReason, agentNames)] : []
   })
@@ -111,22 +110,27 @@ export function judgeTasks(
   const unrecordedTasks = tasks.filter(task => !isTaskKnown(task))
   const unqueriedAgentNames = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
   const frameworkNamesText = formatFullList([...new Set(unrecordedTasks.map(({ framework }) => framework.name))])
-  const newerTaskLossNotes = omitFalse(
-    unrecordedTasks.length > 0 &&
-      `The recovered data does not know ${formatCount(unrecordedTasks.length, 'task')} of ${frameworkNamesText}: ${formatShortList(unrecordedTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
+  const newerTaskRisks = omitFalse<Risk>(
+    unrecordedTasks.length > 0 && {
+      name: endNewerTasksRisk,
+      extent: unrecordedTasks.map(({ id }) => id),
+      description: `The recovered data does not know ${formatCount(unrecordedTasks.length, 'task')} of ${frameworkNamesText}: ${formatShortList(unrecordedTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
+    },
     unqueriedAgentNames.length > 0 &&
-      backupTaskIds !== undefined &&
-      `${formatShortList(unqueriedAgentNames)} can't be asked. Tasks that have started there since the backup may be ended.`,
+      backupTaskIds !== undefined && {
+        name: endNewerTasksRisk,
+        extent: unqueriedAgentNames,
+        scope: 'on silent agents',
+        description: `${formatShortList(unqueriedAgentNames)} can't be asked. Tasks that have started there since the backup may be ended.`,
+      },
   )
+  const risks = [...outOfServiceRisks, ...newerTaskRisks]
   return {
     keptInstanceCount: new Set(keptTasks.filter(isOfMarathon).map(({ id }) => getInstanceUuid(id))).size,
     summaryNotes: [
       `Tasks that keep running: ${keptTasks.length}. Marathon replaces any of its tasks that ended during the outage.`,
-      ...[...outOfServiceNotes, ...newerTaskLossNotes].map(lossNote),
+      ...risks.map(riskNote),
     ],
-    risks: [
-      ...outOfServiceNotes.map(outOfServiceNote => ({ name: taskLossRisk, description: outOfServiceNote })),
-      ...newerTaskLossNotes.map(taskLossNote => ({ name: endNewerTasksRisk, description: taskLossNote })),
-    ],
+    risks,
   }
 }

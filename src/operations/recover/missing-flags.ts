@@ -3,20 +3,21 @@
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { missingAgeKeyError } from '../../backup/read/pinned-object.ts'
 import { DcosctlError, type MissingFlag, mergeRefusals } from '../../base/errors.ts'
-import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
+import type { Risk } from '../../plan/risks.ts'
+import { type Acceptance, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { type Risk, risksNotAcceptedError } from '../restore/risks.ts'
+import { risksNotAcceptedError } from '../restore/risks.ts'
 
 export interface KnownNeeds {
   /** Undefined if it can't be read, which a later refusal explains. */
   readonly backup: Pick<Manifest, 'backup' | 'encryption'> | undefined
   readonly hasAgeKey: boolean
-  readonly accepted: readonly AcceptedRisk[]
+  readonly accepted: readonly Acceptance[]
   /** The value for `--confirm`, if there will be no terminal to ask on. */
   readonly confirmWith: string | undefined
 }
 
-const newMachineRisk: Risk = {
+const newMachineRisk: Omit<Risk, 'extent'> = {
   name: emptyMachineAcceptFlagValue,
   description: 'A new machine has no cluster id: only its host key and its address show that it is the right one.',
 }

@@ -1,9 +1,10 @@
 // Says what a recovery at new addresses risks, and what the operator has to do for it. Pure.
+
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { masterListFile } from '../../cluster/dcos/master-files.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
-import type { Risk } from '../restore/risks.ts'
+import type { Risk } from '../../plan/risks.ts'
 import { newMasterListRisk, oldMastersGoneRisk } from './acceptances.ts'
 import type { SurveyedAgent } from './survey.ts'
 
@@ -24,6 +25,7 @@ export function assessAddressChange(
   if (oldAddresses.length === 0) return { risks: [], notes: [] }
   const oldMastersRisk = {
     name: oldMastersGoneRisk,
+    extent: oldAddresses,
     description: `No master answers at ${formatFullList(oldAddresses)}. Those machines must never start again: two sets of masters would command the same agents.`,
   }
   if (!hasStaticList) {
@@ -40,10 +42,15 @@ export function assessAddressChange(
       oldMastersRisk,
       {
         name: newMasterListRisk,
+        extent: current,
         description: `The agents that the backup or the cluster file names get the new master_list; any other loses its tasks. DC/OS' vendor does not support changing that list, and dcosctl's tests have only a simulated ${dcosUnits.dns}.`,
       },
-      ...(unreachedAgentNames.length > 0 ? [{ name: taskLossRisk, description: unreachedAgentsText }] : []),
-      ...(idsWithoutAddress.length > 0 ? [{ name: taskLossRisk, description: addresslessAgentsText }] : []),
+      ...(unreachedAgentNames.length > 0
+        ? [{ name: taskLossRisk, description: unreachedAgentsText, extent: unreachedAgentNames }]
+        : []),
+      ...(idsWithoutAddress.length > 0
+        ? [{ name: taskLossRisk, description: addresslessAgentsText, extent: idsWithoutAddress }]
+        : []),
     ],
     notes: [
       `Add agents that are newer than the backup under \`nodes\` in the cluster file first. To bring an agent back later, write ${JSON.stringify(current)} into its ${masterListFile}.`,

@@ -11,15 +11,15 @@ import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
-import { lossNote } from '../../plan/notes.ts'
-import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
+import { type Risk, riskNote } from '../../plan/risks.ts'
+import { type Acceptance, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { askAndAssessApplications } from '../restore/applications/ask-servers.ts'
 import { addApplicationNotes } from '../restore/applications/assess.ts'
 import { type ApplicationChoices, loadApplicationOptions } from '../restore/applications/options.ts'
 import { calicoForgetsAddressesNote } from '../restore/etcd/plan-etcd.ts'
 import { iamAnswersCheck } from '../restore/iam/checks.ts'
-import { type Risk, requireAccepted } from '../restore/risks.ts'
+import { requireAccepted } from '../restore/risks.ts'
 import { endNewerTasksRisk, getClusterIdRisk, loseNewerDataRisk } from './acceptances.ts'
 import { type BackupAccess, readBackedUpMasters, readBackupData } from './backup-data.ts'
 import { requireNewCertificates } from './certificates.ts'
@@ -47,7 +47,7 @@ export interface RecoveryRequest extends BackupAccess {
   readonly oldAddresses?: readonly string[] | undefined
   readonly applicationChoices?: ApplicationChoices
   /** `allowAcceptedMachines` must have been called with them. */
-  readonly accepted: readonly AcceptedRisk[]
+  readonly accepted: readonly Acceptance[]
 }
 
 /**
@@ -130,7 +130,16 @@ export async function planRecovery(
     ...ipChange.risks,
     ...dataLossRisks,
     ...taskVerdict.risks,
-    ...(mayEndTasks ? [{ name: endNewerTasksRisk, description: '' }] : []),
+    ...(mayEndTasks
+      ? [
+          {
+            name: endNewerTasksRisk,
+            description: '',
+            extent: 'unknown' as const,
+            scope: 'on agents that are not known',
+          },
+        ]
+      : []),
   ]
   const [acceptances, appAssessment] = await bothOrRefuseOnce(
     async () => requireAccepted(risks, accepted),
@@ -152,8 +161,8 @@ export async function planRecovery(
     title: `Recover ${cluster.name} from ${manifest.backup}`,
     summaryNotes: [
       ...describeDataSources(facts, dataSources, keepsIam),
-      ...ipChange.risks.map(({ name, description }) => (name === taskLossRisk ? lossNote(description) : description)),
-      ...dataLossRisks.map(({ description }) => lossNote(description)),
+      ...ipChange.risks.map(risk => (risk.name === taskLossRisk ? riskNote(risk) : risk.description)),
+      ...dataLossRisks.map(riskNote),
       ...taskVerdict.summaryNotes,
     ],
     notes: [
@@ -206,7 +215,12 @@ function listOtherClusterIds(masters: readonly SurveyedMaster[], agents: readonl
   ])
   const agentIdRisks = [...new Set(agents.flatMap(({ installation }) => installation?.clusterId ?? []))]
     .filter(agentClusterId => agentClusterId !== ownId)
-    .map(otherId => ({ name: getClusterIdRisk(otherId), description: `Agents have the cluster id ${otherId}.` }))
+    .map(otherId => ({
+      name: getClusterIdRisk(otherId),
+      description: `Agents have the cluster id ${otherId}.`,
+      extent: 'unknown' as const,
+      scope: 'on agents',
+    }))
   return { masters: masterIdentities, ofAgents: agentIdRisks }
 }
 

@@ -2,6 +2,7 @@
 
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
+import { type Extent, type Loss, toLoss } from '../../plan/losses.ts'
 import { changeNote, lossNote, type Note } from '../../plan/notes.ts'
 
 export interface NamedDifferences {
@@ -34,13 +35,16 @@ const shorten = (name: string): string => (name.length > maxNameChars ? `${name.
 /** Lists the first few names, each made printable and cut to a bounded length. */
 export const formatNames = (names: readonly string[]): string => toPrintableLine(formatShortList(names.map(shorten)))
 
+export const toNamedLoss = (noun: string, extent: Extent): Loss => toLoss(`the loss of changes to ${noun}s`, extent)
+
 /** Returns one sentence for each kind of difference, such as `Lost: 2 keys (/a, /b).` */
 export function describeNamedDifferences({ added, lost, changed }: NamedDifferences, noun: string): readonly Note[] {
   const describeGroup = (differenceLabel: string, names: readonly string[]) =>
     names.length > 0 ? [`${differenceLabel}: ${formatCount(names.length, noun)} (${formatNames(names)}).`] : []
   const notes = [
     ...describeGroup('Added', added).map(changeNote),
-    ...[...describeGroup('Lost', lost), ...describeGroup('Changed back', changed)].map(lossNote),
+    ...describeGroup('Lost', lost).map(text => lossNote(text, [toNamedLoss(noun, lost)])),
+    ...describeGroup('Changed back', changed).map(text => lossNote(text, [toNamedLoss(noun, changed)])),
   ]
   return notes.length > 0 ? notes : [changeNote(`The ${noun}s are the same as now.`)]
 }

@@ -5,7 +5,7 @@ import { parseIsoTime } from '../../base/text/iso-time.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { AcceptedRisk, RestoreMode } from '../../plan/types.ts'
+import type { Acceptance, AcceptedRisk, RestoreMode } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import type { ApplicationChoices } from './applications/options.ts'
 
@@ -37,7 +37,7 @@ export interface RestoreOptions {
   /** The acceptances of the risks that the backup has. */
   readonly accepted: readonly AcceptedRisk[]
   /** All that the operator has accepted. */
-  readonly acceptedRisks?: readonly AcceptedRisk[]
+  readonly acceptedRisks?: readonly Acceptance[]
   readonly forApplications?: ApplicationChoices
 }
 

@@ -8,17 +8,18 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForOtherCluster } from '../../cluster/context/stores.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
+import type { Risk } from '../../plan/risks.ts'
 import { isBackupId, manifestFileName } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
 import type { RestoreOptions } from './options.ts'
-import type { Risk } from './risks.ts'
 import { getRestoreStrategyForClusterKind } from './zookeeper/strategy.ts'
 
 export const otherClusterRisk = 'other-cluster'
 
 export const describeOtherClusterRisk = (otherClusterName: string, ownClusterName: string): Risk => ({
   name: otherClusterRisk,
+  extent: [otherClusterName],
   description: `${ownClusterName} gets data of ${otherClusterName}, with the passwords and addresses in it. Applications that read them may connect to the servers of ${otherClusterName}.`,
 })
 

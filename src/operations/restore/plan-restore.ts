@@ -12,7 +12,8 @@ import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import { getContextForOtherCluster, getContextForStore, listCopyStoreNames } from '../../cluster/context/stores.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { formatManualRebuild } from '../../plan/facts/member-comparison.ts'
-import type { AcceptedRisk, RestoreMode } from '../../plan/types.ts'
+import { withExtent } from '../../plan/risks.ts'
+import type { Acceptance, RestoreMode } from '../../plan/types.ts'
 import { clusterFeatureByRestoreKind } from '../../store/restorable.ts'
 import { type RestoreRequest, toRestoreAttempt } from './alternatives.ts'
 import { type ApplicationFlags, rejectApplicationChoices, toApplicationChoices } from './applications/options.ts'
@@ -111,7 +112,7 @@ export async function planRestore(
 export async function planRestoreFromRequest(
   baseCtx: ClusterContext,
   from: RestoreRequest,
-  acceptedRisks: readonly AcceptedRisk[],
+  acceptedRisks: readonly Acceptance[],
 ): Promise<DcosPlan> {
   const ctx = getContextForStore(baseCtx, from.store)
   const scope = parseOnlyFlag(from.only)
@@ -133,7 +134,8 @@ export async function planRestoreFromRequest(
     node: rebuildNode,
     identity: from.identity ?? undefined,
     otherCluster,
-    accepted: acceptedRisks,
+    // Unless a planner finds out more.
+    accepted: acceptedRisks.map(acceptance => withExtent(acceptance, { extent: 'unknown' })),
   }
   if ((scope.kind !== 'zookeeper' && scope.kind !== 'path') || rebuildNode !== undefined) rejectApplicationChoices(from)
   const rebuildPlan = await planRebuildFromOtherMasters(ctx, from.backup, options)

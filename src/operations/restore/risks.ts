@@ -2,26 +2,23 @@
 
 import { type DcosctlError, refusedError } from '../../base/errors.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
-import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
-
-export interface Risk {
-  /** The `--accept` value. */
-  readonly name: string
-  /** The sentence that explains the risk. */
-  readonly description: string
-}
+import { matchAcceptances, type Risk } from '../../plan/risks.ts'
+import { type Acceptance, type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 
 /**
  * Returns the acceptances of these risks, for the plan.
  * @throws DcosctlError REFUSED with all risks that are not accepted yet
  */
-export function requireAccepted(risks: readonly Risk[], acceptances: readonly AcceptedRisk[]): readonly AcceptedRisk[] {
+export function requireAccepted(risks: readonly Risk[], acceptances: readonly Acceptance[]): readonly AcceptedRisk[] {
   const unacceptedRisks = risks.filter(({ name }) => !isAccepted(acceptances, name))
-  if (unacceptedRisks.length === 0) return acceptances.filter(({ what }) => risks.some(({ name }) => name === what))
+  if (unacceptedRisks.length === 0) return matchAcceptances(risks, acceptances)
   throw risksNotAcceptedError(unacceptedRisks, acceptances)
 }
 
-export function risksNotAcceptedError(openRisks: readonly Risk[], acceptances: readonly AcceptedRisk[]): DcosctlError {
+export function risksNotAcceptedError(
+  openRisks: readonly Omit<Risk, 'extent'>[],
+  acceptances: readonly Acceptance[],
+): DcosctlError {
   const riskNames = [...new Set(openRisks.map(({ name }) => name))]
   const acceptFlags = riskNames.map(riskName => shell`--accept ${riskName}`)
   return refusedError(

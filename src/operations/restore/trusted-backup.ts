@@ -6,12 +6,12 @@ import { DcosctlError, mergeRefusals } from '../../base/errors.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
-import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
+import { matchAcceptances, type Risk } from '../../plan/risks.ts'
+import { type Acceptance, type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { checkBackupSignature, formatSignatureStatus, type SignatureStatus } from '../../store/signed.ts'
 import { applicationRiskNames } from './applications/index.ts'
 import { otherClusterRisk } from './other-cluster.ts'
-import type { Risk } from './risks.ts'
 import { unhealthyMasterAcceptFlagValue } from './zookeeper/plan-rebuild.ts'
 
 /** The `--accept` value for replacing an IAM database that can't be dumped first. */
@@ -52,7 +52,7 @@ interface TrustedBackup {
 export async function loadTrustedBackup(
   ctx: ClusterContext,
   backupName: string,
-  acceptances: readonly AcceptedRisk[],
+  acceptances: readonly Acceptance[],
   { lacksAgeKey = false }: { readonly lacksAgeKey?: boolean } = {},
 ): Promise<TrustedBackup> {
   const { cluster } = ctx.file
@@ -64,8 +64,7 @@ export async function loadTrustedBackup(
     ...(lacksRequiredEncryption(ctx.file, manifest) ? [unencryptedRisk] : []),
   ]
   const unacceptedRisks = backupRisks.filter(({ name }) => !isAccepted(acceptances, name))
-  if (unacceptedRisks.length === 0)
-    return { manifest, accepted: acceptances.filter(({ what }) => backupRisks.some(({ name }) => name === what)) }
+  if (unacceptedRisks.length === 0) return { manifest, accepted: matchAcceptances(backupRisks, acceptances) }
   const suggestedFlags = unacceptedRisks.map(({ name }) => shell`--accept ${name}`)
   const untrustedBackupError = new DcosctlError('REFUSED', {
     what: `${manifest.backup} can't be trusted: ${unacceptedRisks.map(({ description }) => description).join('; ')}.`,
@@ -86,11 +85,12 @@ export async function loadTrustedBackup(
 function getSignatureRisks(signatureStatus: SignatureStatus): readonly Risk[] {
   if (signatureStatus.by === 'trusted') return []
   const riskName = signatureStatus.by === 'nobody' ? 'unsigned-backup' : signatureStatus.by
-  return [{ name: riskName, description: `it is ${formatSignatureStatus(signatureStatus)}` }]
+  return [{ name: riskName, description: `it is ${formatSignatureStatus(signatureStatus)}`, extent: 1 }]
 }
 
 const unencryptedRisk: Risk = {
   name: 'plain-backup',
+  extent: 1,
   description: 'it is not encrypted, and the cluster file requires encryption',
 }
 

@@ -4,19 +4,13 @@ import { planBackupBeforeChange } from '../../../runbooks/backup.ts'
 import { buildUpgradePlan, buildUpgradeRehearsalPlan } from '../../../runbooks/upgrade.ts'
 import { buildEarlierBackupNote, hasTwoVersions } from '../../../runbooks/upgrade-notes.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
-import { DcosctlError, errorMessage, refusedError, usageError } from '../../base/errors.ts'
-import { redactUrl } from '../../base/redact-url.ts'
+import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
-import { suggest } from '../../base/text/suggestion.ts'
+import { suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
-import {
-  fetchScriptViaNode,
-  hashUpgradeScriptPackageIds,
-  parseUpgradeScriptVersions,
-} from '../../cluster/dcos/upgrade-script.ts'
 import { discoverClusterWithAgents } from '../../cluster/discovery/discover.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
 import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-answers.ts'
@@ -29,19 +23,16 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterFacts } from '../../plan/facts/facts.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
-import { addNotes } from '../../plan/notes.ts'
+import { addNotes, addReportNote } from '../../plan/notes.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
-import { webUrlSchema } from '../../plan/values.ts'
-import { sha256Hex } from '../../store/bytes.ts'
 import { getBackupDcosVersions } from '../../store/restorable.ts'
-import { findBundleToServe } from './bundle/plan-finish.ts'
+import { findBundleToServe, findPreparedScript } from './bundle/plan-finish.ts'
+import { assertScriptIsNamed, fetchUpgradeScript, findUpgradeScript, type ScriptFlags } from './find-script.ts'
 import { checkUpgradePath, createRiskAcceptanceChecker } from './risks.ts'
 import { addSkippedAgentsNote } from './skipped-agents.ts'
 import { planTaskLoss, type TaskLossFlags } from './task-loss.ts'
 
-export interface UpgradeFlags extends TaskLossFlags {
-  readonly to?: string | undefined
-  readonly scriptUrl?: string | undefined
+export interface UpgradeFlags extends TaskLossFlags, ScriptFlags {
   /** Skips the final step that serves the new bundle, so the bootstrap host is not touched. */
   readonly withoutBundle?: boolean
 }
@@ -52,10 +43,10 @@ export interface UpgradeFlags extends TaskLossFlags {
  */
 export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, operatorName: string): Promise<DcosPlan> {
   const { file: clusterFile } = ctx
-  const scriptUrl = getScriptUrl(ctx, flags)
+  assertScriptIsNamed(ctx, flags)
   const facts = await discoverClusterWithAgents(ctx)
   const store = await ctx.store()
-  const script = await fetchUpgradeScript(ctx, facts.masters[0]?.name ?? '', scriptUrl, flags.to)
+  const script = await findUpgradeScript(ctx, flags, url => fetchUpgradeScript(ctx, facts.masters[0]?.name ?? '', url))
   const acceptedScriptRisks = checkScript(facts, script, flags, operatorName)
   const isTargetVersion = (version: string | undefined): boolean => version === script.to && script.from !== script.to
   const agentsToStop = facts.agents.filter(({ version }) => !isTargetVersion(version))
@@ -75,12 +66,22 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, oper
   const wayBackNotes = hasTwoVersions(facts.masters)
     ? [buildEarlierBackupNote(script.from, await findBackupOfVersion(ctx, script.from))]
     : []
-  const alreadyUpgradedNodes = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
-  const planWithTimeEstimates = await addTimeEstimates(
-    await addSkippedAgentsNote(ctx, addNotes(basePlan, wayBackNotes)),
-    new Set(alreadyUpgradedNodes.map(({ name }) => name)),
-  )
-  return addSigningKeyNoteToPlan(ctx, { ...planWithTimeEstimates, madeFrom: { command: 'upgrade', scriptUrl } })
+  const nodes = [...facts.masters, ...facts.agents]
+  const alreadyUpgraded = nodes.filter(({ version }) => version !== script.from).map(({ name }) => name)
+  const plan: DcosPlan = {
+    ...(await addTimeEstimates(
+      await addSkippedAgentsNote(ctx, addNotes(basePlan, wayBackNotes)),
+      new Set(alreadyUpgraded),
+    )),
+    ...(alreadyUpgraded.length > 0 && { alreadyUpgraded }),
+    madeFrom: { command: 'upgrade', scriptUrl: script.url },
+  }
+  const prepared = alreadyUpgraded.length === nodes.length && !flags.withoutBundle && (await findPreparedScript(ctx))
+  const hint =
+    prepared &&
+    compareNamesNaturally(prepared.to, script.to) > 0 &&
+    suggest`This script is not that of the bundle which was prepared last. For that one:  dcosctl upgrade --to ${prepared.to} --plan`
+  return addSigningKeyNoteToPlan(ctx, hint ? addReportNote(plan, toStoredSuggestion(hint)) : plan)
 }
 
 /** A store that can't be read is left to the checks. */
@@ -101,20 +102,21 @@ async function findUnreachableIds(ctx: ClusterContext): Promise<ClusterBaseline[
  * @throws DcosctlError USAGE or REFUSED
  */
 export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFlags): Promise<DcosPlan> {
-  const url = getScriptUrl(ctx, flags)
-  if (!webUrlSchema.safeParse(url).success) throw usageError(`${redactUrl(url)} is not an http or https URL.`)
+  assertScriptIsNamed(ctx, flags)
   const masters = listMasterNames(ctx)
   const [agents, backupStore, upgradeScript] = await Promise.all([
     discoverAgents(ctx),
     ctx.store(),
-    queryNodesUntilOneAnswers(masters, node => fetchUpgradeScript(ctx, node, url, flags.to)).catch((error: unknown) => {
-      throw error instanceof AggregateError ? error.errors[0] : error
-    }),
+    findUpgradeScript(ctx, flags, url =>
+      queryNodesUntilOneAnswers(masters, node => fetchUpgradeScript(ctx, node, url)).catch((error: unknown) => {
+        throw error instanceof AggregateError ? error.errors[0] : error
+      }),
+    ),
   ])
   const riskNotes: string[] = []
-  checkUpgradePath(upgradeScript.from, upgradeScript.to, (neededRisk, upgradeRefusal) => {
+  checkUpgradePath(upgradeScript.from, upgradeScript.to, (neededRisk, _extent, upgradeRefusal) => {
     riskNotes.push(`${upgradeRefusal} The upgrade will need --accept ${neededRisk}.`)
-    return { what: neededRisk, by: '', reason: '' }
+    return { what: neededRisk, by: '', reason: '', losses: [] }
   })
   const agentNames = agents.map(({ name }) => name).toSorted(compareNamesNaturally)
   return buildUpgradeRehearsalPlan({
@@ -126,54 +128,6 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
     notes: riskNotes,
     acceptsTaskLoss: flags.accept?.includes(taskLossRisk) === true,
   })
-}
-
-function getScriptUrl({ file: clusterFile }: ClusterContext, flags: UpgradeFlags): string {
-  const upgradeScriptUrl = flags.scriptUrl ?? clusterFile.upgrade.scriptUrl
-  if (upgradeScriptUrl) return upgradeScriptUrl
-  throw usageError(
-    'Tell dcosctl where the node upgrade script is.',
-    suggest`generate it:  dcosctl upgrade prepare --to VERSION --installer PATH`,
-    suggest`or on the bootstrap node:  sudo bash dcos_generate_config.sh --generate-node-upgrade-script INSTALLED_VERSION`,
-    suggest`pass the URL that it prints last:  dcosctl upgrade --plan --script-url URL`,
-    suggest`or add the URL to the cluster file:  upgrade: { scriptUrl: URL }`,
-  )
-}
-
-/** Downloads the upgrade script and reads its versions. `to` is the version that the operator expects, if any. */
-async function fetchUpgradeScript(
-  ctx: ClusterContext,
-  downloadingNode: string,
-  scriptUrl: string,
-  to: string | undefined,
-): Promise<PinnedUpgradeScript> {
-  let scriptText: string
-  try {
-    scriptText = await fetchScriptViaNode(await ctx.hosts.host(downloadingNode), scriptUrl)
-  } catch (error) {
-    throw new DcosctlError('REFUSED', {
-      what: `${downloadingNode} can't download the upgrade script: ${errorMessage(error)}.`,
-      state: 'Nothing was changed.',
-      next: [suggest`try it on a node:  curl -fsI ${redactUrl(scriptUrl)}`],
-      cause: error,
-    })
-  }
-  const fromTo = parseUpgradeScriptVersions(scriptText)
-  if (!fromTo) {
-    throw refusedError(
-      `${scriptUrl} is not a node upgrade script: it contains no versions.`,
-      'generate it again on the bootstrap node, with --generate-node-upgrade-script',
-    )
-  }
-  if (to !== undefined && to !== fromTo.to) throw refusedError(`The script upgrades to ${fromTo.to}, not to ${to}.`)
-  const pinnedScript = { url: scriptUrl, sha256: sha256Hex(scriptText), ...fromTo }
-  if (fromTo.from !== fromTo.to) return pinnedScript
-  const packagesHash = hashUpgradeScriptPackageIds(scriptText)
-  if (packagesHash !== undefined) return { ...pinnedScript, packages: packagesHash }
-  throw refusedError(
-    `${scriptUrl} installs a new configuration of ${fromTo.to}, but names no packages: nobody could tell which nodes have it.`,
-    'generate it again on the bootstrap node, with --generate-node-upgrade-script',
-  )
 }
 
 /** Checks that the upgrade script fits the nodes' versions. Returns the risks that the operator accepted. */
@@ -198,6 +152,6 @@ function checkScript(
     'There is only one master: while it is upgraded, the cluster has no ZooKeeper, no Mesos leader and no Marathon.'
   return [
     ...checkUpgradePath(script.from, script.to, acceptRisk),
-    ...(masters.length === 1 ? [acceptRisk('single-master-outage', singleMasterWarning)] : []),
+    ...(masters.length === 1 ? [acceptRisk('single-master-outage', 1, singleMasterWarning)] : []),
   ]
 }

@@ -4,13 +4,15 @@ import { refusedError, toAcceptFlag } from '../../base/errors.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
 import { classifyUpgradePath, findIntermediateReleases } from '../../cluster/dcos/upgrade-paths.ts'
-import type { AcceptedRisk } from '../../plan/types.ts'
+import type { Extent } from '../../plan/losses.ts'
+import { withExtent } from '../../plan/risks.ts'
+import type { Acceptance, AcceptedRisk } from '../../plan/types.ts'
 
 export interface AcceptRiskFlagValues {
   readonly accept?: readonly string[] | undefined
   readonly reason?: string | undefined
   /** Risks that were already accepted in a saved plan, with their reasons. */
-  readonly accepted?: readonly AcceptedRisk[] | undefined
+  readonly accepted?: readonly Acceptance[] | undefined
 }
 
 /** The risks that a plan which is only shown has left unaccepted. Without `--plan`, the command is refused for them. */
@@ -22,16 +24,18 @@ export const getOpenRisks = oncePerContext(() => new Set<string>())
  */
 export type RiskAcceptanceChecker = (
   riskName: string,
+  extent: Extent,
   refusalMessage: string,
   ...alternativeSuggestions: readonly Suggestion[]
 ) => AcceptedRisk
 
 export const createRiskAcceptanceChecker =
   (flags: AcceptRiskFlagValues, userName: string): RiskAcceptanceChecker =>
-  (riskName, refusalMessage, ...alternatives) => {
+  (riskName, extent, refusalMessage, ...alternatives) => {
     const priorAcceptance = flags.accepted?.find(savedAcceptance => savedAcceptance.what === riskName)
-    if (priorAcceptance) return priorAcceptance
-    if (flags.accept?.includes(riskName) && flags.reason) return { what: riskName, by: userName, reason: flags.reason }
+    if (priorAcceptance) return withExtent(priorAcceptance, { extent })
+    if (flags.accept?.includes(riskName) && flags.reason)
+      return withExtent({ what: riskName, by: userName, reason: flags.reason }, { extent })
     const acceptSuggestionLabel = riskName.endsWith('outage')
       ? 'accept the outage'
       : `${alternatives.length > 0 ? 'or ' : ''}accept the risk`
@@ -52,5 +56,12 @@ export function checkUpgradePath(from: string, to: string, accept: RiskAcceptanc
   if (path.path === 'refused') throw refusedError(`${from} to ${to}: ${path.reason}.`)
   const versionsInBetween = findIntermediateReleases(from, to)
   const detourHints = versionsInBetween.length > 0 ? [`upgrade to ${versionsInBetween.join(', then to ')} first`] : []
-  return [accept('undocumented-path', `${from} to ${to} is not a documented upgrade: ${path.reason}.`, ...detourHints)]
+  return [
+    accept(
+      'undocumented-path',
+      [`${from} to ${to}`],
+      `${from} to ${to} is not a documented upgrade: ${path.reason}.`,
+      ...detourHints,
+    ),
+  ]
 }

@@ -24,6 +24,7 @@ import {
   taskLossRisk,
   toTaskIds,
 } from '../../plan/facts/tasks.ts'
+import { withExtent } from '../../plan/risks.ts'
 import { type AcceptedRisk, listChecks, type NodeName } from '../../plan/types.ts'
 import { type AcceptRiskFlagValues, getOpenRisks } from './risks.ts'
 
@@ -77,11 +78,11 @@ async function describeTotals(ctx: ClusterContext, ending: readonly EndingTask[]
   return [...describeTaskTotals(running, ({ id, framework }) => nodeByTask.get(`${framework.id}/${id}`)).values()]
 }
 
-type Acceptance = Pick<TaskFacts, 'accepted' | 'acceptedFrameworks'> & { readonly risks: readonly AcceptedRisk[] }
+type TaskAcceptance = Pick<TaskFacts, 'accepted' | 'acceptedFrameworks'> & { readonly risks: readonly AcceptedRisk[] }
 
 const riskNames: readonly string[] = [taskLossRisk, laterTaskLossRisk]
 
-function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, operatorName: string): Acceptance {
+function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, operatorName: string): TaskAcceptance {
   const acceptedRiskNames = riskNames.filter(riskName => flags.accept?.includes(riskName))
   if (endingTasks.length === 0 || (acceptedRiskNames.length === 0 && isOnlyShown(flags)))
     return { risks: [], accepted: new Map(), acceptedFrameworks: [] }
@@ -91,16 +92,20 @@ function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, operat
       suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`,
       suggest`or also that of later tasks of these frameworks:  --accept ${laterTaskLossRisk} --reason '…'`,
     ).withMissingFlags(toAcceptFlag(taskLossRisk))
+  // The tasks themselves are compared by the gates that name them, since they may move.
+  const extent = [...new Set(endingTasks.map(({ task }) => task.framework.name))]
   const endingTasksByNode = Map.groupBy(endingTasks, ({ node }) => node)
   return {
-    risks: acceptedRiskNames.map(riskName => ({ what: riskName, by: operatorName, reason: flags.reason ?? '' })),
+    risks: acceptedRiskNames.map(riskName =>
+      withExtent({ what: riskName, by: operatorName, reason: flags.reason ?? '' }, { extent }),
+    ),
     accepted: new Map([...endingTasksByNode].map(([node, group]) => [node, toTaskIds(group.map(({ task }) => task))])),
     acceptedFrameworks: acceptedRiskNames.includes(laterTaskLossRisk) ? listFrameworkIds(endingTasks) : [],
   }
 }
 
-function readAcceptance(savedPlan: DcosPlan): Acceptance {
-  const risks = savedPlan.accepted.filter(({ what }) => riskNames.includes(what))
+function readAcceptance(savedPlan: DcosPlan): TaskAcceptance {
+  const risks = savedPlan.accepted.filter(({ what }) => riskNames.includes(what)).map(risk => ({ losses: [], ...risk }))
   const taskSurviveChecks = risks.length > 0 ? listChecks(savedPlan).filter(check => check.ask === 'tasks-survive') : []
   return {
     risks,

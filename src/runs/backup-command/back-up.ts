@@ -29,6 +29,7 @@ import { withClusterFromFile } from '../../cluster/open.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import { type DcosPlan, toPlanJson } from '../../plan/dcos-plan.ts'
 import { formatPlan } from '../../plan/text.ts'
+import { listBackupFolders } from '../../store/folders.ts'
 import { gapWarningPrefix } from '../../store/gaps.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
@@ -181,6 +182,9 @@ export async function planAndStartBackup(
   startBackupRun: typeof startRun = startRun,
 ): Promise<RunResult> {
   const ensureKeyAndStart = async (plan: DcosPlan) => {
+    // The first key of a new store should not make cron send a mail. The run's notes name it.
+    const isFirstKey = flags.unattended && (await ctx.signing.ownKey()).kind === 'missing' && (await isStoreEmpty(ctx))
+    if (isFirstKey) await ctx.signing.ownOrNewKey()
     const keyNews = await ensureSigningKey(ctx, notice => writeStderr(`${notice}\n`))
     if (keyNews !== undefined) warn(keyNews, { wasShown: true, repeats: true })
     return startBackupRun(ctx, plan, flags)
@@ -200,6 +204,9 @@ export async function planAndStartBackup(
  */
 const hasLostReadLock = ({ outcome, state }: RunResult): boolean =>
   state.plan.lock.startsWith('reading') && outcome.run === 'failed' && outcome.stop.why === 'claim-lost'
+
+const isStoreEmpty = async (ctx: ClusterContext): Promise<boolean> =>
+  (await listBackupFolders(await ctx.store(), ctx.file.cluster.name).catch(() => [])).length === 0
 
 /** Builds the plan. With `--unattended`, it is the trial of a schedule. */
 async function planOnly(

@@ -5,6 +5,7 @@ import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -14,16 +15,14 @@ import { gate, step } from '../../plan/builders.ts'
 import { getCheckTraits } from '../../plan/check-traits.ts'
 import type { Check } from '../../plan/checks.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { addNotes, stopNote } from '../../plan/notes.ts'
+import { addNotes, changeNote, stopNote } from '../../plan/notes.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import type { CheckVerdict, NodeName, RollingPart, Step } from '../../plan/types.ts'
-
-type HookName = ActionOf<'run-hook'>['hook']
+import type { CheckVerdict, HookName, NodeName, RollingPart, Step } from '../../plan/types.ts'
 
 /** The first hook stands before the lane's gates, since a resume repeats only those directly before a step. */
 export function addHooks(rollingPart: RollingPart<Action, Check>, { hooks }: ClusterFile): RollingPart<Action, Check> {
   const lanesWithHooks = rollingPart.lanes.map(({ node, parts }) => {
-    const toHookStep = (hook: HookName): Step<Action> => ({
+    const toHookStep = (hook: ActionOf<'run-hook'>['hook']): Step<Action> => ({
       ...step(`${rollingPart.id}/${node}/${hook}`, `Run hooks.${hook} for ${node}`, { do: 'run-hook', node, hook }),
       isHook: true,
     })
@@ -47,16 +46,22 @@ const beforeProgramPattern = new RegExp(
   `^(?:(?:${assignmentPattern.source}|${wrapperPattern.source})\\s+(?=[\\w./~]))*`,
 )
 
-/** Shows only the program, since its arguments may hold a token, and a plan is kept. */
-export const describeHooks = (
-  { hooks }: ClusterFile,
-  hookNames: readonly (HookName | 'check')[] = ['beforeNode', 'afterNode'],
-): readonly string[] =>
-  hookNames.flatMap(hookName => {
-    const [program, ...args] = hooks?.[hookName]?.trim().replace(beforeProgramPattern, '').split(/\s+/) ?? []
-    const programOnlyText = `${program?.replace(/=.*/, '=')}${args.length > 0 ? ' …' : ''}`
-    return program ? `hooks.${hookName} runs \`${programOnlyText}\` on this host, for up to ${hooks?.timeLimit}.` : []
+/** Records and shows only the program, since its arguments may hold a token, and a plan is kept. */
+export function recordHooks(plan: DcosPlan, { hooks }: ClusterFile, names: readonly HookName[]): DcosPlan {
+  const planned = names.flatMap(name => {
+    const [word, ...args] = hooks?.[name]?.trim().replace(beforeProgramPattern, '').split(/\s+/) ?? []
+    if (!word) return []
+    const program = word.replace(/=.*/, '=')
+    const text = `hooks.${name} runs \`${program}${args.length > 0 ? ' …' : ''}\` on this host, for up to ${hooks?.timeLimit}.`
+    return { name, program, note: name === 'check' ? stopNote(text) : changeNote(text) }
   })
+  if (planned.length === 0) return plan
+  const programs = Object.fromEntries(planned.map(({ name, program }) => [name, program]))
+  return addNotes(
+    { ...plan, hooks: { ...plan.hooks, ...programs } },
+    planned.map(({ note }) => note),
+  )
+}
 
 /** A repair may begin with a node that is down, so it first asks the hook where it knows that: at the node's turn. */
 export function addCheckHook(plan: DcosPlan, file: ClusterFile): DcosPlan {
@@ -68,7 +73,7 @@ export function addCheckHook(plan: DcosPlan, file: ClusterFile): DcosPlan {
     ? []
     : [gate(`${first.id}/hooks.check`, 'hooks.check passes', { ask: 'hook-passes' }, timing)]
   const stages = [{ ...first, parts: [...first.parts, ...gates] }, ...laterStages]
-  return addNotes({ ...plan, hasCheckHook: true, stages }, describeHooks(file, ['check']).map(stopNote))
+  return recordHooks({ ...plan, stages }, file, ['check'])
 }
 
 /** Returns how the hook has failed, or undefined if it has ended with 0. */
@@ -104,11 +109,23 @@ async function runHook(
 export const runHookHandler: ActionHandler<'run-hook'> = {
   /** Nothing shows whether it has run, so it runs again after a crash. */
   probe: async () => 'absent',
-  async perform({ node, hook: hookName }, ctx, { run, signal, log }) {
+  async perform({ node, hook: hookName }, ctx, { run, signal, log, planned, isAccepted }) {
+    // No node is taken out that could not be put back.
+    const isPutBack = planned?.().some(action => 'hook' in action && action.hook === 'afterNode')
+    const missing = [...new Set([hookName, ...(isPutBack ? (['afterNode'] as const) : [])])]
+      .filter(name => ctx.file.hooks?.[name] === undefined && !isAccepted?.(`hooks.${name}`))
+      .map(name => `hooks.${name}`)
+    if (missing.length > 0)
+      throw new DcosctlError('FAILED', {
+        what: `the plan has ${missing.join(' and ')}, but the cluster file has no such command`,
+        next: [
+          suggest`add it to the cluster file, or do without it for the rest of the run:  dcosctl run resume ${missing.map(name => shell`--override ${name}`)} --reason '…'`,
+        ],
+      })
     const hookCommand = ctx.file.hooks?.[hookName]
     if (hookCommand === undefined) {
-      log(`the cluster file no longer has hooks.${hookName}`, 'warning')
-      return 'there is no such hook'
+      log(`hooks.${hookName} has not run, because it was waived`, 'warning')
+      return 'the hook was waived'
     }
     const failure = await runHook(ctx, hookCommand, { run, node }, signal)
     if (failure === undefined) return 'the hook has ended with exit 0'

@@ -2,6 +2,7 @@
 
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { wasFoundInPlace } from '../../engine/needless-hooks.ts'
 import type { RunState } from '../../engine/state.ts'
 import { listRollouts } from '../../plan/estimate.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
@@ -60,7 +61,7 @@ export function listNodesOutOfService(runState: RunState, deactivatedNodes?: rea
   // Also a node that is gone, since another machine may have its address and its place in a load balancer.
   const nodesAwaitingAfterHook = listNodesTakenOut(
     allLanes,
-    () => true,
+    step => !wasFoundInPlace(runState, step),
     ({ action }) => 'hook' in action && action.hook === 'afterNode',
   )
   return [

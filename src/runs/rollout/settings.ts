@@ -3,8 +3,8 @@
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollouts } from '../../plan/estimate.ts'
-import { addNotes, changeNote, stopNote } from '../../plan/notes.ts'
-import { addCheckHook, addHooks, describeHooks } from './hooks.ts'
+import { addNotes, stopNote } from '../../plan/notes.ts'
+import { addCheckHook, addHooks, recordHooks } from './hooks.ts'
 import { addZones, describeZones } from './zones.ts'
 
 export async function applyRolloutSettings(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
@@ -19,6 +19,6 @@ export async function applyRolloutSettings(ctx: ClusterContext, plan: DcosPlan):
     }),
   )
   const zoneNotes = listRollouts({ stages: stagesWithSettings }).flatMap(describeZones).map(stopNote)
-  const hookNotes = describeHooks(ctx.file).map(changeNote)
-  return addCheckHook(addNotes({ ...plan, stages: stagesWithSettings }, [...zoneNotes, ...hookNotes]), ctx.file)
+  const planWithZones = addNotes({ ...plan, stages: stagesWithSettings }, zoneNotes)
+  return addCheckHook(recordHooks(planWithZones, ctx.file, ['beforeNode', 'afterNode']), ctx.file)
 }

@@ -132,7 +132,7 @@ export const rolloutConditions: Readonly<Record<string, Condition>> = {
   },
 
   async 'hooks.check'({ ctx, signal, run, node, isDown, nodesOut }) {
-    return run.plan?.hasCheckHook && !isDown ? askCheckHook(ctx, signal, { run: run.run, node, nodesOut }) : []
+    return run.plan?.hooks?.check && !isDown ? askCheckHook(ctx, signal, { run: run.run, node, nodesOut }) : []
   },
 }
 

@@ -1941,7 +1941,6 @@
   .estimates[].of: string
   .estimates[].run: string
   .format: number
-  .hasCheckHook: boolean
   .keepGoing: boolean
   .keyNotes: array
   .keyNotes[]: object

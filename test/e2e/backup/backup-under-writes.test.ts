@@ -213,6 +213,7 @@ describe('backups under 500 writes a second', unless(why), () => {
     for (const object of manifest.objects) expect(show.stdout).toContain(object.name)
     expect(JSON.parse(json.stdout)).toEqual({
       ...manifest,
+      backupWarnings: [],
       objects: manifest.objects.map(object => ({ ...object, restoreCommand: expect.stringMatching(/^dcosctl /) })),
       takenAt: backup.replace(/T(\d\d)(\d\d)(\d\d)Z-.*/, 'T$1:$2:$3.000Z'),
       isGood: true,

@@ -37,10 +37,19 @@ export class Rollout {
     return isPatched && (machine.bootedAt >= this.#startedAt || !this.#line.includes('always'))
   }
 
+  #hasTwoVersions(): boolean {
+    return new Set(this.#simulation.cluster.masters.map(({ node }) => node.version)).size > 1
+  }
+
+  #mustFinishMasters(): boolean {
+    return this.#line.startsWith('upgrade') && this.#hasTwoVersions()
+  }
+
   /** A step that is found done starts nothing. */
   onJournal(records: string): void {
     for (const [, lane = ''] of records.matchAll(/"step-started","part":"((?:masters|agents)\/[^/]+)/g)) {
-      if (!this.#begunLanes.has(lane) && Date.now() > this.until && !records.includes('"in-place"'))
+      const isLate = Date.now() > this.until && !(lane.startsWith('masters') && this.#mustFinishMasters())
+      if (!this.#begunLanes.has(lane) && isLate && !records.includes('"in-place"'))
         this.#simulation.trace.violate('no node starts after the window', lane)
       this.#begunLanes.add(lane)
       if (Number.isFinite(this.until)) this.#simulation.trace.reached.add('step in a window')
@@ -82,6 +91,7 @@ export class Rollout {
   /** When a process reports a pause or the end. */
   onReport({ exit, text }: Screen, isFinished: boolean): void {
     const { cluster, trace } = this.#simulation
+    if (exit === 25 && this.#mustFinishMasters()) trace.violate('a window never splits the masters', text)
     for (const machine of cluster.machines.filter(machine => !cluster.isGone(machine))) {
       const { node } = machine
       // One that joins at an old address gets the name that the cluster file has for it.

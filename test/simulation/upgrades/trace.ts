@@ -15,6 +15,7 @@ export type Invariant =
   | 'one zone at a time'
   | 'hooks around each node'
   | 'no node starts after the window'
+  | 'a window never splits the masters'
   | 'a window ends with all in service'
   | 'a workload lacks one turn at most'
   | 'no drain that cannot end'

@@ -1,7 +1,7 @@
 // `--until`: how it is read, and which nodes still start.
 import { expect, test } from 'vitest'
 import { createTimeLeftEstimator } from '../../../src/cli/progress/time-left.ts'
-import { parseWindowEnd } from '../../../src/cli/window.ts'
+import { findRangeWarning, parseWindowEnd } from '../../../src/cli/window.ts'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import fc from '../../utils/fast-check.ts'
 import { FakeCluster } from './fake-cluster.ts'
@@ -16,19 +16,55 @@ test.each([
   ['05:00 UTC', '2027-01-16T05:00'],
   ['2027-01-31T05:00:00.000+0100', '2027-01-31T04:00'],
   ['22:01', '2027-01-15T22:01'],
-  ['22:00', '2027-01-16T22:00'],
+  ['21:44', '2027-01-16T21:44'],
+  ['05:00 Europe/Berlin', '2027-01-16T04:00'],
+  ['23:30 Europe/Berlin', '2027-01-15T22:30'],
+  ['2027-07-01T05:00 America/Argentina/Buenos_Aires', '2027-07-01T08:00'],
+  ['2027-07-01 05:00 Europe/Berlin', '2027-07-01T03:00'],
+  ['2027-03-28T05:00 Europe/Berlin', '2027-03-28T03:00'],
+  ['2027-10-31T02:30 Europe/Berlin', '2027-10-31T00:30'],
+  ['2027-03-28T02:30 Europe/Berlin', '2027-03-28T00:30'],
   ['00:30+02:00', '2027-01-15T22:30'],
   ['2027-01-31 05:00-08:00', '2027-01-31T13:00'],
 ])('--until %s is %s UTC', (text, end) => {
   expect(parseWindowEnd(text, now)).toBe(`${end}:00.000Z`)
 })
 
-test.each(['', '5', '5pm', '25:00', '05:60', '05:00+25:00', '2027-02-30T05:00', '2027-01-15T22:00', '2027-01-31'])(
-  '--until %j is refused',
-  text => {
-    expect(() => parseWindowEnd(text, now)).toThrow('--until')
-  },
-)
+test.each([
+  '',
+  '5',
+  '5pm',
+  '25:00',
+  '05:60',
+  '05:00+25:00',
+  '2027-02-30T05:00',
+  '2027-01-15T22:00',
+  '2027-01-31',
+  '05:00 BST',
+  '05:00 Europe/Nowhere',
+])('--until %j is refused', text => {
+  expect(() => parseWindowEnd(text, now)).toThrow('--until')
+})
+
+test.each([
+  ['22:00', 15, '2027-01-16T22:00'],
+  ['21:45', 15, '2027-01-16T21:45'],
+  ['20:00', 120, '2027-01-16T20:00'],
+  ['22:50 Europe/Berlin', 15, "'2027-01-16T22:50 Europe/Berlin'"],
+])('--until %s has just passed within %i minutes, and the advised date works', (text, minutes, dated) => {
+  expect(() => parseWindowEnd(text, now, minutes)).toThrow(
+    expect.objectContaining({
+      code: 'USAGE',
+      next: expect.arrayContaining([expect.stringContaining(`--until ${dated}`)]),
+    }),
+  )
+  expect(parseWindowEnd(dated.replaceAll("'", ''), now, minutes)).toMatch(/^2027-01-16T2/)
+})
+
+test('what looks like a range gets a warning', () => {
+  expect(findRangeWarning('02:00-08:00')).toContain('is no range')
+  expect(findRangeWarning('02:00+01:00')).toBeUndefined()
+})
 
 test('any text is a usage error or a time to come, without a date within a day', () => {
   const nearlyTime = fc.stringMatching(

@@ -2,7 +2,7 @@
 import { describe, expect, test, vi } from 'vitest'
 import { type HostFacts, parseHostFacts } from '../../../src/cluster/dcos/host-facts.ts'
 import { zookeeperTransactionsDir } from '../../../src/cluster/dcos/service-data.ts'
-import { dcosHealthChecks } from '../../../src/health/checks/index.ts'
+import { getHealthChecksForClusterKind } from '../../../src/health/checks/index.ts'
 import type { MetricsReading } from '../../../src/health/history.ts'
 import { agent, ago, app, disk, healthy, inDays, manifestOf, object, observed, type Seen } from './seen-cluster.ts'
 
@@ -124,7 +124,7 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
 }
 
 /** Those that compare members have their examples in test/unit/clients/zookeeper/diverged-members.test.ts. */
-const checklist = dcosHealthChecks.filter(({ isBasic, onRequest }) => !isBasic && !onRequest)
+const checklist = getHealthChecksForClusterKind('dcos').filter(({ isBasic, onRequest }) => !isBasic && !onRequest)
 
 test('every check of the list has an example of what makes it fail', () => {
   expect(Object.keys(broken).toSorted()).toEqual(checklist.map(({ id }) => id).toSorted())
@@ -140,7 +140,7 @@ test.each(checklist.map(check => [check.id, check] as const))('%s', async (id, {
 })
 
 const severityOf = async (id: string, seen: Partial<Seen>) => {
-  const check = dcosHealthChecks.find(each => each.id === id)
+  const check = getHealthChecksForClusterKind('dcos').find(each => each.id === id)
   const found = await check?.ask(observed({ ...healthy, ...seen }), check.limit?.usual ?? 0)
   return found?.well ? 'healthy' : (found?.severity ?? check?.severity)
 }

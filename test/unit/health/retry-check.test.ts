@@ -1,7 +1,7 @@
 // What may pass by itself is looked at again before it is an alarm.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
-import { dcosHealthChecks } from '../../../src/health/checks/index.ts'
+import { getHealthChecksForClusterKind } from '../../../src/health/checks/index.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 
 // Answers of a master are shared for half a second.
@@ -48,6 +48,6 @@ test('who has no time for that gets the first answer', async () => {
 })
 
 test("ZooKeeper's queue is an alarm if it is long for a minute", () => {
-  const { looks } = dcosHealthChecks.find(({ id }) => id === 'zookeeper-queue') ?? {}
+  const { looks } = getHealthChecksForClusterKind('dcos').find(({ id }) => id === 'zookeeper-queue') ?? {}
   expect(looks && (looks.times - 1) * looks.apart).toBe(60)
 })

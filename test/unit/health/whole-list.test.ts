@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
-import { dcosHealthChecks } from '../../../src/health/checks/index.ts'
+import { getHealthChecksForClusterKind } from '../../../src/health/checks/index.ts'
 import { createBackupWriter } from '../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
@@ -14,7 +14,7 @@ import { contentOf } from '../store/content-of.ts'
 import { circumstances } from '../store/sample-backup.ts'
 
 /** Without earlier numbers, trends are not asked. */
-const checklist = dcosHealthChecks.filter(({ overTime, onRequest }) => !overTime && !onRequest)
+const checklist = getHealthChecksForClusterKind('dcos').filter(({ overTime, onRequest }) => !overTime && !onRequest)
 
 const findings = async ({ ctx }: FakeContext) =>
   (await runHealthChecks(ctx, checklist)).flatMap(({ id, healthy, severity, saw }) =>

@@ -7,7 +7,8 @@ import type { Check } from '../../../src/plan/checks.ts'
 import { limitZnodeDeletionsToSavedPlan } from '../../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan, toPlanJson } from '../../../src/plan/dcos-plan.ts'
 import { listDeviations } from '../../../src/plan/expected-plan.ts'
-import { addNotes, comparedLossNote, type Loss } from '../../../src/plan/notes.ts'
+import type { Loss } from '../../../src/plan/losses.ts'
+import { addNotes, lossNote } from '../../../src/plan/notes.ts'
 import { listActions } from '../../../src/plan/types.ts'
 
 const timing = { within: 1, every: 1, steady: 0 }
@@ -79,7 +80,7 @@ describe('outages of apps', () => {
 })
 
 test('a noted loss may shrink, and neither grow nor be new', () => {
-  const losing = (...losses: readonly Loss[]) => addNotes(planOf(restart), [comparedLossNote('', losses)])
+  const losing = (...losses: readonly Loss[]) => addNotes(planOf(restart), [lossNote('', losses)])
   const deleting = (count: number) => ({ what: 'the deletion of znodes', count })
 
   expect(listDeviations(losing(deleting(2), { what: 'the outage of /db' }), losing(deleting(1)))).toEqual([])

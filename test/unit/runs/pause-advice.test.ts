@@ -132,7 +132,7 @@ test('status does not run hooks.check, and so does not say that its gate passes'
   const ran = join(scratch(), 'ran')
   const fake = fakeContext({ file: { hooks: { check: `touch ${ran}` } } })
   const stop: RunStopReason = { part: 'after/still-healthy', why: 'gate', reason: 'hooks.check has ended with exit 1' }
-  await saveRun(fake, { ...(await maintain(fake)), hasCheckHook: true }, { event: 'run-paused', stop })
+  await saveRun(fake, { ...(await maintain(fake)), hooks: { check: 'alarms' } }, { event: 'run-paused', stop })
   const holder = {
     cluster: fake.ctx.file.cluster.id,
     run,

@@ -11,7 +11,7 @@ import { invalidateRequestCache } from '../../../src/cluster/discovery/request-c
 import { collectSupportFiles } from '../../../src/health/support/collect.ts'
 import { listRollouts } from '../../../src/plan/estimate.ts'
 import { notifyOfRun } from '../../../src/runs/notify/run-notice.ts'
-import { describeHooks, runHookHandler } from '../../../src/runs/rollout/hooks.ts'
+import { recordHooks, runHookHandler } from '../../../src/runs/rollout/hooks.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
@@ -93,7 +93,9 @@ describe('a hook', () => {
     ['KEY=$(echo s3same x) /opt/lb', 'KEY= …'],
     ['KEY="$(echo "a s3same x")" /opt/lb', 'KEY= …'],
   ])('%s is shown as %s', (beforeNode, shown) => {
-    expect(describeHooks(cluster({ hooks: { beforeNode } }).ctx.file).join()).toContain(`\`${shown}\``)
+    expect(
+      recordHooks({ notes: [] }, cluster({ hooks: { beforeNode } }).ctx.file, ['beforeNode']).notes.join(),
+    ).toContain(`\`${shown}\``)
   })
 
   test('takes a time limit with a fraction', async () => {

@@ -35,11 +35,11 @@ const describeHolder = (holderRecord: LockHolderRecord | undefined): string =>
 export class LockNotHeldError extends DcosctlError {
   constructor(runId: string) {
     super('REFUSED', {
-      what: `Run ${runId} no longer holds the lock on this cluster: it was released, abandoned, or removed by hand.`,
+      what: `Run ${runId} no longer holds the lock on this cluster: it was finished or abandoned, perhaps on another host, or its lock was removed by hand.`,
       state: 'Nothing was changed by this command.',
       next: [
-        suggest`look at the run:  dcosctl run show ${runId}`,
-        suggest`if it is still listed as unfinished, end it:  dcosctl run abandon ${runId} --reason '…'`,
+        suggest`see how the cluster stands, since this host's journal may be out of date:  dcosctl status`,
+        suggest`then close that journal; what it lists as unfinished may be done:  dcosctl run abandon ${runId} --reason '…'`,
       ],
     })
     this.name = 'LockNotHeldError'

@@ -166,7 +166,7 @@ async function planChanges(
       backup: takesBackup ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
       notes: [
         ...consequenceNotes,
-        ...(await listPlannedWarnings(ctx, memberChanges)).map(lossNote),
+        ...(await listPlannedWarnings(ctx, memberChanges)).map(text => lossNote(text)),
         ...(await describeEditedSettings(ctx, servingNodes)),
         ...notes,
         describeRoles(membersWithRoles),

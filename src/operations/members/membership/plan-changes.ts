@@ -19,7 +19,8 @@ import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { isOnlyShown, type PlanFlags } from '../../../plan/expected-plan.ts'
 import { causesOutage, type Membership } from '../../../plan/facts/membership-moves.ts'
 import { listNames } from '../../../plan/facts/server-list.ts'
-import { changeNote, getNoteText, lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
+import { changeNote, getNoteText, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
+import { riskNote } from '../../../plan/risks.ts'
 import { describeListEdits, formatHost, hasGroups, listVoters } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { createRiskAcceptanceChecker, getOpenRisks } from '../../upgrade/risks.ts'
@@ -77,12 +78,13 @@ export async function planChanges(
   for (const listedServer of initial.list)
     if (unreachableNodes.includes(listedServer.name)) await assertServerIsDead(ctx, donor, listedServer)
   const deadLeavingNodes = leavers.filter(leaver => !setups.has(leaver))
-  const clientWarnings = (
-    await Promise.all(leavers.filter(leaver => setups.has(leaver)).map(leaver => describeClients(ctx, leaver)))
-  ).flat()
+  const runningLeavers = leavers.filter(leaver => setups.has(leaver))
+  const warningsPerLeaver = await Promise.all(runningLeavers.map(leaver => describeClients(ctx, leaver)))
+  const clientWarnings = warningsPerLeaver.flat()
   const risks = omitFalse(
     moves.some(causesOutage) && {
       name: outageRisk,
+      extent: moves.filter(causesOutage).length,
       text: 'Too few servers run to keep a quorum during each restart. Clients have no service for seconds.',
       suggestions: deadLeavingNodes.map(
         leaver => suggest`to avoid that, put an empty machine at the old address, and:  dcosctl node replace ${leaver}`,
@@ -90,6 +92,7 @@ export async function planChanges(
     },
     clientWarnings.length > 0 && {
       name: 'connected-clients',
+      extent: runningLeavers.filter((_, index) => warningsPerLeaver[index]?.length),
       text: `${clientWarnings.join(' ')} A client reads its connection string only once, and is lost if that names no server that stays.`,
       suggestions: [],
     },
@@ -102,7 +105,7 @@ export async function planChanges(
     timeouts: getGateTimeouts(ctx.file),
     accepted: isOnlyShown(flags)
       ? []
-      : risks.map(({ name, text, suggestions }) => requireAccepted(name, text, ...suggestions)),
+      : risks.map(({ name, extent, text, suggestions }) => requireAccepted(name, extent, text, ...suggestions)),
     noUnitNodes: listMembersWithoutUnit(ctx, [...setups.keys()]),
   }
   const followUpNotes = [
@@ -112,7 +115,7 @@ export async function planChanges(
   const listEditTexts = describeListEdits(initial.list, finalServerList)
   const restartCount = moves.flatMap(({ kind, nodes }) => (kind === 'restart' ? nodes : [])).length
   const planNotes = omitFalse<Note>(
-    ...risks.map(({ name, text }) => lossNote(`${text} This needs --accept ${name}.`)),
+    ...risks.map(({ name, text }) => riskNote({ description: `${text} This needs --accept ${name}.` })),
     ...deadLeavingNodes.map(deadLeaver =>
       changeNote(
         `An empty machine at the address of ${deadLeaver} would need no new list: \`dcosctl node replace ${deadLeaver}\`.`,

@@ -30,6 +30,7 @@ import type { ActionOf } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { changeNote, type Note, stopNote } from '../../../plan/notes.ts'
+import { withExtent } from '../../../plan/risks.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { sanitizeName, webUrlSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
@@ -61,7 +62,9 @@ export async function planNodeReinstall(
   const { accept, reason, identity: ageIdentityFile } = flags
   const [node = nameOrAddress] = await resolveNodeSelection(ctx, { names: [nameOrAddress] })
   const acceptedRisks =
-    accept?.includes(emptyMachineAcceptFlagValue) && reason ? [{ what: emptyMachineAcceptFlagValue, by, reason }] : []
+    accept?.includes(emptyMachineAcceptFlagValue) && reason
+      ? [withExtent({ what: emptyMachineAcceptFlagValue, by, reason }, { extent: [node] })]
+      : []
   if (acceptedRisks.length > 0) ctx.mayBeEmpty?.add(node)
   const masterNames = listMasterNames(ctx)
   const otherMasters = masterNames.filter(masterName => masterName !== node)

@@ -4,8 +4,8 @@ import type { MissingFlag } from '../../../base/errors.ts'
 import type { Suggestion } from '../../../base/text/suggestion.ts'
 import type { ZnodeEdits } from '../../../plan/actions/restore.ts'
 import type { Note } from '../../../plan/notes.ts'
+import type { Risk } from '../../../plan/risks.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
-import type { Risk } from '../risks.ts'
 import type { KafkaLogDirReport } from './kafka/replica-report.ts'
 
 export interface ApplicationZnode {

@@ -10,7 +10,7 @@ import {
   probePortsScript,
   toProbeArgument,
 } from '../../../cluster/host/port-probes.ts'
-import type { AcceptedRisk } from '../../../plan/types.ts'
+import type { Acceptance } from '../../../plan/types.ts'
 import { hostNameSchema } from '../../../plan/values.ts'
 import type { ApplicationOptions } from './application.ts'
 import {
@@ -28,7 +28,7 @@ export async function askAndAssessApplications(
   ctx: ClusterContext,
   facts: ZookeeperRestoreFacts,
   options: ApplicationOptions,
-  accepted: readonly AcceptedRisk[],
+  accepted: readonly Acceptance[],
 ): Promise<ApplicationsAssessment> {
   const servers = listServersToAsk(facts, options).flatMap(toTarget).slice(0, maxServers)
   const outcomes = servers.length === 0 ? [] : await probe(ctx, servers)

@@ -9,7 +9,8 @@ import { omitFalse } from '../../../plan/builders.ts'
 import type { StoppedApplication } from '../../../plan/checks.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { type KeyNote, lossNote, toNoteFields } from '../../../plan/notes.ts'
-import { type AcceptedRisk, isAccepted } from '../../../plan/types.ts'
+import { matchAcceptances, riskNote } from '../../../plan/risks.ts'
+import { type Acceptance, type AcceptedRisk, isAccepted } from '../../../plan/types.ts'
 import type {
   Application,
   ApplicationFindings,
@@ -77,7 +78,7 @@ export const listServersToAsk = (facts: ZookeeperRestoreFacts, options: Applicat
 export function assessApplications(
   restoreFacts: ZookeeperRestoreFacts,
   applicationOptions: ApplicationOptions,
-  acceptedRisks: readonly AcceptedRisk[],
+  acceptedRisks: readonly Acceptance[],
 ): ApplicationsAssessment {
   const installationsByApp = knownApplications.map(application => ({
     application,
@@ -114,10 +115,10 @@ export function assessApplications(
   const appsToStop = affectedApps.filter(({ toStop }) => toStop.length > 0)
   return {
     ...toNoteFields([
-      ...stillRunningRisks.map(({ description }) => lossNote(description)),
+      ...stillRunningRisks.map(riskNote),
       ...applicationFindings.flatMap(({ notes = [] }) => notes),
       ...installationsByApp.flatMap(({ application, unusedCopyRoots }) =>
-        describeCopies(application, unusedCopyRoots).map(lossNote),
+        describeCopies(application, unusedCopyRoots).map(text => lossNote(text)),
       ),
       ...(restoreFacts.deletions
         ? warnOfUnknownApplications(restoreFacts.root, restoreFacts.deletions, knownRoots)
@@ -128,10 +129,17 @@ export function assessApplications(
     stoppedApps: appsToStop
       .filter(({ application }) => !isRunningAccepted(application))
       .map(({ application, toStop }) => toStoppedApplication(application, toStop, restoreFacts, edits)),
-    accepted: acceptedRisks.filter(
-      ({ what: acceptedName }) =>
-        risks.some(({ name }) => name === acceptedName) ||
-        appsToStop.some(({ application }) => acceptedName === getRunningRiskName(application.id)),
+    // An application whose running was accepted is not checked again, and so may start at any time.
+    accepted: matchAcceptances(
+      [
+        ...risks.filter(risk => !stillRunningRisks.includes(risk)),
+        ...appsToStop.map(({ application: { id }, toStop }) => ({
+          name: getRunningRiskName(id),
+          description: '',
+          extent: toStop.map(({ root }) => root),
+        })),
+      ],
+      acceptedRisks,
     ),
   }
 }
@@ -215,11 +223,12 @@ function findRunningRisk(
   ]
   const inUse = installations.filter(installation => listRunningServers(installation).length > 0)
   if (inUse.length === 0) return []
-  const serversText = [...new Set(inUse.flatMap(listRunningServers))].join(', ')
+  const servers = [...new Set(inUse.flatMap(listRunningServers))]
   return [
     {
       name: getRunningRiskName(applicationId),
-      description: `${name} runs on the data in ${formatRoots(inUse)}: ${serversText}. ${stopRule?.reason}`,
+      extent: inUse.map(({ root }) => root),
+      description: `${name} runs on the data in ${formatRoots(inUse)}: ${servers.join(', ')}. ${stopRule?.reason}`,
       suggestions: [
         `stop ${name} on these servers, and try again. A killed one is listed until its session expires`,
         suggest`or add:  --accept ${getRunningRiskName(applicationId)}`,
@@ -253,6 +262,7 @@ function askWhetherStopped(
   return [
     {
       name: getIsStoppedRiskName(id),
+      extent: unverifiedInstallations.map(({ root }) => root),
       description: `Is ${name} stopped? ZooKeeper does not show whether it uses the data at ${formatRoots(unverifiedInstallations)} now.${backupServersNote}`,
       suggestions: [suggest`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
       safeFlag: { name: 'accept', value: getIsStoppedRiskName(id) },
@@ -260,7 +270,7 @@ function askWhetherStopped(
   ]
 }
 
-function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptedRisks: readonly AcceptedRisk[]): void {
+function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptedRisks: readonly Acceptance[]): void {
   const unacceptedRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
   if (unacceptedRisks.length === 0) return
   const next = uniqueSuggestions(unacceptedRisks.flatMap(({ suggestions }) => suggestions))

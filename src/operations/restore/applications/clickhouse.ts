@@ -3,7 +3,7 @@
 
 import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { shell, suggest } from '../../../base/text/suggestion.ts'
-import { lossNote } from '../../../plan/notes.ts'
+import { riskNote } from '../../../plan/risks.ts'
 import type { Application, RestoredInstallation } from './application.ts'
 import { getRestoredZnode, getZnodeName, hasMarkers, listMatchingPaths } from './znodes.ts'
 
@@ -34,17 +34,19 @@ export const clickhouseApplication: Application = {
   },
   assess(tableInstallations) {
     const rootsText = formatShortList(tableInstallations.map(({ root }) => root))
-    const lostPartsRiskText = `This restores the metadata of ${formatCount(tableInstallations.length, 'ClickHouse table')} (${rootsText}). ${describeNewerParts(tableInstallations)} ClickHouse moves such parts to detached/, so their rows are missing from the table. If they are many, it does not start until force_restore_data is set.`
+    const extent = findNewerParts(tableInstallations)
+    const lostPartsRiskText = `This restores the metadata of ${formatCount(tableInstallations.length, 'ClickHouse table')} (${rootsText}). ${describeNewerParts(extent)} ClickHouse moves such parts to detached/, so their rows are missing from the table. If they are many, it does not start until force_restore_data is set.`
     return [
       {
         notes: [
-          lossNote(lostPartsRiskText),
+          riskNote({ description: lostPartsRiskText }),
           `ClickHouse 21.7 and later can instead rebuild lost metadata from the parts, and keep all rows: ${rebuildMetadata}.`,
         ],
         risks: [
           {
             name: losePartsRisk,
             description: lostPartsRiskText,
+            extent,
             suggestions: [
               suggest`to keep all rows, leave these paths out. If they are lost, run on each replica (21.7 and later):  ${rebuildMetadata}`,
               'or, before 21.7, create the replicated table again and attach its parts',
@@ -60,16 +62,19 @@ export const clickhouseApplication: Application = {
   },
 }
 
-function describeNewerParts(tableInstallations: readonly RestoredInstallation[]): string {
-  if (!tableInstallations.every(({ live }) => hasMarkers(clickhouseApplication, live)))
-    return 'It lacks all parts that were written since the backup.'
-  const lostPartNames = tableInstallations.flatMap(tableInstallation => [
+function findNewerParts(tableInstallations: readonly RestoredInstallation[]): readonly string[] | 'unknown' {
+  if (!tableInstallations.every(({ live }) => hasMarkers(clickhouseApplication, live))) return 'unknown'
+  return tableInstallations.flatMap(tableInstallation => [
     ...new Set(
       listMatchingPaths(tableInstallation.live, parts)
         .filter(partZnodePath => !getRestoredZnode(tableInstallation, partZnodePath))
         .map(getZnodeName),
     ),
   ])
+}
+
+function describeNewerParts(lostPartNames: readonly string[] | 'unknown'): string {
+  if (lostPartNames === 'unknown') return 'It lacks all parts that were written since the backup.'
   return lostPartNames.length > 0
     ? `It lacks ${formatCount(lostPartNames.length, 'newer part')} (${formatShortList(lostPartNames)}).`
     : 'It may not fit parts that were written or merged since the backup.'

@@ -176,6 +176,13 @@ function findMigration({ root, backup, live }: RestoredInstallation): Applicatio
   const description = `${nameKafka(root)} has begun to migrate to KRaft. Its controllers have their own copy of the metadata, which this restore does not change.`
   return {
     notes: [description],
-    risks: [{ name: riskName, description, suggestions: [suggest`to restore anyway, add:  --accept ${riskName}`] }],
+    risks: [
+      {
+        name: riskName,
+        description,
+        extent: [root],
+        suggestions: [suggest`to restore anyway, add:  --accept ${riskName}`],
+      },
+    ],
   }
 }

@@ -6,6 +6,7 @@ import { capitalize } from '../../../base/text/one-line.ts'
 import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { lossNote } from '../../../plan/notes.ts'
+import { type Risk, riskNote } from '../../../plan/risks.ts'
 import type { Application, ApplicationFindings, ApplicationZnodes, RestoredInstallation } from './application.ts'
 import { getRestoredZnode, getZnodeName, hasMarkers, listMatchingPaths } from './znodes.ts'
 
@@ -56,19 +57,25 @@ function findLostItems(row: ApplicationRow, installation: RestoredInstallation) 
   return { removed, setBack: row.ifSetBack === undefined ? [] : setBack }
 }
 
-function describeLoss(row: ApplicationRow, installation: RestoredInstallation): string | undefined {
+function describeLoss(
+  row: ApplicationRow,
+  installation: RestoredInstallation,
+): Pick<Risk, 'description' | 'extent'> | undefined {
   const { name, itemNoun, ifRemoved, ifSetBack, onlyWithPattern: pattern } = row
   const { root, backup, live } = installation
   if (pattern && [backup, live].every(znodes => listMatchingPaths(znodes, pattern).length === 0)) return undefined
   if (!isLiveKnown(row, installation))
-    return `${name} at ${root} will lack every ${itemNoun} that is newer than the backup. Their number is unknown, since its znodes are lost or can't be read. ${ifRemoved}`
+    return {
+      extent: 'unknown',
+      description: `${name} at ${root} will lack every ${itemNoun} that is newer than the backup. Their number is unknown, since its znodes are lost or can't be read. ${ifRemoved}`,
+    }
   const { removed, setBack } = findLostItems(row, installation)
   const count = (items: readonly string[]) => `${formatCount(items.length, itemNoun)} (${formatShortList(items)})`
   const sentences = omitFalse(
     removed.length > 0 && `${name} at ${root} will lack ${count(removed)}. ${ifRemoved}`,
     setBack.length > 0 && `${name} at ${root} gets older metadata for ${count(setBack)}. ${ifSetBack}`,
   )
-  return sentences.join(' ') || undefined
+  return sentences.length > 0 ? { description: sentences.join(' '), extent: [...removed, ...setBack] } : undefined
 }
 
 /** @throws DcosctlError REFUSED */
@@ -102,8 +109,8 @@ function assessInstallation(row: ApplicationRow, installation: RestoredInstallat
     suggest`to accept the loss, add:  --accept ${row.riskName}`,
   )
   return {
-    notes: [lossNote(loss), `Before ${row.name} starts again: ${keepFiles}.`],
-    risks: [{ name: row.riskName, description: loss, suggestions }],
+    notes: [riskNote(loss), `Before ${row.name} starts again: ${keepFiles}.`],
+    risks: [{ name: row.riskName, scope: `at ${root}`, ...loss, suggestions }],
     followUps: [row.afterwards],
   }
 }

@@ -3,7 +3,7 @@
 
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
 import { omitFalse } from '../../../plan/builders.ts'
-import { comparedLossNote, type Note } from '../../../plan/notes.ts'
+import { lossNote, type Note } from '../../../plan/notes.ts'
 import type { Application, ApplicationZnodes, RestoredInstallation } from './application.ts'
 import { formatStopFirstNote, getZnodeName, listMatchingPaths, listServers } from './znodes.ts'
 
@@ -47,10 +47,9 @@ function describeInstances({ backup: backupZnodes, live: liveZnodes }: RestoredI
   const endedInstanceCount = countMissing(backupInstancePaths, liveInstancePaths)
   return omitFalse<Note>(
     started > 0 &&
-      comparedLossNote(
-        `${started} instances were started since then. Marathon will not know them and will kill their tasks.`,
-        [{ what: 'the end of instances that were started since the backup', count: started }],
-      ),
+      lossNote(`${started} instances were started since then. Marathon will not know them and will kill their tasks.`, [
+        { what: 'the end of instances that were started since the backup', count: started },
+      ]),
     endedInstanceCount > 0 && `${endedInstanceCount} instances have ended since then. Marathon will start them again.`,
   )
 }

@@ -3,6 +3,7 @@
 import { formatShortList } from '../../../base/text/format.ts'
 import { findZnodeInUseWarnings } from '../../../cluster/dcos/live-znodes.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
+import { toLoss } from '../../../plan/losses.ts'
 import { type KeyNote, lossNote } from '../../../plan/notes.ts'
 import type { Application } from './application.ts'
 import { listPossibleRoots } from './znodes.ts'
@@ -35,6 +36,7 @@ export function warnOfUnknownApplications(
   return [
     lossNote(
       `Znodes are deleted in ${formatShortList(subtrees)}, where an application runs that dcosctl does not know. Stop it first: it may delete what ZooKeeper no longer lists.`,
+      [toLoss('the deletion of znodes beside an unknown application', subtrees)],
     ),
   ]
 }

@@ -9,7 +9,7 @@ import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { type EtcdSnapshotSummary, summarizeEtcdSnapshot } from '../../../formats/etcd/snapshot.ts'
 import { lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
-import { compareByName, describeNamedDifferences } from '../compare-by-name.ts'
+import { compareByName, describeNamedDifferences, toNamedLoss } from '../compare-by-name.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
 import { countOnlyFlags, type LiveEtcdRange, readEtcdRange } from './live-etcd.ts'
@@ -80,6 +80,7 @@ function previewEtcdRestore(
 ): readonly Note[] {
   const summaryNote = lossNote(
     `The snapshot is from ${backupStartedAt}: ${formatCount(snapshotSummary.keys.size, 'key')} at revision ${snapshotSummary.revision}. Everything written to etcd since then is lost.`,
+    'reason' in liveEtcd ? [toNamedLoss('key', 'unknown')] : [],
   )
   if ('reason' in liveEtcd)
     return [summaryNote, `The current etcd can't be read (${liveEtcd.reason}), so the differences are unknown.`]

@@ -12,7 +12,7 @@ import type { IamDumpSummary } from '../../../formats/iam-dump.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { changeNote, lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { isAccepted, type NodeName } from '../../../plan/types.ts'
-import { compareByName, describeNamedDifferences, formatNames } from '../compare-by-name.ts'
+import { compareByName, describeNamedDifferences, formatNames, toNamedLoss } from '../compare-by-name.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { unsavedIamAcceptFlagValue } from '../trusted-backup.ts'
 import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
@@ -74,6 +74,7 @@ function previewIamRestore(
 ): readonly Note[] {
   const summaryNote = lossNote(
     `The dump is from ${backupStartedAt}: ${formatCount(backupDumpSummary.rowHashByUid.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
+    'reason' in liveSummary ? [toNamedLoss('user', 'unknown')] : [],
   )
   if ('reason' in liveSummary)
     return [

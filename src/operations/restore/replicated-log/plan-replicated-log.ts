@@ -22,8 +22,8 @@ import {
 } from '../../../formats/replicated-log/prepare-for-restore.ts'
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { taskLossRisk } from '../../../plan/facts/tasks.ts'
-import { lossNote, stopNote, wayBackNote } from '../../../plan/notes.ts'
+import { stopNote, wayBackNote } from '../../../plan/notes.ts'
+import { riskNote } from '../../../plan/risks.ts'
 import type { Manifest } from '../../../store/manifest.ts'
 import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { requireAccepted } from '../risks.ts'
@@ -48,8 +48,7 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, re
     .catch((error: unknown) => ({ reason: errorMessage(error) }))
   const backupRegistry = summarizeRegistryInLogs(preparedLogs)
   const nameHost = (hostname: string): string => getAgentName(ctx, { address: hostname, id: hostname })
-  const taskLossTexts = backupRegistry ? describeTaskLoss(backupRegistry, liveRegistry, nameHost) : []
-  const taskLossRisks = taskLossTexts.map(taskLossText => ({ name: taskLossRisk, description: taskLossText }))
+  const taskLossRisks = backupRegistry ? describeTaskLoss(backupRegistry, liveRegistry, nameHost) : []
   return buildRestoreReplicatedLogsPlan({
     cluster: ctx.file.cluster,
     masters: masterNames,
@@ -59,11 +58,11 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, re
     timeouts: gateTimeouts,
     stageAction: { do: 'lay-log-image', masters: masterNames, source: pinnedCopy, room: requiredFreeKib },
     notes: [
-      ...taskLossTexts.map(lossNote),
+      ...taskLossRisks.map(riskNote),
       ...previewLogRestore({ takenAt: manifest.started, preparedLogs, liveRegistry }, nameHost),
       formatRestoreVersionNote(dcosVersions),
       stopNote(
-        `The Mesos masters are stopped for a short time. ${taskLossTexts.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(gateTimeouts.master.within)}.`,
+        `The Mesos masters are stopped for a short time. ${taskLossRisks.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(gateTimeouts.master.within)}.`,
       ),
       wayBackNote(
         'The old logs are kept on each master in .dcosctl-restore-RUN/old, next to the new ones. Delete them when you no longer need them.',

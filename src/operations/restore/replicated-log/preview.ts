@@ -10,7 +10,10 @@ import {
   summarizeRegistryVariable,
 } from '../../../formats/replicated-log/registry.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { taskLossRisk } from '../../../plan/facts/tasks.ts'
+import { toLoss } from '../../../plan/losses.ts'
 import { changeNote, lossNote, type Note, wayBackNote } from '../../../plan/notes.ts'
+import type { Risk } from '../../../plan/risks.ts'
 
 type CurrentRegistry = RegistrySummary | { readonly reason: string }
 
@@ -34,7 +37,7 @@ export function describeTaskLoss(
   backupRegistry: RegistrySummary,
   live: CurrentRegistry,
   nameHost: HostNamer,
-): readonly string[] {
+): readonly Risk[] {
   const [liveAgents, alreadyOut] = 'reason' in live ? [[], []] : [live.agents, listAgentsOutOfService(live)]
   const newlyOutAgents = listAgentsOutOfService(backupRegistry)
     .map(agent => ({ ...agent, hostname: agent.hostname ?? liveAgents.find(({ id }) => id === agent.id)?.hostname }))
@@ -47,8 +50,11 @@ export function describeTaskLoss(
   )
 }
 
-export const describeAgentsOutOfService = (outOfServiceReason: string, agentNames: readonly string[]): string =>
-  `All tasks end on ${formatShortList(agentNames)}, which the backup has as ${outOfServiceReason}.`
+export const describeAgentsOutOfService = (outOfServiceReason: string, agentNames: readonly string[]): Risk => ({
+  name: taskLossRisk,
+  description: `All tasks end on ${formatShortList(agentNames)}, which the backup has as ${outOfServiceReason}.`,
+  extent: agentNames,
+})
 
 export const describeAgentsWithoutOffers = (agentNames: readonly string[]): string =>
   `Deactivated in the restored registry, and given no new tasks until \`dcosctl node activate\`: ${formatShortList(agentNames)}.`
@@ -68,6 +74,8 @@ export function previewLogRestore(
   )
 }
 
+const settingsLoss = "the loss of Mesos' settings"
+
 function describeRegistry(
   backupTime: string,
   backup: RegistrySummary,
@@ -78,6 +86,7 @@ function describeRegistry(
   return omitFalse<Note>(
     lossNote(
       `The registry is from ${backupTime}: ${agents.length} agents, ${gone.length} marked gone, ${quotas.length} quotas, ${weights.length} weights. Everything Mesos recorded since then is lost.`,
+      'reason' in liveRegistry ? [toLoss(settingsLoss, 'unknown')] : [],
     ),
     ...('reason' in liveRegistry
       ? [`The current registry can't be read (${liveRegistry.reason}), so the differences are unknown.`]
@@ -122,7 +131,8 @@ function describeAgentChanges(
 function describeSettingChanges(backupRegistry: RegistrySummary, liveRegistry: RegistrySummary): readonly Note[] {
   const { missing, stale } = diffRegistries(registryWithoutAgents(backupRegistry), registryWithoutAgents(liveRegistry))
   return omitFalse<Note>(
-    missing.length > 0 && lossNote(`Lost by this restore: ${formatShortList(missing)}.`),
+    missing.length > 0 &&
+      lossNote(`Lost by this restore: ${formatShortList(missing)}.`, [toLoss(settingsLoss, missing)]),
     stale.length > 0 && changeNote(`Back after it: ${formatShortList(stale)}.`),
   )
 }

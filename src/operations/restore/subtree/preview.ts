@@ -11,7 +11,8 @@ import { parseQuotas, type Quota, quotasPath } from '../../../formats/zookeeper/
 import { isAtOrBelow, pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import { omitFalse } from '../../../plan/builders.ts'
-import { changeNote, comparedLossNote, lossNote, type Note, znodeDeletionLoss } from '../../../plan/notes.ts'
+import { toLoss, znodeDeletionLoss } from '../../../plan/losses.ts'
+import { changeNote, lossNote, type Note } from '../../../plan/notes.ts'
 import { formatSessions } from '../applications/znodes.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { getDiffEntryPath, isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
@@ -56,7 +57,7 @@ function describeChanges({ restore, desired, stateLabel, subtreeDiff }: SubtreeP
     buildChangeListNote('Will update the data of', sets),
     buildChangeListNote('Will update the ACL of', existingZnodeAclEdits),
     buildChangeListNote('Will DELETE', removes, text =>
-      comparedLossNote(text, [znodeDeletionLoss(removes.length, formatHex(subtreeDiff.newestRemovedCzxid))]),
+      lossNote(text, [znodeDeletionLoss(removes.length, formatHex(subtreeDiff.newestRemovedCzxid))]),
     ),
     ...describeCounters(subtreeDiff),
   )
@@ -78,6 +79,7 @@ function describeKept({ restore, desired, subtreeDiff }: SubtreePreviewInput): r
     ephemeralsInTheWay.length > 0 &&
       lossNote(
         `NOT restored, with everything below: ${formatPaths(ephemeralsInTheWay)}. A client has an ephemeral znode there; stop that client first.`,
+        [toLoss('the omission of znodes that clients hold', ephemeralsInTheWay)],
       ),
     unreadable.length > 0 &&
       `Not readable, not changed: ${formatPaths(unreadable)}. Set zookeeper.auth or sasl in the cluster file to get access.`,

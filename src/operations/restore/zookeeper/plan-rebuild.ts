@@ -25,6 +25,7 @@ import {
 import { containsQuorum, hasQuorumWithout } from '../../../plan/facts/quorum.ts'
 import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
 import { findQuorumProblemWithout, type ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
+import { toLoss } from '../../../plan/losses.ts'
 import { changeNote, lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { isAccepted, type NodeName } from '../../../plan/types.ts'
 import type { RestoreOptions } from '../options.ts'
@@ -60,7 +61,10 @@ export async function planZookeeperRebuild(
       changeNote(
         `ZooKeeper on ${nodeToRebuild} starts with no data and copies everything from the other ${masterOrMemberNoun}s. No backup is needed${disagreementText ? '' : ', and nothing is lost'}.`,
       ),
-      disagreementText !== undefined && lossNote(`Now ${disagreementText}. What only ${nodeToRebuild} has is lost.`),
+      disagreementText !== undefined &&
+        lossNote(`Now ${disagreementText}. What only ${nodeToRebuild} has is lost.`, [
+          toLoss(`the loss of what only ${nodeToRebuild} has`, 'unknown'),
+        ]),
       stopNote(
         `ZooKeeper keeps running on ${sourceNodes.join(' and ')}.${leaderName === nodeToRebuild ? ` ${nodeToRebuild} leads now, so they elect a new leader first.` : ''} Until ${nodeToRebuild} has caught up, no other ${masterOrMemberNoun} may go down.`,
       ),

@@ -14,7 +14,7 @@ import type { RestoreSnapshotZnodeCounts, SupportedZnodeKinds } from '../../../f
 import { getClientVisibleOwner } from '../../../formats/zookeeper/tree.ts'
 import type { TreeComparisonRule } from '../../../formats/zookeeper/znode-digest.ts'
 import { omitFalse } from '../../../plan/builders.ts'
-import { changeNote, lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
+import { changeNote, type Note, stopNote, uncomparedLossNote, wayBackNote } from '../../../plan/notes.ts'
 import { getSubtree } from '../applications/unknown.ts'
 import type { RestorePoint } from './restore-point.ts'
 
@@ -46,7 +46,7 @@ export function previewZookeeperRestore(previewInput: ZookeeperRestorePreviewInp
     timeMs === undefined ? '' : `, ${formatRoughDuration(Math.max(0, Math.round((Date.now() - timeMs) / 1000)))} old`
   const restorePointTimeText = timeMs === undefined ? '' : ` of ${new Date(timeMs).toISOString()}`
   return omitFalse<Note>(
-    lossNote(
+    uncomparedLossNote(
       `This restores the state at ${formatHex(zxid)}${restorePointTimeText}${restorePointAgeText}. Everything written to ZooKeeper since then is lost.`,
     ),
     changeNote(
@@ -86,7 +86,7 @@ function describeChanges({ created, modified, deleted }: TreeRestoreChanges, onM
         ? changeNote(`Compared with now${onMembersText}: the data and ACLs are the same.`)
         : changeNote('The data and ACLs are the same as now: nothing would change.'),
     ]
-  const lossOrChangeNote = modified.count + deleted.count > 0 ? lossNote : changeNote
+  const lossOrChangeNote = modified.count + deleted.count > 0 ? uncomparedLossNote : changeNote
   return [
     lossOrChangeNote(
       `Compared with now${onMembersText}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(modified, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,

@@ -52,7 +52,7 @@ export function compareSettings(
       ...(settings ? [] : ['correct the file, then try again']),
       suggest`compare by hand:  ${showConfigCommand}`,
     ]
-    const acceptedRisk = acceptRisk('uncompared-config', doubt, ...suggestions)
+    const acceptedRisk = acceptRisk('uncompared-config', 'unknown', doubt, ...suggestions)
     return { settings: settings ?? liveSettings ?? new Map(), changedKeys: [], doubts: [doubt], risks: [acceptedRisk] }
   }
   const changedSettingKeys = listChangedSettings(liveSettings, settings)
@@ -61,6 +61,7 @@ export function compareSettings(
     if (unsafeReason === undefined) return []
     return acceptRisk(
       `changed-${changedSettingKey}`,
+      [changedSettingKey],
       `config.yaml changes ${changedSettingKey}: ${unsafeReason}.`,
       suggest`see what runs now:  ${showConfigCommand}`,
     )

@@ -5,7 +5,7 @@ import type { UpgradeOptions } from '../../../../runbooks/upgrade.ts'
 import { refusedError } from '../../../base/errors.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { hashUpgradeScriptPackageIds } from '../../../cluster/dcos/upgrade-script.ts'
+import { hashUpgradeScriptPackageIds, parseUpgradeScriptVersions } from '../../../cluster/dcos/upgrade-script.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import type { PinnedUpgradeScript } from '../../../plan/actions/upgrade.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
@@ -44,13 +44,25 @@ export async function findBundleToServe(
 /** Returns the URL's path from `upgrade/` on, which identifies a bundle whichever host name is used. */
 const scriptPath = (upgradeScriptUrl: string): string => upgradeScriptUrl.replace(/^.*\/upgrade\//, 'upgrade/')
 
-/** Returns the masters' version if all of them run exactly this bundle's packages, else undefined. */
-async function getVersionIfInstalled(
+/** Returns no text for a script that is gone. */
+const readScriptOfBundle = (ctx: ClusterContext, { genconf, url }: PreparedBundle): Promise<string> =>
+  runOnBootstrapHost(ctx, '[ ! -e "$file" ] || cat "$file"', { file: `${genconf}/serve/${scriptPath(url)}` })
+
+/** Returns the script of the newest prepared bundle, or of the newest one for this version. */
+export async function findPreparedScript(
   ctx: ClusterContext,
-  { genconf, url }: PreparedBundle,
-): Promise<string | undefined> {
-  const scriptFilePath = `${genconf}/serve/${scriptPath(url)}`
-  const upgradeScriptText = await runOnBootstrapHost(ctx, '[ ! -e "$file" ] || cat "$file"', { file: scriptFilePath })
+  version?: string,
+): Promise<Pick<PinnedUpgradeScript, 'url' | 'to'> | undefined> {
+  for (const bundle of await listPreparedBundles(ctx)) {
+    const { to } = parseUpgradeScriptVersions(await readScriptOfBundle(ctx, bundle)) ?? {}
+    if (to !== undefined && to === (version ?? to)) return { url: bundle.url, to }
+  }
+  return undefined
+}
+
+/** Returns the masters' version if all of them run exactly this bundle's packages, else undefined. */
+async function getVersionIfInstalled(ctx: ClusterContext, bundle: PreparedBundle): Promise<string | undefined> {
+  const upgradeScriptText = await readScriptOfBundle(ctx, bundle)
   const packagesHash = hashUpgradeScriptPackageIds(upgradeScriptText)
   const statuses = await Promise.all(listMasterNames(ctx).map(masterName => fetchNodeStatus(ctx, masterName)))
   return packagesHash && statuses.every(status => status.packages === packagesHash) ? statuses[0]?.version : undefined

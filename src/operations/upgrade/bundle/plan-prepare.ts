@@ -67,7 +67,7 @@ export async function planUpgradePrepare(
   if (liveDcosEdition && variant && liveDcosEdition !== variant)
     throw refusedError(`${installerPath} installs ${variant} DC/OS, but ${cluster.name} runs ${liveDcosEdition} DC/OS.`)
   const editionDoubt = `${master.name} does not say which edition it runs, so the installer may be of the other one.`
-  const editionRisks = liveDcosEdition ? [] : [accept('unknown-edition', editionDoubt)]
+  const editionRisks = liveDcosEdition ? [] : [accept('unknown-edition', 'unknown', editionDoubt)]
 
   const liveConfigYaml = await runOnMaster(readInstalledConfigYamlScript)
   const settingsComparison = compareSettings(
@@ -157,7 +157,10 @@ async function checkHosts(ctx: ClusterContext, to: string, dcosSettings: DcosSet
   const blockers = describeFindings('obstacles')
   const message = [`Not all nodes are ready for DC/OS ${to}.`, ...blockers].join(' ')
   return {
-    risks: blockers.length > 0 ? [accept('unfit-hosts', message, suggest`see what to do:  dcosctl check --all`)] : [],
+    risks:
+      blockers.length > 0
+        ? [accept('unfit-hosts', blockers, message, suggest`see what to do:  dcosctl check --all`)]
+        : [],
     doubts: [...blockers, ...describeFindings('doubts'), ...(sampleNote ? [`Hosts: ${sampleNote}.`] : [])],
   }
 }

@@ -158,7 +158,7 @@ export const inputMutations: readonly Mutation[] = [
     name: 'input/uncompared-config',
     rule: 'A config.yaml that was not compared is used only after you accepted that.',
     file: 'src/operations/upgrade/bundle/compare-settings.ts',
-    find: "acceptRisk('uncompared-config', doubt, ...suggestions)",
+    find: "acceptRisk('uncompared-config', 'unknown', doubt, ...suggestions)",
     replace: "{ what: 'uncompared-config', by: '', reason: '' }",
     tests: ['test/unit/operations/upgrade/bundle.test.ts'],
     testTitle: "can't be compared",

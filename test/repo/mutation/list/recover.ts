@@ -175,7 +175,7 @@ export const recoverMutations: readonly Mutation[] = [
     'newer-data',
     'Losing newer data needs an acceptance.',
     'decide-recovery.ts',
-    'risks: [{ name: loseNewerDataRisk, description: riskDescription }]',
+    "risks: [{ name: loseNewerDataRisk, description: riskDescription, extent: 'unknown' }]",
     'risks: []',
     'plan',
   ),

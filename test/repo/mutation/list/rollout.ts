@@ -70,7 +70,7 @@ export const rolloutMutations: readonly Mutation[] = [
     name: 'rollout/hook',
     rule: 'No node stops while hooks.check fails.',
     file: 'src/runs/rollout/still-healthy.ts',
-    find: 'run.plan?.hasCheckHook &&',
+    find: 'run.plan?.hooks?.check &&',
     replace: 'false &&',
     tests: ['test/unit/runs/check-hook.test.ts'],
   },

@@ -198,6 +198,7 @@ test('the plan tells the total', async () => {
   expect(planned.keyNotes).toContainEqual({
     topic: 'loss',
     text: 'store loses 3 of 3 tasks, on a1 to a3. They hold volumes.',
+    losses: [],
   })
   expect(listChecks(planned).filter(({ ask }) => ask === 'tasks-return')).toHaveLength(4)
 })

@@ -207,7 +207,9 @@ test('the restart of a standalone server is an outage, accepted by name', async 
     next: ["accept the outage:  --accept outage --reason '…'"],
   })
   const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
-  expect(plan.accepted).toEqual([{ what: 'outage', by: 'ann', reason: 'x' }])
+  expect(plan.accepted).toEqual([
+    { what: 'outage', by: 'ann', reason: 'x', losses: [{ what: '--accept outage', items: ['zk1'] }] },
+  ])
 })
 
 test('a restart accepts any version afterwards, and waits for no quorum if there is none', async () => {

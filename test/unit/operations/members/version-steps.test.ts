@@ -39,7 +39,14 @@ test.each([
   expect(() => checkVersionStep(from, to, acceptsNothing)).toThrow(
     expect.objectContaining({ next: expect.arrayContaining([advice]) }),
   )
-  expect(checkVersionStep(from, to, acceptsSkips)).toEqual([{ what: 'undocumented-path', by: 'ann', reason: 'tried' }])
+  expect(checkVersionStep(from, to, acceptsSkips)).toEqual([
+    {
+      what: 'undocumented-path',
+      by: 'ann',
+      reason: 'tried',
+      losses: [{ what: '--accept undocumented-path', items: [`${from} to ${to}`] }],
+    },
+  ])
 })
 
 test.each([

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { explainByDeadIamMembers } from '../../../../src/cluster/discovery/iam-members.ts'
-import { dcosHealthChecks } from '../../../../src/health/checks/index.ts'
+import { getHealthChecksForClusterKind } from '../../../../src/health/checks/index.ts'
 import { retireIamMemberHandler } from '../../../../src/operations/nodes/reinstall/retire-iam-member.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { healthy, observed } from '../../health/seen-cluster.ts'
@@ -146,7 +146,7 @@ describe("a failure of DC/OS' check", () => {
 
 describe('`check iam-replicated`', () => {
   const check = (answers: Answers, iamRanges = 0) =>
-    dcosHealthChecks
+    getHealthChecksForClusterKind('dcos')
       .find(({ id }) => id === 'iam-replicated')
       ?.ask(
         {

@@ -72,7 +72,14 @@ describe('is refused', () => {
     const accept = ['single-master-outage']
     const accepted = await planNodeRestart(fake.ctx, { names: ['m1'], reason, accept }, 'ann')
 
-    expect(accepted.accepted).toEqual([{ what: 'single-master-outage', by: 'ann', reason }])
+    expect(accepted.accepted).toEqual([
+      {
+        what: 'single-master-outage',
+        by: 'ann',
+        reason,
+        losses: [{ what: '--accept single-master-outage', count: 1 }],
+      },
+    ])
   })
 
   test('an agent that Mesos does not list', async () => {

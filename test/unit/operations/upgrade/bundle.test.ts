@@ -150,7 +150,14 @@ describe('the plan', needs, () => {
 
     const plan = await planned(host, { accept: ['changed-mesos_agent_work_dir'], reason: 'moved' })
 
-    expect(plan.accepted).toEqual([{ what: 'changed-mesos_agent_work_dir', by: 'ops', reason: 'moved' }])
+    expect(plan.accepted).toEqual([
+      {
+        what: 'changed-mesos_agent_work_dir',
+        by: 'ops',
+        reason: 'moved',
+        losses: [{ what: '--accept changed-mesos_agent_work_dir', items: ['mesos_agent_work_dir'] }],
+      },
+    ])
     expect(plan.notes.slice(1)).toEqual([
       'config.yaml changes these settings: exhibitor_admin_password, mesos_agent_work_dir.',
       expect.stringMatching(/^m3: kernel/),
@@ -372,6 +379,23 @@ describe('serving', needs, () => {
     expect(actionsOf(await again(usual)).at(-1)).toEqual(exchange)
     expect(actionsOf(await again(older))).not.toContainEqual(exchange)
     expect(actionsOf(byHand)).not.toContainEqual(exchange)
+  })
+
+  test('--to finds the prepared bundle, unless a script is named for that version', async () => {
+    const { host, scriptUrl, script } = await prepared()
+    host.node('m1').script = script
+    const urlFor = async (flags: object, inFile?: string) => {
+      const file = { ...host.ctx.file, upgrade: { ...host.ctx.file.upgrade, scriptUrl: inFile } }
+      return (await planUpgrade({ ...host.ctx, file }, flags, 'ops')).madeFrom.scriptUrl
+    }
+    const byHand = scriptUrl.replace(/\w{32}/, '0123')
+
+    expect(await urlFor({ to: '2.2.1' })).toBe(scriptUrl)
+    expect(await urlFor({ to: '2.2.1' }, 'ftp://gone.example/upgrade.sh')).toBe(scriptUrl)
+    expect(await urlFor({ to: '2.2.1' }, byHand)).toBe(byHand)
+    expect(await urlFor({ to: '2.2.1', scriptUrl: byHand })).toBe(byHand)
+    await expect(urlFor({ to: '2.2.2' })).rejects.toThrow('where the node upgrade script is')
+    await expect(urlFor({})).rejects.toMatchObject({ next: [expect.stringContaining('upgrade --to 2.2.1 --plan')] })
   })
 
   test('a saved plan of 0.4.0 runs without the step that protects the served files', async () => {

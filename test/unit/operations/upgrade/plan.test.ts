@@ -61,7 +61,14 @@ test('a path that is not documented is planned only once a person accepted it by
 
   const { accepted } = await planned(script, { runs, accept: ['undocumented-path'], reason: 'tried in the lab' })
 
-  expect(accepted).toEqual([{ what: 'undocumented-path', by: 'ann@control-1', reason: 'tried in the lab' }])
+  expect(accepted).toEqual([
+    {
+      what: 'undocumented-path',
+      by: 'ann@control-1',
+      reason: 'tried in the lab',
+      losses: [{ what: '--accept undocumented-path', items: ['2.0.0 to 2.1.2'] }],
+    },
+  ])
 })
 
 test('a single master goes down only once a person accepted the outage by name', async () => {
@@ -71,7 +78,14 @@ test('a single master goes down only once a person accepted the outage by name',
   const outage = { accept: ['single-master-outage'], reason: 'nobody works on Sunday' }
   const { accepted } = await planned(script, { masters: 1, ...outage })
 
-  expect(accepted).toEqual([{ what: 'single-master-outage', by: 'ann@control-1', reason: 'nobody works on Sunday' }])
+  expect(accepted).toEqual([
+    {
+      what: 'single-master-outage',
+      by: 'ann@control-1',
+      reason: 'nobody works on Sunday',
+      losses: [{ what: '--accept single-master-outage', count: 1 }],
+    },
+  ])
 })
 
 test('what a saved plan has accepted need not be accepted again', async () => {
@@ -79,7 +93,7 @@ test('what a saved plan has accepted need not be accepted again', async () => {
 
   const plan = await planned(scriptFor('2.1.1', '2.2.1'), { masters: 1, accepted })
 
-  expect(plan.accepted).toEqual(accepted)
+  expect(plan.accepted).toEqual([{ ...accepted[0], losses: [{ what: '--accept single-master-outage', count: 1 }] }])
 })
 
 test.each<[string, string | undefined, UpgradeFlags & { readonly runs?: string }, string]>([

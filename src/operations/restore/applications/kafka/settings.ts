@@ -3,7 +3,8 @@
 import { formatCount, formatShortList } from '../../../../base/text/format.ts'
 import { type ShellCommand, shell, suggest } from '../../../../base/text/suggestion.ts'
 import { omitFalse } from '../../../../plan/builders.ts'
-import { lossNote, type Note } from '../../../../plan/notes.ts'
+import type { Note } from '../../../../plan/notes.ts'
+import { riskNote } from '../../../../plan/risks.ts'
 import type { ApplicationFindings, ApplicationOptions, ApplicationRisk, RestoredInstallation } from '../application.ts'
 import { applicationRisks } from '../risk-names.ts'
 import { formatNamesForNote, getRestoredZnode, joinZnodePath, listMatchingPaths } from '../znodes.ts'
@@ -68,10 +69,14 @@ export function compareKafkaSettings(
     .filter(topic => !getRestoredZnode(kafka, `brokers/topics/${topic}`))
   const others = isLiveCurrent ? listOtherChanges(kafka) : []
   const riskDescriptions = omitFalse(
-    shorter.length > 0 &&
-      `${nameKafka(root)} may delete messages at once, since its retention goes back (${formatShortList(shorter, '; ')}).`,
-    unknown.length > 0 &&
-      `${nameKafka(root)} has lost the retention of ${formatCount(unknown.length, 'topic')} (${formatShortList(unknown)}). If it was raised since the backup, the brokers delete messages at once.`,
+    shorter.length > 0 && {
+      extent: shorter,
+      description: `${nameKafka(root)} may delete messages at once, since its retention goes back (${formatShortList(shorter, '; ')}).`,
+    },
+    unknown.length > 0 && {
+      extent: unknown,
+      description: `${nameKafka(root)} has lost the retention of ${formatCount(unknown.length, 'topic')} (${formatShortList(unknown)}). If it was raised since the backup, the brokers delete messages at once.`,
+    },
   )
   const retentionRiskName = applicationRisks.shorterKafkaRetention
   const canKeepData = !keepsKafkaMessages && allSettings.some(({ topic }) => kafka.covers(`config/topics/${topic}`))
@@ -81,7 +86,7 @@ export function compareKafkaSettings(
   )
   const safeFlag = canKeepData && !isExact ? { name: 'keep-kafka-messages', question: 'keep all messages' } : undefined
   const retentionRisks = [
-    ...riskDescriptions.map(riskText => ({ name: retentionRiskName, description: riskText, suggestions, safeFlag })),
+    ...riskDescriptions.map(risk => ({ name: retentionRiskName, scope: `at ${root}`, ...risk, suggestions, safeFlag })),
     ...findBareTopicRisks(kafka, [...topicsWithoutSettings]),
   ]
   return {
@@ -98,7 +103,7 @@ export function compareKafkaSettings(
       !isLiveCurrent && `All settings, users and ACLs of ${nameKafka(root)} go back to those of the backup.`,
       keptLimitTopics.length > 0 && `These topics keep their live retention: ${formatNamesForNote(keptLimitTopics)}.`,
       unlimitedTopics.length > 0 && `These topics get an unlimited retention: ${formatNamesForNote(unlimitedTopics)}.`,
-      ...retentionRisks.map(({ description }) => lossNote(description)),
+      ...retentionRisks.map(riskNote),
     ),
     followUps: omitFalse(
       settingsOnlyTopics.length > 0 &&
@@ -126,6 +131,8 @@ function findBareTopicRisks({ root }: RestoredInstallation, bareTopics: readonly
   return [
     {
       name: retentionRiskName,
+      scope: `at ${root}`,
+      extent: bareTopics,
       description: `${nameKafka(root)} has lost the settings of ${formatCount(bareTopics.length, 'topic')} (${formatShortList(bareTopics)}), and this restore leaves them out. The brokers would delete messages by their default retention.`,
       suggestions: [
         suggest`first restore the settings:  ${formatOnlyFlag(root, 'config/topics', bareTopics)} --keep-kafka-messages`,

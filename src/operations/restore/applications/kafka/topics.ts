@@ -4,7 +4,9 @@ import { formatCount, formatShortList } from '../../../../base/text/format.ts'
 import { prefixSuggestion, suggest } from '../../../../base/text/suggestion.ts'
 import type { ZnodeEdits } from '../../../../plan/actions/restore.ts'
 import { omitFalse } from '../../../../plan/builders.ts'
+import { toLoss } from '../../../../plan/losses.ts'
 import { lossNote, type Note } from '../../../../plan/notes.ts'
+import { riskNote } from '../../../../plan/risks.ts'
 import type {
   ApplicationFindings,
   ApplicationOptions,
@@ -114,6 +116,7 @@ export function planKafkaTopics(
     differsFromBackup && !rebuilt.includes(topicName) ? [topicName] : [],
   )
   const leaderRisks = findLeaderRisks(root, partitionPlans, reports)
+  const topicsLoss = `the loss of Kafka's topics at ${root}`
   const losesNewTopics = !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
   return {
     topicsWithMessages: [...new Set([...listTopics(backup), ...listTopics(live)])].filter(
@@ -129,7 +132,7 @@ export function planKafkaTopics(
     risks: leaderRisks,
     notes: [
       ...describeLeaders(root, partitionPlans, reports),
-      ...leaderRisks.map(({ description }) => lossNote(description)),
+      ...leaderRisks.map(riskNote),
       ...omitFalse<Note>(
         topicsFollowingDisks.length > 0 &&
           `These topics get the id, partitions and brokers that are on the disks: ${formatNamesForNote(topicsFollowingDisks)}.`,
@@ -143,8 +146,12 @@ export function planKafkaTopics(
         lostTopics.length > 0 &&
           lossNote(
             `${nameKafka(root)} loses ${formatCount(lostTopics.length, 'topic')} that the backup lacks: ${formatNamesForNote(lostTopics)}. The files stay on the brokers.`,
+            [toLoss(topicsLoss, lostTopics)],
           ),
-        losesNewTopics && lossNote(`${nameKafka(root)} loses all topics that were created since the backup.`),
+        losesNewTopics &&
+          lossNote(`${nameKafka(root)} loses all topics that were created since the backup.`, [
+            toLoss(topicsLoss, 'unknown'),
+          ]),
       ),
     ],
     followUps: omitFalse(
@@ -231,6 +238,8 @@ function findLeaderRisks(
   const risks: readonly (ApplicationRisk | false)[] = [
     backupLeaderPartitions.length > 0 && {
       name: leadersRiskName,
+      scope: `at ${kafkaChroot}`,
+      extent: backupLeaderPartitions.map(({ name }) => name),
       description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${formatPartitions(backupLeaderPartitions)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
       suggestions: [
         ...(hasReports ? relistSuggestions : listKafkaReplicasSuggestions),
@@ -245,11 +254,15 @@ function findLeaderRisks(
     },
     partial.length > 0 && {
       name: replicasRiskName,
+      scope: `at ${kafkaChroot}`,
+      extent: partial.flatMap(one => one.missingBrokers.map(id => `${one.name} on broker ${id}`)),
       description: `The list lacks the replicas on ${formatShortList(brokerLabels)} of ${formatPartitions(partial)}. Messages that are only there would be deleted.`,
       suggestions: [...relistSuggestions, acceptSuggestion],
     },
     ...[...dirsByHost].map(([brokerHost, omittedDirs]) => ({
       name: replicasRiskName,
+      scope: `on ${brokerHost}`,
+      extent: omittedDirs,
       description: `The log.dirs on ${brokerHost} also have ${formatShortList(omittedDirs)}, which --kafka-brokers lacks. Topics that are only there would be lost.`,
       suggestions: [...relistSuggestions, acceptSuggestion],
     })),

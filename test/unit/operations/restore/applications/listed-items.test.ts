@@ -190,6 +190,10 @@ test('an unknown application gets a line where znodes are deleted beside its ses
   }
 
   expect(assess({ ...whole, from, live: [from], deletions }).keyNotes).toEqual([
-    { topic: 'loss', text: expect.stringMatching(/^Znodes are deleted in \/shop, where.*Stop it first/) },
+    {
+      topic: 'loss',
+      text: expect.stringMatching(/^Znodes are deleted in \/shop, where.*Stop it first/),
+      losses: [{ what: expect.any(String), items: ['/shop'] }],
+    },
   ])
 })

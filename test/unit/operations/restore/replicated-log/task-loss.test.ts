@@ -21,7 +21,11 @@ test.each([
   ['drained', unreachable],
   ['down for maintenance', down],
 ])('an agent that was %s loses its tasks, unless it still is', (why, backup) => {
-  const loss = `All tasks end on a1, which the backup has as ${why}.`
+  const loss = {
+    name: 'task-loss',
+    description: `All tasks end on a1, which the backup has as ${why}.`,
+    extent: ['a1'],
+  }
 
   expect(describe(backup, withAgent())).toEqual([loss])
   expect(describe(backup, withAgent({ deactivated: true }))).toEqual([loss])

@@ -1,0 +1,58 @@
+// Says at a planned stop what to look at, whether the way back is open, and how to go on or back. Pure.
+
+import { formatShortList } from '../../base/text/format.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
+import type { RunState } from '../../engine/state.ts'
+import { suggestRollback } from '../../operations/members/plan-rollback.ts'
+import { loseNewerDataRisk } from '../../operations/recover/acceptances.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import { listRollouts } from '../../plan/estimate.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
+import { listActions, type PartId } from '../../plan/types.ts'
+
+interface PlannedStopAdvice {
+  readonly state: readonly string[]
+  readonly next: readonly Suggestion[]
+}
+
+export function describePlannedStop(runState: RunState, part: PartId): PlannedStopAdvice {
+  const isAfterMasters = runState.plan.plannedStops?.some(stop => stop.part === part && stop.after === 'masters')
+  const canaries = formatShortList(runState.rollings.get(part)?.changedNodes ?? [])
+  const look = isAfterMasters
+    ? 'deploy an app with your usual tools, look at your dashboards, and run:'
+    : `look at ${canaries} and what runs there in your dashboards, and run:`
+  const wayBack = describeWayBack(runState)
+  return {
+    state: wayBack.state,
+    next: [suggest`${look}  dcosctl check`, suggest`then continue:  dcosctl run resume`, ...wayBack.next],
+  }
+}
+
+function describeWayBack(runState: RunState): PlannedStopAdvice {
+  const { plan, run, rollings } = runState
+  const rollback = suggestRollback(runState)
+  if (rollback) return { state: ['The way back is open.'], next: [rollback] }
+  const giveUp = suggest`or leave the other nodes as they are:  dcosctl run abandon --reason '…'`
+  if (!getRunbookTraits(plan).mastersGoTogether)
+    return { state: ["dcosctl can't undo what this run has done."], next: [giveUp] }
+  const [masters = [], agents = []] = listRollouts(plan).map(({ lanes }) => lanes.map(({ node }) => node))
+  const wasUpgradedBefore = (node: string): boolean => plan.alreadyUpgraded?.includes(node) === true
+  const newAgents = [...agents.filter(wasUpgradedBefore), ...(rollings.get('agents')?.changedNodes ?? [])]
+  if (newAgents.length > 0)
+    return {
+      state: [`The way back is closed, since the new version is on ${formatShortList(newAgents)}.`],
+      next: [giveUp],
+    }
+  const hasOwnBackup = !masters.some(wasUpgradedBefore)
+  const isEncrypted = listActions(plan).some(action => 'encryption' in action && action.encryption !== 'none')
+  const flags = omitFalse(isEncrypted && shell`--age-identity FILE`, shell`--accept ${loseNewerDataRisk} --reason '…'`)
+  return {
+    state: [
+      `The way back is open until an agent is upgraded. It loses all changes since ${hasOwnBackup ? 'this run began' : 'the backup that the earlier upgrade took first, which has the name of that run'}.`,
+    ],
+    next: [
+      suggest`or go back: end this run with:  dcosctl run abandon --reason '…'`,
+      suggest`and return the masters to the old version:  dcosctl recover ${hasOwnBackup ? run : 'BACKUP'} ${flags}`,
+    ],
+  }
+}
