@@ -8,7 +8,7 @@ export default class BackupPrune extends BaseCommand {
   static override summary = 'Delete the backups that your retention rules no longer keep.'
   static override description =
     `The rules are under \`retention\` in the cluster file. The last way back is always kept, and read back before anything is deleted. Damaged and archived backups and those of other clusters are left alone. Leftovers of interrupted backups are deleted after a day.
-Pruning needs only the store, so it also works while the cluster is down. Without a terminal, as in cron, only failures are printed.
+Pruning needs only the store, so it also works while the cluster is down. Without a terminal, as in cron, only warnings and failures are printed.
 
 ${formatExitCodeHelp({ CHECK_FAILED: 'a backup failed its read-back; older ones were kept', FAILED: 'pruning did not finish; run it again to continue' })}`
   static override examples = [
@@ -36,7 +36,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'a backup failed its read-back; older ones 
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { pruneStores } = await import('../../src/runs/backup-command/prune.ts')
     const { canPromptUser } = await import('../../src/cli/prompt-user.ts')
-    const mayAsk = canPromptUser() && !flags.quiet && !flags.json
+    const mayAsk = canPromptUser() && !flags.json
     const pruneReport = await withCluster(flags, ctx => pruneStores(ctx, { ...flags, mayAsk }))
     this.printResult(pruneReport.text)
     return this.report({ ...pruneReport, text: '' })

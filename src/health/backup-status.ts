@@ -1,5 +1,6 @@
 // Collects and formats the backup and schedule sections of `dcosctl status`.
 
+import { join } from 'node:path'
 import { readWarningRecord } from '../backup/create/warnings.ts'
 import { describeWhatCannotBeRestored, listObjectWarnings } from '../backup/read/restorable-text.ts'
 import { type Suggestion, toStoredSuggestion } from '../base/text/suggestion.ts'
@@ -8,6 +9,7 @@ import { formatAge } from '../cluster/config/duration.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
+import { readLastBackupRecord } from '../runs/backup-command/record.ts'
 import { findInstalledSchedules, getScheduleMetadata } from '../schedule/installed.ts'
 import { findScheduleProblems } from '../schedule/show.ts'
 import { assessBackup, isFlawedButRestorable, mayBeRestorable } from '../store/assessment.ts'
@@ -89,6 +91,7 @@ export async function getBackupStatus(
   const { standing } = ctx.stateFolder === undefined ? { standing: [] } : await readWarningRecord(ctx.stateFolder)
   const warnings = [
     ...new Set([...(newest ? listObjectWarnings(newest.manifest) : []).map(toStoredSuggestion), ...standing]),
+    ...(await describeLocalTrouble(ctx)),
   ]
   const warningsField = warnings.length > 0 && { backupWarnings: warnings }
   if (!newest)
@@ -116,6 +119,22 @@ export async function getBackupStatus(
     appsBefore: findAppCount(earlierBackups),
     passedOver: skippedBackups,
   }
+}
+
+/** With a schedule, the row about that tells how the last backup ended. */
+async function describeLocalTrouble({
+  file: { cluster },
+  signing,
+  stateFolder,
+}: ClusterContext): Promise<readonly string[]> {
+  const key = await signing.ownKey()
+  if (key.kind === 'unusable')
+    return [`${key.path} can't be used, so this account's backups are not trusted: ${key.reason}`]
+  if (stateFolder === undefined) return []
+  const record = await readLastBackupRecord(join(stateFolder, 'last-backup.json'), cluster.id).catch(() => undefined)
+  if (!record?.ended || ['DONE', 'SKIPPED'].includes(record.ended.code)) return []
+  if ((await findInstalledSchedules(cluster.name)).length > 0) return []
+  return [`The last backup from this host ended with exit ${record.ended.exit}: ${record.ended.what}`]
 }
 
 const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>

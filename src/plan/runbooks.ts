@@ -88,8 +88,8 @@ const runbooks = {
   },
   'remove-named-backup': {
     failure: {
-      message: 'The backup was not completely deleted',
-      state: 'Either nothing was deleted, or what is left is no longer a backup.',
+      message: 'The removal has not finished',
+      state: 'Unless the deletion had begun, the backup is unchanged.',
       again: shell`dcosctl backup remove NAME --reason '…'`,
     },
     fixedNotes: [noUndoNote],

@@ -26,6 +26,7 @@ import { readVerificationRecord, type VerificationRecordWithSignature } from './
  */
 const maxManifestBytesInAll = 128 * maxManifestBytes
 
+export const closedFolderReason = 'this account may not read its folder'
 export const lostManifestReason = `${manifestFileName} is missing`
 
 interface StoredEvidence
@@ -119,6 +120,7 @@ export async function openCatalog(
 
   function read(folder: FinishedBackupFolder): Promise<Read> {
     const tooLarge = { kind: 'damaged', reason: 'its manifest is too large to be read beside the others' } as const
+    if (folder.isClosed) return Promise.resolve({ kind: 'damaged', reason: closedFolderReason })
     const readOrSkip = () =>
       readEvidence(store, cluster, folder, signers, cache).catch((error: unknown): Read => {
         if (catalogOptions.goesOnIfUnreadable && isFaultOfOneObject(error))

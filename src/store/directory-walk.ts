@@ -1,8 +1,9 @@
 // Lists the files of a directory store in the order in which S3 lists keys.
 import type { Dirent } from 'node:fs'
 import { lstat, readdir } from 'node:fs/promises'
-import { join } from 'node:path'
-import { ignoreMissing } from '../base/errors.ts'
+import { basename, join } from 'node:path'
+import { hasErrorCode, ignoreMissing } from '../base/errors.ts'
+import { isBackupId } from './manifest.ts'
 import type { ListedObject } from './store.ts'
 
 type ErrorWrapper = <T>(failureMessage: string, fileOperation: () => Promise<T>) => Promise<T>
@@ -22,7 +23,17 @@ async function* below(
   keyPrefix: string,
   withStoreErrors: ErrorWrapper,
 ): AsyncGenerator<ListedObject> {
-  const folderEntries = await withStoreErrors(`can't list ${folderKey}`, () => entriesOf(join(storeRoot, folderKey)))
+  const folderPath = join(storeRoot, folderKey)
+  // A backup that root has taken must not hide those of the schedule's account.
+  const isOneOfMany = folderKey.length > keyPrefix.length && isBackupId(basename(folderKey))
+  const folderEntries = await withStoreErrors(`can't list ${folderKey}`, () =>
+    ignoreMissing(entriesOf(folderPath), error => isOneOfMany && hasErrorCode(error, 'EACCES')),
+  )
+  if (!folderEntries) {
+    const facts = await withStoreErrors(`can't list ${folderKey}`, () => factsOf(folderPath))
+    if (facts) yield { key: folderKey, bytes: 0, modifiedAt: facts.modifiedAt, isClosedFolder: true }
+    return
+  }
   for (const { name, isFolder } of folderEntries) {
     const objectKey = folderKey + name
     if (isFolder) {

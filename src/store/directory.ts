@@ -78,9 +78,7 @@ export function createDirectoryStore(
       return read(await withReadErrors(() => open(filePath, readFlags | constants.O_NOFOLLOW)), range, withReadErrors)
     },
     async *list(keyPrefix) {
-      for await (const { key, bytes, modifiedAt } of files(keyPrefix)) {
-        if (!lastPart(key).startsWith(unfinishedFilePrefix)) yield { key, bytes, modifiedAt }
-      }
+      for await (const file of files(keyPrefix)) if (!lastPart(file.key).startsWith(unfinishedFilePrefix)) yield file
     },
     async delete(objectKeys) {
       for (const objectKey of objectKeys) {

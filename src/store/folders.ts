@@ -10,6 +10,8 @@ export interface BackupFolder {
   readonly bytes: number
   /** The size in bytes of each object, by its name in the folder. */
   readonly sizeByObjectName: ReadonlyMap<string, number>
+  /** Set if this account may not list it. It then counts as finished, so that nothing deletes it. */
+  readonly isClosed?: true
   readonly hasVerificationRecord: boolean
   /** True if it has no manifest, although a record shows that it had one, and no deletion of it has begun. */
   readonly hasLostManifest: boolean
@@ -51,19 +53,24 @@ export async function listBackupFolders(store: Store, cluster: string): Promise<
     }
   >()
   const modifiedAtByRecordKey = new Map<string, Date>()
-  const add = ({ key, modifiedAt, bytes: objectBytes, isInArchive }: ListedObject, isUnfinishedUpload = false) => {
+  const add = (
+    { key, modifiedAt, bytes: objectBytes, isInArchive, isClosedFolder }: ListedObject,
+    isUnfinishedUpload = false,
+  ) => {
     const [, backupName = '', ...objectNameSegments] = key.split('/')
     const objectName = objectNameSegments.join('/')
     const folderSoFar = folderByBackupName.get(backupName)
     if (!isUnfinishedUpload && key.startsWith(getVerificationRecordKey(cluster, objectName.replace(/\.json.*/, ''))))
       modifiedAtByRecordKey.set(key, modifiedAt)
-    if (objectName === '' || !(folderSoFar || isBackupId(backupName))) return
+    if ((objectName === '' && !isClosedFolder) || !(folderSoFar || isBackupId(backupName))) return
     const sizeByObjectName = folderSoFar?.sizeByObjectName ?? new Map<string, number>()
     if (!isUnfinishedUpload) sizeByObjectName.set(objectName, objectBytes)
     folderByBackupName.set(backupName, {
       backup: backupName,
       sizeByObjectName,
-      written: objectBytes > 0 && objectName === manifestFileName ? modifiedAt : folderSoFar?.written,
+      written:
+        isClosedFolder || (objectBytes > 0 && objectName === manifestFileName) ? modifiedAt : folderSoFar?.written,
+      ...(isClosedFolder && { isClosed: true }),
       lastWrite: folderSoFar && folderSoFar.lastWrite > modifiedAt ? folderSoFar.lastWrite : modifiedAt,
       bytes: objectBytes + (folderSoFar?.bytes ?? 0),
       hasArchivedObjects: folderSoFar?.hasArchivedObjects || isInArchive === true,

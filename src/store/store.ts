@@ -24,6 +24,8 @@ export interface ListedObject {
    * retrieved.
    */
   readonly isInArchive?: true
+  /** It stands for the folder of a backup that this account may not list. */
+  readonly isClosedFolder?: true
 }
 
 export const isArchiveStorageClass = (storageClass: string | undefined): boolean =>

@@ -1,7 +1,7 @@
 // Says which backups a prune keeps in doubt, and how to delete them. Pure.
 import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
-import type { BackupListing } from '../../store/catalog.ts'
+import { type BackupListing, closedFolderReason } from '../../store/catalog.ts'
 import { findDoubt, followsRules } from './retention.ts'
 
 export function describeBackupsKeptInDoubt(
@@ -14,7 +14,10 @@ export function describeBackupsKeptInDoubt(
       return doubt === undefined ? [] : { backup: one.backup, doubt }
     }),
     ...archived.map(({ backup }) => ({ backup, doubt: 'archived' })),
-    ...damaged.map(({ backup }) => ({ backup, doubt: 'without a valid manifest' })),
+    ...damaged.map(({ backup, why }) => ({
+      backup,
+      doubt: why === closedFolderReason ? 'unreadable for this account' : 'without a valid manifest',
+    })),
   ]
   if (doubts.length === 0) return []
   return [

@@ -8,6 +8,7 @@ import { formatTable } from '../../cli/table.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
 import { type BackupAssessment, isFlawedButRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
+import { closedFolderReason } from '../../store/catalog.ts'
 import type { ObjectContent } from '../../store/content.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
 import type { Manifest } from '../../store/manifest.ts'
@@ -131,7 +132,8 @@ export function formatBackupTable(
     footnotes.push(...listObjectWarnings(manifest).map(warning => prefixSuggestion(`${backup}: `, warning)))
   footnotes.push(...limitLines(assessed), ...signerLines(assessed))
   for (const { backup } of archived) footnotes.push(`Archived: ${backup}, can't be read until you retrieve it`)
-  for (const { backup, why } of damaged) footnotes.push(`Damaged: ${backup}: ${why}`)
+  for (const { backup, why } of damaged)
+    footnotes.push(`${why === closedFolderReason ? 'Unreadable' : 'Damaged'}: ${backup}: ${why}`)
   footnotes.push(...assessed.flatMap(formatProblems), ...formatStoreClockWarning(assessed.at(-1)))
   for (const { backup, clusterId } of foreign) footnotes.push(`From another cluster: ${backup} (${clusterId})`)
   for (const { backup: backupName, lastWrite, bytes: leftoverBytes } of leftovers) {

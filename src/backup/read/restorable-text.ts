@@ -58,11 +58,13 @@ function limitOf(restoreVerdict: RestoreVerdict): readonly string[] {
   }
 }
 
-export function describeRestorability({ restores, problem }: BackupAssessment): readonly string[] {
+export function describeRestorability({ restores, problem, gaps }: BackupAssessment): readonly string[] {
   const limitations = describeWhatCannotBeRestored(restores)
   if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limitations
   if (problem?.kind === 'untrusted')
     return [...limitations, 'A restore refuses it until it has a signature that you trust, or you accept the risk.']
+  if (limitations.length === 0 && gaps.length > 0)
+    return [`Everything in it can be restored now, but it lacks ${formatShortList(gaps.map(({ what }) => what))}.`]
   return limitations.length === 0
     ? ['Everything in it can be restored now.']
     : [...limitations, 'Everything else in it can be restored.']

@@ -8,6 +8,7 @@ import { getFailedAndExcludedComponents } from '../../store/gaps.ts'
 import {
   checkReplicatedLogsRestorable,
   formatRepairLogsCommand,
+  getBackupChroot,
   getMastersWithIncompleteLogs,
 } from '../../store/restorable.ts'
 import { backupShrinkCheckIdAndDefault, findBackupShrinkage } from '../../store/shrunk.ts'
@@ -159,6 +160,10 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const wanted = 'about as many znodes as in the newest backup, or more'
       const [[newestBackup], serverAnswers] = await Promise.all([getNewestBackups(), fetchSrvr()])
       if (!newestBackup) return noBackupFinding(wanted)
+      if (getBackupChroot(newestBackup.manifest) !== '') {
+        const saw = "can't tell: servers count all their znodes, and the backup only those of its chroot"
+        return { well: false, unknown: true, severity: 'note', saw, wanted }
+      }
       const liveTreeSize = getLargestZnodeTreeSize(getSuccessfulAnswerValues(serverAnswers))
       const savedSize = getBackedUpZnodeTreeSize(newestBackup)
       if (liveTreeSize.znodes === undefined || savedSize.znodes === undefined) {

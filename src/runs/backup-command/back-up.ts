@@ -48,6 +48,7 @@ import { assertCanRunUnattended, findUnreadableFailureAddresses } from './unatte
 
 interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunDisplayFlags, ConfigFlag {
   readonly unattended: boolean
+  readonly json?: boolean | undefined
   readonly plan: boolean
   /** With `plan`: writes a test object to each store, which only `backup schedule` asks for. */
   readonly 'probe-stores'?: boolean | undefined
@@ -84,7 +85,8 @@ export async function runBackupCommand(
     }
   }
   const isQuiet = isQuietRun(flags)
-  const isUnattended = flags.unattended || (isQuiet && process.stderr.isTTY !== true)
+  // A script that reads the JSON must not use up the one mail about a warning.
+  const isUnattended = flags.unattended || (isQuiet && !flags.json && process.stderr.isTTY !== true)
   const backupWarnings = collectBackupWarnings(
     dirname(getRunsFolder(environment, file.cluster.name)),
     isUnattended,

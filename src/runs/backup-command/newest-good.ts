@@ -3,6 +3,7 @@
 import { inspectStores, type StoreHealthStatus } from '../../backup/copy/store-states.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
+import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import type { GoodBackupSummary } from '../notify/backup-notice.ts'
@@ -24,6 +25,9 @@ export async function findNewestGoodBackupInAllStores(
 ): Promise<{ readonly newest: NewestBackupLookup; readonly states: readonly StoreHealthStatus[] }> {
   const { best, states } = await withClusterFromFile(clusterFile, inspectStores, environment)
   if ('unknown' in best) return { newest: best, states }
+  const key = best.newest ? undefined : await openAccountSigningKeys(clusterFile, environment).ownKey()
+  if (key?.kind === 'unusable')
+    return { newest: { unknown: `${key.path} can't be used, so no signature of this account is trusted` }, states: [] }
   const passedOver = best.passedOver.map(({ backup, why }) => ({ backup, why }))
   return {
     newest: { good: best.newest ? toGoodBackupSummary(best.newest) : null, where: best.location, passedOver },

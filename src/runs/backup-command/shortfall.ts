@@ -107,7 +107,8 @@ export async function copyBackupAndReportGaps(
   ]
   const { results, losses } = await withClusterFromFile(
     clusterFile,
-    ctx => copyToOtherStores(ctx, manifest, stores),
+    ctx =>
+      copyToOtherStores(ctx, manifest, problem?.kind === 'untrusted' ? { ...stores, copyTargetStores: [] } : stores),
     environment,
   )
   const failed = describeFailedCopies(results)
@@ -124,11 +125,12 @@ export async function copyBackupAndReportGaps(
     ...(problem?.kind === 'untrusted'
       ? [suggest`repair the signing key, then sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]
       : []),
-    ...(missingDataSentences.length > (problem?.kind === 'untrusted' ? 1 : 0)
+    ...(missingDataSentences.length > (problem?.kind === 'untrusted' || problem?.kind === 'empty' ? 1 : 0)
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
       : []),
     ...(problem?.kind === 'empty'
       ? [
+          suggest`see what is missing:  dcosctl backup diff ${newBackup.lastWithZnodes ?? 'BACKUP'}`,
           suggest`if it is meant to be empty, delete the backups that have znodes:  dcosctl backup remove NAME --reason '…'`,
         ]
       : []),

@@ -1,7 +1,7 @@
 // Refuses a schedule that would need a passphrase, an SSH agent or a terminal.
 
 import { access, constants } from 'node:fs/promises'
-import { type DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
+import { type DcosctlError, errorMessage, hasErrorCode, refusedError } from '../../base/errors.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { resolveSshRoute } from '../../clients/ssh/route.ts'
 import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
@@ -115,7 +115,7 @@ async function findSecretProblem(
   } catch (error) {
     const suggestion =
       'file' in secretSource
-        ? `let this user read ${secretSource.file}`
+        ? `${hasErrorCode(error, 'ENOENT') ? 'create' : 'let this user read'} ${secretSource.file}`
         : `read ${configKey} from a file, or from a command that needs no input`
     const reason = errorMessage(error).replace(/\.$/, '')
     return { message: reason.includes(configKey) ? reason : `${configKey} can't be read: ${reason}`, suggestion }

@@ -64,6 +64,6 @@ function describeResult(
     case 'skipped':
       return `The backup of ${cluster.name} was skipped on ${host}: ${resultText}`
     case 'failure':
-      return `The backup of ${cluster.name} ${codeName === 'CHECK_FAILED' ? 'is incomplete' : 'failed'} on ${host}: ${resultText}${state ? ` ${state}` : ''} (${codeName}, exit ${exit})`
+      return `The backup of ${cluster.name} ${codeName === 'CHECK_FAILED' ? 'needs attention' : 'failed'} on ${host}: ${resultText}${state ? ` ${state}` : ''} (${codeName}, exit ${exit})`
   }
 }

@@ -145,7 +145,8 @@ async function writeTextfile(textfilePath: string, metricsText: string): Promise
   const recipientLabel = `the textfile ${textfilePath}`
   return writeFileAtomically(textfilePath, metricsText, 0o644).then(
     () => ({ to: recipientLabel, trouble: undefined }),
-    (error: unknown) => ({ to: recipientLabel, trouble: errorMessage(error) }),
+    // Without the name of the temporary file, which would make it a new warning each time.
+    (error: unknown) => ({ to: recipientLabel, trouble: errorMessage(error).replace(/, \w+ '.*/, '') }),
   )
 }
 

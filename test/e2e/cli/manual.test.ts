@@ -216,13 +216,12 @@ describe('DC/OS', suiteOptions, () => {
   })
 
   test('an upgrade that pauses', async () => {
-    configure({ bootstrap: await setUpBootstrapHost(lab) })
+    configure({ bootstrap: await setUpBootstrapHost(lab), upgrade: undefined })
     await show('tasks/prepare-upgrade', '--plan')
-    const { text } = await show('tasks/prepare-upgrade', '--confirm')
-    const [scriptUrl] = /http\S+dcos_node_upgrade\.sh/.exec(text.join('\n')) ?? []
+    await show('tasks/prepare-upgrade', '--confirm')
     const { patience } = labSettings
     configure({
-      upgrade: { scriptUrl, agents: { soak: '1s' } },
+      upgrade: { agents: { soak: '1s' } },
       patience: { ...patience, master: { ...patience.master, within: '20s' } },
     })
     onTestFinished(() => configure(labSettings))
@@ -234,7 +233,8 @@ describe('DC/OS', suiteOptions, () => {
     await show('emergencies/paused-run', 'run show')
     await show('emergencies/paused-run', 'restart', { exit: 11 })
     await lab.fault('registrar-does-not-recover', 'm1', 'off')
-    recordOutput(recording, 2, (await show('tasks/upgrade-dcos', 'resume')).screen)
+    recordOutput(recording, 2, (await show('tasks/upgrade-dcos', 'resume', { exit: 26 })).screen)
+    recordOutput(recording, 3, (await show('tasks/upgrade-dcos', 'resume')).screen)
     await show('tasks/upgrade-dcos', 'report')
   })
 })

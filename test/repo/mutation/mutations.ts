@@ -2,6 +2,7 @@
 
 import { apiCopyMutations } from './list/api-copy.ts'
 import { applicationMutations } from './list/applications.ts'
+import { approvedMutations } from './list/approved.ts'
 import { backupMutations } from './list/backups.ts'
 import { clusterMutations } from './list/cluster.ts'
 import { connectionStringMutations } from './list/connection-string.ts'
@@ -36,6 +37,7 @@ export const mutations: readonly Mutation[] = [
   ...runMutations,
   ...rolloutMutations,
   ...nightMutations,
+  ...approvedMutations,
   ...trustMutations,
   ...securedZookeeperMutations,
   ...connectionStringMutations,

@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 
 const page = readFileSync(new URL('../../../runbooks/manual/reference/guarantees.md', import.meta.url), 'utf8')
-const [guarantees = [], aboutBackups = []] = page
+const [guarantees = [], others = []] = page
   .split('\n## Backups and pruning')
   .map(part => [...part.matchAll(/^(\d+)\. \*\*(.*?)\*\*/gm)].map(([, number = '', words = '']) => [number, words]))
 
@@ -38,10 +38,16 @@ const testByGuarantee = {
   22: [inDoubt, 'outlives its manifest'],
   23: [inDoubt, 'complete backups do not expire'],
   24: [inDoubt, 'backup remove looks again'],
+  25: ['engine/planned-stop', 'is made although the process dies'],
+  26: ['engine/planned-stop', 'with room for two masters of three begins none'],
+  27: ['runs/approved', 'keeps the saved window'],
+  28: ['plan/larger-losses', 'if it has grown'],
+  29: ['runs/approved', 'fails until it is waived'],
+  30: ['engine/window', 'has just passed within'],
 }
 
-test('each guarantee about backups has its test', () => {
-  expect(aboutBackups.map(([number]) => number)).toEqual(Object.keys(testByGuarantee))
+test('each other guarantee has its test', () => {
+  expect(others.map(([number]) => number)).toEqual(Object.keys(testByGuarantee))
   for (const [file, words] of Object.values(testByGuarantee))
     expect(readFileSync(new URL(`../../unit/${file}.test.ts`, import.meta.url), 'utf8')).toContain(words)
 })

@@ -55,7 +55,7 @@ export const formatExitCodesPage = (): string =>
         ...Object.entries(exitCodes).map(([name, { exit, means }]) => [String(exit), name, means]),
       ],
     ),
-    'With `--json`, the name is in `code`. After exit 20 to 25 and 130, you can [resume the run](../emergencies/paused-run.md).',
+    'With `--json`, the name is in `code`. After exit 20 to 26 and 130, you can [resume the run](../emergencies/paused-run.md).',
     "Some runs can't pause, such as `backup`, `backup prune`, `upgrade prepare`, `upgrade finish`, `agent forget`, `apps cancel` and `node restart --service`. They exit with 4 when they fail and with 130 when they are interrupted, and you simply run them again.",
     'When `node exec` or `node logs` fails on some nodes, it exits with 200 plus the number of those nodes, such as 203 for three. The highest code is 254.',
     "A command whose output can't be written still does its work. If a part of stdout was lost, as on a full disk, it exits with 1 in place of 0. A closed pipe is not an error.",

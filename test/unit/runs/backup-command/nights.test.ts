@@ -131,8 +131,13 @@ describe('a night', unless(ensembleUnavailable), () => {
       says: /does not count: not signed/,
     },
     {
-      broken: 'the signing key, which is gone',
+      broken: 'nothing, before the first key',
       breakIt: site => rmSync(site.path('state/dcosctl/signing-key')),
+      exit: 0,
+    },
+    {
+      broken: 'the signing key, which is gone',
+      breakIt: site => site.night().then(() => rmSync(site.path('state/dcosctl/signing-key'))),
       exit: 0,
       says: /now has a key/,
     },
@@ -183,6 +188,34 @@ describe('a night', unless(ensembleUnavailable), () => {
       expect((await site.start('status')).stdout.replaceAll(/\s+/g, ' ')).toMatch(says ?? '')
     },
   )
+
+  test('warns once of a textfile that can not be written, also after a script has seen that', async () => {
+    const site = await openSite()
+    site.file.notify.textfile = site.path('gone/zk.prom')
+    await site.start('backup', '--json')
+
+    expect((await site.night()).stderr.match(/Warning: the textfile/g)).toHaveLength(1)
+    expect(await site.night()).toEqual({ exit: 0, stdout: '', stderr: '' })
+  })
+
+  test('that has failed shows in the status, and a chroot is not compared with the whole server', async () => {
+    const site = await openSite()
+    await site.night().then(site.empty)
+    expect((await site.night()).stderr).toContain('dcosctl backup diff 20')
+
+    expect((await site.start('status')).stdout).toContain('The last backup from this host ended with exit 3')
+    expect((await site.start('check', 'znodes-lost')).stdout).toContain("can't tell")
+  })
+
+  test('with an unusable key does not report that there is no good backup', async () => {
+    const site = await openSite()
+    await site.night()
+    chmodSync(site.path('state/dcosctl/signing-key'), 0o640)
+    await site.night()
+
+    expect(JSON.parse(site.heard.findLast(({ url }) => url === '/hook')?.body ?? '')).not.toHaveProperty('newestGood')
+    expect((await site.start('status')).stdout).toContain('chmod 600')
+  })
 
   test('that is stopped while it waits for a quorum is reported as a failure', async () => {
     const site = await openSite()

@@ -168,7 +168,7 @@ test('a backup that lacks something is kept, and the webhook hears what it lacks
 
   await withBackupNotifications(tonight.watching, async () => ({ run, outcome: { run: 'finished' }, state, stores }))
 
-  expect(tonight.heard).toEqual([expect.stringMatching(/"failure".* is incomplete on .* lacks Metronome jobs/)])
+  expect(tonight.heard).toEqual([expect.stringMatching(/"failure".* needs attention on .* lacks Metronome jobs/)])
   expect(await readLastBackupRecord(tonight.record, cluster.id)).toMatchObject({
     ended: { exit: 3 },
     lastSuccess: { backup: run },
