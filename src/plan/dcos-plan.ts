@@ -1,5 +1,6 @@
 // Plans that consist of dcosctl's own actions and checks, from and to JSON.
 
+import type { Suggestion } from '../base/text/suggestion.ts'
 import { type Action, actionSchema } from './actions.ts'
 import { type Check, checkSchema } from './checks.ts'
 import { createPlanSchema } from './schema.ts'
@@ -34,7 +35,7 @@ const kinds: { readonly [L in RequiredLockKind]: 'changing' | 'reading' } = {
 export type PlanJson<P = DcosPlan> = P & {
   readonly kind: 'changing' | 'reading'
   /** Why it can't start now. */
-  readonly obstacles?: readonly unknown[]
+  readonly obstacles?: readonly { readonly id: string; readonly says: string; readonly remedy: Suggestion | null }[]
 }
 
 export const toPlanJson = <P extends Plan | DcosPlan>(plan: P): PlanJson<P> => ({

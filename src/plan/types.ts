@@ -215,10 +215,8 @@ export interface RollingTimeEstimate {
 export const hookNames = ['beforeNode', 'afterNode', 'check'] as const
 export type HookName = (typeof hookNames)[number]
 
-export const pausePoints = ['masters', 'canaries'] as const
-
 /** `part` is the stage at whose end the run pauses, or the `rolling` that has the canaries. */
-export const plannedStopSchema = z.strictObject({ after: z.enum(pausePoints), part: singleLineSchema })
+export const plannedStopSchema = z.strictObject({ after: z.enum(['masters', 'canaries']), part: singleLineSchema })
 export type PlannedStop = Immutable<z.infer<typeof plannedStopSchema>>
 
 export interface Plan<A extends ActionData = ActionData, C extends CheckData = CheckData> {

@@ -1928,8 +1928,18 @@
   .accepted: array
   .accepted[]: object
   .accepted[].by: string
+  .accepted[].losses: array
+  .accepted[].losses[]: object
+  .accepted[].losses[].count: number
+  .accepted[].losses[].isUnknown: boolean
+  .accepted[].losses[].items: array
+  .accepted[].losses[].items[]: string
+  .accepted[].losses[].newestCzxid: string
+  .accepted[].losses[].what: string
   .accepted[].reason: string
   .accepted[].what: string
+  .alreadyUpgraded: array
+  .alreadyUpgraded[]: string
   .cluster: object
   .cluster.id: string
   .cluster.name: string
@@ -1941,12 +1951,19 @@
   .estimates[].of: string
   .estimates[].run: string
   .format: number
+  .hooks: object
+  .hooks.afterNode: string
+  .hooks.beforeNode: string
+  .hooks.check: string
   .keepGoing: boolean
   .keyNotes: array
   .keyNotes[]: object
   .keyNotes[].losses: array
   .keyNotes[].losses[]: object
   .keyNotes[].losses[].count: number
+  .keyNotes[].losses[].isUnknown: boolean
+  .keyNotes[].losses[].items: array
+  .keyNotes[].losses[].items[]: string
   .keyNotes[].losses[].newestCzxid: string
   .keyNotes[].losses[].what: string
   .keyNotes[].text: string
@@ -1976,7 +1993,17 @@
   .madeFrom.to: string
   .notes: array
   .notes[]: string
+  .obstacles: array
+  .obstacles[]: object
+  .obstacles[].id: string
+  .obstacles[].remedy: null | string
+  .obstacles[].says: string
   .onFailure: '"end" | "pause"'
+  .plannedStops: array
+  .plannedStops[]: object
+  .plannedStops[].after: '"canaries" | "masters"'
+  .plannedStops[].part: string
+  .release: string
   .reportNotes: array
   .reportNotes[]: string
   .runbook: string
@@ -1991,6 +2018,7 @@
   .summary.lines[]: string
   .summary.title: string
   .title: string
+  .until: string
 <rolling>:
   .: object
   .atMost: number
@@ -2057,7 +2085,7 @@
   .remedy: string
   .stillRuns: array
   .stillRuns[]: string
-  .why: '"budget" | "claim-lost" | "gate" | "in-doubt" | "interrupted" | "step" | "window"'
+  .why: '"budget" | "claim-lost" | "gate" | "in-doubt" | "interrupted" | "planned" | "step" | "window"'
 agent forget:
   .: <plan> | object
   .behind: array
@@ -2478,7 +2506,8 @@ backup prune:
   .copies[].dropped[]: string
   .copies[].error: object
   .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_PLANNED" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" |
+    "USAGE"'
   .copies[].error.exit: number
   .copies[].error.next: array
   .copies[].error.next[]: string
@@ -2855,7 +2884,8 @@ backup verify:
   .copies[].drilled.zxid: string
   .copies[].error: object
   .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_PLANNED" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" |
+    "USAGE"'
   .copies[].error.exit: number
   .copies[].error.next: array
   .copies[].error.next[]: string
@@ -3096,7 +3126,8 @@ disk:
   .dropped[]: string
   .error: object
   .error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_PLANNED" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" |
+    "USAGE"'
   .error.exit: number
   .error.next: array
   .error.next[]: string
@@ -3141,7 +3172,8 @@ error:
   .: object
   .error: object
   .error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_PLANNED" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" |
+    "USAGE"'
   .error.exit: number
   .error.next: array
   .error.next[]: string
@@ -3658,7 +3690,8 @@ node list:
   .cluster.name: string
   .error: object
   .error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_PLANNED" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" |
+    "USAGE"'
   .error.exit: number
   .error.next: array
   .error.next[]: string
@@ -5111,7 +5144,8 @@ webhook:
   .cluster.id: string
   .cluster.name: string
   .code: '"BUG" | "CHECK_FAILED" | "DONE" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
-    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" | "USAGE"'
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_PLANNED" | "PAUSED_STEP" | "PAUSED_WINDOW" | "REFUSED" | "SKIPPED" |
+    "USAGE"'
   .ended: string
   .event: '"failure" | "skipped" | "start" | "success" | string'
   .exit: number
