@@ -139,9 +139,9 @@ async function runCheck<C extends CheckData>(
 }
 
 const listOverriddenChecks = ({ plan, gates: gateStates }: RunState): readonly OverriddenCheck[] =>
-  [...gateStates].flatMap(([gateId, { is: status, verdict }]) => {
-    const overriddenCheck = status === 'passed' && verdict?.well === false ? findGate(plan, gateId)?.check : undefined
-    return overriddenCheck ? { check: overriddenCheck, affectedIds: verdict?.affected } : []
+  [...gateStates].flatMap(([gateId, { excused }]) => {
+    const check = excused && findGate(plan, gateId)?.check
+    return check ? excused.map(({ affected }) => ({ check, affectedIds: affected })) : []
   })
 
 /** Returns true if the step that follows this gate has been started before. */

@@ -35,6 +35,8 @@ type StepState = (
 interface GateState {
   readonly is: 'not-asked' | 'unwell' | 'passed'
   readonly verdict?: CheckVerdict
+  /** The verdicts with which it was let pass. They outlast later answers, which a resume asks for. */
+  readonly excused?: readonly CheckVerdict[]
   /** An operator's override, which is used only once. `covers` is what the verdict had named as affected by then. */
   readonly override?: { readonly by: string; readonly reason: string; readonly covers?: readonly string[] }
 }
@@ -257,7 +259,8 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   }
 
   function gatePassed(gateId: PartId, verdict: CheckVerdict): void {
-    gates.set(gateId, { is: 'passed', verdict })
+    const excused = [...(gates.get(gateId)?.excused ?? []), ...(verdict.well ? [] : [verdict])]
+    gates.set(gateId, { is: 'passed', verdict, ...(excused.length > 0 && { excused }) })
     if (verdict.taskCounts) taskCounts.set(verdict.taskCounts.node, verdict.taskCounts)
     if (verdict.newId) newIds.set(verdict.newId.node, verdict.newId.id)
     const { tasks = [], ...lists } = verdict.baseline ?? {}

@@ -4252,6 +4252,47 @@ run show:
   .drivers[].user: string
   .gates: object
   .gates.*: object
+  .gates.*.excused: array
+  .gates.*.excused[]: object
+  .gates.*.excused[].affected: array
+  .gates.*.excused[].affected[]: string
+  .gates.*.excused[].baseline: object
+  .gates.*.excused[].baseline.agents: array
+  .gates.*.excused[].baseline.agents[]: string
+  .gates.*.excused[].baseline.apps: array
+  .gates.*.excused[].baseline.apps[]: string
+  .gates.*.excused[].baseline.tasks: array
+  .gates.*.excused[].baseline.tasks[]: object
+  .gates.*.excused[].baseline.tasks[].framework: string
+  .gates.*.excused[].baseline.tasks[].hasVolume: boolean
+  .gates.*.excused[].baseline.tasks[].id: string
+  .gates.*.excused[].baseline.tasks[].node: string
+  .gates.*.excused[].deleted: array
+  .gates.*.excused[].deleted[]: string
+  .gates.*.excused[].differences: array
+  .gates.*.excused[].differences[]: string
+  .gates.*.excused[].mayFlap: boolean
+  .gates.*.excused[].newId: object
+  .gates.*.excused[].newId.id: string
+  .gates.*.excused[].newId.node: string
+  .gates.*.excused[].onlyWarns: boolean
+  .gates.*.excused[].remedy: string
+  .gates.*.excused[].saw: string
+  .gates.*.excused[].taskCounts: object
+  .gates.*.excused[].taskCounts.agentId: string
+  .gates.*.excused[].taskCounts.at: number
+  .gates.*.excused[].taskCounts.frameworks: array
+  .gates.*.excused[].taskCounts.frameworks[]: object
+  .gates.*.excused[].taskCounts.frameworks[].ending: number
+  .gates.*.excused[].taskCounts.frameworks[].mustReturn: boolean
+  .gates.*.excused[].taskCounts.frameworks[].name: string
+  .gates.*.excused[].taskCounts.frameworks[].total: number
+  .gates.*.excused[].taskCounts.frameworks[].withVolume: number
+  .gates.*.excused[].taskCounts.node: string
+  .gates.*.excused[].unknown: boolean
+  .gates.*.excused[].wanted: string
+  .gates.*.excused[].warning: string
+  .gates.*.excused[].well: boolean
   .gates.*.is: '"not-asked" | "passed" | "unwell"'
   .gates.*.override: object
   .gates.*.override.by: string

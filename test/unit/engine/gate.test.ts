@@ -232,6 +232,32 @@ test('later gates learn which checks have passed only by an override', async () 
   expect(overridden).toEqual([{ check: { ask: 'serves', node: 'm2' } }])
 })
 
+test('an override is remembered after a resume has asked its gate again, and got a yes', async () => {
+  const [cluster, disk] = [new FakeCluster(['m1']), [] as Disk]
+  const seen: unknown[] = []
+  const drive = () => {
+    const { ports } = new Workstation(cluster, disk)
+    const lost: GateChecker<ToyCheck, FakeCluster> = async (_check, _ctx, _signal, _again, run) => {
+      const overridden = run?.listOverridden?.() ?? []
+      seen.push(overridden.map(({ affectedIds }) => affectedIds))
+      return { well: overridden.length > 0, saw: 'a task', wanted: 'none', affected: ['db'] }
+    }
+    const never = async () => ({ well: false, saw: 'no', wanted: 'yes' })
+    return { ...ports, checkers: { ...ports.checkers, 'all-serve': lost, serves: never } }
+  }
+  const resume = () => executeResumedRun(new Workstation(cluster, disk).state, drive())
+  await executePlan(
+    plan(stage('only', gate('kept', allServe), gate('back', { ask: 'serves', node: 'm1' }))),
+    'r1',
+    drive(),
+  )
+  disk.push({ event: 'overridden', part: 'kept', by: 'ann', reason: 'known' })
+
+  for (const _ of [1, 2, 3]) expect(await resume()).toMatchObject({ stop: { part: 'back' } })
+
+  expect(seen.at(-1)).toEqual([['db']])
+})
+
 test.each([
   [['batch'], 'finished'],
   [['batch', 'new'], 'paused'],
