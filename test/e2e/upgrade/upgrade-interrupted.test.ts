@@ -182,12 +182,14 @@ describe('an upgrade that is interrupted', unless(why), () => {
     const frozen = (await serverOfSession(lab, session)) ?? ''
     await lab.fault('zookeeper-frozen', frozen)
 
-    await untilTold(typed, 'step-started', ({ part }) => part === `agents/${other}/upgrade`)
+    await untilTold(typed, 'gate-unwell', ({ part }) => part.endsWith('/still-healthy'))
 
     const alive = mastersOf(lab).find(node => node !== frozen) ?? ''
     expect(await untilHeld(alive)).toBe(session)
     expect(await serverOfSession(lab, session)).not.toBe(frozen)
+    expect(await executions(lab, other)).toBe(0)
     await lab.fault('zookeeper-frozen', frozen, 'off')
+    await untilTold(typed, 'step-started', ({ part }) => part === `agents/${other}/upgrade`)
   })
 
   test('an agent loses its power while its script runs and gets it back: the run waits for it and goes on', async () => {
