@@ -44,7 +44,8 @@ export function buildUpgradeNotes(
     !areMastersUpgraded &&
       masters.length > 1 &&
       "If the upgrade pauses between two masters, don't deploy or change anything in Marathon until all masters run the same version.",
-    lossNote('Files that you added under /opt/mesosphere are lost: the upgrade replaces the whole folder.'),
+    alreadyUpgraded.length < masters.length + agents.length &&
+      lossNote('Files that you added under /opt/mesosphere are lost: the upgrade replaces the whole folder.'),
     marathon.packages.length > 0 &&
       `Packages from the catalog are not upgraded: ${formatShortList(marathon.packages)}. Make sure that they support DC/OS ${script.to}; if not, upgrade them first.`,
     ...getReleaseNotesForUpgrade(script.from, script.to),

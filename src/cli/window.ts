@@ -56,7 +56,7 @@ export function parseWindowEnd(value: string, nowMs: number, doubtMinutes: numbe
     throw usageError(
       `--until ${value} has only just passed: it is ${formatUtcMinute(nowMs)}. Without a date, it would open a window of a whole day.`,
       suggest`if you mean that:  --until ${`${nextDate}T${value.replace(timeText, time)}`}`,
-      suggest`or for one more hour:  --until ${new Date(nowMs + 60 * minuteMs).toISOString().slice(0, 16)}`,
+      suggest`or for one more hour:  --until ${new Date(nowMs + 60 * minuteMs).toISOString().slice(0, 16)}Z`,
     )
   return new Date(toMs(nextDate)).toISOString()
 }

@@ -1,6 +1,5 @@
 // Validates an operator's decisions about a paused run (override, resolve, hold, release) and turns them into events.
 import { suggest } from '../base/text/suggestion.ts'
-import { isHookWaiver } from '../plan/override.ts'
 import { listActions, type NodeName, type PartId } from '../plan/types.ts'
 import { RunRefusedError } from './errors.ts'
 import type { RunEvent } from './events.ts'
@@ -11,8 +10,8 @@ import type { RunState } from './state.ts'
 export function createOverrideGateEvent(state: RunState, gateId: PartId, userName: string, reason: string): RunEvent {
   assertUnfinished(state)
   const gate = findGate(state.plan, gateId)
-  const isWaiver =
-    isHookWaiver(gateId) && listActions(state.plan).some(one => 'hook' in one && `hooks.${one.hook}` === gateId)
+  const hooks = listActions(state.plan).flatMap(action => ('hook' in action ? action.hook : []))
+  const isWaiver = [...hooks, ...Object.keys(state.plan.hooks ?? {})].some(hook => gateId === `hooks.${hook}`)
   if (!gate && !isWaiver) throw new RunRefusedError(`Run ${state.run} has no gate ${gateId}.`, suggestOverrides(state))
   if (gate?.noOverride !== undefined) throw new RunRefusedError(`${gateId} can't be overridden: ${gate.noOverride}.`)
   return { event: 'overridden', part: gateId, by: userName, reason: requireReason(reason) }

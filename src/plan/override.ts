@@ -27,4 +27,4 @@ export const offersOverride = (suggestion: Suggestion | undefined): boolean =>
   getSuggestedArgs(suggestion).includes('--override')
 
 /** In place of a gate, an override may name a hook. The run then does without it while the cluster file lacks it. */
-export const isHookWaiver = (name: string): boolean => name === 'hooks.beforeNode' || name === 'hooks.afterNode'
+export const isHookWaiver = (name: string): boolean => /^hooks\.(beforeNode|afterNode|check)$/.test(name)

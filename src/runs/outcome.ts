@@ -139,8 +139,8 @@ export function suggestForPausedRun(
   if (stop.why === 'planned') return describePlannedStop(runState, stop.part).next
   if (stop.why === 'window')
     return [
-      suggest`continue in the next window:  dcosctl run resume --until ${runState.drivers.at(-1)?.until?.slice(11, 16) ?? '…'}`,
-      suggest`or continue now, to the end:  dcosctl run resume --until none`,
+      suggest`continue in the next window:  dcosctl run resume --until ${formatNextWindow(runState)}`,
+      suggest`or continue now, without a window:  dcosctl run resume --until none`,
       abandonStep,
     ]
   if (stop.stillRuns)
@@ -188,6 +188,12 @@ export function suggestForPausedRun(
     ]
   const rollback = suggestRollback(runState)
   return [...fixes, ...missingAgentHints.next, ...hintsByReason[stop.why], ...(rollback ? [rollback] : []), abandonStep]
+}
+
+/** With its date, since the bare time may still be today's, or have only just passed. */
+function formatNextWindow({ drivers }: RunState): string {
+  const until = drivers.at(-1)?.until
+  return until === undefined ? '…' : `${new Date(Date.parse(until) + 86_400_000).toISOString().slice(0, 16)}Z`
 }
 
 /** A paused run keeps its lock. The restart of a single service works without one. */

@@ -28,7 +28,8 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
       throw usageError(`The plan can't be saved: ${path} exists.`, 'give --out another name, or delete that file')
     throw usageError(`The plan can't be saved: ${errorMessage(error)}.`)
   }
-  if (!plan.madeFrom)
+  // `restore` takes any other name for that of a backup.
+  if (!plan.madeFrom || (plan.madeFrom.command === 'restore' && !path.endsWith('.json')))
     return writeStderr(
       `${suggest`Saved the plan to ${path}. To run it, replace --plan and --out with:  --expect-plan ${path}`}\n`,
     )
@@ -212,7 +213,7 @@ export async function replanAndCompare(
   for (const planOptions of optionSets) {
     const unprunedPlan = await planFrom(ctx, planOptions, savedPlan, typedInstallCommand).catch((error: unknown) => {
       // No flag can be added to a saved plan.
-      throw error instanceof DcosctlError && error.missingFlags.length > 0
+      throw error instanceof DcosctlError && (error.missingFlags.length > 0 || error.next.join().includes('--accept'))
         ? error.withSuggestions([replanSuggestion, ...error.next], [])
         : error
     })

@@ -4,12 +4,14 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
-import { shell, suggest } from '../../base/text/suggestion.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
+import type { GateRunInfo } from '../../engine/ports.ts'
 import type { Action, ActionOf } from '../../plan/actions.ts'
 import { gate, step } from '../../plan/builders.ts'
 import { getCheckTraits } from '../../plan/check-traits.ts'
@@ -17,7 +19,14 @@ import type { Check } from '../../plan/checks.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { addNotes, changeNote, stopNote } from '../../plan/notes.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import type { CheckVerdict, HookName, NodeName, RollingPart, Step } from '../../plan/types.ts'
+import {
+  type CheckVerdict,
+  type HookName,
+  hookNames,
+  type NodeName,
+  type RollingPart,
+  type Step,
+} from '../../plan/types.ts'
 
 /** The first hook stands before the lane's gates, since a resume repeats only those directly before a step. */
 export function addHooks(rollingPart: RollingPart<Action, Check>, { hooks }: ClusterFile): RollingPart<Action, Check> {
@@ -106,6 +115,12 @@ async function runHook(
   return `${howHookEndedText}.${lastLine && ` Its last output: ${lastLine}`}`
 }
 
+const describeMissing = (names: readonly string[]): string =>
+  `the plan has ${formatFullList(names)}, but the cluster file has no such command`
+
+const suggestForMissing = (names: readonly string[]): Suggestion =>
+  suggest`add it to the cluster file, or do without it for the rest of the run:  dcosctl run resume ${names.map(name => shell`--override ${name}`)} --reason '…'`
+
 export const runHookHandler: ActionHandler<'run-hook'> = {
   /** Nothing shows whether it has run, so it runs again after a crash. */
   probe: async () => 'absent',
@@ -116,12 +131,7 @@ export const runHookHandler: ActionHandler<'run-hook'> = {
       .filter(name => ctx.file.hooks?.[name] === undefined && !isAccepted?.(`hooks.${name}`))
       .map(name => `hooks.${name}`)
     if (missing.length > 0)
-      throw new DcosctlError('FAILED', {
-        what: `the plan has ${missing.join(' and ')}, but the cluster file has no such command`,
-        next: [
-          suggest`add it to the cluster file, or do without it for the rest of the run:  dcosctl run resume ${missing.map(name => shell`--override ${name}`)} --reason '…'`,
-        ],
-      })
+      throw new DcosctlError('FAILED', { what: describeMissing(missing), next: [suggestForMissing(missing)] })
     const hookCommand = ctx.file.hooks?.[hookName]
     if (hookCommand === undefined) {
       log(`hooks.${hookName} has not run, because it was waived`, 'warning')
@@ -143,11 +153,23 @@ export async function askCheckHook(
   ctx: ClusterContext,
   signal: AbortSignal,
   turn: Required<Parameters<typeof runHook>[2]>,
+  { plan, accepted }: Pick<GateRunInfo, 'plan' | 'accepted'> = {},
 ): Promise<CheckVerdict> {
   const wanted = 'exit 0'
   const command = ctx.file.hooks?.check
-  const failure =
-    command === undefined ? 'is in the plan, but not in the cluster file' : await runHook(ctx, command, turn, signal)
+  if (command === undefined) {
+    if (accepted?.has('hooks.check')) return { well: true, saw: 'hooks.check was waived', wanted }
+    const missing = hookNames.filter(name => name === 'check' || (plan?.hooks?.[name] && !ctx.file.hooks?.[name]))
+    const names = missing.map(name => `hooks.${name}`)
+    return {
+      well: false,
+      saw: describeMissing(names),
+      wanted,
+      remedy: suggestForMissing(names),
+      differences: ['hooks.check'],
+    }
+  }
+  const failure = await runHook(ctx, command, turn, signal)
   if (failure === undefined) return { well: true, saw: wanted, wanted }
   const saw = `hooks.check ${failure.replace(/\.$/, '')}`
   const remedy = 'repair what it reports, or the hook; a resume runs it as the cluster file has it then'

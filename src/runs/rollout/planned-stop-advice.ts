@@ -24,7 +24,7 @@ export function describePlannedStop(runState: RunState, part: PartId): PlannedSt
   const wayBack = describeWayBack(runState)
   return {
     state: wayBack.state,
-    next: [suggest`${look}  dcosctl check`, suggest`then continue:  dcosctl run resume`, ...wayBack.next],
+    next: [suggest`${look}  dcosctl check`, suggest`continue if all is well:  dcosctl run resume`, ...wayBack.next],
   }
 }
 
@@ -48,11 +48,11 @@ function describeWayBack(runState: RunState): PlannedStopAdvice {
   const flags = omitFalse(isEncrypted && shell`--age-identity FILE`, shell`--accept ${loseNewerDataRisk} --reason '…'`)
   return {
     state: [
-      `The way back is open until an agent is upgraded. It loses all changes since ${hasOwnBackup ? 'this run began' : 'the backup that the earlier upgrade took first, which has the name of that run'}.`,
+      `The way back is open until an agent is upgraded. It loses all changes since ${hasOwnBackup ? 'this run began' : 'the backup that the earlier upgrade took first, which `dcosctl run list` shows as the name of that run'}.`,
     ],
     next: [
-      suggest`or go back: end this run with:  dcosctl run abandon --reason '…'`,
-      suggest`and return the masters to the old version:  dcosctl recover ${hasOwnBackup ? run : 'BACKUP'} ${flags}`,
+      suggest`or go back, in two steps. First end this run:  dcosctl run abandon --reason '…'`,
+      suggest`second, return the masters to the old version:  dcosctl recover ${hasOwnBackup ? run : 'BACKUP'} ${flags}`,
     ],
   }
 }

@@ -132,7 +132,7 @@ export const rolloutConditions: Readonly<Record<string, Condition>> = {
   },
 
   async 'hooks.check'({ ctx, signal, run, node, isDown, nodesOut }) {
-    return run.plan?.hooks?.check && !isDown ? askCheckHook(ctx, signal, { run: run.run, node, nodesOut }) : []
+    return run.plan?.hooks?.check && !isDown ? askCheckHook(ctx, signal, { run: run.run, node, nodesOut }, run) : []
   },
 }
 
@@ -209,4 +209,4 @@ export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async (
 }
 
 export const hookPassesCheck: GateCheck<'hook-passes'> = (_check, ctx, signal, _isRetry, run) =>
-  askCheckHook(ctx, signal, { run: run?.run, node: undefined, nodesOut: [] })
+  askCheckHook(ctx, signal, { run: run?.run, node: undefined, nodesOut: [] }, run)

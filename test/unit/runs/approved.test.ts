@@ -8,7 +8,7 @@ import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { listRollouts } from '../../../src/plan/estimate.ts'
 import { listActions } from '../../../src/plan/types.ts'
 import { getRunError } from '../../../src/runs/outcome.ts'
-import { runHookHandler } from '../../../src/runs/rollout/hooks.ts'
+import { askCheckHook, runHookHandler } from '../../../src/runs/rollout/hooks.ts'
 import { addPlannedStops } from '../../../src/runs/rollout/planned-stops.ts'
 import { applyWindow } from '../../../src/runs/rollout/window.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
@@ -131,6 +131,24 @@ describe('a planned stop', () => {
   ])('after %j were upgraded earlier tells the way back', async (upgradedBefore, advice) => {
     expect(await adviceAfterMasters(upgradedBefore)).toMatch(advice)
   })
+})
+
+test('a check hook without its command names every hook that is lost, and can be waived', async () => {
+  const plan = await planUpgrade(cluster({ hooks }))
+  const started = { event: 'run-started', run: 'r1', plan, by } as const
+  const waiver = createOverrideGateEvent(replayRunEvents([started]), 'hooks.check', 'ann', 'no alarms')
+  const ask = (...events: readonly object[]) =>
+    askCheckHook(
+      cluster().ctx,
+      new AbortController().signal,
+      { run: 'r1', node: 'm1', nodesOut: [] },
+      replayRunEvents([started, ...events]),
+    )
+
+  expect(String((await ask()).remedy)).toContain(
+    '--override hooks.beforeNode --override hooks.afterNode --override hooks.check',
+  )
+  expect(await ask(waiver)).toMatchObject({ well: true })
 })
 
 test('a hook without its command fails until it is waived, and no node is taken out meanwhile', async () => {

@@ -78,7 +78,10 @@ test('a hook of the plan that has lost its command does not pass', async () => {
   const { fake, ask } = await restartWith('true')
   fake.ctx.file.hooks = undefined
 
-  expect(await ask('a1')).toMatchObject({ well: false, saw: 'hooks.check is in the plan, but not in the cluster file' })
+  expect(await ask('a1')).toMatchObject({
+    well: false,
+    saw: expect.stringContaining('hooks.check, but the cluster file has no such command'),
+  })
 })
 
 test('the plan names its program, and --plan does not run it', async () => {
