@@ -17,7 +17,7 @@ import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
 import { confirmPlan } from './confirm.ts'
 import type { RunDisplayFlags } from './drive.ts'
 import { notifyOfRun } from './notify/run-notice.ts'
-import { askFirstChecks, formatPlanReadiness, refuseIfStepsCannotWork } from './readiness.ts'
+import { askFirstChecks, describePlanReadiness, refuseIfStepsCannotWork } from './readiness.ts'
 import { planOrRefuseOnce } from './refuse-once.ts'
 import { offerRepairAndResume } from './repair-if-agreed.ts'
 import { buildRunReport, type RunOutcomeJson } from './report.ts'
@@ -70,8 +70,8 @@ export async function showOrRunPlan(
   if (flags.plan) {
     if (expectedPlanPath !== undefined) command.printResult(`The plan in ${expectedPlanPath} still holds.\n`)
     const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0) ?? true
-    const answers = hasWork ? await askFirstChecks(plan, ctx, flags.endsRun) : undefined
-    if (answers) command.printResult(`${formatPlanReadiness(plan, answers)}\n\n`)
+    const answers = hasWork && command.jsonEnabled() ? await askFirstChecks(plan, ctx, flags.endsRun) : undefined
+    if (hasWork && !answers) command.printResult(`${await describePlanReadiness(plan, ctx, flags.endsRun)}\n\n`)
     command.printResult(formatPlan(plan, { isVerbose: isVerbose() }))
     if (flags.out) await savePlan(flags.out, plan)
     return { ...toPlanJson(plan), obstacles: answers?.blockers ?? [] }

@@ -107,6 +107,9 @@ export const describeReadiness = (subject: string, { blockers, warnings }: First
   ].join('\n')
 
 /** Returns what stands at the top of a plan that is only shown. */
+export const describePlanReadiness = async (plan: DcosPlan, ctx: ClusterContext, endsRun?: string): Promise<string> =>
+  formatPlanReadiness(plan, await askFirstChecks(plan, ctx, endsRun))
+
 export function formatPlanReadiness(plan: DcosPlan, answers: FirstAnswers): string {
   const remedies = uniqueSuggestions(answers.blockers.flatMap(({ remedy }) => remedy ?? []))
   const subject = plan.madeFrom?.command.startsWith('upgrade') ? 'the upgrade' : 'this'

@@ -25,7 +25,8 @@ export async function findNewestGoodBackupInAllStores(
 ): Promise<{ readonly newest: NewestBackupLookup; readonly states: readonly StoreHealthStatus[] }> {
   const { best, states } = await withClusterFromFile(clusterFile, inspectStores, environment)
   if ('unknown' in best) return { newest: best, states }
-  const key = best.newest ? undefined : await openAccountSigningKeys(clusterFile, environment).ownKey()
+  const mayBeOwn = !best.newest && best.passedOver.some(({ assessed }) => assessed?.signed.by === 'unknown-signer')
+  const key = mayBeOwn ? await openAccountSigningKeys(clusterFile, environment).ownKey() : undefined
   if (key?.kind === 'unusable')
     return { newest: { unknown: `${key.path} can't be used, so no signature of this account is trusted` }, states: [] }
   const passedOver = best.passedOver.map(({ backup, why }) => ({ backup, why }))

@@ -5,14 +5,11 @@ import { expect, test } from 'vitest'
 import { ensembleFileSchema } from '../../../src/cluster/config/schema.ts'
 import { createInitialRunState, createRunStateTracker } from '../../../src/engine/state.ts'
 import { listChecks } from '../../../src/plan/types.ts'
-import { askFirstChecks, formatPlanReadiness } from '../../../src/runs/readiness.ts'
+import { describePlanReadiness } from '../../../src/runs/readiness.ts'
 import { stillHealthyCheck } from '../../../src/runs/rollout/still-healthy.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
-
-const describePlanReadiness = async (...[plan, ctx]: Parameters<typeof askFirstChecks>) =>
-  formatPlanReadiness(plan, await askFirstChecks(plan, ctx))
 
 async function restartWith(check: string) {
   const fake = fakeContext({ file: { hooks: { check } } })

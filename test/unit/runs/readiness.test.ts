@@ -9,12 +9,9 @@ import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { listChecks } from '../../../src/plan/types.ts'
 import { gateChecks } from '../../../src/runs/checks.ts'
-import { askFirstChecks, formatPlanReadiness, refuseIfStepsCannotWork } from '../../../src/runs/readiness.ts'
+import { askFirstChecks, describePlanReadiness, refuseIfStepsCannotWork } from '../../../src/runs/readiness.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
-
-const describePlanReadiness = async (...[plan, ctx]: Parameters<typeof askFirstChecks>) =>
-  formatPlanReadiness(plan, await askFirstChecks(plan, ctx))
 
 beforeEach(() => void vi.spyOn(lock, 'findLockHolder').mockResolvedValue(undefined))
 afterEach(() => void vi.restoreAllMocks())

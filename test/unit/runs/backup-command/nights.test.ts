@@ -175,6 +175,7 @@ describe('a night', unless(ensembleUnavailable), () => {
       expect(pings).toEqual(['/ping/start', exit === 0 ? '/ping' : '/ping/fail'])
       expect([site.metric('last_exit_code'), site.metric('last_failed')]).toEqual([exit, Number(exit !== 0)])
       expect(site.metric('newest_good_timestamp_seconds') >= startSeconds).toBe(exit === 0)
+      expect(site.metric('newest_good_timestamp_seconds')).not.toBeNaN()
       if (exit === 0) expect(site.metric('last_warnings')).toBe(says ? 1 : 0)
       if (typeof site.file.notify.webhook.url === 'string')
         expect(JSON.parse(site.heard.find(({ url }) => url === '/hook')?.body ?? '')).toMatchObject({ exit })
