@@ -19,7 +19,7 @@ async function type(args: readonly string[], answers?: readonly string[]) {
     static override flags = { ...planAndRunFlags, ...buildAcceptRiskFlags(), url: Flags.string() }
     async run() {
       const { accept = [], reason = '' } = (await this.parse(Risky)).flags
-      const risks = ['outage', 'task-loss'].map(name => ({ name, description: `Mind the ${name}.` }))
+      const risks = ['outage', 'task-loss'].map(name => ({ name, description: `Mind the ${name}.`, extent: 1 }))
       requireAccepted(
         risks,
         accept.map(what => ({ what, reason, by: 'ann' })),

@@ -237,7 +237,9 @@ test('it comes between masters and agents, but not for a new configuration, or a
   expect(listActionAndCheckNames(reconfigure).has('copy-backup')).toBe(true)
   expect(omitStepsNewerThanSavedPlan(saved, now)).toEqual({
     ...saved,
-    reportNotes: [expect.stringMatching(/^Not done.*Back up the upgraded masters/)],
+    reportNotes: [/^Not done.*Copy it to offsite/, /^Not done.*Back up the upgraded masters/].map(note =>
+      expect.stringMatching(note),
+    ),
   })
   expect(listPlanDifferences(saved, omitStepsNewerThanSavedPlan(saved, now))).toEqual([])
 })
