@@ -9,7 +9,7 @@ export const wasFoundInPlace = ({ steps }: RunState, { id }: Step): boolean => {
   return step?.is === 'finished' && step.found === 'in-place'
 }
 
-/** True if no step of the lane has done anything, and none has anything to do. */
+/** True if the lane has work, but no step of it has done anything, and none has anything to do. */
 export async function isOnlyChecked(driver: RunDriver, { parts }: Lane): Promise<boolean> {
   for (const step of parts.flatMap(flattenPart)) {
     if (step.kind !== 'step' || wasFoundInPlace(driver.state, step)) continue
@@ -18,5 +18,5 @@ export async function isOnlyChecked(driver: RunDriver, { parts }: Lane): Promise
     const answer = await probeWhetherStepIsDone(driver, step, driver.stopSignal)
     if (!answer || !('result' in answer) || answer.result !== 'in-place') return false
   }
-  return true
+  return parts.some(part => part.kind !== 'gate' && !('isHook' in part))
 }
