@@ -98,9 +98,9 @@ describe('with a real etcd', unless(etcdMissing()), () => {
     const { ctx, m1, snapshot } = await withCalico()
     await prepareExport(ctx, m1, snapshot())
     async function listWarnings() {
-      const { plain, warnings } = await openEtcdSource(ctx, { from: 'm1' } as never, step.signal, step.run)
+      const { plain, content } = await openEtcdSource(ctx, { from: 'm1' } as never, step.signal, step.run)
       await readStreamToBuffer(plain, 2 ** 24)
-      return warnings?.()
+      return content().warnings ?? []
     }
     expect(await listWarnings()).toEqual([])
 
