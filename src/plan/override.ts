@@ -7,6 +7,7 @@ import {
   type Suggestion,
   shell,
 } from '../base/text/suggestion.ts'
+import { hookNames } from './types.ts'
 
 export const buildGateOverrideCommand = (gateId: string): ShellCommand =>
   shell`dcosctl run resume --override ${gateId} --reason '…'`
@@ -27,4 +28,4 @@ export const offersOverride = (suggestion: Suggestion | undefined): boolean =>
   getSuggestedArgs(suggestion).includes('--override')
 
 /** In place of a gate, an override may name a hook. The run then does without it while the cluster file lacks it. */
-export const isHookWaiver = (name: string): boolean => /^hooks\.(beforeNode|afterNode|check)$/.test(name)
+export const isHookWaiver = (name: string): boolean => hookNames.some(hook => name === `hooks.${hook}`)

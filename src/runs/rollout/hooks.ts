@@ -125,10 +125,11 @@ export const runHookHandler: ActionHandler<'run-hook'> = {
   /** Nothing shows whether it has run, so it runs again after a crash. */
   probe: async () => 'absent',
   async perform({ node, hook: hookName }, ctx, { run, signal, log, planned, isAccepted }) {
-    // No node is taken out that could not be put back.
-    const isPutBack = planned?.().some(action => 'hook' in action && action.hook === 'afterNode')
-    const missing = [...new Set([hookName, ...(isPutBack ? (['afterNode'] as const) : [])])]
+    // No node is taken out that could not be put back. `planned` walks the whole plan, so it is asked last.
+    const isPutBack = () => planned?.().some(action => 'hook' in action && action.hook === 'afterNode')
+    const missing = [...new Set([hookName, 'afterNode' as const])]
       .filter(name => ctx.file.hooks?.[name] === undefined && !isAccepted?.(`hooks.${name}`))
+      .filter(name => name === hookName || isPutBack())
       .map(name => `hooks.${name}`)
     if (missing.length > 0)
       throw new DcosctlError('FAILED', { what: describeMissing(missing), next: [suggestForMissing(missing)] })
