@@ -18,9 +18,11 @@ export const formatZookeeperDamageNote = ({ file, offset, expected: expectedText
   `${file} at byte ${offset}: expected ${expectedText}, saw ${saw}`
 
 interface DigestOptions extends DecodeArchiveOptions {
-  /** A copy up to this size is kept in memory while it is streamed. More goes to a temporary file, unless this is 0. */
+  /** A copy up to this size is kept in memory while it is streamed. With 0, nothing is kept. */
   readonly maxKeptBytes: number
-  /** Copies the same files once more, if that file had no room. Their logs may have grown. */
+  /** If set, a larger copy is kept in a temporary file. On a fast line, that costs more than the rare second copy. */
+  readonly isFar?: boolean | undefined
+  /** Copies the same files once more, if they were not kept. Their logs may have grown. */
   readonly copyAgain?: () => Promise<AsyncIterable<Uint8Array>>
 }
 
@@ -45,7 +47,7 @@ export async function decodeArchiveAndCheckTreeDigest(
 
 async function decodeAndCheck(
   archiveStream: AsyncIterable<Uint8Array>,
-  { fuzzEnd, maxKeptBytes, copyAgain }: DigestOptions,
+  { fuzzEnd, maxKeptBytes, isFar, copyAgain }: DigestOptions,
   spillFile: SpillFile,
 ): Promise<ZookeeperArchiveSummary> {
   let keptChunks: (Buffer | SpilledBytes)[] | undefined = []
@@ -53,7 +55,7 @@ async function decodeAndCheck(
   async function* keep(): AsyncGenerator<Uint8Array> {
     for await (const chunk of archiveStream) {
       archiveBytes += chunk.length
-      const maySpill = maxKeptBytes > 0 && copyAgain !== undefined && archiveBytes <= maxSecondCopyBytes
+      const maySpill = maxKeptBytes > 0 && isFar && archiveBytes <= maxSecondCopyBytes
       const kept =
         keptChunks && (archiveBytes <= maxKeptBytes ? Buffer.from(chunk) : maySpill && spillFile.tryToWrite(chunk))
       if (kept) keptChunks?.push(kept)

@@ -147,13 +147,12 @@ function decodeCopy(
 ): ObjectSource {
   const maxKeptBytes = serverVersionHasTreeDigest(version) === false ? 0 : smallCopyBytes
   const { stream, result: getContent } = decodeWhileCopying(archiveStream, async decoderInput => {
-    const copySummary = await decodeArchiveAndCheckTreeDigest(decoderInput, { fuzzEnd, maxKeptBytes, copyAgain }).catch(
-      (error: unknown) => {
-        if (!(error instanceof TreeDigestMismatchError)) throw error
-        markMemberAsBadCopySource(ctx, from)
-        throw new OperationError(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
-      },
-    )
+    const options = { fuzzEnd, maxKeptBytes, copyAgain, isFar: (await ctx.hosts.host(from)).isFar?.() }
+    const copySummary = await decodeArchiveAndCheckTreeDigest(decoderInput, options).catch((error: unknown) => {
+      if (!(error instanceof TreeDigestMismatchError)) throw error
+      markMemberAsBadCopySource(ctx, from)
+      throw new OperationError(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
+    })
     const { exactAt, notes } = copySummary
     if (exactAt === undefined) {
       markMemberAsBadCopySource(ctx, from)

@@ -69,12 +69,12 @@ export class ConnectedHost implements Host {
     return expandOutput(this.name, await this.#stream(script, options, undefined, 'out'))
   }
 
-  #isFar(): boolean {
+  isFar(): boolean {
     return this.#connection.heartbeat.shortestRoundTripMs >= minFarRoundTripMs
   }
 
   async #shouldCompress(scriptUser: RunAs): Promise<boolean> {
-    if (!this.#isFar()) return false
+    if (!this.isFar()) return false
     const runAs = scriptUser === 'login' ? scriptUser : 'root-if-allowed'
     this.#hasGzip ??= Promise.all([
       this.run('command -v gzip && command -v nice', { purpose: 'looking for gzip', runAs, timeoutMs: putTimeoutMs }),
@@ -83,7 +83,7 @@ export class ConnectedHost implements Host {
       ([{ exit }]) => exit === 0,
       () => false,
     )
-    return (await this.#hasGzip) && this.#isFar()
+    return (await this.#hasGzip) && this.isFar()
   }
 
   async converse(script: string, options: StreamScriptOptions): Promise<Duplex> {
@@ -136,11 +136,8 @@ export class ConnectedHost implements Host {
     return stdout
   }
 
-  async connect(
-    port: number,
-    { timeoutMs, loopback: viaLoopback = false }: { readonly timeoutMs: number; readonly loopback?: boolean },
-  ): Promise<Duplex> {
-    const targetAddress = viaLoopback ? '127.0.0.1' : this.address
+  async connect(port: number, { timeoutMs, loopback, address }: Parameters<Host['connect']>[1]): Promise<Duplex> {
+    const targetAddress = address ?? (loopback ? '127.0.0.1' : this.address)
     if (this.#canForwardTcp || !this.#relayPool) {
       try {
         const tunnel = await this.#connection.forward(targetAddress, port, { timeoutMs })
@@ -167,7 +164,7 @@ export class ConnectedHost implements Host {
     const tunnel = await this.connect(httpRequest.port, httpRequest)
     return sendHttpOverTunnel(
       { node: this.name, address: this.address },
-      { ...httpRequest, acceptsGzip: this.#isFar() },
+      { ...httpRequest, acceptsGzip: this.isFar() },
       tunnel,
       getTunnelSshConnection(tunnel) ?? this.#connection,
     )

@@ -76,6 +76,8 @@ export interface Host {
   readonly name: string
   /** The address on which Mesos and ZooKeeper listen, as printed by the node's `detect_ip`. */
   readonly address: string
+  /** True if the line is so long that sparing it is worth work at both ends. */
+  isFar?(): boolean
   /** Runs a POSIX sh script, without a pty. `ps` does not show script, arguments or stdin. */
   run(script: string, runOptions: RunScriptOptions): Promise<ScriptResult>
   /**
@@ -98,6 +100,8 @@ export interface Host {
       readonly timeoutMs: number
       /** Connects to the node's 127.0.0.1 instead of its address. */
       readonly loopback?: boolean
+      /** Another address that the node reaches, such as a container's. */
+      readonly address?: string
     },
   ): Promise<Duplex>
   /** Sends an HTTP request through `connect`. Never follows redirects. */
@@ -105,6 +109,8 @@ export interface Host {
   /** Writes a file atomically. `mode` holds its permission bits, such as 0o600. */
   put(remotePath: string, content: Uint8Array, options: { readonly runAs: RunAs; readonly mode: number }): Promise<void>
 }
+
+export type ScriptHost = Pick<Host, 'name' | 'run'>
 
 /** A pool with one shared connection per node. After a connection drops, the next call reconnects. */
 export interface HostPool {

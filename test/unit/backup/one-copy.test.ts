@@ -1,4 +1,4 @@
-// A copy whose tree must be built is fetched a second time only if it could not be kept.
+// A copy whose tree must be built is fetched a second time only from a node that is near, or if it could not be kept.
 import { execFileSync } from 'node:child_process'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { decodeArchiveAndCheckTreeDigest } from '../../../src/backup/objects/zookeeper-digest.ts'
@@ -7,9 +7,10 @@ import { scratch } from '../../utils/scratch.ts'
 import { inPieces, unpackedFixture } from '../formats/zookeeper/run-hot-copy.ts'
 
 test.each([
-  ['has room', '', 0],
-  ['is missing', '/missing', 1],
-])('where the temporary folder %s', async (_, below, secondCopies) => {
+  ['the temporary folder has room', '', true, 0],
+  ['the temporary folder is missing', '/missing', true, 1],
+  ['the node is near', '', false, 1],
+])('where %s', async (_, below, isFar, secondCopies) => {
   const folder = `${unpackedFixture('3.8.0-stopped')}/data/version-2`
   const archive = execFileSync('tar', ['-cC', folder, 'snapshot.7db', 'log.68f', 'log.7dc'], { maxBuffer: 2 ** 26 })
   const { decodeZookeeperArchive: decode } = { ...decoding }
@@ -27,6 +28,7 @@ test.each([
   const summary = await decodeArchiveAndCheckTreeDigest(inPieces(archive), {
     fuzzEnd: 0n,
     maxKeptBytes: 1000,
+    isFar,
     copyAgain,
   })
 
