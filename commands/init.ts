@@ -74,7 +74,7 @@ If the control host is lost, --from restores the cluster file and the known host
       helpValue: 'HOST',
     }),
     zookeeper: Flags.string({
-      description: 'any member of an ensemble; HOST:PORT if it runs several servers',
+      description: 'any member of an ensemble; HOST:PORT or HOST:CONTAINER if it runs several ensembles',
       exclusive: ['master'],
       helpValue: 'HOST',
     }),

@@ -13,6 +13,7 @@ import {
   type Gate,
   isAccepted,
   type NodeName,
+  type PlanPart,
   type RollingPart,
   type Stage,
   type Step,
@@ -143,7 +144,10 @@ export function buildMemberParts(
     memberServesGate(node, expectedVersion, timeouts, alreadyDown?.noMemberServes === true && rolloutMemberCount > 1),
     ...(zxidBefore === undefined
       ? []
-      : [gate('kept-data', `${node} still has its data`, { ask: 'server-kept-data', node, zxid: zxidBefore }, noWait)]),
+      : [
+          step('stop-if-empty', `Stop ${node} if it is empty`, { do: 'stop-empty-server', node, zxid: zxidBefore }),
+          gate('kept-data', `${node} still has its data`, { ask: 'server-kept-data', node, zxid: zxidBefore }, noWait),
+        ]),
     ...postParts,
     ...(restart && !alreadyDown?.downNodes.includes(node)
       ? [gate('same', compareTitle, { ask: 'same-server', node, onlyReports: !mustStaySame }, { ...noWait, steady: 0 })]
@@ -208,6 +212,7 @@ export function buildMemberRestartPlan(
   planNotes: readonly Note[],
   options: MemberRolloutOptions,
   installCommand?: InstallCommand,
+  backup: readonly PlanPart<Action, Check>[] = [],
 ): DcosPlan {
   // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
   const downMemberNames = memberNames.filter(node => options.downState?.downNodes.includes(node))
@@ -231,6 +236,7 @@ export function buildMemberRestartPlan(
         ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
       trialStage(downMemberNames.length > 0 ? [] : memberNames.map(node => ({ node }))),
+      stage('backup', 'Take a backup', backup),
       stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(workPerMember, options)]),
       stage('after', 'Check the ensemble', [membersServeGate(memberNames, options.timeouts)]),
     ),

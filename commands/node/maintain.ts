@@ -35,7 +35,7 @@ ${runExitCodesHelp}`
     reason: Flags.string({ description: 'why; recorded in the plan and the journal (required, except with --plan)' }),
     accept: Flags.string({
       description: 'accept a risk; the plan or the error message tells you its name (can be repeated)',
-      options: ['app-outage', 'task-loss', 'single-master-outage', 'outage'],
+      options: ['app-outage', 'task-loss', 'single-master-outage', 'outage', 'anonymous-volumes'],
       multiple: true,
       multipleNonGreedy: true,
     }),

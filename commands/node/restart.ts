@@ -44,7 +44,14 @@ ${runExitCodesHelp}`
     ...planFlags,
     accept: Flags.string({
       description: 'accept a risk; the plan or the error message tells you its name (can be repeated)',
-      options: ['single-master-outage', 'outage', 'task-loss', 'later-task-loss', 'connected-clients'],
+      options: [
+        'single-master-outage',
+        'outage',
+        'task-loss',
+        'later-task-loss',
+        'connected-clients',
+        'anonymous-volumes',
+      ],
       multiple: true,
       multipleNonGreedy: true,
     }),

@@ -85,6 +85,7 @@ ${runExitCodesHelp}`
       'outage',
       'task-loss',
       'later-task-loss',
+      'anonymous-volumes',
     ]),
   }
 

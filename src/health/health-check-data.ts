@@ -26,6 +26,7 @@ import { getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
 import { maxSampledAgents, sampleAgents } from '../cluster/discovery/sample-agents.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
+import { describeMovedData } from '../cluster/ensemble/container/location.ts'
 import { getServerManager } from '../cluster/ensemble/server.ts'
 import { measureMemberDiskAndClock } from '../cluster/ensemble/upkeep.ts'
 import { type ClusterCheck, clusterGateChecks } from '../cluster/gates/index.ts'
@@ -95,7 +96,8 @@ export function createHealthCheckDataSource(
       const member = getEnsembleMember(ctx, name)
       const [setup, upkeep] = await Promise.all([inspectMemberHost(ctx, name), measureMemberDiskAndClock(host, member)])
       const stopObstacle = await getServerManager(member).findStopObstacle(host, setup)
-      return { member, stopObstacle, ...setup, ...upkeep }
+      const [listed] = (ctx.file.members ?? []).filter(candidate => candidate.name === name)
+      return { member, movedData: listed && describeMovedData(listed, setup), stopObstacle, ...setup, ...upkeep }
     }),
     /** `mntr` of each master's ZooKeeper. */
     fetchMntr: buildMasterQuery(master => fetchZookeeperMntrCounters(ctx, master)),

@@ -149,6 +149,7 @@ function listLines(action: Action): readonly Line[] {
     case 'retire-server':
     case 'edit-cluster-file':
     case 'restart-member':
+    case 'stop-empty-server':
     case 'put-app':
     case 'put-job':
     case 'remove-app':

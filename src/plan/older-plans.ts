@@ -24,11 +24,13 @@ const additions: readonly (readonly PartName[])[] = [
   // Added in 0.6.0. A trial starts a server, and so is more than a question.
   ['members-can-start', 'same-server'],
   ['restore-etcd-v2-keys', 'restart-calico', 'calico-network'],
+  // Added in 0.8.0.
+  ['stop-empty-server'],
 ]
 
 /** Returns the new plan without the added features that the saved plan lacks, because nobody approved them. */
 export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, newPlan: DcosPlan, rows = additions): DcosPlan {
-  // Every row is older than the field `release`.
+  // No row is newer than the field `release`.
   if (savedPlan.release !== undefined) return newPlan
   const savedPartNames = listActionAndCheckNames(savedPlan)
   const omittedNames = new Set(rows.filter(addedNames => !addedNames.some(name => savedPartNames.has(name))).flat())

@@ -22,7 +22,7 @@ import {
   type Stage,
   type Step,
 } from './types.ts'
-import { nodeNameSchema, singleLineSchema } from './values.ts'
+import { containerNameSchema, nodeNameSchema, nodePathSchema, singleLineSchema } from './values.ts'
 
 /**
  * A schema for every field of `T`. Optional fields need one too, because a forgotten one would get lost in a journal.
@@ -108,6 +108,12 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     until: z.iso.datetime().exactOptional(),
     plannedStops: z.array(plannedStopSchema).exactOptional(),
     alreadyUpgraded: z.array(nodeNameSchema).exactOptional(),
+    locations: z
+      .record(
+        nodeNameSchema,
+        z.strictObject({ container: containerNameSchema, dataDir: nodePathSchema, dataLogDir: nodePathSchema }),
+      )
+      .exactOptional(),
     release: singleLineSchema.exactOptional(),
     stages: z.array(stageSchema),
     madeFrom: planCommandLineOptionsSchema.exactOptional(),

@@ -219,6 +219,12 @@ export type HookName = (typeof hookNames)[number]
 export const plannedStopSchema = z.strictObject({ after: z.enum(['masters', 'canaries']), part: singleLineSchema })
 export type PlannedStop = Immutable<z.infer<typeof plannedStopSchema>>
 
+export interface ContainerLocation {
+  readonly container: string
+  readonly dataDir: string
+  readonly dataLogDir: string
+}
+
 export interface Plan<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   /** The version of the plan format. Readers refuse versions that they don't know. */
   readonly format: 1
@@ -253,6 +259,8 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly plannedStops?: readonly PlannedStop[]
   /** The nodes of an upgrade that had the new version before. */
   readonly alreadyUpgraded?: readonly NodeName[]
+  /** Where the members in containers were when a run began that swaps their data. */
+  readonly locations?: Readonly<Record<NodeName, ContainerLocation>>
   /** The release of dcosctl that made it, from 0.8.0 on. */
   readonly release?: string
   readonly stages: readonly Stage<A, C>[]

@@ -62,3 +62,5 @@ export const nodePathSchema = z
     'is not an absolute path of letters, digits and ._-, without a slash at its end',
   )
 export const hostNameSchema = z.string().regex(/^(\w[\w.-]*|[\da-f:]+)$/, 'is not a host name')
+
+export const containerNameSchema = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, 'is not the name of a container')

@@ -26,6 +26,7 @@ import { destroyVolumesHandler, unreserveResourcesHandler } from '../operations/
 import { addSdkPlanStateToStallErrors } from '../operations/frameworks/plans-complete.ts'
 import { rebootNodeHandler, runCommandHandler } from '../operations/maintain/steps.ts'
 import { editClusterFileHandler } from '../operations/members/cluster-file.ts'
+import { stopEmptyServerHandler } from '../operations/members/empty-server.ts'
 import { copyInstallationHandler, installZookeeperHandler } from '../operations/members/membership/install.ts'
 import { reconfigHandler } from '../operations/members/membership/reconfig.ts'
 import { retireServerHandler, setServerListHandler } from '../operations/members/membership/steps.ts'
@@ -116,6 +117,7 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'retire-server': retireServerHandler,
   'edit-cluster-file': editClusterFileHandler,
   'restart-member': withNodeFactsRecorded(restartMemberHandler, ({ node }) => [node]),
+  'stop-empty-server': stopEmptyServerHandler,
   'run-command': withNodeFactsRecorded(runCommandHandler, ({ node }) => [node]),
   'reboot-node': rebootNodeHandler,
   'run-hook': runHookHandler,

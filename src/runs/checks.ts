@@ -25,10 +25,10 @@ import {
   memberHasSnapshotCheck,
   membersCanUpgradeCheck,
   membersServeCheck,
-  serverKeptDataCheck,
   versionReadsDataCheck,
 } from '../operations/members/checks.ts'
 import { memberHasSettingsCheck } from '../operations/members/configure/settings-on-disk.ts'
+import { serverKeptDataCheck } from '../operations/members/empty-server.ts'
 import {
   serverCanStopCheck,
   serverHasJoinedCheck,

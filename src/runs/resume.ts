@@ -24,7 +24,7 @@ import { type LoadedRun, loadRunAllowingDamage } from './find-run.ts'
 import { listenForInterrupts } from './interruption.ts'
 import { assertJournalIsPrivate } from './journal-owner.ts'
 
-import { addPlanNodesToContext } from './plan-nodes.ts'
+import { addPlanNodesToContext, pinContainers } from './plan-nodes.ts'
 import { releaseAndClose, relock } from './relock.ts'
 import { type StoppedNode, startNodesOfRun } from './stopped-nodes.ts'
 
@@ -85,7 +85,10 @@ async function continueRun(
   const { plan } = stateBefore
   const hasEnded = getFinalOutcome(stateBefore) !== undefined
   addPlanNodesToContext(ctx, plan)
-  if (continuation.kind !== 'abandon' && !hasEnded) await refuseIfSettingsChanged(ctx, plan)
+  if (continuation.kind !== 'abandon' && !hasEnded) {
+    pinContainers(ctx, plan)
+    await refuseIfSettingsChanged(ctx, plan)
+  }
 
   const interrupts = listenForInterrupts()
   const mode = continuation.kind === 'adopt' ? 'adopt' : 'resume'

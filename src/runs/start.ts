@@ -27,6 +27,7 @@ import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import { executeRunAndReleaseLock, hasRunStarted, type RunDisplayFlags } from './drive.ts'
 import { listenForInterrupts } from './interruption.ts'
+import { pinContainers, withContainerLocations } from './plan-nodes.ts'
 import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
 async function acquire(
@@ -83,9 +84,11 @@ async function getStartTime(ctx: ClusterContext, { stages }: DcosPlan): Promise<
  */
 export async function startRun(
   ctx: ClusterContext,
-  plan: DcosPlan,
+  confirmedPlan: DcosPlan,
   flags: RunDisplayFlags,
 ): Promise<RunResultWithDetails> {
+  const plan = withContainerLocations(ctx, confirmedPlan)
+  pinContainers(ctx, plan)
   assertPlanParses(plan)
   const runName = createRunName(await getStartTime(ctx, plan), randomBytes(2).toString('hex'))
   const runFolder = getRunFolder(getRunsFolder(process.env, ctx.file.cluster.name), runName)

@@ -61,6 +61,7 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'run-command': { do: 'run-command', node: 'a1', command: 'yum -y update', timeLimit: 60 },
   'reboot-node': { do: 'reboot-node', node: 'a1', onlyIfNeeded: true, timeLimit: 60 },
   'run-hook': { do: 'run-hook', node: 'a1', hook: 'beforeNode' },
+  'stop-empty-server': { do: 'stop-empty-server', node: 'm1', zxid: '0x1' },
   'restart-member': { do: 'restart-member', node: 'm1' },
   'stage-archive': { do: 'stage-archive', node: 'm1', archive, programs },
   'rehearse-member': { do: 'rehearse-member', node: 'm1', staging: { archive, programs } },

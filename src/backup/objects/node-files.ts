@@ -83,8 +83,8 @@ const packMemberFilesScript = readScript(import.meta, 'scripts/pack-member-files
 const packContainerFilesScript = readScript(import.meta, 'scripts/pack-container-files.sh')
 
 export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
-  const { unit = '', runAs: serviceUser, container } = getEnsembleMember(ctx, from)
   const setup = ctx.setupAtLogin?.get(from) ?? (await inspectMemberHost(ctx, from))
+  const { unit = '', runAs: serviceUser, container } = getEnsembleMember(ctx, from)
   const { config: zooCfg, dynamicConfig, dataDir } = setup.container?.ownSetup ?? setup
   // A container has these settings in its variables.
   const extraConfigPaths = container

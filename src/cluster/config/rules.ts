@@ -139,10 +139,15 @@ const tlsKeysAreComplete: Rule = ({ zookeeper: { tls = {} } }) =>
     .filter(([dependentKey, requiredKey]) => tls[dependentKey] !== undefined && tls[requiredKey] === undefined)
     .map(([key, requiredKey]) => ({ path: ['zookeeper', 'tls', key], text: `needs \`${requiredKey}:\` beside it` }))
 
+const viaNamesServers: Rule = ({ via = {}, masters }) =>
+  Object.keys(via)
+    .filter(key => !masters.some(({ host }) => host === key))
+    .map(key => ({ path: ['via', key], text: 'is not a host of `connect`' }))
+
 const nodeRules: RecordByClusterKind<readonly Rule[]> = {
   dcos: [numberOfMasters, clusterFile => uniqueNamesAndAddresses(clusterFile, 'masters')],
   zookeeper: [clusterFile => uniqueNamesAndAddresses(clusterFile, 'members')],
-  'connection-string': [],
+  'connection-string': [viaNamesServers],
 }
 
 const rules: readonly Rule[] = [

@@ -5,7 +5,7 @@ import { parseCron } from '../../formats/cron-expression.ts'
 import type { ConnectionString } from '../../formats/zookeeper/connection-string.ts'
 import type { ClusterKindName } from '../../plan/facts/cluster-kind.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
-import { hostNameSchema, nodePathSchema } from '../../plan/values.ts'
+import { containerNameSchema, hostNameSchema, nodePathSchema } from '../../plan/values.ts'
 import { parseSigner } from '../../store/signed.ts'
 import { connectionStringSchema, nameServers } from './connect.ts'
 import { maxWaitDurationText, maxWaitSeconds, parseDuration } from './duration.ts'
@@ -116,6 +116,17 @@ const store = z.union([
 export const containerRuntimes = ['docker', 'podman'] as const
 export type ContainerRuntime = (typeof containerRuntimes)[number]
 
+const containerSchema = z.strictObject({
+  runtime: z.enum(containerRuntimes),
+  name: containerNameSchema,
+  compose: z.strictObject({ project: z.string().min(1), service: z.string().min(1) }).optional(),
+})
+export type ContainerReference = z.output<typeof containerSchema>
+
+/** The machine from which a server of `connect` is reached. Without a `host`, it is this one. */
+const viaSchema = z.strictObject({ ...connectionFields, container: containerSchema.optional() })
+export type Via = z.output<typeof viaSchema>
+
 /** An ensemble member, as `init` discovered it from the running process. Every login checks it against the machine. */
 export const ensembleMemberSchema = z.strictObject({
   name,
@@ -129,10 +140,11 @@ export const ensembleMemberSchema = z.strictObject({
     .regex(/^\w[\w.@-]*\.service$/, 'is not a unit such as zookeeper.service')
     .optional(),
   start: z.string().min(1).optional(),
-  container: z
-    .strictObject({
-      runtime: z.enum(containerRuntimes),
-      name: z.string().regex(/^[A-Za-z0-9][\w.-]*$/, 'is not the name of a container'),
+  container: containerSchema
+    .extend({
+      dataDir: nodePathSchema.optional(),
+      dataLogDir: nodePathSchema.optional(),
+      published: z.boolean().optional(),
     })
     .optional(),
   runAs: z.string().regex(/^(\w[\w.@-]*|\d+:\d+)$/, 'is not the name of a user'),
@@ -341,10 +353,11 @@ export const ensembleFileSchema = clusterFileSchema
 export const connectionStringFileSchema = clusterFileSchema
   .omit(dcosOnlyKeys)
   .extend({
-    /** Only for --kafka-brokers. */
+    /** For `via` and --kafka-brokers. */
     ssh: clusterFileSchema.shape.ssh.prefault({}),
     kind: z.literal('zookeeper', 'must be zookeeper in a file with connect'),
     connect: connectionStringSchema,
+    via: z.record(z.string(), viaSchema).optional(),
     hooks: nodeHooksSchema.optional(),
   })
   .transform(parsedFile => ({
@@ -362,6 +375,7 @@ export type ClusterFile = Omit<z.output<typeof clusterFileSchema>, 'kind'> & {
   kind?: ClusterKindName | undefined
   members?: readonly EnsembleMember[]
   connect?: ConnectionString
+  via?: Readonly<Record<string, Via>> | undefined
   upgrade: z.output<typeof ensembleUpgradeSchema>
 }
 export type SecretSource = z.output<typeof secretSourceSchema>

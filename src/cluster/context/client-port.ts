@@ -31,7 +31,11 @@ export const createDirectClientPort = (serverName: NodeName, serverAddress: Zook
   connect: timeoutMs => connectDirectly(serverName, serverAddress, timeoutMs),
 })
 
-async function connectDirectly(node: NodeName, serverAddress: ZookeeperAddress, timeoutMs: number): Promise<Socket> {
+export async function connectDirectly(
+  node: NodeName,
+  serverAddress: ZookeeperAddress,
+  timeoutMs: number,
+): Promise<Socket> {
   const socket = connect({ host: serverAddress.host, port: serverAddress.port, noDelay: true })
   try {
     await once(socket, 'connect', { signal: AbortSignal.timeout(Math.ceil(timeoutMs)) })

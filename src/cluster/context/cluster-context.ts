@@ -66,6 +66,8 @@ export interface ClusterContext {
    * folders change during the run, a login checks only their address.
    */
   readonly changingMembers?: ReadonlyMap<NodeName, EnsembleMember>
+  /** Members in containers whose folders a run swaps. A login refuses them once they have other volumes. */
+  readonly pinnedMembers?: Map<NodeName, EnsembleMember>
   setChangingMember?(member: EnsembleMember): void
   /** Nodes that the operator has accepted for a reinstall or recovery although they have no role and cluster id. */
   readonly mayBeEmpty?: Set<NodeName>

@@ -13,11 +13,11 @@ import type { ZookeeperSetup } from '../ensemble/installation.ts'
 import type { ZookeeperProcess } from '../ensemble/processes.ts'
 import type { ClusterContext, ClusterNode, NodeStatusAtLogin } from './cluster-context.ts'
 
-export type ContextWithClusterFile = Pick<ClusterContext, 'file' | 'changingMembers'>
+export type ContextWithClusterFile = Pick<ClusterContext, 'file' | 'changingMembers' | 'setupAtLogin' | 'pinnedMembers'>
 export type ContextWithSshHosts = Pick<ClusterContext, 'file' | 'hosts'>
 
 /** The parts of the context that logins read and fill. */
-interface LoginRecords extends Pick<ClusterContext, 'changingMembers'> {
+interface LoginRecords extends Pick<ClusterContext, 'changingMembers' | 'pinnedMembers'> {
   readonly statusAtLogin: Map<NodeName, NodeStatusAtLogin>
   readonly setupAtLogin: Map<NodeName, ZookeeperSetup>
   readonly acceptedEmptyNodes: ReadonlySet<NodeName>
@@ -32,6 +32,8 @@ export interface ZookeeperClientPort {
   connect(timeoutMs: number): Promise<Duplex>
   /** Connects so that the server sees another address of the client. Only a login on the node can do that. */
   connectOtherWay?(timeoutMs: number): Promise<Duplex>
+  /** A container's published port takes connections while nothing listens within. A refusal of this way proves that. */
+  connectPastProxy?(timeoutMs: number): Promise<Duplex>
 }
 
 /** Where a ZooKeeper server looks for one of the voters. */

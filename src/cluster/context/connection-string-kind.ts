@@ -6,20 +6,30 @@ import { shell } from '../../base/text/suggestion.ts'
 import { shellRequiredError } from '../../cli/cluster-kinds.ts'
 import { createDirectClientPort } from './client-port.ts'
 import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.ts'
+import { createViaClientPort, logInVia } from './container-port.ts'
 
 function refuseWithoutShell({ file }: ContextWithClusterFile): never {
   throw shellRequiredError(file.cluster.name, 'This')
+}
+
+function findServer({ file }: ContextWithClusterFile, serverName: string) {
+  const { host, port } = file.masters.find(({ name }) => name === serverName) ?? {}
+  if (host !== undefined && port !== undefined)
+    return { host, port, via: new Map(Object.entries(file.via ?? {})).get(host) }
+  throw refusedError(`There is no server ${serverName} in the connection string of ${file.cluster.name}.`)
 }
 
 export const connectionStringAdapter: ClusterKindAdapter = {
   knowsAllServers: () => false,
   lagSuggestion: 'look at the load and the disks',
   listMastersWithShell: () => [],
-  logIn: async () => {},
-  getClientPort({ file }, serverName) {
-    const { host, port } = file.masters.find(({ name }) => name === serverName) ?? {}
-    if (host !== undefined && port !== undefined) return createDirectClientPort(serverName, { host, port })
-    throw refusedError(`There is no server ${serverName} in the connection string of ${file.cluster.name}.`)
+  async logIn(ctx, serverName) {
+    const { via } = findServer(ctx, serverName)
+    return via && logInVia(ctx, via)
+  },
+  getClientPort(ctx, serverName) {
+    const { via, ...address } = findServer(ctx, serverName)
+    return via ? createViaClientPort(ctx, address, via) : createDirectClientPort(serverName, address)
   },
   getLogins: () => undefined,
   getExpectedClusterId: () => undefined,

@@ -6,6 +6,7 @@ import { useSudoSuggestion } from '../../clients/ssh/sudo.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { EnsembleMember } from '../config/schema.ts'
+import { locateMember } from '../ensemble/container/location.ts'
 import {
   describeSettingsDifference,
   verifyAddressOfChangingMember,
@@ -18,11 +19,13 @@ import { buildMemberServiceLayout } from '../host/service-layout.ts'
 import { createTunnelledClientPort } from './client-port.ts'
 import { getSshTarget, listMasterNames } from './cluster-context.ts'
 import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.ts'
+import { withOwnAddress } from './container-port.ts'
 
-export const findEnsembleMember = (
-  { file, changingMembers }: ContextWithClusterFile,
-  node: NodeName,
-): EnsembleMember | undefined => changingMembers?.get(node) ?? file.members?.find(({ name }) => name === node)
+/** After the login, a container has the name and the folders on the host that it was found with. */
+export function findEnsembleMember(ctx: ContextWithClusterFile, node: NodeName): EnsembleMember | undefined {
+  const member = ctx.changingMembers?.get(node) ?? ctx.file.members?.find(({ name }) => name === node)
+  return ctx.pinnedMembers?.get(node) ?? (member && locateMember(member, ctx.setupAtLogin?.get(node)))
+}
 
 /**
  * Returns the member's entry in the cluster file.
@@ -58,7 +61,8 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   logIn: ({ hosts }, nodeName) => hosts.host(nodeName),
   getClientPort(ctx, memberName) {
     const member = getEnsembleMember(ctx, memberName)
-    return createTunnelledClientPort(ctx, memberName, getServerManager(member).settings, member.knownAs)
+    const clientPort = createTunnelledClientPort(ctx, memberName, getServerManager(member).settings, member.knownAs)
+    return member.container ? withOwnAddress(ctx, memberName, member.container, clientPort) : clientPort
   },
   getLogins(file, nodes, loginRecords) {
     const { members = [], ssh } = file
@@ -69,7 +73,13 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
       async afterLogin(memberHost) {
         const memberSetup = loginRecords.changingMembers?.has(memberHost.name)
           ? await verifyAddressOfChangingMember(memberHost, getMember(memberHost), inspectionRunAs)
-          : await verifyMemberIdentity(memberHost, getMember(memberHost), members, inspectionRunAs)
+          : await verifyMemberIdentity(
+              memberHost,
+              getMember(memberHost),
+              members,
+              inspectionRunAs,
+              loginRecords.pinnedMembers?.has(memberHost.name),
+            )
         if (memberSetup) loginRecords.setupAtLogin.set(memberHost.name, memberSetup)
       },
     }

@@ -15,6 +15,7 @@ import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
 import { bootstrapHostName, type ClusterContext, type ClusterNode, type NodeStatusAtLogin } from './cluster-context.ts'
+import { getViaHostName } from './container-port.ts'
 import { getClusterKindAdapter } from './kind.ts'
 import { openAccountSigningKeys, openStore } from './open-store.ts'
 
@@ -27,12 +28,20 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
   const acceptedEmptyNodes = new Set<NodeName>()
   const temporaryClusterIds = new Set<string>()
   const changingMembers = new Map<NodeName, EnsembleMember>()
+  const pinnedMembers = new Map<NodeName, EnsembleMember>()
   const addNodes = (nodesToAdd: readonly ClusterNode[]) => {
     for (const { name, address } of nodesToAdd) refuseDuplicateName(name, address, byName.get(name)?.address ?? address)
     const newNodes = nodesToAdd.filter(({ name }) => !byName.has(name))
     for (const newNode of newNodes) byName.set(newNode.name, newNode)
     if (newNodes.length === 0) return
-    const loginRecords = { statusAtLogin, setupAtLogin, acceptedEmptyNodes, temporaryClusterIds, changingMembers }
+    const loginRecords = {
+      statusAtLogin,
+      setupAtLogin,
+      acceptedEmptyNodes,
+      temporaryClusterIds,
+      changingMembers,
+      pinnedMembers,
+    }
     const loginOptions = getClusterKindAdapter({ file: clusterFile }).getLogins(clusterFile, newNodes, loginRecords)
     if (!loginOptions) return
     const newNodesHostPool = createHostPool({ ...loginOptions, ...getLoginOptions(clusterFile, environment) })
@@ -44,6 +53,16 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
     const bootstrapSshAddress = { name: bootstrapHostName, address: host, host, port, user, jumpHosts: jump }
     poolsByNode.set(bootstrapHostName, openOtherHost(clusterFile, bootstrapSshAddress, environment))
   }
+  for (const via of Object.values(clusterFile.via ?? {})) {
+    const { host, port, user, jump } = via
+    if (host === undefined) continue
+    const pool = openOtherHost(
+      clusterFile,
+      { name: host, address: host, host, port, user, jumpHosts: jump },
+      environment,
+    )
+    poolsByNode.set(getViaHostName(via), { host: () => pool.host(host), close: () => pool.close() })
+  }
   return {
     file: clusterFile,
     nodes: byName,
@@ -52,6 +71,7 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
     mayBeEmpty: acceptedEmptyNodes,
     temporaryClusterIds,
     changingMembers,
+    pinnedMembers,
     setChangingMember(changingMember) {
       changingMembers.set(changingMember.name, changingMember)
       // Another machine takes its name, and needs a login of its own.

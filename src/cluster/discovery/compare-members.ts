@@ -151,9 +151,9 @@ async function findDigestDoubt(ctx: ZookeeperQueryContext, memberName: NodeName)
       ? 'it reports digest mismatches'
       : undefined
   const findDivergenceInFiles = async () => {
+    const host = await ctx.hosts.host(memberName)
     const serverSettings = getZookeeperServerSettings(ctx, memberName)
     const runOptions = { runAs: serverSettings, variables: getDataFolderVariables(serverSettings), timeoutMs: 15_000 }
-    const host = await ctx.hosts.host(memberName)
     const output = await runScriptOrThrow(host, 'reading its tree digest', printDataFileHeadsAndTailsScript, runOptions)
     return findSignsOfDivergenceFromLeader(output)
   }

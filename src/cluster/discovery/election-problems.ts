@@ -188,7 +188,7 @@ async function findListenerProblems(
     return [
       {
         message: `the container on ${nodeName} does not publish port ${ownQuorumPort}, which it needs to lead`,
-        suggestion: suggest`publish it in the compose file, then:  dcosctl node restart ${nodeName} --install-command 'docker compose -f FILE up -d' --reason '…'`,
+        suggestion: suggest`publish it in the compose file, then:  dcosctl node restart ${nodeName} --install-command 'docker compose -f FILE up -d SERVICE' --reason '…'`,
       },
     ]
   const getZkMode = async () => (await fetchZookeeperState(ctx, nodeName).catch(() => undefined))?.mode ?? ''

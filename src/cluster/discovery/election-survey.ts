@@ -132,7 +132,7 @@ export async function surveyElection(
         ctx.setupAtLogin?.get(name)?.privatePath ? probeStdout.replaceAll(/^\w+ path=.*$/gm, '') : probeStdout,
       )
       const network = parseHostNetwork(address, probeStdout)
-      reports.set(name, { lines: keyValues, network: withoutIdleProxy(network, ctx.setupAtLogin?.get(name)) })
+      reports.set(name, { lines: keyValues, network: withContainerPorts(network, ctx.setupAtLogin?.get(name)) })
     } catch (error) {
       errors.set(name, error)
     }
@@ -148,22 +148,35 @@ export async function surveyElection(
   }
 }
 
-/** The host listens on a container's published quorum port, while the server does so only if it leads. */
-function withoutIdleProxy(network: HostNetwork, setup: ZookeeperSetup | undefined): HostNetwork {
+/**
+ * The host listens on a container's published quorum port, while the server does so only if it leads. With a client
+ * port that is not published, it is the other way round.
+ */
+function withContainerPorts(network: HostNetwork, setup: ZookeeperSetup | undefined): HostNetwork {
   if (!setup?.container || setup.container.hasHostNetwork) return network
   const quorumPort = setup.servers.find(({ id }) => id === setup.myid)?.quorumPort
-  return { ...network, openPorts: new Set([...network.openPorts].filter(port => port !== quorumPort)) }
+  const { publishedPorts, ownSetup } = setup.container
+  const unpublished = [ownSetup.clientPort, ownSetup.secureClientPort].flatMap(port =>
+    port && setup.properties && !publishedPorts.has(port) ? [port] : [],
+  )
+  return { ...network, openPorts: new Set([...network.openPorts, ...unpublished].filter(port => port !== quorumPort)) }
 }
 
 /** Returns the script for a node, and its variables. */
 function chooseScript(master: ElectionCandidate | undefined, hasMesos: boolean): readonly [string, ScriptVariables] {
   if (!master) return [agentElectionScript, {}]
-  const { port, dataDir, dataLogDir, owner = '', volumes } = master.zookeeper
+  const { port, dataDir, dataLogDir, owner = '', volumes, isUnpublished } = master.zookeeper
   return hasMesos
     ? [masterElectionScript, { workDir: master.flags.work_dir ?? '' }]
     : [
         memberElectionScript,
-        { clientPort: port, dataDir, dataLogDir, containerUser: volumes ? owner : '', ...getVolumeVariables(volumes) },
+        {
+          clientPort: isUnpublished ? 0 : port,
+          dataDir,
+          dataLogDir,
+          containerUser: volumes ? owner : '',
+          ...getVolumeVariables(volumes),
+        },
       ]
 }
 

@@ -2,7 +2,7 @@
 
 import type { Duplex } from 'node:stream'
 import { shell, suggest } from '../../base/text/suggestion.ts'
-import { NodeError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
+import { NodeError, NodeUnreachableError, PortClosedError } from '../../clients/ssh/errors.ts'
 import {
   getTunnelSshConnection,
   rememberTunnelSshConnection,
@@ -32,7 +32,7 @@ export class ZookeeperHangsUpError extends NodeError {}
  */
 export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, timeoutMs: number): Promise<Duplex> {
   const clientEndpoint = getClusterKindAdapter(ctx).getClientPort(ctx, node)
-  const { port, hostNames: certHostNames, connect, connectOtherWay } = clientEndpoint
+  const { port, hostNames: certHostNames, connect, connectOtherWay, connectPastProxy } = clientEndpoint
   const { tls: tlsSettings } = ctx.file.zookeeper
   const buildHangUp = () => hangsUpError(node, clientEndpoint)
   async function open(connectSocket: typeof connect, timeLimitMs: number): Promise<Duplex> {
@@ -48,7 +48,13 @@ export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, ti
     }
   }
   const openDefault = () => open(connect, timeoutMs)
-  function reopen(): Promise<Duplex> {
+  const reopen = (): Promise<Duplex> =>
+    connectPastProxy
+      ? open(connectPastProxy, timeoutMs / 4).catch((error: unknown) =>
+          error instanceof PortClosedError ? Promise.reject(error) : reopenOtherWay(),
+        )
+      : reopenOtherWay()
+  function reopenOtherWay(): Promise<Duplex> {
     // Beside a server that listens on one address, another one may have the same port.
     const setup = ctx.setupAtLogin?.get(node)
     const hasBindAddress = (port === setup?.secureClientPort ? setup.secureClientHost : setup?.clientHost) !== undefined

@@ -11,7 +11,7 @@ import { getMemberStartScriptPath } from './stand-in-unit.ts'
 
 export function getServerSettings(member: EnsembleMember): ZookeeperServerSettings {
   const { clientPort: port, runAs, dataDir, dataLogDir = dataDir, loopback = false } = member
-  const unitName = member.unit ?? getStandInUnitName(port)
+  const unitName = member.unit ?? getStandInUnitName(member)
   return { unit: unitName, owner: runAs, port, loopback, dataDir, dataLogDir, root: dataDir, logDataFolder: dataLogDir }
 }
 

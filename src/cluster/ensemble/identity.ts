@@ -2,7 +2,7 @@
 
 import { refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format.ts'
-import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { prefixSuggestion, type Suggestion, suggest, suggestAbandoningRun } from '../../base/text/suggestion.ts'
 import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
 import { isLoopbackHost, isWildcardAddress, normalizeHost, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../plan/builders.ts'
@@ -70,7 +70,7 @@ export const suggestRenewingMembers = ({ host: sshHost, address }: EnsembleMembe
   suggest`copy \`members\` from a new file; with your SSH flags:  dcosctl init --zookeeper ${sshHost ?? address} --config new.yaml`
 
 /** A container that is removed leaves its anonymous volumes behind, and the next one gets new ones. */
-export const suggestEarlierVolumes = ({ dataDir, dataLogDir = dataDir }: EnsembleMember): string =>
+const suggestEarlierVolumes = ({ dataDir, dataLogDir = dataDir }: EnsembleMember): string =>
   `recreate its container with the data in ${formatFullList([...new Set([dataDir, dataLogDir])])} mounted as before`
 
 /**
@@ -83,6 +83,7 @@ export async function verifyMemberIdentity(
   expectedMember: EnsembleMember,
   clusterFileMembers: readonly EnsembleMember[],
   inspectionUser: InspectionUser,
+  isPinnedByRun = false,
 ): Promise<InspectedMemberHost> {
   const buildRefusalError = (message: string, ...suggestions: readonly (Suggestion | false)[]) =>
     new WrongMachineError('REFUSED', {
@@ -90,7 +91,10 @@ export async function verifyMemberIdentity(
       state: 'Nothing was changed on it.',
       next: omitFalse(...suggestions),
     })
-  const renewSuggestion = prefixSuggestion('if the ensemble has changed, ', suggestRenewingMembers(expectedMember))
+  const changed = expectedMember.container ? 'ensemble or its volumes have' : 'ensemble has'
+  const renewSuggestion = isPinnedByRun
+    ? suggestAbandoningRun('if its container was replaced during this run, end the run, and begin again')
+    : prefixSuggestion(`if the ${changed} changed, `, suggestRenewingMembers(expectedMember))
   const pendingLinkOptions: RunScriptOptions = {
     purpose: "following the links to ZooKeeper's files",
     runAs: inspectionUser === 'root' ? { user: expectedMember.runAs } : inspectionUser,
@@ -136,10 +140,10 @@ export async function verifyMemberIdentity(
   if (mismatchMessages.length === 0) return inspection
   throw buildRefusalError(
     `The machine that answers as ${expectedMember.name} is not the one in the cluster file: ${mismatchMessages.join('; ')}.`,
+    renewSuggestion,
     inspection.container !== undefined &&
       inspection.dataDir !== expectedMember.dataDir &&
-      `if it has lost its volumes, ${suggestEarlierVolumes(expectedMember)}`,
-    renewSuggestion,
+      `or, if its earlier volumes still exist, ${suggestEarlierVolumes(expectedMember)}`,
   )
 }
 

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path/posix'
 import { OperationError } from '../../base/errors.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
-import type { Host } from '../../clients/ssh/host.ts'
+import type { ScriptHost } from '../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { decodeJavaInteger, readJvmSystemProperties } from '../../formats/java/jvm-options.ts'
 import {
@@ -61,6 +61,8 @@ export interface ZookeeperSetup {
   readonly container?: Container & { readonly ownSetup: ZookeeperSetup }
   /** Set if its container can't be asked. All but `myid` is then taken from the cluster file, or is empty. */
   readonly whySettingsAreUnknown?: string
+  /** Set by `init` if the host has no path to a container's data. Nothing is then as the host sees it. */
+  readonly whyDataIsOutOfReach?: string
   /** True if a step has restarted the server since this was read. */
   readonly isOutdated?: boolean
 }
@@ -98,7 +100,7 @@ export class UnreadableDynamicConfigError extends UnreadableZookeeperSettingsErr
 const timeoutMs = 30_000
 
 export const listZookeeperProcesses = async (
-  host: Host,
+  host: ScriptHost,
   inspectionUser: InspectionUser,
 ): Promise<ZookeeperProcessesOnHost> =>
   parseZookeeperProcesses(
@@ -124,7 +126,7 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
  * @throws UnreadableZookeeperSettingsError
  */
 export async function readInstallation(
-  host: Host,
+  host: ScriptHost,
   inspectAs: InspectionUser,
   { user, config: zooCfgPath, process, unit, resolvePath, knownMember, readFile }: Source,
 ): Promise<ZookeeperSetup> {
@@ -214,7 +216,7 @@ export async function readInstallation(
  * @throws UnreadableZookeeperSettingsError
  */
 export const readSetupOfProcess = (
-  host: Host,
+  host: ScriptHost,
   inspectionUser: InspectionUser,
   process: ZookeeperProcess,
   knownMember?: EnsembleMember,
@@ -242,7 +244,7 @@ export interface InspectedMemberHost extends ZookeeperSetup {
  * @throws UnreadableZookeeperSettingsError
  */
 export async function inspectServerOnHost(
-  host: Host,
+  host: ScriptHost,
   member: EnsembleMember,
   inspectionUser: InspectionUser,
 ): Promise<InspectedMemberHost> {
@@ -268,7 +270,7 @@ export async function inspectServerOnHost(
 
 /** Returns the setup of a process that runs as this member, although its settings on the disk say otherwise. */
 async function followEdit(
-  host: Host,
+  host: ScriptHost,
   inspectAs: InspectionUser,
   member: EnsembleMember,
   process: ZookeeperProcess,
@@ -283,20 +285,27 @@ async function followEdit(
 
 /** Returns how the id, folders and port differ from the cluster file. A link may lead to a folder, as after an upgrade. */
 export async function compareWithMember(
-  host: Host,
+  host: ScriptHost,
   inspectionUser: InspectionUser,
-  { id: expectedId, runAs: serverUser, clientPort: expectedPort, dataDir, dataLogDir = dataDir }: EnsembleMember,
+  member: EnsembleMember,
   actual: ZookeeperSetup,
 ): Promise<readonly string[]> {
+  const { id: expectedId, runAs: serverUser, clientPort: expectedPort } = member
+  // A container's volumes may change, but not the folders within it.
+  const ownSetup = member.container?.dataDir === undefined ? undefined : actual.container?.ownSetup
+  const { dataDir, dataLogDir = dataDir } = ownSetup ? { ...member.container } : member
+  const folders = ownSetup ?? actual
   const options = {
     purpose: "following the links to ZooKeeper's files",
     runAs: inspectionUser === 'root' ? { user: serverUser } : inspectionUser,
     timeoutMs,
   }
-  const findFolderMismatch = async (key: 'dataDir' | 'dataLogDir', ours: string) =>
-    actual[key] !== ours &&
-    (await host.run('[ "$1" -ef "$2" ] && printf same', { ...options, args: [actual[key], ours] })).stdout !== 'same' &&
-    `its ${key} is ${actual[key]}, not ${ours}`
+  const findFolderMismatch = async (key: 'dataDir' | 'dataLogDir', ours = '') =>
+    folders[key] !== ours &&
+    (ownSetup ||
+      (await host.run('[ "$1" -ef "$2" ] && printf same', { ...options, args: [actual[key], ours] })).stdout !==
+        'same') &&
+    `its ${key} is ${folders[key]}, not ${ours}`
   return omitFalse(
     actual.myid !== expectedId && `its myid is ${actual.myid ?? 'missing'}, not ${expectedId ?? 'none'}`,
     (await findFolderMismatch('dataDir', dataDir)) || (await findFolderMismatch('dataLogDir', dataLogDir)),

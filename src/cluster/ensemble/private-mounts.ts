@@ -1,6 +1,6 @@
 // Finds paths at which a server sees other files than we do, because its unit has mounts of its own.
 import { readScript, type ScriptVariables } from '../../base/shell/script.ts'
-import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
+import type { RunScriptOptions, ScriptHost } from '../../clients/ssh/host.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
 import type { ZookeeperProcess } from './processes.ts'
 
@@ -12,7 +12,7 @@ export const showUnitMountsScript = readScript(import.meta, 'scripts/show-unit-m
 
 /** Returns the first such path. It asks the running process, or else the unit. */
 export async function findPrivatePath(
-  host: Host,
+  host: ScriptHost,
   { process, unit }: { readonly process?: ZookeeperProcess | undefined; readonly unit?: string | undefined },
   paths: readonly string[],
   scriptOptions: RunScriptOptions,

@@ -3,9 +3,15 @@
 import { resolve } from 'node:path/posix'
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import { type JvmStart, jvmOptionVariables } from '../../formats/java/jvm-options.ts'
+import type { EnsembleMember } from '../config/schema.ts'
+
+/** Tells the servers of a host apart. Several containers may have the same unpublished port. */
+export const getServerKey = ({ clientPort, container }: EnsembleMember): string =>
+  container?.published === false ? `${clientPort}-${container.name}` : `${clientPort}`
 
 /** Returns the name of the systemd unit that dcosctl creates for a server that has none. */
-export const getStandInUnitName = (clientPort: number): string => `dcosctl-zookeeper-${clientPort}.service`
+export const getStandInUnitName = (member: EnsembleMember): string =>
+  `dcosctl-zookeeper-${getServerKey(member)}.service`
 
 export const zookeeperProcessesScript = withVariables(readScript(import.meta, 'scripts/list-processes.sh'), {
   optionVariables: jvmOptionVariables.join('|'),

@@ -1,6 +1,6 @@
 // Proves that a server still runs with the port and folders of the cluster file, after its settings were edited.
 import { readScript } from '../../base/shell/script.ts'
-import type { Host } from '../../clients/ssh/host.ts'
+import type { ScriptHost } from '../../clients/ssh/host.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import type { ZookeeperProcess } from './processes.ts'
 
@@ -12,7 +12,7 @@ export const runsAsBeforeScript = readScript(import.meta, 'scripts/runs-as-befor
  * @param diskSetup what the settings say now, as far as they can be read
  */
 export async function runsAsBeforeEdit(
-  host: Host,
+  host: ScriptHost,
   inspectionUser: 'root' | 'login',
   { pid, config: cfgPath }: ZookeeperProcess,
   { clientPort, dataDir, dataLogDir = dataDir }: EnsembleMember,

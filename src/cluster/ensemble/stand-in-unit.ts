@@ -26,9 +26,9 @@ export async function installUnitForHandStartedServer(
   zooCfgPath: string,
   runningServerPid: number | undefined,
 ): Promise<void> {
-  const { clientPort, runAs, dataDir, start: startCommand = '' } = member
+  const { runAs, dataDir, start: startCommand = '' } = member
   const scriptVariables = {
-    unit: getStandInUnitName(clientPort),
+    unit: getStandInUnitName(member),
     user: runAs,
     dataDir,
     file: getMemberStartScriptPath(member),

@@ -43,7 +43,9 @@ interface MemberServer {
   readonly dataDir: string
   readonly dataLogDir?: string | undefined
   readonly config?: string | undefined
-  readonly container?: { readonly runtime: string; readonly name: string } | undefined
+  readonly container?:
+    | { readonly runtime: string; readonly name: string; readonly published?: boolean | undefined }
+    | undefined
 }
 
 export function buildMemberServiceLayout(memberServer: MemberServer): ScriptVariables {
@@ -52,6 +54,7 @@ export function buildMemberServiceLayout(memberServer: MemberServer): ScriptVari
     return {
       ...buildMemberServiceLayout({ clientPort, runAs: runAs.replace(/:.*/, ''), dataDir, dataLogDir }),
       ...{ container: container.name, runtime: container.runtime, containerUnit: unit },
+      ...(container.published === false && { isUnpublished: 'true' }),
     }
   const serviceUnitPortWord = `zookeeper/${unit.replace(/\.service$/, '')}/${clientPort}`
   return { services: serviceUnitPortWord, dataDir, logDir: dataLogDir, config, owner: runAs, workDir: '', others: '' }

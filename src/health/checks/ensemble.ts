@@ -4,12 +4,13 @@
 import { type NodeCheckProblem, notMeasuredWarning } from '../../base/findings.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { formatBytes, formatCount, formatFullList, formatShortList } from '../../base/text/format.ts'
-import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { getClusterKindAdapter, listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { findChangedSettings } from '../../cluster/discovery/changed-settings.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { listLooseFolders } from '../../cluster/ensemble/container/inspect.ts'
-import { hasContainers } from '../../cluster/ensemble/container/refusals.ts'
+import { hasContainers, suggestMovingToBindMounts } from '../../cluster/ensemble/container/refusals.ts'
+import { suggestRenewingMembers } from '../../cluster/ensemble/identity.ts'
 import { describePrivatePath } from '../../cluster/ensemble/private-mounts.ts'
 import { describeKnownDataLossBug } from '../../cluster/ensemble/releases.ts'
 import { getServerManager } from '../../cluster/ensemble/server.ts'
@@ -32,6 +33,8 @@ interface PerMemberCheck<T>
   readonly remedy: Suggestion
   /** For an ensemble with containers. */
   readonly containerRemedy?: Suggestion
+  /** Takes the place of both, if the facts call for it. */
+  findRemedy?(allMemberFacts: readonly T[]): Suggestion | undefined
   /** Returns the text to report if no member has a problem. */
   saw(allMemberFacts: readonly T[]): string
   findProblem(memberFacts: T, checkThreshold: number, allMemberFacts: readonly T[]): NodeCheckProblem
@@ -39,19 +42,25 @@ interface PerMemberCheck<T>
 
 const perMemberCheck =
   <T>(fetchMemberAnswers: (dataSource: HealthCheckDataSource) => Promise<readonly PerNodeResult<T>[]>) =>
-  ({ saw, wanted, findProblem, containerRemedy, ...checkFields }: PerMemberCheck<T>): HealthCheck => ({
+  ({ saw, wanted, findProblem, containerRemedy, findRemedy, ...checkFields }: PerMemberCheck<T>): HealthCheck => ({
     ...checkDefaults,
     ...checkFields,
     async ask(dataSource, checkThreshold) {
       const memberAnswers = await fetchMemberAnswers(dataSource)
       const allMemberFacts = getSuccessfulAnswerValues(memberAnswers)
-      const remedy = (hasContainers(dataSource.ctx.file) && containerRemedy) || checkFields.remedy
+      const remedy =
+        findRemedy?.(allMemberFacts) ?? ((hasContainers(dataSource.ctx.file) && containerRemedy) || checkFields.remedy)
       const wording = { saw: allMemberFacts.length > 0 ? saw(allMemberFacts) : '', wanted, remedy }
       return evaluateRespondingNodes(memberAnswers, wording, suggest`see why:  dcosctl check`, memberFacts =>
         findProblem(memberFacts, checkThreshold, allMemberFacts),
       )
     },
   })
+
+type MemberHostFacts = Extract<
+  Awaited<ReturnType<HealthCheckDataSource['inspectMembers']>>[number],
+  { value: unknown }
+>['value']
 
 const queryHosts = perMemberCheck(({ inspectMembers }) => inspectMembers())
 const hostCheck = (...checkDefinitionArgs: Parameters<typeof queryHosts>): WithRequiredClusterFeature<HealthCheck> => ({
@@ -76,15 +85,24 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'Members: each host matches the cluster file',
     category: 'nodes',
     severity: 'error',
-    why: "dcosctl can't back up or restore a member that it can't log in to, or whose myid, port or folders have changed.",
-    async ask({ inspectMembers, masters: memberNames }) {
+    why: "dcosctl can't back up or restore a member that it can't log in to, or whose myid, port or folders have changed, or whose container is gone.",
+    async ask({ inspectMembers, fetchSrvr, masters: memberNames }) {
       const messageIfHealthy = `${memberNames.length} of ${memberNames.length} are as in the cluster file`
       const wording = {
         saw: messageIfHealthy,
         wanted: 'a login on every member, with sudo or as the user of the server',
         remedy: suggest`see the whole error:  dcosctl node exec --members --sudo -- true`,
       }
-      return combineNodeAnswers(await inspectMembers(), wording, () => undefined)
+      const [hosts, servers] = await Promise.all([inspectMembers(), fetchSrvr()])
+      const serves = (node: string) => servers.some(answer => answer.node === node && 'value' in answer)
+      // A unit has no container while it is stopped.
+      const findLostContainer = ({ member, whySettingsAreUnknown, isContainerThere }: MemberHostFacts) =>
+        isContainerThere || (member.unit && !serves(member.name)) ? undefined : whySettingsAreUnknown
+      const lost = getSuccessfulAnswerValues(hosts).find(findLostContainer)?.member
+      const remedy = lost
+        ? prefixSuggestion('create it again; or, if it has another name now, ', suggestRenewingMembers(lost))
+        : wording.remedy
+      return combineNodeAnswers(hosts, { ...wording, remedy }, findLostContainer)
     },
   },
   {
@@ -211,20 +229,20 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     id: 'data-on-volumes',
     title: 'Members: the data would outlive its container',
     severity: 'error',
-    why: 'Data on no volume is gone when the container is recreated, as for each upgrade. An anonymous volume is a warning: `compose up` keeps it, but not `compose down` or `docker rm`.',
+    why: 'Data on no volume is gone when the container is recreated, as for each upgrade. An anonymous volume is a warning: the next container may get an empty one. So are other volumes than the cluster file has.',
     saw: allHostFacts =>
       allHostFacts.some(({ member }) => member.container)
         ? 'on named volumes or bind mounts'
         : 'no member is in a container',
     wanted: 'named volumes or bind mounts',
-    remedy:
-      'one member at a time: stop it, copy those folders to a named volume, mount that, and correct dataDir and dataLogDir in the cluster file',
+    remedy: 'restore the data if it is missing, and correct dataDir and dataLogDir in the cluster file',
+    findRemedy: allHostFacts => allHostFacts.flatMap(facts => suggestMovingToBindMounts(facts.member, facts) ?? [])[0],
     findProblem(setup) {
+      if (setup.whySettingsAreUnknown) return notMeasuredWarning('its volumes without a container')
       const [unmounted, anonymous] = [listLooseFolders(setup, 'none'), listLooseFolders(setup, 'anonymous')]
       if (unmounted.length > 0) return `no volume for ${formatFullList(unmounted)}`
-      return anonymous.length > 0
-        ? { message: `an anonymous volume for ${formatFullList(anonymous)}`, severity: 'warning' }
-        : undefined
+      const message = anonymous.length > 0 ? `an anonymous volume for ${formatFullList(anonymous)}` : setup.movedData
+      return message === undefined ? undefined : { message, severity: 'warning' }
     },
   }),
   hostCheck({
@@ -237,9 +255,11 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     containerRemedy:
       "set autopurge.purgeInterval=1 in the zoo.cfg that you mount, or by your image's variable for it, and recreate the containers",
     findProblem: ({ settings: zooCfg, isPurgedByCron, snapshotCount, whySettingsAreUnknown }) =>
-      isPurgedByCron || whySettingsAreUnknown || hasAutopurge(zooCfg)
+      isPurgedByCron || hasAutopurge(zooCfg)
         ? undefined
-        : `never purged${snapshotCount > 10 ? ` (${snapshotCount} snapshots)` : ''}`,
+        : whySettingsAreUnknown
+          ? notMeasuredWarning('its settings without a container')
+          : `never purged${snapshotCount > 10 ? ` (${snapshotCount} snapshots)` : ''}`,
   }),
   hostCheck({
     id: 'clock-in-sync',
@@ -263,8 +283,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     wanted: 'servers that run as the cluster file says',
     remedy: 'start it through a systemd unit, and name that in the cluster file',
     containerRemedy: 'change the container, or the `unit` of its member in the cluster file',
-    findProblem: ({ member: memberConfig, stopObstacle, otherUser }) =>
-      stopObstacle ?? (otherUser && `ZooKeeper runs as ${otherUser}, not as ${memberConfig.runAs}`),
+    findProblem: ({ member: memberConfig, stopObstacle, otherUser, whySettingsAreUnknown }) =>
+      stopObstacle ??
+      (whySettingsAreUnknown && !memberConfig.unit ? notMeasuredWarning('without a container') : undefined) ??
+      (otherUser && `ZooKeeper runs as ${otherUser}, not as ${memberConfig.runAs}`),
   }),
   hostCheck({
     id: 'data-folders',

@@ -116,11 +116,11 @@ export const formatEnsembleClusterFile = (
 })
 
 export const formatConnectionStringClusterFile = (
-  connectionString: string,
+  serverSettings: { readonly connect: string },
   id: string,
   name = 'zookeeper',
 ): ClusterFileParts => ({
-  settingsYaml: stringify({ kind: 'zookeeper', cluster: { name, id }, connect: connectionString }, { lineWidth: 0 }),
+  settingsYaml: stringify({ kind: 'zookeeper', cluster: { name, id }, ...serverSettings }, { lineWidth: 0 }),
   trailingComments: [],
 })
 

@@ -15,7 +15,11 @@ import {
   ZookeeperUnaskableError,
 } from '../../cluster/discovery/zookeeper-server.ts'
 import { ZookeeperHangsUpError } from '../../cluster/discovery/zookeeper-socket.ts'
-import { formatConnectionString, parseConnectionString } from '../../formats/zookeeper/connection-string.ts'
+import {
+  type ConnectionString,
+  formatConnectionString,
+  parseConnectionString,
+} from '../../formats/zookeeper/connection-string.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { ZookeeperSecuritySettings } from './zookeeper-security.ts'
 
@@ -35,20 +39,37 @@ export interface ConnectedEnsemble {
 /**
  * Checks that every server serves, that they are one ensemble, and that a session can read it.
  * @param mayLackChroot true if the ensemble is to get a backup, which creates the chroot
+ * @param viaSettings the keys `via` and `ssh` of the cluster file
  * @throws DcosctlError USAGE, REFUSED
  */
 export async function queryServersOfConnectionString(
   connectionString: string,
   zkSecurity: ZookeeperSecuritySettings | undefined,
   mayLackChroot: boolean,
+  viaSettings: object = {},
 ): Promise<ConnectedEnsemble> {
   const parsedConnection = parseConnectionString(connectionString)
   if ('problem' in parsedConnection)
     throw usageError(`--connect ${parsedConnection.problem}.`, suggest`for example:  --connect zk1:2181,zk2:2181/solr`)
   const connect = formatConnectionString(parsedConnection)
   const cluster = { name: 'zookeeper', id: '00000000-0000-0000-0000-000000000000' }
-  const clusterFile = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper: zkSecurity })
+  const clusterFile = connectionStringFileSchema.parse({
+    kind: 'zookeeper',
+    cluster,
+    connect,
+    zookeeper: zkSecurity,
+    ...viaSettings,
+  })
   const ctx = createClusterContext(clusterFile, process.env)
+  return queryServers(ctx, parsedConnection, mayLackChroot).finally(() => ctx.close())
+}
+
+async function queryServers(
+  ctx: ClusterContext,
+  parsedConnection: ConnectionString,
+  mayLackChroot: boolean,
+): Promise<ConnectedEnsemble> {
+  const connect = formatConnectionString(parsedConnection)
   const servers = await queryEveryServer(ctx).catch(withFlags)
   assertOneEnsemble(servers)
   if (!(await listTopLevelZnodes(ctx).catch(withFlags)) && !mayLackChroot)

@@ -20,20 +20,25 @@ import {
 import { detectStrictModeScript, strictModeUnsupportedMessage } from '../../cluster/dcos/strict-mode.ts'
 import { type InspectionUser, listZookeeperProcesses } from '../../cluster/ensemble/installation.ts'
 import { hasServers } from '../../cluster/ensemble/processes.ts'
+import { isLoopbackHost } from '../../formats/zookeeper/zoo-cfg.ts'
 import { assignNodeNames, isIpv4Address } from '../../plan/facts/node-name.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
-import { type DiscoveredEnsemble, discoverEnsemble, initRefusal, readHostName } from './ensemble.ts'
+import type { DiscoveredPorts } from './client-ports.ts'
+import {
+  type DiscoveredEnsemble,
+  discoverEnsemble,
+  discoverOnThisMachine,
+  initRefusal,
+  readHostName,
+  type WantedServer,
+} from './ensemble.ts'
 import { type DiscoveredSshSettings, DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
 
-export interface DiscoveryOptions extends DiscoveredSshSettings {
+export interface DiscoveryOptions extends DiscoveredSshSettings, WantedServer {
   /** The host to ask first. */
   readonly master: string
   /** The kind of cluster that the operator expects. What actually runs on the host takes precedence. */
   readonly expectedKind: 'dcos' | 'zookeeper'
-  /** ZooKeeper's client port, to choose a server if the host runs several. */
-  readonly clientPort: number | undefined
-  /** True to choose the servers' TLS ports. */
-  readonly usesTls?: boolean
   /** The known_hosts file that confirmed keys are saved to. */
   readonly newKnownHosts: string
 }
@@ -69,12 +74,16 @@ const timeoutMs = 30_000
 export async function discoverClusterFromHost(
   options: DiscoveryOptions,
   log: (message: string) => void,
-): Promise<DiscoveredCluster | DiscoveredEnsemble> {
+): Promise<DiscoveredCluster | DiscoveredEnsemble | DiscoveredPorts> {
   const hostPool = new DiscoverySshHostPool(options.master, options, options.newKnownHosts, log)
   try {
     log(`Asking ${options.master} …`)
-    const firstSshHost = await hostPool.reachFirst()
-    const runAs = await chooseRunAs(firstSshHost, log)
+    const firstSshHost = await hostPool.reachFirst().catch(async (error: unknown) => {
+      const isHere = options.expectedKind === 'zookeeper' && isLoopbackHost(options.master) && !options.jump
+      return (isHere && (await discoverOnThisMachine(options))) || Promise.reject(error)
+    })
+    if ('via' in firstSshHost) return firstSshHost
+    const { runAs, sudoNote } = await chooseRunAs(firstSshHost)
     const { roles } = parseNodeStatus(
       (await firstSshHost.run(nodeStatusScript, { purpose: 'reading its role', runAs, timeoutMs })).stdout,
     )
@@ -82,7 +91,17 @@ export async function discoverClusterFromHost(
       options.expectedKind === 'zookeeper'
         ? !roles.includes('master')
         : roles.length === 0 && hasServers(await listZookeeperProcesses(firstSshHost, runAs))
-    return await (isEnsemble ? discoverEnsemble(hostPool, runAs, options, log) : discoverDcos(hostPool, runAs, log))
+    const found = isEnsemble ? discoverEnsemble(hostPool, runAs, options, log) : undefined
+    // The way through the client ports needs no sudo.
+    if (
+      sudoNote &&
+      !(await found?.then(
+        ensemble => 'via' in ensemble,
+        () => false,
+      ))
+    )
+      log(sudoNote)
+    return await (found ?? discoverDcos(hostPool, runAs, log))
   } finally {
     await hostPool.close()
   }
@@ -158,14 +177,16 @@ async function discoverAgents(
 }
 
 /** Returns `root` if sudo works without a password, else `login`. Only the cluster file can supply a password. */
-async function chooseRunAs(host: Host, log: (message: string) => void): Promise<InspectionUser> {
+async function chooseRunAs(host: Host): Promise<{ readonly runAs: InspectionUser; readonly sudoNote?: string }> {
   try {
     await host.run('true', { purpose: 'trying sudo', runAs: 'root', timeoutMs })
-    return 'root'
+    return { runAs: 'root' }
   } catch (error) {
     if (!(error instanceof SudoRefusedError)) throw error
-    log([`Note: ${error.message}. Before other commands:`, ...error.next].join('\n  * '))
-    return 'login'
+    return {
+      runAs: 'login',
+      sudoNote: [`Note: ${error.message}. Before other commands:`, ...error.next].join('\n  * '),
+    }
   }
 }
 

@@ -5,9 +5,11 @@ import { isIP, isIPv4, isIPv6 } from 'node:net'
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { readScript } from '../../base/shell/script.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
-import type { Host } from '../../clients/ssh/host.ts'
+import type { Host, ScriptHost } from '../../clients/ssh/host.ts'
 import { type EnsembleMember, ensembleMemberSchema } from '../../cluster/config/schema.ts'
-import { readSetupOfContainedProcess } from '../../cluster/ensemble/container/inspect.ts'
+import { thisMachine } from '../../cluster/context/container-port.ts'
+import { toContainerReference } from '../../cluster/ensemble/container/facts.ts'
+import { readSetupOfContainedProcess, withUnpublishedPorts } from '../../cluster/ensemble/container/inspect.ts'
 import { findStartingUnit } from '../../cluster/ensemble/container/starting-unit.ts'
 import {
   getZookeeperProperty,
@@ -21,6 +23,7 @@ import {
 import type { ZookeeperProcess } from '../../cluster/ensemble/processes.ts'
 import { isLoopbackHost, isWildcardAddress, isZooFlagOn, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { assignNodeNames } from '../../plan/facts/node-name.ts'
+import { type DiscoveredPorts, describeClientPorts, isSameEnsemble } from './client-ports.ts'
 import { type DiscoveredSshSettings, type DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
 
 export interface DiscoveredEnsemble {
@@ -36,6 +39,7 @@ interface RunningServer extends ZookeeperSetup {
   readonly address: string
   readonly process: ZookeeperProcess
   readonly unit: string | undefined
+  readonly isUnpublished?: true
 }
 
 const timeoutMs = 30_000
@@ -46,31 +50,72 @@ export const initRefusal = (message: string, ...suggestions: readonly Suggestion
 const connectInstead = suggest`check it and back it up through its port instead:  dcosctl init --connect HOST:PORT`
 
 const oneHostRefusal = (): DcosctlError =>
-  initRefusal('Several members of this ensemble run on one host. dcosctl needs a host for each.', connectInstead)
+  initRefusal('Several members of this ensemble share a host, on which not all of them were found.', connectInstead)
 
-/** Containers know each other by names that their host does not know, so this can't go by addresses. */
-function areAllMembersOfOneEnsemble(setupResults: readonly PromiseSettledResult<ZookeeperSetup>[]): boolean {
-  const setups = setupResults.flatMap(result =>
-    result.status === 'fulfilled' && result.value.container ? result.value : [],
+export interface WantedServer {
+  /** Its client port, or the name of its container or Compose service, if the first host runs several. */
+  readonly server: string | undefined
+  readonly usesTls?: boolean
+}
+
+function isWanted(setup: ZookeeperSetup, server: string | undefined): boolean {
+  const { name, compose } = setup.container ? toContainerReference(setup.container) : {}
+  const ports = setup.clientPort || setup.secureClientPort ? setup : withUnpublishedPorts(setup)
+  return server === undefined || server === name || server === compose?.service || hasClientPort(ports, Number(server))
+}
+
+async function listServers(host: ScriptHost, as: InspectionUser) {
+  const { addresses, processes, containedProcesses } = await listZookeeperProcesses(host, as)
+  const setupResults = await Promise.allSettled(
+    [...processes, ...containedProcesses].map(async process => {
+      const readSetup = process.containerId ? readSetupOfContainedProcess : readSetupOfProcess
+      return { ...(await readSetup(host, as, process)), process, host }
+    }),
   )
-  const hasAllMembers = ({ servers }: ZookeeperSetup) =>
-    servers.length > 1 && servers.every(({ id }) => setups.some(({ myid }) => myid === id))
-  return setups.length > 0 && setups.every(hasAllMembers)
+  return {
+    addresses,
+    setupResults,
+    setups: setupResults.flatMap(result => (result.status === 'fulfilled' ? result.value : [])),
+  }
+}
+type ServersOnHost = Awaited<ReturnType<typeof listServers>>
+
+/** Returns the host's servers of the wanted ensemble. @throws DcosctlError REFUSED unless exactly one is wanted */
+function chooseEnsemble(host: ScriptHost, { setups, setupResults }: ServersOnHost, server: string | undefined) {
+  const [first, ...others] = setups.filter(setup => isWanted(setup, server))
+  if (first && others.every(other => isSameEnsemble(first, other)))
+    return setups.filter(setup => isSameEnsemble(first, setup))
+  throw noServerError(host, setupResults, first ? others.length + 1 : 0)
+}
+
+/** Returns undefined if no server runs here. @throws DcosctlError REFUSED */
+export async function discoverOnThisMachine({
+  server,
+  usesTls = false,
+}: WantedServer): Promise<DiscoveredPorts | undefined> {
+  const found = await listServers(thisMachine, 'login')
+  if (found.setupResults.length === 0) return undefined
+  const options = { access: undefined, isWithoutSudo: false, usesTls }
+  return describeClientPorts(chooseEnsemble(thisMachine, found, server), 'it has no SSH login to this machine', options)
 }
 
 /**
  * Discovers all members, starting from the first host.
- * @param clientPort the client port of the intended server, if the first host runs several
  * @throws DcosctlError REFUSED
  */
 export async function discoverEnsemble(
   hostPool: DiscoverySshHostPool,
   as: InspectionUser,
-  { clientPort: port, usesTls = false }: { readonly clientPort: number | undefined; readonly usesTls?: boolean },
+  { server: wantedServer, usesTls = false }: WantedServer,
   log: (message: string) => void,
-): Promise<DiscoveredEnsemble> {
+): Promise<DiscoveredEnsemble | DiscoveredPorts> {
   const host = await hostPool.host(hostPool.firstNode.name)
-  const firstServer = await findServer(host, { as, usesTls }, setup => port === undefined || hasClientPort(setup, port))
+  const usePorts = (servers: Parameters<typeof describeClientPorts>[0], reason: string) =>
+    describeClientPorts(servers, reason, { access: hostPool.access, isWithoutSudo: as === 'login', usesTls })
+  const onFirstHost = await listServers(host, as)
+  const neighbours = chooseEnsemble(host, onFirstHost, wantedServer)
+  if (neighbours.length > 1) return usePorts(neighbours, 'several members share one host')
+  const firstServer = await findServer(host, onFirstHost, { as, usesTls }, setup => setup === neighbours[0])
   const hosts = firstServer.servers.map(line => (isWildcardAddress(line.host) ? firstServer.address : line.host))
   if (hosts.length > 0) log(`Members: ${hosts.join(', ')}.`)
   const peerServerLines = await Promise.all(
@@ -93,14 +138,16 @@ export async function discoverEnsemble(
       `on ${host.name}, give each member's IPv6 and IPv4 address the same name in /etc/hosts or in DNS`,
     )
   throwFirstLoginFailure(loginErrorByHost)
-  const peerServerPromises = peerServerLines.map(async (peerLine, peerIndex) =>
-    findServer(
-      await hostPool.host(peerHostNames[peerIndex] ?? ''),
+  const peerServerPromises = peerServerLines.map(async (peerLine, peerIndex) => {
+    const peerHost = await hostPool.host(peerHostNames[peerIndex] ?? '')
+    return findServer(
+      peerHost,
+      await listServers(peerHost, as),
       { as, usesTls },
       zookeeperSetup => matchesZooCfgServerLine(peerLine, zookeeperSetup),
       firstServer.clientPort,
-    ),
-  )
+    )
+  })
   const allServers = [firstServer, ...(await Promise.all(peerServerPromises))].toSorted(
     (a, b) => (a.myid ?? 0) - (b.myid ?? 0),
   )
@@ -111,6 +158,10 @@ export async function discoverEnsemble(
       `The members disagree: ${host.name} lists the servers ${formatServerIds(firstServer)}, and ${serverWithOtherIds.host.name} lists ${formatServerIds(serverWithOtherIds)}.`,
       `compare the server lines of ${serverWithOtherIds.dynamicConfig ?? serverWithOtherIds.config} on both`,
     )
+  const [portsReason] = allServers.flatMap(({ container, whyDataIsOutOfReach }) =>
+    container && as === 'login' ? 'the login user has no sudo without a password' : (whyDataIsOutOfReach ?? []),
+  )
+  if (portsReason !== undefined) return usePorts(allServers, portsReason)
   const members = allServers.map(server =>
     toMember(server, allServers, server === firstServer ? hostPool.firstNode.jumpHosts : undefined),
   )
@@ -142,21 +193,12 @@ export const matchesZooCfgServerLine = (
  */
 async function findServer(
   host: Host,
+  { addresses, setups, setupResults }: ServersOnHost,
   { as, usesTls }: { readonly as: InspectionUser; readonly usesTls: boolean },
   isWantedServer: (zookeeperSetup: ZookeeperSetup) => boolean,
   preferredPort?: number,
 ): Promise<RunningServer> {
-  const { addresses, processes, containedProcesses } = await listZookeeperProcesses(host, as)
-  const setupResults = await Promise.allSettled(
-    [...processes, ...containedProcesses].map(async process => {
-      const readSetup = process.containerId ? readSetupOfContainedProcess : readSetupOfProcess
-      return { ...(await readSetup(host, as, process)), process }
-    }),
-  )
-  if (areAllMembersOfOneEnsemble(setupResults)) throw oneHostRefusal()
-  const matches = setupResults.flatMap(setupResult =>
-    setupResult.status === 'fulfilled' && isWantedServer(setupResult.value) ? [setupResult.value] : [],
-  )
+  const matches = setups.filter(isWantedServer)
   const matchingServer =
     matches.length === 1 ? matches[0] : matches.find(match => preferredPort && hasClientPort(match, preferredPort))
   if (!matchingServer) throw noServerError(host, setupResults, matches.length)
@@ -180,28 +222,27 @@ async function findServer(
     throw initRefusal(
       `${host.name} has no IPv4 address. Members may talk to each other over IPv6, but dcosctl knows each by an IPv4 address.`,
     )
-  const unit = found.container ? (await findStartingUnit(host, found.container))?.unit : found.process.unit
+  const unit =
+    found.container && as === 'root' ? (await findStartingUnit(host, found.container))?.unit : found.process.unit
   return { ...found, host, unit, address: memberAddress, hostname: await readHostName(host) }
 }
 
 /** Returns the port that dcosctl will connect to. */
 function chooseClientPort(
-  { name: hostName }: Host,
+  { name: hostName }: Pick<Host, 'name'>,
   zookeeperSetup: ZookeeperSetup,
   usesTls: boolean,
-): Pick<ZookeeperSetup, 'clientPort' | 'clientHost'> {
+): Pick<RunningServer, 'clientPort' | 'clientHost' | 'isUnpublished'> {
+  const ownSetup = zookeeperSetup.container?.ownSetup
+  const key =
+    ownSetup?.clientPort === undefined || (usesTls && ownSetup.secureClientPort) ? 'secureClientPort' : 'clientPort'
+  if (ownSetup?.[key] && zookeeperSetup[key] === undefined)
+    return { ...chooseClientPort({ name: hostName }, withUnpublishedPorts(ownSetup), usesTls), isUnpublished: true }
   const { clientPort, clientHost, secureClientPort, secureClientHost } = zookeeperSetup
   if (usesTls && secureClientPort !== undefined) return { clientPort: secureClientPort, clientHost: secureClientHost }
   if (usesTls && !isZooFlagOn(getZookeeperProperty(zookeeperSetup, 'client.portUnification')))
     throw initRefusal(`ZooKeeper on ${hostName} has no secureClientPort.`, 'leave out the flags for TLS')
   if (clientPort !== undefined) return { clientPort, clientHost }
-  const { name: containerName, ownSetup } = zookeeperSetup.container ?? {}
-  if (secureClientPort === undefined && ownSetup?.clientPort)
-    throw initRefusal(
-      `The container ${containerName} on ${hostName} does not publish ZooKeeper's port ${ownSetup.clientPort} at a fixed number.`,
-      `publish it; 127.0.0.1:${ownSetup.clientPort}:${ownSetup.clientPort} is enough`,
-      'that recreates the container, so first make sure that its data is on named volumes or bind mounts',
-    )
   if (secureClientPort === undefined) throw initRefusal(`ZooKeeper on ${hostName} has no client port.`)
   throw initRefusal(
     `ZooKeeper on ${hostName} takes clients only with TLS.`,
@@ -210,7 +251,7 @@ function chooseClientPort(
 }
 
 function noServerError(
-  { name }: Host,
+  { name }: ScriptHost,
   resultPerProcess: readonly PromiseSettledResult<ZookeeperSetup>[],
   matchingServerCount: number,
 ): unknown {
@@ -230,12 +271,14 @@ function noServerError(
     )
   const portAndMyidTexts = resultPerProcess.flatMap(outcome =>
     outcome.status === 'fulfilled'
-      ? [`port ${outcome.value.clientPort ?? outcome.value.secureClientPort} (myid ${outcome.value.myid ?? 'none'})`]
+      ? [
+          `${outcome.value.container ? `the container ${outcome.value.container.name}` : `port ${outcome.value.clientPort ?? outcome.value.secureClientPort}`} (myid ${outcome.value.myid ?? 'none'})`,
+        ]
       : [],
   )
   return initRefusal(
     `${matchingServerCount === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${portAndMyidTexts.join(' and ')} there.`,
-    suggest`${matchingServerCount === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:PORT`}`,
+    suggest`${matchingServerCount === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:${portAndMyidTexts.some(text => text.startsWith('port')) ? 'PORT' : 'CONTAINER'}`}`,
   )
 }
 
@@ -284,7 +327,14 @@ function toMember(
     ...(hostAliases.length > 0 && { knownAs: hostAliases }),
     ...(serverLinesOfMember.some(({ isObserver }) => isObserver) && { observer: true }),
     unit: server.unit,
-    ...(server.container && { container: { runtime: server.container.runtime, name: server.container.name } }),
+    ...(server.container && {
+      container: {
+        ...toContainerReference(server.container),
+        dataDir: server.container.ownSetup.dataDir,
+        dataLogDir: server.container.ownSetup.dataLogDir,
+        ...(server.isUnpublished && { published: false }),
+      },
+    }),
     runAs: process.user,
     config,
     dataDir,

@@ -62,7 +62,7 @@ export async function recoverClusterFileFromStore(
 /**
  * Writes the cluster file from a backup, with its members replaced by those of a new ensemble, which takes over the old
  * one's id, name, stores and keys.
- * @param serverSettings `members` and `ssh`, or `connect`
+ * @param serverSettings `members` or `connect`, and the keys that say how they are reached
  * @throws the same errors as `recoverClusterFileFromStore`
  */
 export async function writeClusterFileForReplacementEnsemble(
@@ -78,7 +78,7 @@ export async function writeClusterFileForReplacementEnsemble(
       `${file.cluster.name} is a DC/OS cluster: an ensemble can't take over its backups.`,
     )
   const yamlDocument = parseDocument(text)
-  for (const settingKey of ['members', 'ssh', 'connect'])
+  for (const settingKey of ['members', 'ssh', 'connect', 'via'])
     if (settingKey in serverSettings) yamlDocument.set(settingKey, yamlDocument.createNode(serverSettings[settingKey]))
     else yamlDocument.delete(settingKey)
   // The members' ports were chosen by the flags, so the old TLS settings can't stay. Logins stay unless they are named.

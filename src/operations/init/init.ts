@@ -109,7 +109,7 @@ async function createClusterFile(
   const backups = await planBackupSetup(flags, path)
   const clusterSetup =
     connect === undefined
-      ? await discoverOverSsh(firstHost, flags, path, zkSecurity?.tls !== undefined, log)
+      ? await discoverOverSsh(firstHost, flags, path, zkSecurity, log)
       : setUpConnection(path, await queryServersOfConnectionString(connect, zkSecurity, recoveryOptions !== undefined))
   if (recoveryOptions) {
     if (clusterSetup.serverSettings) return takeOver(recoveryOptions, path, clusterSetup, zkSecurity)
@@ -137,18 +137,32 @@ async function discoverOverSsh(
   loginTarget: string,
   flags: InitFlags,
   clusterFilePath: string,
-  usesTls: boolean,
+  zkSecurity: ZookeeperSecuritySettings | undefined,
   log: (message: string) => void,
 ) {
   const expectedKind = flags.zookeeper === undefined ? 'dcos' : 'zookeeper'
+  const usesTls = zkSecurity?.tls !== undefined
   const discovery = await discoverClusterFromHost(
     { ...parseLoginTarget(loginTarget, flags), expectedKind, usesTls, newKnownHosts: `${clusterFilePath}.known_hosts` },
     log,
   )
+  if ('via' in discovery) {
+    const { connect, via, access, isWithoutSudo, notes } = discovery
+    const viaSettings = {
+      via,
+      ...(access && { ssh: { ...toClusterFileSshSection(access), ...(isWithoutSudo && { sudo: false }) } }),
+    }
+    const ensemble = await queryServersOfConnectionString(connect, zkSecurity, false, viaSettings)
+    return setUpConnection(clusterFilePath, { ...ensemble, notes: [...ensemble.notes, ...notes] }, viaSettings)
+  }
   return 'members' in discovery ? setUpEnsemble(clusterFilePath, discovery) : setUpDcos(clusterFilePath, discovery)
 }
 
-function setUpConnection(clusterFilePath: string, { connect, servers, notes }: ConnectedEnsemble) {
+function setUpConnection(
+  clusterFilePath: string,
+  { connect, servers, notes }: ConnectedEnsemble,
+  viaSettings: object = {},
+) {
   const summaryText = [
     `Created ${clusterFilePath}: ZooKeeper with ${formatCount(servers.length, 'server')}.`,
     ...servers.map(({ address, mode }) => `  ${address}: ${mode}`),
@@ -158,8 +172,9 @@ function setUpConnection(clusterFilePath: string, { connect, servers, notes }: C
   return {
     text: summaryText,
     json: { path: clusterFilePath, kind: 'zookeeper' as const, clusterId: newClusterId, connect, servers },
-    formatClusterFile: (clusterName?: string) => formatConnectionStringClusterFile(connect, newClusterId, clusterName),
-    serverSettings: { connect },
+    formatClusterFile: (clusterName?: string) =>
+      formatConnectionStringClusterFile({ connect, ...viaSettings }, newClusterId, clusterName),
+    serverSettings: { connect, ...viaSettings },
   }
 }
 
@@ -249,11 +264,11 @@ async function takeOver(
  */
 function parseLoginTarget(hostArg: string, { zookeeper, user, jump, identity, 'known-hosts': hostsFile }: InitFlags) {
   const atSignIndex = hostArg.lastIndexOf('@')
-  const [, host = hostArg.slice(atSignIndex + 1), clientPortText] =
-    (zookeeper && /^([^:,/]+)(?::(\d+))?([,/]|$)/.exec(hostArg.slice(atSignIndex + 1))) || []
+  const [, host = hostArg.slice(atSignIndex + 1), server] =
+    (zookeeper && /^([^:,/]+)(?::([\w.-]+))?([,/]|$)/.exec(hostArg.slice(atSignIndex + 1))) || []
   return {
     master: host,
-    clientPort: clientPortText === undefined ? undefined : Number(clientPortText),
+    server,
     user: user ?? (atSignIndex > 0 ? hostArg.slice(0, atSignIndex) : undefined),
     jump,
     identities: identity ? [resolve(identity)] : [],

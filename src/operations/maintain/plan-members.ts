@@ -9,9 +9,9 @@ import { assertSudoIsOn } from '../../cluster/context/ensemble-kind.ts'
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { planEnsembleBackupParts } from '../members/backup-parts.ts'
 import { describeRoles, sortMembersByRole } from '../members/order.ts'
-import { describeInstallCommand, getRolloutOptions } from '../members/plan-restart.ts'
-import { planEnsembleBackupParts } from '../members/plan-upgrade.ts'
+import { assessInstallCommand, getRolloutOptions } from '../members/plan-restart.ts'
 import { describeLeftOutTrials } from '../members/trial/check.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { findKafkaRoots } from './kafka.ts'
@@ -31,8 +31,11 @@ export async function planMemberMaintenance(
   const requireRiskAccepted = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
   const kafkaBrokerHosts = memberNames.filter(node => factsByNode.get(node)?.hasKafkaBroker)
   const hasDueMembers = memberNames.length > 0
+  const rolloutOptions = await getRolloutOptions(ctx, memberNames, requireRiskAccepted)
+  const command = work.command && (await assessInstallCommand(ctx, requireRiskAccepted, memberNames))
   const plan = buildMemberMaintenancePlan(work, {
-    ...(await getRolloutOptions(ctx, memberNames, requireRiskAccepted)),
+    ...rolloutOptions,
+    accepted: [...rolloutOptions.accepted, ...(command?.accepted ?? [])],
     members: memberNames,
     allMembers: listMasterNames(ctx),
     brokerHosts: kafkaBrokerHosts,
@@ -41,7 +44,7 @@ export async function planMemberMaintenance(
     notes: [
       ...(hasDueMembers ? [describeRoles(sortedMembers)] : []),
       ...(await describeLeftOutTrials(ctx, memberNames)),
-      ...(work.command ? await describeInstallCommand(ctx, memberNames) : []),
+      ...(command?.notes ?? []),
     ],
   })
   return addTimeEstimates(await addSigningKeyNoteToPlan(ctx, plan))

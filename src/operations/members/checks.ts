@@ -13,11 +13,9 @@ import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import { checkNoRunningSteps } from '../../cluster/discovery/running-steps.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
-import { suggestEarlierVolumes } from '../../cluster/ensemble/identity.ts'
 import { measureMemberDiskAndClock } from '../../cluster/ensemble/upkeep.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { checkMembersHaveSameData } from '../../cluster/gates/members-agree.ts'
-import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { ProgramSwitch } from '../../plan/actions/member.ts'
 import {
   findDivergedMembers,
@@ -167,18 +165,6 @@ async function findUpgradeProblems(
 export function listKeptPaths(ctx: ClusterContext, node: NodeName): readonly string[] {
   const { config: configPath, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
   return [configPath, dataDir, dataLogDir]
-}
-
-export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
-  const currentZxid = (await fetchZookeeperState(ctx, node)).zxid
-  const observedText = `zxid ${formatHex(currentZxid)}`
-  const expectedText = `at least ${zxid}, as before`
-  if (currentZxid >= BigInt(zxid)) return { well: true, saw: observedText, wanted: expectedText }
-  const member = getEnsembleMember(ctx, node)
-  const remedy = member.container
-    ? suggestEarlierVolumes(member)
-    : suggest`stop it, put its data back into ${member.dataDir}, and start it; or abandon this run, and then:  dcosctl restore latest --only zookeeper`
-  return { well: false, saw: `it has started without its data, at ${observedText}`, wanted: expectedText, remedy }
 }
 
 export const memberHasSnapshotCheck: GateCheck<'member-has-snapshot'> = async ({ node }, ctx) => {

@@ -2,25 +2,24 @@
 
 import type { MemberChanges } from '../../../runbooks/configure-members.ts'
 import { buildMemberRestartPlan, type MemberRolloutOptions, outageRisk } from '../../../runbooks/member-by-member.ts'
+import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { assertSudoIsOn, listMembersWithoutUnit } from '../../cluster/context/ensemble-kind.ts'
+import { assertSudoIsOn, getEnsembleMember, listMembersWithoutUnit } from '../../cluster/context/ensemble-kind.ts'
 import { listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
-import {
-  assertDataOutlivesContainer,
-  describeAnonymousVolumes,
-  hasContainers,
-} from '../../cluster/ensemble/container/refusals.ts'
+import { anonymousVolumesRisk, assessLooseData, hasContainers } from '../../cluster/ensemble/container/refusals.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
-import { lossNote, type Note, wayBackNote } from '../../plan/notes.ts'
-import type { NodeName } from '../../plan/types.ts'
+import { type Note, wayBackNote } from '../../plan/notes.ts'
+import { riskNote } from '../../plan/risks.ts'
+import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { planEnsembleBackupParts } from './backup-parts.ts'
 import { assertEditsAreSafe, describeEditedSettings } from './edited-settings.ts'
 import { describeRoles, isDown, isServing, sortMembersByRole } from './order.ts'
 import { readServerTraits } from './server-traits.ts'
@@ -74,21 +73,26 @@ export async function getRepairOptions(
 }
 
 /**
- * Returns the notes of a plan that runs the operator's command.
+ * Returns what a plan that runs the operator's command says and accepts. With an acceptance, it must take a backup first.
  * @throws DcosctlError REFUSED if the command could cost a member its data
  */
-export async function describeInstallCommand(
+export async function assessInstallCommand(
   ctx: ClusterContext,
+  acceptRisk: RiskAcceptanceChecker,
   nodes: readonly NodeName[],
   checkedNodes = nodes,
-): Promise<readonly Note[]> {
-  for (const node of checkedNodes) assertDataOutlivesContainer(node, ctx.setupAtLogin?.get(node))
+): Promise<{ readonly notes: readonly Note[]; readonly accepted: readonly AcceptedRisk[] }> {
+  const loose = assessLooseData(
+    checkedNodes.flatMap(node => {
+      const setup = ctx.setupAtLogin?.get(node)
+      return setup ? [[getEnsembleMember(ctx, node), setup] as const] : []
+    }),
+  )
+  const accepted = loose ? [acceptRisk(anonymousVolumesRisk, loose.nodes, loose.message, loose.remedy)] : []
   const allServerTraits = await Promise.all(nodes.map(node => readServerTraits(ctx, node)))
   const dependentUnits = [...new Set(allServerTraits.flatMap(traits => Object.keys(traits?.dependents ?? {})))]
-  return omitFalse<Note>(
-    ...checkedNodes
-      .flatMap(node => describeAnonymousVolumes(node, ctx.setupAtLogin?.get(node)) ?? [])
-      .map(text => lossNote(text)),
+  const notes = omitFalse<Note>(
+    loose !== undefined && riskNote({ description: loose.message }),
     wayBackNote(
       hasContainers(ctx.file)
         ? "The trial has today's image. The one that your command brings was not tried, and dcosctl can't roll it back."
@@ -97,6 +101,7 @@ export async function describeInstallCommand(
     dependentUnits.length > 0 &&
       `If your command restarts ZooKeeper's unit, as Debian's packages do unless /usr/sbin/policy-rc.d forbids it, then ${formatFullList(dependentUnits)} restarts too, and the run pauses.`,
   )
+  return { notes, accepted }
 }
 
 /** The time to stop and start a server with a small tree. */
@@ -126,14 +131,21 @@ export async function planMemberRestart(
   if (command) await readInstallSecrets(ctx.file)
   const membersWithRoles = await sortMembersByRole(ctx, memberNames)
   const servingNodes = membersWithRoles.filter(isServing).map(({ node }) => node)
-  const rolloutOptions = await getRepairOptions(ctx, memberNames, createRiskAcceptanceChecker(flags, operatorName))
+  const acceptRisk = createRiskAcceptanceChecker(flags, operatorName)
+  const repairOptions = await getRepairOptions(ctx, memberNames, acceptRisk)
+  const { notes = [], accepted = [] } = command
+    ? await assessInstallCommand(ctx, acceptRisk, servingNodes, memberNames)
+    : {}
+  const rolloutOptions = { ...repairOptions, accepted: [...repairOptions.accepted, ...accepted] }
+  const backup = accepted.length > 0 ? await planEnsembleBackupParts(ctx) : []
   const orderedNodes = membersWithRoles.map(({ node }) => node)
   const planNotes = [
     `Reason: ${flags.reason}`,
     ...(await describeEditedSettings(ctx, servingNodes)),
     describeRoles(membersWithRoles),
     ...(await describeLeftOutTrials(ctx, servingNodes)),
-    ...(command ? await describeInstallCommand(ctx, servingNodes, memberNames) : []),
+    ...notes,
   ]
-  return addMemberTimeEstimate(buildMemberRestartPlan(orderedNodes, planNotes, rolloutOptions, command), rolloutOptions)
+  const plan = buildMemberRestartPlan(orderedNodes, planNotes, rolloutOptions, command, backup)
+  return addMemberTimeEstimate(backup.length > 0 ? await addSigningKeyNoteToPlan(ctx, plan) : plan, rolloutOptions)
 }

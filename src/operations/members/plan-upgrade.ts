@@ -1,7 +1,6 @@
 // Plans the upgrade of an ensemble, and its rehearsal.
 
 import { basename, dirname } from 'node:path/posix'
-import { buildEnsembleBackupPlan } from '../../../runbooks/backup.ts'
 import { outageRisk } from '../../../runbooks/member-by-member.ts'
 import {
   buildEnsembleRehearsalPlan,
@@ -13,11 +12,10 @@ import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember, getManagerOfMember } from '../../cluster/context/ensemble-kind.ts'
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
-import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
+import { anonymousVolumesRisk } from '../../cluster/ensemble/container/refusals.ts'
 import { type ProgramSwitch, programSwitchSchema } from '../../plan/actions/member.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -25,9 +23,10 @@ import { changeNote, getNoteText, type Note, wayBackNote } from '../../plan/note
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { getReleaseFolderName, loadArchive } from './archive.ts'
+import { planEnsembleBackupParts } from './backup-parts.ts'
 import { type InspectedServer, inspectServer } from './inspect-server.ts'
 import { describeRoles, sortMembersByRole } from './order.ts'
-import { addMemberTimeEstimate, describeInstallCommand, getRolloutOptions } from './plan-restart.ts'
+import { addMemberTimeEstimate, assessInstallCommand, getRolloutOptions } from './plan-restart.ts'
 import { describeLeftOutTrials } from './trial/check.ts'
 import {
   type EnsembleUpgradeFlags,
@@ -61,7 +60,10 @@ export async function planEnsembleUpgrade(
 export async function planEnsembleRehearsal(ctx: ClusterContext, flags: EnsembleUpgradeFlags): Promise<DcosPlan> {
   const request = parseUpgradeRequest(ctx.file, flags)
   const { where: storeLocation } = await ctx.store()
-  const acceptFlags = { accept: ['undocumented-path', knownBugRisk, outageRisk], reason: 'only rehearsed' }
+  const acceptFlags = {
+    accept: ['undocumented-path', knownBugRisk, outageRisk, anonymousVolumesRisk],
+    reason: 'only rehearsed',
+  }
   const options = await gatherOptions(ctx, request, acceptFlags, 'nobody')
   if (options.members.length === 0) throw refusedError(`There is nothing to rehearse: every member runs ${request.to}.`)
   return buildEnsembleRehearsalPlan(options, storeLocation)
@@ -100,12 +102,13 @@ async function gatherOptions(
     }
   })
   await ('archive' in upgradeRequest ? loadArchive(ctx, upgradeRequest.archive, to) : readInstallSecrets(ctx.file))
+  const command = 'archive' in upgradeRequest ? undefined : await assessInstallCommand(ctx, acceptRisk, nodesToUpgrade)
   const upToDateNodes = inspectedServers.filter(({ version }) => version === to).map(({ node }) => node)
   return {
     ...rolloutOptions,
     // A saved plan compares the order of these steps, and another member may lead by then.
     noUnitNodes: allMemberNames.filter(node => rolloutOptions.noUnitNodes.includes(node)),
-    accepted: [...risks.values(), ...rolloutOptions.accepted],
+    accepted: [...risks.values(), ...rolloutOptions.accepted, ...(command?.accepted ?? [])],
     to,
     members: memberUpgrades,
     allMembers: allMemberNames,
@@ -127,7 +130,7 @@ async function gatherOptions(
         ...findVersionStepNeeds(server, to).notes,
         ...('archive' in upgradeRequest ? describeArchiveUpgrade(server, to) : describeCommandUpgrade(ctx, server)),
       ]),
-      ...('archive' in upgradeRequest ? [] : await describeInstallCommand(ctx, nodesToUpgrade)),
+      ...(command?.notes ?? []),
       ...(await describeLeftOutTrials(ctx, nodesToUpgrade)),
     ),
   }
@@ -239,17 +242,4 @@ export function planProgramSwitch(
   })
   if (switchParseResult.success) return switchParseResult.data
   throw refuse(`the path ${isVersionedSymlink ? realHome : home} has unusual characters`)
-}
-
-/** Returns the parts of a backup for another plan, without their stage's prefix, which they get again. */
-export async function planEnsembleBackupParts(
-  ctx: ClusterContext,
-  backupOptions: { readonly purpose?: 'before-upgrade' } = {},
-) {
-  const backupPlan = buildEnsembleBackupPlan(
-    await discoverEnsembleFacts(ctx, 'files'),
-    { store: (await ctx.store()).where, encryption: ctx.file.encryption ?? 'none', method: 'files', ...backupOptions },
-    getGateTimeouts(ctx.file).cluster,
-  )
-  return (backupPlan.stages.at(-1)?.parts ?? []).map(backupPart => ({ ...backupPart, id: basename(backupPart.id) }))
 }

@@ -45,7 +45,8 @@ export function createMergedJournalReader(
 
   const readJournal = async (node: NodeName): Promise<Answer> => {
     try {
-      return { node, ...(await getReader(node)(await ctx.hosts.host(node), cursorFlagByNode.get(node) ?? '')) }
+      const host = await ctx.hosts.host(node)
+      return { node, ...(await getReader(node)(host, cursorFlagByNode.get(node) ?? '')) }
     } catch (error) {
       return { node, error: errorMessage(error) }
     }

@@ -10,6 +10,7 @@ import {
   singleLineSchema,
   zooCfgLineSchema,
   zookeeperVersionSchema,
+  zxidSchema,
 } from '../values.ts'
 
 /** A release of ZooKeeper: a URL without credentials, or an absolute path on the control host. */
@@ -63,6 +64,8 @@ export type MemberTrial = Immutable<z.infer<typeof memberTrialSchema>>
 
 export const memberActionSchemas = [
   z.strictObject({ do: z.literal('restart-member'), node }),
+  /** Stops the only server if it has come back with an older zxid, so that no client builds on that. */
+  z.strictObject({ do: z.literal('stop-empty-server'), node, zxid: zxidSchema }),
   /** Edits zoo.cfg, and restarts the server. Its data may move meanwhile. */
   z.strictObject({
     do: z.literal('configure-member'),

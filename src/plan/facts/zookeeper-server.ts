@@ -9,6 +9,8 @@ export interface ZookeeperServerSettings {
   readonly port: number
   /** True if the server listens only on 127.0.0.1. */
   readonly loopback?: boolean
+  /** Set if the port is open only within the server's container. */
+  readonly isUnpublished?: true
   /** `dataDir` and `dataLogDir` from zoo.cfg. Each holds a `version-2` folder, and they may be the same. */
   readonly dataDir: string
   readonly dataLogDir: string

@@ -732,6 +732,11 @@
   .source.store: string
   .was: string
   .within: number
+<action stop-empty-server>:
+  .: object
+  .do: '"stop-empty-server"'
+  .node: string
+  .zxid: string
 <action stop-for-swap>:
   .: object
   .backAfter: number
@@ -2000,6 +2005,11 @@
   .keyNotes[].text: string
   .keyNotes[].topic: '"change" | "loss" | "stop" | "way-back"'
   .kind: '"changing" | "reading"'
+  .locations: object
+  .locations.*: object
+  .locations.*.container: string
+  .locations.*.dataDir: string
+  .locations.*.dataLogDir: string
   .lock: '"changing" | "changing-without-zookeeper" | "none" | "reading" | "reading-without-zookeeper"'
   .madeFrom: object
   .madeFrom.archive: null | object
@@ -2095,8 +2105,8 @@
     <action run-command> | <action run-hook> | <action run-install-command> | <action save-iam> | <action
     save-master-data> | <action scale-app> | <action serve-bundle> | <action set-server-list> | <action sign-backup> |
     <action stage-archive> | <action start-after-swap> | <action start-again> | <action start-beside> | <action
-    stop-for-swap> | <action swap-data> | <action switch-programs> | <action take-backup> | <action take-second-backup>
-    | <action unreserve> | <action upgrade-node> | <action write-master-list> | object
+    stop-empty-server> | <action stop-for-swap> | <action swap-data> | <action switch-programs> | <action take-backup> |
+    <action take-second-backup> | <action unreserve> | <action upgrade-node> | <action write-master-list> | object
   .action.do: string
   .id: string
   .isHook: boolean
@@ -3374,7 +3384,13 @@ init:
   .members[].clientPort: number
   .members[].config: string
   .members[].container: object
+  .members[].container.compose: object
+  .members[].container.compose.project: string
+  .members[].container.compose.service: string
+  .members[].container.dataDir: string
+  .members[].container.dataLogDir: string
   .members[].container.name: string
+  .members[].container.published: boolean
   .members[].container.runtime: '"docker" | "podman"'
   .members[].dataDir: string
   .members[].dataLogDir: string

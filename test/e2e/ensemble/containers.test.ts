@@ -186,13 +186,17 @@ test(
     const operator = await site.operatorFor('zk1')
     await takeBackup(operator)
 
-    const command = restart('zk1', '--install-command', recreate(''), '--accept', 'outage')
-    const advice = /recreate its container with the data in (\S+) and (\S+) mounted/
-    const [, dataDir, dataLogDir] = advice.exec(await expectExit(operator, 20, command)) ?? []
-    expect(await expectExit(operator, 10, ['run', 'resume'])).toMatch(advice)
-    expect((await expectExit(operator, 3, ['check'])).match(/is not the one in the cluster file/g)).toHaveLength(1)
+    const volumes = await onNode(
+      site.lab,
+      'zk1',
+      "docker inspect -f '{{range .Mounts}}-v {{.Name}}:{{.Destination}} {{end}}' zookeeper",
+    )
 
-    await onNode(site.lab, 'zk1', recreate(`-v ${dataDir}:/data -v ${dataLogDir}:/datalog`))
+    const accepted = ['--accept', 'outage', '--accept', 'anonymous-volumes']
+    const paused = await expectExit(operator, 20, restart('zk1', '--install-command', recreate(''), ...accepted))
+    expect(paused).toContain('create its container with the earlier volumes')
+
+    await onNode(site.lab, 'zk1', recreate(volumes.trim()))
     await ensemble.untilServing()
     await expectExit(operator, 0, ['run', 'resume'])
   },

@@ -6,6 +6,7 @@ import { approvedMutations } from './list/approved.ts'
 import { backupMutations } from './list/backups.ts'
 import { clusterMutations } from './list/cluster.ts'
 import { connectionStringMutations } from './list/connection-string.ts'
+import { containerMutations } from './list/containers.ts'
 import { databaseMutations } from './list/databases.ts'
 import { diagnosisMutations } from './list/diagnosis.ts'
 import { extractMutations } from './list/extract.ts'
@@ -35,6 +36,7 @@ export const mutations: readonly Mutation[] = [
   ...recoverMutations,
   ...applicationMutations,
   ...undoMutations,
+  ...containerMutations,
   ...databaseMutations,
   ...runMutations,
   ...rolloutMutations,

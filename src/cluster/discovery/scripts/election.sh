@@ -7,7 +7,8 @@
 inspectFolders() (
   hex=$(printf %04X "$1")
   shift
-  case $listening in *"=$hex:"*) uid=${listening#*"=$hex:"} ;; *) exit 0 ;; esac
+  # Port 0 stands for one within a container.
+  case $listening=0000: in *"=$hex:"*) uid=${listening#*"=$hex:"} ;; *) exit 0 ;; esac
   uid=${uid%%[!0-9]*}
   user=${containerUser:-$(getent passwd "$uid" | cut -d : -f 1)} && [ -n "$user" ] && asUser "$user" || exit 0
   # shellcheck disable=SC2086 # $as is a command with arguments.

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path/posix'
 import { z } from 'zod'
 import { OperationError } from '../../../base/errors.ts'
 import { isWildcardAddress } from '../../../formats/zookeeper/zoo-cfg.ts'
-import type { ContainerRuntime } from '../../config/schema.ts'
+import type { ContainerReference, ContainerRuntime } from '../../config/schema.ts'
 import { parseKeyValues } from '../../dcos/key-values.ts'
 
 const texts = z.array(z.string()).nullish()
@@ -17,6 +17,7 @@ const inspectionSchema = z.object({
   Name: z.string(),
   Created: z.string(),
   Image: z.string(),
+  State: z.object({ Status: z.string() }).optional(),
   Path: z.string(),
   Args: texts,
   Config: z.object({
@@ -33,6 +34,9 @@ const inspectionSchema = z.object({
     ExtraHosts: texts,
     GroupAdd: texts,
     PortBindings: portBindings,
+    Mounts: z
+      .array(z.object({ Target: z.string(), VolumeOptions: z.object({ Subpath: z.string().optional() }).nullish() }))
+      .nullish(),
   }),
   GraphDriver: z.object({ Data: textByName }).nullish(),
   Mounts: z
@@ -43,6 +47,7 @@ const inspectionSchema = z.object({
         Source: z.string(),
         Destination: z.string(),
         RW: z.boolean(),
+        SubPath: z.string().optional(),
       }),
     )
     .nullable(),
@@ -68,6 +73,7 @@ export interface Container {
   readonly id: string
   readonly name: string
   readonly createdAt: string
+  readonly isRunning: boolean
   readonly imageId: string
   readonly imageName: string
   readonly command: readonly string[]
@@ -84,6 +90,8 @@ export interface Container {
   /** The folder on the host that has the container's other files, with some storage drivers. */
   readonly ownLayer: string | undefined
   readonly hasHostNetwork: boolean
+  /** The container whose network it shares. */
+  readonly networkOwner: string | undefined
   readonly addresses: readonly string[]
   /** The names that only the container knows, as from `extra_hosts`. */
   readonly addressByName: ReadonlyMap<string, string>
@@ -120,15 +128,17 @@ export function parseContainer(runtime: ContainerRuntime, output: string): Conta
     Source,
     Destination,
     RW,
+    SubPath,
   }: NonNullable<typeof inspection.Mounts>[number]): ContainerMount => {
     const { Driver = 'local', Options } = volumes.find(volume => volume.Name === Name) ?? {}
     const boundFolder = /\br?bind\b/.test(Options?.o ?? '') ? Options?.device : undefined
     const volumeKind =
       Driver !== 'local' || Options?.device ? 'on-demand' : /^[0-9a-f]{64}$/.test(Name ?? '') ? 'anonymous' : 'volume'
     const source = boundFolder ?? Source
+    const subpath = SubPath ?? HostConfig.Mounts?.find(({ Target }) => Target === Destination)?.VolumeOptions?.Subpath
     return {
       kind: Type === 'bind' || boundFolder ? 'bind' : volumeKind,
-      source: getValue(`real ${source}`) ?? source,
+      source: join(getValue(`real ${source}`) ?? source, subpath ?? ''),
       target: Destination,
       isWritable: RW,
     }
@@ -138,6 +148,7 @@ export function parseContainer(runtime: ContainerRuntime, output: string): Conta
     id: inspection.Id,
     name: inspection.Name.replace(/^\//, ''),
     createdAt: inspection.Created,
+    isRunning: ['running', 'paused'].includes(inspection.State?.Status ?? ''),
     imageId: inspection.Image,
     imageName: Config.Image,
     command: toCommand(inspection.Path, inspection.Args ?? []),
@@ -151,6 +162,7 @@ export function parseContainer(runtime: ContainerRuntime, output: string): Conta
     mounts: (inspection.Mounts ?? []).filter(({ Type }) => Type === 'bind' || Type === 'volume').map(toMount),
     ownLayer: inspection.GraphDriver?.Data?.UpperDir,
     hasHostNetwork: HostConfig.NetworkMode === 'host',
+    networkOwner: isInPod ? HostConfig.NetworkMode.replace('container:', '') : undefined,
     addresses: Object.values(inspection.NetworkSettings.Networks ?? {}).flatMap(({ IPAddress }) => IPAddress || []),
     addressByName: new Map(
       (HostConfig.ExtraHosts ?? []).flatMap(entry => {
@@ -174,6 +186,11 @@ export function parseContainer(runtime: ContainerRuntime, output: string): Conta
 function toCommand(program: string, args: readonly string[]): readonly string[] {
   if (args.length === 1 && args[0] === program) return [program]
   return /\/(podman-)?init$/.test(program) && args[0] === '--' ? args.slice(1) : [program, ...args]
+}
+
+export function toContainerReference({ runtime, name, labels }: Container): ContainerReference {
+  const [project, service] = [labels['com.docker.compose.project'], labels['com.docker.compose.service']]
+  return { runtime, name, ...(project && service && { compose: { project, service } }) }
 }
 
 export const isWithin = (path: string, folder: string): boolean =>

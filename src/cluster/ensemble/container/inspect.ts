@@ -1,9 +1,10 @@
 // Finds a server in a container, and reads its settings as its host and the other members see them.
 import { resolve } from 'node:path/posix'
+import { errorMessage } from '../../../base/errors.ts'
 import { readScript } from '../../../base/shell/script.ts'
 import { formatOutputTail } from '../../../clients/ssh/errors.ts'
-import type { Host, RunAs } from '../../../clients/ssh/host.ts'
-import { type ContainerRuntime, containerRuntimes, type EnsembleMember } from '../../config/schema.ts'
+import type { RunAs, ScriptHost } from '../../../clients/ssh/host.ts'
+import { type ContainerReference, containerRuntimes, type EnsembleMember } from '../../config/schema.ts'
 import {
   type InspectedMemberHost,
   type InspectionUser,
@@ -21,25 +22,31 @@ const readFileScript = readScript(import.meta, 'scripts/read-file.sh')
 const timeoutMs = 45_000
 const toRunAs = (inspectionUser: InspectionUser): RunAs => (inspectionUser === 'root' ? 'root-if-allowed' : 'login')
 
-/** Returns the runtime's complaint if it does not show the container. */
-async function fetchContainer(
-  host: Host,
+export interface MissingContainer {
+  readonly reason: string
+  /** False if the runtime can't be asked. */
+  readonly isGone: boolean
+}
+
+export async function fetchContainer(
+  host: ScriptHost,
   inspectionUser: InspectionUser,
-  runtime: ContainerRuntime,
-  nameOrId: string,
-): Promise<Container | string> {
+  { runtime, name, compose }: ContainerReference,
+): Promise<Container | MissingContainer> {
   const { exit, stdout, stderr } = await host.run(inspectScript, {
     purpose: 'asking about its container',
     runAs: toRunAs(inspectionUser),
-    variables: { runtime, container: nameOrId },
+    variables: { runtime, container: name, project: '', service: '', ...compose },
     timeoutMs,
   })
-  return exit === 0 ? parseContainer(runtime, stdout) : formatOutputTail(stderr) || `${runtime} does not answer`
+  if (exit === 0) return parseContainer(runtime, stdout)
+  if (exit === 3) return { reason: `there is no container ${name}`, isGone: true }
+  return { reason: formatOutputTail(stderr) || `${runtime} does not answer`, isGone: false }
 }
 
 /** @throws UnreadableZookeeperSettingsError */
-async function readSetup(
-  host: Host,
+async function readOwnSetup(
+  host: ScriptHost,
   inspectionUser: InspectionUser,
   container: Container,
   config: string,
@@ -58,10 +65,7 @@ async function readSetup(
     throw new UnreadableZookeeperSettingsError(`${path} can't be read in the container ${name}`)
   }
   const resolvePath = (_: string, path: string) => resolve('/', process?.cwd ?? workingFolder, path)
-  return toHostView(
-    container,
-    await readInstallation(host, inspectionUser, { user: '', config, process, resolvePath, readFile }),
-  )
+  return readInstallation(host, inspectionUser, { user: '', config, process, resolvePath, readFile })
 }
 
 /** @throws UnreadableZookeeperSettingsError if the host can't reach the data */
@@ -103,6 +107,12 @@ export function toHostView(container: Container, ownSetup: ZookeeperSetup): Zook
   }
 }
 
+/** For a server that is reached at its container's own address. */
+export function withUnpublishedPorts<T extends ZookeeperSetup>(setup: T): T {
+  const { clientPort, secureClientPort } = setup.container?.ownSetup ?? setup
+  return { ...setup, clientPort, secureClientPort, clientHost: undefined, secureClientHost: undefined }
+}
+
 /** Returns the data folders that are on no volume, or on one without a name, by their paths in the container. */
 export function listLooseFolders(
   { container }: ZookeeperSetup,
@@ -118,16 +128,22 @@ const orchestrators = { 'com.docker.swarm.task.id': 'Swarm', 'io.kubernetes.pod.
 
 /** @throws UnreadableZookeeperSettingsError */
 export async function readSetupOfContainedProcess(
-  host: Host,
+  host: ScriptHost,
   inspectionUser: InspectionUser,
   process: ZookeeperProcess,
 ): Promise<ZookeeperSetup> {
-  for (const runtime of containerRuntimes) {
-    const container = await fetchContainer(host, inspectionUser, runtime, process.containerId ?? '')
-    if (typeof container === 'string') continue
+  // Podman comes first, because `docker` may be a script that calls it.
+  for (const runtime of containerRuntimes.toReversed()) {
+    const container = await fetchContainer(host, inspectionUser, { runtime, name: process.containerId ?? '' })
+    if ('reason' in container) continue
     const [, orchestrator] = Object.entries(orchestrators).find(([label]) => label in container.labels) ?? []
     if (orchestrator) throw new UnreadableZookeeperSettingsError(`${orchestrator} manages its container`)
-    return readSetup(host, inspectionUser, container, process.config, process)
+    const ownSetup = await readOwnSetup(host, inspectionUser, container, process.config, process)
+    try {
+      return toHostView(container, ownSetup)
+    } catch (error) {
+      return { ...ownSetup, container: { ...container, ownSetup }, whyDataIsOutOfReach: errorMessage(error) }
+    }
   }
   const asker = inspectionUser === 'root' ? "root's" : "the login user's"
   throw new UnreadableZookeeperSettingsError(`it is in a container that neither ${asker} Docker nor Podman shows`)
@@ -135,29 +151,27 @@ export async function readSetupOfContainedProcess(
 
 /** @throws UnreadableZookeeperSettingsError */
 export async function inspectServerInContainer(
-  host: Host,
+  host: ScriptHost,
   member: EnsembleMember,
-  { runtime, name }: NonNullable<EnsembleMember['container']>,
+  reference: NonNullable<EnsembleMember['container']>,
   inspectionUser: InspectionUser,
   serverUser: RunAs,
 ): Promise<InspectedMemberHost> {
   const [{ addresses, containedProcesses }, container] = await Promise.all([
     listZookeeperProcesses(host, inspectionUser),
-    fetchContainer(host, inspectionUser, runtime, name),
+    fetchContainer(host, inspectionUser, reference),
   ])
   const withoutSettings = async (reason: string) => ({
     ...(await assumeSetup(host, member, inspectionUser === 'root' ? serverUser : 'login', reason)),
     ...{ addresses, process: undefined },
   })
-  if (typeof container === 'string') return withoutSettings(container)
+  if ('reason' in container) return withoutSettings(container.reason)
   const listedProcess = containedProcesses.find(({ containerId }) => containerId === container.id)
-  const process = listedProcess && { ...listedProcess, image: { runtime, id: container.imageId } }
+  const process = listedProcess && { ...listedProcess, image: { runtime: reference.runtime, id: container.imageId } }
   try {
-    return {
-      ...(await readSetup(host, inspectionUser, container, process?.config ?? member.config, process)),
-      addresses,
-      process,
-    }
+    const ownSetup = await readOwnSetup(host, inspectionUser, container, process?.config ?? member.config, process)
+    const setup = { ...toHostView(container, ownSetup), addresses, process }
+    return reference.published === false ? withUnpublishedPorts(setup) : setup
   } catch (error) {
     if (process || !(error instanceof UnreadableZookeeperSettingsError)) throw error
     // A container writes its settings at its first start.
@@ -166,7 +180,12 @@ export async function inspectServerInContainer(
 }
 
 /** A container that its unit removes at each stop leaves only its data. */
-async function assumeSetup(host: Host, member: EnsembleMember, runAs: RunAs, reason: string): Promise<ZookeeperSetup> {
+async function assumeSetup(
+  host: ScriptHost,
+  member: EnsembleMember,
+  runAs: RunAs,
+  reason: string,
+): Promise<ZookeeperSetup> {
   const { id, config, dataDir, dataLogDir = dataDir, clientPort } = member
   const options = { purpose: 'reading its id', runAs, args: [`${dataDir}/myid`], timeoutMs }
   const myid =

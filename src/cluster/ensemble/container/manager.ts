@@ -6,7 +6,7 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import type { EnsembleMember } from '../../config/schema.ts'
 import { findBoundUnitsProblem } from '../dependent-units.ts'
 import { findMissingUnit, getServerSettings } from '../host-servers.ts'
-import { getStandInUnitName } from '../processes.ts'
+import { getServerKey, getStandInUnitName } from '../processes.ts'
 import type { ServerManager } from '../server-manager.ts'
 import { inspectServerInContainer, listLooseFolders } from './inspect.ts'
 import { findStartingUnit } from './starting-unit.ts'
@@ -16,15 +16,17 @@ const releaseScript = readScript(import.meta, 'scripts/release.sh')
 
 type ContainerName = NonNullable<EnsembleMember['container']>
 
-function buildServiceFunctions({ clientPort, unit }: EnsembleMember, { runtime, name }: ContainerName): string {
-  const releaseUnit = getStandInUnitName(clientPort)
+function buildServiceFunctions(member: EnsembleMember, { runtime, name, published = true }: ContainerName): string {
+  const { unit } = member
+  const releaseUnit = getStandInUnitName(member)
   const variables = {
     ...{ runtime, container: name, ownUnit: unit ?? '' },
-    holdFolder: `${dcosctlDataDirOnNode}/container-${clientPort}`,
+    holdFolder: `${dcosctlDataDirOnNode}/container-${getServerKey(member)}`,
     holdLink: `/etc/systemd/system/${unit ?? 'multi-user.target'}.wants/${releaseUnit}`,
   }
   return withVariables(functionsScript, {
     ...variables,
+    isPublished: String(published),
     releaseUnit,
     releaseScript: withVariables(releaseScript, variables),
   })
@@ -37,7 +39,12 @@ export function manageByContainer(member: EnsembleMember, containerName: Contain
   const serverUser = { user: runAs, volumes }
   return {
     label: unit ?? `the container ${name}`,
-    settings: { ...getServerSettings(member), volumes, serviceFunctions: buildServiceFunctions(member, containerName) },
+    settings: {
+      ...getServerSettings(member),
+      ...(containerName.published === false && { isUnpublished: true }),
+      volumes,
+      serviceFunctions: buildServiceFunctions(member, containerName),
+    },
     serverUser,
     needsStandInUnit: false,
     fixSuggestion: suggest`see why ZooKeeper is down on ${node}, then restart it:  dcosctl node logs ${node}`,
@@ -57,7 +64,7 @@ export function manageByContainer(member: EnsembleMember, containerName: Contain
         return `${runtime} would delete the container ${name} when it stops (--rm)`
       const lostFolders = [...listLooseFolders(inspection, 'anonymous'), ...listLooseFolders(inspection, 'none')]
       if (!startingUnit?.mayRecreate || lostFolders.length === 0) return undefined
-      return `${unit} would recreate the container, without ${formatFullList(lostFolders)}; first put the data on named volumes`
+      return `${unit} may recreate the container, without ${formatFullList(lostFolders)}; see how to move the data:  dcosctl check data-on-volumes`
     },
 
     async findStopSideEffect(host, { container }) {
@@ -71,7 +78,7 @@ export function manageByContainer(member: EnsembleMember, containerName: Contain
       if (process) return undefined
       if (unit) return findMissingUnit(host, unit)
       return whySettingsAreUnknown && !isContainerThere
-        ? `the container ${name} can't be started: ${whySettingsAreUnknown}`
+        ? `${whySettingsAreUnknown}, so nothing can start it`
         : undefined
     },
   }

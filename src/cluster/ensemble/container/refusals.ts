@@ -1,9 +1,10 @@
 // What dcosctl leaves to whoever describes a container.
 
+import { dirname } from 'node:path/posix'
 import { refusedError } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format.ts'
-import { suggest } from '../../../base/text/suggestion.ts'
-import type { ClusterFile } from '../../config/schema.ts'
+import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
+import type { ClusterFile, EnsembleMember } from '../../config/schema.ts'
 import type { ZookeeperSetup } from '../installation.ts'
 import { listLooseFolders } from './inspect.ts'
 
@@ -13,8 +14,8 @@ const listMembersInContainers = ({ members = [] }: ClusterFile): readonly string
 export const hasContainers = (file: ClusterFile): boolean => listMembersInContainers(file).length > 0
 
 const adviceByChange = {
-  image: suggest`name the new image in the compose file on each member, then:  dcosctl upgrade --to VERSION --install-command 'docker compose -f FILE up -d'`,
-  settings: suggest`change the compose file on each member, then:  dcosctl node restart --members --install-command 'docker compose -f FILE up -d' --reason '…'`,
+  image: suggest`name the new image in the compose file on each member, then:  dcosctl upgrade --to VERSION --install-command 'docker compose -f FILE up -d SERVICE'`,
+  settings: suggest`change the compose file on each member, then:  dcosctl node restart --members --install-command 'docker compose -f FILE up -d SERVICE' --reason '…'`,
   'list of members': suggest`change it in the compose files, one member at a time, then write a new cluster file:  dcosctl init --zookeeper HOST --config new.yaml`,
 }
 
@@ -28,23 +29,44 @@ export function refuseForContainers(file: ClusterFile, change: keyof typeof advi
     )
 }
 
-/**
- * Call it before the operator's command, which may recreate the container.
- * @throws DcosctlError REFUSED
- */
-export function assertDataOutlivesContainer(node: string, setup: ZookeeperSetup | undefined): void {
-  const folders = setup ? listLooseFolders(setup, 'none') : []
-  if (folders.length > 0)
-    throw refusedError(
-      `Your command may recreate the container on ${node}, and its data in ${formatFullList(folders)} is on no volume.`,
-      suggest`see what to do:  dcosctl check`,
-    )
+/** Returns the commands that put loose data into folders of the host, or undefined if there is none. */
+export function suggestMovingToBindMounts(member: EnsembleMember, setup: ZookeeperSetup): Suggestion | undefined {
+  const folders = [...listLooseFolders(setup, 'none'), ...listLooseFolders(setup, 'anonymous')]
+  if (!setup.container || folders.length === 0) return undefined
+  const { runtime, name, isRemovedAtStop } = setup.container
+  const getParent = (folder: string) => `/srv/${name}${dirname(folder).replace(/\/$/, '')}`
+  const copies = folders.map(
+    folder =>
+      shell`mkdir -p ${getParent(folder)} && ${runtime} cp ${`${name}:${folder}`} - | tar -xpf - --numeric-owner -C ${getParent(folder)}`,
+  )
+  // A stop could delete it, or make its unit replace it.
+  const halt = shell`${runtime} ${isRemovedAtStop || member.unit ? 'pause' : 'stop'} ${name}`
+  const mounts = formatFullList(folders.map(folder => `/srv/${name}${folder}:${folder}`))
+  return suggest`one member at a time: copy its data with this command, add the mounts ${mounts}, remove the container, and create it again:  dcosctl node exec ${member.name} --sudo -- ${[halt, ...copies].join(' && ')}`
 }
 
-/** `compose up` hands an anonymous volume on to the new container, so this is no refusal. */
-export function describeAnonymousVolumes(node: string, setup: ZookeeperSetup | undefined): string | undefined {
-  const folders = setup ? listLooseFolders(setup, 'anonymous') : []
-  return folders.length === 0
-    ? undefined
-    : `On ${node}, an anonymous volume holds ${formatFullList(folders)}. After \`docker rm\` or \`compose down\`, the new container starts without that data.`
+/** The risk that the operator's command leaves data behind. */
+export const anonymousVolumesRisk = 'anonymous-volumes'
+
+/**
+ * Call it before the operator's command, which may recreate the container. Whether the next one gets the anonymous
+ * volumes depends on the command, on Compose's version and on the image.
+ * @returns the nodes with anonymous volumes, and what to say of them
+ * @throws DcosctlError REFUSED for data on no volume
+ */
+export function assessLooseData(
+  members: readonly (readonly [EnsembleMember, ZookeeperSetup])[],
+): { readonly nodes: readonly string[]; readonly message: string; readonly remedy: Suggestion } | undefined {
+  const find = (kind: 'none' | 'anonymous') => {
+    const loose = members.filter(([, setup]) => listLooseFolders(setup, kind).length > 0)
+    const [remedy] = loose.flatMap(([member, setup]) => suggestMovingToBindMounts(member, setup) ?? [])
+    const nodes = loose.map(([{ name }]) => name)
+    const folders = formatFullList([...new Set(loose.flatMap(([, setup]) => listLooseFolders(setup, kind)))])
+    const place = kind === 'none' ? 'no volume' : 'an anonymous volume, which the next container may not get'
+    const message = `Your command may recreate the container on ${formatFullList(nodes)}, and its data in ${folders} is on ${place}.`
+    return remedy === undefined ? undefined : { nodes, message, remedy }
+  }
+  const unmounted = find('none')
+  if (unmounted) throw refusedError(unmounted.message, unmounted.remedy)
+  return find('anonymous')
 }

@@ -10,7 +10,7 @@ const listCommandsScript = readScript(import.meta, 'scripts/list-unit-commands.s
 
 export interface StartingUnit {
   readonly unit: string
-  /** False if it only starts a container that exists. */
+  /** False only if its last start has kept the container. */
   readonly mayRecreate: boolean
   readonly otherContainers: readonly string[]
 }
@@ -19,10 +19,10 @@ export interface StartingUnit {
 const sharedUnits = /^(docker|containerd|podman(-restart)?|sshd?|crond?|rc-local|cloud-.*|user@.*|dcosctl-.*)\.service$/
 
 export function parseStartingUnit(
-  container: Pick<Container, 'name' | 'labels'>,
+  container: Pick<Container, 'name' | 'labels' | 'createdAt' | 'isRemovedAtStop'>,
   output: string,
 ): StartingUnit | undefined {
-  const { getValues } = parseKeyValues(output)
+  const { getValue, getValues } = parseKeyValues(output)
   const composeFolder = container.labels['com.docker.compose.project.working_dir']
   for (const line of getValues('command')) {
     const [unit = '', folder = '', ...words] = line.split(/[\s=]+/)
@@ -31,7 +31,9 @@ export function parseStartingUnit(
     const namesIt = words.some(
       (word, index) => word === container.name && (has(/^start$/) || ['--name', '-n'].includes(words[index - 1] ?? '')),
     )
-    if (namesIt && !has(/compose$/)) return { unit, mayRecreate: !has(/^start$/), otherContainers: [] }
+    const wasKept = Date.parse(container.createdAt) < Date.parse(getValue(`started ${unit}`) ?? '')
+    const mayRecreate = !wasKept || !has(/^start$/) || container.isRemovedAtStop
+    if (namesIt && !has(/compose$/)) return { unit, mayRecreate, otherContainers: [] }
     if (composeFolder && has(/compose$/) && [folder, ...words, ...words.map(dirname)].includes(composeFolder))
       return { unit, mayRecreate: true, otherContainers: getValues('sibling').filter(name => name !== container.name) }
   }

@@ -7,6 +7,7 @@ import { type BatchClient, openBatchClient } from '../../../clients/zookeeper/ba
 import { findRefusal } from '../../../clients/zookeeper/session/errors.ts'
 import { sendSrvrCommand, type ZookeeperServerState } from '../../../clients/zookeeper/session/four-letter.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { buildZookeeperConnectionOptions } from '../../../cluster/discovery/zookeeper-session.ts'
 import { openZookeeperSocket, ZookeeperHangsUpError } from '../../../cluster/discovery/zookeeper-socket.ts'
 import { getZookeeperProperty, type ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
@@ -230,7 +231,9 @@ export const listOnlyVoterLines = (
 function throughSandbox(ctx: ClusterContext, host: Host, sandbox: Sandbox, port: number): ClusterContext {
   const connect: Host['connect'] = (_, { loopback }) => sandbox.connect(loopback ? '127.0.0.1' : host.address, port)
   const sandboxedHost: Host = Object.create(host, { connect: { value: connect } })
-  return { ...ctx, hosts: { host: async () => sandboxedHost, close: async () => {} }, cache: new Map() }
+  // The address of its container would lead to the live server.
+  const pinnedMembers = new Map([[host.name, { ...getEnsembleMember(ctx, host.name), container: undefined }]])
+  return { ...ctx, hosts: { host: async () => sandboxedHost, close: async () => {} }, cache: new Map(), pinnedMembers }
 }
 
 const logIn = async (ctx: ClusterContext, node: NodeName): Promise<BatchClient> =>

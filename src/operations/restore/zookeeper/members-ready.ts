@@ -9,6 +9,7 @@ import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { isConnectionFailure } from '../../../cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
+import { describeMovedData } from '../../../cluster/ensemble/container/location.ts'
 import { describeSettingsDifference } from '../../../cluster/ensemble/identity.ts'
 import { describePrivatePath } from '../../../cluster/ensemble/private-mounts.ts'
 import { getServerManager } from '../../../cluster/ensemble/server.ts'
@@ -39,10 +40,10 @@ async function findObstacle(
   requiredKib: number,
   serverListsMayDiffer: boolean,
 ): Promise<string | undefined> {
+  const host = await ctx.hosts.host(node)
   const member = getEnsembleMember(ctx, node)
   const { dataDir, runAs, clientPort } = member
   const manager = getServerManager(member)
-  const host = await ctx.hosts.host(node)
   const [hostInspection, { disks, badFolder: folderProblem }] = await Promise.all([
     inspectMemberHost(ctx, node),
     measureMemberDiskAndClock(host, member),
@@ -51,6 +52,8 @@ async function findObstacle(
   const { members = [] } = ctx.file
   const settingsDifference = serverListsMayDiffer ? undefined : describeSettingsDifference(hostInspection, members)
   if (settingsDifference !== undefined) return `${settingsDifference}, so undo that edit or renew the cluster file`
+  const movedData = describeMovedData(member, hostInspection)
+  if (movedData !== undefined) return movedData
   if (privatePath !== undefined) return describePrivatePath(privatePath)
   if (folderProblem !== undefined) return folderProblem
   const freeKib = disks[0]?.freeKib ?? 0
@@ -64,6 +67,7 @@ async function findObstacle(
       (await manager.findStopObstacle(host, hostInspection)) ??
       manager.findStopSideEffect(host, hostInspection)
     )
+  if (startObstacle !== undefined) return startObstacle
   const isPortClosed = await fetchZookeeperState(ctx, node).then(
     () => false,
     (error: unknown) => {
@@ -71,7 +75,7 @@ async function findObstacle(
       return error instanceof PortClosedError
     },
   )
-  return isPortClosed ? startObstacle : `port ${clientPort} is in use, but not by a ZooKeeper of the user ${runAs}`
+  return isPortClosed ? undefined : `port ${clientPort} is in use, but not by a ZooKeeper of the user ${runAs}`
 }
 
 export const formatTemporarySystemdUnitNote = (membersWithoutUnit: readonly NodeName[]): string =>

@@ -60,6 +60,7 @@ const meanings: Readonly<Record<string, string>> = {
   'plain-backup': 'The backup is not encrypted, although the cluster file asks for encryption.',
   'shorter-kafka-retention':
     'Topics get their old retention settings back, so the brokers may delete messages that they keep today.',
+  'anonymous-volumes': 'Your command may give a container new, empty volumes. The run takes a backup first.',
   'single-master-outage': 'The cluster has no master while its only one is stopped.',
   'task-loss': 'The tasks that the plan names, or those on the agents that it names, will end.',
   'uncompared-config': "dcosctl can't compare `config.yaml` with the running configuration.",

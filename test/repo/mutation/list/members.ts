@@ -79,9 +79,9 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/kept-data',
     rule: 'A standalone server that comes back empty is not done.',
-    file: 'src/operations/members/checks.ts',
-    find: 'currentZxid >= BigInt(zxid)',
-    replace: 'true',
+    file: 'src/operations/members/empty-server.ts',
+    find: 'currentZxid >= BigInt(zxid)) return {',
+    replace: 'true) return {',
     tests: [`${folder}/plans.test.ts`],
   },
   {

@@ -1,6 +1,10 @@
 // Makes runbooks/cluster-file.schema.json, the cluster file's schema for editors, with a sentence for each key.
 import { z } from 'zod'
-import { clusterFileSchema, ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
+import {
+  clusterFileSchema,
+  connectionStringFileSchema,
+  ensembleFileSchema,
+} from '../../../../src/cluster/config/schema.ts'
 
 /** By the path of a key, or by its name where it means the same everywhere. */
 const descriptions: Readonly<Record<string, string>> = {
@@ -15,8 +19,20 @@ const descriptions: Readonly<Record<string, string>> = {
   'members.unit': 'The systemd unit that runs it, if there is one.',
   'members.start': 'Without a unit: a command that runs it in the foreground.',
   'members.container': 'The container that it runs in, if any.',
-  'members.container.runtime': 'The program that runs the container.',
-  'members.container.name': 'The name of the container.',
+  'members.container.dataDir': 'As in zoo.cfg. With it, dcosctl follows the container to other volumes.',
+  'members.container.dataLogDir': 'As in zoo.cfg.',
+  'members.container.published': "false if clientPort is the port inside, which is reached at the container's address.",
+  ...Object.fromEntries(
+    ['members', 'via'].flatMap(key => [
+      [`${key}.container.runtime`, 'The program that runs the container.'],
+      [`${key}.container.name`, 'The name of the container.'],
+      [`${key}.container.compose`, 'By this, the container is found if it has another name.'],
+      [`${key}.container.compose.project`, 'Its Compose project.'],
+      [`${key}.container.compose.service`, 'Its service in that project.'],
+    ]),
+  ),
+  via: 'For hosts of connect: the machine from which each is reached, over SSH. Without a host, it is this machine.',
+  'via.container': 'The container that the name stands for. Its port in connect is the one inside.',
   'members.runAs': 'The user who runs it. For a container: UID:GID, or root.',
   'members.config': 'The path of its zoo.cfg. For a container: the path inside.',
   'members.dataDir': 'As in zoo.cfg. For a container: where that folder is on the host.',
@@ -160,6 +176,7 @@ export function clusterFileJsonSchema(): object {
     kind: z.enum(['dcos', 'zookeeper']).optional(),
     members: ensembleFileSchema.in.shape.members.optional(),
     connect: z.string().optional(),
+    via: connectionStringFileSchema.in.shape.via,
     upgrade: clusterFileSchema.shape.upgrade
       .unwrap()
       .extend(ensembleFileSchema.in.shape.upgrade.unwrap().shape)

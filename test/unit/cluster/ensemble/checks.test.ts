@@ -134,3 +134,21 @@ test.each([
   expect(describeKnownDataLossBug(bad)).toContain(`go to ${good}`)
   expect(describeKnownDataLossBug(good)).toBeUndefined()
 })
+
+test.each([undefined, 'zookeeper.service'])(
+  'a container that is gone is an error while its port serves; unit: %s',
+  async unit => {
+    const ensemble = fakeEnsemble(1)
+    Object.assign(ensemble.ctx.file.members?.[0] ?? {}, { unit, container: { runtime: 'docker', name: 'app_zk_1' } })
+    ensemble.member(1).answer = script =>
+      script.includes('{{json .}}') ? { exit: 3, stdout: '', stderr: '' } : undefined
+
+    expect(await findings(ensemble)).toEqual(
+      expect.arrayContaining([
+        'error hosts-answer: zk1: there is no container app_zk_1',
+        expect.stringMatching(/data-on-volumes: zk1: can't tell/),
+        expect.stringMatching(/zookeeper-purging: zk1: can't tell/),
+      ]),
+    )
+  },
+)

@@ -5,22 +5,27 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import type { EnsembleMember } from '../../../../src/cluster/config/schema.ts'
+import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { parseKeyValues } from '../../../../src/cluster/dcos/key-values.ts'
 import { type Container, parseContainer } from '../../../../src/cluster/ensemble/container/facts.ts'
 import { toHostView } from '../../../../src/cluster/ensemble/container/inspect.ts'
-import { assertDataOutlivesContainer } from '../../../../src/cluster/ensemble/container/refusals.ts'
 import { parseStartingUnit } from '../../../../src/cluster/ensemble/container/starting-unit.ts'
+import { compareWithMember } from '../../../../src/cluster/ensemble/installation.ts'
 import { parseZookeeperProcesses } from '../../../../src/cluster/ensemble/processes.ts'
 import { getServerManager } from '../../../../src/cluster/ensemble/server.ts'
 import { parseContainerDiagnostics } from '../../../../src/cluster/host/container-diagnostics.ts'
 import { parseZooCfg, parseZooCfgServers } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
+import { describeClientPorts, isSameEnsemble } from '../../../../src/operations/init/client-ports.ts'
 import { planConfigure } from '../../../../src/operations/members/configure/plan.ts'
 import { surveyEnsemble } from '../../../../src/operations/members/membership/survey.ts'
-import { describeInstallCommand } from '../../../../src/operations/members/plan-restart.ts'
+import { assessInstallCommand } from '../../../../src/operations/members/plan-restart.ts'
 import { describeContainerTrial } from '../../../../src/operations/members/trial/container-trial.ts'
 import { listOnlyVoterLines } from '../../../../src/operations/members/trial/try-start.ts'
 import { parseUpgradeRequest } from '../../../../src/operations/members/upgrade-request.ts'
 import { parseContainerLog } from '../../../../src/operations/nodes/server-log.ts'
+import { createRiskAcceptanceChecker } from '../../../../src/operations/upgrade/risks.ts'
+import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { pinContainers, withContainerLocations } from '../../../../src/runs/plan-nodes.ts'
 import fc from '../../../utils/fast-check.ts'
 import { fakeEnsemble, processLine, usualProcess } from './fake-ensemble.ts'
 
@@ -96,6 +101,17 @@ describe('what the host sees', () => {
     expect(withOptions({ type: 'nfs', o: 'addr=192.0.2.9', device: ':/zk' }).mounts[0]?.kind).toBe('on-demand')
   })
 
+  test("a volume's subpath is part of the folder, in Docker's words and in Podman's", () => {
+    const text = recorded('compose.inspect')
+    const inspections = [
+      text.replace('"HostConfig":{', '"HostConfig":{"Mounts":[{"Target":"/data","VolumeOptions":{"Subpath":"a"}}],'),
+      text.replace('"Destination":"/data"', '$&,"SubPath":"/a"'),
+    ]
+
+    for (const inspection of inspections)
+      expect(setupIn(parseContainer('docker', inspection)).dataDir).toMatch(/-data\/_data\/a$/)
+  })
+
   test('a mount at version-2 is refused, since a restore renames that folder', () => {
     const mounts = [{ kind: 'bind', source: '/srv/zk', target: '/data/version-2', isWritable: true } as const]
 
@@ -125,9 +141,14 @@ describe('what the host sees', () => {
 })
 
 describe('the unit that starts it', () => {
+  const onlyStarts = 'command=zk.service / /usr/bin/docker start -a zookeeper'
+
   test.each([
     [recorded('unit.commands'), { unit: 'zookeeper.service', mayRecreate: true }],
-    ['command=zk.service / /usr/bin/docker start -a zookeeper', { unit: 'zk.service', mayRecreate: false }],
+    [`${onlyStarts}\nstarted zk.service=2100-01-01T00:00:00Z`, { unit: 'zk.service', mayRecreate: false }],
+    // As after `docker rm` and `docker create` in ExecStartPre, or in a script.
+    [`${onlyStarts}\nstarted zk.service=2020-01-01T00:00:00Z`, { unit: 'zk.service', mayRecreate: true }],
+    [onlyStarts, { unit: 'zk.service', mayRecreate: true }],
     ['command=zk.service / /usr/bin/conmon -c 1234 -n zookeeper', { unit: 'zk.service' }],
     [
       'command=zk.service /root/zookeeper docker compose up -d\nsibling=zookeeper\nsibling=kafka',
@@ -180,6 +201,8 @@ describe('it is not stopped', () => {
   })
 })
 
+const accepting = (...accept: string[]) => createRiskAcceptanceChecker({ accept, reason: 'a test' }, 'ann')
+
 function containerEnsemble() {
   const { ctx } = fakeEnsemble()
   return { ...ctx, file: { ...ctx.file, members: [member] } }
@@ -200,21 +223,103 @@ describe('what belongs to its compose file is refused', () => {
     const ctx = containerEnsemble()
     ctx.setupAtLogin?.set('zk1', setupIn(compose, '/elsewhere'))
 
-    await expect(describeInstallCommand(ctx, [], ['zk1'])).rejects.toThrow('/elsewhere is on no volume')
-    expect(() => assertDataOutlivesContainer('zk1', setupIn(compose, '/logs'))).not.toThrow()
+    await expect(assessInstallCommand(ctx, accepting('anonymous-volumes'), [], ['zk1'])).rejects.toThrow(
+      '/elsewhere is on no volume',
+    )
   })
 })
 
-test("the plan of an operator's command names the data that is on an anonymous volume", async () => {
+test("the operator's command needs an acceptance for an anonymous volume, or the commands that move the data", async () => {
   const ctx = containerEnsemble()
-  const listLosses = async (dataDir: string) => {
+  const assess = (dataDir: string, ...accept: string[]) => {
     ctx.setupAtLogin?.set('zk1', setupIn(compose, dataDir))
-    const notes = await describeInstallCommand(ctx, [], ['zk1'])
-    return notes.flatMap(note => (typeof note === 'object' && note.topic === 'loss' ? note.text : []))
+    return assessInstallCommand(ctx, accepting(...accept), [], ['zk1'])
   }
 
-  expect(await listLosses('/logs')).toEqual([expect.stringContaining('On zk1, an anonymous volume holds /logs.')])
-  expect(await listLosses('/data')).toEqual([])
+  const refusal = await assess('/logs').catch(error => error)
+  expect(refusal.message).toContain('on zk1, and its data in /logs is on an anonymous volume')
+  expect(refusal.next.join('\n')).toMatch(
+    /docker stop zookeeper && .*docker cp zookeeper:\/logs - \| tar .*--accept anonymous-volumes/s,
+  )
+  expect(await assess('/logs', 'anonymous-volumes')).toMatchObject({
+    accepted: [{ what: 'anonymous-volumes' }],
+    notes: [{ topic: 'loss', text: refusal.message }, {}],
+  })
+  expect((await assess('/data')).accepted).toEqual([])
+})
+
+describe('a container with another name and other volumes', () => {
+  const found = setupIn({ ...compose, name: 'app-zk-1' })
+  const followed = { ...member, container: { runtime: 'docker', name: 'zookeeper', dataDir: '/data' } } as const
+  const host = { name: 'zk1', run: async () => ({ exit: 0, stdout: '', stderr: '' }) }
+  const compare = (expected: EnsembleMember, setup = found) => compareWithMember(host, 'root', expected, setup)
+  function loggedIn() {
+    const ctx = containerEnsemble()
+    ctx.setupAtLogin?.set('zk1', found)
+    return { ...ctx, file: { ...ctx.file, members: [followed] }, pinnedMembers: new Map() }
+  }
+
+  test('is the member, as long as its folders within are the same', async () => {
+    expect(await compare(followed)).toEqual([])
+    expect(await compare(followed, setupIn(compose, '/datalog'))).toEqual(['its dataDir is /datalog, not /data'])
+    expect(getEnsembleMember(loggedIn(), 'zk1')).toMatchObject({
+      dataDir: found.dataDir,
+      container: { name: 'app-zk-1' },
+    })
+  })
+
+  test('is not the member of a cluster file that has only the folders on the host', async () =>
+    expect(await compare(member)).toEqual([`its dataDir is ${found.dataDir}, not /srv/data`]))
+
+  test('is not the member of a restore that has begun', async () => {
+    const ctx = loggedIn()
+    const locate = (runbook: string) => withContainerLocations(ctx, { runbook } as DcosPlan)
+    expect(locate('restart-members').locations).toBeUndefined()
+
+    pinContainers(ctx, locate('restore-ensemble'))
+    const replaced = setupIn({ ...compose, mounts: compose.mounts.map(mount => ({ ...mount, source: '/srv/new' })) })
+    ctx.setupAtLogin?.set('zk1', replaced)
+
+    expect(await compare(getEnsembleMember(ctx, 'zk1'))).toEqual([])
+    expect(await compare(getEnsembleMember(ctx, 'zk1'), replaced)).toEqual([
+      `its dataDir is /srv/new, not ${found.dataDir}`,
+    ])
+  })
+
+  test('has a hold of its own if its port is not published', () => {
+    const getUnit = (name: string) =>
+      getServerManager({ ...member, container: { runtime: 'docker', name, published: false } }).settings.unit
+
+    expect([getUnit('a'), getUnit('b')]).toEqual([
+      'dcosctl-zookeeper-2181-a.service',
+      'dcosctl-zookeeper-2181-b.service',
+    ])
+    expect(getServerManager(member).settings.unit).toBe('dcosctl-zookeeper-2181.service')
+  })
+})
+
+describe('several members on one host', () => {
+  function serverOf(project: string, myid: number) {
+    const labels = { 'com.docker.compose.project': project, 'com.docker.compose.service': `zoo${myid}` }
+    const host = { name: 'docker1', run: async () => ({ exit: 0, stdout: '', stderr: '' }) }
+    return { ...setupIn({ ...compose, name: `${project}_zoo${myid}_1`, labels }, '/logs'), myid, host }
+  }
+
+  test('are one ensemble only within one Compose project', () => {
+    expect(isSameEnsemble(serverOf('a', 1), serverOf('a', 2))).toBe(true)
+    expect(isSameEnsemble(serverOf('a', 1), serverOf('b', 2))).toBe(false)
+    expect(isSameEnsemble(serverOf('a', 1), serverOf('a', 1))).toBe(false)
+  })
+
+  test('are named after their services, and init says what their client ports lack', () => {
+    const options = { access: { identities: [], knownHosts: [] }, isWithoutSudo: false, usesTls: false }
+
+    expect(describeClientPorts([serverOf('a', 2), serverOf('a', 1)], 'of a test', options)).toMatchObject({
+      connect: 'zoo1:2181,zoo2:2181',
+      via: { zoo1: { host: 'docker1', container: { name: 'a_zoo1_1', compose: { project: 'a', service: 'zoo1' } } } },
+      notes: [expect.stringContaining("can't restart"), expect.stringContaining('zoo1 and zoo2 may start empty')],
+    })
+  })
 })
 
 test('a trial can write to nothing of the original, and has none of its names, ports or networks', () => {

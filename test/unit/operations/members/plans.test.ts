@@ -10,6 +10,7 @@ import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.
 import type { RunEvent } from '../../../../src/engine/events.ts'
 import { listRemainingParts } from '../../../../src/engine/resume-point.ts'
 import { replayRunEvents } from '../../../../src/engine/state.ts'
+import { stopEmptyServerHandler } from '../../../../src/operations/members/empty-server.ts'
 import { chooseNextMember } from '../../../../src/operations/members/order.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
 import { planEnsembleRollback } from '../../../../src/operations/members/plan-rollback.ts'
@@ -317,6 +318,38 @@ test.each(['standalone', 'leader'])('a single server in mode %s that comes back 
   expect(await ask(check)).toMatchObject({ well: true })
   member(1).zxid = '0x6'
   expect(await ask(check)).toMatchObject({ well: false, saw: 'it has started without its data, at zxid 0x6' })
+})
+
+test('a single server that comes back empty is stopped, and the pause prints the restore', async () => {
+  const { ctx, member } = ensemble('3.8.6', 1)
+  Object.assign(member(1), { mode: 'standalone', zxid: '0xd7' })
+  const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
+  const action = { do: 'stop-empty-server', node: 'zk1', zxid: '0xd7' } as const
+  const scripts: string[] = []
+  member(1).answer = script => void scripts.push(script)
+  const perform = () => stopEmptyServerHandler.perform(action, ctx, {} as never)
+
+  expect(listRollingParts(plan)[0]?.lanes[0]?.parts.at(-3)).toMatchObject({ action })
+  await perform()
+  expect(scripts).toEqual([])
+  member(1).zxid = '0x6'
+  const error = await perform().catch(cause => cause)
+  expect(scripts.map(script => script.trim().split('\n').at(-1))).toEqual([expect.stringMatching(/^stopService /)])
+  expect(String(error.next[0])).toContain('dcosctl restore latest --only zookeeper')
+})
+
+test('a restart takes a backup first only if its command may lose an anonymous volume', async () => {
+  const { ctx, logIn } = ensemble()
+  await logIn()
+  const flags = { reason: 'x', installCommand: 'true', accept: ['anonymous-volumes'] }
+  const listStages = async () => (await planMemberRestart(ctx, ['zk2'], flags, 'ann')).stages.map(({ id }) => id)
+  expect(await listStages()).not.toContain('backup')
+
+  const ownSetup = ctx.setupAtLogin?.get('zk2') ?? expect.unreachable()
+  const container = { runtime: 'docker', name: 'zk', mounts: [{ kind: 'anonymous', target: '/data' }], ownSetup }
+  ctx.setupAtLogin?.set('zk2', { ...ownSetup, container: container as never })
+
+  expect(await listStages()).toEqual(['preflight', 'start', 'backup', 'members', 'after'])
 })
 
 describe('an upgrade', () => {

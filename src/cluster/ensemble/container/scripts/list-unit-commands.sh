@@ -1,5 +1,5 @@
-# Prints the commands of active units that mention Docker or Podman, as lines of UNIT FOLDER COMMAND, and the names of
-# the containers in the Compose $project, unless that is empty.
+# Prints the commands of active units that mention Docker or Podman, as lines of UNIT FOLDER COMMAND, when each unit
+# began to start, and the names of the containers in the Compose $project, unless that is empty.
 : "${runtime?}" "${project?}"
 exec 2>/dev/null
 # shellcheck disable=SC2013 # These paths have no spaces.
@@ -9,8 +9,10 @@ for file in $(grep -lsxE '(docker|podman)(-compose)?|conmon' /proc/[0-9]*/comm);
   [ -z "$unit" ] || echo "command=$unit $(readlink "$process/cwd") $(tr '\0\n' '  ' <"$process/cmdline")"
 done
 # shellcheck disable=SC2046 # A list of units.
-systemctl show -p Id,WorkingDirectory,ExecStart -- $(systemctl list-units --type=service --state=active --plain --full --no-legend | cut -d ' ' -f 1) |
-  awk 'function report() { if (command ~ /docker|podman/) print "command=" id, (folder == "" ? "/" : folder), command; command = folder = "" }
+TZ=UTC systemctl show -p Id,WorkingDirectory,ExecStart,InactiveExitTimestamp -- $(systemctl list-units --type=service --state=active --plain --full --no-legend | cut -d ' ' -f 1) |
+  awk 'function report() { if (command ~ /docker|podman/) print "command=" id, (folder == "" ? "/" : folder), command
+      if (started != "") print "started " id "=" started; command = folder = started = "" }
+    /^InactiveExitTimestamp=.* UTC$/ { started = $2 "T" $3 "Z" }
     /^Id=/ { id = substr($0, 4) } /^WorkingDirectory=/ { folder = $0; sub(/^[^\/]*/, "", folder) }
     /^ExecStart=/ { sub(/.*argv\[\]=/, ""); sub(/ ; ignore_errors=.*/, ""); command = command " " $0 }
     $0 == "" { report() } END { report() }'

@@ -4,6 +4,7 @@
 # starts it. $releaseUnit runs $releaseScript, which ends the hold. $ownUnit is the operator's unit that starts the
 # container, if there is one, and then pulls in $releaseUnit. Otherwise $releaseUnit starts it, also at the next boot.
 : "${runtime?}" "${container?}" "${ownUnit?}" "${releaseUnit?}" "${releaseScript?}" "${holdFolder?}" "${holdLink?}"
+: "${isPublished?}"
 . ../../../../base/shell/root-only.sh
 . ./is-gone.sh
 # shellcheck disable=SC2034 # The caller reads it.
@@ -94,7 +95,7 @@ isServiceListening() {
 }
 
 # A pod keeps its ports open while one of its containers is stopped.
-isPortTaken() { isListening "$1" && ! askRuntime '{{.HostConfig.NetworkMode}}' | grep -q '^container:'; }
+isPortTaken() { $isPublished && isListening "$1" && ! askRuntime '{{.HostConfig.NetworkMode}}' | grep -q '^container:'; }
 
 printServiceLog() {
   journalctl -u "${ownUnit:-$releaseUnit}" --since "@$1" -o cat
