@@ -6,6 +6,7 @@ import { resolve } from 'node:path'
 import { DcosctlError, usageError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format.ts'
 import { getSuggestedArgs, type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
+import { wrapWithoutBreakingCommand } from '../../base/text/wrap.ts'
 import { describeFailure } from '../../cli/failure.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
@@ -166,7 +167,7 @@ function setUpConnection(
   const summaryText = [
     `Created ${clusterFilePath}: ZooKeeper with ${formatCount(servers.length, 'server')}.`,
     ...servers.map(({ address, mode }) => `  ${address}: ${mode}`),
-    ...notes,
+    ...notes.flatMap(note => wrapWithoutBreakingCommand(note)),
   ].join('\n')
   const newClusterId = randomUUID()
   return {

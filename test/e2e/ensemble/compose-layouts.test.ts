@@ -122,9 +122,9 @@ describe('on one Docker host', unless(labUnavailable({ s3: false })), () => {
     const recreate = restart('zk1', '--install-command', compose('down && docker-compose up -d'), ...outage)
 
     const refusal = await expectExit(operator, 10, recreate)
-    await on(/-- '(docker stop .*?)'/.exec(refusal)?.[1] ?? 'false')
+    await on(/-- '(mkdir .*?)'/.exec(refusal)?.[1] ?? 'false')
     await on('docker rm zk')
-    await write({ zk: { ...service, volumes: refusal.match(/\/srv\/zk\/\w+:\/\w+/g) } })
+    await write({ zk: { ...service, volumes: refusal.match(/\/srv\/zk-volumes\/\w+:\/\w+/g) } })
     await expectData('zk')
 
     await expectExit(operator, 0, recreate)

@@ -78,7 +78,7 @@ export function manageByContainer(member: EnsembleMember, containerName: Contain
       if (process) return undefined
       if (unit) return findMissingUnit(host, unit)
       return whySettingsAreUnknown && !isContainerThere
-        ? `${whySettingsAreUnknown}, so nothing can start it`
+        ? `${whySettingsAreUnknown}; dcosctl can start a container, but not create one`
         : undefined
     },
   }

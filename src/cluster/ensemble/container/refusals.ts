@@ -1,6 +1,6 @@
 // What dcosctl leaves to whoever describes a container.
 
-import { dirname } from 'node:path/posix'
+import { basename } from 'node:path/posix'
 import { refusedError } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
@@ -34,15 +34,14 @@ export function suggestMovingToBindMounts(member: EnsembleMember, setup: Zookeep
   const folders = [...listLooseFolders(setup, 'none'), ...listLooseFolders(setup, 'anonymous')]
   if (!setup.container || folders.length === 0) return undefined
   const { runtime, name, isRemovedAtStop } = setup.container
-  const getParent = (folder: string) => `/srv/${name}${dirname(folder).replace(/\/$/, '')}`
+  const target = `/srv/${name}-volumes`
   const copies = folders.map(
-    folder =>
-      shell`mkdir -p ${getParent(folder)} && ${runtime} cp ${`${name}:${folder}`} - | tar -xpf - --numeric-owner -C ${getParent(folder)}`,
+    folder => shell`${runtime} cp ${`${name}:${folder}`} - | tar -xpf - --numeric-owner -C ${target}`,
   )
   // A stop could delete it, or make its unit replace it.
   const halt = shell`${runtime} ${isRemovedAtStop || member.unit ? 'pause' : 'stop'} ${name}`
-  const mounts = formatFullList(folders.map(folder => `/srv/${name}${folder}:${folder}`))
-  return suggest`one member at a time: copy its data with this command, add the mounts ${mounts}, remove the container, and create it again:  dcosctl node exec ${member.name} --sudo -- ${[halt, ...copies].join(' && ')}`
+  const mounts = formatFullList(folders.map(folder => `${target}/${basename(folder)}:${folder}`))
+  return suggest`one member at a time: copy its data with this command, add the mounts ${mounts}, remove the container, and create it again:  dcosctl node exec ${member.name} --sudo -- ${[shell`mkdir ${target}`, halt, ...copies].join(' && ')}`
 }
 
 /** The risk that the operator's command leaves data behind. */

@@ -55,19 +55,15 @@ async function findObstacle(
   const movedData = describeMovedData(member, hostInspection)
   if (movedData !== undefined) return movedData
   if (privatePath !== undefined) return describePrivatePath(privatePath)
+  const startObstacle = await manager.findStartObstacle(host, hostInspection)
+  if (startObstacle !== undefined) return startObstacle
   if (folderProblem !== undefined) return folderProblem
   const freeKib = disks[0]?.freeKib ?? 0
   if (freeKib < requiredKib) return `only ${freeKib} KiB free in ${dataDir}, of ${requiredKib} needed`
   const probeOptions = { purpose: 'checking it for a restore', runAs: 'root', timeoutMs: 15_000 } as const
   if ((await host.run('command -v systemd-run', probeOptions)).exit !== 0) return 'it has no systemd'
-  const startObstacle = await manager.findStartObstacle(host, hostInspection)
   if (process)
-    return (
-      startObstacle ??
-      (await manager.findStopObstacle(host, hostInspection)) ??
-      manager.findStopSideEffect(host, hostInspection)
-    )
-  if (startObstacle !== undefined) return startObstacle
+    return (await manager.findStopObstacle(host, hostInspection)) ?? manager.findStopSideEffect(host, hostInspection)
   const isPortClosed = await fetchZookeeperState(ctx, node).then(
     () => false,
     (error: unknown) => {
