@@ -19,7 +19,7 @@ import { ensureRealMesos } from './real-mesos/install.ts'
 import { labUnavailable } from './requirements.ts'
 import { sayOnStderr } from './say.ts'
 import { down } from './start-supervisor.ts'
-import { type MesosKind, mesosKinds } from './topology.ts'
+import { type MesosKind, mesosKinds, type System, systems } from './topology.ts'
 import { ensureClusterFile, workstationOf } from './workstation.ts'
 import { ensureZookeeper } from './zookeeper-of-dcos.ts'
 import { releases } from './zookeeper-releases.ts'
@@ -29,6 +29,7 @@ const usage = `A small DC/OS cluster of real hosts on this machine (Linux, Debia
   npm run lab -- up [--masters 3] [--agents 3] [--version 2.1.1] [--no-s3] [--mesos real]
                     [--databases]          real etcd and CockroachDB, simulated IAM
                     [--docker]             real Docker, Compose and Podman; also with --hosts
+                    [--system debian-13]   or rust-tools, which adds sudo-rs and uutils; else debian-12
                     [--profile el7,a1=coreos+noexec-tmp]   simulated hosts: for all nodes, and for one
   npm run lab -- up --hosts 6 [--no-s3]    plain hosts zk1, zk2, … with nothing of DC/OS
   npm run lab -- ensemble HOST… [FLAGS]    installs and starts ZooKeeper on them
@@ -41,7 +42,7 @@ const usage = `A small DC/OS cluster of real hosts on this machine (Linux, Debia
   npm run lab -- status [--json]
   npm run lab -- logs NODE [--unit UNIT]
   npm run lab -- down
-  npm run lab -- image [--mesos real] [--databases]   only build and install what the nodes need
+  npm run lab -- image [--mesos real] [--databases] [--docker] [--system NAME]   only build and install what the nodes need
 
 Everywhere: --dir DIRECTORY, where the lab lives (${defaultDirectory}).
 
@@ -78,6 +79,7 @@ async function run(): Promise<number> {
       mesos: { type: 'string', default: 'simulated' },
       databases: { type: 'boolean', default: false },
       docker: { type: 'boolean', default: false },
+      system: { type: 'string', default: 'debian-12' },
       broken: { type: 'boolean', default: false },
       profile: { type: 'string' },
       json: { type: 'boolean', default: false },
@@ -101,6 +103,7 @@ async function run(): Promise<number> {
         mesos: wantMesos(values.mesos),
         databases: values.databases,
         docker: values.docker,
+        system: wantSystem(values.system),
         s3: !values['no-s3'],
         dir: values.dir,
       })
@@ -141,7 +144,9 @@ async function run(): Promise<number> {
     case 'image': {
       const why = labUnavailable({ s3: false })
       if (why !== undefined) throw new Error(`No image can be built here: ${why}.`)
-      process.stdout.write(`${ensureImage(sayOnStderr, values)}\n`)
+      process.stdout.write(
+        `${ensureImage(sayOnStderr, { docker: values.docker, system: wantSystem(values.system) })}\n`,
+      )
       ensureZookeeper(sayOnStderr)
       if (wantMesos(values.mesos) === 'real') ensureRealMesos(sayOnStderr)
       if (values.databases) {
@@ -227,6 +232,12 @@ function wantMesos(word: string): MesosKind {
   const kind = mesosKinds.find(each => each === word)
   if (kind === undefined) throw new Usage(`--mesos is ${mesosKinds.join(' or ')}, not '${word}'.`)
   return kind
+}
+
+function wantSystem(word: string): System {
+  const system = systems.find(each => each === word)
+  if (system === undefined) throw new Usage(`--system is one of ${systems.join(', ')}, not '${word}'.`)
+  return system
 }
 
 function wantWord(words: readonly string[], what: string): string {

@@ -7,7 +7,6 @@ import { aptSources, sourceOf } from './apt-sources.ts'
 import type { Say } from './say.ts'
 
 export const cache = '/var/cache/dcosctl-lab'
-const suite = 'bookworm'
 /** Milliseconds. */
 const lookEvery = 500
 
@@ -17,6 +16,7 @@ const mergedUsr = '/usr/share/mmdebstrap/hooks/merged-usr'
 interface DebianTree {
   /** In words: "the image of the nodes". */
   readonly what: string
+  readonly suite: string
   readonly packages: readonly string[]
   /** A bash script that root runs in the new tree. */
   readonly customise: string
@@ -34,7 +34,7 @@ export function ensureDebian(tree: DebianTree, log: Say): string {
   return join(image, 'root')
 }
 
-function keyOf({ packages, customise }: DebianTree): string {
+function keyOf({ suite, packages, customise }: DebianTree): string {
   const parts = [suite, process.arch, ...packages, customise]
   return createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 12)
 }
@@ -50,7 +50,7 @@ function waitForOtherBuild(image: string, { what }: DebianTree, log: Say): void 
   }
 }
 
-function build(image: string, { what, packages, customise }: DebianTree, say: Say): void {
+function build(image: string, { what, suite, packages, customise }: DebianTree, say: Say): void {
   const { uri, keyring } = sourceOf(suite, aptSources())
   const building = `${image}.building-${process.pid}`
   const root = join(building, 'root')

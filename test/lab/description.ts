@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import type { LabPaths } from './paths.ts'
-import { hostProfiles, mesosKinds, roles } from './topology.ts'
+import { hostProfiles, mesosKinds, roles, systems } from './topology.ts'
 
 export const profilesSchema = z.record(z.string(), z.array(z.enum(hostProfiles)).readonly())
 
@@ -19,6 +19,7 @@ const descriptionSchema = z.object({
   mesos: z.enum(mesosKinds).optional(),
   databases: z.boolean().optional(),
   docker: z.boolean().optional(),
+  system: z.enum(systems).optional(),
   profiles: profilesSchema.optional(),
   operatorAddress: z.string(),
   nodes: z.array(z.object({ name: z.string(), role: z.enum(roles), address: z.string() })),

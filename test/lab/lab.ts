@@ -44,6 +44,7 @@ export async function labUp(options: LabOptions = {}): Promise<Lab> {
     light = false,
     databases = false,
     docker = false,
+    system = 'debian-12',
     loadBalancer = false,
     mesos = process.env.LAB_MESOS === 'real' && !light && masters > 0 ? 'real' : 'simulated',
     profiles = parseProfiles(light ? '' : (process.env.LAB_PROFILE ?? '')),
@@ -60,6 +61,7 @@ export async function labUp(options: LabOptions = {}): Promise<Lab> {
     mesos,
     databases,
     docker,
+    system,
     loadBalancer,
     profiles,
   }
@@ -99,6 +101,7 @@ export class Lab {
     light = false,
     databases = false,
     docker = false,
+    system = 'debian-12',
     profiles = {},
   }: LabSpec): boolean {
     const { nodes, ...own } = this.description
@@ -111,6 +114,7 @@ export class Lab {
       (own.mesos ?? 'simulated') === mesos &&
       (own.databases ?? false) === databases &&
       (own.docker ?? false) === docker &&
+      (own.system ?? 'debian-12') === system &&
       isDeepStrictEqual(own.profiles ?? {}, profiles) &&
       own.light === light &&
       (own.s3 !== null) === s3

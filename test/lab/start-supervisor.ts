@@ -46,6 +46,8 @@ export async function up(directory: string, spec: LabSpec, log: Say): Promise<vo
   nodesOf(spec)
   if (spec.light && spec.databases) throw new Error('The light lab has no databases.')
   if (spec.light && spec.docker) throw new Error('The light lab has no Docker.')
+  if (spec.light && spec.system && spec.system !== 'debian-12')
+    throw new Error("The light lab has this machine's programs.")
   const image = spec.light ? undefined : prepareForContainers(spec, log)
   if (spec.masters > 0) ensureZookeeper(log)
   mkdirSync(paths.logs, { recursive: true })

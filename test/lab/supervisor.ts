@@ -23,7 +23,7 @@ import { startS3 } from './s3.ts'
 import type { Say } from './say.ts'
 import { nodeFiles, type NodeSpec as ServicesSpec } from './services/install.ts'
 import { cockroachOfNode, etcdOfNode } from './services/units.ts'
-import { bootstrapUrl, clusterName, mesosKinds, nodesOf, operatorAddress } from './topology.ts'
+import { bootstrapUrl, clusterName, mesosKinds, nodesOf, operatorAddress, systems } from './topology.ts'
 import { type LabStatus, listen, type Request } from './wire.ts'
 
 const orderSchema = z.object({
@@ -35,6 +35,7 @@ const orderSchema = z.object({
   mesos: z.enum(mesosKinds),
   databases: z.boolean().default(false),
   docker: z.boolean().default(false),
+  system: z.enum(systems).default('debian-12'),
   loadBalancer: z.boolean().default(false),
   profiles: profilesSchema.default({}),
   image: z.string(),
@@ -156,6 +157,7 @@ class Supervisor {
       mesos: this.#order.mesos,
       databases: this.#order.databases,
       docker: this.#order.docker,
+      system: this.#order.system,
       profiles: this.#order.profiles,
       operatorAddress,
       nodes: this.#nodes.map(({ spec }) => spec),

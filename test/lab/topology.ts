@@ -3,6 +3,10 @@
 export const mesosKinds = ['simulated', 'real'] as const
 export type MesosKind = (typeof mesosKinds)[number]
 
+/** `rust-tools` is Debian 13 with sudo-rs and uutils. */
+export const systems = ['debian-12', 'debian-13', 'rust-tools'] as const
+export type System = (typeof systems)[number]
+
 export const hostProfiles = ['el7', 'coreos', 'noexec-tmp'] as const
 export type HostProfile = (typeof hostProfiles)[number]
 /** By the name of a node. `all` is for those that are not named. */
@@ -24,6 +28,8 @@ export interface LabSpec {
   readonly databases?: boolean
   /** Whether the nodes have Docker and Podman. Not in the light lab. */
   readonly docker?: boolean
+  /** What all nodes run; Debian 12 unless said. Not in the light lab. */
+  readonly system?: System
   /** Whether agents find the masters through a (simulated) load balancer, and not through a static list. */
   readonly loadBalancer?: boolean
   /** The light lab has none. */

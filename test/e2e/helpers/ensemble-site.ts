@@ -19,6 +19,7 @@ import {
   top,
   withoutEphemerals,
 } from '../../lab/load/record.ts'
+import type { System } from '../../lab/topology.ts'
 import { type Operator, operatorOf } from './operator.ts'
 
 export interface Site {
@@ -33,7 +34,7 @@ export interface Site {
 
 export async function openSite(
   hosts: number,
-  { withinSeconds = 90, steadySeconds = 0, profile = '', docker = false } = {},
+  { withinSeconds = 90, steadySeconds = 0, profile = '', docker = false, system = 'debian-12' as System } = {},
 ): Promise<Site> {
   const root = mkdtempSync(join(tmpdir(), 'dcosctl-ensemble-'))
   const [store, auth] = [join(root, 'store'), join(root, 'auth')]
@@ -44,6 +45,7 @@ export async function openSite(
     hosts,
     s3: false,
     docker,
+    system,
     ...(profile && { profiles: parseProfiles(profile) }),
     log: () => undefined,
   })

@@ -59,7 +59,7 @@ const ofTheNetwork = [
 
 function run(command: readonly string[], shared: string | undefined): number {
   const base = ensureDebian(
-    { what: 'the image of a container', packages: ['ca-certificates', 'git'], customise: '' },
+    { what: 'the image of a container', suite: 'bookworm', packages: ['ca-certificates', 'git'], customise: '' },
     sayOnStderr,
   )
   const work = mkdtempSync(join(scratch, 'dcosctl-container-'))
