@@ -100,7 +100,7 @@ const runbooks = {
 
   restore: { failure: 'pauses' },
   'restore-zookeeper': { failure: 'pauses', lockInOlderPlans: 'changing-without-zookeeper', keepsZookeeperData: true },
-  'restore-ensemble': { failure: 'pauses', keepsZookeeperData: true },
+  'restore-ensemble': { failure: 'pauses', endsOutage: true, keepsZookeeperData: true },
   'restore-replicated-log': { failure: 'pauses' },
   'restore-etcd': { failure: 'pauses' },
   'restore-iam': { failure: 'pauses' },

@@ -51,7 +51,7 @@ const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (zooke
     logShowsCorruption(zookeeperUnit.log) && {
       says: `${zookeeperUnit.label} can't read its files: "${zookeeperUnit.log}".`,
       next: areOtherMembersServing
-        ? [suggest`rebuild it from the other masters:  dcosctl restore --only zookeeper --node ${zookeeperUnit.node}`]
+        ? [suggest`rebuild it from the other servers:  dcosctl restore --only zookeeper --node ${zookeeperUnit.node}`]
         : [
             suggest`if no majority can be started, see what a restore would do:  dcosctl restore latest --only zookeeper --plan`,
           ],

@@ -1,8 +1,9 @@
 // Notices that the only server has come back without its data, and stops it.
 
-import { DcosctlError } from '../../base/errors.ts'
+import { ignoreMissing } from '../../base/errors.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
-import { afterAbandoningRun, suggest } from '../../base/text/suggestion.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { PortClosedError } from '../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
@@ -14,31 +15,31 @@ import { getServer } from './steps.ts'
 
 const stopScript = readScript(import.meta, 'scripts/stop.sh')
 
-const restoreSuggestion = afterAbandoningRun(suggest`restore the data:  dcosctl restore latest --only zookeeper`)
-
 export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
-  const currentZxid = (await fetchZookeeperState(ctx, node)).zxid
-  const [saw, wanted] = [`zxid ${formatHex(currentZxid)}`, `at least ${zxid}, as before`]
-  if (currentZxid >= BigInt(zxid)) return { well: true, saw, wanted }
-  return { well: false, saw: `it has started without its data, at ${saw}`, wanted, remedy: restoreSuggestion }
+  const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
+  const [seen, wanted] = [state && `zxid ${formatHex(state.zxid)}`, `at least ${zxid}, as before`]
+  if (seen && state.zxid >= BigInt(zxid)) return { well: true, saw: seen, wanted }
+  const { container, dataDir } = getEnsembleMember(ctx, node)
+  const putBack = container ? 'create its container with the earlier volumes' : `put its data back into ${dataDir}`
+  return {
+    well: false,
+    saw: seen ? `it has started without its data, at ${seen}` : 'it is stopped, as after a start without its data',
+    wanted,
+    remedy: suggest`${putBack}, start it, and resume; or abandon this run, and then:  dcosctl restore latest --only zookeeper`,
+  }
 }
 
+/** The gate after it pauses the run. */
 export const stopEmptyServerHandler: ActionHandler<'stop-empty-server'> = {
   probe: async () => 'absent',
-  async perform({ node, zxid }, ctx) {
-    const currentZxid = (await fetchZookeeperState(ctx, node)).zxid
-    if (currentZxid >= BigInt(zxid)) return 'it has its data, and keeps running'
+  async perform({ node, zxid }, ctx, { log }) {
+    const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
+    if (!state) return 'it does not run'
+    if (state.zxid >= BigInt(zxid)) return 'it has its data, and keeps running'
+    log(`${node} has started without its data, at zxid ${formatHex(state.zxid)}, so dcosctl stops it`, 'warning')
     const script = withVariables(stopScript, getServerVariables(getServer(ctx, node)))
-    await runScriptOrThrow(await ctx.hosts.host(node), 'stopping the empty server', script, {
-      runAs: 'root',
-      timeoutMs: 300_000,
-    })
-    const { container, dataDir } = getEnsembleMember(ctx, node)
-    const putBack = container ? 'create its container with the earlier volumes' : `put its data back into ${dataDir}`
-    throw new DcosctlError('FAILED', {
-      what: `${node} has started without its data, at zxid ${formatHex(currentZxid)} after ${zxid}, so dcosctl has stopped it`,
-      state: '',
-      next: [restoreSuggestion, `or ${putBack}, start it, and resume`],
-    })
+    const options = { runAs: 'root', timeoutMs: 300_000 } as const
+    await runScriptOrThrow(await ctx.hosts.host(node), 'stopping the empty server', script, options)
+    return 'it was empty, and is stopped'
   },
 }

@@ -35,7 +35,7 @@ async function openLab(options: LabOptions): Promise<Lab> {
 
 describe('containers', () => {
   test('ZooKeeper in Docker', unless(notInstalled(['tmux']) ?? labUnavailable({ s3: false })), async () => {
-    const lab = await openLab({ hosts: 3, s3: false })
+    const lab = await openLab({ hosts: 3, s3: false, system: 'debian-13' })
     const desk = deskOf(lab)
     onTestFinished(() => desk.close())
     const layout = { version: '3.8.6', start: 'compose', settings: ['autopurge.purgeInterval=1'] } as const

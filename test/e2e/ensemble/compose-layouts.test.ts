@@ -22,13 +22,13 @@ describe('on one Docker host', unless(labUnavailable({ s3: false })), () => {
   let site: Site
 
   beforeAll(async () => {
-    site = await openSite(1, { docker: true })
+    site = await openSite(1, { docker: true, system: 'debian-13' })
     await on(loadImage('docker', ensureZookeeperImage('official', '3.8.6')))
   })
   afterAll(() => site?.close())
 
   const on = (script: string) => onNode(site.lab, 'zk1', script)
-  const compose = (words: string, project = 'app') => `cd /srv/${project} && docker-compose ${words}`
+  const compose = (words: string, project = 'app') => `cd /srv/${project} && docker compose ${words}`
   const within = (service: string, command: string, project = 'app') =>
     on(compose(`exec -T ${service} bash -c ${shellQuote(command)} 2>&1 || :`, project))
   const zk = (service: string, words: string, project = 'app') =>
@@ -67,7 +67,9 @@ describe('on one Docker host', unless(labUnavailable({ s3: false })), () => {
     const store = ['--name', 'lab', '--store', `${site.store}/${name}`, '--no-encryption']
     const printed = await expectExit(operator, 0, ['init', '--zookeeper', target, ...login, ...store])
     const limit = '{ within: 90s, every: 1s, steady: 0s }'
-    appendFileSync(operator.configPath, `checks: { limits: { disk-space: 0 } }\npatience: { master: ${limit} }\n`)
+    appendFileSync(operator.configPath, `patience: { master: ${limit} }\n`)
+    // The disk is that of this machine.
+    if (printed.includes('1 member')) appendFileSync(operator.configPath, 'checks: { limits: { disk-space: 0 } }\n')
     return { operator, printed }
   }
   const address = () => site.lab.node('zk1').address
@@ -119,7 +121,7 @@ describe('on one Docker host', unless(labUnavailable({ s3: false })), () => {
     const service = { image, ports: ['2181:2181'], container_name: 'zk' }
     await start({ zk: service })
     const { operator } = await init('moved', address())
-    const recreate = restart('zk1', '--install-command', compose('down && docker-compose up -d'), ...outage)
+    const recreate = restart('zk1', '--install-command', compose('down && docker compose up -d'), ...outage)
 
     const refusal = await expectExit(operator, 10, recreate)
     await on(/-- '(mkdir .*?)'/.exec(refusal)?.[1] ?? 'false')
@@ -134,7 +136,7 @@ describe('on one Docker host', unless(labUnavailable({ s3: false })), () => {
   test('a server that an accepted command has emptied is stopped, and the printed restore brings it back', async () => {
     await start({ zk: { image, ports: ['2181:2181'], container_name: 'zk', restart: 'always' } })
     const { operator } = await init('emptied', address())
-    const command = ['--install-command', compose('down -v && docker-compose up -d'), '--accept', 'anonymous-volumes']
+    const command = ['--install-command', compose('down -v && docker compose up -d'), '--accept', 'anonymous-volumes']
 
     const paused = await expectExit(operator, 20, restart('zk1', ...command, ...outage))
     expect(paused).toMatch(/without its data.*dcosctl restore latest --only zookeeper/)

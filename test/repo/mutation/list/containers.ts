@@ -78,7 +78,7 @@ export const containerMutations: readonly Mutation[] = [
     'empty-server',
     'A lone server that comes back empty is stopped.',
     'src/operations/members/empty-server.ts',
-    "currentZxid >= BigInt(zxid)) return 'it",
+    "state.zxid >= BigInt(zxid)) return 'it",
     "true) return 'it",
     'test/unit/operations/members/plans.test.ts',
   ),

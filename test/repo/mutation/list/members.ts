@@ -80,8 +80,8 @@ export const memberMutations: readonly Mutation[] = [
     name: 'rollout/kept-data',
     rule: 'A standalone server that comes back empty is not done.',
     file: 'src/operations/members/empty-server.ts',
-    find: 'currentZxid >= BigInt(zxid)) return {',
-    replace: 'true) return {',
+    find: 'seen && state.zxid >= BigInt(zxid)',
+    replace: 'seen',
     tests: [`${folder}/plans.test.ts`],
   },
   {

@@ -321,21 +321,24 @@ test.each(['standalone', 'leader'])('a single server in mode %s that comes back 
 })
 
 test('a single server that comes back empty is stopped, and the pause prints the restore', async () => {
-  const { ctx, member } = ensemble('3.8.6', 1)
+  const { ctx, ask, member } = ensemble('3.8.6', 1)
   Object.assign(member(1), { mode: 'standalone', zxid: '0xd7' })
   const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
   const action = { do: 'stop-empty-server', node: 'zk1', zxid: '0xd7' } as const
   const scripts: string[] = []
   member(1).answer = script => void scripts.push(script)
-  const perform = () => stopEmptyServerHandler.perform(action, ctx, {} as never)
+  const perform = () => stopEmptyServerHandler.perform(action, ctx, { log: () => {} } as never)
 
   expect(listRollingParts(plan)[0]?.lanes[0]?.parts.at(-3)).toMatchObject({ action })
   await perform()
   expect(scripts).toEqual([])
   member(1).zxid = '0x6'
-  const error = await perform().catch(cause => cause)
+  await perform()
   expect(scripts.map(script => script.trim().split('\n').at(-1))).toEqual([expect.stringMatching(/^stopService /)])
-  expect(String(error.next[0])).toContain('dcosctl restore latest --only zookeeper')
+  member(1).process = undefined
+  expect(String((await ask({ ask: 'server-kept-data', node: 'zk1', zxid: '0xd7' })).remedy)).toContain(
+    'dcosctl restore latest --only zookeeper',
+  )
 })
 
 test('a restart takes a backup first only if its command may lose an anonymous volume', async () => {
