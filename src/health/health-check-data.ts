@@ -27,6 +27,7 @@ import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
 import { maxSampledAgents, sampleAgents } from '../cluster/discovery/sample-agents.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { describeMovedData } from '../cluster/ensemble/container/location.ts'
+import { listMembersInContainers } from '../cluster/ensemble/container/refusals.ts'
 import { getServerManager } from '../cluster/ensemble/server.ts'
 import { measureMemberDiskAndClock } from '../cluster/ensemble/upkeep.ts'
 import { type ClusterCheck, clusterGateChecks } from '../cluster/gates/index.ts'
@@ -96,7 +97,7 @@ export function createHealthCheckDataSource(
       const member = getEnsembleMember(ctx, name)
       const [setup, upkeep] = await Promise.all([inspectMemberHost(ctx, name), measureMemberDiskAndClock(host, member)])
       const stopObstacle = await getServerManager(member).findStopObstacle(host, setup)
-      const [listed] = (ctx.file.members ?? []).filter(candidate => candidate.name === name)
+      const listed = listMembersInContainers(ctx.file).find(candidate => candidate.name === name)
       return { member, movedData: listed && describeMovedData(listed, setup), stopObstacle, ...setup, ...upkeep }
     }),
     /** `mntr` of each master's ZooKeeper. */

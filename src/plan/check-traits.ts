@@ -9,6 +9,8 @@ interface CheckTraits {
   readonly guards: 'quorum' | 'data' | 'tasks' | 'node' | 'rollout' | 'nothing'
   /** It only sees that a service fails. A diagnosis knows better what to do. */
   readonly onlySeesFailure?: true
+  /** It knows why a service is down. A diagnosis would advise starting it. */
+  readonly explainsOutage?: true
   /** It is also asked before a node's first hook, so that no node leaves a load balancer while the others are unwell. */
   readonly asksOtherNodes?: true
   /** Steps that need the same condition. Before one of them, an override would only move the pause. */
@@ -88,7 +90,7 @@ const checks: Record<Check['ask'], CheckTraits> = {
   'script-reachable': { guards: 'nothing' },
   'server-can-stop': { guards: 'quorum', asksOtherNodes: true },
   'server-has-joined': { guards: 'quorum' },
-  'server-kept-data': { guards: 'data' },
+  'server-kept-data': { guards: 'data', explainsOutage: true },
   'servers-can-elect': { guards: 'quorum' },
   'servers-have-lists': { guards: 'quorum' },
   'servers-in-sync': { guards: 'quorum' },

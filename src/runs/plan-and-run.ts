@@ -8,7 +8,9 @@ import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { refuseIfSettingsChanged } from '../cluster/discovery/changed-settings.ts'
 import { withCluster } from '../cluster/open.ts'
 import { haltsWholeRun } from '../engine/keep-going.ts'
+import { findGate } from '../engine/plan-parts.ts'
 import { type RehearsalResult, reportRehearsal } from '../operations/upgrade/rehearsal/report.ts'
+import { getCheckTraits } from '../plan/check-traits.ts'
 import { type DcosPlan, type PlanJson, toPlanJson } from '../plan/dcos-plan.ts'
 import type { PlanFlags } from '../plan/expected-plan.ts'
 import { formatPlan } from '../plan/text.ts'
@@ -90,9 +92,11 @@ export async function reportRun(
   result: RunResultWithDetails,
 ): Promise<RunOutcomeJson> {
   const { outcome } = result
-  const isPausedByFailure =
-    outcome.run === 'paused' && ['gate', 'step', 'budget', 'claim-lost', 'in-doubt'].includes(outcome.stop.why)
-  const diagnosis = isPausedByFailure ? await command.diagnosePause?.(ctx) : undefined
+  const needsDiagnosis =
+    outcome.run === 'paused' &&
+    ['gate', 'step', 'budget', 'claim-lost', 'in-doubt'].includes(outcome.stop.why) &&
+    !getCheckTraits(findGate(result.state.plan, outcome.stop.part)?.check).explainsOutage
+  const diagnosis = needsDiagnosis ? await command.diagnosePause?.(ctx) : undefined
   const runReport = buildRunReport({ ...result, diagnosis })
   const jsonOutput = command.report(runReport)
   await notifyOfRun(ctx.file, { run: result.run, plan: result.state.plan, status: outcome.run, error: runReport.error })

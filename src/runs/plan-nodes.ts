@@ -4,6 +4,7 @@ import { emptyMachineAcceptFlagValue } from '../../runbooks/reinstall.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../cluster/context/ensemble-kind.ts'
 import { getLocation, pinMember } from '../cluster/ensemble/container/location.ts'
+import { listMembersInContainers } from '../cluster/ensemble/container/refusals.ts'
 import { addChangingMembers } from '../operations/members/cluster-file.ts'
 import { allowAcceptedMachines } from '../operations/recover/acceptances.ts'
 import { listAgentsInRecovery } from '../operations/recover/outcome.ts'
@@ -35,7 +36,7 @@ export function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void
 /** Returns the plan with the locations of the containers whose data it swaps. */
 export function withContainerLocations(ctx: ClusterContext, plan: DcosPlan): DcosPlan {
   const { keepsZookeeperData, swapEffect } = getRunbookTraits(plan)
-  const locations = (ctx.file.members ?? []).flatMap(({ name }) => {
+  const locations = listMembersInContainers(ctx.file).flatMap(({ name }) => {
     const location = getLocation(getEnsembleMember(ctx, name))
     return location && (keepsZookeeperData || swapEffect) ? [[name, location] as const] : []
   })
@@ -44,7 +45,7 @@ export function withContainerLocations(ctx: ClusterContext, plan: DcosPlan): Dco
 
 /** From now on, a container with other volumes stops the run: they lack what the run has put into the earlier ones. */
 export function pinContainers(ctx: ClusterContext, { locations = {} }: DcosPlan): void {
-  for (const member of ctx.file.members ?? []) {
+  for (const member of listMembersInContainers(ctx.file)) {
     const location = locations[member.name]
     if (location) ctx.pinnedMembers?.set(member.name, pinMember(member, location))
   }

@@ -17,13 +17,13 @@ const stopScript = readScript(import.meta, 'scripts/stop.sh')
 
 export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
   const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
-  const [seen, wanted] = [state && `zxid ${formatHex(state.zxid)}`, `at least ${zxid}, as before`]
-  if (seen && state.zxid >= BigInt(zxid)) return { well: true, saw: seen, wanted }
+  const [seen, wanted] = [`zxid ${formatHex(state?.zxid ?? 0n)}`, `at least ${zxid}, as before`]
+  if (state && state.zxid >= BigInt(zxid)) return { well: true, saw: seen, wanted }
   const { container, dataDir } = getEnsembleMember(ctx, node)
   const putBack = container ? 'create its container with the earlier volumes' : `put its data back into ${dataDir}`
   return {
     well: false,
-    saw: seen ? `it has started without its data, at ${seen}` : 'it is stopped, as after a start without its data',
+    saw: state ? `it has started without its data, at ${seen}` : 'it is stopped, as after a start without its data',
     wanted,
     remedy: suggest`${putBack}, start it, and resume; or abandon this run, and then:  dcosctl restore latest --only zookeeper`,
   }

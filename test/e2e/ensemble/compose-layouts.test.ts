@@ -39,7 +39,9 @@ describe('on one Docker host', unless(labUnavailable({ s3: false })), () => {
     )
   const untilServing = (service: string, project = 'app') =>
     until(`${service} serves`, 180, async () =>
-      /^Mode/m.test(await within(service, 'exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && cat <&3', project)),
+      /^Mode/m.test(
+        await within(service, 'exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && timeout 5 cat <&3', project),
+      ),
     )
   const expectData = async (service: string, project = 'app') =>
     expect(await zk(service, 'get /app', project)).toMatch(new RegExp(`^of-${project}$`, 'm'))
@@ -140,6 +142,7 @@ describe('on one Docker host', unless(labUnavailable({ s3: false })), () => {
 
     const paused = await expectExit(operator, 20, restart('zk1', ...command, ...outage))
     expect(paused).toMatch(/without its data.*dcosctl restore latest --only zookeeper/)
+    expect(paused).not.toContain('node restart')
     expect(await on("docker inspect -f '{{.State.Status}}' zk")).toContain('exited')
     await expectExit(operator, 0, abandon)
     await succeeds(operator, ...restoreAll('latest'))

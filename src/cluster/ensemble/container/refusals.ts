@@ -8,8 +8,8 @@ import type { ClusterFile, EnsembleMember } from '../../config/schema.ts'
 import type { ZookeeperSetup } from '../installation.ts'
 import { listLooseFolders } from './inspect.ts'
 
-const listMembersInContainers = ({ members = [] }: ClusterFile): readonly string[] =>
-  members.flatMap(({ name, container }) => (container ? name : []))
+export const listMembersInContainers = ({ members = [] }: ClusterFile): readonly EnsembleMember[] =>
+  members.filter(({ container }) => container)
 
 export const hasContainers = (file: ClusterFile): boolean => listMembersInContainers(file).length > 0
 
@@ -21,7 +21,7 @@ const adviceByChange = {
 
 /** @throws DcosctlError REFUSED */
 export function refuseForContainers(file: ClusterFile, change: keyof typeof adviceByChange): void {
-  const names = listMembersInContainers(file)
+  const names = listMembersInContainers(file).map(({ name }) => name)
   if (names.length > 0)
     throw refusedError(
       `ZooKeeper on ${formatFullList(names)} runs in a container, whose ${change} dcosctl does not change.`,

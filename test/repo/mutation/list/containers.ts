@@ -86,8 +86,8 @@ export const containerMutations: readonly Mutation[] = [
     'gone',
     'A container that is gone is not healthy.',
     'src/health/checks/ensemble.ts',
-    '? undefined : whySettingsAreUnknown\n',
-    '? undefined : undefined\n',
+    'serves(member.name)) ? undefined : whySettingsAreUnknown',
+    'serves(member.name)) ? undefined : undefined',
     'test/unit/cluster/ensemble/checks.test.ts',
   ),
   guard(

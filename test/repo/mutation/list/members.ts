@@ -80,8 +80,8 @@ export const memberMutations: readonly Mutation[] = [
     name: 'rollout/kept-data',
     rule: 'A standalone server that comes back empty is not done.',
     file: 'src/operations/members/empty-server.ts',
-    find: 'seen && state.zxid >= BigInt(zxid)',
-    replace: 'seen',
+    find: 'state && state.zxid >= BigInt(zxid)',
+    replace: 'state',
     tests: [`${folder}/plans.test.ts`],
   },
   {

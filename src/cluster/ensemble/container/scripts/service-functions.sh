@@ -95,7 +95,9 @@ isServiceListening() {
 }
 
 # A pod keeps its ports open while one of its containers is stopped.
-isPortTaken() { $isPublished && isListening "$1" && ! askRuntime '{{.HostConfig.NetworkMode}}' | grep -q '^container:'; }
+isPortTaken() {
+  $isPublished && isListening "$1" && ! askRuntime '{{.HostConfig.NetworkMode}}' | grep -q '^container:'
+}
 
 printServiceLog() {
   journalctl -u "${ownUnit:-$releaseUnit}" --since "@$1" -o cat
