@@ -152,6 +152,15 @@ function judgeFolder(folder: NeededFolder, boot: Boot, moveData: Suggestion): re
   ]
 }
 
+/** Such a mount would hide the files of today. */
+const judgeNewMounts = (lines: KeyValues, boot: Boot): readonly Finding[] =>
+  lines.getValues('covers-data').flatMap(line => {
+    const [unit = '', point] = line.split(' ')
+    const source = boot.sources.get(unit)
+    if (source?.state !== 'present' || !boot.starts(unit)) return []
+    return { text: `a boot would mount ${source.path} on ${point}, where nothing is mounted now`, remedy: correctFstab }
+  })
+
 const listNeededUnits = (lines: KeyValues): readonly string[] => [
   ...listNeededServices(lines).flat(),
   ...listNeededFolders(lines).map(({ mountUnit }) => mountUnit),
@@ -218,6 +227,7 @@ export function judgeNextBoot(lines: KeyValues, moveData: Suggestion, connection
   const findings = [
     ...judgeServices(lines, boot),
     ...listNeededFolders(lines).flatMap(folder => judgeFolder(folder, boot, moveData)),
+    ...judgeNewMounts(lines, boot),
     ...judgeSources(lines, boot),
     ...judgeCycles(lines, boot),
     ...judgeFirewall(lines, connections),

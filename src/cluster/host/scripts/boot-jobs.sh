@@ -1,6 +1,6 @@
 # Lets systemd work out the next boot from the files on the disk, and prints its jobs, the units' dependencies and
-# ordering cycles, and the sources of the mounts. With the argument "private", it runs as root in a mount namespace of
-# its own, and /run has only what a boot puts there. $bootEnd may be empty.
+# ordering cycles, the sources of the mounts, and which of them are not mounted now. With the argument "private", it
+# runs as root in a mount namespace of its own, and /run has only what a boot puts there. $bootEnd may be empty.
 : "${bootEnd?}"
 set +e # A generator that fails leaves the rest worth reporting.
 for lib in /usr/lib/systemd /lib/systemd; do [ ! -x $lib/systemd ] || break; done
@@ -52,10 +52,11 @@ HOME=/ SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_COLOR=0 SYSTEMD_UNIT_PATH=$path SY
   }' | while read -r first unit where what; do
   [ "$first" = mount ] || { printf '%s\n' "$first $unit $where"; continue; }
   state=present holder=-.mount
+  now=$(timeout 5 findmnt -rn -o FSTYPE,SOURCE "$where" | tail -n 1)
+  [ -n "$now" ] || [ "$what" = optional ] || printf '%s\n' "unmounted=$unit $where"
   case $what in
     //* | [!/]*) ;;
     *)
-      now=$(timeout 5 findmnt -rn -o FSTYPE,SOURCE "$where" | tail -n 1)
       if ! timeout 5 ls -dL "$what" >/dev/null; then state=missing
       elif [ -d "$what" ]; then
         # shellcheck disable=SC3013 # dash and bash have -ef.

@@ -4,8 +4,9 @@
 exec 2>/dev/null
 sayNeeds
 timeout 20 findmnt -rn -o TARGET,FSTYPE,OPTIONS,SOURCE,UUID |
-  awk '$1 == "/" || ($1 !~ /^\/(proc|sys|dev|run|snap)(\/|$)|\/(containers|runs|provisioner|devicemapper|kubelet)\// && $2 !~ /^(overlay|autofs|nsfs|proc|rpc_pipefs|fuse[.]lxcfs)$/) {
-    if (++count <= 500) print "mount=" $1, $2, substr($3, 1, 2), $4, $5 }'
+  needed="/$neededPoints" awk '(index(" " ENVIRON["needed"] " ", " " $1 " ") && $2 != "autofs") ||
+    ($1 !~ /^\/(proc|sys|dev|run|snap)(\/|$)|\/(containers|runs|provisioner|devicemapper|kubelet)\// && $2 !~ /^(overlay|autofs|nsfs|proc|rpc_pipefs|fuse[.]lxcfs)$/ && ++count <= 500) {
+    print "mount=" $1, $2, substr($3, 1, 2), $4, $5 }'
 printf '%s\n' "$activeList" | awk '{ print "active=" $1, $4 }'
 read -r firstRandom lastRandom <<END
 $(cat /proc/sys/net/ipv4/ip_local_port_range)

@@ -10,17 +10,38 @@ findMount() {
   place=$(printf %s "${mount##* }" | tr -d '[]')${real#"${point%/}"}
 }
 
-# sayFolder KIND FOLDER: prints KIND=TYPE POINT UNIT PATH, and adds the mount's unit to $neededUnits.
+# sayFolder KIND FOLDER: prints KIND=TYPE POINT UNIT PATH, and adds the mount to $neededUnits and $neededPoints.
 sayFolder() {
   real=$(readlink -e "$2") || return 0
   findMount "$real"
-  # Docker and Mesos bind their folder onto itself at each start. Then the mount below it counts.
-  ownPlace=$place
-  findMount "${point%/*}/"
-  [ "$place" = "$ownPlace" ] || findMount "$real"
+  # Docker and Mesos bind folders onto themselves at each start, also one within another. Then the mount below counts.
+  while [ "${point:-/}" != / ]; do
+    ownType=$type ownPoint=$point ownPlace=$place
+    findMount "${point%/*}/"
+    [ "$place" = "$ownPlace" ] && [ "$point" != "$ownPoint" ] || { type=$ownType point=$ownPoint; break; }
+  done
   mountUnit=-.mount
   [ "${point:-/}" = / ] || mountUnit=$(systemd-escape -p "$(printf %b "$point" | sed 's/\\x20/ /g')").mount neededUnits="$neededUnits $mountUnit"
+  neededPoints="$neededPoints $point"
   say "$1" "${type:-unknown} ${point:-/} $mountUnit $real"
+}
+
+# sayData FOLDER: prints its data=, and adds a line to $dataFolders.
+sayData() {
+  dataFolders=$(printf '%s\n%s/' "$dataFolders" "$(readlink -m "$1")")
+  # A planned folder may not exist yet.
+  until [ -e "$1/" ]; do set -- "$(dirname "$1")"; done
+  sayFolder data "$1"
+}
+
+# Of the lines WORD POINT of its input, prints those at, above or below the $dataFolders, but for what Mesos, Docker
+# and Podman mount there for a task or a container.
+keepAroundData() {
+  dataFolders=$dataFolders awk 'BEGIN { count = split(ENVIRON["dataFolders"], folders, "\n") }
+    { point = $0 "/"; sub(/^[^ ]+ +/, "", point) }
+    { for (i = 2; i <= count; i++) if (index(folders[i], point) == 1 || (index(point, folders[i]) == 1 &&
+        substr(point, length(folders[i])) !~ ofTasks)) { print; next } }' \
+    ofTasks='/(runs|provisioner|csi|containers|kubelet|devicemapper|aufs|zfs|plugins|buildkit|tmp)/.|/(merged|rootfs|_data)/'
 }
 
 # sayActive UNIT...: any one of those that are active will do.
@@ -38,7 +59,7 @@ sayNeeds() {
   findListeners
   activeList=$(timeout 20 systemctl list-units --type=service,socket --state=active --plain --full --no-legend)
   active=" $(printf '%s\n' "$activeList" | awk '{ printf "%s ", $1 }')"
-  neededUnits='' ownPids=''
+  neededUnits='' neededPoints='' dataFolders='' ownPids=''
   for each in $services; do
     useService "$each"
     ownPids="$ownPids $pid"
@@ -58,12 +79,17 @@ sayNeeds() {
     if [ -z "$unit" ]; then say without-unit "$pid Kafka's broker"; else sayActive "$unit"; fi
   done
 
-  for folder in ${dataDir:+"$dataDir" "$logDir"}; do
-    # A planned folder may not exist yet.
-    until [ -e "$folder/" ]; do folder=$(dirname "$folder"); done
-    sayFolder data "$folder"
+  for folder in ${dataDir:+"$dataDir" "$logDir"}; do sayData "$folder"; done
+  for folder in ${workDir:+"$workDir" /opt/mesosphere /var/lib/dcos /var/lib/docker /dcos/volume*}; do
+    [ ! -e "$folder" ] || sayData "$folder"
   done
-  for folder in ${workDir:+"$workDir" /opt/mesosphere /var/lib/dcos /var/lib/docker /dcos/volume*}; do sayFolder data "$folder"; done
+  # The data proper may be in memory, or behind a link that leads to another disk.
+  for folder in ${dataDir:+"$dataDir/version-2" "$logDir/version-2"} ${workDir:+"$workDir/volumes" "$workDir/meta"}; do
+    if [ -L "$folder" ] || timeout 5 mountpoint -q "$folder"; then sayData "$folder"; fi
+  done
+  while read -r _ folder; do sayFolder uses "$folder"; done <<END
+$(timeout 20 findmnt -lnu -o FSTYPE,TARGET | grep -vE '^(tmpfs|ramfs|autofs|nsfs|proc) ' | keepAroundData | head -n 200)
+END
   # The login's keys, and on a member the programs, logs and data that its servers have open.
   points=$({
     getent passwd "${SUDO_USER:-$(id -un)}" | cut -d: -f6

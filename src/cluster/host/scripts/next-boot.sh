@@ -11,6 +11,7 @@ export bootEnd
 jobs=$(unshare -m /bin/sh -c "$jobsScript" dcosctl private) || jobs=$(/bin/sh -c "$jobsScript") ||
   { echo 'systemd does not say what it starts at boot'; exit 4; }
 printf '%s\n' "$jobs"
+printf '%s\n' "$jobs" | sed -n 's/^unmounted=/covers-data=/p' | keepAroundData
 neededUnits="$neededUnits $(printf '%s\n' "$jobs" | awk '/^source=/ && $3 != "-.mount" { print $3 }')"
 [ "$(id -u)" != 0 ] || ! command -v sshd >/dev/null || refusal=$(timeout 10 sshd -t 2>&1) || say sshd "$refusal"
 

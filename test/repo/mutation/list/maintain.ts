@@ -147,6 +147,22 @@ export const maintenanceMutations: readonly Mutation[] = [
     tests: ['test/unit/cluster/host/next-boot.test.ts'],
   },
   {
+    name: 'maintain/mounts-around-data',
+    rule: "A mount above or below a service's data must come back with the boot.",
+    file: 'src/cluster/host/scripts/needs.sh',
+    find: 'while read -r _ folder; do sayFolder uses "$folder"; done',
+    replace: ':',
+    tests: ['test/unit/cluster/host/data-mounts.test.ts'],
+  },
+  {
+    name: 'maintain/mount-over-data',
+    rule: "No host is rebooted whose boot would mount another disk over a service's data.",
+    file: 'src/cluster/host/next-boot.ts',
+    find: '    ...judgeNewMounts(lines, boot),\n',
+    replace: '',
+    tests: ['test/unit/cluster/host/data-mounts.test.ts'],
+  },
+  {
     name: 'maintain/same-machine',
     rule: 'A machine that has lost the mount of its data stops the run.',
     file: 'src/operations/maintain/same-machine.ts',

@@ -33,6 +33,11 @@ describe('what a node needs', () => {
     ['a disk', [srv], 'srv.mount'],
     ['a self-bind on the root', ['ext4 /srv/lib/data /dev/sda1[/srv/lib/data]'], '-.mount'],
     ['a self-bind on a disk', [srv, 'xfs /srv/lib/data /dev/mapper/srv[/lib/data]'], 'srv.mount'],
+    [
+      'a self-bind within another',
+      ['ext4 /srv/lib /dev/sda1[/srv/lib]', 'ext4 /srv/lib/data /dev/sda1[/srv/lib/data]'],
+      '-.mount',
+    ],
     ['a bind from another disk', ['xfs /srv/lib/data /dev/sdb[/srv/lib/data]'], 'srv-lib-data.mount'],
   ])('data on %s', (_, mounts, mountUnit) => {
     expect(listNeededFolders(findNeeds(mounts))[0]).toMatchObject({ path: '/srv/lib/data', mountUnit })
