@@ -111,6 +111,13 @@ function listCommands(unitFacts: UnitFacts): readonly StartCommand[] {
   })
 }
 
+/** systemd 219 shows only the hard limit. If that is infinite, as for the stack, the soft one is not known. */
+function describeLimit(unit: ShownUnit, name: string): readonly string[] {
+  const toValue = (shown: string) => (/^\d{1,18}$/.test(shown) ? shown : 'unlimited')
+  const [soft, hard] = [unit.get(`Limit${name}Soft`), toValue(unit.get(`Limit${name}`))]
+  return soft === '' && hard === 'unlimited' ? [] : [`--${name.toLowerCase()}=${toValue(soft || hard)}:${hard}`]
+}
+
 /** systemd skips a unit whose condition is not met, and that fails nothing. */
 const isRootsTask = ({ unit, unitText }: UnitFacts): boolean =>
   unit.get('Type') === 'oneshot' && ['', 'root'].includes(unit.get('User')) && !/^\s*(Exec)?Condition/m.test(unitText)
@@ -132,10 +139,7 @@ export function describeStartByUnit(unitFacts: UnitFacts, neededUnits: readonly 
     user: unit.get('User') || 'root',
     group: unit.get('Group'),
     groups: unit.get('SupplementaryGroups'),
-    limits: ['NOFILE', 'AS', 'FSIZE', 'DATA', 'STACK'].flatMap(name => {
-      const hard = unit.get(`Limit${name}`)
-      return /^\d{1,18}$/.test(hard) ? [`--${name.toLowerCase()}=${unit.get(`Limit${name}Soft`) || hard}:${hard}`] : []
-    }),
+    limits: ['NOFILE', 'AS', 'FSIZE', 'DATA', 'STACK'].flatMap(name => describeLimit(unit, name)),
     ownFolders: systemdFolders,
     readOnly: [
       ...(protectedSystemPaths[unit.get('ProtectSystem')] ?? []),

@@ -101,6 +101,14 @@ export const memberMutations: readonly Mutation[] = [
     tests: [`${folder}/trial.test.ts`],
   },
   {
+    name: 'rollout/trial-limits',
+    rule: "A trial start has its unit's limits.",
+    file: 'src/operations/members/trial/scripts/launch.sh',
+    find: 'for limit in $limits; do',
+    replace: 'for limit in; do',
+    tests: [`${folder}/trial.test.ts`],
+  },
+  {
     name: 'rollout/same-server',
     rule: 'A server that has changed pauses an upgrade.',
     file: 'src/operations/members/same-server.ts',

@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
-import { readScript } from '../../../../src/base/shell/script.ts'
+import { readScript, withVariables } from '../../../../src/base/shell/script.ts'
 import { parseShownUnits } from '../../../../src/formats/systemd/show.ts'
 import type { Znode } from '../../../../src/formats/zookeeper/tree.ts'
 import { isSameEndpoint, parseListeningSockets } from '../../../../src/operations/members/listening-sockets.ts'
@@ -101,6 +101,38 @@ describe('the next start of a unit', () => {
     expect(findWhyUnitDoesNotStart(factsOf(['EnvironmentFiles=/env (ignore_errors=yes)']))).toBeUndefined()
     expect(findSettingThatPreventsTrial('[Service]\nRootDirectory=/jail')).toBe('RootDirectory')
     expect(findSettingThatPreventsTrial('[Service]\nDynamicUser=no')).toBeUndefined()
+  })
+
+  /** Returns the soft and hard limits of a command. No kernel allows as many open files as `LimitNOFILE=infinity`. */
+  function launchWith(...shown: readonly string[]): string {
+    const folder = openFolder()
+    const limits = describeStartByUnit(factsOf(shown)).limits.join(' ')
+    writeFiles(folder, {
+      launch: readScript(import.meta, '../../../../src/operations/members/trial/scripts/launch.sh'),
+      variables: withVariables('', { readOnly: '', writable: '', hidden: '', gid: '', limits }),
+      'start.root': '/bin/cat /proc/self/limits',
+    })
+    return sh('ulimit -n 900; ulimit -Sn 800; sh "$1/launch" "$1/start.root"', folder).replaceAll(/ +/g, ' ')
+  }
+
+  test.each([
+    ['AS', 'address space'],
+    ['FSIZE', 'file size'],
+    ['DATA', 'data size'],
+    ['STACK', 'stack size'],
+  ])('has its Limit%s=, also if another limit is refused, or only the soft one is set', (name, title) => {
+    const shown = [`Limit${name}=infinity`, `Limit${name}Soft=536870912`, 'LimitNOFILE=infinity', 'LimitNOFILESoft=700']
+
+    expect(launchWith(...shown)).toMatch(
+      new RegExp(`${title} 536870912 .*open files 700 900|open files 700 900 .*${title} 536870912`, 's'),
+    )
+  })
+
+  test('comes as close to a limit as it may, and takes those of systemd 219', () => {
+    expect(launchWith('LimitNOFILE=infinity', 'LimitNOFILESoft=infinity')).toContain('open files 900 900')
+    expect(describeStartByUnit(factsOf(['LimitNOFILE=4096', 'LimitSTACK=18446744073709551615'])).limits).toEqual([
+      '--nofile=4096:4096',
+    ])
   })
 
   const hardened = `[Unit]\nOnFailure=page.service\nConditionHost=zk1\n[Service]\nUser=zk\nRestart=always\nExecStop=/bin/stop

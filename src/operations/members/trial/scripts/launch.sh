@@ -23,7 +23,11 @@ if [ "$1" = "${1%.root}" ]; then
   as="chroot --userspec=$(cut -d: -f3 "$dir/passwd"):${gid:-$(cut -d: -f4 "$dir/passwd")} --groups=$(cut -d: -f3 "$dir/group" | paste -sd,) /"
 fi
 exec 3<"$1"
-# shellcheck disable=SC2086 # Several options.
-[ -z "$limits" ] || prlimit --pid $$ $limits 2>/dev/null
+# One at a time, since prlimit stops at the first that is refused. Like systemd, it then comes as close as it may.
+for limit in $limits; do
+  { prlimit --pid $$ "$limit" || prlimit --pid $$ "${limit%:*}:" ||
+    prlimit --pid $$ "${limit%=*}=$(prlimit "${limit%=*}" --raw --noheadings -o HARD)"; } 2>/dev/null ||
+    { echo "Error: prlimit can't set $limit"; exit 1; }
+done
 # shellcheck disable=SC2016 # The user's shell expands it.
 exec $as env -i /bin/sh -c 'script=$(/bin/cat <&3); exec 3<&-; eval "$script"'
