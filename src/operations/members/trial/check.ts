@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import { errorMessage } from '../../../base/errors.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
 import { formatFullList } from '../../../base/text/format.ts'
-import { suggestAbandoningRun } from '../../../base/text/suggestion.ts'
+import { suggest, suggestAbandoningRun } from '../../../base/text/suggestion.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
@@ -14,6 +14,7 @@ import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { MemberTrial } from '../../../plan/actions/member.ts'
 import { type KeyNote, type Note, stopNote } from '../../../plan/notes.ts'
+import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
 import { loadArchive } from '../archive.ts'
 import { listKeptPaths } from '../checks.ts'
@@ -40,7 +41,8 @@ export const membersCanStartCheck: GateCheck<'members-can-start'> = async ({ mem
     })),
   )
   const overallVerdict = judgeTrials(trialResults)
-  if (overallVerdict.well || !memberTrials.some(({ changes }) => changes)) return overallVerdict
+  const hasFailure = trialResults.some(({ kind }) => kind === 'failed')
+  if (!hasFailure || !memberTrials.some(({ changes }) => changes)) return overallVerdict
   return { ...overallVerdict, remedy: suggestAbandoningRun('to try other values, end this run:') }
 }
 
@@ -67,7 +69,9 @@ async function tryMember(
       { ...trialRequest, beforeBoot, newFolders },
       AbortSignal.any([signal, timeoutSignal]),
     )
-    return isDown && trialResult.kind === 'failed' && !trialResult.losesData ? leftOutResult : trialResult
+    const isNoReasonToStayDown =
+      trialResult.kind === 'failed' ? !trialResult.losesData : trialResult.kind === 'cut-short'
+    return isDown && isNoReasonToStayDown ? leftOutResult : trialResult
   } catch (error) {
     if (timeoutSignal.aborted) return { kind: 'left-out', reason: `it took more than ${maxTrialMinutes} min` }
     throw error
@@ -117,16 +121,24 @@ const mergeTexts = (texts: readonly (readonly [NodeName, string])[], format: (no
 
 export function judgeTrials(trialResults: readonly (TrialResult & { readonly node: NodeName })[]): CheckVerdict {
   const expectedText = 'servers that come back'
-  const listNodeReasonPairs = (resultKind: 'failed' | 'left-out') =>
+  const listNodeReasonPairs = (resultKind: 'failed' | 'left-out' | 'cut-short') =>
     trialResults.flatMap(result => (result.kind === resultKind ? [[result.node, result.reason] as const] : []))
   const failures = listNodeReasonPairs('failed')
-  if (failures.length > 0)
+  const cutShort = listNodeReasonPairs('cut-short')
+  if (failures.length > 0 || cutShort.length > 0)
     return {
       well: false,
-      saw: mergeTexts(failures, (nodesText, reason) => `in a trial on ${nodesText}, the server ${reason}`).join('; '),
+      saw: [
+        ...mergeTexts(failures, (nodesText, reason) => `in a trial on ${nodesText}, the server ${reason}`),
+        ...mergeTexts(cutShort, (nodesText, reason) => `the trial on ${nodesText} ended without a result: ${reason}`),
+      ].join('; '),
       wanted: expectedText,
-      remedy: 'the live servers still run; fix what the trial names, in their Java, programs, settings or data',
-      affected: failures.map(([node]) => node),
+      remedy:
+        failures.length > 0
+          ? 'the live servers still run; fix what the trial names, in their Java, programs, settings or data'
+          : suggest`the live servers still run, and a resume tries again; or go on without that trial:  ${gateOverrideCommandTemplate}`,
+      // To go on without a trial is not to accept one that fails.
+      affected: [...failures.map(([node]) => node), ...cutShort.map(([node]) => `${node} untried`)],
     }
   const passedTrials = trialResults.filter(trialResult => trialResult.kind === 'passed')
   const untriedNodeAspects = passedTrials.flatMap(({ node, untried }) => untried.map(aspect => [node, aspect] as const))

@@ -41,6 +41,9 @@ export class TrialFailedError extends OperationError {}
 /** The trial shows nothing, for a reason that is not the server's. */
 export class TrialLeftOutError extends OperationError {}
 
+/** The trial shows nothing, and nobody knows whether the server would meet the same end. */
+export class TrialCutShortError extends TrialLeftOutError {}
+
 interface TrialFiles {
   readonly lacksPidFile: boolean
   readonly myid: string | undefined
@@ -126,14 +129,16 @@ export class Sandbox {
       systemdVersion >= 232
         ? `-p MemoryMax=${memoryLimitBytes} -p MemorySwapMax=0 -p CPUWeight=${trialWeight} -p IOWeight=${trialWeight}`
         : `-p MemoryLimit=${memoryLimitBytes}`
+    // Otherwise systemd ends the supervisor too, which then can't name the cause.
+    const oomOption = systemdVersion >= 243 ? ' -p OOMPolicy=continue' : ''
     const configHosts = [...servers.flatMap(member => [member.host, member.clientHost]), clientHost, secureClientHost]
     const hostNames = [...new Set(configHosts)].filter(hostName => /^\w[\w.-]*$/.test(hostName ?? '')).join(' ')
     const { user, group, groups } = start
-    const beginVariables = { unit: this.#systemdUnit, unitOptions, hostNames, user, group, groups, livePid }
+    const beginVariables = { unit: this.#systemdUnit, hostNames, user, group, groups, livePid }
     await this.#run(
       'starting a trial',
       scripts.begin,
-      { ...beginVariables, beforeBoot: String(beforeBoot) },
+      { ...beginVariables, unitOptions: unitOptions + oomOption, beforeBoot: String(beforeBoot) },
       scriptFiles.flat(),
     )
     this.#leaseRenewalTimer = setInterval(
@@ -241,10 +246,11 @@ export class Sandbox {
     })
     const [, trialState = '', stateDetail = ''] = /^state (\S*) ?(.*)$/m.exec(waitScriptOutput) ?? []
     if (trialState === 'left-out') throw new TrialLeftOutError(stateDetail)
+    if (trialState === 'cut-short') throw new TrialCutShortError(stateDetail)
     if (trialState === 'ended') {
       const cause = quoteServerError([...waitScriptOutput.matchAll(/^log (.*)$/gm)].map(([, logLine = '']) => logLine))
       if (isCausedByIsolation(cause)) throw new TrialLeftOutError(`its start needs the network or systemd (${cause})`)
-      if (stateDetail === '137' && !cause.includes('OutOfMemory')) throw new TrialLeftOutError('it was killed')
+      if (stateDetail === '137' && !cause.includes('OutOfMemory')) throw new TrialCutShortError('it was killed')
       throw new TrialFailedError(cause === '' ? `${failureText}, without a message` : `${failureText}: ${cause}`)
     }
     const cpuActivity = /^activity (\d+) (\d+)$/m.exec(waitScriptOutput)?.slice(1).map(Number)

@@ -22,7 +22,7 @@ import { isLoopback, isSameEndpoint, type ListeningSocket } from '../listening-s
 import { offersDigestMd5 } from '../server-traits.ts'
 import { inspectHostForTrial, type TrialPreconditions } from './inspect-host.ts'
 import { buildWriteTest } from './next-start.ts'
-import { Sandbox, TrialFailedError, TrialLeftOutError } from './sandbox.ts'
+import { Sandbox, TrialCutShortError, TrialFailedError, TrialLeftOutError } from './sandbox.ts'
 import { compareServedTreeWithFiles } from './served-tree.ts'
 
 export interface TrialOrder {
@@ -42,7 +42,7 @@ export interface TrialOrder {
 
 export type TrialResult =
   | { readonly kind: 'passed'; readonly untried: readonly string[] }
-  | { readonly kind: 'left-out'; readonly reason: string }
+  | { readonly kind: 'left-out' | 'cut-short'; readonly reason: string }
   | { readonly kind: 'failed'; readonly reason: string; readonly losesData: boolean }
 
 class OtherTreeError extends TrialFailedError {}
@@ -50,9 +50,11 @@ class OtherTreeError extends TrialFailedError {}
 /** A failure counts if it repeats, since the files of a running server can be copied at a bad moment. */
 export async function tryStart(ctx: ClusterContext, trialOrder: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
   const firstResult = await tryOnce(ctx, trialOrder, signal)
-  if (firstResult.kind !== 'failed') return firstResult
+  if (firstResult.kind === 'passed' || firstResult.kind === 'left-out') return firstResult
   const retryResult = await tryOnce(ctx, trialOrder, signal)
-  return retryResult.kind === 'left-out' ? firstResult : retryResult
+  return firstResult.kind === 'failed' && ['left-out', 'cut-short'].includes(retryResult.kind)
+    ? firstResult
+    : retryResult
 }
 
 async function tryOnce(ctx: ClusterContext, trialOrder: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
@@ -77,6 +79,7 @@ async function tryOnce(ctx: ClusterContext, trialOrder: TrialOrder, signal: Abor
     )
     return { kind: 'passed', untried: await runTrial(ctx, trialOrder, inspection, host, sandbox) }
   } catch (error) {
+    if (error instanceof TrialCutShortError) return { kind: 'cut-short', reason: error.message }
     if (error instanceof TrialLeftOutError) return { kind: 'left-out', reason: error.message }
     if (!(error instanceof TrialFailedError)) throw error
     return { kind: 'failed', reason: error.message, losesData: error instanceof OtherTreeError }

@@ -16,7 +16,7 @@ endWith() {
   find "$dir"/layers/*/upper -type f -newer "$dir/began" ! -path '*/hsperfdata*' ! -name '*.cfg*' ! -name '*.pid' \
     -exec grep -Iq . {} \; -exec tail -c 32768 {} \; >"$dir/logs" 2>/dev/null
   [ "$(df -Pk "$dir/layers" | awk 'NR == 2 { print $4 }')" -gt 1024 ] ||
-    refuse 'it wrote more than 256 MiB beside its data'
+    leaveOut 'it wrote more than 256 MiB beside its data'
   setState "ended $1"
   while :; do sleep 1; done
 }

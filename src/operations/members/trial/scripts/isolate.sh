@@ -11,6 +11,7 @@ echo "$outside" >init
 . ./variables
 : "${folderInTrial?}" "${dataDir?}" "${dataLogDir?}" "${livePid?}" "${bootEnd?}"
 . ./copy-data.sh
+. ./orders.sh
 mount() { command mount -n "$@"; }
 mount --make-rprivate /
 ip link set lo up
@@ -37,7 +38,8 @@ while read -r path options; do
     case $bootEnd:$path:$options in ?*:/?*:tmpfs,*) ;; *) mount --bind "$path" "$layer/lower" ;; esac
     layers=lowerdir=$layer/lower,upperdir=$layer/upper,workdir=$layer/work
     mount -t overlay -o "$flags,$layers,redirect_dir=on" overlay "$root$path" 2>/dev/null ||
-      mount -t overlay -o "$flags,$layers" overlay "$root$path"
+      mount -t overlay -o "$flags,$layers" overlay "$root$path" ||
+      { leaveOut "its kernel makes no overlay of $path"; exit 1; }
   else
     [ "$(stat -c %s "$path")" -gt 1048576 ] ||
       { cp -a "$path" "$layer/file" && mount --bind "$layer/file" "$root$path"; }

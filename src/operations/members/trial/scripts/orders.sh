@@ -1,6 +1,15 @@
-# Library: for the script that takes dcosctl's orders to the trial in $dir.
+# Library: for the scripts that run the trial in $dir, and take dcosctl's orders to it.
 
 setState() { echo "$*" >"${dir?}/state.new"; mv "$dir/state.new" "$dir/state"; }
+
+# leaveOut REASON: for those that the manual lists. Call it before the trial ends. Any other end pauses the run.
+leaveOut() { echo "$*" >"$dir/left-out"; }
+
+# watchMemory PID: links to the file in which the kernel counts whom it has killed in that process' control group.
+watchMemory() {
+  ln -sfn "$(sed -n 's,^[0-9]*:memory:\(.*\),memory\1/memory.oom_control,p; s,^0::\(.*\),.\1/memory.events,p' "/proc/$1/cgroup" |
+    awk '/dcosctl-drill|docker|libpod/ { print "/sys/fs/cgroup/" $0; exit }')" "$dir/oom-kills" 2>/dev/null || :
+}
 
 # Prints the zoo.cfg of its input, with the lines of the order in place of its members.
 printOrderedConfig() {

@@ -46,6 +46,7 @@ runTrial $limits "$@" 2>/dev/null || {
 }
 init=$("$runtime" inspect --type container -f '{{.State.Pid}}' "$trial")
 [ "$init" -gt 1 ]
+watchMemory "$init"
 for address in $(cat addresses) $ownAddresses; do
   nsenter -n -t "$init" ip addr add "$address" dev lo 2>/dev/null || :
 done

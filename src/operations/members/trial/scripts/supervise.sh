@@ -6,6 +6,7 @@ dir=$1
 cd "$dir" && . ./variables || exit
 : "${folderInTrial?}" "${memoryKib?}" "${diskKib?}"
 . ../../../../base/shell/priority.sh
+. ./orders.sh
 PATH=$PATH:/usr/sbin:/sbin
 lowerPriority
 # Without a control group for the processor, the kernel shares it between sessions, whatever their processes' priority.
@@ -16,19 +17,19 @@ removeFolder() { for _ in 1 2 3 4 5; do rm -rf --one-file-system -- "$dir" && br
 trap 'end; cd /; removeFolder' EXIT
 # With another status, systemd would list the stopped unit as failed.
 trap 'exit 0' HUP INT TERM
-leaveOut() { end; echo "left-out $*" >state; }
+watchMemory $$
 (
   echo 1000 >/proc/self/oom_score_adj
   ${namespaces?} /bin/sh "$dir/isolate" "$dir" 2>>problems
   rm -f init
-  grep -qs ^left-out state || echo "left-out $(grep '^[^ ]' problems | tail -n 1 | grep . || echo it was killed)" >state
+  setState "cut-short $(grep '^[^ ]' problems | tail -n 1 | grep . || echo it was killed)"
 ) &
 while [ -n "$(find lease -newermt '30 seconds ago' 2>/dev/null)" ]; do
   sleep 0.25
   # shellcheck disable=SC2094 # The variable only has the name of the file.
   [ -s init ] && read -r init <init || continue
-  [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -ge "$diskKib" ] || leaveOut '/var/tmp was filling up'
+  [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -ge "$diskKib" ] || { leaveOut '/var/tmp was filling up'; end; }
   [ -d "/proc/$init/root$folderInTrial" ] || continue
   used=$(cat "/proc/$init/root/proc"/[0-9]*/status 2>/dev/null | awk '/^VmRSS:/ { kib += $2 } END { print kib + 0 }')
-  [ "$used" -le "$memoryKib" ] || leaveOut "it needed more than $((memoryKib / 1024)) MiB of memory"
+  [ "$used" -le "$memoryKib" ] || { leaveOut "it needed more than $((memoryKib / 1024)) MiB of memory"; end; }
 done

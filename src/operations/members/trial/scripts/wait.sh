@@ -9,7 +9,11 @@ isDone() {
   if [ -e "$dir/order" ]; then hasOrder=true; else hasOrder=false; fi
   init='' state=''
   { read -r init <"$dir/init"; read -r state <"$dir/state"; } 2>/dev/null
-  case $state in '') return 1 ;; ended* | left-out*) return 0 ;; esac
+  case $state in ended* | cut-short*)
+    ! grep -qs '^oom_kill [1-9]' "$dir/oom-kills" || state='left-out it was killed for lack of memory' ;;
+  esac
+  [ ! -s "$dir/left-out" ] || state="left-out $(cat "$dir/left-out")"
+  case $state in '') return 1 ;; ended* | left-out* | cut-short*) return 0 ;; esac
   ! $hasOrder || { state=; return 1; }
   [ "$state" = running ] || return 0
   for port in $ports; do grep -qsE "^ *[0-9]+: [0-9A-F]+:$port 0+:0000 0A" "/proc/$init/net/tcp" "/proc/$init/net/tcp6" || return 1; done
