@@ -1,7 +1,7 @@
 // Describes the trial of a server in a container: a container of its image and variables, on copies of its mounts.
 
 import { isIPv4 } from 'node:net'
-import { basename, dirname } from 'node:path/posix'
+import { basename, dirname, resolve } from 'node:path/posix'
 import { readScript, type ScriptVariables } from '../../../base/shell/script.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
@@ -16,11 +16,15 @@ export async function findWhyNextContainerIsUnknown(
   { runtime, imageName, imageId, createdAt, labels }: Container,
   unit: string,
 ): Promise<string | undefined> {
+  const getLabel = (name: string) => labels[`com.docker.compose.project.${name}`] ?? ''
+  const composeFolder = getLabel('working_dir')
+  const composeFiles = ['config_files', 'environment_file'].flatMap(name => getLabel(name).split(',')).filter(Boolean)
+  const createdSeconds = Math.ceil(Date.parse(createdAt) / 1000)
   const { exit } = await host.run(isCurrentScript, {
     purpose: 'looking at its next start',
     runAs: 'root',
-    variables: { runtime, imageName, imageId, unit, createdSeconds: Math.ceil(Date.parse(createdAt) / 1000) },
-    args: (labels['com.docker.compose.project.config_files'] ?? '').split(',').filter(path => path.startsWith('/')),
+    variables: { runtime, imageName, imageId, unit, createdSeconds, composeFolder },
+    args: composeFiles.map(path => resolve('/', composeFolder, path)),
     timeoutMs: 30_000,
   })
   return exit === 0 ? undefined : `${unit} or its image has changed since the container was made`

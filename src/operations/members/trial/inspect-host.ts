@@ -77,6 +77,7 @@ export async function inspectHostForTrial(
       dataDir,
       dataLogDir,
       beforeBoot: String(beforeBoot),
+      podmanContainer: container?.runtime === 'podman' ? container.id : '',
     },
     timeoutMs: 60_000,
   })

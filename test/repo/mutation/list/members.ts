@@ -117,6 +117,14 @@ export const memberMutations: readonly Mutation[] = [
     tests: [`${folder}/trial.test.ts`],
   },
   {
+    name: 'rollout/trial-quadlet',
+    rule: 'The old container of an edited quadlet is not tried in place of the next one.',
+    file: 'src/operations/members/trial/scripts/container-is-current.sh',
+    find: 'DropInPaths|SourcePath|',
+    replace: 'DropInPaths|',
+    tests: [`${folder}/container-trial.test.ts`],
+  },
+  {
     name: 'rollout/same-server',
     rule: 'A server that has changed pauses an upgrade.',
     file: 'src/operations/members/same-server.ts',

@@ -1,6 +1,6 @@
 # Prints what a trial would run and how much room there is, in lines KIND BASE64 [KEY]. $unit and $pid may be empty.
-# $beforeBoot is true if the start will be a boot's.
-: "${unit?}" "${user?}" "${pid?}" "${dataDir?}" "${dataLogDir?}" "${beforeBoot?}"
+# $beforeBoot is true if the start will be a boot's. $podmanContainer may be empty.
+: "${unit?}" "${user?}" "${pid?}" "${dataDir?}" "${dataLogDir?}" "${beforeBoot?}" "${podmanContainer?}"
 . ./unit-on-disk.sh
 . ./choose-data-files.sh
 . ../../scripts/sockets.sh
@@ -10,6 +10,10 @@ emit() { printf '%s ' "$1"; head -c 1048576 | base64 -w 0; printf ' %s\n' "${2-}
   for program in unshare nsenter ip bash; do command -v $program >/dev/null || echo "it has no $program"; done
   unshare -m -n -p -f true 2>/dev/null || echo 'it allows no namespaces'
   grep -qw overlay /proc/filesystems || modinfo overlay >/dev/null 2>&1 || echo 'its kernel has no overlayfs'
+  # Podman lists the secrets that are files, and masks those that are variables.
+  [ -z "$podmanContainer" ] ||
+    ! timeout 20 podman inspect --type container -f '{{len .Config.Secrets}} {{.Config.Env}}' -- "$podmanContainer" |
+    grep -qE '^[1-9][0-9]* \[|=[*]{7}[] ]' || echo "its container has secrets of Podman, which a trial can't pass on"
 } | emit lacks
 {
   awk '/^MemAvailable:/ { print $2 }' /proc/meminfo | grep . || echo 0
