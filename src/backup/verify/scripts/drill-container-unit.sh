@@ -2,5 +2,7 @@
 # has none.
 runtime=$1 image=$2 name=$3 folder=$4
 shift 4
-exec "$runtime" run --rm --name "$name" --network host --no-healthcheck --log-driver none --security-opt label=disable \
-  --user "$(stat -c '%u:%g' "$folder")" --volume "$folder:$folder" --entrypoint sh -- "$image" "$@"
+# With userns-remap, Docker allows the host's network only together with the host's users.
+exec "$runtime" run --rm --name "$name" --network host --userns host --no-healthcheck --log-driver none \
+  --security-opt label=disable --user "$(stat -c '%u:%g' "$folder")" --volume "$folder:$folder" --entrypoint sh \
+  -- "$image" "$@"
