@@ -32,7 +32,11 @@ path=$path:/run/new/late:/run/systemd/generator.late
 # shellcheck disable=SC2086 # A command with its options.
 HOME=/ SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_COLOR=0 SYSTEMD_UNIT_PATH=$path SYSTEMD_GENERATOR_PATH=/dev/null \
   timeout 30 $as $lib/systemd --test --system --no-pager 2>&1 | awk '
-  /Found (ordering cycle|dependency) on [^ ]+\/start/ { sub(/\/start.*/, ""); print "cycle=" $NF; next }
+  # Before systemd 258, each unit of a cycle has a line of its own.
+  /Found (ordering cycle|dependency on)/ {
+    for (i = 1; i <= NF; i++) if (sub(/\/start.*/, "", $i)) print "cycle=" $i
+    next
+  }
   $1 == "->" && $2 == "Unit" { unit = $3; sub(/:$/, "", unit) }
   $1 ~ /^(Requires|BindsTo|Wants|Upholds|Triggers):$/ && $2 !~ /[.](slice|device)$/ {
     print "link=" unit, substr($1, 1, length($1) - 1), $2

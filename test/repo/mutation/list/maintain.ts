@@ -163,6 +163,14 @@ export const maintenanceMutations: readonly Mutation[] = [
     tests: ['test/unit/cluster/host/data-mounts.test.ts'],
   },
   {
+    name: 'maintain/boot-cycles',
+    rule: "An ordering cycle is seen in systemd's old words, and in its new ones.",
+    file: 'src/cluster/host/scripts/boot-jobs.sh',
+    find: '(ordering cycle|dependency on)',
+    replace: '(ordering cycle on|dependency on)',
+    tests: ['test/unit/cluster/host/boot-scripts.test.ts'],
+  },
+  {
     name: 'maintain/same-machine',
     rule: 'A machine that has lost the mount of its data stops the run.',
     file: 'src/operations/maintain/same-machine.ts',

@@ -24,8 +24,13 @@ sayContainerNeeds() {
   # Its socket starts Docker only when somebody asks it.
   [ "$needed" != docker.service ] || [ "$(systemctl is-enabled docker.service)" != disabled ] ||
     say unstarted "a boot would not start docker|run \`systemctl enable docker\` there"
-  case $runtime:$(askAboutContainer '{{.HostConfig.RestartPolicy.Name}}') in
-    *:always | docker:unless-stopped) ;;
+  policy=$(askAboutContainer '{{.HostConfig.RestartPolicy.Name}}')
+  # Podman's unit says what it starts. Its stop at a shutdown counts as a person's, unless it has --service (5.8.2).
+  commands=$(timeout 5 systemctl show -- "$needed" | grep -E '^Exec(Start|Stop)=' | grep -v '^ExecStop=.* --service ')
+  case $commands in *ExecStop=*should-start-on-boot*) commands='' ;; esac
+  case $runtime:$policy:$commands in
+    *:always:* | docker:unless-stopped:* | podman:unless-stopped:*should-start-on-boot=true*) ;;
+    podman:*"restart-policy=$policy "*) ;;
     *) say unstarted "the restart policy of the container $container would not start it at boot|give it the policy \`always\`" ;;
   esac
 }
