@@ -166,7 +166,8 @@ async function runTrial(
     !trialHasDigestMd5 && setup.properties?.has('java.security.auth.login.config') === true && 'logins with Kerberos',
     hasLoginsBetweenMembers(setup) && 'logins between the members',
   )
-  return [...start.notTried, ...untestedFeatures, ...(await tryLoginAndTree(ctx, trialContext, node, filesOrError))]
+  const untried = await tryLoginAndTree(ctx, trialContext, node, sandbox, filesOrError)
+  return [...start.notTried, ...untestedFeatures, ...untried]
 }
 
 /** A server that logs why it hangs up, as for a missing key store, never looks idle. */
@@ -190,14 +191,17 @@ function waitUntilServing(trialCtx: ClusterContext, node: NodeName, sandbox: San
  * Returns what could not be tried.
  * @param filesOrError a copy of the trial's files, or why there is none
  */
-async function tryLoginAndTree(
+export async function tryLoginAndTree(
   ctx: ClusterContext,
   trialContext: ClusterContext,
   node: NodeName,
+  sandbox: Pick<Sandbox, 'fail'>,
   filesOrError: ZookeeperDataFiles | string,
 ): Promise<readonly string[]> {
   const clientOrError = await logIn(trialContext, node).catch(async (error: unknown) => {
-    if (!findRefusal(error) || !(await acceptsLogin(ctx, node))) return errorMessage(error)
+    if (!(await acceptsLogin(ctx, node))) return errorMessage(error)
+    // A session is its first write, at which it may meet a limit.
+    if (!findRefusal(error)) return sandbox.fail('opens no session')
     throw new TrialFailedError(`refuses the login that works now: ${errorMessage(error)}`)
   })
   if (typeof clientOrError === 'string') return [`its logins and its tree (${clientOrError})`]

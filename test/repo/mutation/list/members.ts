@@ -125,6 +125,14 @@ export const memberMutations: readonly Mutation[] = [
     tests: [`${folder}/container-trial.test.ts`],
   },
   {
+    name: 'rollout/trial-session',
+    rule: 'A trial start fails if its server opens no session, and the live one does.',
+    file: 'src/operations/members/trial/try-start.ts',
+    find: "sandbox.fail('opens no session')",
+    replace: 'errorMessage(error)',
+    tests: [`${folder}/trial-end.test.ts`],
+  },
+  {
     name: 'rollout/same-server',
     rule: 'A server that has changed pauses an upgrade.',
     file: 'src/operations/members/same-server.ts',

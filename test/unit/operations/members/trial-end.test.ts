@@ -6,6 +6,7 @@ import { expect, test } from 'vitest'
 import { readScript, withVariables } from '../../../../src/base/shell/script.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { membersCanStartCheck } from '../../../../src/operations/members/trial/check.ts'
+import { tryLoginAndTree } from '../../../../src/operations/members/trial/try-start.ts'
 import { gateOverrideCommandTemplate } from '../../../../src/plan/override.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
 import { openFolder, shellWith, writeFiles } from './shell.ts'
@@ -81,4 +82,15 @@ test('it is repeated once, hides no failure, and its override covers none', asyn
   expect(await askGate(killed, 'state left-out it has no room')).toMatchObject({ well: true })
   expect(await askGate(failed, killed)).toMatchObject({ well: false, affected: ['zk2'] })
   expect((await askGate(killed, killed)).affected).not.toContain('zk2')
+})
+
+test('a server that opens no session fails its trial, unless the live one opens none either', async () => {
+  const [live, trial] = [fakeEnsemble(), fakeEnsemble()]
+  trial.member(2).process = undefined
+  const sandbox = { fail: (text: string) => Promise.reject(new Error(text)) }
+  const ask = () => tryLoginAndTree(live.ctx, trial.ctx, 'zk2', sandbox, 'too large')
+
+  await expect(ask()).rejects.toThrow('opens no session')
+  live.member(2).process = undefined
+  expect(await ask()).toEqual([expect.stringContaining('its logins and its tree')])
 })
