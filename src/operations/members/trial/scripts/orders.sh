@@ -7,8 +7,9 @@ leaveOut() { echo "$*" >"$dir/left-out"; }
 
 # watchMemory PID: links to the file in which the kernel counts whom it has killed in that process' control group.
 watchMemory() {
-  ln -sfn "$(sed -n 's,^[0-9]*:memory:\(.*\),memory\1/memory.oom_control,p; s,^0::\(.*\),.\1/memory.events,p' "/proc/$1/cgroup" |
-    awk '/dcosctl-drill|docker|libpod/ { print "/sys/fs/cgroup/" $0; exit }')" "$dir/oom-kills" 2>/dev/null || :
+  counts=$(sed -n 's,^[0-9]*:memory:\(.*\),memory\1/memory.oom_control,p; s,^0::\(.*\),.\1/memory.events,p' \
+    "/proc/$1/cgroup" | grep -m 1 -E 'dcosctl-drill|docker|libpod') || return 0
+  ln -sfn "/sys/fs/cgroup/$counts" "$dir/oom-kills"
 }
 
 # Prints the zoo.cfg of its input, with the lines of the order in place of its members.
