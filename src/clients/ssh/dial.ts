@@ -98,13 +98,14 @@ function tunnelError(target: SshTarget, jumpName: string, error: unknown): NodeU
 
 const afterPenalty = 'if logins just failed, wait a minute: OpenSSH 9.8 and newer then blocks your address'
 
+/** Such a block ends the connection at once. Whether that arrives as a reset or as a plain end is chance. */
+const isHangUp = (cause: unknown): boolean =>
+  hasErrorCode(cause, 'ECONNRESET') || hasErrorCode(cause, 'EPIPE') || /lost before handshake/.test(errorMessage(cause))
+
 function unreachableError(target: SshTarget, socket: Duplex, reason: string, cause: unknown): NodeUnreachableError {
   const headline = `${describeTarget(target)} can't be reached by SSH`
   const state = describeStateBeforeLogin(target, 'route')
-  const suggestions = [
-    suggest`see why:  ${buildSshTestCommand(target)}`,
-    ...(hasErrorCode(cause, 'ECONNRESET') ? [afterPenalty] : []),
-  ]
+  const suggestions = [suggest`see why:  ${buildSshTestCommand(target)}`, ...(isHangUp(cause) ? [afterPenalty] : [])]
   if (!(socket instanceof ProxyProcess))
     return new NodeUnreachableError(target.name, { what: `${headline}: ${reason}`, state, next: suggestions, cause })
   const proxyFailureReason = socket.exitDescription === undefined ? reason : `it ended with ${socket.exitDescription}`

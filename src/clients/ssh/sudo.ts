@@ -2,7 +2,7 @@
 
 import type { Secret } from '../../base/secret.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
-import { SudoRefusedError } from './errors.ts'
+import { formatOutputTail, SudoRefusedError } from './errors.ts'
 import { hasSudoPromptedTwice, type SudoMode } from './framing.ts'
 import type { RunAs } from './host.ts'
 
@@ -48,7 +48,9 @@ export function detectSudoError(
   const suggestSudoersLine = (sudoersLine: string) =>
     suggest`on ${nodeName}, as root, allow it:  echo ${sudoersLine} >>/etc/sudoers.d/zz-dcosctl`
   const nopasswdSuggestion = suggestSudoersLine(`${loginUser} ALL=(ALL) NOPASSWD: ALL`)
-  if (/not in the sudoers file|may not run sudo|is not allowed to (execute|run)/i.test(loginStderr))
+  if (
+    /not in the sudoers file|may not run sudo|is not allowed to (execute|run)|afraid I can't do that/i.test(loginStderr)
+  )
     return buildRefusedError(`${loginUser} may not use sudo on ${nodeName}`, nopasswdSuggestion)
   if (/must have a tty/i.test(loginStderr))
     return buildRefusedError(
@@ -63,7 +65,7 @@ export function detectSudoError(
       `sudo on ${nodeName} does not take the password given for ${loginUser}`,
       'correct what `ssh.sudoPassword` in the cluster file points to',
     )
-  if (/password is required|terminal is required|askpass/i.test(loginStderr))
+  if (/(password|terminal|authentication) is required|askpass/i.test(loginStderr))
     return buildRefusedError(
       `sudo on ${nodeName} requires a password for ${loginUser}`,
       nopasswdSuggestion,
@@ -71,5 +73,10 @@ export function detectSudoError(
     )
   if (/sudo['’:]*\s.*(no such file|not found)/i.test(loginStderr))
     return buildRefusedError(`there is no sudo on ${nodeName}`, 'install it there, or log in as root')
+  if (/^sudo(-rs)?: /m.test(loginStderr))
+    return buildRefusedError(
+      `sudo on ${nodeName} refuses ${loginUser}: ${formatOutputTail(loginStderr)}`,
+      suggest`see why:  ssh -t ${`${loginUser}@${nodeName}`} sudo true`,
+    )
   return undefined
 }

@@ -2,7 +2,7 @@
 // @module-tag heavy
 
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises'
-import { createServer } from 'node:net'
+import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { inspect } from 'node:util'
@@ -194,6 +194,27 @@ test('a port that accepts and never speaks is unreachable after the connect dead
   silent.close()
 })
 
+test.each(['', 'Not allowed at this time\r\n'])(
+  "a server that says %j and hangs up may be one of OpenSSH's penalties",
+  async said => {
+    const blocking = createServer(socket =>
+      socket
+        .resume()
+        .on('error', () => {})
+        .end(said),
+    )
+    await new Promise<void>(resolve => blocking.listen(0, '127.0.0.1', resolve))
+    const { hosts } = await open({
+      nodes: [{ name: 'm1', port: (blocking.address() as AddressInfo).port, key: hostKey }],
+    })
+
+    const error = await hosts.host('m1').catch(error => error)
+
+    blocking.close()
+    expect(error.next).toContainEqual(expect.stringContaining('blocks your address'))
+  },
+)
+
 test('a node that opens no session fails at the deadline of the call', async () => {
   const { hosts } = await open({}, { silentSessions: true })
   const m1 = await hosts.host('m1')
@@ -348,8 +369,11 @@ test.each([
   ['sudo: a password is required', /requires a password for core/],
   ['core is not in the sudoers file.', /may not use sudo/],
   ['sudo: sorry, you must have a tty to run sudo', /requiretty/],
+  ['sudo: interactive authentication is required', /requires a password for core/],
+  ["sudo-rs: I'm sorry core. I'm afraid I can't do that", /may not use sudo/],
+  ['sudo: PAM account management error: Permission denied', /sudo on m1 refuses core: .*PAM account management/],
 ])('sudo that says "%s" is told apart', async (said, expected) => {
-  const { hosts } = await open({}, { env: await simulatedSudo(`echo '${said}' >&2; exit 1`) })
+  const { hosts } = await open({}, { env: await simulatedSudo(`echo "${said}" >&2; exit 1`) })
   const m1 = await hosts.host('m1')
 
   const refusal = await m1
