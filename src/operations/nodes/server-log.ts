@@ -21,25 +21,30 @@ export type LogReader = (host: Host, from: string) => Promise<SystemdJournalBatc
 export function chooseLogReader(member: EnsembleMember | undefined, unit: string | undefined): LogReader {
   const container = member?.container
   if (container && (unit === undefined || (!member.unit && [container.name, 'zookeeper'].includes(unit))))
-    return (host, from) => readContainerLog(host, container, from)
+    return (host, from) => readContainerLog(host, container, member.unit ?? '', from)
   const chosenUnit = unit ?? (member && getServerManager(member).settings.unit)
   if (chosenUnit === undefined)
     throw usageError('Say which service is meant.', suggest`for example:  --unit mesos-master`)
   return (host, from) => readNodeJournal(host, chosenUnit, from)
 }
 
+/** A unit may remove its container when that ends. Its journal is read then, and followed from there on. */
 async function readContainerLog(
   host: Host,
   { runtime, name }: NonNullable<EnsembleMember['container']>,
+  unit: string,
   from: string,
 ): Promise<SystemdJournalBatch> {
+  if (!from.startsWith('--since=')) return readNodeJournal(host, unit, from)
+  const since = from.replace(/^--since=[-@]/, '')
   const output = await runScriptOrThrow(host, 'reading the log of its container', readContainerLogScript, {
     runAs: 'root',
-    variables: { runtime, container: name, since: from.replace(/^--since=[-@]/, ''), limit: maxJournalEntriesPerRead },
+    variables: { runtime, container: name, unit, since, limit: maxJournalEntriesPerRead },
     timeoutMs: 60_000,
     maxOutputBytes: 128 * 1024 * 1024,
   })
-  return parseContainerLog(output)
+  // systemd 219 takes no fraction of a second.
+  return output === '' ? readNodeJournal(host, unit, from.replace(/\.\d+$/, '')) : parseContainerLog(output)
 }
 
 export function parseContainerLog(output: string): SystemdJournalBatch {
