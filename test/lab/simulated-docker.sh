@@ -42,9 +42,11 @@ case "$verb $*" in
     done ;;
   'images -q --no-trunc') ls "$state/images" ;;
   'info -f {{.DockerRootDir}}') echo "$state" ;;
-  'system df --format '*)
-    cat "$state"/images/* | awk '{ sum += $1 } END { printf "Images\t%.4gGB\n", sum / 1e9 }'
-    printf 'Containers\t133.4kB\nLocal Volumes\t0B\nBuild Cache\t0B\n' ;;
+  'info -f {{.DriverStatus}}') echo '[[Backing Filesystem extfs] [Supports d_type true]]' ;;
+  'system df')
+    size=$(cat "$state"/images/* | awk '{ sum += $1 } END { printf "%.4gGB", sum / 1e9 }')
+    printf '%-16s%-10s%-10s%-10s%s\n' TYPE TOTAL ACTIVE SIZE RECLAIMABLE Images 4 1 "$size" '0B (0%)' \
+      Containers 3 1 133.4kB '0B (0%)' 'Local Volumes' 0 0 0B 0B 'Build Cache' 0 0 0B 0B ;;
   'inspect '*) inspect "$@" ;;
   'rm '*)
     read -r _name _image is _finished <"$state/containers/$1" || fail "No such container: $1"

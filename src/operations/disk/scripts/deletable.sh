@@ -45,9 +45,12 @@ containers() {
     done | unused "$containersAfter"
 }
 
-# An image that came from a registry has a digest; one that was loaded by hand may be the only copy.
+# An image that came from a registry has a digest; one that was loaded by hand may be the only copy. In containerd's
+# store both have one.
 # shellcheck disable=SC2086 # Lists of ids.
 images() {
+  store=$(docker info -f '{{.DriverStatus}}') || return 0
+  case $store in *io.containerd.snapshotter*) return 0 ;; esac
   all=$(docker ps -aq --no-trunc) || return 0
   users=
   [ -z "$all" ] || users=$(docker inspect --type container -f '{{.Id}} {{.Image}}' $all) || return 0

@@ -24,7 +24,9 @@ data=$(docker info -f '{{.DockerRootDir}}')
 if [ -d "$data" ]; then
   folder 'container logs' "$data/containers"
   on=$(disk "$data")
-  docker system df --format '{{.Type}}{{"\t"}}{{.Size}}' | while read -r line; do printf 'docker\t%s\t%s\n' "$on" "$line"; done
+  # Docker 1.13 has no --format here, and a space in each size.
+  docker system df | awk -F '  +' 'NR > 1 { sub(/ /, "", $4); print $1 "\t" $4 }' |
+    while read -r line; do printf 'docker\t%s\t%s\n' "$on" "$line"; done
 fi
 
 sayFolder() {

@@ -117,6 +117,45 @@ function killed(error: unknown): undefined {
   expect(error).toHaveProperty('message', expect.stringMatching(/^a1: (exit 255|.*Killed)/))
 }
 
+/** The simulated Docker, with other answers to some calls. */
+const answerInDocker = (node: UsedNode, cases: string) =>
+  node.program(
+    'docker',
+    `case $* in ${cases} ;; *) exec ${join(import.meta.dirname, '../../../lab/simulated-docker.sh')} "$@" ;; esac`,
+  )
+
+test.each([
+  [
+    "containerd's store gives a digest to one that was loaded by hand",
+    "echo '[[driver-type io.containerd.snapshotter.v1]]'",
+  ],
+  ['Docker does not say which store it has', 'exit 1'],
+])('no image is deleted where %s', async (_, answer) => {
+  const node = usedNode()
+  answerInDocker(node, `*DriverStatus*) ${answer}`)
+
+  const { actions } = await planned(node)
+
+  expect([actions.has('containers'), actions.has('images')]).toEqual([true, false])
+})
+
+test('Docker 1.13, whose `system df` has no --format and a space in each size, is measured', async () => {
+  const node = usedNode()
+  const cells =
+    "TYPE TOTAL ACTIVE SIZE RECLAIMABLE Images 5 2 '16.43 MB' '11.63 MB (70%)' 'Local Volumes' 2 1 '36 B' '0 B (0%)'"
+  answerInDocker(node, `'system df') printf '%-20s%-20s%-20s%-20s%s\\n' ${cells} ;; system*) exit 125`)
+  const limits = { packages: 0, containers: 86400, journal: 2592000, snapshots: 3 }
+
+  const { stdout } = node.run(measureDisksScript, getMeasureVariables(limits))
+
+  expect(parseNodeDisks(stdout).disks.flatMap(({ uses }) => uses)).toEqual(
+    expect.arrayContaining([
+      { what: 'Docker images', bytes: 16_430_000 },
+      { what: 'Docker volumes', bytes: 36 },
+    ]),
+  )
+})
+
 test('what a stopped container has mounted stays', async () => {
   const node = usedNode()
   const { dcos, agent } = node.places
