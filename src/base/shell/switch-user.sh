@@ -2,6 +2,9 @@
 # coreutils, and needs no login shell, PAM or sudo. Including this file changes to /, which every user may enter.
 . ./root-only.sh
 
+# For -r, -w and -x as another user. The program `test` of uutils ignores all groups but the first.
+testScript='test "$@"'
+
 # asUser NAME: also takes UID:GID, for the user of a container.
 asUser() {
   as=''
@@ -23,7 +26,7 @@ asOwner() {
   theirs=$(foreign "$2" "$2"/*/ "$2"/*/*/ "${4:-$2}" "${4:-$2}"/*/)
   # shellcheck disable=SC2086 # $as is a command with arguments.
   if [ -n "$theirs" ] && [ -n "${5-}" ] && asWriter "$theirs" &&
-    (execInVolumes $as test -w "$2" -a -w "${4:-$2}"); then
+    (execInVolumes $as /bin/sh -c "$testScript" sh -w "$2" -a -w "${4:-$2}"); then
     return 0
   fi
   [ -z "$theirs" ] ||

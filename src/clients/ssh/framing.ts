@@ -47,7 +47,8 @@ export function buildRemoteScriptRunnerCommand(markToken: string, sudoMode: Sudo
     case 'without-password':
       return `exec env LC_ALL=C sudo -n -- ${bootstrapCommand}`
     case 'with-password':
-      return `exec env LC_ALL=C sudo -S -p ${sudoPrompt} -- ${bootstrapCommand}`
+      // The `env` of older uutils would take sudo's -S for its own.
+      return `exec env LC_ALL=C /bin/sh -c 'exec sudo -S "$@"' dcosctl -p ${sudoPrompt} -- ${bootstrapCommand}`
   }
 }
 

@@ -2,6 +2,7 @@
 # shellcheck disable=SC2086,SC2317 # $as is a command with arguments, and the functions are called by name.
 : "${inspectFoldersScript?}" "${maxEndedExecutors?}"
 . ../../base/shell/switch-user.sh
+. ../../base/shell/timeout-group.sh
 . ../host/scripts/ports.sh
 export LC_ALL=C
 readFile() { [ -f "$1" ] && timeout 5 head -c 1048576 "$1"; }
@@ -23,7 +24,7 @@ inspectFolder() {
 runAs() {
   asUser "$1"
   # Not `sh -a`: bash would export its own variables too, such as POSIXLY_CORRECT.
-  printf 'set -a\n%s\n' "$2" | timeout -s KILL 20 $as env -i /bin/sh
+  printf 'set -a\n%s\n' "$2" | timeoutGroup -s KILL 20 $as env -i /bin/sh
 }
 # USER PROGRAM SEARCH-PATH. Prints why it can't be executed.
 findProgramFault() {
@@ -31,7 +32,7 @@ findProgramFault() {
   case $2 in /*) program=$2 ;; *) program=$(PATH=$3; command -v "$2") || exec echo 'is not on its PATH' ;; esac
   [ -f "$program" ] || exec echo 'is missing'
   [ -s "$program" ] || exec echo 'is empty'
-  $as test -x "$program" || exec echo "can't be executed by $1"
+  $as /bin/sh -c "$testScript" sh -x "$program" || exec echo "can't be executed by $1"
   interpreter=$($as head -c 200 "$program" | sed -n '1s/^#! *\([^ ]*\).*/\1/p')
   [ -z "$interpreter" ] || [ -x "$interpreter" ] || echo "needs $interpreter, which is missing"
 }

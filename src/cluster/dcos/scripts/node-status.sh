@@ -1,10 +1,11 @@
 # Prints a node's address, role, cluster id, version and running units. Upgrades replace /opt/mesosphere and keep
 # /var/lib/dcos (dcos/dcos).
 : "${base?}" "${detectIpSeconds?}"
+. ../../../base/shell/timeout-group.sh
 . ./node-state.sh
 . ./mesos-folder.sh
 # KILL goes to the whole process group: a child that is left would keep the output open.
-{ detected=$(timeout -s KILL "$detectIpSeconds" /opt/mesosphere/bin/detect_ip </dev/null); } 2>/dev/null
+{ detected=$(timeoutGroup -s KILL "$detectIpSeconds" /opt/mesosphere/bin/detect_ip </dev/null); } 2>/dev/null
 if [ $? -eq 137 ]; then say detect_ip_hangs yes; else say detect_ip "$detected"; fi
 say addresses "$(listIpAddresses)"
 # These start no process, since the script runs at every login.

@@ -1,7 +1,7 @@
 # Prints a member's time, free disk space, snapshots and folder problems. $user runs the server.
 : "${user?}" "${dataDir?}" "${dataLogDir?}"
 . ../../../base/shell/switch-user.sh
-echo "time $(date +%s%3N)"
+echo "time $(($(date +%s%N) / 1000000))"
 for folder in "$dataDir" "$dataLogDir"; do timeout 5 df -Pk "$folder" | awk 'NR == 2 { print "disk", $2, $4, $6 }'; done
 find "$dataDir/version-2/" -maxdepth 1 -name 'snapshot.*' -printf '%T@ %s\n' 2>/dev/null | sort -n | awk '{ size = $2 } END { print "snapshots", NR, NR ? size : 0 }'
 for folder in "$dataDir" "$dataLogDir"; do

@@ -11,7 +11,7 @@ asUser "$user"
 if [ -n "$(foreign "$existing/")$(find "$new/" -mindepth 1 -maxdepth 1 ! -name lost+found 2>/dev/null)" ]; then test=-w
 elif [ "$existing" = "$new" ]; then test=-e
 else test=-x; fi
-$as test "$test" "$existing/" || echo "can't be written by $user"
+$as /bin/sh -c "$testScript" sh "$test" "$existing/" || echo "can't be written by $user"
 real=$(readlink -f "$existing/")
 if findServer "$config" && ! { [ -w "/proc/$pid/root$real" ] && [ "/proc/$pid/root$real" -ef "$real" ]; }; then
   echo "is read-only or hidden for the server's unit"

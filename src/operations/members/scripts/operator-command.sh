@@ -1,6 +1,7 @@
 # Library: runs the operator's command in a shell of its own. The secrets are in no script that stays on the disk. A
 # $timeLimit of 0 seconds is none.
 : "${command?}" "${from?}" "${to?}" "${secretsFile?}" "${timeLimit?}" "${shownTimeLimit?}"
+. ../../../base/shell/timeout-group.sh
 
 takeSecrets() { secrets=$(cat "$secretsFile") && rm "$secretsFile" || exit; }
 
@@ -13,8 +14,9 @@ runCommand() {
   # With INVOCATION_ID, Podman would leave the monitor of a new container in that unit, which ends it.
   (
     unset INVOCATION_ID
+    trap : TERM # If the unit is stopped, this still waits for the command to end.
     cd / && umask 022 && eval "$secrets" && export DCOSCTL_FROM="$1" DCOSCTL_TO="$2" NEEDRESTART_SUSPEND=1 &&
-      exec timeout -k 30 "$3" bash -c "$4"
+      timeoutGroup -k 30 "$3" bash -c "$4"
   )
   code=$?
   systemctl daemon-reload

@@ -1,7 +1,7 @@
 # Prints the node's time, then up to $limit journal entries of a unit as JSON. $from is the option of journalctl that
 # says where to start. It asks for the unit with and without its $prefix, which an operator may leave out.
 : "${unit?}" "${prefix?}" "${from?}" "${limit?}"
-date +%s%6N
+echo $(($(date +%s%N) / 1000))
 # systemd before 236 lacks this option, and prints all fields.
 fields=--output-fields=MESSAGE
 journalctl "$fields" -n 0 >/dev/null 2>&1 || fields=--quiet

@@ -36,7 +36,7 @@ for file in $(systemctl show "$unit" | sed -n -E 's/^(FragmentPath|DropInPaths|S
   case $file in /run/* | [!/]*) continue ;; /etc/*) ;; *) ! isPackaged "$file" || continue ;; esac
   # Root reads nothing in a folder of the user, who would own the copy.
   if [ -z "$(foreign "${file%/*}")" ]; then sayEach unit "$file"
-  elif $as test -r "$file"; then say setting "$file"
+  elif $as /bin/sh -c "$testScript" sh -r "$file"; then say setting "$file"
   else sayEach required "$file"; fi
 done
 sayEach unit "/etc/default/${unit%.service}" "/etc/sysconfig/${unit%.service}"

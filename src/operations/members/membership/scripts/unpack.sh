@@ -37,8 +37,8 @@ printf '%s\n' "$folders" | while read -r folder owner mode; do makeFolder "$fold
 for file in $files; do
   asWriterOf "$file/."
   extract "$archive" "$file"
-  [ -n "$as" ] || $asServer test -r "$file" || { chgrp -hR "$(id -g -- "$user")" "$file" && chmod -R g+rX "$file"; } ||
-    exit
+  [ -n "$as" ] || $asServer /bin/sh -c "${testScript?}" sh -r "$file" ||
+    { chgrp -hR "$(id -g -- "$user")" "$file" && chmod -R g+rX "$file"; } || exit
 done
 for file in $unitFiles; do
   asWriterOf "$file"

@@ -17,7 +17,7 @@ timeout 20 docker version >/dev/null 2>&1 || refuse 'Docker does not answer, and
 needed=$(($(wc -c <"$installer") / 262144 + 1))
 for folder in "${genconf%/*}/" "$serve" "$(timeout 20 docker info 2>/dev/null | sed -n 's/^ *Docker Root Dir: //p')"; do
   [ -d "$folder" ] || continue
-  free=$(df -Pm "$folder" | awk 'NR == 2 { print $4 }')
+  free=$(df -Pk "$folder" | awk 'NR == 2 { printf "%d", $4 / 1024 }')
   [ "$free" -ge "$needed" ] || refuse "$folder has $free MiB free, and the installer needs $needed MiB"
 done
 say variant "$(head -n 5 "$installer" | sed -n 's/^# variant: //p')"
