@@ -8,6 +8,14 @@ import { guardOutput } from './guard-output.js'
 // First of all: until here, SIGHUP ends Node even under nohup. See src/base/nohup.ts.
 if (process.env.DCOSCTL_SIGHUP_IGNORED === '1') process.on('SIGHUP', () => {})
 
+// Process 1 of a container gets no signal that it does not handle. These end it as they would end any other process.
+if (process.pid === 1)
+  for (const [signal, exit] of Object.entries({ SIGINT: 130, SIGTERM: 143 }))
+    process.on(signal, () => process.listenerCount(signal) > 1 || process.exit(exit))
+
+// Without it oclif looks up the account, and crashes if the uid has none.
+process.env.SHELL ??= '/bin/sh'
+
 // Node keeps compiled code in /tmp by default. Whoever makes that folder first could have others run theirs, so it is
 // kept beside the program; where that is read-only, in the user's home. (`sudo` may leave HOME to somebody else's.)
 const beside = enableCompileCache(join(import.meta.dirname, '../.compiled'))

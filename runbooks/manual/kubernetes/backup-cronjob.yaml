@@ -13,7 +13,9 @@ spec:
           restartPolicy: Never
           enableServiceLinks: false
           automountServiceAccountToken: false
-          securityContext: { runAsNonRoot: true, fsGroup: 65532 }
+          # After SIGTERM, a run needs time to stop at a safe point.
+          terminationGracePeriodSeconds: 300
+          securityContext: { runAsNonRoot: true, fsGroup: 65532, seccompProfile: { type: RuntimeDefault } }
           containers:
             - name: dcosctl
               image: registry.example.com/dcosctl:1
@@ -22,7 +24,10 @@ spec:
                 - { name: DCOSCTL_CONFIG, value: /etc/dcosctl/dcosctl.yaml }
                 - { name: DCOSCTL_SIGNING_KEY, value: /etc/dcosctl/signing-key }
               envFrom: [{ secretRef: { name: aws-credentials } }]
-              securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false }
+              securityContext:
+                readOnlyRootFilesystem: true
+                allowPrivilegeEscalation: false
+                capabilities: { drop: [ALL] }
               volumeMounts:
                 - { name: config, mountPath: /etc/dcosctl, readOnly: true }
                 - { name: home, mountPath: /home/dcosctl }

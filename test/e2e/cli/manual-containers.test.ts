@@ -3,7 +3,7 @@
 // @module-tag long
 // The manual's pages on containers, typed on real Docker and a real Kubernetes. `npm run manual` updates them.
 import { execFileSync } from 'node:child_process'
-import { appendFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -11,6 +11,7 @@ import { parse, stringify } from 'yaml'
 import { ensureContainerImage, ensureZookeeperImage } from '../../lab/containers/images.ts'
 import { importIntoKubernetes, kubernetesUnavailable, startKubernetes } from '../../lab/containers/kubernetes.ts'
 import { loadImage } from '../../lab/containers/members.ts'
+import { until } from '../../lab/deadline.ts'
 import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { asRoot } from '../../lab/ensemble/install.ts'
 import { type Lab, type LabOptions, labUnavailable, labUp } from '../../lab/lab.ts'
@@ -61,15 +62,19 @@ describe('containers', () => {
     const home = join(host.disk, 'root')
     const run = (script: string) => asRoot(host, `cd /root\n${script}`)
 
-    const image = 'registry.example.com/dcosctl:1'
+    const manual = page(`${manualFolder}/${kubernetesPage}.md`)
+    const [building = '', makingSecrets = ''] = fenced(manual, '')
+    const [clusterYaml = '', abandonArgs = '', overwriteArgs = ''] = fenced(manual, 'yaml')
+    const [release = '', build = '', push = ''] = building.split('\n')
+    const image = push.replace('docker push ', '')
     const base = ensureContainerImage('base:1', { Env: ['PATH=/usr/bin'] }, '', () => {})
-    mkdirSync(join(home, 'archive'))
     const folder = mkdtempSync(join(tmpdir(), 'dcosctl-archive-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
-    execFileSync(join(repository, 'bin/release'), [folder], { stdio: 'ignore' })
-    cpSync(folder, join(home, 'archive'), { recursive: true })
-    await run(`${loadImage('docker', base)}
-      docker build -q -f /opt/lab/repo/bin/Containerfile --build-arg BASE=${base.name} -t ${image} archive
+    execFileSync('sh', ['-c', release.replace('/tmp', folder)], { cwd: repository, stdio: 'ignore' })
+    cpSync(folder, home, { recursive: true })
+    // There is no registry, neither for the base nor for the push.
+    await run(`${loadImage('docker', base)}; docker tag ${base.name} busybox
+      (cd /opt/lab/repo; ${build.replace('/tmp', '/root')})
       ${importIntoKubernetes(`docker save ${image}`)}`)
     expect(await run(`docker run --rm --entrypoint id ${image} -u`)).toBe('65532\n')
 
@@ -97,13 +102,17 @@ describe('containers', () => {
     await zkCli('create /solr', 'create /solr/collections', 'create /solr/collections/books shelved')
 
     const { bucket, region, endpoint, accessKey, secretKey } = lab.description.s3 ?? {}
-    const clusterFile = parse(fenced(page(`${manualFolder}/${kubernetesPage}.md`), 'yaml')[0] ?? '')
     const store = { s3: { bucket, region, endpoint, pathStyle: true } }
-    writeFileSync(join(home, 'dcosctl.yaml'), stringify({ ...clusterFile, connect: `${podAddress}:2181`, store }))
+    writeFileSync(
+      join(home, 'dcosctl.yaml'),
+      stringify({ ...parse(clusterYaml), connect: `${podAddress}:2181`, store }),
+    )
     cpSync(join(repository, manualFolder, 'kubernetes'), home, { recursive: true })
-    await run(`ssh-keygen -q -t ed25519 -N '' -C cronjob -f signing-key
-      kubectl create secret generic dcosctl --from-file=signing-key --from-file=dcosctl.yaml
-      kubectl create secret generic aws-credentials --from-literal=AWS_ACCESS_KEY_ID=${accessKey} --from-literal=AWS_SECRET_ACCESS_KEY=${secretKey}`)
+    await run(`kubectl create namespace backups
+      kubectl label namespace backups pod-security.kubernetes.io/enforce=restricted
+      kubectl config set-context --current --namespace backups
+      ${makingSecrets.replace('…', `${accessKey}`).replace('…', `${secretKey}`)}`)
+    await expect(run(`kubectl run plain --image ${image}`)).rejects.toThrow('violates PodSecurity "restricted')
 
     const shell = {
       async type(line: string) {
@@ -120,6 +129,43 @@ describe('containers', () => {
     for (const words of ['apply', 'wait', 'logs']) await typeExample(shell, kubernetesPage, words)
 
     expect(await zkCli('get /solr/collections/books')).toMatch(/^shelved$/m)
+
+    // The restore of these takes long enough to be cut off.
+    const shards = Array.from({ length: 2000 }, (_, index) => `/solr/collections/shard${index}`)
+    await zkCli(...shards.map(path => `create ${path}`))
+    const aws = `-e AWS_ACCESS_KEY_ID=${accessKey} -e AWS_SECRET_ACCESS_KEY=${secretKey} -e AWS_EC2_METADATA_DISABLED=true`
+    await run(`install -d -o 10001 other; install -m 600 -o 10001 dcosctl.yaml signing-key other
+      docker run --rm --user 10001 --network host -v /root/other:/etc/dcosctl:ro ${aws} \\
+        -e DCOSCTL_SIGNING_KEY=/etc/dcosctl/signing-key ${image} backup --config /etc/dcosctl/dcosctl.yaml`)
+    await zkCli('deleteall /solr/collections')
+    const log = await run(`kubectl delete job zookeeper-restore --cascade=foreground >&2
+      rm -rf /var/log/pods/backups_zookeeper-restore*
+      kubectl apply -f restore-job.yaml >&2
+      until grep -rqs 'has a quorum' /var/log/pods/backups_zookeeper-restore*; do sleep 0.01; done
+      kill -9 $(ps -o pid= -u 65532)
+      kubectl wait --for=condition=failed --timeout=2m job/zookeeper-restore >&2
+      kubectl logs job/zookeeper-restore`)
+    expect(log).not.toContain('finished')
+
+    const setArgs = (args: string) => {
+      const file = join(home, 'restore-job.yaml')
+      writeFileSync(file, readFileSync(file, 'utf8').replace(/args: .*\n/, args))
+    }
+    const expectComplete = async () => {
+      const { exit, text } = await shell.type(
+        'kubectl wait --for=condition=complete --timeout=5m job/zookeeper-restore',
+      )
+      expect(exit, text.join('\n')).toBe(0)
+    }
+    await until("the pod's session ends", 60, async () => !(await zkCli('ls /dcosctl')).includes('holder'), 2000)
+    setArgs(abandonArgs.replace('RUN', /^Run (\S+)\./m.exec(log)?.[1] ?? ''))
+    await typeExample(shell, kubernetesPage, 'replace')
+    await expectComplete()
+    setArgs(overwriteArgs)
+    await run('kubectl replace --force -f restore-job.yaml')
+    await expectComplete()
+
+    expect((await zkCli('ls /solr/collections')).match(/shard\d+/g)).toHaveLength(shards.length)
     expect(listUntypedExamples([kubernetesPage])).toEqual([])
   })
 })
