@@ -36,7 +36,7 @@ export const stopEmptyServerHandler: ActionHandler<'stop-empty-server'> = {
     const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
     if (!state) return 'it does not run'
     if (state.zxid >= BigInt(zxid)) return 'it has its data, and keeps running'
-    log(`${node} has started without its data, at zxid ${formatHex(state.zxid)}, so dcosctl stops it`, 'warning')
+    log(`it has started without its data, at zxid ${formatHex(state.zxid)}, so dcosctl stops it`, 'warning')
     const script = withVariables(stopScript, getServerVariables(getServer(ctx, node)))
     const options = { runAs: 'root', timeoutMs: 300_000 } as const
     await runScriptOrThrow(await ctx.hosts.host(node), 'stopping the empty server', script, options)
