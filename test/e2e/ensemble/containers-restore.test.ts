@@ -1,6 +1,6 @@
 // @module-tag extended
 // @module-tag long
-// Restores of ZooKeeper in real Docker and Podman. No restart policy may start a member in the middle of one.
+// Restores of ZooKeeper in real Docker and Podman, on Debian 13. No restart policy may start a member in the middle of one.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { until } from '../../lab/deadline.ts'
 import type { Ensemble } from '../../lab/ensemble/ensemble.ts'
@@ -25,7 +25,7 @@ describe('members in containers', unless(labUnavailable({ s3: false })), () => {
   let backedUp: Tree
 
   beforeAll(async () => {
-    site = await openSite(3, { docker: true })
+    site = await openSite(3, { docker: true, system: 'debian-13' })
     ensemble = await startMixedContainers(site, '3.9.5', { byAddress: true })
     await onNode(site.lab, 'zk1', 'docker update --restart always zookeeper')
     operator = await site.operatorFor('zk1')

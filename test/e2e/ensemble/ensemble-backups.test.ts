@@ -31,7 +31,7 @@ describe('the backups of an ensemble', unless(labUnavailable({ s3: false })), ()
   let second: Backup
 
   beforeAll(async () => {
-    site = await openSite(5)
+    site = await openSite(5, { system: 'rust-tools' })
     ensemble = await startEnsemble(site.lab, ['zk1', 'zk2', 'zk3'], { version: '3.5.10' })
     operator = await site.operatorFor('zk1')
     load = await startLoad(ensemble)

@@ -20,7 +20,7 @@ describe('on hardened nodes', unless(labUnavailable({ s3: false })), () => {
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'dcosctl-hardened-'))
-    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 1, s3: false })
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 1, s3: false, system: 'rust-tools' })
     operator = operatorOf(lab)
     await untilWell(operator)
     await writeSnapshots()

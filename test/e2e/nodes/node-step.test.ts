@@ -1,5 +1,5 @@
 // @module-tag extended
-// Steps and bring-back timers on a real host with real systemd, real sudo and real reboots, through lines that are cut.
+// Steps and bring-back timers on a real host with real systemd, real sudo-rs and real reboots, through lines that are cut.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -25,7 +25,7 @@ describe('node steps in the lab', unless(why), () => {
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'dcosctl-steps-'))
-    lab = await labUp({ dir: join(folder, 'lab'), masters: 1, agents: 1, s3: false })
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 1, agents: 1, s3: false, system: 'rust-tools' })
     way = await wayInto(lab, 'm1', folder)
     hosts = await open({})
   })
