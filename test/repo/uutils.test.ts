@@ -32,8 +32,6 @@ const rules = [
       'src/backup/verify/scripts/load-etcd-snapshot.sh',
       'src/cluster/dcos/scripts/etcdctl.sh',
       'src/operations/restore/swap/scripts/swap.sh',
-      // A detect_ip that hangs costs only the facts for `node diff`.
-      'src/cluster/host/scripts/node-facts.sh',
     ],
   },
 ]

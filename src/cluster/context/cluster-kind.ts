@@ -14,7 +14,7 @@ import type { ZookeeperProcess } from '../ensemble/processes.ts'
 import type { ClusterContext, ClusterNode, NodeStatusAtLogin } from './cluster-context.ts'
 
 export type ContextWithClusterFile = Pick<ClusterContext, 'file' | 'changingMembers' | 'setupAtLogin' | 'pinnedMembers'>
-export type ContextWithSshHosts = Pick<ClusterContext, 'file' | 'hosts'>
+export type ContextWithSshHosts = Pick<ClusterContext, 'file' | 'hosts' | 'setupAtLogin'>
 
 /** The parts of the context that logins read and fill. */
 interface LoginRecords extends Pick<ClusterContext, 'changingMembers' | 'pinnedMembers'> {

@@ -6,7 +6,7 @@ import { useSudoSuggestion } from '../../clients/ssh/sudo.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { EnsembleMember } from '../config/schema.ts'
-import { locateMember } from '../ensemble/container/location.ts'
+import { createContainerSuggestion, isContainerLost, locateMember } from '../ensemble/container/location.ts'
 import {
   describeSettingsDifference,
   verifyAddressOfChangingMember,
@@ -111,8 +111,10 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   async suggestZookeeperFix(ctx, membersOutOfQuorum, checkAwaitingQuorum) {
     const isAwaitingQuorumFlags = await Promise.all(membersOutOfQuorum.map(checkAwaitingQuorum))
     const downMemberName = membersOutOfQuorum.find((_, absentMemberIndex) => !isAwaitingQuorumFlags[absentMemberIndex])
-    return downMemberName === undefined
-      ? 'ZooKeeper runs; make sure that the members reach each other on the ports of their server lines'
+    if (downMemberName === undefined)
+      return 'ZooKeeper runs; make sure that the members reach each other on the ports of their server lines'
+    return isContainerLost(getEnsembleMember(ctx, downMemberName), ctx.setupAtLogin?.get(downMemberName))
+      ? `on ${downMemberName}, ${createContainerSuggestion}`
       : getManagerOfMember(ctx, downMemberName).fixSuggestion
   },
   describeForeignZnodes: () => [],

@@ -12,6 +12,8 @@ const youngSeconds = 10
 export interface ServiceProcessDiagnostics {
   /** The name of its container, which then stands for the unit. */
   readonly container?: string
+  /** Set if that container is gone, and no unit would make one. */
+  readonly isLost?: true
   /** `restarting` means that the service exited or failed to start, and is being started again. */
   readonly state: 'running' | 'frozen' | 'restarting' | 'stopped'
   /** The time since the service started or stopped. */
@@ -40,6 +42,7 @@ export function parseContainerDiagnostics(
   const seconds = isUp ? sinceStart : status === 'exited' ? sinceEnd : undefined
   return {
     container,
+    ...(getValue('containerLost') && { isLost: true }),
     state: isRestarting ? 'restarting' : status === 'paused' ? 'frozen' : isUp ? 'running' : 'stopped',
     seconds: Number.isFinite(seconds) ? Math.max(0, seconds ?? 0) : undefined,
     exit: hasFailed

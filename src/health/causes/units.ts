@@ -5,6 +5,7 @@ import { shell, suggest } from '../../base/text/suggestion.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { etcdctlPath } from '../../cluster/dcos/programs.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
+import { createContainerSuggestion } from '../../cluster/ensemble/container/location.ts'
 import { logShowsPermanentFault, logShowsPortInUse } from '../../cluster/host/log-patterns.ts'
 import type { DiagnosedServiceName } from '../../cluster/host/service-layout.ts'
 import type { ProcessExit } from '../../cluster/host/unit-journal.ts'
@@ -65,6 +66,7 @@ const describeExit = ({ exitText, exitCount, excerpt: logText }: ProcessExit): s
 const stopped: UnitRule = (failedUnit, { now }) => {
   const { state, label, seconds, node, unit, exit, log } = failedUnit
   if (state !== 'stopped') return false
+  if (failedUnit.isLost) return { says: `${label} has no container.`, next: [createContainerSuggestion] }
   if (unit === undefined)
     return {
       says: `${label} does not run${exit ? describeExit(exit) : ''}.`,

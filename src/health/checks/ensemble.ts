@@ -9,6 +9,7 @@ import { getClusterKindAdapter, listZookeeperVoters } from '../../cluster/contex
 import { findChangedSettings } from '../../cluster/discovery/changed-settings.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { listLooseFolders } from '../../cluster/ensemble/container/inspect.ts'
+import { createContainerSuggestion } from '../../cluster/ensemble/container/location.ts'
 import { hasContainers, suggestMovingToBindMounts } from '../../cluster/ensemble/container/refusals.ts'
 import { suggestRenewingMembers } from '../../cluster/ensemble/identity.ts'
 import { describePrivatePath } from '../../cluster/ensemble/private-mounts.ts'
@@ -100,7 +101,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
         isContainerThere || (member.unit && !serves(member.name)) ? undefined : whySettingsAreUnknown
       const lost = getSuccessfulAnswerValues(hosts).find(findLostContainer)?.member
       const remedy = lost
-        ? prefixSuggestion('create it again; or, if it has another name now, ', suggestRenewingMembers(lost))
+        ? prefixSuggestion(
+            `${createContainerSuggestion}; or, if it has another name now, `,
+            suggestRenewingMembers(lost),
+          )
         : wording.remedy
       return combineNodeAnswers(hosts, { ...wording, remedy }, findLostContainer)
     },
@@ -295,8 +299,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: () => 'a restore can replace them',
     wanted: 'folders in which a restore can work',
     remedy: 'change the folders before you need a restore',
-    findProblem: ({ badFolder: folderProblem, privatePath }) =>
-      privatePath === undefined ? folderProblem : describePrivatePath(privatePath),
+    findProblem({ badFolder: folderProblem, privatePath, isContainerGone }) {
+      if (isContainerGone && folderProblem) return notMeasuredWarning('its folders without a container')
+      return privatePath === undefined ? folderProblem : describePrivatePath(privatePath)
+    },
   }),
   serverCheck({
     id: 'zookeeper-znodes',

@@ -9,6 +9,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { assertSudoIsOn, getEnsembleMember, listMembersWithoutUnit } from '../../cluster/context/ensemble-kind.ts'
 import { listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
+import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import { anonymousVolumesRisk, assessLooseData, hasContainers } from '../../cluster/ensemble/container/refusals.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
@@ -35,11 +36,15 @@ export async function getRolloutOptions(
   memberNames: readonly NodeName[],
   acceptRisk: RiskAcceptanceChecker,
   plannedChanges?: readonly MemberChanges[],
+  isRepair = false,
 ): Promise<MemberRolloutOptions> {
   await assertEditsAreSafe(ctx, memberNames, plannedChanges)
   const [only, ...others] = listMasterNames(ctx)
-  const standaloneState =
-    only !== undefined && others.length === 0 ? await fetchZookeeperState(ctx, only).catch(() => undefined) : undefined
+  const isAlone = only !== undefined && others.length === 0
+  const [answer] = await Promise.allSettled(isAlone ? [fetchZookeeperState(ctx, only)] : [])
+  const standaloneState = answer?.status === 'fulfilled' ? answer.value : undefined
+  // Its gate stops a lone server without an acceptance only while that is still down.
+  const isDownAnyway = isRepair && answer?.status === 'rejected' && provesServiceDown(answer.reason)
   const quorumCriticalNodes = memberNames.filter(node => !hasQuorumWithout(listZookeeperVoters(ctx), node))
   const outageWarning =
     others.length === 0
@@ -51,7 +56,10 @@ export async function getRolloutOptions(
     // A server that has written nothing reports 0 or -1.
     standaloneZxid: standaloneState && standaloneState.zxid > 0n ? formatHex(standaloneState.zxid) : undefined,
     timeouts: getGateTimeouts(ctx.file),
-    accepted: quorumCriticalNodes.length > 0 ? [acceptRisk(outageRisk, quorumCriticalNodes, outageWarning)] : [],
+    accepted:
+      quorumCriticalNodes.length > 0 && !isDownAnyway
+        ? [acceptRisk(outageRisk, quorumCriticalNodes, outageWarning)]
+        : [],
   }
 }
 
@@ -64,7 +72,7 @@ export async function getRepairOptions(
 ): Promise<MemberRolloutOptions> {
   const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
   return {
-    ...(await getRolloutOptions(ctx, memberNames, acceptRisk, plannedChanges)),
+    ...(await getRolloutOptions(ctx, memberNames, acceptRisk, plannedChanges, true)),
     downState: {
       downNodes: membersWithRoles.filter(isDown).map(({ node }) => node),
       noMemberServes: membersWithRoles.every(isDown),

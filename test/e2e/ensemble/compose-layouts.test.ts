@@ -117,6 +117,8 @@ describe('on one Docker host', unless(labUnavailable({ s3: false })), () => {
 
     await on(compose('down'))
     expect(await expectExit(operator, 3, ['check'])).toContain(`there is no container ${name}`)
+    expect(await expectExit(operator, 10, restoreAll('latest'))).toContain('docker compose up -d')
+    expect((await operator.dcosctl(['status'])).stdout).toContain('has no container')
   })
 
   test('a command on anonymous volumes is refused, and the advice moves the data', async () => {

@@ -165,7 +165,7 @@ export async function inspectServerInContainer(
     ...(await assumeSetup(host, member, inspectionUser === 'root' ? serverUser : 'login', reason)),
     ...{ addresses, process: undefined },
   })
-  if ('reason' in container) return withoutSettings(container.reason)
+  if ('reason' in container) return { ...(await withoutSettings(container.reason)), isContainerGone: container.isGone }
   const listedProcess = containedProcesses.find(({ containerId }) => containerId === container.id)
   const process = listedProcess && { ...listedProcess, image: { runtime: reference.runtime, id: container.imageId } }
   try {

@@ -32,3 +32,9 @@ export function describeMovedData(
   const [was, is] = setup.dataDir === dataDir ? [dataLogDir, setup.dataLogDir] : [dataDir, setup.dataDir]
   return `its container has other volumes: ${is}, not ${was}`
 }
+
+export const createContainerSuggestion = 'create the container again, as with `docker compose up -d`'
+
+/** True if nothing would start the server. A unit may make its container at each start. */
+export const isContainerLost = ({ unit }: EnsembleMember, setup: ZookeeperSetup | undefined): boolean =>
+  unit === undefined && setup?.isContainerGone === true

@@ -1,6 +1,7 @@
 # Prints the facts about a host that `node diff` compares. It only reads.
 # shellcheck disable=SC2016,SC2086 # awk and dpkg-query get their own programs; lists and process ids are left unquoted.
 : "${valueFiles?}" "${versionFile?}" "${detectIp?}" "${packageNames?}"
+. ../../../base/shell/timeout-group.sh
 . ./services.sh
 . ../../ensemble/scripts/servers.sh
 exec 2>/dev/null
@@ -57,7 +58,7 @@ timeout 3 find "$@" -maxdepth 2 \( -name lost+found -o -name '*dcosctl*' -o -nam
 for folder; do [ ! -e "$folder" ] || [ -w "$folder" ] || say read-only "$folder"; done
 timeout 3 grep -Hs -m 200 '^[^#]' $valueFiles /sys/class/net/e*/mtu /sys/class/net/bond*/mtu \
   /etc/os-release /etc/resolv.conf /etc/hosts /$versionFile | sed 's/^/line=/'
-detected=$(timeout -s KILL 3 "$detectIp" </dev/null)
+detected=$(timeoutGroup -s KILL 3 "$detectIp" </dev/null)
 [ $? -eq 137 ] || [ ! -e "$detectIp" ] || say detect_ip "$detected"
 say program "java $(readlink -e "$(command -v java)")"
 [ -z "$dataDir" ] || say myid "$(timeout 3 head -c 20 "$dataDir/myid" | tr -cd 0-9)"

@@ -10,6 +10,7 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import { assertSudoIsOn, getEnsembleMember, getManagerOfMember } from '../../../cluster/context/ensemble-kind.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
+import { createContainerSuggestion, isContainerLost } from '../../../cluster/ensemble/container/location.ts'
 import {
   getMaxBufferBytes,
   getZookeeperProperty,
@@ -63,6 +64,12 @@ async function createEnsembleRestoreTarget(
   assertSudoIsOn(ctx, 'A restore of all data')
   const { members = [] } = ctx.file
   const inspectedHosts = await inspectAllMembers(ctx)
+  const lost = inspectedHosts.filter(host => isContainerLost(getEnsembleMember(ctx, host.name), host))
+  if (lost.length > 0)
+    throw refusedError(
+      `The container on ${formatFullList(lost.map(({ name }) => name))} is gone, and dcosctl can't create one.`,
+      `${createContainerSuggestion}; it may start empty`,
+    )
   for (const { name, privatePath } of inspectedHosts)
     if (privatePath !== undefined)
       throw refusedError(

@@ -341,6 +341,23 @@ test('a single server that comes back empty is stopped, and the pause prints the
   )
 })
 
+test('a lone server that is down is started without an acceptance, which its gate needs once it serves', async () => {
+  const { ctx, ask, member } = ensemble('3.8.6', 1)
+  const { process } = member(1)
+  const plan = () => planMemberRestart(ctx, ['zk1'], { reason: 'x' }, 'ann')
+  await expect(plan()).rejects.toThrow('There is only one server')
+
+  member(1).process = undefined
+  const [gate] = listRollingParts(await plan()).flatMap(({ lanes }) =>
+    lanes[0]?.parts.filter(({ id }) => id.endsWith('can-stop')),
+  )
+  const check = gate?.kind === 'gate' ? gate.check : expect.unreachable()
+
+  expect(await ask(check)).toMatchObject({ well: true })
+  member(1).process = process
+  expect(await ask(check)).toMatchObject({ well: false })
+})
+
 test('a restart takes a backup first only if its command may lose an anonymous volume', async () => {
   const { ctx, logIn } = ensemble()
   await logIn()

@@ -8,6 +8,7 @@ askAboutContainer() { timeout 5 "${runtime?}" inspect --type container -f "$1" -
 sayContainer() {
   found=$(askAboutContainer '{{.State.Status}} {{.State.ExitCode}} {{.State.OOMKilled}} {{.RestartCount}} {{json .State.StartedAt}} {{json .State.FinishedAt}}')
   [ -n "$found" ] || ! isContainerGone 5 || found=missing
+  [ "$found" != missing ] || [ -n "${containerUnit-}" ] || say containerLost yes
   say container "$container ${found:-unknown}"
   timeout 3 "$runtime" logs --tail 200 -- "$container" 2>&1 | grep -vE '^([[:space:]]|at )' | tail -n 40 | cut -c 1-2000 | sed 's/^/journal container=/'
 }

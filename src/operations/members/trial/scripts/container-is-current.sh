@@ -3,7 +3,7 @@
 # Those of Compose are in $composeFolder, unless that is empty.
 : "${runtime?}" "${imageName?}" "${imageId?}" "${unit?}" "${createdSeconds?}" "${composeFolder?}"
 [ "$("$runtime" image inspect -f '{{.Id}}' -- "$imageName")" = "$imageId" ] || exit 1
-shown=$(systemctl show -- "$unit")
+shown=$(systemctl show -p FragmentPath,DropInPaths,SourcePath,EnvironmentFiles,ExecStart,ExecStartPre,WorkingDirectory -- "$unit")
 values() { printf '%s\n' "$shown" | sed -nr "s/^($1)=//p"; }
 set -- "$@" ${composeFolder:+"$composeFolder"/.env "$composeFolder"/*.env} "$(values SourcePath)".d/*.conf
 cd "$(values WorkingDirectory | sed 's/^[-!]//')/" 2>/dev/null || :

@@ -75,4 +75,6 @@ done
 mount -t sysfs -o ro sysfs "$root/sys" 2>/dev/null || :
 mount --bind "$dir" "$root$folderInTrial"
 mount --bind layers "$root$folderInTrial/layers"
+# The chroot of older uutils starts a child, which would not be the first process.
+! chroot --version | grep -q uutils || exec nsenter --root="$root" --wd="$root" /bin/sh "$folderInTrial/init-trial"
 exec chroot "$root" /bin/sh "$folderInTrial/init-trial"
