@@ -76,5 +76,7 @@ mount -t sysfs -o ro sysfs "$root/sys" 2>/dev/null || :
 mount --bind "$dir" "$root$folderInTrial"
 mount --bind layers "$root$folderInTrial/layers"
 # The chroot of older uutils starts a child, which would not be the first process.
-! chroot --version | grep -q uutils || exec nsenter --root="$root" --wd="$root" /bin/sh "$folderInTrial/init-trial"
+# shellcheck disable=SC2016 # The inner shell expands it.
+[ "$(exec chroot / /bin/sh -c 'echo $PPID')" = 1 ] ||
+  exec unshare --root="$root" --wd=/ /bin/sh "$folderInTrial/init-trial"
 exec chroot "$root" /bin/sh "$folderInTrial/init-trial"
