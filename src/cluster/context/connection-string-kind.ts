@@ -49,6 +49,8 @@ export const connectionStringAdapter: ClusterKindAdapter = {
       return 'name the servers of one ensemble alone in the connection string, and check their zoo.cfg'
     const isAwaitingQuorumFlags = await Promise.all(membersOutOfQuorum.map(checkAwaitingQuorum))
     const downMembers = membersOutOfQuorum.filter((_, absentMemberIndex) => !isAwaitingQuorumFlags[absentMemberIndex])
+    if (downMembers.length > 0 && downMembers.every(name => findServer({ file }, name).via?.container))
+      return `read the log of the container of ${formatFullList(downMembers)}; if it is stopped or gone, start it, as with \`docker compose up -d\``
     const mayNeedTls = !file.zookeeper.tls && downMembers.length === file.masters.length
     return downMembers.length === 0
       ? 'ZooKeeper runs; make sure that most of its servers do, and that they reach each other'

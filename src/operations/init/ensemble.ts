@@ -9,7 +9,11 @@ import type { Host, ScriptHost } from '../../clients/ssh/host.ts'
 import { type EnsembleMember, ensembleMemberSchema } from '../../cluster/config/schema.ts'
 import { thisMachine } from '../../cluster/context/container-port.ts'
 import { toContainerReference } from '../../cluster/ensemble/container/facts.ts'
-import { readSetupOfContainedProcess, withUnpublishedPorts } from '../../cluster/ensemble/container/inspect.ts'
+import {
+  HiddenContainerError,
+  readSetupOfContainedProcess,
+  withUnpublishedPorts,
+} from '../../cluster/ensemble/container/inspect.ts'
 import { findStartingUnit } from '../../cluster/ensemble/container/starting-unit.ts'
 import {
   getZookeeperProperty,
@@ -260,6 +264,9 @@ function noServerError(
     return setupError instanceof UnreadableZookeeperSettingsError
       ? initRefusal(
           `ZooKeeper runs on ${name}, but ${setupError.message}.`,
+          ...(setupError instanceof HiddenContainerError
+            ? ['use an account that is in the group docker, or has sudo']
+            : []),
           ...(setupError.message.includes('container') ? [connectInstead] : []),
         )
       : setupError

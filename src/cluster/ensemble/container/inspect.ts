@@ -123,6 +123,9 @@ export function listLooseFolders(
   return [...new Set([dataDir, dataLogDir])].filter(folder => (findMount(container, folder)?.kind ?? 'none') === kind)
 }
 
+/** The user may lack the right to ask the runtime. */
+export class HiddenContainerError extends UnreadableZookeeperSettingsError {}
+
 /** They replace a container by one with another name. */
 const orchestrators = { 'com.docker.swarm.task.id': 'Swarm', 'io.kubernetes.pod.name': 'Kubernetes' }
 
@@ -145,8 +148,9 @@ export async function readSetupOfContainedProcess(
       return { ...ownSetup, container: { ...container, ownSetup }, whyDataIsOutOfReach: errorMessage(error) }
     }
   }
-  const asker = inspectionUser === 'root' ? "root's" : "the login user's"
-  throw new UnreadableZookeeperSettingsError(`it is in a container that neither ${asker} Docker nor Podman shows`)
+  throw inspectionUser === 'root'
+    ? new UnreadableZookeeperSettingsError("it is in a container that neither root's Docker nor Podman shows")
+    : new HiddenContainerError('it is in a container that neither Docker nor Podman shows to this user')
 }
 
 /** @throws UnreadableZookeeperSettingsError */
