@@ -33,6 +33,9 @@ export async function readLiveZnodeTreeSize(ctx: ClusterContext): Promise<ZnodeT
  */
 const lossThreshold = { share: 0.3, minCount: 100 }
 
+/** An empty server counts up to five. */
+const withoutOwnZnodes = (count: number): number => Math.max(0, count - 5)
+
 /**
  * Describes a large loss of znodes since a backup. A small tree can't reach the threshold, so shrinking with a lower
  * zxid also counts: the zxid normally only grows, even across a restore.
@@ -46,7 +49,8 @@ export function describeZnodeLoss(
     backedUpTree.znodes - liveTree.znodes >= Math.max(lossThreshold.minCount, backedUpTree.znodes * lossThreshold.share)
   const isZxidLower =
     liveTree.zxid !== undefined && backedUpTree.zxid !== undefined && BigInt(liveTree.zxid) < BigInt(backedUpTree.zxid)
-  if (!hasLostManyZnodes && !(isZxidLower && exceedsShrinkLimit(liveTree.znodes, backedUpTree.znodes))) return []
+  const hasShrunk = exceedsShrinkLimit(withoutOwnZnodes(liveTree.znodes), withoutOwnZnodes(backedUpTree.znodes))
+  if (!hasLostManyZnodes && !(isZxidLower && hasShrunk)) return []
   const znodeCountsText = `ZooKeeper has ${liveTree.znodes} znodes; at ${formatUtcMinute(backedUpTree.finished)} it had ${backedUpTree.znodes}.`
   const lowerZxidText = ` Its zxid is lower than in backup ${backedUpTree.backup} (${liveTree.zxid}, was ${backedUpTree.zxid}): it may have come back empty.`
   return [

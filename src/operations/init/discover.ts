@@ -24,15 +24,9 @@ import { isLoopbackHost } from '../../formats/zookeeper/zoo-cfg.ts'
 import { assignNodeNames, isIpv4Address } from '../../plan/facts/node-name.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { DiscoveredPorts } from './client-ports.ts'
-import {
-  type DiscoveredEnsemble,
-  discoverEnsemble,
-  discoverOnThisMachine,
-  initRefusal,
-  readHostName,
-  type WantedServer,
-} from './ensemble.ts'
+import { type DiscoveredEnsemble, discoverEnsemble, readHostName } from './ensemble.ts'
 import { type DiscoveredSshSettings, DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
+import { discoverOnThisMachine, initRefusal, type WantedServer } from './servers-on-host.ts'
 
 export interface DiscoveryOptions extends DiscoveredSshSettings, WantedServer {
   /** The host to ask first. */

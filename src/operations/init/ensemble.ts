@@ -2,33 +2,34 @@
 
 import { lookup } from 'node:dns/promises'
 import { isIP, isIPv4, isIPv6 } from 'node:net'
-import { DcosctlError, errorMessage } from '../../base/errors.ts'
+import { type DcosctlError, errorMessage } from '../../base/errors.ts'
 import { readScript } from '../../base/shell/script.ts'
-import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
-import type { Host, ScriptHost } from '../../clients/ssh/host.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import type { Host } from '../../clients/ssh/host.ts'
 import { type EnsembleMember, ensembleMemberSchema } from '../../cluster/config/schema.ts'
-import { thisMachine } from '../../cluster/context/container-port.ts'
 import { toContainerReference } from '../../cluster/ensemble/container/facts.ts'
-import {
-  HiddenContainerError,
-  readSetupOfContainedProcess,
-  withUnpublishedPorts,
-} from '../../cluster/ensemble/container/inspect.ts'
+import { withUnpublishedPorts } from '../../cluster/ensemble/container/inspect.ts'
 import { findStartingUnit } from '../../cluster/ensemble/container/starting-unit.ts'
 import {
   getZookeeperProperty,
   hasClientPort,
   type InspectionUser,
-  listZookeeperProcesses,
-  readSetupOfProcess,
-  UnreadableZookeeperSettingsError,
   type ZookeeperSetup,
 } from '../../cluster/ensemble/installation.ts'
 import type { ZookeeperProcess } from '../../cluster/ensemble/processes.ts'
 import { isLoopbackHost, isWildcardAddress, isZooFlagOn, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { assignNodeNames } from '../../plan/facts/node-name.ts'
-import { type DiscoveredPorts, describeClientPorts, isSameEnsemble } from './client-ports.ts'
+import { type DiscoveredPorts, describeClientPorts } from './client-ports.ts'
 import { type DiscoveredSshSettings, type DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
+import {
+  chooseEnsemble,
+  connectInstead,
+  initRefusal,
+  listServers,
+  noServerError,
+  type ServersOnHost,
+  type WantedServer,
+} from './servers-on-host.ts'
 
 export interface DiscoveredEnsemble {
   readonly members: readonly EnsembleMember[]
@@ -48,60 +49,8 @@ interface RunningServer extends ZookeeperSetup {
 
 const timeoutMs = 30_000
 
-export const initRefusal = (message: string, ...suggestions: readonly Suggestion[]): DcosctlError =>
-  new DcosctlError('REFUSED', { what: message, state: 'Nothing was written.', next: suggestions })
-
-const connectInstead = suggest`check it and back it up through its port instead:  dcosctl init --connect HOST:PORT`
-
 const oneHostRefusal = (): DcosctlError =>
   initRefusal('Several members of this ensemble share a host, on which not all of them were found.', connectInstead)
-
-export interface WantedServer {
-  /** Its client port, or the name of its container or Compose service, if the first host runs several. */
-  readonly server: string | undefined
-  readonly usesTls?: boolean
-}
-
-function isWanted(setup: ZookeeperSetup, server: string | undefined): boolean {
-  const { name, compose } = setup.container ? toContainerReference(setup.container) : {}
-  const ports = setup.clientPort || setup.secureClientPort ? setup : withUnpublishedPorts(setup)
-  return server === undefined || server === name || server === compose?.service || hasClientPort(ports, Number(server))
-}
-
-async function listServers(host: ScriptHost, as: InspectionUser) {
-  const { addresses, processes, containedProcesses } = await listZookeeperProcesses(host, as)
-  const setupResults = await Promise.allSettled(
-    [...processes, ...containedProcesses].map(async process => {
-      const readSetup = process.containerId ? readSetupOfContainedProcess : readSetupOfProcess
-      return { ...(await readSetup(host, as, process)), process, host }
-    }),
-  )
-  return {
-    addresses,
-    setupResults,
-    setups: setupResults.flatMap(result => (result.status === 'fulfilled' ? result.value : [])),
-  }
-}
-type ServersOnHost = Awaited<ReturnType<typeof listServers>>
-
-/** Returns the host's servers of the wanted ensemble. @throws DcosctlError REFUSED unless exactly one is wanted */
-function chooseEnsemble(host: ScriptHost, { setups, setupResults }: ServersOnHost, server: string | undefined) {
-  const [first, ...others] = setups.filter(setup => isWanted(setup, server))
-  if (first && others.every(other => isSameEnsemble(first, other)))
-    return setups.filter(setup => isSameEnsemble(first, setup))
-  throw noServerError(host, setupResults, first ? others.length + 1 : 0)
-}
-
-/** Returns undefined if no server runs here. @throws DcosctlError REFUSED */
-export async function discoverOnThisMachine({
-  server,
-  usesTls = false,
-}: WantedServer): Promise<DiscoveredPorts | undefined> {
-  const found = await listServers(thisMachine, 'login')
-  if (found.setupResults.length === 0) return undefined
-  const options = { access: undefined, isWithoutSudo: false, usesTls }
-  return describeClientPorts(chooseEnsemble(thisMachine, found, server), 'it has no SSH login to this machine', options)
-}
 
 /**
  * Discovers all members, starting from the first host.
@@ -251,41 +200,6 @@ function chooseClientPort(
   throw initRefusal(
     `ZooKeeper on ${hostName} takes clients only with TLS.`,
     suggest`name its CA, and a client certificate:  --tls-ca FILE --tls-cert FILE --tls-key FILE`,
-  )
-}
-
-function noServerError(
-  { name }: ScriptHost,
-  resultPerProcess: readonly PromiseSettledResult<ZookeeperSetup>[],
-  matchingServerCount: number,
-): unknown {
-  const setupError: unknown = resultPerProcess.find(processResult => processResult.status === 'rejected')?.reason
-  if (matchingServerCount === 0 && setupError)
-    return setupError instanceof UnreadableZookeeperSettingsError
-      ? initRefusal(
-          `ZooKeeper runs on ${name}, but ${setupError.message}.`,
-          ...(setupError instanceof HiddenContainerError
-            ? ['use an account that is in the group docker, or has sudo']
-            : []),
-          ...(setupError.message.includes('container') ? [connectInstead] : []),
-        )
-      : setupError
-  if (resultPerProcess.length === 0)
-    return initRefusal(
-      `No ZooKeeper server runs on ${name}.`,
-      'start it: init learns its settings from the process',
-      "dcosctl can't work with servers inside other programs",
-    )
-  const portAndMyidTexts = resultPerProcess.flatMap(outcome =>
-    outcome.status === 'fulfilled'
-      ? [
-          `${outcome.value.container ? `the container ${outcome.value.container.name}` : `port ${outcome.value.clientPort ?? outcome.value.secureClientPort}`} (myid ${outcome.value.myid ?? 'none'})`,
-        ]
-      : [],
-  )
-  return initRefusal(
-    `${matchingServerCount === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${portAndMyidTexts.join(' and ')} there.`,
-    suggest`${matchingServerCount === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:${portAndMyidTexts.some(text => text.startsWith('port')) ? 'PORT' : 'CONTAINER'}`}`,
   )
 }
 

@@ -50,6 +50,7 @@ test.each([
   ['few are gone', 3095, 2900, '0x11', 0],
   ['most of a small tree were deleted', 40, 5, '0x11', 0],
   ['a small tree came back empty', 40, 5, '0x2', 1],
+  ['a tree of three znodes came back empty', 8, 5, '0x2', 1],
   ['the server was asked a moment before the backup', 40, 38, '0xf', 0],
 ])('%s', (_, had, znodes, zxid, found) => {
   const then = { backup: 'B', finished: '2026-11-20T02:00:00Z', znodes: had, zxid: '0x10' }

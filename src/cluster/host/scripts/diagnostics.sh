@@ -46,7 +46,7 @@ sayServices() {
     say "service $service" "$port $unit"
     listens=$pid
     [ -n "$pid" ] || ! isListening "$port" || listens=yes
-    [ -z "${isUnpublished-}" ] || listens=$(pid=$(askAboutContainer '{{.State.Pid}}') && isListening "$port" "$pid" && echo yes)
+    [ -z "${isUnpublished-}" ] || listens=$(isListening "$port" "$(askAboutContainer '{{.State.Pid}}' || echo 0)" && echo yes)
     if [ -n "$unit" ] && [ -e "/proc/$pid/cgroup" ] && ! isInUnit "$pid"; then
       say "taken $service" "$port $pid $(cat "/proc/$pid/comm")"
       listens=
