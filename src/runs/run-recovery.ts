@@ -9,8 +9,7 @@ import { changeMasterAddresses } from '../cluster/config/master-addresses.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { type ConfigFlag, loadConfigWithPath } from '../cluster/context/open-store.ts'
 import { getContextForStore } from '../cluster/context/stores.ts'
-import { refuseIfLockedOnDisks } from '../cluster/lock/disks/disk-lock.ts'
-import { isZookeeperStoppedOnMajority, refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
+import { refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
 import { withClusterFromFile } from '../cluster/open.ts'
 import { allowAcceptedMachines, isRecoveryRisk } from '../operations/recover/acceptances.ts'
 import { checkBackupForRecovery } from '../operations/recover/check-backup.ts'
@@ -115,5 +114,5 @@ async function planAndRunRecovery(
 }
 
 async function refuseWhileLocked(ctx: ClusterContext): Promise<void> {
-  await ((await isZookeeperStoppedOnMajority(ctx)) ? refuseIfLockedOnDisks(ctx) : refuseWhileRunIsActiveOrPaused(ctx))
+  await refuseWhileRunIsActiveOrPaused(ctx)
 }

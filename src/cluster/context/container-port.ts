@@ -16,7 +16,11 @@ export const thisMachine: ContainerHost = {
   run: (script, { variables = {}, args = [], timeoutMs }) =>
     new Promise(resolve => {
       // Cron's PATH is short.
-      const env = { ...process.env, LC_ALL: 'C', PATH: `${process.env.PATH}:/usr/local/bin:/usr/sbin:/snap/bin` }
+      const env = {
+        ...process.env,
+        LC_ALL: 'C',
+        PATH: `${process.env.PATH ?? '/usr/bin:/bin'}:/usr/local/bin:/usr/sbin:/snap/bin`,
+      }
       const options = { env, timeout: timeoutMs, maxBuffer: 4 * 1024 * 1024 }
       execFile(
         '/bin/sh',

@@ -168,7 +168,8 @@ function ignoreDown(error: unknown): undefined {
  * @throws ClusterLockedError if a run that changes the cluster is active or paused
  */
 export async function refuseWhileRunIsActiveOrPaused(ctx: ClusterContext): Promise<void> {
-  await refuseIfLockedOnDisks(ctx)
+  const [, { quorum }] = await Promise.all([refuseIfLockedOnDisks(ctx), probeQuorumAndReadOnlyMode(ctx)])
+  if (quorum === 'none' && (await isZookeeperStoppedOnMajority(ctx))) return
   const { claim, holder } = (await ignoreMissing(readZookeeperLock(ctx), isLoginOrAclRefusal).catch(ignoreDown)) ?? {}
   if (claim || holder) throw new ClusterLockedError(claim?.node, holder?.node)
 }

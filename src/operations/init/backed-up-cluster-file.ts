@@ -92,7 +92,8 @@ async function findSigned(
       return { cluster: manifestResult.manifest.cluster, key: signatureCheck.key }
   }
   const failureMessage = `None of the ${backupFolders.length} backups of ${clusterName} in ${store.where} was signed by ${signerFingerprint}.`
-  throw nothingWrittenError('CHECK_FAILED', failureMessage, askClusterSuggestion)
+  const signerSuggestion = suggest`name the fingerprint that init or the first backup printed:  --signer SHA256:…`
+  throw nothingWrittenError('CHECK_FAILED', failureMessage, signerSuggestion, askClusterSuggestion)
 }
 
 async function readText(

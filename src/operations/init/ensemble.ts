@@ -25,7 +25,7 @@ import {
   chooseEnsemble,
   connectInstead,
   initRefusal,
-  listServers,
+  listServersOnHost,
   noServerError,
   type ServersOnHost,
   type WantedServer,
@@ -65,7 +65,7 @@ export async function discoverEnsemble(
   const host = await hostPool.host(hostPool.firstNode.name)
   const usePorts = (servers: Parameters<typeof describeClientPorts>[0], reason: string) =>
     describeClientPorts(servers, reason, { access: hostPool.access, isWithoutSudo: as === 'login', usesTls })
-  const onFirstHost = await listServers(host, as)
+  const onFirstHost = await listServersOnHost(host, as)
   const neighbours = chooseEnsemble(host, onFirstHost, wantedServer)
   if (neighbours.length > 1) return usePorts(neighbours, 'several members share one host')
   const firstServer = await findServer(host, onFirstHost, { as, usesTls }, setup => setup === neighbours[0])
@@ -95,7 +95,7 @@ export async function discoverEnsemble(
     const peerHost = await hostPool.host(peerHostNames[peerIndex] ?? '')
     return findServer(
       peerHost,
-      await listServers(peerHost, as),
+      await listServersOnHost(peerHost, as),
       { as, usesTls },
       zookeeperSetup => matchesZooCfgServerLine(peerLine, zookeeperSetup),
       firstServer.clientPort,

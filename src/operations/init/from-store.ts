@@ -70,8 +70,8 @@ export async function writeClusterFileForReplacementEnsemble(
   clusterFilePath: string,
   serverSettings: Readonly<Record<string, unknown>>,
   zookeeperSecurity: ZookeeperSecuritySettings = {},
-): Promise<Pick<RecoveredClusterFileAndHosts, 'backup' | 'notes'> & { readonly file: ClusterFile }> {
-  const { text, backup: backupName, file, notes } = await loadControlFiles(options, clusterFilePath)
+): Promise<Pick<RecoveredClusterFileAndHosts, 'notes'> & { readonly file: ClusterFile }> {
+  const { text, file, notes } = await loadControlFiles(options, clusterFilePath)
   if (!isEnsemble({ file }))
     throw nothingWrittenError(
       'USAGE',
@@ -86,7 +86,7 @@ export async function writeClusterFileForReplacementEnsemble(
   for (const [securityKey, securityValue] of Object.entries(zookeeperSecurity))
     if (securityValue) yamlDocument.setIn(['zookeeper', securityKey], yamlDocument.createNode(securityValue))
   await writeNewPrivateFile(clusterFilePath, yamlDocument.toString({ lineWidth: 0 }))
-  return { backup: backupName, file, notes }
+  return { file, notes }
 }
 
 async function loadControlFiles(options: InitFromStoreOptions, clusterFilePath: string) {

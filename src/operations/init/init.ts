@@ -250,11 +250,11 @@ async function takeOver(
   { text: summaryText, json, serverSettings }: ReturnType<typeof setUpEnsemble | typeof setUpConnection>,
   security: ZookeeperSecuritySettings | undefined,
 ): Promise<InitResult> {
-  const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(recovery, path, serverSettings, security)
+  const { file, notes } = await writeClusterFileForReplacementEnsemble(recovery, path, serverSettings, security)
   const outputLines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     ...notes,
-    suggest`Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan ${toFlags({ 'age-identity': recovery.identity })} --config ${path}`,
+    suggest`Next, see what a restore would do:  dcosctl restore latest --only zookeeper --plan ${toFlags({ 'age-identity': recovery.identity })} --config ${path}`,
   ]
   return { text: [summaryText, ...outputLines].join('\n'), json: { ...json, clusterId: file.cluster.id } }
 }

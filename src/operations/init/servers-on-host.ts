@@ -37,7 +37,7 @@ function isWanted(setup: ZookeeperSetup, server: string | undefined): boolean {
   return server === undefined || server === name || server === compose?.service || hasClientPort(ports, Number(server))
 }
 
-export async function listServers(host: ScriptHost, as: InspectionUser) {
+export async function listServersOnHost(host: ScriptHost, as: InspectionUser) {
   const { addresses, processes, containedProcesses } = await listZookeeperProcesses(host, as)
   const setupResults = await Promise.allSettled(
     [...processes, ...containedProcesses].map(async process => {
@@ -51,7 +51,7 @@ export async function listServers(host: ScriptHost, as: InspectionUser) {
     setups: setupResults.flatMap(result => (result.status === 'fulfilled' ? result.value : [])),
   }
 }
-export type ServersOnHost = Awaited<ReturnType<typeof listServers>>
+export type ServersOnHost = Awaited<ReturnType<typeof listServersOnHost>>
 
 /** Returns the host's servers of the wanted ensemble. @throws DcosctlError REFUSED unless exactly one is wanted */
 export function chooseEnsemble(host: ScriptHost, { setups, setupResults }: ServersOnHost, server: string | undefined) {
@@ -66,7 +66,7 @@ export async function discoverOnThisMachine({
   server,
   usesTls = false,
 }: WantedServer): Promise<DiscoveredPorts | undefined> {
-  const found = await listServers(thisMachine, 'login')
+  const found = await listServersOnHost(thisMachine, 'login')
   if (found.setupResults.length === 0) return undefined
   const options = { access: undefined, isWithoutSudo: false, usesTls }
   return describeClientPorts(chooseEnsemble(thisMachine, found, server), 'it has no SSH login to this machine', options)

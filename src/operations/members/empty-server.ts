@@ -2,6 +2,7 @@
 
 import { ignoreMissing } from '../../base/errors.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
+import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { PortClosedError } from '../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
@@ -19,8 +20,11 @@ export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node,
   const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
   const [seen, wanted] = [`zxid ${formatHex(state?.zxid ?? 0n)}`, `at least ${zxid}, as before`]
   if (state && state.zxid >= BigInt(zxid)) return { well: true, saw: seen, wanted }
-  const { container, dataDir } = getEnsembleMember(ctx, node)
-  const putBack = container ? 'create its container with the earlier volumes' : `put its data back into ${dataDir}`
+  const { container, dataDir, dataLogDir = dataDir } = getEnsembleMember({ file: ctx.file }, node)
+  const volumes = formatFullList([...new Set([dataDir, dataLogDir])])
+  const putBack = container
+    ? `create its container with the earlier volumes (the cluster file has ${volumes})`
+    : `put its data back into ${dataDir}`
   return {
     well: false,
     saw: state ? `it has started without its data, at ${seen}` : 'it is stopped, as after a start without its data',

@@ -104,7 +104,7 @@ export const clusterMutations: readonly Mutation[] = [
     name: 'members/came-back-empty',
     rule: 'A ZooKeeper that came back empty is reported.',
     file: 'src/health/znodes-lost.ts',
-    find: '&& !(isZxidLower && exceedsShrinkLimit(liveTree.znodes, backedUpTree.znodes))',
+    find: '&& !(isZxidLower && hasShrunk)',
     replace: '',
     tests: ['test/unit/health/znodes-lost.test.ts'],
   },

@@ -64,7 +64,7 @@ export const memberMutations: readonly Mutation[] = [
     name: 'rollout/outage',
     rule: 'An outage is accepted by name.',
     file: 'src/operations/members/plan-restart.ts',
-    find: 'quorumCriticalNodes.length > 0 ?',
+    find: 'quorumCriticalNodes.length > 0 && !isDownAnyway ?',
     replace: 'false ?',
     tests: [`${folder}/plans.test.ts`],
   },

@@ -130,6 +130,14 @@ test('a container with another name is found by its Compose service, unless that
   expect(await find()).toEqual({ reason: 'there is no container app_zk_1', isGone: true })
 })
 
+test('scripts on this machine find their programs without a PATH', async () => {
+  vi.stubEnv('PATH', undefined)
+  onTestFinished(() => void vi.unstubAllEnvs())
+
+  const options = { purpose: 'a test', runAs: 'login', timeoutMs: 10_000 } as const
+  expect(await thisMachine.run('timeout 5 true', options)).toMatchObject({ exit: 0 })
+})
+
 test('a key of `via` that the connection string lacks is refused, since that server would be asked directly', () => {
   const text = JSON.stringify({ kind: 'zookeeper', cluster, connect: 'zoo1:2181', via: { zo1: { host: 'a' } } })
 
