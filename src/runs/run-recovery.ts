@@ -97,7 +97,7 @@ async function planAndRunRecovery(
       oldAddresses: addressEdit?.oldAddresses,
       applicationChoices: toApplicationChoices(flags),
     })
-    if (!flags.plan) await retryAfterReleasingStaleLock(mainCtx, () => refuseWhileLocked(mainCtx))
+    if (!flags.plan) await retryAfterReleasingStaleLock(mainCtx, () => refuseWhileRunIsActiveOrPaused(mainCtx))
     const plan = {
       ...recoveryPlan,
       notes: [...backupCheck.warnings, ...(addressEdit ? [addressEdit.planNote] : []), ...recoveryPlan.notes],
@@ -111,8 +111,4 @@ async function planAndRunRecovery(
       ? error.withState('The new host keys are saved. Nothing else was changed.')
       : error
   })
-}
-
-async function refuseWhileLocked(ctx: ClusterContext): Promise<void> {
-  await refuseWhileRunIsActiveOrPaused(ctx)
 }

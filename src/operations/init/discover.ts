@@ -74,8 +74,9 @@ export async function discoverClusterFromHost(
     log(`Asking ${options.master} …`)
     const firstSshHost = await hostPool.reachFirst().catch(async (error: unknown) => {
       const isHere = options.expectedKind === 'zookeeper' && isLoopbackHost(options.master) && !options.jump
-      if (isHere) log('There is no SSH login. Looking at this machine without one …')
-      return (isHere && (await discoverOnThisMachine(options))) || Promise.reject(error)
+      const found = isHere && (await discoverOnThisMachine(options))
+      if (isHere) log(found ? 'Going on without SSH.' : 'No ZooKeeper server runs on this machine.')
+      return found || Promise.reject(error)
     })
     if ('via' in firstSshHost) return firstSshHost
     const { runAs, sudoNote } = await chooseRunAs(firstSshHost)
