@@ -50,7 +50,7 @@ export const connectionStringAdapter: ClusterKindAdapter = {
     const isAwaitingQuorumFlags = await Promise.all(membersOutOfQuorum.map(checkAwaitingQuorum))
     const downMembers = membersOutOfQuorum.filter((_, absentMemberIndex) => !isAwaitingQuorumFlags[absentMemberIndex])
     if (downMembers.length > 0 && downMembers.every(name => findServer({ file }, name).via?.container))
-      return `start the container of ${formatFullList(downMembers)}, as with \`docker compose up -d\`; if its log says that it can't read its files, give it empty volumes, and restore if no other server has the data`
+      return `start the container of ${formatFullList(downMembers)}, as with \`docker compose up -d\`; if its log says that it can't read its files, keep those volumes, give it empty ones, and restore if no other server has the data`
     const mayNeedTls = !file.zookeeper.tls && downMembers.length === file.masters.length
     return downMembers.length === 0
       ? 'ZooKeeper runs; make sure that most of its servers do, and that they reach each other'

@@ -137,6 +137,27 @@ describe('on one Docker host', unless(labUnavailable({ s3: false })), () => {
     await expectData('zk')
   })
 
+  test('a unit with `docker start` is trusted only while it keeps its container', async () => {
+    const create = `/usr/bin/docker create --name zk ${image}`
+    async function startBy(...lines: string[]) {
+      const unit = ['[Service]', ...lines, 'ExecStart=/usr/bin/docker start -a zk', 'ExecStop=/usr/bin/docker stop zk']
+      await on(`echo ${shellQuote(unit.join('\n'))} >/etc/systemd/system/zk.service
+        systemctl daemon-reload && systemctl restart zk`)
+      const srvr =
+        "docker exec zk bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && timeout 5 cat <&3' || :"
+      await until('it serves', 180, async () => /^Mode/m.test(await on(srvr)))
+    }
+    onTestFinished(async () => void (await on('systemctl stop zk; docker rm -f zk')))
+    await on(`${create} && sleep 1`)
+    await startBy()
+    const { operator } = await init('of-unit', address())
+    expect(await expectExit(operator, 0, ['check', 'zookeeper-unit'])).toContain('healthy zookeeper-unit')
+
+    await startBy('ExecStartPre=/usr/bin/docker rm -f zk', `ExecStartPre=${create}`)
+
+    expect(await expectExit(operator, 0, ['check'])).toMatch(/zk.service may recreate the container.*docker pause zk/)
+  })
+
   test('a server that an accepted command has emptied is stopped, and the printed restore brings it back', async () => {
     await start({ zk: { image, ports: ['2181:2181'], container_name: 'zk', restart: 'always' } })
     const { operator } = await init('emptied', address())
