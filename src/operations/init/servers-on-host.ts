@@ -94,6 +94,7 @@ export function noServerError(
       'start it: init learns its settings from the process',
       "dcosctl can't work with servers inside other programs",
     )
+  const hasServerOnHost = resultPerProcess.some(result => result.status === 'fulfilled' && !result.value.container)
   const portAndMyidTexts = resultPerProcess.flatMap(outcome =>
     outcome.status === 'fulfilled'
       ? [
@@ -103,6 +104,6 @@ export function noServerError(
   )
   return initRefusal(
     `${matchingServerCount === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${portAndMyidTexts.join(' and ')} there.`,
-    suggest`${matchingServerCount === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:${portAndMyidTexts.some(text => text.startsWith('port')) ? 'PORT' : 'CONTAINER'}`}`,
+    suggest`${matchingServerCount === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:${hasServerOnHost ? 'PORT' : 'CONTAINER'}`}`,
   )
 }
