@@ -74,7 +74,7 @@ ${runExitCodesHelp}`
     how: Flags.option({
       options: ['merge', 'overwrite', 'mirror'] as const,
       description:
-        'merge: create what is missing; overwrite: also change what differs; mirror: also delete what is not in the backup',
+        'the mode of the restore. merge: create what is missing; overwrite: also change what differs; mirror: also delete what is not in the backup',
       default: 'merge' as const,
     })(),
     'skip-counters-above': Flags.integer({

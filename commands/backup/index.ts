@@ -35,7 +35,7 @@ ${formatExitCodeHelp({
     }),
     way: Flags.string({
       description:
-        "files: copy the files of running servers (default); stopped: stop one service on one master at a time while copying its files; api: read ZooKeeper through its API, if you can't read its files",
+        "the method of copying. files: copy the files of running servers (default); stopped: stop one service on one master at a time while copying its files; api: read ZooKeeper through its API, if you can't read its files",
       options: ['files', 'stopped', 'api'],
     }),
     store: Flags.string({

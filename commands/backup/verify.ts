@@ -9,9 +9,9 @@ export default class BackupVerify extends BaseCommand {
   static override description = `There are four levels. Each includes the ones above it:
   stored   every byte is as it was written
   decoded  every file is valid, checksums included (default)
-  opened   ZooKeeper's state can be rebuilt and matches the manifest (--open)
-  drilled  a scratch ZooKeeper starts from it and serves every znode (--drill);
-           so does a scratch etcd with its keys, where etcd is installed
+  opened   decrypted and loaded: ZooKeeper's state matches the manifest (--open)
+  drilled  a test restore (--drill): a scratch ZooKeeper serves every znode,
+           and a scratch etcd every key, where etcd is installed
 
 The result is saved in the store, and \`dcosctl backup list\` shows it.
 

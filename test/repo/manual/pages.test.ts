@@ -74,3 +74,10 @@ test('the README names the two commands', () => {
   expect(text).toMatch(/^bin\/demo /m)
   expect(text).toMatch(/^bin\/test /m)
 })
+
+test('no release has more than five reasons to update', () => {
+  const lists = page('CHANGELOG.md').text.match(/^### Why update\n[\s\S]*?(?=^##)/gm) ?? []
+
+  expect(lists).not.toEqual([])
+  expect(lists.filter(list => (list.match(/^- /gm) ?? []).length > 5)).toEqual([])
+})

@@ -148,7 +148,7 @@ const descriptions: Readonly<Record<string, string>> = {
     'DC/OS: runs before each node stops, and all through the soak. Unless it exits with 0, the run pauses.',
   'hooks.timeLimit': 'How long a hook may take before it is ended, and the run pauses.',
   'patience.reboot': 'How long a host may take to reboot.',
-  patience: 'Time limits of checks.',
+  patience: 'Timeouts: how long a run waits for checks and steps.',
   'patience.cluster': 'For checks of the whole cluster.',
   'patience.master': 'For checks of a master.',
   'patience.agent': 'For checks of an agent.',
