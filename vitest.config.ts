@@ -22,6 +22,11 @@ class LongFilesFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     sequence: { sequencer: LongFilesFirst },
+    coverage: {
+      include: ['{src,commands,runbooks}/**/*.ts'],
+      reporter: ['text-summary', 'html'],
+      reportOnFailure: true,
+    },
     tags: [
       { name: 'slow', description: 'Starts servers or other processes, or tries very many cases.' },
       { name: 'heavy', description: 'Too slow for `bin/test`. Run by `bin/test --all` and by CI.' },

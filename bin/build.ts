@@ -1,11 +1,13 @@
 // Builds what is installed: one folder with a chunk per command, so that a start loads only what it needs.
-// Usage: node bin/build.ts [FOLDER]     (dist)
+// Usage: node bin/build.ts [FOLDER [PART…]]     FOLDER is dist. A PART is something that bin/release adds, for sbom.ts
 import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Plugin as Commands } from '@oclif/core'
 import { type Plugin, type RolldownOutput, rolldown } from 'rolldown'
+import { findBundledPackages } from './bundled-packages.ts'
 import { embedScripts } from './embed-scripts.ts'
 import { licencesOf } from './licences.ts'
+import { sbomOf } from './sbom.ts'
 
 const root = resolve(import.meta.dirname, '..')
 const folder = resolve(process.argv[2] ?? join(root, 'dist'))
@@ -97,10 +99,11 @@ mkdirSync(join(folder, 'bin'), { recursive: true })
 const { output } = await bundle()
 copyFileSync(join(root, 'bin/dcosctl'), join(folder, 'bin/dcosctl'))
 cpSync(join(root, 'runbooks/cluster-file.schema.json'), join(folder, 'runbooks/cluster-file.schema.json'))
-const modules = output.flatMap(part => (part.type === 'chunk' ? part.moduleIds : []))
-writeFileSync(join(folder, 'THIRD-PARTY-LICENCES.txt'), licencesOf(modules))
+const packages = findBundledPackages(output.flatMap(part => (part.type === 'chunk' ? part.moduleIds : [])))
+writeFileSync(join(folder, 'THIRD-PARTY-LICENCES.txt'), licencesOf(packages))
 const { name, version, description, license, type, engines, oclif } = JSON.parse(
   readFileSync(join(root, 'package.json'), 'utf8'),
 )
 write('package.json', { name, version, description, license, type, engines, oclif })
+write('sbom.cdx.json', sbomOf({ name, version, license }, packages, process.argv.slice(3)))
 write('oclif.manifest.json', await manifest())

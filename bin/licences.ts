@@ -1,30 +1,21 @@
 // The licences of the packages that a bundle contains, as their authors ask for.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { BundledPackage } from './bundled-packages.ts'
 
-/** @param modules paths of files; those outside `node_modules` are our own */
-export function licencesOf(modules: readonly string[]): string {
-  const folders = new Set(modules.flatMap(path => packageFolder(path) ?? []))
-  const licences = Map.groupBy([...folders].toSorted(), textOf)
-  return [...licences]
+export function licencesOf(packages: readonly BundledPackage[]): string {
+  return [...Map.groupBy(packages, textOf)]
     .map(([text, from]) => `${from.map(nameOf).join('\n')}\n\n${text}\n`)
     .join(`\n${'-'.repeat(80)}\n\n`)
 }
 
-const packageFolder = (path: string): string | undefined =>
-  /^(\/.*\/node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(path)?.[1]
+const nameOf = ({ name, version }: BundledPackage): string => `${name} ${version}`
 
-function nameOf(folder: string): string {
-  const { name, version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-  return `${name} ${version}`
-}
-
-function textOf(folder: string): string {
-  const texts = readdirSync(folder)
+function textOf(bundled: BundledPackage): string {
+  const texts = readdirSync(bundled.folder)
     .filter(file => /^(licen[cs]e|notice|copying)/i.test(file))
-    .map(file => readFileSync(join(folder, file), 'utf8').trim())
+    .map(file => readFileSync(join(bundled.folder, file), 'utf8').trim())
   if (texts.length > 0) return texts.join('\n\n')
-  const { license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-  if (typeof license !== 'string') throw new Error(`${nameOf(folder)} does not name its licence`)
-  return `Licence: ${license}`
+  if (bundled.license === undefined) throw new Error(`${nameOf(bundled)} does not name its licence`)
+  return `Licence: ${bundled.license}`
 }

@@ -38,6 +38,7 @@ export function describeFailure(error: Error): ErrorDescription {
     state: undefined,
     next: [
       'this is a bug in dcosctl; for details, put DCOSCTL_DEBUG=1 before the command',
+      'report it as an issue in the repository from which you got dcosctl',
       suggest`see how a run ended:  dcosctl run list`,
     ],
   }

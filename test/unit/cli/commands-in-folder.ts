@@ -4,13 +4,13 @@ import { execFile } from 'node:child_process'
 import { expect } from 'vitest'
 import { launcher } from '../../utils/launcher.ts'
 
-export function commandsIn(getFolder: () => string) {
+export function commandsIn(getFolder: () => string, program = launcher) {
   /** `said` is all output on one line. */
   const dcosctl = (line: string, env = {}) =>
     new Promise<{ exit: unknown; stdout: string; said: string }>(resolve => {
       const cwd = getFolder()
       const all = { PATH: process.env.PATH, HOME: cwd, NO_COLOR: '1', ...env }
-      execFile(launcher, line.split(' '), { cwd, env: all }, (error, stdout, stderr) =>
+      execFile(program, line.split(' '), { cwd, env: all }, (error, stdout, stderr) =>
         resolve({ exit: error?.code ?? 0, stdout, said: `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ') }),
       )
     })

@@ -1,4 +1,4 @@
-// The npm package, packed and installed as people do it, in a scratch folder and without a registry.
+// The npm package, packed and installed as people do it, in a scratch folder and without a registry. Only the oldest Node is fetched.
 // @module-tag heavy
 
 import { execFile } from 'node:child_process'
@@ -8,12 +8,18 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { parse } from 'yaml'
 import { Secret } from '../../../src/base/secret.ts'
 import { createS3Store } from '../../../src/store/s3.ts'
 import { listFiles, manualFolder } from '../../repo/manual/pages.ts'
+import { unless } from '../../utils/needs.ts'
 import { startS3Double } from '../../utils/s3-double/s3-double.ts'
+import { scratch } from '../../utils/scratch.ts'
+import { ensembleUnavailable, startEnsemble } from '../clients/zookeeper/ensemble.ts'
+import { connectAsApplication } from '../clients/zookeeper/plain-client.ts'
 import { fixture, truth } from '../formats/zookeeper/fixtures.ts'
 import { backup, cluster, writeSample } from '../store/sample-backup.ts'
+import { commandsIn } from './commands-in-folder.ts'
 import { helpTexts, wholeHelp } from './help-texts.ts'
 import { findLoadedFiles } from './loaded-files.ts'
 
@@ -49,6 +55,24 @@ test('it holds what was built and what people read, nothing of the development',
 test('it holds the whole manual', () => {
   expect(packed).toEqual(
     expect.arrayContaining([...listFiles(manualFolder, '.md'), ...listFiles(manualFolder, '.svg')]),
+  )
+})
+
+test('its SBOM has every library whose licence it holds, in the version of the lock file', async () => {
+  const read = async (name: string) => readFile(join(await realpath(launcher), '../..', name), 'utf8')
+  const { bomFormat, components } = JSON.parse(await read('sbom.cdx.json'))
+  const { packages } = JSON.parse(await readFile(join(root, 'package-lock.json'), 'utf8'))
+  const licensed = (await read('THIRD-PARTY-LICENCES.txt')).match(/^[@a-z][\w./-]* \d+\.\d+\.\d+$/gm)
+
+  expect(bomFormat).toBe('CycloneDX')
+  expect(new Set(components.map(({ name, version }: Record<string, string>) => `${name} ${version}`))).toEqual(
+    new Set(licensed),
+  )
+  expect(components.map(({ purl }: Record<string, string>) => purl)).toEqual(
+    expect.arrayContaining([
+      `pkg:npm/ssh2@${packages['node_modules/ssh2'].version}`,
+      `pkg:npm/%40aws-sdk/client-s3@${packages['node_modules/@aws-sdk/client-s3'].version}`,
+    ]),
   )
 })
 
@@ -120,3 +144,56 @@ test('it reads the files of a ZooKeeper', async () => {
   const { stdout } = await run(launcher, ['inspect', 'zookeeper', fixture(name), '--json'])
   expect(stdout.trimEnd().split('\n').slice(1)).toEqual(truth(`${name}.expected.jsonl.gz`).znodes)
 })
+
+/** Returns a PATH that begins with the oldest Node that `engines` allows. */
+async function installOldestNode(): Promise<{ readonly PATH: string; readonly version: string }> {
+  const { engines } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'))
+  const version = `${engines.node.replace('>=', '')}.0`
+  const { stdout } = await run(
+    'npm',
+    ['pack', '--silent', '--prefer-offline', `node-linux-${process.arch}@${version}`],
+    { cwd: folder },
+  )
+  await run('tar', ['-xzf', stdout.trim(), 'package/bin/node'], { cwd: folder })
+  return { PATH: `${join(folder, 'package/bin')}:${process.env.PATH}`, version }
+}
+
+test(
+  'on the oldest Node, it backs up a ZooKeeper to S3, encrypted, and restores a znode',
+  unless(ensembleUnavailable),
+  async () => {
+    const { PATH, version } = await installOldestNode()
+    const ensemble = await startEnsemble({ members: 1, tickTime: 2000 })
+    onTestFinished(() => ensemble.stop())
+    const app = await connectAsApplication(ensemble.members)
+    onTestFinished(() => app.close())
+    const { endpoint, accessKey, secretKey, stop } = await startS3Double()
+    onTestFinished(stop)
+    const env = {
+      PATH,
+      AWS_ACCESS_KEY_ID: accessKey,
+      AWS_SECRET_ACCESS_KEY: secretKey,
+      AWS_EC2_METADATA_DISABLED: 'true',
+    }
+    const home = scratch()
+    const { expectRun } = commandsIn(() => home, launcher)
+    await app.create('/books', 'first')
+
+    await expectRun('--version', 0, `node-v${version}`, env)
+    await expectRun(
+      `init --connect 127.0.0.1:${ensemble.members[0]?.port} --name old --store backups --new-age-key age.key`,
+      0,
+      '',
+      env,
+    )
+    const file = parse(await readFile(join(home, 'dcosctl.yaml'), 'utf8'))
+    const s3 = { bucket: 'backups', region: 'us-east-1', endpoint, pathStyle: true }
+    await writeFile(join(home, 'dcosctl.yaml'), JSON.stringify({ ...file, store: { s3 } }))
+    await expectRun('backup', 0, '', env)
+    await app.delete('/books')
+    await expectRun('backup verify --open --age-identity age.key', 0, 'intact', env)
+    await expectRun('restore latest --only path:/books --age-identity age.key --confirm old', 0, '', env)
+
+    expect(await app.get('/books')).toBe('first')
+  },
+)

@@ -1,0 +1,16 @@
+version: 2
+updates:
+  # All packages are devDependencies, also those that are bundled into dcosctl.
+  - package-ecosystem: npm
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      small-updates:
+        update-types: [minor, patch]
+        # dcosctl patches their internals, so each update needs its own review.
+        exclude-patterns: [listr2, node-zookeeper-client]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
