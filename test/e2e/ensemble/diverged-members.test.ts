@@ -175,6 +175,8 @@ describe.for(chooseShare(['3.4.14', '3.8.6'] as const, 2))('%s', unless(labUnava
     await load.stop()
 
     expect(seen.filter(saw => !/^(no difference|every znode is the same)|too many writes/.test(saw))).toEqual([])
+    expect(seen.filter(saw => saw.startsWith('every znode is the same'))).toHaveLength(rounds / 11)
+    expect(seen).toContainEqual(expect.stringMatching(/^no difference/))
     await annotate(`${seen.filter(saw => saw.includes('too many writes')).length} of ${seen.length} could not compare`)
   })
 })

@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, assert, beforeAll, beforeEach, expect, test } from 'vitest'
 import { z } from 'zod'
 import { DcosctlError } from '../../../../../src/base/errors.ts'
 import { bootTimeClock } from '../../../../../src/clients/zookeeper/session/clock.ts'
@@ -236,8 +236,9 @@ real('a claim is known to be ours, and a release to be done, although the answer
 
   const { state } = session
   const way = ways.find(({ name }) => state.kind === 'connected' && state.serverName === name)
+  assert(way)
   for (const other of ways) other.loseAnswerTo(() => false)
-  way?.loseAnswerTo(multi(lockZnodePaths.holder))
+  way.loseAnswerTo(multi(lockZnodePaths.holder))
   await claim.release()
   expect(await readLockState(session)).toEqual({ claim: undefined, holder: undefined })
 })
@@ -322,13 +323,14 @@ real('the server of the driver freezes: the claim is kept over to the next serve
   const claim = await take(session, 'r1')
   const { state } = session
   const frozen = ensemble.members.find(member => state.kind === 'connected' && state.serverName === member.name)
+  assert(frozen)
 
-  frozen?.freeze()
+  frozen.freeze()
   try {
     await claim.hold.assertHeld()
     expect(claim.hold.lossSignal.aborted).toBe(false)
   } finally {
-    frozen?.thaw()
+    frozen.thaw()
   }
   await claim.release()
 })
@@ -336,15 +338,18 @@ real('the server of the driver freezes: the claim is kept over to the next serve
 real('the leader of the ensemble freezes: the claim is kept through the election', async () => {
   const session = await open()
   const claim = await take(session, 'r1')
-  const modes = await Promise.all(ensemble.members.map(ensemble.mode))
-  const leader = ensemble.members[modes.indexOf('leader')]
+  const findLeader = (members: Ensemble['members']) =>
+    until('a leader', async () => members[(await Promise.all(members.map(ensemble.mode))).indexOf('leader')])
+  const leader = await findLeader(ensemble.members)
 
-  leader?.freeze()
+  leader.freeze()
   try {
+    await claim.hold.assertHeld()
+    await findLeader(ensemble.members.filter(member => member !== leader))
     await claim.hold.assertHeld()
     expect(claim.hold.lossSignal.aborted).toBe(false)
   } finally {
-    leader?.thaw()
+    leader.thaw()
   }
   await claim.release()
 })
