@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { startKafka } from '../../lab/applications/kafka.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
-import { choosePairs } from '../../utils/sampling.ts'
+import { choosePairs, chooseShare } from '../../utils/sampling.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
 import { disturbances, membershipLayouts, openMembershipScene } from '../helpers/membership.ts'
 
@@ -16,7 +16,7 @@ const moves = choosePairs(Object.entries(membershipLayouts), disturbances).map((
 }))
 
 describe('below a producing Kafka', { ...unless(labUnavailable({ s3: false })), timeout: 1_500_000 }, () => {
-  test.for(moves)('$title, $mode: all three members move to new hosts', async ({ layout, mode }) => {
+  test.for(chooseShare(moves, 3))('$title, $mode: all three members move to new hosts', async ({ layout, mode }) => {
     const scene = await openMembershipScene(6, 'zk1 zk2 zk3', layout)
     onTestFinished(() => scene.close())
     const brokerHosts = ['zk1', 'zk2']

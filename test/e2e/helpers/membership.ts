@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { expect } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { parseMembers } from '../../../src/cluster/config/edit-members.ts'
 import { listSteps } from '../../../src/plan/types.ts'
 import { startCounter } from '../../lab/counter/counter.ts'
@@ -165,4 +165,26 @@ export async function openMembershipScene(
       return until(`one of ${among} leads`, 60, () => Promise.any(among.split(' ').map(ask)).catch(() => undefined))
     },
   }
+}
+
+/** Like `openMembershipScene`, for one test. */
+export async function openSceneForTest(...args: Parameters<typeof openMembershipScene>): Promise<MembershipScene> {
+  const scene = await openMembershipScene(...args)
+  onTestFinished(() => scene.close())
+  return scene
+}
+
+/** Cuts the power of a host once such a step has finished, and waits for the pause. */
+export async function cutPowerDuring(
+  scene: MembershipScene,
+  line: string,
+  step: RegExp,
+  choose: () => Promise<string>,
+) {
+  const typed = scene.drive(line)
+  await untilTold(typed, 'step-finished', ({ part }) => step.test(part), 600)
+  const victim = await choose()
+  await scene.lab.node(victim).powerCut()
+  expect((await typed.ended).exit, typed.output.slice(-2000)).toBeOneOf([20, 21])
+  return victim
 }

@@ -64,6 +64,12 @@ export function recoverySite(options: LabOptions, file: (folder: string) => Part
     return `${await readFingerprints(masters)} --new-address ${addresses.join(',')}`
   }
 
+  const installByHand = (master: string) =>
+    on(
+      master,
+      `curl -fsSo /root/install.sh ${site.lab.description.bootstrapUrl}/dcos_install.sh && bash /root/install.sh master`,
+    )
+
   /** Loses one master of several, and installs it again with dcosctl. */
   async function loseAndReinstall(master: string): Promise<void> {
     await type(`node trust ${master} ${await lose(master)}`)
@@ -104,5 +110,15 @@ export function recoverySite(options: LabOptions, file: (folder: string) => Part
     await type('backup')
   }
 
-  return Object.assign(site, { on, type, lose, move, loseAndReinstall, readTasks, readDatabases, expectWorkingCluster })
+  return Object.assign(site, {
+    on,
+    type,
+    lose,
+    move,
+    installByHand,
+    loseAndReinstall,
+    readTasks,
+    readDatabases,
+    expectWorkingCluster,
+  })
 }

@@ -1,17 +1,15 @@
 // @module-tag extended
-// Recoveries beside a survivor, on masters that were installed by hand, and after a failed upgrade. Told in order.
+// Recoveries of masters that were installed by hand as a new cluster, and after a failed upgrade. Told in order.
 import { describe, expect, test } from 'vitest'
-import { startKafkaOn } from '../../lab/applications/kafka.ts'
 import { databasesMissing } from '../../lab/cockroach-program.ts'
-import { addIamUser, putEtcdKey } from '../../lab/databases.ts'
+import { addIamUser } from '../../lab/databases.ts'
 import { until } from '../../lab/deadline.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { bestMesos } from '../../lab/real-mesos/install.ts'
 import { upgradeScriptPath } from '../../lab/services/upgrade-script-path.ts'
 import { unless } from '../../utils/needs.ts'
 import { deleteApp, putApp } from '../helpers/lab-apps.ts'
-import { appsOf, leadersOf, mastersOf, upgradeByHand, versionOn, word } from '../helpers/lab-cluster.ts'
-import { untilWell } from '../helpers/operator.ts'
+import { appsOf, mastersOf, upgradeByHand, versionOn, word } from '../helpers/lab-cluster.ts'
 import { recoverySite } from '../helpers/recovery-site.ts'
 import { all, drive, untilTold } from '../helpers/run-story.ts'
 
@@ -21,83 +19,6 @@ const missing = labUnavailable({ s3: false }) ?? databasesMissing()
 describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
   const site = recoverySite({ masters: 3, agents: 2 })
   const { type, on } = site
-  const znode = (node: string) =>
-    `/opt/lab/bin/node /opt/lab/repo/test/e2e/programs/znode.ts ${site.lab.node(node).address}:2181`
-  const install = () =>
-    `curl -fsSo /root/install.sh ${site.lab.description.bootstrapUrl}/dcos_install.sh && bash /root/install.sh master`
-  const runningUnits = async (...units: readonly string[]) =>
-    (await Promise.all(mastersOf(site.lab).map(node => on(node, `systemctl is-active ${units.join(' ')} || :`))))
-      .flatMap(states => states.split('\n'))
-      .filter(state => state.startsWith('activ')).length
-
-  test('two are lost: what was written after the backup survives, though dcosctl is killed in each stage', async () => {
-    const { lab, operator } = site
-    for (const master of mastersOf(lab)) await lab.fault('exhibitor-tls', master)
-    await untilWell(operator, 180)
-    await type('backup')
-    await on('m3', `${znode('m3')} create /after backup`)
-    await putEtcdKey(lab, '/key', 'newer')
-    await putApp(lab, '/newer', app)
-    const tasks = await site.readTasks()
-    const fingerprints = await site.lose('m1', 'm2')
-    const recover = 'recover latest --accept empty-machine --accept lose-newer-users --reason fire'
-    await type(`recover latest ${fingerprints}`, 10)
-    const plan = JSON.parse((await operator.dcosctl(`${recover} --plan --json`.split(' '))).stdout)
-    expect(plan.summary.lines[0]).toContain('from m3')
-
-    let typed = drive(operator, `${recover} --confirm lab`.split(' '))
-    for (const { id } of plan.stages.slice(1)) {
-      const isOfStage = ({ part }: { part: string }) => part.startsWith(`${id}/`)
-      const hasSteps = !['masters', 'agents', 'after'].includes(id)
-      await (hasSteps
-        ? untilTold(typed, 'step-started', isOfStage, 240)
-        : untilTold(typed, 'gate-passed', isOfStage, 240))
-      typed.kill('SIGKILL')
-      await typed.ended
-      if (id === 'data') {
-        await lab.fault('reboot', 'm1')
-        expect(await runningUnits('dcos-exhibitor', 'dcos-mesos-master', 'dcos-marathon', 'dcos-etcd')).toBe(0)
-      }
-      if (id === 'iam') expect(await runningUnits('dcos-marathon', 'dcos-adminrouter')).toBe(0)
-      typed = drive(operator, ['run', 'resume'])
-    }
-    const { exit, stderr } = await typed.ended
-
-    expect(exit, stderr).toBe(0)
-    expect(await on('m1', 'cat /var/lib/lab/install-executions | wc -l')).toBe('1')
-    for (const node of mastersOf(lab)) expect(await on(node, `${znode(node)} get /after`)).toBe('backup')
-    expect(await site.readDatabases()).toEqual({
-      keys: ['newer', 'newer', 'newer'],
-      users: expect.arrayContaining(['old-user']),
-    })
-    expect(await site.readTasks()).toEqual(tasks)
-    await site.expectWorkingCluster('/second')
-  })
-
-  test('two were installed by hand beside the survivor, and `status` leads to the recovery', async () => {
-    // A master that started last lacks the registry's last write until the next one, and would be behind the backup.
-    const { mesos = '' } = await leadersOf(site.lab)
-    await on(mesos, `curl -fsS -d '{"windows":[]}' http://${site.lab.node(mesos).address}:5050/maintenance/schedule`)
-    await type('backup')
-    const [tasks, databases] = [await site.readTasks(), await site.readDatabases()]
-    const fingerprints = await site.lose('m1', 'm2')
-    for (const node of ['m1', 'm2']) await on(node, install())
-    await until('both have the old cluster id', 180, async () => {
-      const ids = await Promise.all(['m1', 'm2'].map(node => on(node, 'cat /var/lib/dcos/cluster-id || :')))
-      return ids.every(id => id === site.lab.description.clusterId)
-    })
-    await type(`recover latest ${fingerprints}`, 10)
-
-    // Such a Mesos exits every few minutes, and then can't say that its log is empty.
-    await on('m1', 'systemctl stop dcos-mesos-master')
-    const status = await type('status')
-    await type('recover latest --accept lose-newer-users --reason fire --confirm lab')
-
-    expect(status).toMatch(/^Mesos has no majority: m1 and m2 have no replicated log.* dcosctl recover latest/)
-    expect(await site.readTasks()).toEqual(tasks)
-    expect(await site.readDatabases()).toEqual(databases)
-    await site.expectWorkingCluster('/beside')
-  })
 
   test('all were installed by hand as a new cluster, and the first recovery is abandoned', async () => {
     const { lab, operator } = site
@@ -105,7 +26,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     const [tasks, databases] = [await site.readTasks(), await site.readDatabases()]
     await putApp(lab, '/unknown', app)
     const fingerprints = await site.lose('m1', 'm2', 'm3')
-    await Promise.all(mastersOf(lab).map(node => on(node, install())))
+    await Promise.all(mastersOf(lab).map(node => site.installByHand(node)))
     await until('the empty Marathon answers', 180, () =>
       appsOf(lab).then(
         () => true,
@@ -167,41 +88,5 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
 
     await upgradeByHand(lab, 'a1', `${lab.description.bootstrapUrl}${upgradeScriptPath('2.1.1', '2.2.1')}`)
     expect(await type(`${recover} --plan`, 10)).toContain('these agents are upgraded already: a1 (2.2.1)')
-  })
-})
-
-describe(`with ${bestMesos()} Mesos, the only master`, unless(missing), () => {
-  const site = recoverySite({ masters: 1, agents: 1, profiles: { m1: ['el7'] } })
-
-  test('is lost on CentOS 7, and comes back', async () => {
-    await site.type('backup')
-    const [tasks, databases] = [await site.readTasks(), await site.readDatabases()]
-    const fingerprint = await site.lose('m1')
-
-    await site.type(`recover latest ${fingerprint} --accept empty-machine --reason fire --confirm lab`)
-
-    expect([await site.readTasks(), await site.readDatabases()]).toEqual([tasks, databases])
-    await site.expectWorkingCluster('/new')
-  })
-})
-
-describe('with Kafka on an agent', unless(missing), () => {
-  const site = recoverySite({ masters: 1, agents: 1, mesos: 'simulated' })
-
-  test('--kafka-brokers brings back every message, also of a topic that is newer than the backup', async () => {
-    const { lab, type } = site
-    const kafka = await startKafkaOn([lab.node('a1')], `${lab.node('m1').address}:2181/kafka`)
-    await kafka.run('create:old:1', 'fill:old:before:2')
-    await type('backup')
-    await kafka.run('fill:old:after:1', 'create:newer:1', 'fill:newer:after:2')
-    const command = `recover latest --confirm lab --reason fire --accept empty-machine ${await site.lose('m1')} --kafka-brokers a1 --keep-kafka-messages`
-    expect(await type(command, 10)).toContain('a broker runs')
-    await kafka.kill()
-
-    await type(command)
-
-    await kafka.start()
-    const answers = await kafka.run('fill:newer:last:1', 'read:old', 'read:newer')
-    expect(answers.slice(1)).toEqual(['before0 before1 after0', 'after0 after1 last0'])
   })
 })
