@@ -57,7 +57,7 @@ test('the extended suite counts only its own tests as skipped', () => {
   const others = [one('b', 'skipped'), { ...one('c', 'skipped'), tags: ['extended', 'endurance'] }]
   const paths = [reportOf([one('a', 'passed'), ...others, { ...one('d', 'skipped'), tags: ['extended'] }])]
 
-  expect(summaryOf(paths, { runsEverything: false, isExtended: true }).lines.at(-1)).toBe(
+  expect(summaryOf(paths, { runsEverything: false, suite: 'extended' }).lines.at(-1)).toBe(
     '1 passed, 0 failed, 1 skipped',
   )
 })

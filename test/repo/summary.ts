@@ -34,8 +34,8 @@ interface SummaryOptions {
   readonly runsEverything: boolean
   /** That also holds for tests of the programs that only .ci/run installs. */
   readonly withOptional?: boolean
-  /** The reports are of the extended suite, which leaves out the tests of CI and not its own. */
-  readonly isExtended?: boolean
+  /** Whose tests were asked for. Those of the other suite don't count as skipped. */
+  readonly suite?: 'ci' | 'extended' | 'both'
   /** The parts of `bin/test` that were not asked for. */
   readonly partsLeftOut?: readonly string[]
   /** Reports of runs in which vitest did not exit with 0. After an unhandled error, a report can still say `success`. */
@@ -43,7 +43,7 @@ interface SummaryOptions {
 }
 
 export function summaryOf(paths: readonly string[], options: SummaryOptions): Summary {
-  const { runsEverything, withOptional, isExtended = false, partsLeftOut = [], failedRuns = [] } = options
+  const { runsEverything, withOptional, suite = 'ci', partsLeftOut = [], failedRuns = [] } = options
   const missing = paths.filter(path => !existsSync(path)).map(path => `no report was written: ${path}`)
   const reports = paths
     .filter(path => existsSync(path))
@@ -54,7 +54,7 @@ export function summaryOf(paths: readonly string[], options: SummaryOptions): Su
   const all = reports.flatMap(({ testResults }) => testResults.flatMap(({ assertionResults }) => assertionResults))
   // Left out by choice, on every machine: they have scripts of their own.
   const isLeftOut = (tags: readonly string[] = []) =>
-    tags.includes('endurance') || tags.includes('extended') !== isExtended
+    tags.includes('endurance') || suite === (tags.includes('extended') ? 'ci' : 'extended')
   const tests = all.filter(({ status, tags }) => status !== 'skipped' || !isLeftOut(tags))
   const passed = tests.filter(({ status }) => status === 'passed')
   const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed')
@@ -72,7 +72,7 @@ export function summaryOf(paths: readonly string[], options: SummaryOptions): Su
       ...[...reasons].map(([reason, { length }]) => `skipped ${length}: ${reason}`),
       ...(all.length > tests.length
         ? [
-            `${all.length - tests.length} more run with: ${isExtended ? 'bin/test --all, npm run ' : 'npm run test:extended, '}test:endurance`,
+            `${all.length - tests.length} more run with: ${suite === 'extended' ? 'bin/test --all, npm run ' : 'npm run test:extended, '}test:endurance`,
           ]
         : []),
       ...(partsLeftOut.length > 0

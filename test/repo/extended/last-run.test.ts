@@ -1,86 +1,120 @@
-// The record of the extended suite's last whole run, and when it no longer vouches for a checkout.
+// When a file of the extended suite counts as passed, and when it must run again.
+// @module-tag slow
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { assert, describe, expect, test } from 'vitest'
 import { notInstalled, unless } from '../../utils/needs.ts'
 import { scratch } from '../../utils/scratch.ts'
-import { describeWholeRun, findReasonToRunAgain, type LastRun, lastRunPath, sortLongestFirst } from './last-run.ts'
-import { clearResult, saveResult } from './results.ts'
+import { findCleanCommit, listSlowFiles } from './checkout.ts'
+import { beginRun, findReasonToRunAgain, judgeFiles, recordOutcome, seedOf } from './last-run.ts'
 
-const lastRun: LastRun = {
-  commit: 'a'.repeat(40),
-  seed: 7,
-  minutes: 13,
-  files: [
-    { path: 'a', seconds: 120, passed: true },
-    { path: 'b', seconds: 600, passed: true },
-    { path: 'c', seconds: 180, passed: true },
-  ],
+const [apps, recover] = ['test/e2e/apps/a.test.ts', 'test/e2e/recover/b.test.ts']
+const tag = `// @module-tag ${'extended'}\n`
+
+/** A repository whose two files have passed. */
+function openCheckout() {
+  const folder = scratch()
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: folder })
+  function write(path: string, text: string): void {
+    mkdirSync(dirname(join(folder, path)), { recursive: true })
+    writeFileSync(join(folder, path), text)
+  }
+  function commit(path?: string, text = 'changed'): void {
+    if (path) write(path, text)
+    git('add', '.')
+    git('commit', '--allow-empty', '-m', 'a change')
+  }
+  function record(path: string, hasPassed: boolean, more = {}): void {
+    const head = findCleanCommit(folder)
+    assert(head)
+    recordOutcome(folder, { path, imports: [] }, { hasPassed, commit: head, seed: 800, seconds: 1, ...more })
+  }
+  const listStatuses = () => listSlowFiles(folder).map(file => judgeFiles(folder)(file).status)
+  git('init', '--quiet')
+  for (const path of [apps, recover, 'test/repo/extended/run.ts']) write(path, tag)
+  commit('package.json', '{ "version": "0.8.0" }')
+  beginRun(folder)
+  for (const path of [apps, recover]) record(path, true)
+  return { folder, write, commit, record, listStatuses }
 }
 
-test('files that run side by side count once, and the break of an interrupted run does not count', () => {
-  const suite = { files: ['b', 'a', 'c'], folder: scratch(), seed: 7 }
-  for (const [file, start, end] of [
-    ['b', 0, 10],
-    ['a', 1, 3],
-    ['c', 60, 63],
-  ] as const) {
-    clearResult(suite, file)
-    saveResult(suite, file, { status: 'passed', startMs: start * 60_000, endMs: end * 60_000 })
-  }
-
-  expect(describeWholeRun(suite, lastRun.commit)).toEqual(lastRun)
+test('each version has its own seed', () => {
+  expect(['0.8.0', '0.8.1', '1.0.0-rc.1'].map(seedOf)).toEqual([800, 801, 10_000])
 })
 
-test('new files start first, and then the longest', () => {
-  expect(sortLongestFirst(['a', 'b', 'new'], lastRun)).toEqual(['new', 'b', 'a'])
-  expect(sortLongestFirst(['a', 'b'], undefined)).toEqual(['a', 'b'])
-})
-
-describe('before a release', unless(notInstalled(['git'])), () => {
-  function openCheckout(changes: Partial<LastRun> = {}) {
-    const folder = scratch()
-    const git = (...args: string[]) =>
-      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: folder })
-    function write(path: string, text: string): void {
-      mkdirSync(dirname(join(folder, path)), { recursive: true })
-      writeFileSync(join(folder, path), text)
-    }
-    function commit(path: string, text: string): void {
-      write(path, text)
-      git('add', '.')
-      git('commit', '-m', path)
-    }
-    git('init', '--quiet')
-    commit('src/a.ts', 'tested')
-    commit(lastRunPath, JSON.stringify({ ...lastRun, commit: String(git('rev-parse', 'HEAD')).trim(), ...changes }))
-    return { folder, write, commit }
-  }
-
-  test('tests and documents may have changed since', () => {
+describe('a file that has passed', unless(notInstalled(['git'])), () => {
+  test('stays so while other topics and documents change', () => {
     const { folder, commit } = openCheckout()
-    commit('src/README.md', 'new')
+    commit('src/operations/apps/README.md')
+    commit('src/schedule/cron.ts')
 
     expect(findReasonToRunAgain(folder)).toBeUndefined()
   })
 
   test.each([
-    ['commit', 'src/a.ts'],
-    ['write', 'src/a.ts'],
-    ['write', 'commands/new.ts'],
-  ] as const)('the source may not: %s %s', (change, path) => {
+    ['commit', 'src/operations/apps/apply.ts'],
+    ['write', 'src/operations/apps/apply.ts'],
+    ['commit', apps],
+  ] as const)('is due again, and no other file is: %s %s', (change, path) => {
     const checkout = openCheckout()
-    checkout[change](path, 'not tested')
+    checkout[change](path, `${tag}changed`)
 
-    expect(findReasonToRunAgain(checkout.folder)).toContain('the source has changed')
+    expect(checkout.listStatuses()).toEqual(['due', 'passed'])
+    expect(findReasonToRunAgain(checkout.folder)).toContain('in 1 of its files')
   })
 
-  test('a failed run, an unknown commit and no run at all vouch for nothing', () => {
-    const failed = { files: [{ path: 'a', seconds: 1, passed: false }] }
+  test('is due in a new run, in a new version, and if its commit is unknown', () => {
+    const [again, newer, unknown] = [openCheckout(), openCheckout(), openCheckout()]
+    beginRun(again.folder)
+    newer.commit('package.json', '{ "version": "0.9.0" }')
+    unknown.record(apps, true, { commit: 'a'.repeat(40) })
 
-    expect(findReasonToRunAgain(openCheckout(failed).folder)).toContain('did not pass')
-    expect(findReasonToRunAgain(openCheckout({ commit: lastRun.commit }).folder)).toContain('which this checkout lacks')
-    expect(findReasonToRunAgain(scratch())).toContain('no whole run')
+    expect([again, newer, unknown].map(({ listStatuses }) => listStatuses().join())).toEqual([
+      'due,due',
+      'due,due',
+      'due,passed',
+    ])
+    expect(findReasonToRunAgain(newer.folder)).toContain('has not begun its run for 0.9.0')
+  })
+
+  test('does not vouch for a new file', () => {
+    const { folder, commit } = openCheckout()
+    commit('test/e2e/apps/new.test.ts', tag)
+
+    expect(findReasonToRunAgain(folder)).toContain('in 1 of its files')
+  })
+})
+
+describe('a file that has failed', unless(notInstalled(['git'])), () => {
+  test('stays so after a second try, a commit of the record, and a new run', () => {
+    const { folder, commit, record, listStatuses } = openCheckout()
+    record(apps, false, { seed: 1 })
+
+    record(apps, true)
+    commit()
+    record(apps, true)
+    expect(listStatuses()).toEqual(['failed', 'passed'])
+    beginRun(folder)
+    expect(listStatuses()).toEqual(['failed', 'due'])
+  })
+
+  test("is due after a fix, and passes only with the version's seed", () => {
+    const { commit, record, listStatuses } = openCheckout()
+    record(apps, false)
+    commit('src/schedule/cron.ts')
+
+    record(apps, true, { seed: 1 })
+    expect(listStatuses()).toEqual(['due', 'passed'])
+    record(apps, true)
+    expect(listStatuses()).toEqual(['passed', 'passed'])
+  })
+
+  test('has no commit while the checkout has changes', () => {
+    const { folder, write } = openCheckout()
+    write('src/new.ts', '')
+
+    expect(findCleanCommit(folder)).toBeUndefined()
   })
 })

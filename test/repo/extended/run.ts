@@ -1,60 +1,15 @@
-// `npm run test:extended`: runs the tests tagged `extended`, in the files that have not run on this code yet.
-// Usage: [SUITE_SEED=N] node test/repo/extended/run.ts [--jobs N] [--status] [PART-OF-A-PATH…]
+// `npm run test:extended`: runs the files of the extended suite that are due, or those that are named.
+// Usage: [SUITE_SEED=N] node test/repo/extended/run.ts [--begin] [--jobs N] [--status] [PART-OF-A-PATH…]
 
-import { execFileSync, spawn } from 'node:child_process'
-import { createHash } from 'node:crypto'
-import { once } from 'node:events'
-import { closeSync, globSync, lstatSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { cpus } from 'node:os'
-import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { buildIntoNewFolder } from '../../e2e/helpers/build-dcosctl.ts'
 import { repository } from '../../lab/paths.ts'
 import { labUnavailable } from '../../lab/requirements.ts'
-import { describeWholeRun, lastRunPath, readLastRun, sortLongestFirst } from './last-run.ts'
-import { formatResult, hasPassed } from './results.ts'
-import { type OutputPaths, runSuite, summarizeSuite } from './suite.ts'
-
-const read = (file: string) => readFileSync(join(repository, file), 'utf8')
-const git = (...args: readonly string[]) =>
-  execFileSync('git', args, { cwd: repository, encoding: 'utf8', maxBuffer: Number.POSITIVE_INFINITY })
-
-/** The commit, and a hash of uncommitted changes: a result says nothing about code that was edited since. */
-function identifyCode(): string {
-  const commit = git('rev-parse', 'HEAD').trim()
-  const code = ['--', `:!${lastRunPath}`]
-  const untracked = git('ls-files', '--others', '--exclude-standard', '-z', ...code)
-    .split('\0')
-    .filter(file => file !== '' && lstatSync(join(repository, file)).isFile())
-  const changes = git('diff', '--binary', 'HEAD', ...code) + untracked.map(file => `${file}\n${read(file)}`).join('')
-  return changes === '' ? commit : `${commit}-${createHash('sha256').update(changes).digest('hex').slice(0, 8)}`
-}
-
-let built: string | undefined
-process.once('exit', () => built && rmSync(built, { recursive: true, force: true }))
-
-async function runFile(file: string, { report, log }: OutputPaths): Promise<boolean> {
-  built ??= buildIntoNewFolder()
-  const env = { ...process.env, BUILT_DCOSCTL: built, SUITE_SEED: String(suite.seed) }
-  const vitest = join(repository, 'node_modules/vitest/vitest.mjs')
-  const args = [
-    vitest,
-    'run',
-    join(repository, file),
-    '--tags-filter=extended && !endurance',
-    '--fsModuleCache',
-    '--no-color',
-    '--reporter=verbose',
-    '--reporter=json',
-    `--outputFile=${report}`,
-  ]
-  const output = openSync(log, 'w')
-  const child = spawn(process.execPath, args, { cwd: repository, env, stdio: ['ignore', output, output] })
-  closeSync(output)
-  const [exitCode] = await once(child, 'close')
-  return exitCode === 0
-}
+import { findCleanCommit, lastRunPath, listSlowFiles, readVersion, type SlowFile } from './checkout.ts'
+import { beginRun, judgeFiles, readLastRun, recordOutcome, seedOf } from './last-run.ts'
+import { type FileRun, formatRun, runFile, summarizeRuns } from './run-file.ts'
+import { runFiles, sortLongestFirst } from './suite.ts'
 
 /** Resolves once a fifth of the processors' time was left over for 20 seconds, as while files wait for time limits. */
 async function waitForIdle(signal: AbortSignal): Promise<void> {
@@ -72,52 +27,55 @@ function exitWithUsageError(message: string): never {
   process.exit(2)
 }
 
-function recordWholeRun(): void {
-  const isOneCommit = !code.includes('-') && identifyCode() === code
-  const wholeRun = isOneCommit && describeWholeRun(suite, code)
-  if (wholeRun) writeFileSync(join(repository, lastRunPath), `${JSON.stringify(wholeRun, null, 2)}\n`)
-  console.log(
-    wholeRun
-      ? `It took ${wholeRun.minutes} min. Commit ${lastRunPath}.`
-      : `${lastRunPath} stays as it is: this was not one clean commit.`,
-  )
-}
-
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { jobs: { type: 'string' }, status: { type: 'boolean', default: false } },
+  options: { begin: { type: 'boolean' }, jobs: { type: 'string' }, status: { type: 'boolean' } },
 })
 if (!/^[1-9]\d*$/.test(values.jobs ?? '1'))
   exitWithUsageError(`--jobs must be a number from 1 on, not "${values.jobs}".`)
-
-const tagged = globSync('test/**/*.test.ts', { cwd: repository })
-  .filter(file => /^\/\/ @module-tag extended$|\bextendedUnless\(/m.test(read(file)))
-  .toSorted()
-const unknown = positionals.find(part => !tagged.some(file => file.includes(part)))
+const seed = process.env.SUITE_SEED ?? String(seedOf(readVersion(repository)))
+if (!/^\d{1,9}$/.test(seed)) exitWithUsageError(`SUITE_SEED must be a number, not "${seed}".`)
+const all = listSlowFiles(repository).filter(({ isExtended }) => isExtended)
+const unknown = positionals.find(part => !all.some(({ path }) => path.includes(part)))
 if (unknown !== undefined) exitWithUsageError(`No file of the extended suite has "${unknown}" in its path.`)
 
-const files = tagged.filter(file => positionals.length === 0 || positionals.some(part => file.includes(part)))
-const code = identifyCode()
-// Each commit tries other combinations, and an interrupted run goes on with the same.
-const seed = process.env.SUITE_SEED ?? String(Number.parseInt(code.slice(0, 3), 16))
-if (!/^\d{1,9}$/.test(seed)) exitWithUsageError(`SUITE_SEED must be a number, not "${seed}".`)
-const suite = {
-  files: sortLongestFirst(files, readLastRun()),
-  folder: join(repository, '.extended', code.replace(/(?<=^\w{12})\w+/, '')),
-  seed: Number(seed),
+const isWhole = positionals.length === 0
+const files = all.filter(({ path }) => isWhole || positionals.some(part => path.includes(part)))
+/** All files test the build of this commit, also if the checkout moves on. */
+const commit = findCleanCommit(repository)
+const runs: FileRun[] = []
+
+async function runAndRecord(file: SlowFile): Promise<void> {
+  const run = await runFile(file.path, { seed: Number(seed), suite: 'extended' })
+  runs.push(run)
+  console.log(formatRun(run))
+  if (run.status === 'skipped' || commit === undefined || findCleanCommit(repository) !== commit) return
+  recordOutcome(repository, file, {
+    hasPassed: run.status === 'passed',
+    commit,
+    seed: Number(seed),
+    seconds: run.seconds,
+  })
 }
 
+if (values.begin) beginRun(repository)
 console.log(`SUITE_SEED=${seed}`)
-if (values.status) {
-  for (const file of files) console.log(formatResult(suite, file))
-  process.exitCode = files.every(file => hasPassed(suite, file)) ? 0 : 1
-} else {
-  const isWhole = positionals.length === 0
-  const runsAlone = (file: string) => /^\/\/ @module-tag alone$/m.test(read(file))
+const isRunOfRelease = readLastRun(repository).version === readVersion(repository)
+if (!values.status) {
+  if (isWhole && !isRunOfRelease)
+    exitWithUsageError('The run of this version has not begun. Name the files that you want, or add --begin.')
+  if (commit === undefined) console.log(`The checkout has uncommitted changes, so ${lastRunPath} stays as it is.`)
+  const judge = judgeFiles(repository)
+  const chosen = files.filter(file => !isWhole || judge(file).status === 'due')
   const jobs = values.jobs === undefined ? { jobs: 2, waitForIdle } : { jobs: Number(values.jobs) }
-  await runSuite(suite, { ...jobs, runsAlone, repeatsFailed: !isWhole, runFile, print: console.log })
-  if (isWhole) recordWholeRun()
-  const { lines, good } = summarizeSuite(suite, labUnavailable() === undefined)
-  console.log(lines.join('\n'))
-  process.exitCode = good ? 0 : 1
+  await runFiles(sortLongestFirst(chosen, readLastRun(repository).files), { ...jobs, run: runAndRecord })
 }
+
+const judge = judgeFiles(repository)
+const standings = values.status || isWhole ? files.map(file => ({ ...file, ...judge(file) })) : []
+const open = standings.filter(({ status }) => status !== 'passed')
+for (const { status, path, why } of values.status ? standings : open) console.log(`${status.padEnd(7)} ${path}: ${why}`)
+if (standings.length > 0) console.log(`${standings.length - open.length} of ${standings.length} files have passed.`)
+const summary = runs.length === 0 ? undefined : summarizeRuns(runs, labUnavailable() === undefined)
+if (summary) console.log(summary.lines.join('\n'))
+process.exitCode = open.length === 0 && summary?.good !== false ? 0 : 1

@@ -1,132 +1,91 @@
-// The runner of the extended suite continues where it stopped, and loses no failure.
+// The order in which slow files run, and what counts as their result.
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { scratch } from '../../utils/scratch.ts'
-import { describeWholeRun } from './last-run.ts'
-import type { Suite } from './results.ts'
-import { runSuite, summarizeSuite } from './suite.ts'
+import { readStatus, summarizeRuns } from './run-file.ts'
+import { runFiles, runShortestFiles, sortLongestFirst } from './suite.ts'
 
-type Outcome = 'passed' | 'failed' | 'skipped' | 'killed' | 'unhandled error'
+const filesOf = (paths: string, alone = '') => paths.split(' ').map(path => ({ path, runsAlone: alone.includes(path) }))
+const pathsOf = (files: readonly { path: string }[]) => files.map(({ path }) => path).join(' ')
 
-const newSuite = (): Suite => ({ files: ['test/a', 'test/b', 'test/c'], folder: scratch(), seed: 7 })
-
-/** Runs the suite on a fake vitest, whose files have one test each. A file without an outcome passes. */
-async function run(
-  suite: Suite,
-  outcomes: Readonly<Record<string, Outcome>> = {},
-  {
-    jobs = 1,
-    repeatsFailed = false,
-    alone = [] as readonly string[],
-    waitForIdle = undefined as ((signal: AbortSignal) => Promise<void>) | undefined,
-  } = {},
-) {
+async function run(jobs: number, alone = '', waitForIdle?: (signal: AbortSignal) => Promise<void>) {
   const started: string[] = []
-  const printed: string[] = []
   let running = 0
   let maxRunning = 0
-  await runSuite(suite, {
+  await runFiles(filesOf('a b c', alone), {
     jobs,
-    repeatsFailed,
     waitForIdle,
-    runsAlone: file => alone.includes(file),
-    print: line => printed.push(line),
-    async runFile(file, { report }) {
-      started.push(file)
+    async run({ path }) {
+      started.push(path)
       maxRunning = Math.max(maxRunning, ++running)
       await setImmediate()
       running--
-      const outcome = outcomes[file] ?? 'passed'
-      if (outcome === 'killed') return false
-      const status = outcome === 'unhandled error' ? 'passed' : outcome
-      const assertionResults = [{ fullName: file, status, meta: { skipped: 'needs root' }, tags: ['extended'] }]
-      const testResults = [{ name: file, status, assertionResults }]
-      writeFileSync(report, JSON.stringify({ success: status !== 'failed', testResults }))
-      return outcome === 'passed' || outcome === 'skipped'
     },
   })
-  return { started, printed, maxRunning, ...summarizeSuite(suite, false) }
+  return { started: started.join(' '), maxRunning }
 }
 
-const listPassed = (suite: Suite) => describeWholeRun(suite, 'commit')?.files.map(({ passed }) => passed)
-
-test('a second run takes only the files that were skipped or not reached, and counts all', async () => {
-  const suite = newSuite()
-
-  const first = await run({ ...suite, files: ['test/a', 'test/b'] }, { 'test/b': 'skipped' })
-  expect(listPassed(suite)).toBeUndefined()
-  const second = await run(suite)
-
-  expect(first.lines).toEqual(['skipped 1: needs root', '1 passed, 0 failed, 1 skipped'])
-  expect(second).toMatchObject({ started: ['test/b', 'test/c'], good: true, lines: ['3 passed, 0 failed, 0 skipped'] })
-  expect(second.printed).toEqual(suite.files.map(file => expect.stringMatching(`^passed +[\\d.]+ min ${file}$`)))
-  expect(listPassed(suite)).toEqual([true, true, true])
+test.each([1, 2])('%i at a time, each file once', async jobs => {
+  expect(await run(jobs)).toEqual({ started: 'a b c', maxRunning: jobs })
 })
 
 test('while the processors are idle, one more job takes the shortest file', async () => {
   const whenBusy = (signal: AbortSignal) => once(signal, 'abort').then(() => {})
 
-  expect(await run(newSuite(), {}, { waitForIdle: async () => {} })).toMatchObject({
-    started: ['test/a', 'test/c', 'test/b'],
-    maxRunning: 2,
-  })
-  expect(await run(newSuite(), {}, { waitForIdle: whenBusy })).toMatchObject({ maxRunning: 1, good: true })
+  expect(await run(1, '', async () => {})).toEqual({ started: 'a c b', maxRunning: 2 })
+  expect(await run(1, '', whenBusy)).toEqual({ started: 'a b c', maxRunning: 1 })
 })
 
 test('no file runs beside one that must be alone', async () => {
-  expect(await run(newSuite(), {}, { jobs: 2, alone: ['test/b', 'test/c'] })).toMatchObject({
-    started: ['test/b', 'test/c', 'test/a'],
-    maxRunning: 1,
-  })
+  expect(await run(2, 'b c')).toEqual({ started: 'b c a', maxRunning: 1 })
 })
 
-test('a file that has failed is not tried again', async () => {
-  const suite = newSuite()
-  await run(suite, { 'test/b': 'failed' })
+const durations = { a: { seconds: 120 }, b: { seconds: 600 }, c: { seconds: 60 }, d: { seconds: 1 } }
 
-  expect(await run(suite)).toMatchObject({
-    started: [],
-    good: false,
-    lines: ['failed: test/b', '2 passed, 1 failed, 0 skipped'],
+test('new files start first, and then the longest', () => {
+  expect(pathsOf(sortLongestFirst(filesOf('a b new'), durations))).toBe('new b a')
+})
+
+test('within a budget, the shortest files run while they fit, and the others are named', async () => {
+  const started: { path: string }[] = []
+
+  const leftOut = await runShortestFiles(filesOf('a b c d new', 'd'), {
+    durations,
+    jobs: 1,
+    getSecondsLeft: () => 400 - 120 * started.length,
+    run: async file => void started.push(file),
   })
+
+  expect([pathsOf(started), pathsOf(leftOut)]).toEqual(['c a', 'd new b'])
+})
+
+function writeReport(...tests: readonly (readonly [status: string, ...tags: string[]])[]): string {
+  const report = join(scratch(), 'report.json')
+  const assertionResults = tests.map(([status, ...tags]) => ({ fullName: 'x', status, meta: {}, tags }))
+  const testResults = [{ name: 'a', status: 'passed', assertionResults }]
+  writeFileSync(report, JSON.stringify({ success: true, testResults }))
+  return report
+}
+
+test('a file with a skipped test has not passed, unless that test was not asked for', () => {
+  const passed = ['passed', 'extended'] as const
+  const ofCi = writeReport(passed, ['skipped'])
+
+  expect(readStatus(true, writeReport(passed, ['skipped', 'extended']), 'extended')).toBe('skipped')
+  expect(readStatus(true, writeReport(passed, ['skipped', 'extended', 'endurance']), 'extended')).toBe('passed')
+  expect([readStatus(true, ofCi, 'extended'), readStatus(true, ofCi, 'both')]).toEqual(['passed', 'skipped'])
 })
 
 test.each([
-  ['on request', 7],
-  ['with another seed', 8],
-])('a failure spoils the run, although the file then passes %s', async (_, seed) => {
-  const suite = newSuite()
-  await run(suite, { 'test/b': 'failed' })
+  ['it was killed before its report', () => join(scratch(), 'none.json')],
+  ['vitest met an unhandled error', () => writeReport(['passed', 'extended'])],
+])('a file fails although none of its tests did: %s', (_, makeReport) => {
+  const report = makeReport()
+  const status = readStatus(false, report, 'extended')
 
-  const { started, good, printed } = await run({ ...suite, seed }, {}, { repeatsFailed: true })
-
-  expect(started).toContain('test/b')
-  expect(printed).toContainEqual(expect.stringMatching(/^passed.*test.b\n {2}it has failed before, see /))
-  expect([good, listPassed({ ...suite, seed })]).toEqual([false, [true, false, true]])
-})
-
-test.each(['killed', 'unhandled error'] as const)('a file fails although none of its tests did: %s', async outcome => {
-  const suite = newSuite()
-  await run(suite, { 'test/b': 'skipped' })
-
-  const { good, lines } = await run(suite, { 'test/b': outcome })
-
-  expect([good, lines.at(-1)]).toEqual([false, expect.stringContaining('1 failed, 0 skipped')])
-  expect(listPassed(suite)).toEqual([true, false, true])
-})
-
-test('a file with a skipped test has not passed', async () => {
-  const suite = newSuite()
-  await run(suite, { 'test/c': 'skipped' })
-
-  expect(listPassed(suite)).toEqual([true, true, false])
-})
-
-test.each([1, 2])('%i at a time, each file once', async jobs => {
-  expect(await run(newSuite(), {}, { jobs })).toMatchObject({
-    started: ['test/a', 'test/b', 'test/c'],
-    maxRunning: jobs,
-  })
+  expect(status).toBe('failed')
+  expect(summarizeRuns([{ path: 'a', status, seconds: 1, report, log: '' }], false).good).toBe(false)
 })

@@ -1,59 +1,27 @@
-// Runs test files side by side and keeps each result, so that an interrupted suite can continue.
-import { existsSync } from 'node:fs'
-import { summaryOf } from '../summary.ts'
-import {
-  clearResult,
-  type FileResult,
-  formatResult,
-  hasEverFailed,
-  pathsOf,
-  readResult,
-  type Suite,
-  saveResult,
-} from './results.ts'
+// Decides in which order, and how many at a time, slow test files run.
+import type { SlowFile } from './checkout.ts'
 
-/** Where vitest writes its JSON report and its output for one test file. */
-export interface OutputPaths {
-  readonly report: string
-  readonly log: string
-}
+type File = Pick<SlowFile, 'path' | 'runsAlone'>
+type Durations = Readonly<Record<string, { readonly seconds?: number | undefined }>>
 
-interface RunOptions {
+interface RunOptions<F> {
   /** How many files run at once. */
   readonly jobs: number
-  /** If set, one more job takes the shortest file each time this resolves. It must resolve once the signal is aborted. */
+  /** If set, one more job takes the last file each time this resolves. It must resolve once the signal is aborted. */
   readonly waitForIdle?: ((signal: AbortSignal) => Promise<void>) | undefined
-  /** True for a file that loads the machine, or whose output depends on answers that come within seconds. */
-  readonly runsAlone: (file: string) => boolean
-  /** For somebody who looks for the cause of a failure. The failure still counts. */
-  readonly repeatsFailed: boolean
-  /** Resolves to whether vitest exited with 0. */
-  readonly runFile: (file: string, paths: OutputPaths) => Promise<boolean>
-  readonly print: (line: string) => void
+  readonly run: (file: F) => Promise<void>
 }
 
-/** Runs the files that have no result yet, and prints a line for every file. */
-export async function runSuite(
-  suite: Suite,
-  { jobs, waitForIdle, runsAlone, repeatsFailed, runFile, print }: RunOptions,
+/** Runs those that must be alone first, and then the others in their order. */
+export async function runFiles<F extends File>(
+  files: readonly F[],
+  { jobs, waitForIdle, run }: RunOptions<F>,
 ): Promise<void> {
-  const finalStatuses: readonly unknown[] = repeatsFailed ? ['passed'] : ['passed', 'failed']
-  const pending = suite.files.filter(file => !finalStatuses.includes(readResult(suite, file)?.status))
-  for (const file of suite.files) if (!pending.includes(file)) print(formatResult(suite, file))
+  for (const file of files.filter(({ runsAlone }) => runsAlone)) await run(file)
 
-  async function run(file: string): Promise<void> {
-    const paths = pathsOf(suite, file)
-    clearResult(suite, file)
-    const startMs = Date.now()
-    const status = (await runFile(file, paths)) ? readStatus(paths.report) : 'failed'
-    saveResult(suite, file, { status, startMs, endMs: Date.now() })
-    print(formatResult(suite, file))
-  }
-  for (const file of pending.filter(runsAlone)) await run(file)
-
-  const shared = pending.filter(file => !runsAlone(file))
+  const shared = files.filter(({ runsAlone }) => !runsAlone)
   const allTaken = new AbortController()
-  async function work(takeFile: () => Promise<string | undefined>): Promise<void> {
+  async function work(takeFile: () => Promise<F | undefined>): Promise<void> {
     for (let file = await takeFile(); file !== undefined; file = await takeFile()) await run(file)
     allTaken.abort()
   }
@@ -63,15 +31,40 @@ export async function runSuite(
   ])
 }
 
-/** A file with a skipped test has not passed: it runs again, in case the missing program is there by then. */
-function readStatus(report: string): FileResult['status'] {
-  if (!existsSync(report)) return 'failed'
-  return summaryOf([report], { runsEverything: true, withOptional: true, isExtended: true }).good ? 'passed' : 'skipped'
+/** A long file that started last would keep one job busy after the others have ended. A new file may be long. */
+export function sortLongestFirst<F extends File>(files: readonly F[], durations: Durations): readonly F[] {
+  const secondsOf = ({ path }: F) => durations[path]?.seconds ?? Number.MAX_VALUE
+  return files.toSorted((a, b) => secondsOf(b) - secondsOf(a))
 }
 
-/** Counts the tests of all files, also of those that passed earlier. */
-export function summarizeSuite(suite: Suite, runsEverything: boolean): ReturnType<typeof summaryOf> {
-  const reportOf = (file: string) => pathsOf(suite, file).report
-  const failedRuns = suite.files.filter(file => hasEverFailed(suite, file)).map(reportOf)
-  return summaryOf(suite.files.map(reportOf), { runsEverything, isExtended: true, failedRuns })
+/** The files of CI have no recorded time. Most take less than this. */
+const usualSeconds = 180
+
+export const estimateSeconds = ({ path }: File, durations: Durations): number =>
+  durations[path]?.seconds ?? usualSeconds
+
+interface BudgetOptions<F> extends Pick<RunOptions<F>, 'jobs' | 'run'> {
+  readonly durations: Durations
+  readonly getSecondsLeft: () => number
+}
+
+/** Runs the shortest files, while each is likely to end in time. Returns those that it has left out. */
+export async function runShortestFiles<F extends File>(
+  files: readonly F[],
+  { durations, getSecondsLeft, jobs, run }: BudgetOptions<F>,
+): Promise<readonly F[]> {
+  const shortestFirst = files.toSorted((a, b) => estimateSeconds(a, durations) - estimateSeconds(b, durations))
+  const leftOut = new Set(shortestFirst)
+  await runFiles(
+    shortestFirst.filter(({ runsAlone }) => !runsAlone),
+    {
+      jobs,
+      async run(file) {
+        if (estimateSeconds(file, durations) > getSecondsLeft()) return
+        leftOut.delete(file)
+        await run(file)
+      },
+    },
+  )
+  return [...leftOut]
 }
