@@ -61,7 +61,7 @@ export interface ZookeeperSetup {
   readonly container?: Container & { readonly ownSetup: ZookeeperSetup }
   /** Set if its container can't be asked. All but `myid` is then taken from the cluster file, or is empty. */
   readonly whySettingsAreUnknown?: string
-  /** Set if that is because there is no container. */
+  /** True if that is because there is no container, and false if its runtime does not answer. */
   readonly isContainerGone?: boolean
   /** Set by `init` if the host has no path to a container's data. Nothing is then as the host sees it. */
   readonly whyDataIsOutOfReach?: string

@@ -9,7 +9,7 @@ import { getClusterKindAdapter, listZookeeperVoters } from '../../cluster/contex
 import { findChangedSettings } from '../../cluster/discovery/changed-settings.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { listLooseFolders } from '../../cluster/ensemble/container/inspect.ts'
-import { createContainerSuggestion } from '../../cluster/ensemble/container/location.ts'
+import { createContainerSuggestion, isContainerLost } from '../../cluster/ensemble/container/location.ts'
 import { hasContainers, suggestMovingToBindMounts } from '../../cluster/ensemble/container/refusals.ts'
 import { suggestRenewingMembers } from '../../cluster/ensemble/identity.ts'
 import { describePrivatePath } from '../../cluster/ensemble/private-mounts.ts'
@@ -77,6 +77,8 @@ const catchUpTimeoutSeconds = 3
 /** The size by which a ZooKeeper transaction log grows at a time (preAllocSize). */
 const logPreallocBytes = 64 * 1024 * 1024
 const findLargeZnodesSuggestion = suggest`see what is large:  dcosctl inspect zookeeper latest --stats`
+const suggestAdding = (words: string, count: number): Suggestion =>
+  suggest`${words}:  dcosctl node add ${Array(count).fill('HOST')} --plan`
 
 export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   {
@@ -97,16 +99,20 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const [hosts, servers] = await Promise.all([inspectMembers(), fetchSrvr()])
       const serves = (node: string) => servers.some(answer => answer.node === node && 'value' in answer)
       // A unit has no container while it is stopped.
-      const findLostContainer = ({ member, whySettingsAreUnknown, isContainerThere }: MemberHostFacts) =>
-        isContainerThere || (member.unit && !serves(member.name)) ? undefined : whySettingsAreUnknown
-      const lost = getSuccessfulAnswerValues(hosts).find(findLostContainer)?.member
+      const isLost = (host: MemberHostFacts): boolean =>
+        isContainerLost(host.member, host) || (host.isContainerGone === true && serves(host.member.name))
+      const lost = getSuccessfulAnswerValues(hosts).find(isLost)?.member
       const remedy = lost
         ? prefixSuggestion(
             `${createContainerSuggestion}; or, if it has another name now, `,
             suggestRenewingMembers(lost),
           )
         : wording.remedy
-      return combineNodeAnswers(hosts, { ...wording, remedy }, findLostContainer)
+      return combineNodeAnswers(hosts, { ...wording, remedy }, host => {
+        if (isLost(host)) return host.whySettingsAreUnknown
+        const isRuntimeSilent = host.isContainerGone === false
+        return isRuntimeSilent ? notMeasuredWarning(`how its container is: ${host.whySettingsAreUnknown}`) : undefined
+      })
     },
   },
   {
@@ -179,11 +185,12 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
         saw: `${voterCountText}, ${countTolerableFailures(voters) || 'none'} may fail`,
         wanted: '3, 5 or 7 voters',
       }
-      if (voters.length === 1) return { ...wording, well: false, severity: 'note', remedy: 'add two members' }
+      if (voters.length === 1)
+        return { ...wording, well: false, severity: 'note', remedy: suggestAdding('add two members', 2) }
       if (isPlainMajority(voters))
         return voters.length % 2 === 1
           ? { ...wording, well: true }
-          : { ...wording, well: false, remedy: 'add a member, or make one an observer' }
+          : { ...wording, well: false, remedy: suggestAdding('make one an observer, or add a member', 1) }
       if (criticalVoters.length === 0) return { ...wording, well: true }
       return {
         well: false,

@@ -86,8 +86,8 @@ export const containerMutations: readonly Mutation[] = [
     'gone',
     'A container that is gone is not healthy.',
     'src/health/checks/ensemble.ts',
-    'serves(member.name)) ? undefined : whySettingsAreUnknown',
-    'serves(member.name)) ? undefined : undefined',
+    'if (isLost(host)) return host.whySettingsAreUnknown',
+    '',
     'test/unit/cluster/ensemble/checks.test.ts',
   ),
   guard(

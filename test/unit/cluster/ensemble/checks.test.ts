@@ -152,3 +152,17 @@ test.each([undefined, 'zookeeper.service'])(
     )
   },
 )
+
+test.each([undefined, 'zookeeper.service'])(
+  'a runtime that does not answer has lost no container; unit: %s',
+  async unit => {
+    const ensemble = fakeEnsemble(1)
+    Object.assign(ensemble.ctx.file.members?.[0] ?? {}, { unit, container: { runtime: 'docker', name: 'app_zk_1' } })
+    ensemble.member(1).answer = script =>
+      script.includes('{{json .}}') ? { exit: 1, stdout: '', stderr: '' } : undefined
+
+    expect((await findings(ensemble)).filter(line => line.includes('hosts-answer'))).toEqual([
+      expect.stringMatching(/^(?!error).*zk1: can't tell how its container is: docker does not answer$/),
+    ])
+  },
+)
