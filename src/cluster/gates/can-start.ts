@@ -45,26 +45,23 @@ export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
     ctx.hosts.host(node),
   ])
   const registeredId = agents.find(listed => getAgentName(ctx, listed) === node && listed.standing !== 'not active')?.id
+  let warning: string | undefined
+  async function findBlockedRegistration(): Promise<FoundProblems> {
+    const agent = { node, address, port: Number(start.running?.get('port') ?? agentPort), probes: start.probes }
+    const { failure, wasTried } = await probeRegistration(ctx, agent, mesosLeaderName)
+    if (!wasTried) warning = `new connections between ${node} and ${mesosLeaderName} could not be tried`
+    const fix = { words: "see the firewall's rules", command: shell`iptables-save` }
+    return failure !== undefined && { message: failure, fix }
+  }
   const startProblems = await findStartProblems(nextStartConfig, () =>
     collectProblems([
       findIdentityProblems(),
       findAgentProblems(start, { address, agentId: registeredId }),
-      findBlockedRegistration(ctx, start, { node, leader: mesosLeaderName, address }),
+      findBlockedRegistration(),
       findRefusedDomain(ctx, start, mesosLeaderName),
     ]),
   )
-  return toVerdict(new Map([[node, startProblems]]))
-}
-
-async function findBlockedRegistration(
-  ctx: ClusterContext,
-  { probes, running: runningAgentFlags }: MesosStart,
-  { node, leader, address }: { readonly node: NodeName; readonly leader: NodeName; readonly address: string },
-): Promise<FoundProblems> {
-  const port = Number(runningAgentFlags?.get('port') ?? agentPort)
-  const { failure } = await probeRegistration(ctx, { node, address, port, probes }, leader)
-  const fix = { words: "see the firewall's rules", command: shell`iptables-save` }
-  return failure !== undefined && { message: failure, fix }
+  return { ...toVerdict(new Map([[node, startProblems]])), ...(warning && { warning }) }
 }
 
 const getMasterFlags = createCachedRequest(fetchMesosFlags, 2000)

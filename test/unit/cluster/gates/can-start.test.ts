@@ -315,3 +315,11 @@ describe('a master', () => {
     expect(asked).toEqual([expect.not.stringContaining('evil')])
   })
 })
+
+test('connections that could not be tried are a warning', async () => {
+  expect(await askAgent(() => {})).not.toHaveProperty('warning')
+  expect(await askAgent(answer('/5050', ''))).toMatchObject({
+    well: true,
+    warning: 'new connections between a1 and m1 could not be tried',
+  })
+})
