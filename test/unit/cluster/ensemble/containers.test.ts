@@ -339,6 +339,16 @@ test('a trial can write to nothing of the original, and has none of its names, p
 })
 
 test.each([
+  [['ERROR bad zoo.cfg'], 'ERROR bad zoo.cfg'],
+  [[], undefined],
+])('what a container logs at its next start is not why it has ended: %j', (errors, log) => {
+  const lines = [...errors, ...Array(8).fill('INFO Reading configuration')].map(line => `journal container=${line}`)
+  const output = `now=65\ncontainer=zk running 0 false 3 "1970-01-01T00:01:01Z" "1970-01-01T00:01:00Z"\n${lines.join('\n')}`
+
+  expect(parseContainerDiagnostics(parseKeyValues(output), text => text)).toMatchObject({ state: 'restarting', log })
+})
+
+test.each([
   ['restarting 1 false 4', { state: 'restarting', exit: { exitText: 'exit 1', exitCount: 4 }, log: 'ERROR no disk' }],
   ['exited 137 true 0', { state: 'stopped', exit: { exitText: 'out of memory' }, seconds: 40 }],
   ['exited 143 false 0', { state: 'stopped', exit: undefined, log: undefined }],
