@@ -118,6 +118,15 @@ function describeLimit(unit: ShownUnit, name: string): readonly string[] {
   return soft === '' && hard === 'unlimited' ? [] : [`--${name.toLowerCase()}=${toValue(soft || hard)}:${hard}`]
 }
 
+/** Java's errors do not name these limits, and a unit has none unless somebody has set it. */
+export function describeSizeLimits({ limits }: Pick<ServerStart, 'limits'>): string {
+  const settings = limits.flatMap(option => {
+    const [, name, bytes] = /^--(as|fsize|data)=(\d+)/.exec(option) ?? []
+    return name ? `Limit${name.toUpperCase()}=${bytes}` : []
+  })
+  return settings.length === 0 ? '' : ` (its unit has ${settings.join(', ')})`
+}
+
 /** systemd skips a unit whose condition is not met, and that fails nothing. */
 const isRootsTask = ({ unit, unitText }: UnitFacts): boolean =>
   unit.get('Type') === 'oneshot' && ['', 'root'].includes(unit.get('User')) && !/^\s*(Exec)?Condition/m.test(unitText)

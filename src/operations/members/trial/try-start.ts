@@ -21,7 +21,7 @@ import type { NodeName } from '../../../plan/types.ts'
 import { isLoopback, isSameEndpoint, type ListeningSocket } from '../listening-sockets.ts'
 import { offersDigestMd5 } from '../server-traits.ts'
 import { inspectHostForTrial, type TrialPreconditions } from './inspect-host.ts'
-import { buildWriteTest } from './next-start.ts'
+import { buildWriteTest, describeSizeLimits } from './next-start.ts'
 import { Sandbox, TrialCutShortError, TrialFailedError, TrialLeftOutError } from './sandbox.ts'
 import { compareServedTreeWithFiles } from './served-tree.ts'
 
@@ -82,7 +82,8 @@ async function tryOnce(ctx: ClusterContext, trialOrder: TrialOrder, signal: Abor
     if (error instanceof TrialCutShortError) return { kind: 'cut-short', reason: error.message }
     if (error instanceof TrialLeftOutError) return { kind: 'left-out', reason: error.message }
     if (!(error instanceof TrialFailedError)) throw error
-    return { kind: 'failed', reason: error.message, losesData: error instanceof OtherTreeError }
+    const reason = error.message + describeSizeLimits(inspection.start)
+    return { kind: 'failed', reason, losesData: error instanceof OtherTreeError }
   } finally {
     // Otherwise it ends by itself.
     await sandbox.close().catch(() => {})

@@ -8,7 +8,11 @@ import type { Znode } from '../../../../src/formats/zookeeper/tree.ts'
 import { isSameEndpoint, parseListeningSockets } from '../../../../src/operations/members/listening-sockets.ts'
 import { describeLeftOutTrials, judgeTrials } from '../../../../src/operations/members/trial/check.ts'
 import { measureSpace } from '../../../../src/operations/members/trial/inspect-host.ts'
-import { describeStartByUnit, findWhyUnitDoesNotStart } from '../../../../src/operations/members/trial/next-start.ts'
+import {
+  describeSizeLimits,
+  describeStartByUnit,
+  findWhyUnitDoesNotStart,
+} from '../../../../src/operations/members/trial/next-start.ts'
 import { describeZnodeDifference } from '../../../../src/operations/members/trial/served-tree.ts'
 import { isCausedByIsolation, quoteServerError } from '../../../../src/operations/members/trial/server-error.ts'
 import { hasRetreatedToLoopback } from '../../../../src/operations/members/trial/try-start.ts'
@@ -29,6 +33,13 @@ describe('the next start of a unit', () => {
     unit: parseShownUnits([...shown, 'Id=zk.service', 'LoadState=loaded'].join('\n'))[0] ?? expect.unreachable(),
     ...{ unitText, systemdVersion: 252, defaultEnvironment: [['A', 'default']] as const },
     readEnvironmentFiles: (path: string) => (path in environmentFiles ? [environmentFiles[path] ?? ''] : []),
+  })
+
+  test('a failure names the limits of size that somebody has given the unit', () => {
+    const name = (...shown: string[]) => describeSizeLimits(describeStartByUnit(factsOf(shown)))
+
+    expect(name('LimitNOFILE=1024', 'LimitFSIZE=infinity', 'LimitFSIZESoft=infinity')).toBe('')
+    expect(name('LimitFSIZE=1048576', 'LimitDATA=99')).toBe(' (its unit has LimitFSIZE=1048576, LimitDATA=99)')
   })
 
   test('has its variables, folder and umask, and values stay text', () => {
