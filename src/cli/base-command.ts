@@ -1,5 +1,6 @@
 // The base class of all commands: common flags, output and error reporting.
 
+import { existsSync } from 'node:fs'
 import { Args, Command, Flags, type Interfaces } from '@oclif/core'
 import { showDebugLog } from '../base/debug-log.ts'
 import { DcosctlError, type ErrorCode, exitCodes, usageError } from '../base/errors.ts'
@@ -93,7 +94,13 @@ export abstract class BaseCommand extends Command {
       [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs },
     })
     refusePlaceholders(parseResult.flags)
-    const { config: clusterFilePath, until } = parseResult.flags as ParsedValues
+    const { config: clusterFilePath, until, 'expect-plan': expectedPlan } = parseResult.flags as ParsedValues
+    // Planning may take minutes, and reads the file only afterwards.
+    if (typeof expectedPlan === 'string' && !existsSync(expectedPlan))
+      throw usageError(
+        `There is no plan file ${expectedPlan}.`,
+        'to save one, type --plan --out in place of --expect-plan',
+      )
     // Not in the flag's own parser, whose errors oclif rewords.
     if (this.ctor.flags?.until === windowFlag.until && typeof until === 'string') {
       const { ambiguousMinutes, findRangeWarning, parseWindowEnd } = await import('./window.ts')

@@ -75,6 +75,10 @@ test('a cluster file that is no YAML', async () => {
   await expectUsage(['backup', '--config', file], [`${file} has`, 'line '])
 })
 
+test('a missing file of --expect-plan is named before the cluster is asked', async () => {
+  await expectUsage(['node', 'restart', 'a1', '--expect-plan', 'gone.json'], ['There is no plan file gone.json'])
+})
+
 test('a plan file that is not there asks whether --plan was meant, and none is read from a pipe', async () => {
   await expectUsage(['upgrade', 'plan.json'], ['There is no plan file plan.json', 'dcosctl upgrade --plan'])
   await expectUsage(['upgrade'], ['There is no cluster file'], 'plan.json\n')
