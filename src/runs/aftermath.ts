@@ -15,7 +15,7 @@ import {
 } from '../cluster/discovery/running-steps.ts'
 import { findUnreachableAgents, getLostAgentName } from '../cluster/discovery/unreachable-agents.ts'
 import { updateAgentsNeedingAttention } from '../cluster/discovery/watched-agents.ts'
-import { visitPlan } from '../engine/plan-parts.ts'
+import { findGate, visitPlan } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import { isAgentDeactivated } from '../plan/facts/agent-status.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
@@ -93,7 +93,13 @@ async function findDeactivatedNodes(
 export const listNodesThatRunMayHaveStopped = (runState: RunState): readonly NodeName[] | 'all' =>
   getRunbookTraits(runState.plan).holdsServices || [...runState.blocks.values()].includes('open')
     ? 'all'
-    : nodesWithUnfinishedStep(runState)
+    : [...nodesWithUnfinishedStep(runState), ...listEmptyServers(runState)]
+
+/** A run stops a server that has come back without its data, and pauses. */
+function listEmptyServers({ plan, status }: RunState): readonly NodeName[] {
+  const check = status.is === 'paused' ? findGate(plan, status.stop.part)?.check : undefined
+  return check?.ask === 'server-kept-data' && 'node' in check ? [String(check.node)] : []
+}
 
 function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly NodeName[] {
   const nodes = new Set<NodeName>()

@@ -72,6 +72,9 @@ test(
     const accepted = ['--accept', 'outage', '--accept', 'anonymous-volumes']
     const paused = await expectExit(operator, 20, restart('zk1', '--install-command', recreate(''), ...accepted))
     expect(paused).toContain('create its container with the earlier volumes')
+    const status = await expectExit(operator, 0, ['status'])
+    expect(status).toContain('create its container with the earlier volumes')
+    expect(status).not.toMatch(/node restart|owners in/)
 
     await onNode(site.lab, 'zk1', recreate(volumes.trim()))
     await ensemble.untilServing()

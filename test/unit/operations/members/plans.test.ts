@@ -9,7 +9,7 @@ import { suggestForRunningStep } from '../../../../src/cluster/context/step-advi
 import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
 import type { RunEvent } from '../../../../src/engine/events.ts'
 import { listRemainingParts } from '../../../../src/engine/resume-point.ts'
-import { replayRunEvents } from '../../../../src/engine/state.ts'
+import { createInitialRunState, replayRunEvents } from '../../../../src/engine/state.ts'
 import { stopEmptyServerHandler } from '../../../../src/operations/members/empty-server.ts'
 import { chooseNextMember } from '../../../../src/operations/members/order.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
@@ -20,6 +20,7 @@ import type { Check } from '../../../../src/plan/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
 import { omitStepsNewerThanSavedPlan } from '../../../../src/plan/older-plans.ts'
+import { listNodesThatRunMayHaveStopped } from '../../../../src/runs/aftermath.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
 import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../../src/runs/saved-plan.ts'
@@ -339,6 +340,22 @@ test('a single server that comes back empty is stopped, and the pause prints the
   expect(String((await ask({ ask: 'server-kept-data', node: 'zk1', zxid: '0xd7' })).remedy)).toContain(
     'dcosctl restore latest --only zookeeper',
   )
+})
+
+test('`status` leaves an empty server that the run has stopped to the advice of that run', async () => {
+  const { ctx, member } = ensemble('3.8.6', 1)
+  Object.assign(member(1), { mode: 'standalone', zxid: '0xd7' })
+  const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
+  const state = createInitialRunState({ run: 'r', plan } as never)
+  const listStoppedAt = (position: number) => {
+    const part = listRollingParts(plan)[0]?.lanes[0]?.parts.at(position)?.id ?? ''
+    return listNodesThatRunMayHaveStopped({
+      ...state,
+      status: { is: 'paused', stop: { why: 'gate', part, reason: '' } },
+    })
+  }
+
+  expect([listStoppedAt(0), listStoppedAt(-2)]).toEqual([[], ['zk1']])
 })
 
 test('a lone server that is down is started without an acceptance, which its gate needs once it serves', async () => {
