@@ -16,7 +16,7 @@ function carry(from: Socket, to: Socket, direction: typeof up): void {
     direction.freeAtMs = Math.max(direction.freeAtMs, performance.now()) + (piece.length * 8) / (Number(mbit) * 1000)
     const dueMs = direction.freeAtMs + Number(roundTripMs) / 2
     delivered = delivered
-      .then(() => dueMs > performance.now() && wait(Math.max(1, dueMs - performance.now())))
+      .then(() => (dueMs > performance.now() ? wait(Math.max(1, dueMs - performance.now())) : undefined))
       .then(() => to.write(piece))
   })
   from.on('error', () => {}).on('close', () => delivered.then(() => to.end()))

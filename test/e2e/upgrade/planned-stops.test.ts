@@ -25,6 +25,7 @@ describe(
       const [abandon, recover] = [...said.matchAll(/dcosctl ((?:run abandon|recover) .*?--reason) '…'/g)].map(
         ([, line]) => `${line} test`,
       )
+      if (!abandon || !recover) expect.unreachable(`no way back in: ${said}`)
 
       await site.type(abandon)
       await site.type(`${recover.replaceAll(' \\', '')} --confirm lab`)

@@ -119,8 +119,8 @@ describe('a window', () => {
 
 describe('the hooks of a node that is only checked', () => {
   const withHooks = (node: string) => {
-    const [before, after] = ['out', 'in'].map(what => ({ ...note(`${node}-${what}`), isHook: true as const }))
-    return { node, parts: [before, ...carefulLane(node).parts, after] }
+    const hook = (what: string) => ({ ...note(`${node}-${what}`), isHook: true as const })
+    return { node, parts: [hook('out'), ...carefulLane(node).parts, hook('in')] }
   }
   const both = plan(stage('agents', rolling('agents', ['a1', 'a2'].map(withHooks))))
   const hooksRun = ({ points }: Workstation) => points.flatMap(point => /^before note\/(.*)$/.exec(point)?.[1] ?? [])

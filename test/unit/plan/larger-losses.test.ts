@@ -7,14 +7,16 @@ import { assessAddressChange } from '../../../src/operations/recover/new-address
 import { compareByName, describeNamedDifferences } from '../../../src/operations/restore/compare-by-name.ts'
 import { describeTaskLoss } from '../../../src/operations/restore/replicated-log/preview.ts'
 import { requireAccepted } from '../../../src/operations/restore/risks.ts'
-import { parsePlan } from '../../../src/plan/dcos-plan.ts'
+import { type DcosPlan, parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { listDeviations, listUnapproved } from '../../../src/plan/expected-plan.ts'
 import { listLargerLosses, toLoss, znodeDeletionLoss } from '../../../src/plan/losses.ts'
 import { lossNote, toNoteFields, uncomparedLossNote } from '../../../src/plan/notes.ts'
 import type { Risk } from '../../../src/plan/risks.ts'
 import { assess, backup, change, empty, stopped } from '../operations/restore/applications/recordings.ts'
 
-const planWith = ({ accepted = [], keyNotes = [] }, release: string | null = '0.8.0') =>
+type PlanFields = Partial<Pick<DcosPlan, 'accepted' | 'keyNotes'>>
+
+const planWith = ({ accepted = [], keyNotes = [] }: PlanFields, release: string | null = '0.8.0') =>
   parsePlan({
     format: 1,
     runbook: 'restore-subtree',
@@ -69,6 +71,7 @@ const agentsWithTasks = (size: number) => [
   {
     node: 'a1',
     address: 'a1',
+    installation: { version: '2.1.1', clusterId: 'c1' },
     mesos: { id: 'S1', tasks: names(size).map(id => ({ id, framework: { id: 'M', name: 'marathon' } })) },
   },
 ]
@@ -143,8 +146,10 @@ const kinds = {
   'end-newer-tasks': (size: number) =>
     accepting(
       'end-newer-tasks',
-      judgeTasks(agentsWithTasks(size), { zookeeper: { marathonFrameworkId: 'M', tasks: new Set() }, outOfService: [] })
-        .risks,
+      judgeTasks(agentsWithTasks(size), {
+        zookeeper: { clusterId: 'c1', marathonFrameworkId: 'M', appIds: [], tasks: new Set() },
+        outOfService: [],
+      }).risks,
     ),
   'empty-machine': (size: number) =>
     accepting(
@@ -163,7 +168,7 @@ const kinds = {
 }
 
 describe.each(Object.entries(kinds))('%s', (_, ofSize) => {
-  const [small, large] = [1, 2].map(size => planWith(ofSize(size)))
+  const [small, large] = [planWith(ofSize(1)), planWith(ofSize(2))]
 
   test.each([listUnapproved, listDeviations])('is refused by $name if it has grown, and only then', compare => {
     expect(compare(small, large)).not.toEqual([])
@@ -190,6 +195,6 @@ test.each([
 })
 
 test('what clients write before a whole restore is no difference', () => {
-  const [before, now] = ['1 changed', '9 changed'].map(text => planWith(toNoteFields([uncomparedLossNote(text)])))
-  expect(listDeviations(before, now)).toEqual([])
+  const planSaying = (text: string) => planWith(toNoteFields([uncomparedLossNote(text)]))
+  expect(listDeviations(planSaying('1 changed'), planSaying('9 changed'))).toEqual([])
 })

@@ -18,8 +18,8 @@ const patience = {
 const leads = { zookeeper: 'm3', marathon: 'm1', mesos: 'm2' }
 const three = factsOf({ masters: 3, agents: 2, leads })
 const one = factsOf({ masters: 1, agents: 0 })
-const outage = { what: 'single-master-outage', by: 'ana', reason: 'a lab' }
-const lonely = { what: 'no-majority-lock', by: 'ana', reason: 'm1 and m2 burnt down' }
+const outage = { what: 'single-master-outage', by: 'ana', reason: 'a lab', losses: [] }
+const lonely = { what: 'no-majority-lock', by: 'ana', reason: 'm1 and m2 burnt down', losses: [] }
 
 const atRest = (members: readonly MemberZxidOnDisk[], accepted: readonly (typeof lonely)[] = []) =>
   buildNoQuorumBackupPlan({ cluster: three.cluster, members }, { ...options, accepted }, patience.cluster)

@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { dcosctlVersion } from '../../../src/base/version.ts'
+import type { RunEvent } from '../../../src/engine/events.ts'
 import { createOverrideGateEvent } from '../../../src/engine/operator-decisions.ts'
 import { replayRunEvents } from '../../../src/engine/state.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
@@ -26,6 +27,7 @@ const hooks = { beforeNode: 'balancer leave', afterNode: 'balancer join', check:
 const until = '2027-01-16T05:00:00.000Z'
 const [evening, morning] = [Date.parse('2027-01-15T22:00Z'), Date.parse('2027-01-16T05:01Z')]
 const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
+const stateAfter = (...events: readonly RunEvent[]) => replayRunEvents(events) ?? expect.unreachable()
 
 function cluster(file = {}): FakeContext {
   const fake = fakeContext({ file, store: createDirectoryStore(scratch()) })
@@ -117,7 +119,7 @@ describe('a planned stop', () => {
     const fake = cluster()
     for (const name of upgradedBefore) fake.node(name).version = '2.2.1'
     const plan = addPlannedStops(await planUpgrade(fake), ['masters'])
-    const state = replayRunEvents([{ event: 'run-started', run: 'r1', plan, by }])
+    const state = stateAfter({ event: 'run-started', run: 'r1', plan, by })
     const stop = { part: 'backup-2', why: 'planned', reason: 'the masters are done' } as const
     const error = getRunError({ run: 'r1', state, outcome: { run: 'paused', stop } })
     expect(error?.exitCode).toBe(26)
@@ -136,13 +138,13 @@ describe('a planned stop', () => {
 test('a check hook without its command names every hook that is lost, and can be waived', async () => {
   const plan = await planUpgrade(cluster({ hooks }))
   const started = { event: 'run-started', run: 'r1', plan, by } as const
-  const waiver = createOverrideGateEvent(replayRunEvents([started]), 'hooks.check', 'ann', 'no alarms')
-  const ask = (...events: readonly object[]) =>
+  const waiver = createOverrideGateEvent(stateAfter(started), 'hooks.check', 'ann', 'no alarms')
+  const ask = (...events: readonly RunEvent[]) =>
     askCheckHook(
       cluster().ctx,
       new AbortController().signal,
       { run: 'r1', node: 'm1', nodesOut: [] },
-      replayRunEvents([started, ...events]),
+      stateAfter(started, ...events),
     )
 
   expect(String((await ask()).remedy)).toContain(
@@ -156,10 +158,13 @@ test('a hook without its command fails until it is waived, and no node is taken 
   const { ctx } = cluster({ hooks: { beforeNode: 'true' } })
   const started = { event: 'run-started', run: 'r1', plan, by } as const
   const perform = (hook: 'beforeNode' | 'afterNode', ...waived: readonly string[]) => {
-    const waivers = waived.map(name => createOverrideGateEvent(replayRunEvents([started]), name, 'ann', 'no balancer'))
-    const { accepted } = replayRunEvents([started, ...waivers])
+    const waivers = waived.map(name => createOverrideGateEvent(stateAfter(started), name, 'ann', 'no balancer'))
+    const { accepted } = stateAfter(started, ...waivers)
     return runHookHandler.perform({ do: 'run-hook', node: 'm1', hook }, ctx, {
       run: 'r1',
+      part: 'masters/m1/hook',
+      attempt: 1,
+      token: 1,
       signal: new AbortController().signal,
       log() {},
       planned: () => listActions(plan),

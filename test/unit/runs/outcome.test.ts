@@ -218,7 +218,7 @@ test.each([
 describe('a backup that has failed is tried again in the same way', () => {
   const { timeouts } = optionsFor(facts)
   const options = { store: '/backups', encryption: 'none' } as const
-  const acceptedRisks = [{ what: 'single-master-outage', by: 'ann', reason: 'Sunday' }]
+  const acceptedRisks = [{ what: 'single-master-outage', by: 'ann', reason: 'Sunday', losses: [] }]
 
   test.each([
     ['', buildOnlineBackupPlan(facts, { ...options, method: 'files' }, timeouts.cluster)],

@@ -92,10 +92,10 @@ describe('a hook', () => {
     ['sudo -p s3same /opt/lb', 'sudo …'],
     ['KEY=$(echo s3same x) /opt/lb', 'KEY= …'],
     ['KEY="$(echo "a s3same x")" /opt/lb', 'KEY= …'],
-  ])('%s is shown as %s', (beforeNode, shown) => {
-    expect(
-      recordHooks({ notes: [] }, cluster({ hooks: { beforeNode } }).ctx.file, ['beforeNode']).notes.join(),
-    ).toContain(`\`${shown}\``)
+  ])('%s is shown as %s', async (beforeNode, shown) => {
+    const plan = { ...(await planUpgrade(cluster())), notes: [] }
+    const { notes } = recordHooks(plan, cluster({ hooks: { beforeNode } }).ctx.file, ['beforeNode'])
+    expect(notes.join()).toContain(`\`${shown}\``)
   })
 
   test('takes a time limit with a fraction', async () => {

@@ -14,8 +14,8 @@ test('a folder that the account may not read is named and kept, and hides no oth
   const isRoot = process.getuid?.() === 0
   if (isRoot) process.seteuid?.(65534)
   const root = mkdtempSync(join(tmpdir(), 'dcosctl-closed-'))
-  const days = ['2026-11-20T02', '2026-11-21T02', '2026-11-22T02']
-  const [oldest, closed, newest] = days.map(backupAt)
+  const days = ['2026-11-20T02', '2026-11-21T02', '2026-11-22T02'] as const
+  const [oldest, closed, newest] = [backupAt(days[0]), backupAt(days[1]), backupAt(days[2])]
   onTestFinished(() => {
     if (isRoot) process.seteuid?.(0)
     chmodSync(join(root, 'orchard', closed), 0o700)

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts'
 
-const [engine, approved, losses] = ['engine/planned-stop', 'runs/approved', 'plan/larger-losses'].map(name => [
-  `test/unit/${name}.test.ts`,
-])
+const engine = ['test/unit/engine/planned-stop.test.ts']
+const approved = ['test/unit/runs/approved.test.ts']
+const losses = ['test/unit/plan/larger-losses.test.ts']
 
 /** What holds a run to its change ticket. */
 export const approvedMutations: readonly Mutation[] = [

@@ -38,7 +38,7 @@ async function opened(name: string): Promise<ReplayedZookeeperFiles> {
   const found = await rebuildAndVerifyZookeeperTree(files)
   if (found.claim !== 'exact') throw new Error(`${name} is not exact`)
   const { zxid, state, transactions } = found
-  return { files, zxid, fuzzEnd: zxid, znodes: state.totals.znodes, transactions }
+  return { files, zxid, fuzzEnd: zxid, znodes: state.totals.znodes, transactions, treeBytes: files.bytes }
 }
 
 test.for(['3.4.14-stopped', '3.4.14-quirks', '3.8.0-stopped'])(
@@ -75,7 +75,7 @@ async function openTreeInLog(): Promise<ReplayedZookeeperFiles> {
   writeFileSync(join(folder, 'snapshot.0'), snapshotFile({ sessions: [], acls: [], znodes: [root] }))
   writeFileSync(join(folder, 'log.1'), logFile(records, 1000))
   const files = await saveZookeeperFiles(await openFolderOrArchive(folder), scratch())
-  return { files, zxid: 240n, fuzzEnd: 0n, znodes: 241, transactions: 240 }
+  return { files, zxid: 240n, fuzzEnd: 0n, znodes: 241, transactions: 240, treeBytes: files.bytes }
 }
 
 test('a large tree that is still in the logs gets enough heap', unless(ensembleUnavailable), async () => {

@@ -339,7 +339,7 @@ test('the preview of a backup of the odd member shows what the others would lose
   const text = previewZookeeperRestore({
     ...ofMembers,
     changes,
-    point: { zxid: 1n, time: undefined, fuzzEnd: undefined },
+    point: { zxid: 1n, time: undefined },
     leftOut: { keptZnodeCount: 1, droppedEphemeralCount: 0, containerCount: 0, ttlZnodeCount: 0 },
     supportedZnodeKinds: 'none',
     noun: 'master',

@@ -1,8 +1,11 @@
 // What would keep the members of an ensemble from electing a leader, and when that stops a run.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { memberElectionScript } from '../../../../src/cluster/discovery/election-survey.ts'
 import { withZookeeperSession } from '../../../../src/cluster/discovery/zookeeper-session.ts'
+import { parseContainer } from '../../../../src/cluster/ensemble/container/facts.ts'
 import { mastersCanLeadCheck } from '../../../../src/cluster/gates/masters-can-lead.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
 import { quickHealthChecks } from '../../../../src/health/checks/default-checks.ts'
@@ -90,9 +93,13 @@ test('a member that a step has restarted is tried with its new settings', async 
 
 test('a container that does not publish its quorum port is told a restart that this gate allows', async () => {
   const { ctx, ask } = await open(fakeEnsemble())
-  const ownSetup = ctx.setupAtLogin.get('zk3')
-  const publishedPorts = new Map([2181, 3888].map(port => [port, { port }]))
-  ctx.setupAtLogin.set('zk3', { ...ownSetup, container: { ownSetup, hasHostNetwork: false, publishedPorts } })
+  const ownSetup = ctx.setupAtLogin?.get('zk3') ?? expect.unreachable()
+  const publishedPorts = new Map([2181, 3888].map(port => [port, { port, address: undefined }]))
+  const recorded = readFileSync(join(import.meta.dirname, '../../../fixtures/containers/compose.inspect.txt'), 'utf8')
+  ctx.setupAtLogin?.set('zk3', {
+    ...ownSetup,
+    container: { ...parseContainer('docker', recorded), ownSetup, hasHostNetwork: false, publishedPorts },
+  })
 
   const verdict = await ask('zk2')
 

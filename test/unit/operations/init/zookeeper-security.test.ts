@@ -23,7 +23,10 @@ function serverWith(...ports: readonly string[]) {
     host: fake.ctx.hosts.host,
     reachOthers: async () => new Map(),
   } as unknown as DiscoverySshHostPool
-  const discover = (usesTls: boolean) => discoverEnsemble(logins, 'root', { clientPort: undefined, usesTls }, () => {})
+  async function discover(usesTls: boolean) {
+    const found = await discoverEnsemble(logins, 'root', { server: undefined, usesTls }, () => {})
+    return 'members' in found ? found : expect.unreachable('only client ports were found')
+  }
   return { ...fake, discover }
 }
 

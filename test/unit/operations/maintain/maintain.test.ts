@@ -293,7 +293,10 @@ describe('gates', () => {
       'brokers/topics/t/partitions/1/state': state(1),
       'brokers/topics/t/partitions/2/state': state(3),
       'brokers/topics/u': 'damaged',
-    }).map(([path, value]) => [path, { text: JSON.stringify(value), isEphemeral: false, mtimeMs: 0 }] as const)
+    }).map(([path, value]) => {
+      const text = JSON.stringify(value)
+      return [path, { bytes: text, text, isEphemeral: false, mtimeMs: 0 }] as const
+    })
 
     expect(listLaggingPartitions(new Map(znodes))).toEqual([
       't-1 (broker 2)',

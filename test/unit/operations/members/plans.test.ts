@@ -16,7 +16,7 @@ import { planMemberRestart } from '../../../../src/operations/members/plan-resta
 import { planEnsembleRollback } from '../../../../src/operations/members/plan-rollback.ts'
 import { planEnsembleRehearsal, planEnsembleUpgrade } from '../../../../src/operations/members/plan-upgrade.ts'
 import { restartMemberHandler, runInstallCommandHandler } from '../../../../src/operations/members/steps.ts'
-import type { Check } from '../../../../src/plan/checks.ts'
+import { type Check, checkSchema } from '../../../../src/plan/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
 import { omitStepsNewerThanSavedPlan } from '../../../../src/plan/older-plans.ts'
@@ -368,7 +368,7 @@ test('a lone server that is down is started without an acceptance, which its gat
   const [gate] = listRollingParts(await plan()).flatMap(({ lanes }) =>
     lanes[0]?.parts.filter(({ id }) => id.endsWith('can-stop')),
   )
-  const check = gate?.kind === 'gate' ? gate.check : expect.unreachable()
+  const check = checkSchema.parse(gate?.kind === 'gate' && gate.check)
 
   expect(await ask(check)).toMatchObject({ well: true })
   member(1).process = process

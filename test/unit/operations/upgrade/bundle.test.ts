@@ -386,7 +386,8 @@ describe('serving', needs, () => {
     host.node('m1').script = script
     const urlFor = async (flags: object, inFile?: string) => {
       const file = { ...host.ctx.file, upgrade: { ...host.ctx.file.upgrade, scriptUrl: inFile } }
-      return (await planUpgrade({ ...host.ctx, file }, flags, 'ops')).madeFrom.scriptUrl
+      const { madeFrom } = await planUpgrade({ ...host.ctx, file }, flags, 'ops')
+      return madeFrom && 'scriptUrl' in madeFrom ? madeFrom.scriptUrl : expect.unreachable('the plan names no script')
     }
     const byHand = scriptUrl.replace(/\w{32}/, '0123')
 

@@ -1,4 +1,5 @@
 // What `dcosctl backup` does before and after its run, around a stand-in for the run.
+import { toStoredSuggestion } from '../../../../src/base/text/suggestion.ts'
 import { toUserFacingError } from '../../../../src/cli/operator-error.ts'
 import type { BackupRunResult } from '../../../../src/runs/backup-command/fail-over.ts'
 import {
@@ -16,7 +17,9 @@ export async function withBackupNotifications(
   const { file, environment, warn } = options
   const notifier = await openBackupNotifier(options)
   try {
-    const outcome = await assessAndCopyBackup(file, environment, await run(notifier.sendStart), warn)
+    const outcome = await assessAndCopyBackup(file, environment, await run(notifier.sendStart), warning =>
+      warn(toStoredSuggestion(warning)),
+    )
     return { error: await notifier.sendResult(outcome) }
   } catch (error) {
     return { error: await notifier.sendFailure(toUserFacingError(error)) }

@@ -66,7 +66,12 @@ describe('running brokers', () => {
   })
 
   test('count if their znodes are unreadable', () => {
-    const hidden = new Map(stopped).set('/kafka/brokers/ids/7', { text: undefined, isEphemeral: false, mtimeMs: 0 })
+    const hidden = new Map(stopped).set('/kafka/brokers/ids/7', {
+      bytes: undefined,
+      text: undefined,
+      isEphemeral: false,
+      mtimeMs: 0,
+    })
 
     expect(refusalOf({ live: [hidden] })).toContain('broker 7')
   })

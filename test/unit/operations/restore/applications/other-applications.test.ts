@@ -57,7 +57,7 @@ test('a whole restore counts the instances that Marathon will kill and start', (
 })
 
 test('Marathon and Mesos get a warning: anywhere by their znodes, and on DC/OS at their usual paths', () => {
-  const leader = { text: 'm1:8080', isEphemeral: true, mtimeMs: 0 }
+  const leader = { bytes: 'm1:8080', text: 'm1:8080', isEphemeral: true, mtimeMs: 0 }
   const live = [new Map(marathon()).set('/prod/leader-curator/latch-0', leader)]
   const onDcos = (root: string) =>
     assess({ root, from: empty, live: [empty], installationById: dcosInstallations }).text

@@ -100,7 +100,8 @@ describe('with a real etcd', unless(etcdMissing()), () => {
     async function listWarnings() {
       const { plain, content } = await openEtcdSource(ctx, { from: 'm1' } as never, step.signal, step.run)
       await readStreamToBuffer(plain, 2 ** 24)
-      return content().warnings ?? []
+      const facts = content()
+      return ('warnings' in facts && facts.warnings) || []
     }
     expect(await listWarnings()).toEqual([])
 
