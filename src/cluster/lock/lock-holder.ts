@@ -1,13 +1,13 @@
 // Finds out who holds the lock, in ZooKeeper and on the masters' disks. Read-only.
 
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
-import { whoami } from '../../cli/whoami.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { readDiskLocks } from './disks/disk-access.ts'
-import { isDiskLockActive, listConfirmedDiskLocks } from './disks/majority.ts'
-import { isProcessAlive } from './process-alive.ts'
+import { findNewestDiskLock, isDiskLockActive, listConfirmedDiskLocks } from './disks/majority.ts'
+import { hasDiedHere } from './process-alive.ts'
 import { readZookeeperLock } from './session.ts'
+import { describeRunState } from './zookeeper/errors.ts'
 import type { LockOwner, LockRecord } from './zookeeper/format.ts'
 
 export interface LockHolderInfo extends Pick<LockRecord, 'cluster' | 'run' | 'runbook' | 'who' | 'since' | 'restores'> {
@@ -26,32 +26,36 @@ export async function findLockHolder(
   fetchZookeeperLock = readZookeeperLock,
 ): Promise<LockHolderInfo | undefined> {
   const [zookeeperLockResult, diskLocksResult] = await Promise.allSettled([fetchZookeeperLock(ctx), readDiskLocks(ctx)])
+  const diskLock =
+    diskLocksResult.status === 'fulfilled'
+      ? findNewestDiskLock(listConfirmedDiskLocks(diskLocksResult.value))
+      : undefined
+  const driverOnDisks = diskLock && isDiskLockActive(diskLock) ? diskLock.record.who : undefined
   if (zookeeperLockResult.status === 'fulfilled' && zookeeperLockResult.value.claim) {
     const { claim, holder } = zookeeperLockResult.value
-    return { ...pickLockFields(claim.node), driver: dropIfDead(holder?.node.who), where: 'ZooKeeper' }
-  }
-  if (diskLocksResult.status === 'rejected') throw diskLocksResult.reason
-  const diskLocks = listConfirmedDiskLocks(diskLocksResult.value)
-  const [newestDiskLock] = diskLocks.toSorted((a, b) => b.record.token - a.record.token)
-  if (newestDiskLock) {
-    const { record } = newestDiskLock
-    const isActive = diskLocks.some(diskLock => diskLock.record.run === record.run && isDiskLockActive(diskLock))
+    const inZookeeper = {
+      ...pickLockFields(claim.node),
+      driver: dropIfDead(holder?.node.who),
+      where: 'ZooKeeper',
+    } as const
+    if (diskLock?.record.run !== claim.node.run || diskLock.record.kind !== 'changing') return inZookeeper
+    // A run that stops ZooKeeper can't keep its lock there up to date.
+    const { state } = diskLock.record
     return {
-      ...pickLockFields(record),
-      driver: dropIfDead(isActive ? record.who : undefined),
-      where: "the masters' disks",
+      ...inZookeeper,
+      state,
+      driver: state === 'paused' ? undefined : (inZookeeper.driver ?? dropIfDead(driverOnDisks)),
     }
   }
+  if (diskLock)
+    return { ...pickLockFields(diskLock.record), driver: dropIfDead(driverOnDisks), where: "the masters' disks" }
+  if (diskLocksResult.status === 'rejected') throw diskLocksResult.reason
   if (zookeeperLockResult.status === 'rejected') throw zookeeperLockResult.reason
   return undefined
 }
 
-/**
- * Returns the lock's owner, or undefined if its process ran on this host and is dead. The cluster treats a killed
- * process as alive for up to a minute.
- */
 const dropIfDead = (lockOwner: LockOwner | undefined): LockOwner | undefined =>
-  lockOwner && lockOwner.host === whoami().host && !isProcessAlive(lockOwner.pid) ? undefined : lockOwner
+  lockOwner && hasDiedHere(lockOwner) ? undefined : lockOwner
 
 const pickLockFields = <S extends string>({
   cluster,
@@ -89,6 +93,6 @@ export function describeLockHolder({
   restores: restoreRequest,
 }: LockHolderInfo): string {
   const processActivityText = driver ? `active on ${driver.host} (${driver.user})` : 'no process is working on it'
-  const holderDescription = `${runbook} ${runName} is ${state}, ${processActivityText}; started ${since} by ${who.user}@${who.host}${restoreRequest ? `; a ${describeLockPurpose({ runbook, restores: restoreRequest })}` : ''}`
+  const holderDescription = `${runbook} ${runName} is ${describeRunState(state, driver !== undefined)}, ${processActivityText}; started ${since} by ${who.user}@${who.host}${restoreRequest ? `; a ${describeLockPurpose({ runbook, restores: restoreRequest })}` : ''}`
   return lockLocation === 'ZooKeeper' ? holderDescription : `${holderDescription}; its lock is on the masters' disks`
 }

@@ -1,6 +1,7 @@
 // Tells whether a process on this machine is alive.
 import { readFileSync } from 'node:fs'
 import { hasErrorCode } from '../../base/errors.ts'
+import { whoami } from '../../cli/whoami.ts'
 
 export function isProcessAlive(pid: number): boolean {
   const status = readProcessStatus(pid)
@@ -13,6 +14,10 @@ export function isProcessAlive(pid: number): boolean {
     return hasErrorCode(error, 'EPERM')
   }
 }
+
+/** True if the process ran on this host and is dead. The cluster treats a killed process as alive for up to a minute. */
+export const hasDiedHere = ({ host, pid }: { readonly host: string; readonly pid: number }): boolean =>
+  host === whoami().host && !isProcessAlive(pid)
 
 /** Returns what tells a process from later ones with its id: the boot, and its start in that boot. Only Linux has it. */
 export function readProcessStart(pid: number): string | undefined {

@@ -7,20 +7,20 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import { getQuorumSize } from '../../../plan/facts/zookeeper-members.ts'
 import { ClusterLockedError } from '../zookeeper/errors.ts'
 import type { DiskLockStateOfAllMasters } from './disk-access.ts'
-import { type DiskLockOnMaster, isDiskLockActive } from './majority.ts'
+import { type DiskLockOnMaster, findNewestDiskLock, isDiskLockActive } from './majority.ts'
 
 const listMasters = (diskLocks: readonly { readonly master: string }[]): string =>
   formatFullList(diskLocks.map(({ master }) => master))
 
 /** Creates the error for a lock that another run holds. */
 export function lockedOnDisksError(diskLocks: readonly DiskLockOnMaster[], note?: string): ClusterLockedError {
-  const newestDiskLock = diskLocks.toSorted((a, b) => b.record.token - a.record.token)[0]
+  const newestDiskLock = findNewestDiskLock(diskLocks)
   if (!newestDiskLock) return new ClusterLockedError(undefined, undefined, note)
   const { record } = newestDiskLock
   const holderDiskLocks = diskLocks.filter(diskLock => diskLock.record.run === record.run)
   const { kind: _, ...sharedFields } = record
   const { format, run, who, since, token } = record
-  const holder = holderDiskLocks.some(isDiskLockActive) ? ({ format, run, who, since, token } as const) : undefined
+  const holder = isDiskLockActive(newestDiskLock) ? ({ format, run, who, since, token } as const) : undefined
   const where = `The lock is on the disk${holderDiskLocks.length > 1 ? 's' : ''} of ${listMasters(holderDiskLocks)}.`
   const state = record.state === 'paused' ? 'paused' : 'running'
   return new ClusterLockedError({ ...sharedFields, state }, holder, note === undefined ? where : `${where} ${note}`)

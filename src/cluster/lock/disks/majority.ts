@@ -29,6 +29,18 @@ export const listConfirmedDiskLocks = (diskStates: DiskLockStateOfAllMasters): r
 export const isDiskLockActive = ({ record, ageSeconds }: DiskLockWithAge): boolean =>
   record.state === 'running' && ageSeconds <= deadAfterSeconds
 
+/**
+ * Returns the copy that was written last, since a master that was down keeps an older one. A resume raises the token,
+ * and a pause does not.
+ */
+export const findNewestDiskLock = (diskLocks: readonly DiskLockOnMaster[]): DiskLockOnMaster | undefined =>
+  diskLocks.toSorted(
+    (a, b) =>
+      b.record.token - a.record.token ||
+      Number(b.record.state === 'paused') - Number(a.record.state === 'paused') ||
+      a.ageSeconds - b.ageSeconds,
+  )[0]
+
 export const getHighestFencingTokenOnDisks = ({ reached }: DiskLockStateOfAllMasters): number =>
   Math.max(0, ...reached.flatMap(({ fencingToken, lock }) => [fencingToken, lock?.record.token ?? 0]))
 

@@ -2,9 +2,14 @@
 
 import { DcosctlError } from '../../../base/errors.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
+import { hasDiedHere } from '../process-alive.ts'
 import type { LockHolderRecord, LockOwner, LockRecord, ReadLockRecord } from './format.ts'
 
 const formatProcess = ({ user, host, pid }: LockOwner): string => `${user}@${host} (process ${pid})`
+
+/** The lock of a killed run still says `running`. */
+export const describeRunState = (lockState: string, hasProcess: boolean): string =>
+  lockState === 'running' && !hasProcess ? 'interrupted' : lockState
 
 /** Another run holds the lock. */
 export class ClusterLockedError extends DcosctlError {
@@ -12,8 +17,9 @@ export class ClusterLockedError extends DcosctlError {
   readonly holder: LockHolderRecord | undefined
 
   constructor(lockRecord: LockRecord | undefined, holderRecord: LockHolderRecord | undefined, extraNote?: string) {
+    const liveHolder = holderRecord && hasDiedHere(holderRecord.who) ? undefined : holderRecord
     super('LOCKED', {
-      what: `${lockRecord ? describeLock(lockRecord) : 'The cluster is locked, but not by a run'}${describeHolder(holderRecord)}.${extraNote ? ` ${extraNote}` : ''}`,
+      what: `${lockRecord ? describeLock(lockRecord, liveHolder !== undefined) : 'The cluster is locked, but not by a run'}${describeHolder(liveHolder)}.${extraNote ? ` ${extraNote}` : ''}`,
       state: 'Nothing was changed by this command.',
       next: [suggest`see who holds the lock:  dcosctl status`],
     })
@@ -23,8 +29,8 @@ export class ClusterLockedError extends DcosctlError {
   }
 }
 
-const describeLock = ({ run: runName, runbook, who, since, state }: LockRecord): string =>
-  `Run ${runName} (${runbook}) by ${who.user}@${who.host} has held the lock on this cluster since ${since} and is ${state}`
+const describeLock = ({ run: runName, runbook, who, since, state }: LockRecord, hasProcess: boolean): string =>
+  `Run ${runName} (${runbook}) by ${who.user}@${who.host} has held the lock on this cluster since ${since} and is ${describeRunState(state, hasProcess)}`
 
 const describeHolder = (holderRecord: LockHolderRecord | undefined): string =>
   holderRecord
@@ -65,7 +71,7 @@ export class ClusterBusyError extends DcosctlError {
 
   constructor(activeLockRecord: LockRecord) {
     super('LOCKED', {
-      what: `${describeLock(activeLockRecord)}. This command can only run at the same time while that run is paused.`,
+      what: `${describeLock(activeLockRecord, !hasDiedHere(activeLockRecord.who))}. This command can only run at the same time while that run is paused.`,
       state: 'Nothing was changed by this command.',
       next: ['try again when that run is paused or has ended'],
     })

@@ -30,7 +30,7 @@ test('a claim that says running without a holder is a run that nobody drives', a
   const refused = await thrownBy(ClusterLockedError, assertNoActiveRun(looks(undriven())))
 
   expect(refused.message).toMatch(
-    /^Run r1 .* is running; no process is working on it now\. .* may still be running on a node\./,
+    /^Run r1 .* is interrupted; no process is working on it now\. .* may still be running on a node\./,
   )
 })
 

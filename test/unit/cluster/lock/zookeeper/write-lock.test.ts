@@ -424,7 +424,9 @@ real('a driver that died a moment ago counts as one; then a reading run is told 
   await until('the end of the ghost', async () => !(await session.exists(lockZnodePaths.holder)))
 
   const refused = await thrownBy(ClusterLockedError, read(session, 'b1'))
-  expect(refused.message).toMatch(/Run r1 \(upgrade\) by ana@laptop-a .* is running; no process is working on it now/)
+  expect(refused.message).toMatch(
+    /Run r1 \(upgrade\) by ana@laptop-a .* is interrupted; no process is working on it now/,
+  )
   expect(await listReadLocks(session)).toEqual([])
 })
 
