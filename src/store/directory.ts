@@ -66,7 +66,12 @@ export function createDirectoryStore(
         })
         return sizeAndDigest
       } catch (error) {
-        await withStoreErrors(`can't write ${key}`, () => rm(tempFile.path, { force: true }))
+        await withStoreErrors(`can't write ${key}`, async () => {
+          await rm(tempFile.path, { force: true })
+          // NFS keeps a deleted file in its folder for as long as it is open.
+          await tempFile.file.close()
+          await removeEmptyParents(where, filePath).catch(() => {})
+        })
         throw error
       } finally {
         await withStoreErrors(`can't finish ${key}`, () => tempFile.file.close())
@@ -137,14 +142,14 @@ function lastPart(objectKey: string): string {
 }
 
 /**
- * Creates the temporary file for a write. Tries again if a concurrent `delete` removes the folder between mkdir and
- * open.
+ * Creates the temporary file for a write. Tries again if a concurrent `delete` or failed `put` removes the folder
+ * between mkdir and open.
  */
 async function openUnfinished(storeRoot: string, finalPath: string): Promise<{ file: FileHandle; path: string }> {
   const tempPath = join(dirname(finalPath), unfinishedFilePrefix + randomBytes(8).toString('hex'))
   for (let attemptNumber = 1; ; attemptNumber++) {
-    await makeFolders(storeRoot, dirname(finalPath))
     try {
+      await makeFolders(storeRoot, dirname(finalPath))
       return { file: await open(tempPath, 'wx', 0o600), path: tempPath }
     } catch (error) {
       if (!hasErrorCode(error, 'ENOENT') || attemptNumber === 5) throw error
@@ -223,10 +228,15 @@ async function* read(
 async function remove(storeRoot: string, filePath: string): Promise<void> {
   try {
     await unlinkBelow(storeRoot, filePath)
-    for (let parent = dirname(filePath); parent !== storeRoot; parent = dirname(parent)) await rmdir(parent)
+    await removeEmptyParents(storeRoot, filePath)
   } catch (error) {
     if (!hasErrorCode(error, 'ENOENT', 'ENOTEMPTY', 'EEXIST', 'ENOTDIR')) throw error
   }
+}
+
+/** @throws ENOTEMPTY at the first folder that is still in use */
+async function removeEmptyParents(storeRoot: string, filePath: string): Promise<void> {
+  for (let parent = dirname(filePath); parent !== storeRoot; parent = dirname(parent)) await rmdir(parent)
 }
 
 /**

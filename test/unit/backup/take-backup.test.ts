@@ -170,7 +170,7 @@ describe('an object that does not decode', () => {
     await expect(take(fake, [registry, nodeFiles]).perform()).rejects.toThrow()
 
     expect(asked()).toBe(3)
-    expect(await filesLeft()).toEqual([])
+    expect(await readdir(root, { recursive: true })).toEqual([])
   })
 
   test('because its files are of another cluster is named with both ids', async () => {
