@@ -136,6 +136,7 @@ async function backUp(
   const startDelayMs = getStartDelaySeconds(flags, file.cluster.id) * 1000
   await trackWait({ subject: 'the delay of', target: '--start-within' }, pause(startDelayMs))
   const notifier = await openBackupNotifier(notifyOptions)
+  let lostAttempt: RunResult | undefined
   try {
     assertValidRecipients(file)
     if (flags.unattended) {
@@ -157,7 +158,9 @@ async function backUp(
           )
         })
       const firstAttemptResult = await attemptBackup()
-      return hasLostReadLock(firstAttemptResult) ? attemptBackup() : firstAttemptResult
+      if (!hasLostReadLock(firstAttemptResult)) return firstAttemptResult
+      lostAttempt = firstAttemptResult
+      return attemptBackup()
     })
 
     for (const warning of runResult.warnings ?? [])
@@ -165,7 +168,7 @@ async function backUp(
     const backupOutcome = await assessAndCopyBackup(file, environment, runResult, warn)
     return { ...backupOutcome, error: await notifier.sendResult({ ...backupOutcome, warningTexts: listWarnings() }) }
   } catch (error) {
-    throw await notifier.sendFailure(toUserFacingError(error))
+    throw await notifier.sendFailure(addLostAttempt(toUserFacingError(error), lostAttempt))
   } finally {
     notifier.close()
   }
@@ -206,6 +209,14 @@ export async function planAndStartBackup(
  */
 const hasLostReadLock = ({ outcome, state }: RunResult): boolean =>
   state.plan.lock.startsWith('reading') && outcome.run === 'failed' && outcome.stop.why === 'claim-lost'
+
+/** If the second attempt can't begin, its error alone would read as if no backup had begun. */
+function addLostAttempt(error: Error, attempt: RunResult | undefined): Error {
+  if (attempt?.outcome.run !== 'failed' || !(error instanceof DcosctlError)) return error
+  const { run, outcome } = attempt
+  const note = `This was the second attempt. The first, backup ${run}, was cut off: ${outcome.stop.reason.replace(/\.$/, '')}.`
+  return error.withState([note, ...(error.state?.split('\n') ?? [])])
+}
 
 const isStoreEmpty = async (ctx: ClusterContext): Promise<boolean> =>
   (await listBackupFolders(await ctx.store(), ctx.file.cluster.name).catch(() => [])).length === 0

@@ -105,6 +105,17 @@ test.each<[string, readonly [BackupRunResult, ...BackupRunResult[]], number, Bac
   expect(json).toMatchObject({ status: outcome })
 })
 
+test("a backup that lost its lock, and can't begin again, names the copy that was lost", async () => {
+  vi.mocked(runWhenNotBusy)
+    .mockResolvedValueOnce(left(ofBackup, 'claim-lost'))
+    .mockRejectedValue(refusedError('m1 is down.'))
+
+  await expect(runBackupCommand(setUp().flags, vi.fn(), vi.fn())).rejects.toMatchObject({
+    message: 'm1 is down.',
+    state: expect.stringContaining(`The first, backup ${run}, was cut off: no quorum.`),
+  })
+})
+
 test('a backup that never began is recorded as failed, and no longer listens for crashes', async () => {
   const { ctx, flags } = setUp()
   const { name, id } = ctx.file.cluster
