@@ -67,7 +67,13 @@ export interface BackupNotifier {
  * @throws DcosctlError SKIPPED while the previous backup is running; REFUSED if it hangs. Both are sent
  */
 export async function openBackupNotifier(options: BackupNotifyOptions): Promise<BackupNotifier> {
-  const { file, environment, warn } = options
+  const { file, environment } = options
+  const ownWarnings: string[] = []
+  const warn = (warning: string): void => {
+    ownWarnings.push(warning)
+    options.warn(warning)
+  }
+  const deliveryOptions = { environment, retryPolicy: defaultRetryPolicy }
   const startedAt = new Date().toISOString()
   const { pid } = process
   const processFingerprint = readProcessStart(pid)
@@ -94,7 +100,6 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     notice: BackupStartedNotice | BackupEndedNotice,
     lastGoodBackup: GoodBackupSummary | undefined,
   ): Promise<void> {
-    const deliveryOptions = { environment, retryPolicy: defaultRetryPolicy }
     // The metrics belong to the backup that is at work.
     const { textfile: _, ...withoutMetrics } = file.notify
     const recipients = busyError?.code === 'SKIPPED' ? withoutMetrics : file.notify
@@ -129,6 +134,11 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     await record({ at: endedAt, exit, code: errorCode, was: getLegacyErrorCode(errorCode), what }, lastGoodBackup)
     await startNoticeDelivery // the start notification must go out before the result
     await send(endNotice, lastGoodBackup)
+    // The metrics don't wait for the other recipients. But they may be the only place that can tell of their failure.
+    const { textfile } = file.notify
+    const allWarnings = [...new Set([...warnings, ...ownWarnings])]
+    if (textfile !== undefined && busyError?.code !== 'SKIPPED' && allWarnings.length > warnings.length)
+      await sendNotifications({ textfile }, { ...endNotice, warnings: allWarnings }, lastGoodBackup, deliveryOptions)
   }
 
   async function sendResult(backupOutcome: BackupOutcome): Promise<DcosctlError | undefined> {

@@ -123,6 +123,15 @@ test('a cluster that can not be reached: told as a failure, although nothing beg
   })
 })
 
+test('a notification that could not be delivered counts as a warning in the metrics', async () => {
+  const { watching, metrics, complaints } = await night(() => ({ webhook: { url: { file: '/nowhere/at/all' } } }))
+
+  await withBackupNotifications(watching, () => Promise.reject(unreachable()))
+
+  expect(complaints).toEqual([expect.stringContaining('the webhook could not be notified')])
+  expect(metrics()).toMatch(/dcosctl_backup_last_warnings\{.*\} 1\n/)
+})
+
 test('the ending says that there is no good backup, on which host, and by which file', async () => {
   const { watching, folder } = await night()
 
