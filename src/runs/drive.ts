@@ -180,10 +180,24 @@ export const hasRunStarted = async ({ path }: JournalFile): Promise<boolean> =>
     () => true,
   )
 
-const silent: RunRenderer = { emit: () => undefined, replay: () => undefined, close: async () => undefined }
+/** Shows nothing but that a signal was heard, since the current step may go on for minutes. */
+function createQuietRenderer(): RunRenderer {
+  let hasAnswered = false
+  return {
+    emit({ event }) {
+      if (event !== 'stopping' || hasAnswered) return
+      hasAnswered = true
+      createWriterIgnoringStreamErrors(process.stderr)(
+        'Stopping at the next safe point. Press Ctrl-C again to leave now.\n',
+      )
+    },
+    replay: () => undefined,
+    close: async () => undefined,
+  }
+}
 
 async function createRenderer(outputFormat: ProgressOutputFormat | undefined, isQuiet: boolean): Promise<RunRenderer> {
-  if (isQuiet) return silent
+  if (isQuiet) return createQuietRenderer()
   const write = createWriterIgnoringStreamErrors(process.stderr)
   switch (outputFormat ?? (canRedrawTerminal(process.stderr) ? 'tty' : 'plain')) {
     case 'jsonl':

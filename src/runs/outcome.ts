@@ -74,8 +74,9 @@ export const hasRunTakenBackup = ({ plan, steps }: RunState): boolean =>
 
 /** Creates the error for a run that stopped after its backup was complete. */
 export function runStoppedAfterBackupError(runName: string, { why: stopKind, reason }: RunStopReason): DcosctlError {
-  return new DcosctlError(stopKind === 'interrupted' ? 'INTERRUPTED' : 'FAILED', {
-    what: `Backup ${runName} is complete, but then: ${reason}.`.replace(/\.\.$/, '.'),
+  const isInterrupted = stopKind === 'interrupted'
+  return new DcosctlError(isInterrupted ? 'INTERRUPTED' : 'FAILED', {
+    what: `Backup ${runName} is complete, ${isInterrupted ? 'although' : 'but then:'} ${reason}.`.replace(/\.\.$/, '.'),
     state: 'The new backup is in the store. Only its last check is missing.',
     next: [suggest`check it:  dcosctl backup verify ${runName}`],
   })

@@ -153,7 +153,7 @@ describe('a backup that stops after its manifest was written', () => {
   ]
 
   test.each<[RunStopReason['why'], number, string]>([
-    ['interrupted', 130, `Backup ${run} is complete, but then: dcosctl received SIGTERM.`],
+    ['interrupted', 130, `Backup ${run} is complete, although dcosctl received SIGTERM.`],
     ['gate', 4, `Backup ${run} is complete, but then: the clock is wrong.`],
   ])('because of %s says that it is there', (why, exit, message) => {
     const state = replayRunEvents(written)

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, chmodSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
-import { createServer as createTcpServer } from 'node:net'
+import { connect, createServer as createTcpServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { opCodes } from '../../../../src/clients/zookeeper/batch/protocol.ts'
@@ -234,6 +234,36 @@ describe('a night', unless(ensembleUnavailable), () => {
     expect(await night).toMatchObject({ exit: 130, stderr: expect.stringContaining('SIGTERM') })
     expect(site.heard.map(({ url }) => url).toSorted()).toEqual(['/hook', '/ping/fail', '/ping/start'])
     expect(site.metric('last_failed')).toBe(1)
+  })
+
+  test('answers Ctrl-C in mid-copy at once, and keeps the backup', async () => {
+    const site = await openSite()
+    const [address = '', chroot] = site.file.connect.split('/')
+    let answer: Promise<unknown[]> | undefined
+    const relay = createTcpServer(near => {
+      const far = connect(server.member.port, '127.0.0.1').on('error', () => {})
+      far.pipe(near)
+      near.on('error', () => {}).on('close', () => far.destroy())
+      near.on('data', async (request: Buffer) => {
+        if (!answer && request.includes(`/${chroot}/a`) && night.child.stderr) {
+          answer = once(night.child.stderr, 'data')
+          night.child.kill('SIGINT')
+        }
+        await answer
+        far.write(request)
+      })
+    }).listen(0, '127.0.0.1')
+    await once(relay, 'listening')
+    onTestFinished(() => void relay.close())
+    site.file.connect = site.file.connect.replace(address, `127.0.0.1:${(relay.address() as { port: number }).port}`)
+
+    const night = site.start('backup')
+
+    expect(await night).toMatchObject({
+      exit: 130,
+      stderr: expect.stringMatching(/^Stopping at the next safe point.*is complete, although you\sstopped\sit/s),
+    })
+    expect(site.countBackups()).toBe(1)
   })
 
   test('of an emptied tree still expires, and the last backup with znodes stays', async () => {

@@ -197,7 +197,7 @@ test('a backup whose manifest was written before somebody left is told as there'
     stores,
   }))
 
-  expect(error?.message).toBe(`Backup ${run} is complete, but then: you stopped it.`)
+  expect(error?.message).toBe(`Backup ${run} is complete, although you stopped it.`)
   expect(await readLastBackupRecord(record, cluster.id)).toMatchObject({ lastSuccess: { backup: run } })
 })
 
