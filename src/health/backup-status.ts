@@ -8,6 +8,7 @@ import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import { formatAge } from '../cluster/config/duration.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
+import { lastBackupFileName } from '../cluster/discovery/written-backups.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
 import { readLastBackupRecord } from '../runs/backup-command/record.ts'
 import { findInstalledSchedules, getScheduleMetadata } from '../schedule/installed.ts'
@@ -131,7 +132,7 @@ async function describeLocalTrouble({
   if (key.kind === 'unusable')
     return [`${key.path} can't be used, so this account's backups are not trusted: ${key.reason}`]
   if (stateFolder === undefined) return []
-  const record = await readLastBackupRecord(join(stateFolder, 'last-backup.json'), cluster.id).catch(() => undefined)
+  const record = await readLastBackupRecord(join(stateFolder, lastBackupFileName), cluster.id).catch(() => undefined)
   if (!record?.ended || ['DONE', 'SKIPPED'].includes(record.ended.code)) return []
   if ((await findInstalledSchedules(cluster.name)).length > 0) return []
   return [`The last backup from this host ended with exit ${record.ended.exit}: ${record.ended.what}`]

@@ -68,6 +68,8 @@ export const recordPendingCopyToMainStore = (ctx: BackupStoreContext, backupName
     () => {},
   )
 
+export const lastBackupFileName = 'last-backup.json'
+
 const legacyRecordSchema = z.object({ clusterId: z.string(), lastSuccess: z.object({ backup: backupNameSchema }) })
 
 /**
@@ -78,7 +80,7 @@ export async function findBackupWrittenByOlderDcosctl(
   ctx: BackupStoreContext,
   location: string,
 ): Promise<string | undefined> {
-  const legacyRecord = legacyRecordSchema.safeParse(await readStateFile(ctx, 'last-backup.json')).data
+  const legacyRecord = legacyRecordSchema.safeParse(await readStateFile(ctx, lastBackupFileName)).data
   if (legacyRecord?.clusterId !== ctx.file.cluster.id || ctx.stateFolder === undefined) return undefined
   const { readRun } = await import('../../engine/runs.ts')
   const { backup: backupName } = legacyRecord.lastSuccess

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { hasErrorCode } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
+import { lastBackupFileName } from '../../cluster/discovery/written-backups.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import { goodBackupSummarySchema } from '../notify/backup-notice.ts'
 
@@ -33,7 +34,7 @@ export type LastBackupRecord = z.output<typeof lastBackupSchema>
 export const getLastBackupRecordPath = (
   environment: { readonly XDG_STATE_HOME?: string | undefined },
   clusterName: string,
-): string => join(dirname(getRunsFolder(environment, clusterName)), 'last-backup.json')
+): string => join(dirname(getRunsFolder(environment, clusterName)), lastBackupFileName)
 
 /**
  * Returns the record, or undefined if there is no valid one for this cluster.
