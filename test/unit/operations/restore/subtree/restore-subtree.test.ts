@@ -5,10 +5,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { z } from 'zod'
 import { openBackupObjectPinnedByDigest } from '../../../../../src/backup/read/open-pinned-object.ts'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
+import * as inspect from '../../../../../src/formats/zookeeper/inspect.ts'
 import { openZookeeperArchive } from '../../../../../src/formats/zookeeper/open-archive.ts'
 import { readTransactionTimeline } from '../../../../../src/formats/zookeeper/time-to-zxid.ts'
 import type { RestoreOptions } from '../../../../../src/operations/restore/options.ts'
@@ -108,6 +109,16 @@ describe(name, unless(why), () => {
     actionHandlers['restore-subtree'].perform({ do: 'restore-subtree', ...subtree }, ctx, context(token))
   const ask = (subtree: SubtreeRestore) =>
     gateChecks['subtree-as-backup']({ ask: 'subtree-as-backup', ...subtree }, ctx, context().signal)
+
+  test("the plan, the step and the gate build the backup's tree once", async () => {
+    const rebuild = vi.spyOn(inspect, 'rebuildAndVerifyZookeeperTree')
+    onTestFinished(() => rebuild.mockRestore())
+    const subtree = subtreeOf(await planned('/', { into: '/built-once' }))
+
+    for (const use of [look, perform, ask]) await use(subtree)
+
+    expect(rebuild).toHaveBeenCalledOnce()
+  })
 
   test('files of ZooKeeper 3.4: absent, then restored, then in place and well; data, ACLs and sequence numbers as they were', async () => {
     const subtree = subtreeOf(await planned('/', { into: '/from-3.4' }))
