@@ -148,6 +148,7 @@ const kinds = {
       'end-newer-tasks',
       judgeTasks(agentsWithTasks(size), {
         zookeeper: { clusterId: 'c1', marathonFrameworkId: 'M', appIds: [], tasks: new Set() },
+        backupTaskIds: undefined,
         outOfService: [],
       }).risks,
     ),
