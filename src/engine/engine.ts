@@ -156,7 +156,7 @@ async function withStopMessages(driver: RunDriver, executeRun: () => Promise<Run
     const stoppingMessage =
       runningSteps.length === 0
         ? 'Stopping now.'
-        : `Stopping as soon as this is done: ${runningSteps.join(', ')}. Press Ctrl-C again to leave now; it then finishes by itself.`
+        : `Stopping as soon as this is done: ${runningSteps.join(', ')}. Press Ctrl-C again to leave now. Only a step on a node then goes on.`
     driver.emit({ event: 'stopping', text: stoppingMessage })
   }
   const announceDetaching = (): void =>
