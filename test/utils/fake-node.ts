@@ -71,6 +71,8 @@ export interface FakeNode {
   /** The node's part in what is run there and outlives a connection. */
   readonly steps: FakeSteps
   reachable: boolean
+  /** By a recovery. */
+  isHeld?: boolean
   readonly faults: { mesos?: HttpFault; marathon?: HttpFault; exhibitor?: HttpFault }
   /** As in the recordings: `elected-not-recovered` answers 200 with an empty cluster. */
   mesos: 'leading' | 'standby' | 'elected-not-recovered'
@@ -313,6 +315,7 @@ const saysOfItself = (node: FakeNode): string =>
     `packages=${node.packages}`,
     ...(node.swap === undefined ? [] : [`swap=${node.swap}`]),
     `units=${node.units.join(' ')}`,
+    ...(node.isHeld ? ['held=yes'] : []),
     ...([...node.steps.begun.values()].some(({ state }) => state !== 'ended') ? ['step=open'] : []),
     '',
   ].join('\n')

@@ -36,8 +36,8 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
     const { node, version } = action
     const scriptLabel = 'install script'
     const { state: scriptState } = await probeNodeScriptState(ctx, node, stepContext)
-    if (!action.inRecovery && (scriptState === 'absent' || scriptState === 'claimed'))
-      await recheckInstallerMatchesMasters(ctx, action)
+    if (scriptState === 'absent' || scriptState === 'claimed')
+      await (action.inRecovery ? requireHold(ctx, node) : recheckInstallerMatchesMasters(ctx, action))
     const installScript = buildInstallScript(action, `${oldInstallDir}/${stepContext.run}.${stepContext.attempt}`)
     const outcome = await runOrReattachNodeScript(ctx, { node, script: installScript, label: scriptLabel }, stepContext)
     if (outcome.state !== 'ended' || outcome.exit !== 0)
@@ -47,6 +47,15 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
       `${describeScriptFailure(scriptLabel, outcome)}, but ${node} does not have all of DC/OS ${version}.${formatLastScriptOutput(outcome)}`,
     )
   },
+}
+
+/** The installer starts every service that is not held. A machine that was replaced during a pause has no holds. */
+async function requireHold(ctx: ClusterContext, node: NodeName): Promise<void> {
+  if ((await fetchNodeStatus(ctx, node, 0)).isHeld) return
+  throw refusedError(
+    `${node} is not as this recovery has left it, so DC/OS would start there without its data.`,
+    suggest`end this run, and then type the same \`dcosctl recover\` again:  dcosctl run abandon --reason '…'`,
+  )
 }
 
 async function isInstalled(ctx: ClusterContext, { node, version }: Install): Promise<boolean> {

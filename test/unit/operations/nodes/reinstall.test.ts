@@ -228,6 +228,17 @@ describe('the step', () => {
     expect(await installNodeHandler.perform(action, fake.ctx, context)).toBe('m2 runs 2.1.1')
   })
 
+  test('in a recovery, starts nothing on a machine that has lost its holds', async () => {
+    const { ctx, node } = cluster()
+    const install = () => installNodeHandler.perform({ ...action, inRecovery: true }, ctx, context)
+
+    await expect(install()).rejects.toThrow('would start there without its data')
+    expect(await probeNodeScriptState(ctx, 'm2', context)).toEqual({ state: 'absent' })
+
+    node('m2').isHeld = true
+    expect(await install()).toBe('m2 runs 2.1.1')
+  })
+
   test('does not believe exit 0', async () => {
     const { ctx } = cluster({ m2: wiped })
 
