@@ -8,7 +8,7 @@ import { applicationRiskNames } from '../restore/applications/index.ts'
 
 /** Use the backup, although masters have newer data. */
 export const loseNewerDataRisk = 'lose-newer-data'
-/** Use the backup for a kind of data whose surviving copies can't be used, and the survivors for the rest. */
+/** Do without surviving copies that can't be used, although they may be the newest. */
 export const loseDamagedDataRisk = 'lose-damaged-data'
 /** Load the backup's users, although masters have an IAM database that can't be read. */
 export const loseNewerUsersRisk = 'lose-newer-users'

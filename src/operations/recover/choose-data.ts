@@ -9,8 +9,12 @@ export interface Positioned {
 
 export type DataOnMaster<D extends Positioned> = { readonly node: NodeName } & (
   | { readonly data: D }
-  | { readonly why: string }
+  /** `isUnread` if the reading has failed, so that the data may well be intact. */
+  | { readonly why: string; readonly isUnread?: boolean }
 )
+
+export const isUnread = (copy: DataOnMaster<Positioned> | undefined): copy is DataOnMaster<never> & { why: string } =>
+  copy !== undefined && 'why' in copy && copy.isUnread === true
 
 export type DataChoice<D extends Positioned> =
   | {

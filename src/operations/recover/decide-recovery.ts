@@ -18,7 +18,7 @@ import { sha256Hex } from '../../store/bytes.ts'
 import { supportsContainerZnodes } from '../restore/subtree/changes.ts'
 import { loseDamagedDataRisk, loseNewerDataRisk, loseNewerUsersRisk } from './acceptances.ts'
 import type { BackedUpMaster, BackupData } from './backup-data.ts'
-import { chooseData, type DataChoice, type DataOnMaster } from './choose-data.ts'
+import { chooseData, type DataChoice, type DataOnMaster, isUnread } from './choose-data.ts'
 import { type LogsDescription, onlyLagsBehind, type SizedData, type ZookeeperDescription } from './describe-data.ts'
 import type { SurveyedMaster } from './survey.ts'
 
@@ -103,8 +103,9 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
   const labelByKind = { zookeeper: 'ZooKeeper', logs: 'Mesos', etcd: 'etcd' } as const
   const damagedDataRisks = (['zookeeper', 'logs', 'etcd'] as const).flatMap(dataKind => {
     const { origin, unreadable } = choiceByKind[dataKind]
-    const riskText = `The data of ${labelByKind[dataKind]} may be newer than the backup's, but can't be used on ${unreadable}.`
-    return origin === 'backup' && unreadable !== undefined
+    const riskText = `The data of ${labelByKind[dataKind]} may be newer than ${origin === 'backup' ? "the backup's" : "the other masters'"}, but can't be used on ${unreadable}.`
+    const isAnyUnread = sameClusterMasters.some(master => isUnread(master[dataKind]))
+    return (origin === 'backup' && unreadable !== undefined) || isAnyUnread
       ? [{ name: loseDamagedDataRisk, description: riskText, extent: [dataKind] }]
       : []
   })

@@ -11,6 +11,7 @@ import type { Note } from '../../plan/notes.ts'
 import { type Risk, riskNote } from '../../plan/risks.ts'
 import { describeAgentsOutOfService } from '../restore/replicated-log/preview.ts'
 import { endNewerTasksRisk } from './acceptances.ts'
+import { isUnread } from './choose-data.ts'
 import { getInstanceUuid, type ZookeeperTreeSummary } from './describe-data.ts'
 import type { AgentTask, SurveyedAgent, SurveyedMaster } from './survey.ts'
 
@@ -61,6 +62,12 @@ export function refuseOtherCluster(
         `${masterLabel} holds apps of another cluster: ${formatShortList(foreignAppIds)}.`,
         addressSuggestion,
         'if you deployed them after the loss, delete them in that Marathon first',
+      )
+    if (isUnread(logsCopy))
+      throw refusedError(
+        `${masterLabel} has a registry that can't be read, and may have another cluster's agents: ${logsCopy.why}.`,
+        'try again',
+        addressSuggestion,
       )
     const agentIps = logsCopy && 'data' in logsCopy ? logsCopy.data.agents.map(({ hostname }) => hostname) : []
     const foreignIps = agentIps.filter(address => !ourAgentIps.has(address) && !ourClusterAgentIps.has(address))

@@ -5,6 +5,7 @@ import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { readScript } from '../../base/shell/script.ts'
 import { fetchTasksFromAgent } from '../../clients/mesos/task-records.ts'
+import { NodeError } from '../../clients/ssh/errors.ts'
 import {
   type ClusterContext,
   createNodeServiceHttpClient,
@@ -75,7 +76,7 @@ async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<Survey
       ? undefined
       : describeData(streamMasterData(ctx, node, dataKind)).then(
           dataDescription => ({ node, data: dataDescription }),
-          (error: unknown) => ({ node, why: errorMessage(error) }),
+          (error: unknown) => ({ node, why: errorMessage(error), isUnread: error instanceof NodeError }),
         )
   const zookeeperCopy = await readDataCopy('zookeeper', async tarStream =>
     describeZookeeper(await readExactTree(await spillZookeeperArchive(tarStream, maxZookeeperBytes))),

@@ -41,7 +41,7 @@ const meanings: Readonly<Record<string, string>> = {
   'later-task-loss': 'Tasks that start during the run may end too, in the frameworks that the plan names.',
   'lose-clickhouse-parts': 'ClickHouse sets aside the parts that are newer than the backup.',
   'lose-damaged-data':
-    "The surviving masters have no usable copy of the data of ZooKeeper, Mesos or etcd. That service gets the backup's data, which may be older.",
+    "A surviving master has data of ZooKeeper, Mesos or etcd that is damaged or can't be read. That service gets the data of another survivor or of the backup, which may be older.",
   'lose-hbase-replication': "HBase's peers never get the edits that were queued since the backup.",
   'lose-ledgers': "BookKeeper's bookies delete the ledgers that are newer than the backup.",
   'lose-pinot-segments': 'Pinot forgets the segments that are newer than the backup.',

@@ -220,6 +220,15 @@ test("a survivor's damaged log needs an acceptance, which leaves its other data 
   ])
 })
 
+test('a survivor whose data could not be fetched needs an acceptance, also beside one whose data could', async () => {
+  const withLogs = (logs: object) => [empty('m1'), survivor('m2', 1n), { ...survivor('m3'), logs }]
+  const unread = withLogs({ node: 'm3', why: 'no answer', isUnread: true })
+
+  expect(await refusal(plan(unread, ['empty-machine']))).toMatch(/m3 \(no answer\).*--accept lose-damaged-data/s)
+  expect(await refusal(plan(unread, ['empty-machine', 'lose-damaged-data']))).toBe('no refusal')
+  expect(await refusal(plan(withLogs({ node: 'm3', why: 'it is not VOTING' }), ['empty-machine']))).toBe('no refusal')
+})
+
 test('etcd that is behind the backup on a master that has outlived it may have been restored, and needs an acceptance', async () => {
   const masters = [empty('m1'), empty('m2'), { ...survivor('m3'), etcd: survivor('m3', -9n).etcd }]
 
@@ -309,6 +318,11 @@ test.each([
     'agents',
     newlyInstalled('m3', [], [{ id: 'x-S0', hostname: '127.0.9.9' }]),
     'holds agents of another cluster: 127.0.9.9',
+  ],
+  [
+    'registry that could not be fetched',
+    { ...newlyInstalled('m3'), logs: { node: 'm3', why: 'no answer', isUnread: true } },
+    "may have another cluster's agents",
   ],
   [
     'unreadable data',
