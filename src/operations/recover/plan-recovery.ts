@@ -2,12 +2,14 @@
 
 import { buildRecoveryPlan, type RecoveryOptions } from '../../../runbooks/recover.ts'
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
-import { refusedError } from '../../base/errors.ts'
+import { errorMessage, refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { hasCalico } from '../../cluster/dcos/calico.ts'
+import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
+import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
@@ -229,9 +231,16 @@ const hasUntouchedMajority = (facts: RecoveryFacts): boolean =>
   listOwnMasters(facts).length >= getQuorumSize(facts.masters.length) &&
   !facts.masters.some(({ status }) => status.isHeld)
 
-/** @throws DcosctlError REFUSED if Mesos has a leader, since a recovery would stop a cluster that works */
+/** @throws DcosctlError REFUSED if Mesos has a leader or may have one, since a recovery would stop a cluster that works */
 async function refuseWorkingCluster(ctx: ClusterContext, backupName: string, hasMasterMoved: boolean): Promise<void> {
-  const mesosLeaderName = await findLeadingMaster(ctx).catch(() => undefined)
+  const mesosLeaderName = await findLeadingMaster(ctx).catch((error: unknown) => {
+    if (provesServiceDown(error)) return undefined
+    throw refusedError(
+      `Most masters have their data, and Mesos may still work: ${errorMessage(error).replace(/\.$/, '')}.`,
+      'try again',
+      suggest`if Mesos hangs on a master, stop it:  dcosctl node exec MASTER --sudo -- systemctl stop ${dcosUnits.mesosMaster}`,
+    )
+  })
   if (mesosLeaderName === undefined) return
   if (hasMasterMoved)
     throw refusedError(

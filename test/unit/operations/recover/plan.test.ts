@@ -13,6 +13,7 @@ import { ApplicationZnodeCollector } from '../../../../src/operations/restore/ap
 import { iamAnswersCheck } from '../../../../src/operations/restore/iam/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
+import type { HttpFault } from '../../../utils/fake-node.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
 import { checkAndFormatPlan, formatShortPlan, formatVerbosePlan } from '../../plan/plan-text.ts'
@@ -96,6 +97,7 @@ async function plan(
   {
     agents = [agent()] as unknown[],
     mesosLeads = false,
+    leaderFault = undefined as HttpFault | undefined,
     iamAnswers = false,
     backup = {},
     saved = names,
@@ -107,6 +109,7 @@ async function plan(
 ) {
   const cluster = fakeContext({ agents: 1 })
   if (!mesosLeads) for (const name of names) cluster.node(name).mesos = 'standby'
+  cluster.node('m1').faults.mesos = leaderFault
   vi.mocked(surveyMasters).mockResolvedValue(masters as never)
   vi.mocked(findFormerAddresses).mockResolvedValue(former)
   vi.mocked(findAddressesOnAgents).mockResolvedValue(onAgents)
@@ -273,6 +276,15 @@ test('a cluster that works is not recovered, unless a recovery was abandoned on 
 
   const held = names.map(name => survivor(name, 5n, { isHeld: true }))
   expect((await plan(held, [], { mesosLeads: true, iamAnswers: true })).of('restore-iam')).toHaveLength(1)
+})
+
+test("a cluster whose leader can't be asked may work, unlike one whose leader is stopped", async () => {
+  const masters = [survivor('m1'), survivor('m2'), empty('m3')]
+  const withFault = (leaderFault: HttpFault) =>
+    refusal(plan(masters, ['empty-machine'], { mesosLeads: true, leaderFault }))
+
+  expect(await withFault('html')).toMatch(/Mesos may still work.*systemctl stop dcos-mesos-master/s)
+  expect(await withFault('closed')).toBe('no refusal')
 })
 
 test('an IAM database that answers is kept; any other starts empty', async () => {
