@@ -83,6 +83,8 @@ export interface ZookeeperTreeSummary {
   readonly appIds: readonly string[]
   /** The ids of the tasks that Marathon knows. */
   readonly tasks: ReadonlySet<string>
+  /** When a znode was last written, in seconds since 1970. */
+  readonly writtenAt: number
 }
 
 const uuid = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}'
@@ -107,10 +109,12 @@ const marathonItem = /^\/marathon\/state\/([\w-]+)\/[0-9a-f]+\/([^/]+)$/
 export async function summarizeZookeeperTree(tree: Pick<DataTree, 'parentsFirst'>): Promise<ZookeeperTreeSummary> {
   let clusterId: string | undefined
   let marathonFrameworkId: string | undefined
+  let writtenAtMs = 0
   const appIds: string[] = []
   const marathonTaskIds = new Set<string>()
   for await (const znodeBatch of tree.parentsFirst()) {
-    for (const [znodeKey, { data }] of znodeBatch) {
+    for (const [znodeKey, { data, mtime }] of znodeBatch) {
+      writtenAtMs = Math.max(writtenAtMs, mtime)
       // Marathon deletes an item by emptying its znode, whose children are its old versions.
       if (!data?.length) continue
       if (znodeKey === '/cluster-id') clusterId = Buffer.from(data).toString('utf8').trim()
@@ -122,5 +126,5 @@ export async function summarizeZookeeperTree(tree: Pick<DataTree, 'parentsFirst'
         marathonFrameworkId = new RegExp(`${uuid}-\\d+`).exec(Buffer.from(data).toString('latin1'))?.[0]
     }
   }
-  return { clusterId, marathonFrameworkId, appIds, tasks: marathonTaskIds }
+  return { clusterId, marathonFrameworkId, appIds, tasks: marathonTaskIds, writtenAt: writtenAtMs / 1000 }
 }

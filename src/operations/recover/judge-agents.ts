@@ -82,8 +82,10 @@ export function refuseOtherCluster(
 
 export interface TaskKnowledge {
   readonly zookeeper: ZookeeperTreeSummary
-  /** The ids of all tasks when the backup was taken. Undefined if ZooKeeper's data comes from a survivor. */
-  readonly backupTaskIds: ReadonlySet<string> | undefined
+  /** Whether that data is a survivor's, which may have stopped long before the other masters. */
+  readonly isOfSurvivor: boolean
+  /** The ids of all tasks when the backup was taken. */
+  readonly backupTaskIds: ReadonlySet<string>
   /** Those of the backup's registry. A survivor's only goes on with what the operator has ordered last. */
   readonly outOfService: readonly AgentOutOfService[]
 }
@@ -98,7 +100,7 @@ export interface TaskVerdict {
 /** Marathon ends a task that it does not know. Other schedulers keep their tasks in ZooKeeper too, and may. */
 export function judgeTasks(
   agents: readonly SurveyedAgent[],
-  { zookeeper, backupTaskIds, outOfService }: TaskKnowledge,
+  { zookeeper, isOfSurvivor, backupTaskIds, outOfService }: TaskKnowledge,
 ): TaskVerdict {
   const agentsByCause = Map.groupBy(agents, ({ address, mesos: agentAnswer }) => {
     if ('tasks' in agentAnswer && agentAnswer.tasks.length === 0) return undefined
@@ -111,8 +113,10 @@ export function judgeTasks(
   })
   const tasks = (agentsByCause.get(undefined) ?? []).flatMap(({ mesos }) => ('tasks' in mesos ? mesos.tasks : []))
   const isOfMarathon = ({ framework }: AgentTask) => framework.id === zookeeper.marathonFrameworkId
+  const isKnownToSurvivor = ({ startedAt = Number.POSITIVE_INFINITY }: AgentTask) =>
+    isOfSurvivor && startedAt <= zookeeper.writtenAt
   const isTaskKnown = (task: AgentTask) =>
-    isOfMarathon(task) ? zookeeper.tasks.has(task.id) : (backupTaskIds?.has(task.id) ?? true)
+    isOfMarathon(task) ? zookeeper.tasks.has(task.id) : backupTaskIds.has(task.id) || isKnownToSurvivor(task)
   const keptTasks = tasks.filter(isTaskKnown)
   const unrecordedTasks = tasks.filter(task => !isTaskKnown(task))
   const unqueriedAgentNames = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
@@ -124,7 +128,7 @@ export function judgeTasks(
       description: `The recovered data does not know ${formatCount(unrecordedTasks.length, 'task')} of ${frameworkNamesText}: ${formatShortList(unrecordedTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
     },
     unqueriedAgentNames.length > 0 &&
-      backupTaskIds !== undefined && {
+      !isOfSurvivor && {
         name: endNewerTasksRisk,
         extent: unqueriedAgentNames,
         scope: 'on silent agents',

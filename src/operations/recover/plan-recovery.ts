@@ -102,7 +102,8 @@ export async function planRecovery(
   const recoveredLogs = dataSources.logs.origin === 'survivors' ? dataSources.logs.data : backup.logs.data
   const taskVerdict = judgeTasks(agents, {
     zookeeper: recoveredZk,
-    backupTaskIds: dataSources.zookeeper.origin === 'backup' ? backup.tasks : undefined,
+    isOfSurvivor: dataSources.zookeeper.origin === 'survivors',
+    backupTaskIds: backup.tasks,
     outOfService: dataSources.logs.origin === 'backup' ? recoveredLogs.outOfService : [],
   })
   const restoreFileActions = chooseMasterFiles(

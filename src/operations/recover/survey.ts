@@ -95,7 +95,9 @@ async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<Survey
   }
 }
 
-export type AgentTask = Pick<TaskRecord, 'id'> & { readonly framework: Omit<TaskRecord['framework'], 'checkpoints'> }
+export type AgentTask = Pick<TaskRecord, 'id' | 'startedAt'> & {
+  readonly framework: Omit<TaskRecord['framework'], 'checkpoints'>
+}
 
 export interface SurveyedAgent {
   readonly node: NodeName

@@ -31,13 +31,14 @@ test("Marathon's current apps and tasks are found, but no deleted ones or old ve
     '/marathon/state/apps/4/deleted/2026-11-20': 'x',
     [`/marathon/state/instance/a/shop_web.marathon-${uuid}`]: instance,
     '/universe/state/apps/1/other': 'x',
-  }).map(([key, text]) => [key, { data: Buffer.from(text) }])
+  }).map(([key, text]) => [key, { data: Buffer.from(text), mtime: text === '' ? 9000 : 1000 }])
 
   expect(await summarizeZookeeperTree({ parentsFirst: () => [znodes] } as never)).toEqual({
     clusterId: 'ours',
     marathonFrameworkId: `${uuid}-0001`,
     appIds: ['/shop/web'],
     tasks: new Set([taskId]),
+    writtenAt: 9,
   })
 })
 

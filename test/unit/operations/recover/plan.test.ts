@@ -58,6 +58,7 @@ const tree = (position: bigint, more = {}) => ({
     { path: '/cockroach/nodes', czxid: '0x4' },
   ],
   memberLists: [],
+  writtenAt: 5000,
   ...more,
 })
 const logs = (position: bigint, agents = registered) => ({ position, roomKib: 1, agents, outOfService: [] })
@@ -358,6 +359,18 @@ test.each([
 ])('%s needs an acceptance', async (_, found) => {
   expect(await refusal(plan(allEmpty, ['empty-machine'], { agents: [found] }))).toContain('--accept end-newer-tasks')
   expect((await plan(allEmpty, ['empty-machine', 'end-newer-tasks'], { agents: [found] })).accepted).toHaveLength(2)
+})
+
+test.each([
+  ['kafka-0', 6000, 'no refusal'],
+  ['kafka-1', 4000, 'no refusal'],
+  ['kafka-1', 6000, '--accept end-newer-tasks'],
+])('a survivor that has last written at 5000, and %s from %i: %s', async (id, startedAt, expected) => {
+  const agents = [agent({}, [{ id, startedAt, framework: { id: 'k', name: 'kafka' } }])]
+
+  expect(await refusal(plan([empty('m1'), empty('m2'), survivor('m3')], ['empty-machine'], { agents }))).toContain(
+    expected,
+  )
 })
 
 test.each([
