@@ -177,6 +177,7 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
   const { tasksFate, marathon, taskLossTolerance, tasks, timeouts } = options
   const canStartGate = agentCanStartGate(node, version, false, timeouts.cluster)
   const staysDrained = tasksFate === 'drained' && isAgentDeactivated(agent)
+  const isActivated = tasksFate === 'drained' && !staysDrained
   const reboots = work.reboot !== 'never'
   const taskLossGate = (more: { readonly isAfterCommand?: true } = {}) =>
     gate(
@@ -189,6 +190,7 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
         ...taskLossTolerance,
         mustReturn: agent.mustReturn,
         ...(staysDrained && { staysDrained }),
+        ...(isActivated && { isActivated }),
         ...more,
       },
       timeouts.agent,
@@ -265,7 +267,7 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
       { ask: 'masters-reach-agent', node },
       { ...timeouts.cluster, steady: 0 },
     ),
-    ...(tasksFate === 'drained' && !staysDrained ? activationParts : []),
+    ...(isActivated ? activationParts : []),
     ...(tasksFate === 'kept'
       ? [tasksKeptGate(`${node} has kept its tasks`, [agent], tasks, timeouts.cluster, { isAfterCommand: true })]
       : []),

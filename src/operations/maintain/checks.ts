@@ -2,10 +2,12 @@
 
 import { formatShortList } from '../../base/text/format.ts'
 import { formatNodeProblems } from '../../base/text/node-problems.ts'
-import { suggest } from '../../base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { findUnsupportedDocker } from '../../cluster/dcos/host-compatibility.ts'
+import { suggestUnitRestart } from '../../cluster/dcos/units.ts'
 import { fetchBootFacts, fetchNextBoot, survivesRebootWanted } from '../../cluster/discovery/boot.ts'
 import {
   discoverAgents,
@@ -21,12 +23,13 @@ import type { NextBoot } from '../../cluster/host/next-boot.ts'
 import type { Action } from '../../plan/actions.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { Check } from '../../plan/checks.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { Lane, NodeName } from '../../plan/types.ts'
 import { sdkPlansCompleteCheck } from '../frameworks/plans-complete.ts'
 import { fetchWorkloads } from './fetch-workloads.ts'
 import { findMachineDifferences } from './same-machine.ts'
-import { listObstacles } from './workloads.ts'
+import { listObstacles, type Obstacle } from './workloads.ts'
 
 export const survivesRebootCheck: GateCheck<'survives-reboot'> = async (check, ctx, _signal, _isRetry, run) => {
   const undropped = check.nodes.filter(node => !run?.dropped.has(node))
@@ -74,27 +77,52 @@ export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before
   return { well: true, saw: texts.join('; '), wanted: 'an answer' }
 }
 
-export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx, signal) => {
-  const expectedStateText = 'every app keeps its capacity'
-  const [workloads, { id }] = await Promise.all([fetchWorkloads(ctx), fetchAgentStatus(ctx, check)])
-  const obstacles = listObstacles(workloads, id, [], check)
-  if (obstacles.length > 0)
+type TaskCheck = Extract<Check, { ask: 'can-lose-tasks' }>
+
+/** Returns why the agent's turn can't be judged, or would not go as the plan has it. */
+async function findAgentObstacle(
+  ctx: ClusterContext,
+  check: TaskCheck,
+): Promise<{ readonly saw: string; readonly remedy: Suggestion } | undefined> {
+  const { node, staysDrained, isActivated } = check
+  const agent = findAgentOnMachine(ctx, (await fetchAgents(ctx)).agents, check)
+  if (!agent) return undefined
+  if (isAwaitingReregistration(agent))
     return {
-      well: false,
-      saw: formatShortList(
-        obstacles.map(({ description }) => description),
-        '; ',
-      ),
-      wanted: expectedStateText,
-      affected: obstacles.map(({ name }) => name),
-      remedy: suggest`let jobs finish, and give apps healthy instances on other agents; or let these tasks end:  ${gateOverrideCommandTemplate}`,
+      saw: `${node} has not registered with the new leader, so its tasks are unknown`,
+      remedy: suggestUnitRestart(node, 'agent'),
     }
-  for (const { schedulerAppId, countByAgentId } of workloads) {
-    if (schedulerAppId === undefined || !countByAgentId.has(id)) continue
-    const verdict = await sdkPlansCompleteCheck({ ask: 'plans-complete', app: schedulerAppId }, ctx, signal)
-    if (!verdict.well) return { ...verdict, saw: `in ${schedulerAppId}, ${verdict.saw}`, affected: [schedulerAppId] }
+  const change =
+    staysDrained && agent.standing === 'active'
+      ? 'was activated since the plan, and would stay drained'
+      : isActivated && isAgentDeactivated(agent) && 'was taken out of service since the plan, and would be activated'
+  const remedy = suggest`the plan no longer fits ${node}; end this run, and plan again:  dcosctl run abandon --reason '…'`
+  return change ? { saw: `${node} ${change}`, remedy } : undefined
+}
+
+/** It names all that is in the way, since an override covers only that. */
+export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx, signal, isRetry) => {
+  const wanted = 'every app keeps its capacity'
+  // Before the tasks are listed, since the agent may register in between.
+  const ofAgent = isRetry ? undefined : await findAgentObstacle(ctx, check)
+  const [workloads, { id }] = await Promise.all([fetchWorkloads(ctx), fetchAgentStatus(ctx, check)])
+  const letTasksEnd = suggest`let jobs finish, and give apps healthy instances on other agents; or let these tasks end:  ${gateOverrideCommandTemplate}`
+  const obstacles: (Obstacle & { readonly remedy: Suggestion | undefined })[] = [
+    ...(ofAgent ? [{ name: ofAgent.saw, description: ofAgent.saw, remedy: ofAgent.remedy }] : []),
+    ...listObstacles(workloads, id, [], check).map(obstacle => ({ ...obstacle, remedy: letTasksEnd })),
+  ]
+  for (const { schedulerAppId: app, countByAgentId } of workloads) {
+    if (app === undefined || !countByAgentId.has(id)) continue
+    const verdict = await sdkPlansCompleteCheck({ ask: 'plans-complete', app }, ctx, signal)
+    if (!verdict.well) obstacles.push({ name: app, description: `in ${app}, ${verdict.saw}`, remedy: verdict.remedy })
   }
-  return { well: true, saw: expectedStateText, wanted: expectedStateText }
+  if (!obstacles[0]) return { well: true, saw: wanted, wanted }
+  const { remedy } = obstacles[0]
+  const saw = formatShortList(
+    obstacles.map(({ description }) => description),
+    '; ',
+  )
+  return { well: false, saw, wanted, affected: obstacles.map(({ name }) => name), ...(remedy && { remedy }) }
 }
 
 export const appsSpreadCheck: GateCheck<'apps-spread'> = async ({ apps }, ctx) => {

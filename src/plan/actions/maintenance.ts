@@ -66,6 +66,8 @@ export const maintenanceCheckSchemas = [
     /** The frameworks whose tasks on this agent must return. No two agents with one of them are down together. */
     mustReturn: z.array(z.string()).exactOptional(),
     staysDrained: z.literal(true).exactOptional(),
+    /** Its turn ends with its activation. */
+    isActivated: z.literal(true).exactOptional(),
     /** The command has run, and may have ended tasks that were counted before it. */
     isAfterCommand: z.literal(true).exactOptional(),
   }),

@@ -952,6 +952,7 @@
   .baseline[].id: string
   .baseline[].tasks: number
   .id: string
+  .isActivated: boolean
   .isAfterCommand: boolean
   .mustReturn: array
   .mustReturn[]: string

@@ -205,6 +205,36 @@ describe('gates', () => {
     expect(firstLane(await plan(fake))).toMatch(/activate-agent .*plans-complete/)
   })
 
+  test('the override of an app does not hide an SDK service that recovers', async () => {
+    vi.spyOn(sdk, 'sdkPlansCompleteCheck').mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
+    const fake = clusterWithKafka()
+    fake.frameworks.push({ id: 'G', name: 'batch', roles: [], connected: true, tasks: tasksOn(fake, ['a1']) })
+    expect(await canLose(fake)).toMatchObject({ well: false, affected: ['batch', '/kafka'] })
+  })
+
+  test('an agent that a new leader still waits for is not taken for one without tasks', async () => {
+    const fake = cluster()
+    Object.assign(fake.agent('a1'), { active: false, awaited: true })
+    expect(await canLose(fake)).toMatchObject({ well: false, saw: expect.stringContaining('its tasks are unknown') })
+  })
+
+  test.each([
+    [true, 'would stay drained'],
+    [false, 'would be activated'],
+  ])('an agent whose state has changed since the plan does not begin: %s, %s', async (deactivated, finding) => {
+    const fake = cluster()
+    fake.agent('a1').deactivated = deactivated
+    const check = listChecks(await plan(fake)).find(check => check.ask === 'can-lose-tasks') ?? expect.unreachable()
+    const ask = (isRetry = false) => canLoseTasksCheck(check, fake.ctx, signal, isRetry)
+    expect(await ask()).toMatchObject({ well: true })
+
+    fake.agent('a1').deactivated = !deactivated
+    invalidateRequestCache(fake.ctx)
+
+    expect(await ask()).toMatchObject({ well: false, saw: expect.stringContaining(finding) })
+    expect(await ask(true)).toMatchObject({ well: true })
+  })
+
   test.each([
     ['18.09.1', '19.03.13', true],
     ['20.10.7', '20.10.7', true],
