@@ -9,6 +9,7 @@ import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { findUnsupportedDocker } from '../../cluster/dcos/host-compatibility.ts'
 import { suggestUnitRestart } from '../../cluster/dcos/units.ts'
 import { fetchBootFacts, fetchNextBoot, survivesRebootWanted } from '../../cluster/discovery/boot.ts'
+import { fetchFrameworkTasks, isOfMarathon } from '../../cluster/discovery/framework-tasks.ts'
 import {
   discoverAgents,
   fetchAgentStatus,
@@ -165,7 +166,17 @@ export async function createConflictFinder(
 ): Promise<(node: NodeName) => string | undefined> {
   const busyLanes = lanes.filter(({ node }) => busyNodes.includes(node))
   if (!busyLanes.some(findTaskCheck)) return () => undefined
-  const [workloads, { agents }] = await Promise.all([fetchWorkloads(ctx), fetchAgents(ctx)])
+  const [workloads, { agents }, tasks] = await Promise.all([
+    fetchWorkloads(ctx),
+    fetchAgents(ctx),
+    fetchFrameworkTasks(ctx),
+  ])
+  const returningByAgentId = Map.groupBy(
+    tasks.filter(task => task.mustReturn && task.outcome === 'running' && !isOfMarathon(task)),
+    ({ agentId }) => agentId,
+  )
+  const listReturning = (agentId: string): readonly string[] =>
+    returningByAgentId.get(agentId)?.map(({ framework }) => framework.name) ?? []
   const getId = (planned: PlannedAgent): string => findAgentOnMachine(ctx, agents, planned)?.id ?? planned.id
   const laneByNode = new Map(lanes.map(lane => [lane.node, lane]))
   return node => {
@@ -175,8 +186,11 @@ export async function createConflictFinder(
     if (!canLoseTasksCheck || otherBusyLanes.length === 0) return undefined
     const busyAgentIds = otherBusyLanes.flatMap(otherLane => findTaskCheck(otherLane) ?? []).map(getId)
     // Mesos no longer lists the tasks of a drained agent, and their scheduler may not have noticed yet.
-    const busyServiceIds = new Set(otherBusyLanes.flatMap(listServices))
-    const sharedServiceId = listServices(lane).find(serviceId => busyServiceIds.has(serviceId))
+    // The plan, in turn, lacks the tasks that have started since.
+    const busyServiceIds = new Set([...otherBusyLanes.flatMap(listServices), ...busyAgentIds.flatMap(listReturning)])
+    const sharedServiceId = [...listServices(lane), ...listReturning(getId(canLoseTasksCheck))].find(serviceId =>
+      busyServiceIds.has(serviceId),
+    )
     return sharedServiceId
       ? `${sharedServiceId} has to recover first`
       : listObstacles(workloads, getId(canLoseTasksCheck), busyAgentIds, canLoseTasksCheck)[0]?.description

@@ -526,6 +526,14 @@ describe('the next agent', () => {
     expect(await next(['a2'], { underWay: ['a1'] })).toContain('/kafka has to recover first')
   })
 
+  test('shares no framework whose volumes are newer than the plan', async () => {
+    const fake = cluster()
+    const next = await chooserOf(fake)
+    const tasks = tasksOn(fake, ['a1', 'a2']).map(task => ({ ...task, holds: 'volume' as const }))
+    fake.frameworks.push({ id: 'F', name: 'store', roles: [], connected: true, tasks })
+    expect(await next(['a2'], { underWay: ['a1'] })).toContain('store has to recover first')
+  })
+
   test('waits for one that this run has left drained, which itself may always go on', async () => {
     const fake = cluster([], { atMost: 1 })
     const next = await chooserOf(fake)
