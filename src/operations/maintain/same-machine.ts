@@ -1,6 +1,6 @@
 // Notes what a machine has before its reboot, and compares it afterwards.
 
-import { errorMessage } from '../../base/errors.ts'
+import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -14,11 +14,21 @@ import type { NodeName } from '../../plan/types.ts'
 
 const subject = 'machine'
 
-/** Never fails: the reboot may be what frees a hanging mount. */
-export async function noteMachineState(ctx: ClusterContext, node: NodeName, { run, log }: StepContext): Promise<void> {
+/** Fails only at the first attempt: the reboot may be what frees a hanging mount. */
+export async function noteMachineState(
+  ctx: ClusterContext,
+  node: NodeName,
+  { run, attempt, log }: StepContext,
+): Promise<void> {
   try {
     await writeNodeNote(ctx, { node, subject, run }, await fetchMachineState(ctx, node))
   } catch (error) {
+    if (attempt === 1)
+      throw new DcosctlError('FAILED', {
+        what: `Its mounts and services can't be noted, to compare them after the boot: ${errorMessage(error)}`,
+        next: [`a resume tries that again, and reboots ${node} even if it fails`],
+        cause: error,
+      })
     log(`the machine will not be compared afterwards: ${errorMessage(error)}`, 'warning')
   }
 }

@@ -6,6 +6,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { addTimeEstimates } from '../../../../src/cluster/discovery/estimates.ts'
 import { invalidateRequestCache } from '../../../../src/cluster/discovery/request-cache.ts'
 import { mastersReachAgentCheck } from '../../../../src/cluster/gates/registration.ts'
+import { machineScript } from '../../../../src/cluster/host/machine-state.ts'
 import * as journalFile from '../../../../src/engine/journal-file.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'
@@ -596,6 +597,18 @@ describe('a reboot', () => {
   test('happens once, however often its step is taken up again', async () => {
     const { events, reboot } = host()
     for (const attempt of [1, 1, 2]) await reboot({ attempt })
+    expect(events).toEqual(['journaled', 'rebooted'])
+  })
+
+  test("does not begin while the machine can't be noted, until the operator resumes", async () => {
+    const { a1, events, reboot } = host()
+    const run = a1.host.run.bind(a1.host)
+    a1.host.run = (script, options) =>
+      script === machineScript ? Promise.reject(new Error('no answer')) : run(script, options)
+
+    await expect(reboot()).rejects.toThrow("can't be noted")
+    expect(events).toEqual([])
+    await reboot({ attempt: 2 })
     expect(events).toEqual(['journaled', 'rebooted'])
   })
 
