@@ -270,6 +270,7 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunS
     return said(node.noteByFile?.[String(file)] ?? '')
   }
   if (script === 'cat /proc/sys/kernel/random/boot_id') return said(`${node.bootId}\n`)
+  if (script === 'date +%s') return said(`${Math.floor(Date.now() / 1000)}\n`)
   if (script === unitStartsScript) return said(printUnits(node))
   if (script === runDcosChecksScript)
     return said(`\nnode-poststart=${node.checks['node-poststart']} \ncluster=${node.checks.cluster} \n`)

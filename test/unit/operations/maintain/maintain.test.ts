@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test, vi } from 'vitest'
+import { noteCommandStart, readCommandStart } from '../../../../src/cluster/context/command-start.ts'
 import { addTimeEstimates } from '../../../../src/cluster/discovery/estimates.ts'
 import { invalidateRequestCache } from '../../../../src/cluster/discovery/request-cache.ts'
 import { mastersReachAgentCheck } from '../../../../src/cluster/gates/registration.ts'
@@ -649,4 +650,13 @@ test('the result names an agent that stays drained', async () => {
   const fake = cluster()
   Object.assign(fake.agent('a1'), { drain: 'DRAINED' })
   expect((await plan(fake)).reportNotes?.join()).toContain('Not activated, because not active before: a1.')
+})
+
+test("the start of a command is noted by the agent's clock, with which its tasks are compared", async () => {
+  const { ctx, node } = cluster()
+  vi.spyOn(node('a1').host, 'run').mockResolvedValueOnce({ exit: 0, stdout: '950\n', stderr: '' })
+
+  await noteCommandStart(ctx, 'a1', { run: 'r1' } as never)
+
+  expect(await readCommandStart(ctx, 'a1', 'r1')).toBe(950)
 })
