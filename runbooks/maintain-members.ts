@@ -86,8 +86,9 @@ function buildLane(node: NodeName, work: MaintenanceWork, options: MemberMainten
     )
   }
   if (work.reboot !== 'never') {
-    const trialGates = work.command ? [trialStartGate([{ node, beforeBoot: true }])] : []
-    const gates = [...survivesRebootGates([node], work, timeouts.cluster), ...trialGates, ...buildKafkaGates('kafka')]
+    // The command, or the time since the first trial, may have changed its files.
+    const trialGate = trialStartGate([{ node, beforeBoot: true }])
+    const gates = [...survivesRebootGates([node], work, timeouts.cluster), trialGate, ...buildKafkaGates('kafka')]
     const reboot = { node, gates, restart: rebootStep(node, work), postParts: [sameMachineGate(node, timeouts.master)] }
     const rebootParts = buildMemberParts(reboot, options, targets.length)
     // That comparison would report each unit that the boot has restarted.

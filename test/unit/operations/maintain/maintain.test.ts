@@ -660,3 +660,16 @@ test("the start of a command is noted by the agent's clock, with which its tasks
 
   expect(await readCommandStart(ctx, 'a1', 'r1')).toBe(950)
 })
+
+describe('a member', () => {
+  async function planMembers() {
+    const ensemble = fakeEnsemble()
+    await ensemble.logIn()
+    const ctx = { ...ensemble.ctx, store: async () => createDirectoryStore(scratch()) }
+    return { ensemble, planned: await plan({ ctx }, { agents: false, masters: true }) }
+  }
+
+  test('gets a trial start in its own turn, also without a command', async () => {
+    expect(firstLane((await planMembers()).planned)).toMatch(/members-can-start .*reboot-node/)
+  })
+})
