@@ -74,27 +74,39 @@ export function buildMemberMaintenancePlan(maintenance: MaintenanceWork, options
 
 function buildLane(node: NodeName, work: MaintenanceWork, options: MemberMaintenanceOptions): LaneParts {
   const { members: targets, timeouts, brokerHosts, kafkaRoots: roots } = options
-  const buildKafkaGates = (id: string): readonly Gate<Check>[] =>
-    brokerHosts.includes(node) && roots.length > 0
-      ? [gate(id, "Kafka's replicas are in sync", { ask: 'kafka-in-sync', roots }, { ...timeouts.master, steady: 0 })]
-      : []
+  const hasKnownBroker = brokerHosts.includes(node) && roots.length > 0
+  const buildKafkaGate = (id: string): Gate<Check> =>
+    gate(
+      id,
+      hasKnownBroker ? "Kafka's replicas are in sync" : `${node} has no Kafka broker, or all replicas are in sync`,
+      { ask: 'kafka-in-sync', roots, ...(!hasKnownBroker && { ifBrokerOn: node }) },
+      { ...timeouts.master, steady: 0 },
+    )
   const partGroups: LaneParts[] = []
   if (work.command) {
     const restart = step('command', `Patch ${node}`, { do: 'run-install-command', node, ...work.command })
     partGroups.push(
-      buildMemberParts({ node, gates: buildKafkaGates('kafka'), restart, mustStaySame: true }, options, targets.length),
+      buildMemberParts(
+        { node, gates: [buildKafkaGate('kafka')], restart, mustStaySame: true },
+        options,
+        targets.length,
+      ),
     )
   }
   if (work.reboot !== 'never') {
     // The command, or the time since the first trial, may have changed its files.
     const trialGate = trialStartGate([{ node, beforeBoot: true }])
-    const gates = [...survivesRebootGates([node], work, timeouts.cluster), trialGate, ...buildKafkaGates('kafka')]
+    const gates = [...survivesRebootGates([node], work, timeouts.cluster), trialGate, buildKafkaGate('kafka')]
     const reboot = { node, gates, restart: rebootStep(node, work), postParts: [sameMachineGate(node, timeouts.master)] }
     const rebootParts = buildMemberParts(reboot, options, targets.length)
     // That comparison would report each unit that the boot has restarted.
     partGroups.push(aroundReboot(rebootParts.filter(part => part.kind === 'step' || part.check.ask !== 'same-server')))
   }
-  return [...partGroups.flat(), ...buildKafkaGates('kafka-back'), hostChangesGate(node, work, timeouts.cluster)]
+  return [
+    ...partGroups.flat(),
+    ...(hasKnownBroker ? [buildKafkaGate('kafka-back')] : []),
+    hostChangesGate(node, work, timeouts.cluster),
+  ]
 }
 
 function describeBrokers({ brokerHosts, kafkaRoots }: MemberMaintenanceOptions): readonly Note[] {

@@ -3,6 +3,7 @@
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { fetchBootFacts } from '../../cluster/discovery/boot.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
@@ -45,8 +46,19 @@ export function listLaggingPartitions(znodes: ApplicationZnodes): readonly strin
   })
 }
 
-export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async ({ roots }, ctx, signal) => {
+export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async (check, ctx, signal) => {
   const expectedText = 'every replica in sync'
+  const { ifBrokerOn } = check
+  if (ifBrokerOn && !(await fetchBootFacts(ctx, ifBrokerOn)).hasKafkaBroker)
+    return { well: true, saw: `no broker runs on ${ifBrokerOn}`, wanted: expectedText }
+  const roots = ifBrokerOn ? await findKafkaRoots(ctx) : check.roots
+  if (roots.length === 0)
+    return {
+      well: true,
+      saw: 'its broker is not in this ensemble',
+      wanted: expectedText,
+      warning: `the replicas of the broker on ${ifBrokerOn} were not asked`,
+    }
   const znodeCollector = new ApplicationZnodeCollector([kafkaApplication])
   const znodePatterns = ['brokers/ids/*', 'brokers/topics/*/partitions/*/state']
   await withBatchClient(ctx, client => readZnodesByPatterns(client, roots, znodePatterns, znodeCollector), { signal })

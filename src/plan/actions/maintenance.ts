@@ -92,5 +92,10 @@ export const maintenanceCheckSchemas = [
   /** Always passes, and warns of those apps whose instances now all run on one agent. */
   z.strictObject({ ask: z.literal('apps-spread'), apps: z.array(appIdSchema) }),
   /** Every replica of the Kafka below these paths is in sync. */
-  z.strictObject({ ask: z.literal('kafka-in-sync'), roots: z.array(znodePathSchema) }),
+  z.strictObject({
+    ask: z.literal('kafka-in-sync'),
+    roots: z.array(znodePathSchema),
+    /** The plan has found no broker there. If one runs by now, its paths are looked up. */
+    ifBrokerOn: node.exactOptional(),
+  }),
 ] as const

@@ -1027,6 +1027,7 @@
 <check kafka-in-sync>:
   .: object
   .ask: '"kafka-in-sync"'
+  .ifBrokerOn: string
   .roots: array
   .roots[]: string
 <check machine-has-files>:

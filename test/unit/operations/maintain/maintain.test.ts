@@ -6,6 +6,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { noteCommandStart, readCommandStart } from '../../../../src/cluster/context/command-start.ts'
 import { addTimeEstimates } from '../../../../src/cluster/discovery/estimates.ts'
 import { invalidateRequestCache } from '../../../../src/cluster/discovery/request-cache.ts'
+import * as batchClient from '../../../../src/cluster/discovery/zookeeper-batch-client.ts'
 import { mastersReachAgentCheck } from '../../../../src/cluster/gates/registration.ts'
 import { machineScript } from '../../../../src/cluster/host/machine-state.ts'
 import * as journalFile from '../../../../src/engine/journal-file.ts'
@@ -31,6 +32,7 @@ import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
 import { getRolloutStrategy } from '../../../../src/runs/rollout-strategy.ts'
 import { describeSettingsDrift } from '../../../../src/runs/settings-drift.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { printBootFacts } from '../../../utils/fake-node.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
@@ -671,5 +673,18 @@ describe('a member', () => {
 
   test('gets a trial start in its own turn, also without a command', async () => {
     expect(firstLane((await planMembers()).planned)).toMatch(/members-can-start .*reboot-node/)
+  })
+
+  test('is asked for a broker in its own turn, since one may have started after the plan', async () => {
+    const { ensemble, planned } = await planMembers()
+    const check = listChecks(planned).find(check => check.ask === 'kafka-in-sync') ?? expect.unreachable()
+    const ask = () => gateChecks['kafka-in-sync'](check, ensemble.ctx, signal)
+    expect(await ask()).toMatchObject({ well: true })
+
+    const withBroker = { exit: 0, stdout: printBootFacts('boot', { broker: 'yes' }), stderr: '' }
+    for (const id of [1, 2, 3]) ensemble.member(id).answer = () => withBroker
+    vi.spyOn(batchClient, 'withBatchClient').mockRejectedValue(new Error('ZooKeeper was asked'))
+
+    await expect(ask()).rejects.toThrow('ZooKeeper was asked')
   })
 })
