@@ -5,6 +5,7 @@ import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
+import { omitFalse } from '../../plan/builders.ts'
 import { describeMissingTasks, listDegradedApps, nameMissingTasks } from '../../plan/facts/missing-tasks.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { sanitizeName } from '../../plan/values.ts'
@@ -74,7 +75,17 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
           error => `can't tell whether all schedulers are connected: ${errorMessage(error)}`,
         )
     const saw = `agents: ${baselineAgents.length}, apps: ${baseline.apps.length}`
-    return { well: true, saw, wanted: expectedText, ...(warning && { warning }) }
+    const unseenIds = (idsMayChange && !followsScaling ? baselineAgents : []).flatMap(({ node, id: plannedId }) => {
+      const id = currentAgentIdByNode.get(node) ?? plannedId
+      return id === (activeRunInfo?.newIds?.get(node) ?? plannedId) ? [] : { node, id }
+    })
+    const warnings = omitFalse(
+      warning ?? false,
+      unseenIds.length > 0 &&
+        `new ids that no turn has seen, so these may be other machines: ${formatShortList(unseenIds.map(({ node }) => node))}`,
+    ).join('; ')
+    const [newId] = unseenIds
+    return { well: true, saw, wanted: expectedText, ...(warnings && { warning: warnings }), ...(newId && { newId }) }
   }
   // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
   const remedy = worse.length === 0 ? continueWithoutDeletedSuggestion : suggest`see the whole cluster:  dcosctl status`

@@ -185,6 +185,18 @@ describe('gates', () => {
     })
   })
 
+  test('the end of a run names an agent that was replaced after its turn', async () => {
+    const fake = cluster()
+    const check = listChecks(await plan(fake)).findLast(check => check.ask === 'as-before') ?? expect.unreachable()
+    fake.agent('a1').id = 'new-S9'
+    invalidateRequestCache(fake.ctx)
+    const ask = (newIds: ReadonlyMap<string, string>) =>
+      gateChecks['as-before'](check, fake.ctx, signal, false, { dropped: new Set(), held: new Set(), newIds })
+
+    expect(await ask(new Map())).toMatchObject({ well: true, warning: expect.stringContaining('other machines: a1') })
+    expect(await ask(new Map([['a1', 'new-S9']]))).not.toHaveProperty('warning')
+  })
+
   test('the end of a run names an app whose instances have gathered on one agent', async () => {
     const fake = cluster(['a1', 'a2'])
     const check = listChecks(await plan(fake)).find(check => check.ask === 'apps-spread') ?? expect.unreachable()
