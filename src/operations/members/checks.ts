@@ -9,7 +9,6 @@ import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { buildZookeeperLogsCommand, listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { rereadOutdatedSetups } from '../../cluster/discovery/ensemble.ts'
-import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import { checkNoRunningSteps } from '../../cluster/discovery/running-steps.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
@@ -32,7 +31,7 @@ import {
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { inspectServer } from './inspect-server.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
-import { fetchRolesAfterElection, isServing } from './order.ts'
+import { isMemberDown } from './order.ts'
 import { buildCheckProgramsScript } from './program-scripts.ts'
 import { buildEditSettingsScript } from './server-scripts.ts'
 import { findVersionStepNeeds } from './version-steps.ts'
@@ -41,33 +40,25 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
   const memberNames = listMasterNames(ctx)
   const peerNames = memberNames.filter(candidate => candidate !== node)
   const wanted = 'all others in sync, and a quorum of them'
-  if (ifDown) await waitOutElection(ctx, node)
+  const wasDown = ifDown !== undefined && (await isMemberDown(ctx, node))
   const [memberStatuses, runningStepsVerdict] = await Promise.all([
     fetchZookeeperMembers(ctx, memberNames),
     checkNoRunningSteps(ctx, peerNames, 'pass'),
   ])
   if (runningStepsVerdict) return runningStepsVerdict
-  if (ifDown && (await fetchZookeeperState(ctx, node).then(() => false, provesServiceDown)))
-    return { well: true, saw: `${node} does not serve anyway`, wanted }
+  const isOut = memberStatuses.some(({ name, state }) => name === node && state === 'out')
+  if (wasDown && isOut) return { well: true, saw: `${node} does not serve anyway`, wanted }
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node)) {
     const saw = `without ${node}, there is no quorum`
     if (!isOutageAccepted) return { well: false, saw, wanted }
     // The others can't serve before it is back.
-    if (memberStatuses.some(({ name, state }) => name === node && state === 'out')) return { well: true, saw, wanted }
+    if (isOut) return { well: true, saw, wanted }
   }
   const quorumProblem = findQuorumProblemWithout(node, memberStatuses)
   const otherMemberStatuses = memberStatuses.filter(({ name }) => name !== node)
   if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, otherMemberStatuses)
   const observedText = peerNames.length === 0 ? 'it is the only server' : `${peerNames.join(', ')} in sync`
   return (await checkMembersHaveSameData(ctx, node, peerNames, 'restart')) ?? { well: true, saw: observedText, wanted }
-}
-
-/** There is no election unless a quorum of servers runs. */
-async function waitOutElection(ctx: ClusterContext, node: NodeName): Promise<void> {
-  await fetchRolesAfterElection(ctx, listMasterNames(ctx), memberRoles => {
-    const upNodes = memberRoles.flatMap(member => (member.role === 'is stopped' ? [] : [member.node]))
-    return !memberRoles.some(isServing) && upNodes.includes(node) && containsQuorum(listZookeeperVoters(ctx), upNodes)
-  })
 }
 
 const listServing = (memberStatuses: readonly ZookeeperMemberStatus[]): readonly NodeName[] =>
@@ -94,7 +85,11 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
 ) => {
   const expectedText = `${memberNames.join(', ')} in sync${version === undefined ? '' : `, with ${version}`}`
   const allMemberStatuses = await fetchZookeeperMembers(ctx, listMasterNames(ctx))
-  if (unlessNoneServes && allMemberStatuses.every(({ state }) => state === 'out'))
+  const unknownNames = allMemberStatuses.flatMap(({ name, state }) => (state === 'unknown' ? [name] : []))
+  const isNoneSeenServing = allMemberStatuses.every(({ state }) => state === 'out' || state === 'unknown')
+  const mayServeUnseen =
+    unknownNames.some(name => memberNames.includes(name)) || containsQuorum(listZookeeperVoters(ctx), unknownNames)
+  if (unlessNoneServes && isNoneSeenServing && !mayServeUnseen)
     return { well: true, saw: 'no member serves yet', wanted: expectedText }
   const checkedMembers = allMemberStatuses.filter(({ name, state }) => memberNames.includes(name) || state === 'leads')
   const quorumProblem = findQuorumProblem(checkedMembers)

@@ -1,10 +1,12 @@
 // The order in which the members of an ensemble are taken down.
 import { pollUntil } from '../../base/poll.ts'
 import { PortClosedError } from '../../clients/ssh/errors.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import type { NextLaneChoice } from '../../engine/ports.ts'
+import { containsQuorum } from '../../plan/facts/quorum.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 
@@ -55,6 +57,18 @@ export const fetchRolesAfterElection = (
     () => sortMembersByRole(ctx, memberNames),
     membersWithRoles => !suspectsElection(membersWithRoles),
   )
+
+/** A member that is down is spared its checks. So one late answer, or an election, must not make it look so. */
+export async function isMemberDown(ctx: ClusterContext, node: NodeName): Promise<boolean> {
+  const member = await fetchMemberRole(ctx, node)
+  if (member.role !== 'does not serve') return isDown(member)
+  // There is no election unless a quorum of servers runs.
+  const memberRoles = await fetchRolesAfterElection(ctx, listMasterNames(ctx), polledRoles => {
+    const upNodes = polledRoles.flatMap(peer => (peer.role === 'is stopped' ? [] : [peer.node]))
+    return !polledRoles.some(isServing) && containsQuorum(listZookeeperVoters(ctx), upNodes)
+  })
+  return memberRoles.some(peer => peer.node === node && isDown(peer))
+}
 
 const areAllWaiting = (membersWithRoles: readonly MemberWithRole[]): boolean =>
   membersWithRoles.length > 1 && membersWithRoles.every(({ role }) => role === 'does not serve')

@@ -15,14 +15,14 @@ import { anonymousVolumesRisk, assessLooseData, hasContainers } from '../../clus
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
+import { containsQuorum, hasQuorumWithout } from '../../plan/facts/quorum.ts'
 import { type Note, wayBackNote } from '../../plan/notes.ts'
 import { riskNote } from '../../plan/risks.ts'
 import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { planEnsembleBackupParts } from './backup-parts.ts'
 import { assertEditsAreSafe, describeEditedSettings } from './edited-settings.ts'
-import { describeRoles, isDown, isServing, sortMembersByRole } from './order.ts'
+import { describeRoles, isDown, isMemberDown, isServing, sortMembersByRole } from './order.ts'
 import { readServerTraits } from './server-traits.ts'
 import { describeLeftOutTrials } from './trial/check.ts'
 import { type EnsembleUpgradeFlags, parseInstallCommand, readInstallSecrets } from './upgrade-request.ts'
@@ -71,11 +71,17 @@ export async function getRepairOptions(
   plannedChanges?: readonly MemberChanges[],
 ): Promise<MemberRolloutOptions> {
   const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
+  const confirmed = await Promise.all(
+    membersWithRoles.filter(isDown).map(async ({ node }) => ((await isMemberDown(ctx, node)) ? [node] : [])),
+  )
+  const downNodes = confirmed.flat()
+  const otherNodes = listMasterNames(ctx).filter(node => !downNodes.includes(node))
   return {
     ...(await getRolloutOptions(ctx, memberNames, acceptRisk, plannedChanges, true)),
     downState: {
-      downNodes: membersWithRoles.filter(isDown).map(({ node }) => node),
-      noMemberServes: membersWithRoles.every(isDown),
+      downNodes,
+      // Those that can't be asked don't serve either, unless they are a quorum.
+      noMemberServes: !membersWithRoles.some(isServing) && !containsQuorum(listZookeeperVoters(ctx), otherNodes),
     },
   }
 }

@@ -18,7 +18,7 @@ import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import { describeServerRoles, formatServerList, haveSameRoles } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { explainProblem, membersServeCheck } from '../checks.ts'
-import { fetchRolesAfterElection, isServing, type MemberWithRole } from '../order.ts'
+import { fetchRolesAfterElection, isMemberDown, isServing, type MemberWithRole } from '../order.ts'
 
 interface MemberRole {
   readonly name: NodeName
@@ -125,7 +125,8 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
     ),
   ])
   if (runningStepsVerdict) return runningStepsVerdict
-  const isNodeDown = states.some(({ name, state }) => name === node && state === 'out')
+  const isOut = states.some(({ name, state }) => name === node && state === 'out')
+  const isNodeDown = isOut && (waitingNodes.includes(node) || (await isMemberDown(ctx, node)))
   const membersDueToServe = states.filter(({ name }) => !waitingNodes.includes(name) && !(isNodeDown && name === node))
   // This also finds a leader that the plan takes for dead, since then none of these leads.
   const quorumProblem = membersDueToServe.length > 0 ? findQuorumProblem(membersDueToServe) : undefined

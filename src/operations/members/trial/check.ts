@@ -9,7 +9,6 @@ import type { Host } from '../../../clients/ssh/host.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { uploadInChunks } from '../../../cluster/context/upload-chunks.ts'
-import { provesServiceDown } from '../../../cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { MemberTrial } from '../../../plan/actions/member.ts'
@@ -18,6 +17,7 @@ import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
 import { loadArchive } from '../archive.ts'
 import { listKeptPaths } from '../checks.ts'
+import { isMemberDown } from '../order.ts'
 import { buildSwitchScript, buildUnpackScript } from '../program-scripts.ts'
 import { buildChangeSettingsScript, buildEditSettingsScript } from '../server-scripts.ts'
 import { findLogbackOptions } from '../server-traits.ts'
@@ -53,10 +53,8 @@ async function tryMember(
   signal: AbortSignal,
 ): Promise<TrialResult> {
   const { node, programs, beforeBoot = false, newFolders = [] } = memberTrial
-  const { live, isDown } = await fetchZookeeperState(ctx, node).then(
-    liveServerState => ({ live: liveServerState, isDown: false }),
-    (error: unknown) => ({ live: undefined, isDown: provesServiceDown(error) }),
-  )
+  const isDown = await isMemberDown(ctx, node)
+  const live = isDown ? undefined : await fetchZookeeperState(ctx, node).catch(() => undefined)
   // Nothing may keep a member down, unless other programs would serve less than its files hold.
   const leftOutResult = { kind: 'left-out', reason: 'it does not serve anyway' } as const
   if (isDown && !programs) return leftOutResult

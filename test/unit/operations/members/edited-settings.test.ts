@@ -8,6 +8,12 @@ import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
 
+// No election ends here, so there is none to wait for.
+vi.mock('../../../../src/base/poll.ts', async importOriginal => ({
+  ...(await importOriginal<object>()),
+  pollUntil: (_seconds: number, pollOnce: () => Promise<unknown>) => pollOnce(),
+}))
+
 const names = ['zk1', 'zk2', 'zk3']
 
 /** The servers start with these lines, and a backup records them. Each event takes a minute. */

@@ -32,6 +32,8 @@ import { archiveOf } from './archives.ts'
 
 vi.mock('node:timers/promises', { spy: true })
 
+const { signal } = new AbortController()
+
 const prints = (stdout: string) => ({ exit: 0, stdout, stderr: '' })
 
 /** zk1 leads. Each was started by the zkServer.sh behind a link. */
@@ -230,6 +232,50 @@ test('a restart accepts any version afterwards, and waits for no quorum if there
   Object.assign(member(1), { mode: 'leader' })
   member(3).process = usualProcess
   expect(await ask(serves)).toMatchObject({ well: false })
+})
+
+test('a restart brings a quorum back beside a host that is off', async () => {
+  const { ctx: whole, member } = ensemble()
+  const host = (name: string) =>
+    name === 'zk3' ? Promise.reject(new NodeUnreachableError(name, { what: 'no route' })) : whole.hosts.host(name)
+  const ctx = { ...whole, hosts: { ...whole.hosts, host } }
+  const serves = (node: string) =>
+    gateChecks['members-serve']({ ask: 'members-serve', members: [node], unlessNoneServes: true }, ctx, signal)
+  for (const id of [1, 2]) member(id).process = undefined
+
+  expect(JSON.stringify(await planMemberRestart(ctx, ['zk1', 'zk2'], { reason: 'x' }, 'ann'))).toContain(
+    'unlessNoneServes',
+  )
+  Object.assign(member(1), { process: usualProcess, mode: 'looking' })
+  expect(await serves('zk1')).toMatchObject({ well: true })
+  expect(await serves('zk3')).toMatchObject({ well: false })
+})
+
+describe('a member is not taken for down', () => {
+  test.each([1, 2, 3, 4])('because its answer number %i is missing', async missing => {
+    const { ask, member } = ensemble('3.8.6', 5)
+    for (const id of [4, 5]) member(id).process = undefined
+    let asked = 0
+    Object.defineProperty(member(2), 'mode', { get: () => (++asked === missing ? 'looking' : 'follower') })
+
+    const canStop = { ask: 'member-can-stop', node: 'zk2', isOutageAccepted: false, ifDown: 'always' } as const
+    expect(await ask(canStop)).toMatchObject({ well: false })
+  })
+
+  test('during an election, by a plan or by a trial', async () => {
+    const { ctx, ask, member } = ensemble()
+    const setModes = (...modes: string[]) => modes.map((mode, at) => Object.assign(member(at + 1), { mode }))
+    vi.mocked(pause).mockImplementation(async () => setModes('leader', 'follower', 'follower'))
+    onTestFinished(() => void vi.mocked(pause).mockReset())
+
+    setModes('looking', 'looking', 'looking')
+    const plan = await planMemberRestart(ctx, ['zk2'], { reason: 'x' }, 'ann')
+    expect(plan.stages.map(({ id }) => id)).toContain('start')
+    expect(lanesOf(plan)).toEqual(['zk2: can-lead can-stop restart serves same'])
+
+    setModes('looking', 'looking', 'looking')
+    expect((await ask({ ask: 'members-can-start', members: [{ node: 'zk2' }] })).saw).not.toContain('does not serve')
+  })
 })
 
 describe('the trial start of a restart', () => {
