@@ -1,7 +1,7 @@
 // Says which edits of zoo.cfg a restart puts to use, and refuses those that a rolling restart would not survive.
 
 import type { MemberChanges } from '../../../runbooks/configure-members.ts'
-import { refusedError } from '../../base/errors.ts'
+import { errorMessage, refusedError } from '../../base/errors.ts'
 import { readScript } from '../../base/shell/script.ts'
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
@@ -58,9 +58,20 @@ async function fetchEdit(ctx: ClusterContext, node: NodeName): Promise<Edit | un
 
 const getEditsByNode = oncePerContext(() => new Map<NodeName, Promise<Edit | undefined>>())
 
-/** Asks once. Never fails, since a server that can't be asked must still be restarted. */
+/**
+ * Asks once. A server that does not serve must be restarted even if it can't be asked.
+ * @throws DcosctlError REFUSED
+ */
 const findEdit = (ctx: ClusterContext, node: NodeName): Promise<Edit | undefined> =>
-  getOrCreate(getEditsByNode(ctx), node, () => fetchEdit(ctx, node).catch(() => undefined))
+  getOrCreate(getEditsByNode(ctx), node, () =>
+    fetchEdit(ctx, node).catch(async (error: unknown) => {
+      if (!isServing(await fetchMemberRole(ctx, node))) return undefined
+      throw refusedError(
+        `dcosctl can't tell whether zoo.cfg on ${node} has a harmful edit: ${errorMessage(error).replace(/\.$/, '')}.`,
+        'repeat this command once that works',
+      )
+    }),
+  )
 
 export async function describeEditedSettings(
   ctx: ClusterContext,

@@ -98,6 +98,18 @@ test.each([
   await expect(plan(['zk2'])).rejects.toThrow(words)
 })
 
+test('an edit that can not be read is not taken for none, unless that server is down', async () => {
+  const { edit, plan, members } = await ensemble()
+  edit('maxClientCnxns=200')
+  const [, second] = members
+  const { answer } = second
+  second.answer = script => (script.includes('complete=yes') ? { exit: 1, stdout: '', stderr: 'no' } : answer?.(script))
+
+  await expect(plan()).rejects.toThrow("can't tell whether zoo.cfg on zk2 has a harmful edit")
+  second.mode = 'looking'
+  expect((await plan(['zk2'])).runbook).toBe('restart-members')
+})
+
 test('the next phase of TLS passes', async () => {
   const { edit, plan } = await ensemble('portUnification=true')
   edit('portUnification=true sslQuorum=true')
