@@ -14,13 +14,15 @@ import { listTraitDifferences, readServerTraits, serverTraitsSchema } from './se
 const getSubject = (ctx: ClusterContext, node: NodeName): string =>
   `zookeeper-${getEnsembleMember(ctx, node).clientPort}`
 
-/** Never fails, since a server that can't be asked must still be restarted. */
+/** Never fails, since a server that can't be asked must still be restarted. The note is then the reason. */
 export async function noteServerTraits(ctx: ClusterContext, node: NodeName, { run, log }: StepContext): Promise<void> {
+  const address = { node, subject: getSubject(ctx, node), run }
   try {
     const traits = await readServerTraits(ctx, node)
-    if (traits) await writeNodeNote(ctx, { node, subject: getSubject(ctx, node), run }, traits)
+    if (traits) await writeNodeNote(ctx, address, traits)
   } catch (error) {
     log(`the server will not be compared afterwards: ${errorMessage(error)}`, 'warning')
+    await writeNodeNote(ctx, address, errorMessage(error)).catch(() => {})
   }
 }
 
@@ -28,6 +30,11 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
   const wanted = 'the same options, ports, logins and log, and no other unit restarted'
   const note = await readNodeNote(ctx, { node, subject: getSubject(ctx, node), run: info?.run })
   if (!note) return { well: true, saw: 'not compared, since it could not be asked before', wanted }
+  if (typeof note === 'string') {
+    const saw = `it could not be asked before it stopped: ${note}`
+    const remedy = suggest`compare ${node} with another member yourself, and go on:  ${gateOverrideCommandTemplate}`
+    return onlyReports ? { well: true, saw, wanted } : { well: false, unknown: true, saw, wanted, remedy }
+  }
   const oldTraits = serverTraitsSchema.parse(note)
   const newTraits = await readServerTraits(ctx, node)
   const traitChanges = newTraits ? listTraitDifferences(oldTraits, newTraits) : ['it does not run']

@@ -69,6 +69,12 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
   expect(await ask(false, 'r', [lost])).toMatchObject({ well: true })
   expect(await ask(true)).toMatchObject({ well: true, saw: lost })
   expect(await ask(false, 'another run')).toMatchObject({ well: true, saw: expect.stringContaining('not compared') })
+
+  noted = ''
+  member(1).answer = script => (script.includes('dependent') ? { exit: 1, stdout: '', stderr: 'no' } : undefined)
+  await noteServerTraits(ctx, 'zk1', { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: () => {} })
+  expect(await ask(false)).toMatchObject({ well: false, unknown: true })
+  expect(await ask(true)).toMatchObject({ well: true })
 })
 
 test('a new server must have the options of its model, but may have its own name in them', async () => {
