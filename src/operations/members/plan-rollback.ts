@@ -70,7 +70,9 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
       `Run ${run} has used your install command, so dcosctl has not kept the old programs.`,
       suggest`install them again on one member at a time, and then:  dcosctl node restart MEMBER --reason '…'`,
     )
-  const changedMembers = listChangedMembers(upgradePlan, state)
+  const changedMembers = listChangedMembers(upgradePlan, state).filter(({ node }) =>
+    listMasterNames(ctx).includes(node),
+  )
   const memberRollbacks: MemberRollback[] = []
   const unknownVersionNodes: NodeName[] = []
   const changedNames = changedMembers.map(({ node }) => node)
@@ -130,7 +132,7 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     unknownVersionNodes.length > 0 &&
       `The added settings stay on ${formatFullList(unknownVersionNodes)}, whose version can't be found out now. Roll back ${run} again later.`,
     ahead.length > 0 &&
-      `Still on ${to}, from another run: ${formatFullList(ahead)}. Find that run with \`dcosctl run list\`, and roll it back by its name.`,
+      `Still on ${to}, from another run: ${formatFullList(ahead)}. Find that run with \`dcosctl run list\`, and roll it back by its name. A member that has joined since has no old programs.`,
   )
   const rollbackNodes = memberRollbacks.map(({ node }) => node)
   const rollout = await getRepairOptions(ctx, rollbackNodes, acceptRisk)

@@ -748,6 +748,22 @@ describe('a rollback', () => {
     await expect(plan()).rejects.toThrow("zk3 can't be rolled back: they are gone")
   })
 
+  test('skips a member that has left since', async () => {
+    const { ctx, state } = await paused()
+    const members = (ctx.file.members ?? []).filter(({ name }) => name !== 'zk3')
+
+    const back = await planEnsembleRollback(
+      { ...ctx, file: { ...ctx.file, members, masters: members } },
+      {
+        ...state,
+        plan: { ...state.plan, accepted: [{ what: 'outage', by: 'ann', reason: 'x' }] },
+      },
+      'ann',
+    )
+
+    expect(back.title).toBe('Roll back zk2 of solr')
+  })
+
   test('says which members an earlier run has upgraded', async () => {
     const { plan, member } = await paused()
 
