@@ -101,7 +101,8 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
   )
   if (offVersionMembers.length > 0) {
     const saw = offVersionMembers.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
-    return { well: false, saw, wanted: expectedText }
+    // The step that should have brought the version is finished, so no resume repeats it.
+    return { well: false, saw, wanted: expectedText, remedy: afterAbandoningRun('repeat its command') }
   }
   const znodeComparison = await compareMemberZnodeCounts(ctx, listServing(allMemberStatuses))
   const possiblyDivergedNames = znodeComparison.hasMajority ? findDivergedMembers(znodeComparison) : memberNames

@@ -665,6 +665,12 @@ test('an install command that ends with 0 and has installed nothing is a failed 
   expect(await perform()).toBe('the command has ended with exit 0')
 })
 
+test('a member that serves late, and with the wrong version, needs a new run', async () => {
+  const { remedy } = await ensemble().ask({ ask: 'members-serve', members: ['zk2'], version: '3.9.5' })
+
+  expect(String(remedy)).toMatch(/abandon.*repeat its command/)
+})
+
 test('a restart that a reboot has cut off says so', async () => {
   const { ctx, steps } = ensemble()
   steps.becomes = { exit: 0, output: '', ends: 'cut-off' }
