@@ -103,6 +103,11 @@ export const buildMemberRollout = (
     memberWork.map(work => lane(work.node, buildMemberParts(work, options, memberWork.length))),
   )
 
+const withKeptZxid = (restart: Step<Action>, keptZxid: string | undefined): Step<Action> =>
+  keptZxid !== undefined && restart.action.do === 'run-install-command'
+    ? { ...restart, action: { ...restart.action, keptZxid } }
+    : restart
+
 export function buildMemberParts(
   {
     node,
@@ -139,15 +144,22 @@ export function buildMemberParts(
       },
       timeouts.cluster,
     ),
-    ...(restart ? [restart] : []),
+    ...(restart ? [withKeptZxid(restart, zxidBefore)] : []),
     ...afterRestartParts,
-    memberServesGate(node, expectedVersion, timeouts, alreadyDown?.noMemberServes === true && rolloutMemberCount > 1),
     ...(zxidBefore === undefined
       ? []
       : [
+          // An empty server must not take clients while it is watched, or while it has the wrong version.
+          gate(
+            'answers',
+            `${node} answers`,
+            { ask: 'members-serve', members: [node] },
+            { ...pollEverySecond(timeouts.master), steady: 0 },
+          ),
           step('stop-if-empty', `Stop ${node} if it is empty`, { do: 'stop-empty-server', node, zxid: zxidBefore }),
           gate('kept-data', `${node} still has its data`, { ask: 'server-kept-data', node, zxid: zxidBefore }, noWait),
         ]),
+    memberServesGate(node, expectedVersion, timeouts, alreadyDown?.noMemberServes === true && rolloutMemberCount > 1),
     ...postParts,
     ...(restart && !alreadyDown?.downNodes.includes(node)
       ? [gate('same', compareTitle, { ask: 'same-server', node, onlyReports: !mustStaySame }, { ...noWait, steady: 0 })]

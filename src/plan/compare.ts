@@ -78,7 +78,10 @@ function workDifferences(
     // Unlike other new fields, edits change what is written.
     if ('edits' in fresh.action && !('edits' in savedItem.action))
       return [`${savedItem.id} writes the backup's bytes in the plan, and would adjust them for an application now`]
-    return differences(savedItem.id, savedItem.action, fresh.action)
+    // Each write moves the zxid that the server must come back with.
+    const { action } = savedItem
+    const zxid = action.do === 'stop-empty-server' && { zxid: action.zxid }
+    return differences(savedItem.id, action, { ...fresh.action, ...zxid })
   }
   if (fresh && 'rolling' in savedItem && 'rolling' in fresh) return rollingDifferences(savedItem.rolling, fresh.rolling)
   return [`${savedItem.id} is in the plan, and would be ${fresh?.id ?? 'nothing'} now`]
@@ -118,7 +121,7 @@ function rollingDifferences(oldPart: DcosRolling, fresh: DcosRolling): readonly 
 }
 
 /** Not compared. `limitZnodeDeletionsToSavedPlan` handles the first two, and the others change nothing. */
-const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'upTo', 'absent', 'bytes', 'says'])
+const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'upTo', 'absent', 'bytes', 'says', 'keptZxid'])
 
 const labelField = (label: string, key: string): string =>
   `${label}: ${key.replaceAll(/[A-Z]/g, capital => ` ${capital.toLowerCase()}`)}`

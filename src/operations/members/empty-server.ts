@@ -1,20 +1,15 @@
 // Notices that the only server has come back without its data, and stops it.
 
 import { ignoreMissing } from '../../base/errors.ts'
-import { readScript, withVariables } from '../../base/shell/script.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { PortClosedError } from '../../clients/ssh/errors.ts'
-import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
-import { getServerVariables } from './server-scripts.ts'
-import { getServer } from './steps.ts'
-
-const stopScript = readScript(import.meta, 'scripts/stop.sh')
+import { stopIfEmpty } from './steps.ts'
 
 export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
   const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
@@ -36,14 +31,5 @@ export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node,
 /** The gate after it pauses the run. */
 export const stopEmptyServerHandler: ActionHandler<'stop-empty-server'> = {
   probe: async () => 'absent',
-  async perform({ node, zxid }, ctx, { log }) {
-    const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
-    if (!state) return 'it does not run'
-    if (state.zxid >= BigInt(zxid)) return 'it has its data, and keeps running'
-    log(`it has started without its data, at zxid ${formatHex(state.zxid)}, so dcosctl stops it`, 'warning')
-    const script = withVariables(stopScript, getServerVariables(getServer(ctx, node)))
-    const options = { runAs: 'root', timeoutMs: 300_000 } as const
-    await runScriptOrThrow(await ctx.hosts.host(node), 'stopping the empty server', script, options)
-    return 'it was empty, and is stopped'
-  },
+  perform: (action, ctx, stepContext) => stopIfEmpty(ctx, action, stepContext),
 }

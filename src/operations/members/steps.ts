@@ -1,13 +1,16 @@
 // The steps that restart a member, install another version on it, and change its settings.
 
 import { Readable } from 'node:stream'
-import { DcosctlError, OperationError } from '../../base/errors.ts'
+import { DcosctlError, errorMessage, ignoreMissing, OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { pollUntil } from '../../base/poll.ts'
-import { readScript } from '../../base/shell/script.ts'
+import { readScript, withVariables } from '../../base/shell/script.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { PortClosedError } from '../../clients/ssh/errors.ts'
 import { removeNodeStep } from '../../clients/ssh/node-step.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
+import type { ZookeeperServerState } from '../../clients/zookeeper/session/four-letter.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { getZookeeperServerSettings } from '../../cluster/context/kind.ts'
@@ -23,7 +26,9 @@ import {
 import { uploadInChunks } from '../../cluster/context/upload-chunks.ts'
 import { markSetupOutdated, rereadMemberSetup } from '../../cluster/discovery/ensemble.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { StepInDoubtError, StepStillRunningError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { isDataFolderKey } from '../../plan/actions/member.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -39,6 +44,7 @@ import {
   buildInstallCommandScript,
   buildMoveDataScript,
   buildRestartScript,
+  getServerVariables,
   installSecretsFile,
   type ServerToRestart,
 } from './server-scripts.ts'
@@ -46,6 +52,7 @@ import { findLogbackOptions } from './server-traits.ts'
 import { readInstallSecrets } from './upgrade-request.ts'
 
 const makeOwnFolderScript = readScript(import.meta, 'scripts/make-own-folder.sh')
+const stopScript = readScript(import.meta, 'scripts/stop.sh')
 
 export function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart {
   const { unit, serviceFunctions, port } = getZookeeperServerSettings(ctx, node)
@@ -143,23 +150,72 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
     return !action.to || (serverState && (serverState.version ?? action.to) === action.to) ? probeResult : 'under-way'
   },
   async perform(action, ctx, stepContext) {
-    const { node, to } = action
-    const maskSecrets = await sendCommandSecrets(ctx, node, stepContext)
-    const installScript = buildInstallCommandScript(getServer(ctx, node), action)
-    await runRestartScript(ctx, { node, script: installScript, label: 'installation' }, stepContext, maskSecrets)
-    // As a failed step, and not at the gate, it is tried again by a resume.
-    const tryFetchState = () => fetchZookeeperState(ctx, node).catch(() => undefined)
-    const serverState =
-      to === undefined
-        ? undefined
-        : await pollUntil(startSeconds, tryFetchState, state => state !== undefined || stepContext.signal.aborted)
-    if (serverState?.version === undefined || serverState.version === to) return 'the command has ended with exit 0'
-    throw new DcosctlError('FAILED', {
-      what: `the command has ended with exit 0, but ${node} runs ${serverState.version}, not ${to}`,
-      state: '',
-      next: ['make the command work there, and a resume runs it again; for another command, abandon this run'],
-    })
+    const { node, keptZxid } = action
+    try {
+      return await runInstallCommand(ctx, action, stepContext)
+    } catch (error) {
+      const mayStillRun = error instanceof StepInDoubtError || error instanceof StepStillRunningError
+      if (keptZxid === undefined || mayStillRun || stepContext.signal.aborted) throw error
+      // The server is started whatever the result, and the run pauses before the step that would look at its data.
+      const state = await waitForState(ctx, node, stepContext)
+      if (!state || state.zxid >= BigInt(keptZxid)) throw error
+      await stopIfEmpty(ctx, { node, zxid: keptZxid }, stepContext)
+      throw new DcosctlError('FAILED', {
+        what: `${errorMessage(error)}. ${node} has then started without its data, and is stopped`,
+        state: '',
+        next: [
+          suggest`put its data back, and resume; or abandon this run, and then:  dcosctl restore latest --only zookeeper`,
+        ],
+        cause: error,
+      })
+    }
   },
+}
+
+const waitForState = (
+  ctx: ClusterContext,
+  node: NodeName,
+  { signal }: StepContext,
+): Promise<ZookeeperServerState | undefined> =>
+  pollUntil(
+    startSeconds,
+    () => fetchZookeeperState(ctx, node).catch(() => undefined),
+    state => state !== undefined || signal.aborted,
+  )
+
+async function runInstallCommand(
+  ctx: ClusterContext,
+  action: ActionOf<'run-install-command'>,
+  stepContext: StepContext,
+): Promise<string> {
+  const { node, to } = action
+  const maskSecrets = await sendCommandSecrets(ctx, node, stepContext)
+  const installScript = buildInstallCommandScript(getServer(ctx, node), action)
+  await runRestartScript(ctx, { node, script: installScript, label: 'installation' }, stepContext, maskSecrets)
+  // As a failed step, and not at the gate, it is tried again by a resume.
+  const serverState = to === undefined ? undefined : await waitForState(ctx, node, stepContext)
+  if (serverState?.version === undefined || serverState.version === to) return 'the command has ended with exit 0'
+  throw new DcosctlError('FAILED', {
+    what: `the command has ended with exit 0, but ${node} runs ${serverState.version}, not ${to}`,
+    state: '',
+    next: ['make the command work there, and a resume runs it again; for another command, abandon this run'],
+  })
+}
+
+/** Stops the only server if it has come back with an older zxid. Returns what it has found. */
+export async function stopIfEmpty(
+  ctx: ClusterContext,
+  { node, zxid }: Omit<ActionOf<'stop-empty-server'>, 'do'>,
+  { log }: StepContext,
+): Promise<string> {
+  const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
+  if (!state) return 'it does not run'
+  if (state.zxid >= BigInt(zxid)) return 'it has its data, and keeps running'
+  log(`it has started without its data, at zxid ${formatHex(state.zxid)}, so dcosctl stops it`, 'warning')
+  const script = withVariables(stopScript, getServerVariables(getServer(ctx, node)))
+  const options = { runAs: 'root', timeoutMs: 300_000 } as const
+  await runScriptOrThrow(await ctx.hosts.host(node), 'stopping the empty server', script, options)
+  return 'it was empty, and is stopped'
 }
 
 export async function uploadToOwnFolder(

@@ -88,6 +88,8 @@ export const memberActionSchemas = [
     command: installCommandSchema,
     /** The seconds after which the command is ended. Runs of 0.5.0 have no limit. */
     timeLimit: z.int().min(1).exactOptional(),
+    /** Set for the only server, which is stopped if the step fails and it comes back with an older zxid. */
+    keptZxid: zxidSchema.exactOptional(),
   }),
   /** Appends lines to zoo.cfg. With `logback`, also writes a logback.xml beside it if there is none. */
   z.strictObject({ do: z.literal('add-settings'), node, lines: zooCfgLines, logback: z.boolean() }),

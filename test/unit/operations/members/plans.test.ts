@@ -17,6 +17,7 @@ import { planEnsembleRollback } from '../../../../src/operations/members/plan-ro
 import { planEnsembleRehearsal, planEnsembleUpgrade } from '../../../../src/operations/members/plan-upgrade.ts'
 import { restartMemberHandler, runInstallCommandHandler } from '../../../../src/operations/members/steps.ts'
 import { type Check, checkSchema } from '../../../../src/plan/checks.ts'
+import { listPlanDifferences } from '../../../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
 import { omitStepsNewerThanSavedPlan } from '../../../../src/plan/older-plans.ts'
@@ -358,7 +359,7 @@ test.each(['standalone', 'leader'])('a single server in mode %s that comes back 
   const { ctx, ask, member } = ensemble('3.8.6', 1)
   Object.assign(member(1), { mode, zxid: '0xd7' })
   const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
-  const last = listRollingParts(plan)[0]?.lanes[0]?.parts.at(-2)
+  const last = listRollingParts(plan)[0]?.lanes[0]?.parts.at(-3)
   const check = { ask: 'server-kept-data', node: 'zk1', zxid: '0xd7' } as const
 
   expect(last).toMatchObject({ check })
@@ -376,7 +377,7 @@ test('a single server that comes back empty is stopped, and the pause prints the
   member(1).answer = script => void scripts.push(script)
   const perform = () => stopEmptyServerHandler.perform(action, ctx, { log: () => {} } as never)
 
-  expect(listRollingParts(plan)[0]?.lanes[0]?.parts.at(-3)).toMatchObject({ action })
+  expect(listRollingParts(plan)[0]?.lanes[0]?.parts.at(-4)).toMatchObject({ action })
   await perform()
   expect(scripts).toEqual([])
   member(1).zxid = '0x6'
@@ -401,7 +402,43 @@ test('`status` leaves an empty server that the run has stopped to the advice of 
     })
   }
 
-  expect([listStoppedAt(0), listStoppedAt(-2)]).toEqual([[], ['zk1']])
+  expect([listStoppedAt(0), listStoppedAt(-3)]).toEqual([[], ['zk1']])
+})
+
+test('a single server is looked at as soon as it answers, and its saved plan outlasts writes', async () => {
+  const { ctx, member } = ensemble('3.8.6', 1)
+  const planAt = (zxid: string) => {
+    Object.assign(member(1), { mode: 'standalone', zxid })
+    return planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'], installCommand: 'true' }, 'ann')
+  }
+  const plan = parsePlan(await planAt('0xd7'))
+
+  expect(lanesOf(plan)).toEqual(['zk1: can-lead can-stop install answers stop-if-empty kept-data serves same'])
+  expect(listRollingParts(plan)[0]?.lanes[0]?.parts.slice(2, 4)).toMatchObject([
+    { action: { keptZxid: '0xd7' } },
+    { patience: { steady: 0 } },
+  ])
+  expect(listPlanDifferences(plan, await planAt('0xd9'))).toEqual([])
+})
+
+test('a single server that comes back empty from a failed command is stopped too', async () => {
+  const { ctx, member } = ensemble('3.8.6', 1)
+  const scripts: string[] = []
+  Object.assign(member(1), { mode: 'standalone', zxid: '0xd7', answer: (script: string) => void scripts.push(script) })
+  const host = async (name: string) => ({ ...(await ctx.hosts.host(name)), put: async () => {} })
+  const perform = () =>
+    runInstallCommandHandler.perform(
+      { do: 'run-install-command', node: 'zk1', to: '3.9.5', command: 'true', keptZxid: '0xd7' },
+      { ...ctx, hosts: { ...ctx.hosts, host } },
+      { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: () => {} },
+    )
+  const wasStopped = () => scripts.some(script => /\nstopService [^\n]*\n?$/.test(script))
+
+  await expect(perform()).rejects.toThrow(/not 3.9.5$/)
+  expect(wasStopped()).toBe(false)
+  member(1).zxid = '0x6'
+  await expect(perform()).rejects.toThrow('has then started without its data, and is stopped')
+  expect(wasStopped()).toBe(true)
 })
 
 test('a lone server that is down is started without an acceptance, which its gate needs once it serves', async () => {
