@@ -78,8 +78,10 @@ export async function planChanges(
   for (const listedServer of initial.list)
     if (unreachableNodes.includes(listedServer.name)) await assertServerIsDead(ctx, donor, listedServer)
   const deadLeavingNodes = leavers.filter(leaver => !setups.has(leaver))
-  const runningLeavers = leavers.filter(leaver => setups.has(leaver))
-  const warningsPerLeaver = await Promise.all(runningLeavers.map(leaver => describeClients(ctx, leaver)))
+  // One that does not serve just now may still have a process, and clients.
+  const reachedLeavers = leavers.filter(leaver => !unreachableNodes.includes(leaver))
+  const hungLeavers = reachedLeavers.filter(leaver => !setups.has(leaver) && ctx.setupAtLogin?.get(leaver)?.properties)
+  const warningsPerLeaver = await Promise.all(reachedLeavers.map(leaver => describeClients(ctx, leaver)))
   const clientWarnings = warningsPerLeaver.flat()
   const risks = omitFalse(
     moves.some(causesOutage) && {
@@ -92,7 +94,7 @@ export async function planChanges(
     },
     clientWarnings.length > 0 && {
       name: 'connected-clients',
-      extent: runningLeavers.filter((_, index) => warningsPerLeaver[index]?.length),
+      extent: reachedLeavers.filter((_, index) => warningsPerLeaver[index]?.length),
       text: `${clientWarnings.join(' ')} A client reads its connection string only once, and is lost if that names no server that stays.`,
       suggestions: [],
     },
@@ -106,7 +108,7 @@ export async function planChanges(
     accepted: isOnlyShown(flags)
       ? []
       : risks.map(({ name, extent, text, suggestions }) => requireAccepted(name, extent, text, ...suggestions)),
-    noUnitNodes: listMembersWithoutUnit(ctx, [...setups.keys()]),
+    noUnitNodes: listMembersWithoutUnit(ctx, [...setups.keys(), ...hungLeavers]),
   }
   const followUpNotes = [
     ...describeNewList(ctx, initial.list, finalServerList),

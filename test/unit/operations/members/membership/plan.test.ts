@@ -79,6 +79,17 @@ describe('a removal', () => {
     expect((await plan({ remove: ['zk2'], accept: ['connected-clients'] })).accepted).toHaveLength(1)
   })
 
+  test('of a server that runs without serving asks for its clients, and gives it a unit to stop it with', async () => {
+    const { ctx, plan, prints, member } = await ensemble(5)
+    prints(2, 'ESTABLISHED', '090200C0\n')
+    member(2).mode = 'read-only'
+    await expect(plan({ remove: ['zk2'] })).rejects.toThrow('zk2 has clients on 192.0.2.9.')
+
+    Object.assign(ctx.file.members?.[1] ?? expect.unreachable(), { unit: undefined })
+    const { stages } = await plan({ remove: ['zk2'], accept: ['connected-clients'] })
+    expect(stages[0]?.parts.at(-1)).toMatchObject({ action: { do: 'give-zookeeper-unit', node: 'zk2' } })
+  })
+
   test('that is only shown knows which acceptance its run would lack', async () => {
     const { plan, member, ctx } = await ensemble(3)
     member(2).process = undefined
