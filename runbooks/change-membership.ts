@@ -1,7 +1,7 @@
 // Adds servers to an ensemble and removes them: the steps and gates of each move.
 
 import { formatFullList } from '../src/base/text/format.ts'
-import type { InstallationCopy, MemberEdit, ServerList } from '../src/plan/actions/membership.ts'
+import type { InstallationCopy, IsDeadCheck, MemberEdit, ServerList } from '../src/plan/actions/membership.ts'
 import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
@@ -42,7 +42,8 @@ export interface MembershipOptions extends MemberRolloutOptions {
   readonly newMachines: readonly NewMachine[]
   /** The entries of the cluster file that are new or change. */
   readonly editsByNode: ReadonlyMap<NodeName, MemberEdit>
-  readonly unreachableNodes: readonly NodeName[]
+  /** For each old machine that dcosctl can't stop, since it can't log in to it. */
+  readonly deadChecks: readonly IsDeadCheck[]
   /** The only server, if it has no id yet. */
   readonly standaloneNode: NodeName | undefined
 }
@@ -146,10 +147,7 @@ const stageBuilders: Record<
       const expectedLists = oldState.listsByNode.get(remainingNodes[0] ?? '') ?? []
       return stage(`${stageId}-${node}`, `Retire ${node}`, [
         listsGate(remainingNodes, expectedLists, options),
-        ...omitFalse(
-          !options.unreachableNodes.includes(node) &&
-            step('retire', `Stop and disable ${node}`, { do: 'retire-server', node }),
-        ),
+        findStillDeadGate(node, options) ?? step('retire', `Stop and disable ${node}`, { do: 'retire-server', node }),
         step('file', `Remove ${node} from the cluster file`, { do: 'edit-cluster-file', node, edit: null, freedId }),
         // Up to its stop, it may have been one of the few that have a write.
         inSyncGate(remainingNodes, newServerList, options),
@@ -163,6 +161,8 @@ function buildRestartStages(stageId: string, move: MembershipMove, options: Memb
   const { timeouts } = options
   const nodes = listRunning(oldState)
   const buildParts = (node: NodeName, restartStep: Step<Action>, newServerList: ServerList) => [
+    // The machine that had its id must not vote beside it.
+    ...omitFalse(findStillDeadGate(node, options) ?? false),
     listsGate(nodes, listListsDuring(move), options),
     canElectGate(nodes, list, options),
     gate(
@@ -223,6 +223,11 @@ const emptyGate = (gateId: string, node: NodeName, { timeouts }: MembershipOptio
     'Its data could replace that of the ensemble.',
     gate(gateId, `${node} has no data`, { ask: 'machine-is-empty', node }, { ...timeouts.cluster, steady: 0 }),
   )
+
+function findStillDeadGate(node: NodeName, { deadChecks, timeouts }: MembershipOptions): Gate<Check> | undefined {
+  const check = deadChecks.find(candidate => candidate.node === node)
+  return check && gate('dead', `The old server ${node} is still dead`, check, { ...timeouts.cluster, steady: 0 })
+}
 
 const sameAsModelGate = (
   node: NodeName,

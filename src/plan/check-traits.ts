@@ -90,6 +90,7 @@ const checks: Record<Check['ask'], CheckTraits> = {
   'script-reachable': { guards: 'nothing' },
   'server-can-stop': { guards: 'quorum', asksOtherNodes: true },
   'server-has-joined': { guards: 'quorum' },
+  'server-is-dead': { guards: 'quorum' },
   'server-kept-data': { guards: 'data', explainsOutage: true },
   'servers-can-elect': { guards: 'quorum' },
   'servers-have-lists': { guards: 'quorum' },

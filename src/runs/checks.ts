@@ -36,6 +36,7 @@ import {
   serversHaveListsCheck,
   serversInSyncCheck,
 } from '../operations/members/membership/checks.ts'
+import { serverIsDeadCheck } from '../operations/members/membership/leaving-server.ts'
 import { machineHasFilesCheck, machineIsEmptyCheck } from '../operations/members/membership/new-machine.ts'
 import { sameAsModelCheck } from '../operations/members/membership/same-as-model.ts'
 import { sameServerCheck } from '../operations/members/same-server.ts'
@@ -80,6 +81,7 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'same-server': sameServerCheck,
   'server-kept-data': serverKeptDataCheck,
   'member-has-settings': memberHasSettingsCheck,
+  'server-is-dead': serverIsDeadCheck,
   'machine-is-empty': machineIsEmptyCheck,
   'machine-has-files': machineHasFilesCheck,
   'servers-can-elect': serversCanElectCheck,

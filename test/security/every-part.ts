@@ -283,6 +283,7 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
     node: 'm1',
     changes: [{ key: 'initLimit', from: '5', to: '10' }],
   },
+  'server-is-dead': { ask: 'server-is-dead', node: 'm1', from: 'm2', hosts: ['192.0.2.1'], port: 3888 },
   'machine-is-empty': { ask: 'machine-is-empty', node: 'm1' },
   'machine-has-files': { ask: 'machine-has-files', node: 'm1', paths: ['/etc/zk.jks'] },
   'servers-can-elect': { ask: 'servers-can-elect', nodes: ['m1'], list },

@@ -83,7 +83,18 @@ export const membershipActionSchemas = [
   }),
 ] as const
 
+/** Nothing answers the member `from` on the election port of a server that was dead when the plan was made. */
+const isDeadCheckSchema = z.strictObject({
+  ask: z.literal('server-is-dead'),
+  node,
+  from: node,
+  hosts: z.array(hostNameSchema),
+  port,
+})
+export type IsDeadCheck = Immutable<z.infer<typeof isDeadCheckSchema>>
+
 export const membershipCheckSchemas = [
+  isDeadCheckSchema,
   /** It has no ZooKeeper data, and runs no server. */
   z.strictObject({ ask: z.literal('machine-is-empty'), node }),
   z.strictObject({ ask: z.literal('machine-has-files'), node, paths: z.array(nodePathSchema) }),

@@ -7,9 +7,10 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { parseHostNetwork, probePortsScript, toProbeArgument } from '../../../cluster/host/port-probes.ts'
 import { normalizeHost } from '../../../formats/zookeeper/zoo-cfg.ts'
-import type { ListedServer } from '../../../plan/actions/membership.ts'
+import type { IsDeadCheck, ListedServer } from '../../../plan/actions/membership.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 const listClientsScript = readScript(import.meta, 'scripts/list-clients.sh')
@@ -32,25 +33,50 @@ export async function describeClients(ctx: ClusterContext, node: NodeName): Prom
   return clientAddresses.size > 0 ? [`${node} has clients on ${formatShortList([...clientAddresses].toSorted())}.`] : []
 }
 
-/** @throws DcosctlError REFUSED if the member `probingNode` can connect to it, or can't run the probe */
-export async function assertServerIsDead(
-  ctx: ClusterContext,
-  probingNode: NodeName,
-  { name, host, electionPort }: ListedServer,
-): Promise<void> {
-  // Its name may be gone from DNS, while it runs on with the connections that it has.
-  const targets = [...new Set([host, ctx.nodes.get(name)?.address ?? host])].map(host => ({ host, port: electionPort }))
+/** Returns the question whether a server that dcosctl can't log in to is dead. The member `from` tries its election port. */
+export const buildIsDeadCheck = (
+  from: NodeName,
+  { name, electionPort }: ListedServer,
+  hosts: readonly string[],
+): IsDeadCheck => ({
+  ask: 'server-is-dead',
+  node: name,
+  from,
+  hosts: [...new Set(hosts)],
+  port: electionPort,
+})
+
+/** Returns undefined if the probe has not run. */
+async function probeIsDead(ctx: ClusterContext, { from, hosts, port }: IsDeadCheck): Promise<boolean | undefined> {
+  const targets = hosts.map(host => ({ host, port }))
   const options = { runAs: 'login', args: targets.map(toProbeArgument), timeoutMs: 30_000 } as const
-  const output = await runScriptOrThrow(await ctx.hosts.host(probingNode), 'trying its port', probePortsScript, options)
-  const electionPortOutcomes = targets.map(parseHostNetwork(probingNode, output).getOutcome)
-  if (electionPortOutcomes.includes(undefined))
+  const output = await runScriptOrThrow(await ctx.hosts.host(from), 'trying its port', probePortsScript, options)
+  const outcomes = targets.map(parseHostNetwork(from, output).getOutcome)
+  return outcomes.includes(undefined) ? undefined : !outcomes.includes('open')
+}
+
+/** @throws DcosctlError REFUSED if the server answers, or the probe can't run */
+export async function assertServerIsDead(ctx: ClusterContext, check: IsDeadCheck): Promise<void> {
+  const { node, from } = check
+  const isDead = await probeIsDead(ctx, check)
+  if (isDead === undefined)
     throw refusedError(
-      `dcosctl can't log in to ${name}, and ${probingNode} could not try whether it is dead.`,
-      `${probingNode} needs timeout, and a bash that has /dev/tcp`,
+      `dcosctl can't log in to ${node}, and ${from} could not try whether it is dead.`,
+      `${from} needs timeout, and a bash that has /dev/tcp`,
     )
-  if (electionPortOutcomes.includes('open'))
+  if (!isDead)
     throw refusedError(
-      `dcosctl can't log in to ${name}, but its ZooKeeper still answers ${probingNode}.`,
-      suggest`stop it yourself, or see why the login fails:  dcosctl node exec ${name} -- true`,
+      `dcosctl can't log in to ${node}, but its ZooKeeper still answers ${from}.`,
+      suggest`stop it yourself, or see why the login fails:  dcosctl node exec ${node} -- true`,
     )
+}
+
+export const serverIsDeadCheck: GateCheck<'server-is-dead'> = async (check, ctx) => {
+  const { from, hosts, port } = check
+  const wanted = `no answer on port ${port} of ${hosts.join(' or ')}`
+  const isDead = await probeIsDead(ctx, check)
+  if (isDead === undefined) return { well: false, unknown: true, saw: `${from} could not try that port`, wanted }
+  if (isDead) return { well: true, saw: wanted, wanted }
+  const remedy = `stop and disable ZooKeeper on ${hosts.at(-1)}, and rename its myid`
+  return { well: false, saw: `it is back, and answers ${from}`, wanted, remedy }
 }

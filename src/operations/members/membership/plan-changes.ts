@@ -30,7 +30,7 @@ import { assertEditsAreSafe, describeEditedSettings } from '../edited-settings.t
 import { describeRoles } from '../order.ts'
 import { addMemberTimeEstimate } from '../plan-restart.ts'
 import { describeLeftOutTrials } from '../trial/check.ts'
-import { assertServerIsDead, describeClients } from './leaving-server.ts'
+import { assertServerIsDead, buildIsDeadCheck, describeClients } from './leaving-server.ts'
 import { listKeyPattern } from './list-edits.ts'
 import { getListAfter, type MembershipChange, orderMembershipChanges } from './safe-order.ts'
 import type { EnsembleSurvey } from './survey.ts'
@@ -75,8 +75,14 @@ export async function planChanges(
   const finalServerList = changes.reduce(getListAfter, initial.list)
   const leavers = listNames(initial.list).filter(listedName => !listNames(finalServerList).includes(listedName))
   const unreachableNodes = leavers.filter(leaver => !ctx.setupAtLogin?.has(leaver))
-  for (const listedServer of initial.list)
-    if (unreachableNodes.includes(listedServer.name)) await assertServerIsDead(ctx, donor, listedServer)
+  const deadChecks = initial.list.flatMap(server => {
+    // Its name may be gone from DNS, while it runs on with the connections that it has.
+    const { address = server.host } = ctx.file.members?.find(({ name }) => name === server.name) ?? {}
+    if (unreachableNodes.includes(server.name)) return buildIsDeadCheck(donor, server, [server.host, address])
+    const hasMoved = (editsByNode.get(server.name)?.address ?? address) !== address
+    return hasMoved ? buildIsDeadCheck(donor, server, [address]) : []
+  })
+  for (const check of deadChecks) await assertServerIsDead(ctx, check)
   const deadLeavingNodes = leavers.filter(leaver => !setups.has(leaver))
   // One that does not serve just now may still have a process, and clients.
   const reachedLeavers = leavers.filter(leaver => !unreachableNodes.includes(leaver))
@@ -154,7 +160,7 @@ export async function planChanges(
     ...(await describeLeftOutTrials(ctx, restartedNodes)),
   )
   const plan = buildMembershipPlan(moves, {
-    ...{ ...rolloutOptions, title, notes: planNotes, donorNode: donor, newMachines, unreachableNodes, standaloneNode },
+    ...{ ...rolloutOptions, title, notes: planNotes, donorNode: donor, newMachines, deadChecks, standaloneNode },
     editsByNode: new Map([...editsByNode, ...(standaloneNode ? [[standaloneNode, { id: 1 }] as const] : [])]),
     backupSteps: [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))],
   })

@@ -21,7 +21,6 @@ import { listTopLevelSteps, type NodeName } from '../../../plan/types.ts'
 import { resolveNodeSelection } from '../../nodes/choose-nodes.ts'
 import { parseInstallCommand, readInstallSecrets } from '../upgrade-request.ts'
 import { inspectDonor } from './install.ts'
-import { assertServerIsDead } from './leaving-server.ts'
 import { identifyMachine, type MachineIdentity, planNewMachine, resolveOnMember } from './new-machine.ts'
 import { type MembershipFlags, planChanges } from './plan-changes.ts'
 import { mayReconfig } from './reconfig.ts'
@@ -188,7 +187,6 @@ async function findMoveOfName(
   const isNamed = machine.name !== replaced.name
   const found = isNamed ? machine : await identifyMachine(ctx, address, donor).catch(() => undefined)
   if (found?.address !== address || ctx.file.masters.some(member => member.address === address)) return undefined
-  await assertServerIsDead(ctx, donor, replaced)
   const host = isNamed ? machine.host : address
   return { address, ...((old.host !== undefined || host !== address) && { host }) }
 }

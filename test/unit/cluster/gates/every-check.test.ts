@@ -135,6 +135,7 @@ const ofMembers: readonly Check['ask'][] = [
   'servers-have-lists',
   'server-can-stop',
   'server-has-joined',
+  'server-is-dead',
   'servers-in-sync',
   'member-has-snapshot',
   'version-reads-data',

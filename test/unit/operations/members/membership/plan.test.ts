@@ -122,6 +122,25 @@ describe('a removal', () => {
     await expect(plan()).rejects.toThrow('still answers zk1')
   })
 
+  test('keeps a dead server in the cluster file if it has come back meanwhile', async () => {
+    const { ctx, logIn, prints, ask } = await ensemble(5)
+    await logIn()
+    ctx.setupAtLogin?.delete('zk5')
+    const probeFinds = (outcome: string) =>
+      prints(1, '/dev/tcp', `/dev/tcp/zk5/3888: no answer\n/dev/tcp/192.0.2.5/3888: ${outcome}\n`)
+    probeFinds('no answer')
+    const { stages } = parsePlan(await planMembershipChange(ctx, { add: [], remove: ['zk5'], reason: 'test' }, 'ann'))
+    const [, gate, edit] = stages.find(({ id }) => id.startsWith('retire'))?.parts ?? []
+    const check = gate?.kind === 'gate' ? gate.check : expect.unreachable()
+
+    expect(edit).toMatchObject({ action: { do: 'edit-cluster-file' } })
+    expect(await ask(check)).toMatchObject({ well: true })
+    probeFinds('open')
+    expect(await ask(check)).toMatchObject({ well: false, saw: 'it is back, and answers zk1' })
+    prints(1, '/dev/tcp', '')
+    expect(await ask(check)).toMatchObject({ well: false, unknown: true })
+  })
+
   test.each<[string, (fake: Awaited<ReturnType<typeof ensemble>>) => unknown]>([
     ['only while they have a quorum', ({ member }) => Object.assign(member(1), { mode: 'looking' })],
     ["3.5.8 can't safely", ({ member }) => Object.assign(member(3), { version: '3.5.8' })],
