@@ -45,6 +45,7 @@ async function buildSetListScript(
     ...getServerVariables(getServer(ctx, node)),
     ...{ user: runAsUser, dataDir, myid, enablesUnit: String(donor !== undefined && unit !== undefined) },
     onlyWrites: String(onlyWrites),
+    isNew: String(donor !== undefined),
     newFile: (donor && dynamicCfgPath) ?? '',
     newText: formatServerList(list).join('\n'),
     editScript: buildEditSettingsScript(cfgPath, 'set', [...listMissingQuorumSettings(zooCfgSettings), ...zooCfgEdits]),
@@ -57,7 +58,7 @@ async function buildSetListScript(
 async function assertKeepsItsId(
   ctx: ClusterContext,
   action: ActionOf<'set-server-list'>,
-  signal: AbortSignal,
+  { signal, log }: StepContext,
 ): Promise<void> {
   const { node, list } = action
   const script = await buildSetListScript(ctx, action, true)
@@ -66,6 +67,8 @@ async function assertKeepsItsId(
     timeoutMs: 120_000,
   })
   const [id, idAfterStart] = [list.find(({ name }) => name === node)?.id, await findIdAfterStart(ctx, node, signal)]
+  if (idAfterStart === undefined)
+    log(`without a trial, only its real start shows whether ${node} keeps its id`, 'warning')
   if (idAfterStart === undefined || Number(idAfterStart) === id) return
   throw new DcosctlError('FAILED', {
     what: `In a trial, its start changed the myid of ${node} from ${id} to ${idAfterStart}. So it was not started.`,
@@ -80,7 +83,7 @@ export const setServerListHandler: ActionHandler<'set-server-list'> = {
     const isScriptStarted = await hasScriptStarted(ctx, node, stepContext)
     if (onlyIfLeading && !isScriptStarted && (await sortMembersByRole(ctx, [node]))[0]?.role === 'follower')
       return 'it follows'
-    if (action.donor && !isScriptStarted) await assertKeepsItsId(ctx, action, stepContext.signal)
+    if (action.donor && !isScriptStarted) await assertKeepsItsId(ctx, action, stepContext)
     const setListScriptText = isScriptStarted ? '' : await buildSetListScript(ctx, action)
     await runNodeScriptOrThrow(ctx, { node, script: setListScriptText, label: 'restart' }, stepContext)
     await rereadMemberSetup(ctx, node)

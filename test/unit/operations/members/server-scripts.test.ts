@@ -66,6 +66,28 @@ test.each(['exit 3', 'kill $$; sleep 0'])('the server is started again after `%s
   expect(calls()).toEqual([stop, 'start --no-block zk.service'])
 })
 
+test.each([
+  ['', 0, []],
+  ['echo 1 >"$dataDir/myid"', 1, ['disable zk.service', stop]],
+])('a new server whose start runs `%s` is stopped only if that changes its id', async (start, exit, lastCalls) => {
+  const { folder, server } = await unit()
+  const sh = shellWith({
+    systemctl: `[ "$1" = show ] || echo "$*" >>${folder}/calls; [ "$1" != start ] || { :; ${start}\n}`,
+  })
+  const script = withVariables(
+    readScript(import.meta, '../../../../src/operations/members/membership/scripts/set-list.sh'),
+    {
+      ...getServerVariables(server),
+      ...{ user: server.user, dataDir: folder, myid: 4, isNew: 'true', enablesUnit: 'true', onlyWrites: 'false' },
+      ...{ newFile: '', newText: '', editScript: '', editDynamicScript: '' },
+    },
+  )
+
+  expect(sh(script, { dataDir: folder }).exit).toBe(exit)
+  const calls = readFileSync(join(folder, 'calls'), 'utf8').trim().split('\n')
+  expect(calls.slice(calls.indexOf('start zk.service') + 1)).toEqual(lastCalls)
+})
+
 test('a server that ends again fails the script at once, with its error', async () => {
   const { server, sh } = await unit({ listens: false })
 

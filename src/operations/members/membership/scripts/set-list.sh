@@ -1,7 +1,7 @@
 # Gives a server a list and an id, and restarts it unless $onlyWrites. The scripts edit zoo.cfg and its dynamic file.
 # $newFile is a dynamic file to write with $newText. All but $editScript may be empty.
 # It also takes the variables of its libraries.
-: "${dataDir?}" "${myid?}" "${editScript?}" "${editDynamicScript?}" "${newFile?}" "${newText?}" "${enablesUnit?}" "${onlyWrites?}"
+: "${dataDir?}" "${myid?}" "${editScript?}" "${editDynamicScript?}" "${newFile?}" "${newText?}" "${enablesUnit?}" "${onlyWrites?}" "${isNew?}"
 . ../../scripts/server.sh
 . ../../scripts/user-files.sh
 if [ -n "$newFile" ]; then
@@ -15,4 +15,14 @@ findMyid "$dataDir"
 ! $onlyWrites || exit 0
 ! $enablesUnit || must systemctl enable "$unit" || exit
 stopServer
-startServer
+$isNew || { startServer; exit; }
+# A copied start script may write its model's id, and not every host can have a trial.
+trap - EXIT
+(startServer)
+code=$? found=$($as cat "$myidFile" 2>/dev/null)
+[ "$found" != "$myid" ] || exit $code
+systemctl disable "$unit"
+stopServer
+trap - EXIT
+echo "its start has changed myid from $myid to $found, so it is stopped. Correct the script or the variable that writes myid"
+exit 1
