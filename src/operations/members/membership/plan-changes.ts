@@ -150,7 +150,7 @@ export async function planChanges(
           `No server that stays is restarted.${restartCount === 0 ? ' It takes about a minute, and the time to copy the data.' : ''}`,
         )
       : stopNote(`It makes ${formatCount(restartCount, 'restart')}, one at a time.`),
-    ...describeWayBack(changes, isEditedByHand).map(wayBackNote),
+    ...describeWayBack(changes, isEditedByHand, listVoters(initial.list).length).map(wayBackNote),
     ...buildMemberRolloutNotes(rolloutOptions).slice(restartedNodes.length === 0 || moves.some(causesOutage) ? 1 : 0),
     hasVersion34 &&
       isEditedByHand &&
@@ -169,12 +169,17 @@ export async function planChanges(
   return addSigningKeyNoteToPlan(ctx, await prepareClusterFileEdits(ctx, planWithEstimates))
 }
 
-function describeWayBack(changes: readonly MembershipChange[], isEditedByHand: boolean): readonly string[] {
+function describeWayBack(
+  changes: readonly MembershipChange[],
+  isEditedByHand: boolean,
+  oldVoterCount: number,
+): readonly string[] {
   const added = changes.flatMap(change => (change.kind === 'add' ? change.server.name : []))
   const removed = changes.flatMap(change => (change.kind === 'remove' ? change.node : []))
   return omitFalse(
     isEditedByHand && 'Put the old lines back, and restart the members again.',
-    added.length > 0 && `\`dcosctl node remove ${added.join(' ')}\`, also after an abandoned run.`,
+    added.length > 0 && oldVoterCount < 2 && 'dcosctl does not shrink an ensemble to one voter again.',
+    added.length > 0 && oldVoterCount > 1 && `\`dcosctl node remove ${added.join(' ')}\`, also after an abandoned run.`,
     removed.length > 0 &&
       `\`dcosctl node add\` takes ${formatFullList(removed)} back as an empty machine, with a new id.`,
     changes.some(({ kind }) => kind === 'refill') && 'No list changes. To undo it, stop the new server.',

@@ -120,6 +120,14 @@ async function findJoiners(
     const { name, address } = move ? { ...move, name: replacedServer.name } : machine
     const listed = list.find(candidate => candidate.name === name)
     const id = firstFreeId + joinerByName.size
+    const listsIt = ({ servers }: ZookeeperSetup): boolean => servers.some(line => line.id === listed?.id)
+    // Neither a new list nor an empty machine would be enough alone.
+    if (listed && !setups.has(name) && ![...setups.values()].every(listsIt))
+      throw refusedError(
+        `${name} does not serve, and an unfinished run has left it out of some lists.`,
+        'start its ZooKeeper, and repeat the command of that run',
+        suggest`or take it out, and add it again afterwards:  dcosctl node remove ${name}`,
+      )
     if (listed && listed === replacedServer) {
       if (setups.has(name))
         throw refusedError(

@@ -205,6 +205,18 @@ test('an addition that was abandoned is finished by the same command', async () 
   expect(stagesOf(await plan({ add: ['zk4'] }))).toBe('preflight start backup restart-1 restart-2 after')
 })
 
+test.each([{ add: ['zk4'] }, { add: ['zk4'], remove: ['zk4'] }])(
+  'a server of an abandoned addition that is down must be started or removed: %j',
+  async request => {
+    const { plan, edit, member } = await ensemble(4)
+    edit([1, 2, 3], /server.4.*/, '')
+    member(4).process = undefined
+
+    await expect(plan(request)).rejects.toThrow('an unfinished run has left it out of some lists')
+    expect(stagesOf(await plan({ remove: ['zk4'], accept: ['outage'] }))).toContain('retire')
+  },
+)
+
 test("an addition is refused where the members' logins with Kerberos would keep the new host out", async () => {
   const { plan, edit } = await ensemble(3)
   edit([1, 2, 3], /$/, '\nquorum.auth.serverRequireSasl=true\nquorum.auth.kerberos.servicePrincipal=zk/_HOST')
