@@ -631,6 +631,7 @@
   .command: string
   .do: '"run-install-command"'
   .from: string
+  .keptZxid: string
   .node: string
   .timeLimit: number
   .to: string
@@ -1320,6 +1321,14 @@
   .node: string
   .nodes: array
   .nodes[]: string
+<check server-is-dead>:
+  .: object
+  .ask: '"server-is-dead"'
+  .from: string
+  .hosts: array
+  .hosts[]: string
+  .node: string
+  .port: number
 <check server-kept-data>:
   .: object
   .ask: '"server-kept-data"'
@@ -1822,10 +1831,10 @@
     others-can-fill> | <check overlay-subnets> | <check plans-complete> | <check ready-for-swap> | <check
     registrar-recovered> | <check restored-data-serves> | <check same-as-model> | <check same-machine> | <check
     same-server> | <check script-reachable> | <check server-can-stop> | <check server-has-joined> | <check
-    server-kept-data> | <check servers-can-elect> | <check servers-have-lists> | <check servers-in-sync> | <check
-    service-answers> | <check still-healthy> | <check store-writable> | <check subtree-as-backup> | <check
-    survives-reboot> | <check tasks-kept> | <check tasks-return> | <check tasks-survive> | <check version-reads-data> |
-    <check zookeeper-at-rest> | <check zookeeper-quorum> | object
+    server-is-dead> | <check server-kept-data> | <check servers-can-elect> | <check servers-have-lists> | <check
+    servers-in-sync> | <check service-answers> | <check still-healthy> | <check store-writable> | <check
+    subtree-as-backup> | <check survives-reboot> | <check tasks-kept> | <check tasks-return> | <check tasks-survive> |
+    <check version-reads-data> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .guardsRollout: boolean
   .id: string
