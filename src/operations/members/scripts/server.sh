@@ -25,7 +25,7 @@ stopServer() {
   stopService --job-mode=ignore-dependencies || exit
   tries=0
   while findServer "$config"; do
-    [ $((tries += 1)) -le 300 ] || { echo "ZooKeeper still runs after $unit has stopped"; exit 1; }
+    [ $((tries += 1)) -le 300 ] || { echo "ZooKeeper still runs after $unit has stopped. If it hangs, kill process $pid"; exit 1; }
     sleep 0.2
   done
 }
