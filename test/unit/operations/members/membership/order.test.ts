@@ -42,10 +42,18 @@ const plan = (...args: Parameters<typeof order>) =>
       donorNode: 'zk1',
       newMachines: [],
       editsByNode: new Map(),
-      unreachableNodes: args[0].dead,
+      deadChecks: args[0].dead.map(node => ({ ask: 'server-is-dead', node, from: 'zk1', hosts: [node], port: 3888 })),
       standaloneNode: undefined,
     },
   })
+
+test('a machine gets the id of a dead one only while that is still dead', () => {
+  const { stages } = plan(plain(3, { dead: ['zk3'] }), [{ kind: 'refill', server: server(3), unusedServerId: 4 }])
+
+  expect(JSON.stringify(stages.find(({ title }) => title === 'Give zk3 its vote'))).toMatch(
+    /server-is-dead.*set-server-list/,
+  )
+})
 
 const rarely = fc.constantFrom(false, false, false, true)
 const role = fc.record({
