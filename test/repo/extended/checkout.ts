@@ -27,7 +27,7 @@ export function listSlowFiles(checkout: string): readonly SlowFile[] {
 }
 
 /** Returns what git prints, or undefined if it fails. */
-export function askGit(checkout: string, ...args: readonly string[]): string | undefined {
+function askGit(checkout: string, ...args: readonly string[]): string | undefined {
   const { status, stdout } = spawnSync('git', args, { cwd: checkout, encoding: 'utf8', maxBuffer: 2 ** 28 })
   return status === 0 ? stdout.trimEnd() : undefined
 }
