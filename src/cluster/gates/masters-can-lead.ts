@@ -29,6 +29,9 @@ const maxAgentsAfterPass = 3
 
 const getMemory = oncePerContext((): { lastPass?: { check: object; timeMs: number; verdict: CheckVerdict } } => ({}))
 
+const isZookeeperDown = (ctx: ClusterContext, node: NodeName): Promise<boolean> =>
+  fetchZookeeperState(ctx, node).then(() => false, provesServiceDown)
+
 export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, ctx, _signal, isRetry) => {
   const cachedPass = getMemory(ctx).lastPass
   if (cachedPass?.check === check && performance.now() - cachedPass.timeMs < maxPassAgeMs) return cachedPass.verdict
@@ -36,7 +39,8 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
   const startedAtMs = performance.now()
   const [survey, isStoppingZkDown] = await Promise.all([
     surveyElection(ctx, cachedPass && maxAgentsAfterPass),
-    stopping !== undefined && fetchZookeeperState(ctx, stopping).then(() => false, provesServiceDown),
+    // One late answer proves nothing.
+    stopping !== undefined && isZookeeperDown(ctx, stopping).then(isDown => isDown && isZookeeperDown(ctx, stopping)),
   ])
   // A service that is down already causes no election, and the step may be what starts it again.
   const services = listElectedServices(ctx)

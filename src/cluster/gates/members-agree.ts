@@ -1,5 +1,6 @@
 // Blocks taking a ZooKeeper member down while the remaining members have different data.
 
+import { formatFullList } from '../../base/text/format.ts'
 import { afterAbandoningRun } from '../../base/text/suggestion.ts'
 import {
   findDivergedMembers,
@@ -12,6 +13,12 @@ import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { compareMemberCountsAndDigests, type MemberComparisonResult } from '../discovery/compare-members.ts'
 
+const compareOthers = async (
+  ctx: ClusterContext,
+  otherMembers: readonly NodeName[],
+): Promise<MemberComparisonResult | undefined> =>
+  otherMembers.length < 2 ? undefined : compareMemberCountsAndDigests(ctx, otherMembers)
+
 /**
  * Returns a disagreement among the other members, which blocks taking `node` down because any of them may lead next.
  * Members that can't be compared don't block, and a member that is already down may always be repaired.
@@ -22,9 +29,10 @@ export async function findDataMismatchBlockingRestart(
   node: NodeName,
   otherMembers: readonly NodeName[],
   purpose: 'restart' | 'rebuild',
+  comparingOthers = compareOthers(ctx, otherMembers),
 ): Promise<MemberComparisonResult | undefined> {
   // Compare the others first, and ask `node` only if they disagree: it may be switched off.
-  const othersComparison = otherMembers.length < 2 ? undefined : await compareMemberCountsAndDigests(ctx, otherMembers)
+  const othersComparison = await comparingOthers
   if (!othersComparison || !hasDivergedMembers(othersComparison)) return undefined
   const allComparison = await compareMemberCountsAndDigests(
     ctx,
@@ -38,12 +46,21 @@ export async function findDataMismatchBlockingRestart(
   return isRepairOfDiverged ? undefined : allComparison
 }
 
-/** Returns a failing gate verdict if `findDataMismatchBlockingRestart` finds a disagreement. */
+/** Fails if `findDataMismatchBlockingRestart` finds a disagreement. Else returns `passed`, and warns of what is not compared. */
 export async function checkMembersHaveSameData(
-  ...mismatchSearchArgs: Parameters<typeof findDataMismatchBlockingRestart>
-): Promise<CheckVerdict | undefined> {
-  const blockingComparison = await findDataMismatchBlockingRestart(...mismatchSearchArgs)
-  return blockingComparison && toFailingVerdict(blockingComparison, 'the same data on all that stay up')
+  ctx: ClusterContext,
+  node: NodeName,
+  otherMembers: readonly NodeName[],
+  purpose: 'restart' | 'rebuild',
+  passed: CheckVerdict,
+): Promise<CheckVerdict> {
+  const comparingOthers = compareOthers(ctx, otherMembers)
+  const mismatch = await findDataMismatchBlockingRestart(ctx, node, otherMembers, purpose, comparingOthers)
+  if (mismatch) return toFailingVerdict(mismatch, 'the same data on all that stay up')
+  const { notCompared = [] } = (await comparingOthers) ?? {}
+  if (!notCompared[0]) return passed
+  const names = formatFullList(notCompared.map(({ name }) => name))
+  return { ...passed, warning: `ZooKeeper's data on ${names} was not compared: ${notCompared[0].reason}` }
 }
 
 /**

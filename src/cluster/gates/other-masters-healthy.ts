@@ -52,8 +52,8 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
       ])
   const failure = mergeFailures([...exhibitorAndZkVerdicts, ...failedPeerVerdicts], wanted)
   if (!failure) {
-    const mismatchOrStepVerdict = (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? runningStepVerdict
-    return mismatchOrStepVerdict ?? { well: true, saw: describeHealthy(others), wanted }
+    const passed = runningStepVerdict ?? { well: true, saw: describeHealthy(others), wanted }
+    return checkMembersHaveSameData(ctx, node, others, 'restart', passed)
   }
   if (failedPeerVerdicts.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
     return { ...failure, remedy: restoreReplicatedLogsSuggestion }
@@ -102,6 +102,6 @@ export const otherMembersInSyncCheck: GateCheck<'others-can-fill'> = async ({ no
     return { well: false, saw: `without ${node}, the others have no quorum`, wanted }
   const problem = findQuorumProblemWithout(node, zookeeperStatuses)
   if (problem === undefined)
-    return (await checkMembersHaveSameData(ctx, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
+    return checkMembersHaveSameData(ctx, node, others, 'rebuild', { well: true, saw: wanted, wanted })
   return { well: false, saw: problem, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }
 }

@@ -58,7 +58,7 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
   const otherMemberStatuses = memberStatuses.filter(({ name }) => name !== node)
   if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, otherMemberStatuses)
   const observedText = peerNames.length === 0 ? 'it is the only server' : `${peerNames.join(', ')} in sync`
-  return (await checkMembersHaveSameData(ctx, node, peerNames, 'restart')) ?? { well: true, saw: observedText, wanted }
+  return checkMembersHaveSameData(ctx, node, peerNames, 'restart', { well: true, saw: observedText, wanted })
 }
 
 const listServing = (memberStatuses: readonly ZookeeperMemberStatus[]): readonly NodeName[] =>

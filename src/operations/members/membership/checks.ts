@@ -140,7 +140,7 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
       remedy: suggest`after an election, they need ${node} to have their list; accept seconds of outage:  ${gateOverrideCommandTemplate}`,
     }
   const peerNames = listNames(membersDueToServe).filter(memberName => memberName !== node)
-  return (await checkMembersHaveSameData(ctx, node, peerNames, 'restart')) ?? { well: true, saw: wanted, wanted }
+  return checkMembersHaveSameData(ctx, node, peerNames, 'restart', { well: true, saw: wanted, wanted })
 }
 
 export const serverHasJoinedCheck: GateCheck<'server-has-joined'> = async ({ node, nodes, list }, ctx) => {

@@ -77,7 +77,7 @@ export const containerMutations: readonly Mutation[] = [
   guard(
     'empty-server',
     'A lone server that comes back empty is stopped.',
-    'src/operations/members/empty-server.ts',
+    'src/operations/members/steps.ts',
     "state.zxid >= BigInt(zxid)) return 'it",
     "true) return 'it",
     'test/unit/operations/members/plans.test.ts',

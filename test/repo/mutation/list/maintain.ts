@@ -186,4 +186,20 @@ export const maintenanceMutations: readonly Mutation[] = [
     replace: 'false',
     tests: ['test/unit/operations/maintain/maintain.test.ts'],
   },
+  {
+    name: 'maintain/newer-volumes',
+    rule: 'Agents with volumes that are newer than the plan go down apart.',
+    file: 'src/operations/maintain/checks.ts',
+    find: ', ...busyAgentIds.flatMap(listReturning)',
+    replace: '',
+    tests: ['test/unit/operations/maintain/maintain.test.ts'],
+  },
+  {
+    name: 'maintain/changed-agent',
+    rule: 'An agent that was drained or activated since the plan pauses the run.',
+    file: 'src/operations/maintain/checks.ts',
+    find: 'isRetry ? undefined : await findAgentObstacle(ctx, check)',
+    replace: 'undefined',
+    tests: ['test/unit/operations/maintain/maintain.test.ts'],
+  },
 ]

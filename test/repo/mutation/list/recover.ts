@@ -227,4 +227,20 @@ export const recoverMutations: readonly Mutation[] = [
     'isListed(entryPath)',
     'master-archive',
   ),
+  {
+    name: 'recover/still-held',
+    rule: 'A recovery installs nothing on a machine that has lost its holds.',
+    file: 'src/operations/nodes/reinstall/install-node.ts',
+    find: 'if ((await fetchNodeStatus(ctx, node, 0)).isHeld) return',
+    replace: 'return',
+    tests: ['test/unit/operations/nodes/reinstall.test.ts'],
+  },
+  {
+    name: 'recover/unread-survivor',
+    rule: "A survivor's data that could not be fetched needs an acceptance.",
+    file: 'src/operations/recover/decide-recovery.ts',
+    find: ' || isAnyUnread',
+    replace: '',
+    tests: ['test/unit/operations/recover/plan.test.ts'],
+  },
 ]

@@ -164,7 +164,11 @@ describe.each(['others-are-well', 'others-can-fill'] as const)('the gate %s', as
     const fake = withCounts(28, 8, 28)
     fake.node('m3').zookeeper = 'closed'
 
-    expect(await without(alwaysWriting(), 'm3')).toMatchObject({ well: true })
+    expect(await without(alwaysWriting(), 'm3')).toMatchObject({
+      well: true,
+      warning: expect.stringContaining('m1 and m2 was not compared: too many writes'),
+    })
+    expect(await without(withCounts(28, 28, 28), 'm3')).not.toHaveProperty('warning')
     expect(await without(fake, 'm3')).toMatchObject({ well: true })
   })
 })

@@ -153,6 +153,15 @@ test('an address behind NAT is right if the member is connected to it', async ()
   expect(await ask('zk3')).toMatchObject({ well: true })
 })
 
+test('one missing answer does not spare a member the trial of the election', async () => {
+  const ensemble = fakeEnsemble()
+  const { ask } = await open(ensemble, { zk3: ['snapshots denied=root .'] })
+  let asked = 0
+  Object.defineProperty(ensemble.member(2), 'mode', { get: () => (++asked === 1 ? 'looking' : 'follower') })
+
+  expect(await ask('zk2')).toMatchObject({ well: false })
+})
+
 test.each([{ process: undefined }, { mode: 'looking' }])('a member with %o is never held back', async state => {
   const ensemble = fakeEnsemble()
   Object.assign(ensemble.member(2), state)
