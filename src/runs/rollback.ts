@@ -35,13 +35,13 @@ export async function rollBack(
   const isRestore = getRunbookTraits(run.state.plan).keepsZookeeperData
   if (!isRestore) assertEnsemble()
   const forApplications = toApplicationChoices(flags)
-  if (!isRestore && (flags.accept || Object.keys(forApplications).length > 0))
-    throw usageError('--accept, --exact and the flags for Kafka are only for undoing a restore.')
+  if (!isRestore && (flags.accept?.some(risk => risk !== 'outage') || Object.keys(forApplications).length > 0))
+    throw usageError('--exact, the flags for Kafka, and every --accept but outage are only for undoing a restore.')
   const plan = isRestore
     ? await planOrRefuseOnce(ctx.file.cluster.name, flags, request =>
         planUndoOfRestore(ctx, run, { forApplications, acceptedRisks: toAcceptances(request) }),
       )
-    : await applyRolloutSettings(ctx, await planEnsembleRollback(ctx, run.state, whoami().user))
+    : await applyRolloutSettings(ctx, await planEnsembleRollback(ctx, run.state, whoami().user, flags))
   if (isRestore) printLossesUnlessPlanIsShown(command, plan, flags)
   return showOrRunPlan(command, ctx, plan, { ...flags, endsRun: run.run }, () => endUpgradeForRollback(ctx, run))
 }

@@ -16,7 +16,7 @@ import { type DcosPlan, parsePlan } from '../../plan/dcos-plan.ts'
 import { changeNote, type Note } from '../../plan/notes.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { type AcceptRiskFlagValues, createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { planSettingsRollback } from './configure/plan.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
 import { isServing, type MemberWithRole, sortMembersByRole } from './order.ts'
@@ -55,9 +55,15 @@ export function suggestRollback({ run: runName, plan, steps: states }: RunState)
 }
 
 /** @throws DcosctlError REFUSED */
-export async function planEnsembleRollback(ctx: ClusterContext, state: RunState, userName: string): Promise<DcosPlan> {
+export async function planEnsembleRollback(
+  ctx: ClusterContext,
+  state: RunState,
+  userName: string,
+  { accept, reason }: AcceptRiskFlagValues = {},
+): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A rollback')
-  if (getRunbookTraits(state.plan).changesSettings) return planSettingsRollback(ctx, state, userName)
+  if (getRunbookTraits(state.plan).changesSettings)
+    return planSettingsRollback(ctx, state, userName, { accept, reason })
   const { run } = state
   const upgradePlan = parsePlan(state.plan)
   if (upgradePlan.madeFrom?.command !== 'upgrade-ensemble' || upgradePlan.cluster.id !== ctx.file.cluster.id)
@@ -112,7 +118,7 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
         : suggest`to undo an earlier upgrade, name its run; see them:  dcosctl run list`,
     )
   // The upgrade's acceptance of an outage holds for its way back.
-  const acceptRisk = createRiskAcceptanceChecker({ accepted: upgradePlan.accepted }, userName)
+  const acceptRisk = createRiskAcceptanceChecker({ accept, reason, accepted: upgradePlan.accepted }, userName)
   const rollbackLimitNotes = memberRollbacks.flatMap(({ programs: reversal }) =>
     reversal ? [`A rollback is possible ${describeRollbackLimit(reversal.to.version, reversal.from.version)}.`] : [],
   )

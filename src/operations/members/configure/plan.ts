@@ -17,7 +17,11 @@ import { type DcosPlan, parsePlan } from '../../../plan/dcos-plan.ts'
 import { changeNote, lossNote, type Note } from '../../../plan/notes.ts'
 import { listSteps, type NodeName } from '../../../plan/types.ts'
 import { type NodeSelection, resolveNodeSelection } from '../../nodes/choose-nodes.ts'
-import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../../upgrade/risks.ts'
+import {
+  type AcceptRiskFlagValues,
+  createRiskAcceptanceChecker,
+  type RiskAcceptanceChecker,
+} from '../../upgrade/risks.ts'
 import { planEnsembleBackupParts } from '../backup-parts.ts'
 import { addChangingMembers, prepareClusterFileEdits } from '../cluster-file.ts'
 import { describeEditedSettings } from '../edited-settings.ts'
@@ -85,7 +89,12 @@ async function compareWithDisk(ctx: ClusterContext, node: NodeName, requested: W
 }
 
 /** @throws DcosctlError REFUSED */
-export async function planSettingsRollback(ctx: ClusterContext, state: RunState, userName: string): Promise<DcosPlan> {
+export async function planSettingsRollback(
+  ctx: ClusterContext,
+  state: RunState,
+  userName: string,
+  flags: AcceptRiskFlagValues,
+): Promise<DcosPlan> {
   const { run: runName, steps, status } = state
   const originalPlan = parsePlan(state.plan)
   if (originalPlan.cluster.id !== ctx.file.cluster.id) throw refusedError(`Run ${runName} belongs to another ensemble.`)
@@ -126,7 +135,7 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
         untouchedNodes.length > 0 &&
         `That run did not change ${formatFullList(untouchedNodes)}, so nor does this one.`,
     ),
-    acceptRisk: createRiskAcceptanceChecker({ accepted: originalPlan.accepted }, userName),
+    acceptRisk: createRiskAcceptanceChecker({ ...flags, accepted: originalPlan.accepted }, userName),
     wantsBackup: false,
   })
   return { ...rollbackPlan, title: `Roll back the settings of run ${runName}` }

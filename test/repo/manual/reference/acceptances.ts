@@ -103,7 +103,7 @@ function listRisks({ id, flags: { accept } }: Command.Loadable): readonly string
   if (accept?.type !== 'option') return []
   if (accept.options) return accept.options
   if (id === 'restore') return acceptableRisks
-  if (id === 'run:rollback') return applicationRiskNames
+  if (id === 'run:rollback') return ['outage', ...applicationRiskNames]
   if (id === 'recover') return [...recoveryRisks, getClusterIdRisk('ID'), ...acceptableRisks.filter(isBackupTrustRisk)]
   if (id === 'upgrade:prepare') return listRisksOfBundles()
   throw new Error(`The risks of ${id} are not known here.`)

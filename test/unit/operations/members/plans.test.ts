@@ -807,6 +807,16 @@ describe('a rollback', () => {
     expect(back.title).toBe('Roll back zk2 of solr')
   })
 
+  test('takes the acceptance of an outage that its upgrade did not need', async () => {
+    const { ctx, state } = await paused()
+    const members = (ctx.file.members ?? []).filter(({ name }) => name !== 'zk3')
+    const shrunk = { ...ctx, file: { ...ctx.file, members, masters: members } }
+
+    await expect(planEnsembleRollback(shrunk, state, 'ann')).rejects.toThrow('quorum')
+    const { accepted } = await planEnsembleRollback(shrunk, state, 'ann', { accept: ['outage'], reason: 'x' })
+    expect(accepted).toMatchObject([{ what: 'outage' }])
+  })
+
   test('says which members an earlier run has upgraded', async () => {
     const { plan, member } = await paused()
 
