@@ -164,12 +164,13 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
   const runWarnings = collectRunWarnings(state)
   const hostChanges = listHostChanges(state)
   const checkWarnings = listCheckWarnings(state)
+  const reportNotes = (state.plan.reportNotes ?? []).map(parseStoredSuggestion)
   const reportLines = [
     `${state.plan.title}: ${outcome.run}. Run ${runName}.`,
     ...(swapOutcomeText?.split('\n').map(parseStoredSuggestion) ?? []),
     ...formatHostChanges(hostChanges),
     ...describeSavedIamDatabase(state),
-    ...(state.plan.reportNotes ?? []).map(parseStoredSuggestion),
+    ...(outcome.run === 'abandoned' ? [] : reportNotes),
     ...looseEnds.map(looseEnd => looseEnd.state),
     ...(goneNodes.length > 0
       ? [
@@ -180,6 +181,9 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
     ...runningStepsReport.state,
     ...(secondBackupName === undefined ? [] : [`Backup ${secondBackupName} has the upgraded masters.`]),
     ...runWarnings.text,
+    ...(outcome.run === 'abandoned' && reportNotes.length > 0
+      ? ['The plan said, of a run that finishes:', ...reportNotes]
+      : []),
   ]
   const outcomeSuggestions =
     outcome.run === 'finished'

@@ -189,6 +189,16 @@ test.each([
   expect(text.includes('dcosctl upgrade finish')).toBe(isNamed)
 })
 
+test.each([
+  ['finished', /\.\nNew connection string/],
+  ['abandoned', /of a run that finishes:\nNew connection string/],
+] as const)('a run that is %s does not pass off what it has not done', (ending, words) => {
+  const plan = { ...buildUpgradePlan(facts, optionsFor(facts)), reportNotes: ['New connection string: a:2181'] }
+  const state = replayRunEvents([{ ...started, plan }]) ?? expect.unreachable()
+
+  expect(buildRunReport({ run, outcome: { run: ending }, state }).text).toMatch(words)
+})
+
 test('an upgrade that is finished asks for a new backup, since older ones no longer fit', () => {
   const state = replayRunEvents([started, { event: 'run-finished' }])
   if (!state) throw new Error('a run that was started has a state')
