@@ -22,7 +22,11 @@ test.each(simulated)('guarantee %s holds: %s', async (number = '') => {
   expect(stdout).toMatch(/^(held: .*\n)+$/)
 })
 
-const [nights, inDoubt] = ['runs/backup-command/nights', 'backup/prune/in-doubt']
+const [nights, inDoubt, maintain] = [
+  'runs/backup-command/nights',
+  'backup/prune/in-doubt',
+  'operations/maintain/maintain',
+]
 
 /** The file below test/unit, and words of the test that tries to break it. */
 const testByGuarantee = {
@@ -38,22 +42,48 @@ const testByGuarantee = {
   22: [inDoubt, 'outlives its manifest'],
   23: [inDoubt, 'complete backups do not expire'],
   24: [inDoubt, 'backup remove looks again'],
-  25: ['engine/planned-stop', 'is made although the process dies'],
-  26: ['engine/planned-stop', 'with room for two masters of three begins none'],
-  27: ['runs/approved', 'keeps the saved window'],
-  28: ['plan/larger-losses', 'if it has grown'],
-  29: ['runs/approved', 'fails until it is waived'],
-  30: ['engine/window', 'has just passed within'],
-  31: ['sweep/whole-restore', 'ends with the same data on all masters'],
-  32: ['sweep/whole-restore', 'stops nothing where'],
-  33: ['sweep/undo-restore', 'stops nothing that it could not start again'],
-  34: ['operations/restore/applications/listed-items', 'counts as a loss where it is changed'],
-  35: ['sweep/undo-restore', 'the copy that would win an election'],
-  36: ['cluster/ensemble/container-hold', 'a policy that is still off is named'],
+  25: ['backup/verify/drill', 'a server that serves something else'],
+  26: ['../e2e/restore/restore-by-hand', 'the lines that open a backup'],
+  27: ['plan/expected-plan', 'an option that only the new plan has'],
+  28: ['engine/planned-stop', 'is made although the process dies'],
+  29: ['engine/planned-stop', 'with room for two masters of three begins none'],
+  30: ['runs/approved', 'keeps the saved window'],
+  31: ['plan/larger-losses', 'if it has grown'],
+  32: ['runs/approved', 'fails until it is waived'],
+  33: ['engine/window', 'has just passed within'],
+  34: ['sweep/whole-restore', 'ends with the same data on all masters'],
+  35: ['sweep/whole-restore', 'stops nothing where'],
+  36: ['sweep/undo-restore', 'stops nothing that it could not start again'],
+  37: ['operations/restore/applications/listed-items', 'counts as a loss where it is changed'],
+  38: ['sweep/undo-restore', 'the copy that would win an election'],
+  39: ['cluster/ensemble/container-hold', 'a policy that is still off is named'],
+  40: ['../e2e/cli/only-reads', 'no znode, file, process, unit, task or setting differs'],
+  41: ['engine/power-cut', 'every single power cut'],
+  42: ['cluster/lock/zookeeper/write-lock', 'a second operator is refused and told who has it'],
+  43: ['cluster/gates/can-start', 'is not taken down: %s'],
+  44: [maintain, 'the last instance needs an acceptance'],
+  45: [maintain, 'volumes are newer than the plan'],
+  46: [maintain, 'state has changed since the plan'],
+  47: [maintain, 'trial start in its own turn'],
+  48: ['operations/members/plans', 'a member is not taken for down'],
+  49: ['operations/members/edited-settings', 'an edit that can not be read'],
+  50: ['operations/members/plans', 'from a failed command is stopped too'],
+  51: ['operations/members/membership/plan', 'keeps a dead server in the cluster file'],
+  52: ['operations/members/server-scripts', 'a new server whose start runs'],
+  53: ['operations/nodes/reinstall', 'has lost its holds'],
+  54: ['operations/recover/plan', 'could not be fetched needs an acceptance'],
 }
 
 test('each other guarantee has its test', () => {
   expect(others.map(([number]) => number)).toEqual(Object.keys(testByGuarantee))
   for (const [file, words] of Object.values(testByGuarantee))
     expect(readFileSync(new URL(`../../unit/${file}.test.ts`, import.meta.url), 'utf8')).toContain(words)
+})
+
+test('each claim of the README leads to the guarantees', () => {
+  const readme = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8')
+  const claims = /^## Why not a script\?\n(.*?)^## /ms.exec(readme)?.[1]?.match(/^- .*/gm) ?? []
+
+  expect(claims).not.toEqual([])
+  expect(claims.filter(claim => !claim.includes('reference/guarantees.md#'))).toEqual([])
 })
