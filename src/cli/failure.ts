@@ -37,8 +37,7 @@ export function describeFailure(error: Error): ErrorDescription {
     what: `Internal error: ${errorMessage(error)}`,
     state: undefined,
     next: [
-      'this is a bug in dcosctl; for details, put DCOSCTL_DEBUG=1 before the command',
-      'report it as an issue in the repository from which you got dcosctl',
+      'this is a bug in dcosctl; report it to the repository that you got it from, and for details, put DCOSCTL_DEBUG=1 before the command',
       suggest`see how a run ended:  dcosctl run list`,
     ],
   }

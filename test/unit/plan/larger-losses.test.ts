@@ -72,7 +72,10 @@ const agentsWithTasks = (size: number) => [
     node: 'a1',
     address: 'a1',
     installation: { version: '2.1.1', clusterId: 'c1' },
-    mesos: { id: 'S1', tasks: names(size).map(id => ({ id, framework: { id: 'M', name: 'marathon' } })) },
+    mesos: {
+      id: 'S1',
+      tasks: names(size).map(id => ({ id, startedAt: undefined, framework: { id: 'M', name: 'marathon' } })),
+    },
   },
 ]
 
@@ -148,7 +151,8 @@ const kinds = {
       'end-newer-tasks',
       judgeTasks(agentsWithTasks(size), {
         zookeeper: { clusterId: 'c1', marathonFrameworkId: 'M', appIds: [], tasks: new Set() },
-        backupTaskIds: undefined,
+        isOfSurvivor: true,
+        backupTaskIds: new Set(),
         outOfService: [],
       }).risks,
     ),

@@ -77,7 +77,7 @@ export async function planChanges(
   const unreachableNodes = leavers.filter(leaver => !ctx.setupAtLogin?.has(leaver))
   const deadChecks = initial.list.flatMap(server => {
     // Its name may be gone from DNS, while it runs on with the connections that it has.
-    const { address = server.host } = ctx.file.members?.find(({ name }) => name === server.name) ?? {}
+    const { address = server.host } = ctx.file.masters.find(({ name }) => name === server.name) ?? {}
     if (unreachableNodes.includes(server.name)) return buildIsDeadCheck(donor, server, [server.host, address])
     const hasMoved = (editsByNode.get(server.name)?.address ?? address) !== address
     return hasMoved ? buildIsDeadCheck(donor, server, [address]) : []

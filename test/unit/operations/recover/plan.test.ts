@@ -82,7 +82,10 @@ const newlyInstalled = (node: string, apps: string[] = [], agents = registered) 
   logs: { node, data: logs(900n, agents) },
   etcd: { node, data: { position: 900n, roomKib: 1 } },
 })
-const agent = (more = {}, tasks = [{ id: `web.instance-${known}._app.1`, framework: marathon }]) => ({
+const agent = (
+  more = {},
+  tasks: readonly object[] = [{ id: `web.instance-${known}._app.1`, framework: marathon }],
+) => ({
   node: 'a1',
   address: '127.0.0.21',
   installation: { version: '2.1.1', clusterId: ours, ...more },
@@ -110,7 +113,7 @@ async function plan(
 ) {
   const cluster = fakeContext({ agents: 1 })
   if (!mesosLeads) for (const name of names) cluster.node(name).mesos = 'standby'
-  cluster.node('m1').faults.mesos = leaderFault
+  if (leaderFault) cluster.node('m1').faults.mesos = leaderFault
   vi.mocked(surveyMasters).mockResolvedValue(masters as never)
   vi.mocked(findFormerAddresses).mockResolvedValue(former)
   vi.mocked(findAddressesOnAgents).mockResolvedValue(onAgents)
