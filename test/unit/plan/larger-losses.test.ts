@@ -150,7 +150,7 @@ const kinds = {
     accepting(
       'end-newer-tasks',
       judgeTasks(agentsWithTasks(size), {
-        zookeeper: { clusterId: 'c1', marathonFrameworkId: 'M', appIds: [], tasks: new Set() },
+        zookeeper: { clusterId: 'c1', marathonFrameworkId: 'M', appIds: [], tasks: new Set(), writtenAt: 0 },
         isOfSurvivor: true,
         backupTaskIds: new Set(),
         outOfService: [],
