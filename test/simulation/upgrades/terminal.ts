@@ -1,5 +1,6 @@
 // Runs one process of dcosctl to its end, or until the operator ends it, and returns what the operator sees.
 
+import { PassThrough } from 'node:stream'
 import { DcosctlError, OperationError } from '../../../src/base/errors.ts'
 import { type Answer, dcosctl } from './commands.ts'
 import { connect } from './connect.ts'
@@ -49,8 +50,8 @@ export async function type(simulation: Simulation, line: string, interruption?: 
     if (!interruption || !records.includes(interruption.event) || ++writes !== interruption.afterWrites) return
     cancelInterruption = after(interruption.afterSeconds, () => {
       trace.note('operator', interruption.how)
-      if (interruption.how === 'kill' || !process.emit('SIGINT')) kill()
-      else if (interruption.how === 'Ctrl-C twice') process.emit('SIGINT')
+      if (interruption.how === 'kill' || !pressCtrlC(simulation)) kill()
+      else if (interruption.how === 'Ctrl-C twice') pressCtrlC(simulation)
     })
   }
   dcosctl(connect(simulation), line).then(
@@ -80,6 +81,18 @@ export async function type(simulation: Simulation, line: string, interruption?: 
     )
   if (answer?.report || exit === 'killed') await judge(simulation, answer?.report?.json)
   return screen as Screen
+}
+
+/** Returns whether dcosctl has listened. Its answer goes to the trace, and not to the simulation's own terminal. */
+function pressCtrlC({ trace }: Simulation): boolean {
+  const own = Object.getOwnPropertyDescriptor(process, 'stderr') as PropertyDescriptor
+  const value = new PassThrough().on('data', text => trace.log(String(text).trimEnd()))
+  Object.defineProperty(process, 'stderr', { value, configurable: true })
+  try {
+    return process.emit('SIGINT')
+  } finally {
+    Object.defineProperty(process, 'stderr', own)
+  }
 }
 
 function watchJournal(simulation: Simulation, line: string, records: string): void {
