@@ -62,7 +62,7 @@ describe('apps from files', unless(labUnavailable({ s3: false })), () => {
     const mirror = ['restore', 'latest', '--only', 'marathon', '--how', 'mirror', '--plan']
     await putApp(lab, '/other/new', { cmd: 'sleep 9', cpus: 0.1 })
     await dcosctl(...mirror, '--out', file)
-    const plan = parsePlan(JSON.parse(readFileSync(file, 'utf8')))
+    const { release: _, ...plan } = parsePlan(JSON.parse(readFileSync(file, 'utf8')))
     writeFileSync(file, JSON.stringify({ ...plan, stages: plan.stages.filter(({ id }) => id !== 'empty-groups') }))
 
     await dcosctl('restore', file, '--confirm', 'lab')
