@@ -31,6 +31,16 @@ test('the nearest folder decides', () => {
   expect(concerned.filter(path => !/membership|new-server|replace/.test(path))).toEqual([])
 })
 
+test('a change of the simulation concerns no lab, and a change of the upgrade concerns both', () => {
+  const simulated = listConcerned('test/simulation/upgrades/terminal.ts')
+
+  expect(simulated).toContain('test/simulation/releases/more-seeds.test.ts')
+  expect(simulated.filter(path => !path.startsWith('test/simulation/'))).toEqual([])
+  expect(listConcerned('src/operations/upgrade/plan.ts')).toEqual(
+    expect.arrayContaining([...simulated, 'test/e2e/upgrade/next-start.test.ts']),
+  )
+})
+
 test('a test concerns itself, a helper those that import it, a page its recording, and other texts nothing', () => {
   expect(listConcerned('test/lab/hosts.test.ts')).toEqual(['test/lab/hosts.test.ts'])
   expect(listConcerned('test/e2e/helpers/four-layouts.ts')).toEqual([

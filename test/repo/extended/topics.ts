@@ -1,5 +1,7 @@
 // Which slow test files a change concerns. Pure. A fix repeats these, and `bin/test --changed` chooses among them.
 
+const simulatedUpgrades = ['simulation/upgrades/', 'simulation/releases/'] as const
+
 /** Each topic has the test files whose paths, below `test/`, begin with one of its entries. */
 export const topics = {
   apps: ['e2e/apps/', 'e2e/restore/restore-apps'],
@@ -10,7 +12,7 @@ export const topics = {
   commands: ['e2e/cli/', 'unit/cli/', 'lab/light/'],
   compatibility: ['compat/', 'e2e/compat/'],
   containers: ['e2e/ensemble/container', 'e2e/ensemble/compose-', 'e2e/cli/manual-containers'],
-  'dcos-upgrades': ['e2e/upgrade/', 'simulation/upgrades/', 'simulation/releases/'],
+  'dcos-upgrades': ['e2e/upgrade/', ...simulatedUpgrades],
   diagnosis: ['e2e/diagnosis/', 'e2e/ensemble/diverged-', 'e2e/ensemble/healthy-layouts', 'unit/health/'],
   'ensemble-upgrades': [
     ...['e2e/ensemble/ensemble-upgrade', 'e2e/ensemble/ensemble-configure', 'e2e/ensemble/ensemble-after-restart'],
@@ -33,6 +35,7 @@ export const topics = {
   plans: ['e2e/nodes/expect-plan', 'e2e/upgrade/planned-stops'],
   recovery: ['e2e/recover/', 'lab/lost-masters'],
   restores: ['e2e/restore/', 'e2e/ensemble/containers-restore', 'unit/sweep/'],
+  simulation: simulatedUpgrades,
   stores: ['lab/store-', 'unit/store/', 'e2e/backup/second-store', 'simulation/backups/'],
 } as const satisfies Record<string, readonly string[]>
 
@@ -89,7 +92,7 @@ export const topicsByFolder: Readonly<Record<string, readonly Topic[]>> = {
   'src/store/': ['stores'],
   'test/compat/': ['compatibility'],
   'test/lab/': ['lab'],
-  'test/simulation/': ['dcos-upgrades'],
+  'test/simulation/': ['simulation'],
   'test/simulation/backups/': ['stores'],
   'test/utils/': [],
 }
