@@ -204,7 +204,7 @@ export const backupMutations: readonly Mutation[] = [
     rule: "A schedule is installed only after its command has worked in cron's environment.",
     file: 'src/schedule/install.ts',
     find: 'await dryRunScheduledCommand(renderedSchedule.schedule, account)',
-    replace: '',
+    replace: "''",
     tests: ['test/unit/schedule/install.test.ts'],
   },
   {
