@@ -136,8 +136,8 @@ describe('node maintain', {
     const countBoots = await countBootsFromNow(lab)
     const timeIn = (seconds: number) => new Date(Date.now() + seconds * 1000).toISOString().slice(0, 19)
 
-    // The first node takes more than half of the window.
-    const args = maintain('a4', 'a5', '--command', 'sleep 40', '--reboot', 'always', '--until', timeIn(80))
+    // The first node takes more than half of the window, and a busy machine has a minute to get to it.
+    const args = maintain('a4', 'a5', '--command', 'sleep 60', '--reboot', 'always', '--until', timeIn(120))
 
     expect(await type(25, args)).toContain('Agents done: a4; untouched: a5. Code')
     await type(0, ['backup'])
