@@ -88,9 +88,17 @@ describe(`a cluster with ${bestMesos()} Mesos and settings of its own`, unless(l
   })
 
   test('an agent without a check runner, as in DC/OS 1.10, is restarted', async () => {
-    await onNode(lab, 'a1', 'rm /opt/mesosphere/bin/dcos-check-runner')
+    // From 1.12 on, a missing runner is a fault.
+    const versionFile = '/opt/mesosphere/etc/dcos-version.json'
+    const pretend = `jq '.version = "1.10.11"' /root/version.json >${versionFile}`
+    await onNode(
+      lab,
+      'a1',
+      `rm /opt/mesosphere/bin/dcos-check-runner; cp ${versionFile} /root/version.json; ${pretend}`,
+    )
 
     const restarted = await operator.dcosctl(['node', 'restart', 'a1', '--reason', 'a test', '--confirm', 'lab'])
+    await onNode(lab, 'a1', `cat /root/version.json >${versionFile}`)
 
     expect(restarted.exit, restarted.stderr).toBe(0)
     expect(JSON.stringify(await operator.journalOf())).toContain('this release has no checks of its own')
