@@ -16,7 +16,7 @@ import { installScript as labInstallScript } from '../../lab/services/install-sc
 import { upgradeScriptPath } from '../../lab/services/upgrade-script-path.ts'
 import { unless } from '../../utils/needs.ts'
 import { genconf } from '../helpers/bootstrap-host.ts'
-import { mastersOf, onNode } from '../helpers/lab-cluster.ts'
+import { leadersOf, mastersOf, onNode } from '../helpers/lab-cluster.ts'
 import { clusterFileOf, type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
 import { all, drive } from '../helpers/run-story.ts'
 
@@ -53,6 +53,10 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
     folder = mkdtempSync(join(tmpdir(), 'dcosctl-reinstall-'))
     lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 2, s3: false, mesos: bestMesos() })
     operator = operatorOf(lab)
+    await untilWell(operator, 180)
+    // A replica of Mesos' log may miss the first election. With a wiped one, it can later elect a leader whose proposal
+    // number the third refuses, and that leader aborts with "version mismatch". So all three take part in a second.
+    await on((await leadersOf(lab)).mesos ?? '', 'systemctl restart dcos-mesos-master')
     await untilWell(operator, 180)
     for (const master of mastersOf(lab)) await lab.fault('exhibitor-tls', master)
     await untilWell(operator, 180)
