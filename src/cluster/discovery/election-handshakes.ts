@@ -26,6 +26,8 @@ interface MemberOutcome {
   /** Certificates that end soon. */
   readonly warnings: readonly string[]
   readonly isTried: boolean
+  /** True if a certificate could end soon without a warning. */
+  readonly isExpiryUnknown?: boolean
 }
 
 export interface Handshakes {
@@ -62,10 +64,14 @@ export async function tryHandshakes(
   const merge = (key: 'failures' | 'warnings') =>
     mergeNodeProblems(outcomes.flatMap(outcome => outcome[key].map(message => ({ node: outcome.node, message }))))
   const untried = outcomes.flatMap(({ node, isTried }) => (isTried ? [] : node))
+  const unread = outcomes.flatMap(({ node, isTried, isExpiryUnknown }) => (isTried && isExpiryUnknown ? node : []))
   return {
     problems: merge('failures').map(message => ({ message, suggestion: renewCertificates })),
     warnings: merge('warnings'),
-    gaps: untried.length > 0 ? [`TLS not tried from ${formatShortList(untried)}`] : [],
+    gaps: omitFalse(
+      untried.length > 0 && `TLS not tried from ${formatShortList(untried)}`,
+      unread.length > 0 && `keytool could not read the certificate's expiry date on ${formatShortList(unread)}`,
+    ),
   }
 }
 
@@ -118,5 +124,6 @@ async function greet(
         describeEnd(shownUntil, warningDays, `the certificate that ${node} has read at its start`),
     ),
     isTried: handshakes.every(({ is }) => is !== 'not-tried'),
+    isExpiryUnknown: storedUntil === undefined || (own !== undefined && shownUntil === undefined),
   }
 }

@@ -43,6 +43,8 @@ describe('TLS between the members', unless(labUnavailable({ s3: false })), () =>
         echo ${btoa(settings)} | base64 -d >>zoo.cfg; rm /usr/bin/unshare`,
       )
     await ensemble.start(names)
+    // A server reads its stores at its first connection.
+    await ensemble.untilServing()
     operator = await site.operatorFor('zk1')
   })
   afterAll(() => site?.close())
@@ -53,7 +55,18 @@ describe('TLS between the members', unless(labUnavailable({ s3: false })), () =>
     const { stdout } = await operator.dcosctl(['check', 'members-can-lead', '--json'], { timeout: 240 })
 
     expect(stdout).toMatch(/the certificate that zk2 has read at its start expires at/)
-    expect(stdout).not.toMatch(/TLS not tried|TLS from|certificate of zk/)
+    expect(stdout).not.toMatch(/TLS not tried|TLS from|certificate of zk|not read/)
+  })
+
+  test("check says so if it can't tell when a certificate ends", async () => {
+    const keytool = (await onNode(site.lab, 'zk2', 'readlink -f /usr/bin/keytool')).trim()
+    await onNode(site.lab, 'zk2', `chmod -x ${keytool}`)
+
+    const { exit, stdout } = await operator.dcosctl(['check', 'members-can-lead', '--json'], { timeout: 240 })
+    await onNode(site.lab, 'zk2', `chmod +x ${keytool}`)
+
+    expect(stdout).toContain("keytool could not read the certificate's expiry date on zk2")
+    expect(exit).toBe(0)
   })
 
   test.each([
