@@ -119,6 +119,12 @@ describe('hosts of the lab', unless(why), () => {
     expect((await ssh('a1', 'cat kept')).stdout).toBe('kept\n')
   })
 
+  // A shutdown stops and continues every process. A script that stayed stopped would hold up the next boot.
+  test('a script in a node goes on after it was stopped and continued', async () => {
+    const script = '(sleep 1; kill -CONT $$) & kill -STOP $$; hostname; exit 7'
+    expect(await lab.node('a1').exec(script, { timeout: 5 })).toEqual({ exit: 7, stdout: 'a1\n', stderr: '' })
+  })
+
   test('a node without power is silent, its disk can be looked at, and it boots again', async () => {
     const before = await bootId('a1')
     const open = `ss -Htn state established dst ${lab.node('a1').address}`

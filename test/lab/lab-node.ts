@@ -194,7 +194,9 @@ export class LabNode {
     const init = this.#init()
     if (init === undefined) throw new Error(`${this.spec.name} is off: nothing can run in it.`)
     const enter = ['-t', String(init), '-m', '-p', '-n', '-u', '-i', '-C', '-r', '-w']
-    return command(['nsenter', ...enter, '/bin/sh', '-c', script], {
+    // A shell waits for the script. nsenter would stop when its child is stopped, as in a shutdown, and never go on.
+    const parent = ['--no-fork', '/bin/sh', '-c', '/bin/sh -c "$0"; exit $?']
+    return command(['nsenter', ...enter, ...parent, script], {
       seconds,
       env: {
         PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
