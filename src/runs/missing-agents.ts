@@ -69,8 +69,11 @@ export function buildMissingAgentHints(
   const waitsForAgents = rollingPart !== undefined && stop.remedy === undefined && absentAgents.length + held.length > 0
   const explainsPause = Boolean(isAgentUnresponsive) || waitsForAgents
   const agentToRestart = stoppedLaneAgent ?? absentAgents[0]
-  const restartSuggestions = explainsPause && agentToRestart ? [suggestUnitRestart(agentToRestart.node, 'agent')] : []
-  return { next: [...restartSuggestions, ...forgetOrHoldHints, ...releaseHints], explainsPause }
+  // A step that has failed knows more, such as that the node has not booted.
+  const stepRemedy = stop.why === 'step' ? stop.remedy : undefined
+  const repairs =
+    explainsPause && agentToRestart ? [stepRemedy ?? suggestUnitRestart(agentToRestart.node, 'agent')] : []
+  return { next: [...repairs, ...forgetOrHoldHints, ...releaseHints], explainsPause }
 }
 
 /** Returns an error if nodes joined during the run. The run never touches them, because its plan did not show them. */

@@ -8,6 +8,7 @@ import { chooseNextNode } from '../../../src/runs/choose-node.ts'
 import { mesosAgentMembershipProvider } from '../../../src/runs/membership.ts'
 import { nodesJoinedDuringRunError } from '../../../src/runs/missing-agents.ts'
 import { suggestForPausedRun } from '../../../src/runs/outcome.ts'
+import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { markGone } from '../../utils/fake-node.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
@@ -32,6 +33,28 @@ test('a pause offers to remove agents that are down and not in the plan, but not
   expect(next.map(String).filter(point => point.includes('agent forget'))).toEqual([
     "if a2 is gone for good, remove its id:  dcosctl agent forget 68f22737-S1 --accept agent-may-return --reason '…'",
     "if S8 is gone for good, remove its id:  dcosctl agent forget S8 --accept agent-may-return --reason '…'",
+  ])
+})
+
+test.each([
+  ['look at the console of a1, and boot it', /^look at the console of a1/],
+  [undefined, /^see why dcos-mesos-slave is down on a1/],
+])('after a failed step on an agent that is down, its advice is kept: %s', async (remedy, firstAdvice) => {
+  const fake = fakeContext()
+  const flags = { names: ['a1'], reboot: 'always', reason: 'test' } as const
+  const plan = await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann')
+  const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
+  const absent = [{ node: 'a1', id: fake.agent('a1').id }]
+  const stop = { part: 'agents/a1/reboot', why: 'step', reason: '', absent, ...(remedy && { remedy }) } as const
+  const state = createInitialRunState({ event: 'run-started', run: 'r1', plan, by })
+  for (const { lanes } of state.rollings.values()) lanes.set('a1', { is: 'stopped', because: '', stop })
+
+  expect(suggestForPausedRun(stop, state).map(String)).toEqual([
+    expect.stringMatching(firstAdvice),
+    expect.stringContaining('if a1 is gone for good, it leaves the run'),
+    expect.stringContaining('dcosctl run hold a1'),
+    expect.stringContaining('dcosctl run resume'),
+    expect.stringContaining('dcosctl run abandon'),
   ])
 })
 
