@@ -60,6 +60,8 @@ export default defineConfig({
           testTimeout: 10 * hangLimitMs,
           hookTimeout: 10 * hangLimitMs,
           maxWorkers: 3,
+          // Vitest refuses to run projects with different numbers of workers side by side.
+          sequence: { groupOrder: 1 },
         },
       },
     ],
