@@ -1,6 +1,6 @@
 // The S3 store on real servers besides Ceph.
 import { afterAll, describe } from 'vitest'
-import { keepsThePromisesOfAStore } from '../unit/store/conformance.ts'
+import { addSkippedTest, keepsThePromisesOfAStore } from '../unit/store/conformance.ts'
 import { minios, seaweedfs, startRealServer } from '../unit/store/real-servers.ts'
 import { keepsThePromisesOfS3 } from '../unit/store/s3-conformance.ts'
 import { condaMissing } from '../utils/conda.ts'
@@ -15,7 +15,7 @@ const servers = [
 for (const { program, ...traits } of servers) {
   const missing = condaMissing(program)
   describe(program.name, unless(missing), async () => {
-    if (missing) return
+    if (missing) return addSkippedTest()
     const server = await startRealServer(program)
     afterAll(() => server.stop())
     const { fresh } = await keepsThePromisesOfS3(program.name, server, {

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 
 import { bytesToStream, readStreamToBuffer } from '../../src/store/bytes.ts'
-import { keepsThePromisesOfAStore, keys } from '../unit/store/conformance.ts'
+import { addSkippedTest, keepsThePromisesOfAStore, keys } from '../unit/store/conformance.ts'
 import { shortPatience } from '../unit/store/double-store.ts'
 import { faultyProxy } from '../unit/store/faulty-proxy.ts'
 import { openStore } from '../unit/store/open-store.ts'
@@ -18,7 +18,7 @@ import { radosgwKmsKey, radosgwUnavailable, startRadosgw } from './radosgw.ts'
 const unavailable = radosgwUnavailable()
 
 describe('S3', unless(unavailable), async () => {
-  if (unavailable) return
+  if (unavailable) return addSkippedTest()
   const dir = await mkdtemp(join(tmpdir(), 'dcosctl-rgw-'))
   const server = await startRadosgw({ dir, address: '127.0.0.1', port: 18_087 })
   const { fresh } = await keepsThePromisesOfS3('radosgw', server, {

@@ -322,3 +322,8 @@ async function* chunks(bytes: number, seen: (chunk: Buffer) => void = () => {}):
     yield chunk
   }
 }
+
+/** For a skipped suite that can declare its tests only with a running server. Vitest does not report an empty suite. */
+export function addSkippedTest(): void {
+  test('keeps the promises of a store', () => expect.unreachable('its suite must be skipped'))
+}
