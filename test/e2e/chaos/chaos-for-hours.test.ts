@@ -31,7 +31,7 @@ describe('whatever happens to the masters, commands end as they should', unless(
     await lab.reset()
     const say = (text: string) => process.stdout.write(`${text}\n`)
 
-    const { told, broken, afterwards } = await runChaosOnLab(lab, join(root, `store-${seed}`), {
+    const { told, broken, afterwards, expectedStderr } = await runChaosOnLab(lab, join(root, `store-${seed}`), {
       seed,
       seconds: round,
       typists: 4,
@@ -39,7 +39,7 @@ describe('whatever happens to the masters, commands end as they should', unless(
     })
 
     expect(broken.join('\n\n')).toBe('')
-    expect(afterwards).toMatchObject({ exit: 0, stderr: '' })
+    expect(afterwards).toMatchObject({ exit: 0, stderr: expect.stringMatching(expectedStderr) })
     expect(told.length).toBeGreaterThan(20)
   })
 })

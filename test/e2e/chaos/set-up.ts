@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.ts'
+import { mastersOf, versionOn } from '../helpers/lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
 import { type Had, linesFor } from './commands.ts'
 import { within } from './limits.ts'
@@ -10,7 +11,16 @@ import { type ChaosOptions, type Found, runChaos } from './run-chaos.ts'
 export interface Story extends Found {
   /** How a backup ended after it all, with every master whole again. */
   readonly afterwards: { readonly exit: number; readonly stderr: string }
+  /** All that this backup must say. How far the upgrade has come depends on the machine's speed. */
+  readonly expectedStderr: RegExp
 }
+
+const mixedVersionsWarning = new RegExp(
+  '^Warning: \\S+ was taken in the middle of an upgrade, from DC/OS \\S+ and \\S+, so it restores only apps, jobs and paths\\.\n$'.replaceAll(
+    ' ',
+    '\\s+',
+  ),
+)
 
 /** On a lab with fresh disks. `store`: an empty folder. */
 export async function runChaosOnLab(
@@ -26,7 +36,8 @@ export async function runChaosOnLab(
     const lines = linesFor(await firstBackup(desk, join(store, lab.description.clusterName)))
     const found = await runChaos(lab, desk, other, { ...how, lines, within })
     const afterwards = await lastBackup(desk)
-    return { ...found, afterwards }
+    const versions = new Set(await Promise.all(mastersOf(lab).map(master => versionOn(lab, master))))
+    return { ...found, afterwards, expectedStderr: versions.size > 1 ? mixedVersionsWarning : /^$/ }
   } finally {
     await desk.close()
     await other.close()
