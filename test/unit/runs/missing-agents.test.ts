@@ -46,8 +46,9 @@ test.each([
   const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
   const absent = [{ node: 'a1', id: fake.agent('a1').id }]
   const stop = { part: 'agents/a1/reboot', why: 'step', reason: '', absent, ...(remedy && { remedy }) } as const
-  const state = createInitialRunState({ event: 'run-started', run: 'r1', plan, by })
-  for (const { lanes } of state.rollings.values()) lanes.set('a1', { is: 'stopped', because: '', stop })
+  const initial = createInitialRunState({ event: 'run-started', run: 'r1', plan, by })
+  const lanes = new Map([['a1', { is: 'stopped', because: '', stop } as const]])
+  const state = { ...initial, rollings: new Map([...initial.rollings].map(([id, rest]) => [id, { ...rest, lanes }])) }
 
   expect(suggestForPausedRun(stop, state).map(String)).toEqual([
     expect.stringMatching(firstAdvice),
