@@ -15,12 +15,8 @@ export interface Story extends Found {
   readonly expectedStderr: RegExp
 }
 
-const mixedVersionsWarning = new RegExp(
-  '^Warning: \\S+ was taken in the middle of an upgrade, from DC/OS \\S+ and \\S+, so it restores only apps, jobs and paths\\.\n$'.replaceAll(
-    ' ',
-    '\\s+',
-  ),
-)
+const mixedVersionsWarning =
+  /^Warning: \S+ was taken in the middle of an upgrade, from\nDC\/OS \S+ and \S+, so it restores only apps, jobs and paths\.\n$/
 
 /** On a lab with fresh disks. `store`: an empty folder. */
 export async function runChaosOnLab(
