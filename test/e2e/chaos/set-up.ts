@@ -16,7 +16,7 @@ export interface Story extends Found {
 }
 
 const mixedVersionsWarning =
-  /^Warning: \S+ was taken in the middle of an upgrade, from\nDC\/OS \S+ and \S+, so it restores only apps, jobs and paths\.\n$/
+  /^Warning: \S+ was taken in the middle of an upgrade, from\s+DC\/OS \S+ and \S+, so it restores only apps, jobs and paths\.\n$/
 
 /** On a lab with fresh disks. `store`: an empty folder. */
 export async function runChaosOnLab(
