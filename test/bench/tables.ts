@@ -244,7 +244,7 @@ export function renderSummary(result: Result): string {
       ['Health check of 10,000 simulated agents', `${cpu}; ${memory}`, '', ''],
     ],
   )
-  return `${table}\n\nEach row was measured in one run on one machine. Only the row that names a line had a network between the tool and the servers. On DC/OS, dcosctl was set to wait no longer than the playbook does.`
+  return `${table}\n\nEach row is from one run, but the rows are not all from the same machine. Only the row that names a line had a network between the tool and the servers. On DC/OS, dcosctl was set to wait no longer than the playbook does.`
 }
 
 /** @throws Error if the page has no place for one of the blocks */
