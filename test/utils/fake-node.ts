@@ -426,7 +426,7 @@ async function http(cluster: FakeCluster, node: FakeNode, request: HttpRequest):
   if (service === 'marathon' && cluster.marathon.leader === undefined)
     return { ...json({ message: 'Could not determine the current leader' }), status: 502 }
   const known = service === 'marathon' ? marathon(cluster) : exhibitor(cluster)
-  const body = known[request.path]
+  const body = known[request.path.replace(/^\/v2\/apps\?embed=apps\.counts.*/, '/v2/apps')]
   return body === undefined ? { status: 404, headers: {}, body: Buffer.from('not found') } : json(body)
 }
 
@@ -660,16 +660,37 @@ function frameworksOf({ frameworks }: FakeCluster) {
   return { frameworks: shown(false), completed_frameworks: shown(true), unregistered_frameworks: [] }
 }
 
+/** Mesos has the tasks that Marathon counts. Where a test has not placed those of an app, they run on no agent of its own. */
+function listUnplacedTasks({ marathon: { apps, pods = [] }, frameworks }: FakeCluster): readonly FakeTask[] {
+  const placed = frameworks.flatMap(({ name, tasks }) => (name === 'marathon' && Array.isArray(tasks) ? tasks : []))
+  const podCounts = pods.map(({ id, instances }) => ({
+    id: String(id),
+    tasksRunning: Array.isArray(instances) ? instances.length : 0,
+  }))
+  return [...apps, ...podCounts].flatMap(({ id: appId, tasksRunning }) => {
+    const prefix = `${appId.slice(1).replaceAll('/', '_')}.`
+    const length = placed.some(({ id }) => id.startsWith(prefix)) ? 0 : tasksRunning
+    return Array.from({ length }, (_, index) => ({
+      id: `${prefix}instance-${String(index).padStart(8, '0')}-0000-1000-8000-000000000000._app.1`,
+      slave_id: 'elsewhere',
+      state: 'TASK_RUNNING',
+    }))
+  })
+}
+
 /** The same frameworks and tasks, as the operator API has them. */
 function inVersion1(cluster: FakeCluster) {
-  const { frameworks, completed_frameworks: removed } = frameworksOf(cluster)
+  const { frameworks: listed, completed_frameworks: removed } = frameworksOf(cluster)
+  const unplaced = { id: cluster.marathon.frameworkId ?? '', name: 'marathon', tasks: listUnplacedTasks(cluster) }
+  const frameworks = [...listed, unplaced]
   const tasks = frameworks.flatMap(framework =>
-    framework.tasks.map(({ id, slave_id: agentId, state, statuses, holds }: FakeTask) => ({
+    framework.tasks.map(({ id, slave_id: agentId, state, statuses, holds, hasHealthCheck }: FakeTask) => ({
       task_id: { value: id },
       framework_id: { value: framework.id },
       agent_id: { value: agentId },
       state,
       statuses,
+      ...(hasHealthCheck && { health_check: {} }),
       resources: [
         {
           name: 'disk',
@@ -749,16 +770,15 @@ const slavesOf = (cluster: FakeCluster) => ({
 const marathon = ({ marathon }: FakeCluster): Readonly<Record<string, unknown>> => ({
   '/v2/info': {
     name: 'marathon',
-    version: '1.11.24',
+    version: marathon.version ?? '1.11.24',
     elected: true,
     leader: `${marathon.leader}:8080`,
     frameworkId: marathon.frameworkId,
   },
   '/v2/deployments': marathon.deployments,
   '/v2/queue': { queue: [] },
-  '/v2/apps?embed=apps.counts': { apps: marathon.apps },
+  '/v2/apps': { apps: marathon.apps },
   '/v2/pods/::status': marathon.pods,
-  '/v2/apps?embed=apps.counts&embed=apps.deployments': { apps: marathon.apps },
   '/v2/groups?embed=group.groups&embed=group.apps&embed=group.pods': {
     id: '/',
     apps: marathon.definitions,

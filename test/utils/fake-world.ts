@@ -27,7 +27,14 @@ export interface FakeTask {
   readonly id: string
   readonly slave_id: string
   state: string
-  readonly statuses?: readonly { readonly state: string; readonly timestamp: number }[]
+  statuses?: readonly {
+    readonly state: string
+    readonly timestamp: number
+    readonly healthy?: boolean
+    readonly check_status?: JsonObject
+  }[]
+  /** One that Mesos runs. */
+  readonly hasHealthCheck?: boolean
   readonly isDocker?: boolean
   readonly holds?: 'reservation' | 'volume'
   /** Of a task that has ended: who still lists it, if not both. */
@@ -50,6 +57,9 @@ interface FakeApp {
   instances: number
   tasksRunning: number
   tasksUnhealthy: number
+  tasksHealthy?: number
+  readonly healthChecks?: readonly JsonObject[]
+  lastTaskFailure?: JsonObject
   readonly labels?: Readonly<Record<string, string>>
 }
 
@@ -82,6 +92,7 @@ export interface FakeCluster {
     /** By address; undefined: none leads. */
     leader: string | undefined
     frameworkId: string | null
+    version?: string
     /** As Mesos sees it. Unless said otherwise, it is connected and has the tasks that it counts. */
     inMesos?: { readonly connected?: boolean; readonly id?: string; readonly TASK_RUNNING?: number }
     apps: FakeApp[]
