@@ -3,9 +3,10 @@
 import { formatFullList } from '../src/base/text/format.ts'
 import type { InstallationCopy, IsDeadCheck, MemberEdit, ServerList } from '../src/plan/actions/membership.ts'
 import type { Action } from '../src/plan/actions.ts'
-import { forbidOverride, gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../src/plan/builders.ts'
+import { forbidOverride, gate, lane, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { listRollouts } from '../src/plan/estimate.ts'
 import {
   applyMove,
   causesOutage,
@@ -27,6 +28,7 @@ import {
   trialStage,
 } from './member-by-member.ts'
 import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+import { describeRollout, rollout } from './rollout.ts'
 
 export interface NewMachine {
   readonly node: NodeName
@@ -60,29 +62,36 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
     moves.some(move => move.kind === moveKind && move.nodes.includes(node))
   const stoppingNodes = runningNodesBefore.filter(node => isInMove('restart', node) || isInMove('retire', node))
   const stopCheck = { ask: 'members-ready', members: stoppingNodes, room: 0, listsMayDiffer: true } as const
-  return {
-    ...buildCommonMemberPlanFields(options),
-    runbook: 'change-membership',
-    title: options.title,
-    ...toNoteFields(options.notes),
-    stages: nonEmptyStages(
-      stage('preflight', 'Check the hosts', [
-        ...(stoppingNodes.length > 0 ? [gate('ready', 'ZooKeeper can be stopped', stopCheck, timeouts.cluster)] : []),
-        ...options.noUnitNodes.map(installZookeeperUnitStep),
-      ]),
-      trialStage(runningNodesBefore.filter(node => isInMove('restart', node)).map(node => ({ node }))),
-      stage('backup', 'Take a backup', options.backupSteps),
-      ...newMachines.map(newMachine => buildInstallStage(newMachine, options)),
-      ...moves.flatMap((move, moveIndex) => stageBuilders[move.kind](`${move.kind}-${moveIndex + 1}`, move, options)),
-      stage('after', 'Check the ensemble', [
-        ...[...editsByNode.keys()]
-          .filter(node => !isInMove('start', node) && node !== standaloneNode)
-          .flatMap(node => editSteps(node, options)),
-        listsGate(runningNodesAfter, [lastMove.list], options),
-        inSyncGate(runningNodesAfter, lastMove.list, options),
-      ]),
-    ),
-  }
+  const moveStages = moves.flatMap((move, index) =>
+    stageBuilders[move.kind](`${move.kind}-${index + 1}`, move, options),
+  )
+  return describeRollout(
+    options,
+    { canaries: listRollouts({ stages: moveStages }).findLast(({ lanes }) => lanes.length > 0)?.id },
+    {
+      ...buildCommonMemberPlanFields(options),
+      runbook: 'change-membership',
+      title: options.title,
+      ...toNoteFields(options.notes),
+      stages: nonEmptyStages(
+        stage('preflight', 'Check the hosts', [
+          ...(stoppingNodes.length > 0 ? [gate('ready', 'ZooKeeper can be stopped', stopCheck, timeouts.cluster)] : []),
+          ...options.noUnitNodes.map(installZookeeperUnitStep),
+        ]),
+        trialStage(runningNodesBefore.filter(node => isInMove('restart', node)).map(node => ({ node }))),
+        stage('backup', 'Take a backup', options.backupSteps),
+        ...newMachines.map(newMachine => buildInstallStage(newMachine, options)),
+        ...moveStages,
+        stage('after', 'Check the ensemble', [
+          ...[...editsByNode.keys()]
+            .filter(node => !isInMove('start', node) && node !== standaloneNode)
+            .flatMap(node => editSteps(node, options)),
+          listsGate(runningNodesAfter, [lastMove.list], options),
+          inSyncGate(runningNodesAfter, lastMove.list, options),
+        ]),
+      ),
+    },
+  )
 }
 
 function buildInstallStage({ node, copy, install }: NewMachine, options: MembershipOptions): Stage<Action, Check> {
@@ -198,7 +207,7 @@ function buildRestartStages(stageId: string, move: MembershipMove, options: Memb
         ? `Give ${move.nodes[0]} its ${isVoter(list, move.nodes[0] ?? '') ? 'vote' : 'role'}`
         : `Change the list to ${describeList(list)}`,
       [
-        rolling(`members-${stageId}`, 'Restarts', oneNodeAtATime('by-rank', timeouts.cluster), restartLanes),
+        rollout(`members-${stageId}`, 'Restarts', oneNodeAtATime('by-rank', timeouts.cluster), restartLanes, options),
         ...(isPromotion ? [] : [inSyncGate(nodesToCheckInSync, list, options)]),
       ],
     ),

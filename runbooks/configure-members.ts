@@ -22,6 +22,7 @@ import {
   trialStartGate,
 } from './member-by-member.ts'
 import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+import { describeRollout } from './rollout.ts'
 
 export interface MemberChanges {
   readonly node: NodeName
@@ -75,32 +76,36 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
     memberChanges.some(({ move }) => move && move.from.dataLogDir === move.to.dataDir) &&
       'Warning: with the old zoo.cfg, a server would start without its logs, and lose writes.',
   )
-  return {
-    ...commonPlanFields,
-    reportNotes: dataMoveNotes,
-    title: `Configure ZooKeeper on ${formatFullList(memberNames)} of ${cluster.name}`,
-    ...toNoteFields([
-      ...describeChanges(memberChanges).map(changeNote),
-      ...dataMoveNotes.map(changeNote),
-      ...options.notes,
-      configManagementNote,
-      ...buildMemberRolloutNotes(options),
-      wayBackNote('`dcosctl run rollback RUN` puts the old values back.'),
-    ]),
-    stages: nonEmptyStages(
-      stage('preflight', 'Check the hosts', [
-        membersReadyGate(memberNames, 0, timeouts),
-        ...options.noUnitNodes.map(installZookeeperUnitStep),
+  return describeRollout(
+    options,
+    { canaries: 'members' },
+    {
+      ...commonPlanFields,
+      reportNotes: dataMoveNotes,
+      title: `Configure ZooKeeper on ${formatFullList(memberNames)} of ${cluster.name}`,
+      ...toNoteFields([
+        ...describeChanges(memberChanges).map(changeNote),
+        ...dataMoveNotes.map(changeNote),
+        ...options.notes,
+        configManagementNote,
+        ...buildMemberRolloutNotes(options),
+        wayBackNote('`dcosctl run rollback RUN` puts the old values back.'),
       ]),
-      trialStage(downMembers.length > 0 ? [] : memberChanges.map(toTrial)),
-      stage('backup', 'Take a backup', options.backup),
-      stage('members', `Configure ${rolloutOrderTitle}`, [buildMemberRollout(workPerMember, options)]),
-      stage('after', 'Check the ensemble', [
-        membersServeGate(memberNames, timeouts),
-        ...memberChanges.map(memberChange => buildNewSettingsGate(`settings-of-${memberChange.node}`, memberChange)),
-      ]),
-    ),
-  }
+      stages: nonEmptyStages(
+        stage('preflight', 'Check the hosts', [
+          membersReadyGate(memberNames, 0, timeouts),
+          ...options.noUnitNodes.map(installZookeeperUnitStep),
+        ]),
+        trialStage(downMembers.length > 0 ? [] : memberChanges.map(toTrial)),
+        stage('backup', 'Take a backup', options.backup),
+        stage('members', `Configure ${rolloutOrderTitle}`, [buildMemberRollout(workPerMember, options)]),
+        stage('after', 'Check the ensemble', [
+          membersServeGate(memberNames, timeouts),
+          ...memberChanges.map(memberChange => buildNewSettingsGate(`settings-of-${memberChange.node}`, memberChange)),
+        ]),
+      ),
+    },
+  )
 }
 
 /** A trial has its copy of the data in the old folders. */

@@ -83,7 +83,7 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
           'agents',
           'Agents',
           oneNodeAtATime('as-listed', timeouts.cluster),
-          agents.map(agent => lane(agent.name, buildDrainAgentSteps(agent, options))),
+          agents.map(agent => lane(agent.name, buildDrainAgentSteps(agent, options, true))),
         ),
       ]),
     ),
@@ -93,6 +93,7 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
 export function buildDrainAgentSteps(
   { name: node, address, id, apps, pods }: DrainAgentsPlanOptions['agents'][number],
   { frameworkId, graceSeconds, timeouts }: DrainAgentsPlanOptions,
+  staysDrained: boolean,
 ): readonly (Step<Action> | Gate<Check>)[] {
   const drainTiming = { ...timeouts.agent, within: timeouts.agent.within + (graceSeconds ?? 0) }
   return [
@@ -110,7 +111,7 @@ export function buildDrainAgentSteps(
     ...(pods.length === 0
       ? []
       : [gate('pods-elsewhere', 'Its pods run elsewhere', { ask: 'apps-settled', apps: [], pods }, timeouts.agent)]),
-    tasksReturnGate(node, timeouts.agent),
+    tasksReturnGate(node, timeouts.agent, staysDrained),
   ]
 }
 

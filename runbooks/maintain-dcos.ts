@@ -3,7 +3,7 @@
 import { formatShortList } from '../src/base/text/format.ts'
 import type { AgentResources } from '../src/plan/actions/maintenance.ts'
 import type { Action } from '../src/plan/actions.ts'
-import { gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../src/plan/builders.ts'
+import { gate, lane, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { isAgentDeactivated } from '../src/plan/facts/agent-status.ts'
@@ -11,7 +11,7 @@ import type { AgentFacts } from '../src/plan/facts/facts.ts'
 import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import { type Note, stopNote, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
-import { addRolloutGates } from '../src/plan/rollout-gates.ts'
+import { guardGate, healthyBeforeTurnGate } from '../src/plan/rollout-gates.ts'
 import type { Gate, GateTiming, NodeName, PlanPart, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
 import {
@@ -33,8 +33,17 @@ import {
   survivesRebootGates,
 } from './maintain.ts'
 import type { InstallCommand } from './member-by-member.ts'
-import { buildMasterParts, chooseLockModeByMasterCount, clusterHealthyGates, nodeHealthyGate } from './node-by-node.ts'
+import {
+  agentsRollout,
+  buildMasterParts,
+  chooseLockModeByMasterCount,
+  clusterHealthyGates,
+  finallyHealthyGate,
+  mastersStillHealthyGates,
+  nodeHealthyGate,
+} from './node-by-node.ts'
 import type { RollingDcosRestartOptions } from './restart-nodes.ts'
+import { checkHookGates, describeRollout, rollout } from './rollout.ts'
 import { canDrainGate, tasksKeptGate, tasksReturnGate } from './tasks.ts'
 import { buildMasterOrderNotes } from './upgrade-notes.ts'
 
@@ -66,22 +75,14 @@ interface DcosMaintenanceOptions extends Omit<RollingDcosRestartOptions, 'agents
 
 export function buildDcosMaintenancePlan(maintenanceWork: MaintenanceWork, options: DcosMaintenanceOptions): DcosPlan {
   const { cluster, allMasters, otherAgents, marathon, spreadApps, timeouts } = options
-  const { atMost, canaries, soak, failures } = options.agentLimits
   const orderedMasters = sortLeadersLast(options.masters)
   const masterNames = orderedMasters.map(({ name }) => name)
   const agentsSortedByName = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const masterLanes = orderedMasters.map(master => lane(master.name, buildMasterLane(master, maintenanceWork, options)))
   const agentLanes = agentsSortedByName.map(agent => lane(agent.name, buildAgentLane(agent, maintenanceWork, options)))
   const leftDrained = agentsSortedByName.filter(isAgentDeactivated).map(({ name }) => name)
-  const agentRolloutRules = {
-    order: 'as-listed',
-    atMost,
-    canaries,
-    soak,
-    budget: { failures },
-    patience: timeouts.cluster,
-  } as const
-  return addRolloutGates<Action, Check>({
+  const stops = { masters: masterNames.length > 0 && 'masters', canaries: agentLanes.length > 0 && 'agents' }
+  return describeRollout(options, stops, {
     format: 1,
     runbook: 'maintain-nodes',
     lock: orderedMasters.length > 0 ? chooseLockModeByMasterCount(allMasters) : 'changing',
@@ -111,12 +112,14 @@ export function buildDcosMaintenancePlan(maintenanceWork: MaintenanceWork, optio
         ...(options.tasksFate === 'drained' && agentLanes.length > 0
           ? [canDrainGate(agentsSortedByName, timeouts.cluster)]
           : []),
+        ...checkHookGates(options, timeouts.cluster),
       ]),
       stage('backup', 'Take a backup', options.backup),
       stage('masters', 'Maintain the masters one at a time, leaders last', [
-        rolling('masters', 'Masters', oneNodeAtATime('by-rank', timeouts.cluster), masterLanes),
+        rollout('masters', 'Masters', oneNodeAtATime('by-rank', timeouts.cluster), masterLanes, options),
+        ...mastersStillHealthyGates(masterNames, timeouts),
       ]),
-      stage('agents', 'Maintain the agents', [rolling('agents', 'Agents', agentRolloutRules, agentLanes)]),
+      stage('agents', 'Maintain the agents', [agentsRollout(agentLanes, options.agentLimits, timeouts, options)]),
       stage('after', 'Compare with the cluster before', [
         healthyAsBeforeGate(agentsSortedByName, marathon, timeouts.agent, {
           otherAgents,
@@ -132,6 +135,7 @@ export function buildDcosMaintenancePlan(maintenanceWork: MaintenanceWork, optio
               ),
             ]
           : []),
+        ...(masterLanes.length + agentLanes.length > 0 ? [finallyHealthyGate(agentLanes, timeouts)] : []),
       ]),
     ),
   })
@@ -167,7 +171,7 @@ function buildMasterLane(master: NodeWithVersion, work: MaintenanceWork, options
     ...(work.command
       ? [...wrapInMasterGates(commandStep(masterName, work.command)), dockerGate(master, work, timeouts.cluster)]
       : []),
-    ...(work.reboot === 'never' ? [] : aroundReboot(rebootParts)),
+    ...(work.reboot === 'never' ? [] : aroundReboot(rebootParts, !work.command)),
     hostChangesGate(masterName, work, timeouts.cluster),
   ]
 }
@@ -215,10 +219,18 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
     timeouts.agent,
   )
   const baseline = listAppsMissingTasks(marathon.apps)
+  const firstGuard = [
+    healthyBeforeTurnGate('healthy-before-turn', node, timeouts.cluster),
+    guardGate('still-healthy', node, timeouts.agent),
+  ]
+  const isDrained = tasksFate === 'drained'
+  const commandGuard = isDrained ? [guardGate('command-still-healthy', node, timeouts.agent)] : firstGuard
+  const rebootGuard = isDrained || work.command ? [guardGate('reboot-still-healthy', node, timeouts.agent)] : firstGuard
   const partsByTasksFate = {
     drained: [
       taskLossGate(),
       canDrainGate([agent], timeouts.cluster),
+      ...firstGuard,
       step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace: null }),
       drainedGate,
     ],
@@ -227,12 +239,14 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
       gate('apps-no-worse', 'Apps are as healthy as before', { ask: 'apps-no-worse', node, baseline }, timeouts.agent),
     ],
   }
-  const rebootParts = [
+  const beforeReboot = [
     ...survivesRebootGates([node], work, timeouts.cluster),
     // The command, or a pause after it, may have changed the answers.
     ...(work.command
       ? [canStartGate, tasksFate === 'drained' ? drainedGate : taskLossGate({ isAfterCommand: true })]
       : []),
+  ]
+  const rebootParts = [
     rebootStep(node, work),
     // With a new id, Mesos has forgotten the drain, and offers the agent until it is deactivated.
     gate(
@@ -256,9 +270,13 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
   return [
     canStartGate,
     ...partsByTasksFate[tasksFate],
-    ...(work.command ? [commandStep(node, work.command), dockerGate(agent, work, timeouts.cluster)] : []),
+    ...(work.command
+      ? [...commandGuard, commandStep(node, work.command), dockerGate(agent, work, timeouts.cluster)]
+      : []),
     // An update of Docker may leave its daemon stopped, while the agent runs on.
-    ...(reboots ? aroundReboot(rebootParts) : [{ ...canStartGate, id: `patched-${canStartGate.id}` }]),
+    ...(reboots
+      ? [...aroundReboot(beforeReboot), ...rebootGuard, ...aroundReboot(rebootParts)]
+      : [{ ...canStartGate, id: `patched-${canStartGate.id}` }]),
     nodeHealthyGate(node, 'agent', { version: () => version }, timeouts.agent),
     registeredGate,
     gate(
@@ -278,7 +296,7 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
       }),
       title: 'Its apps are as healthy as before',
     },
-    ...(tasksFate === 'kept' ? [] : [tasksReturnGate(node, timeouts.agent)]),
+    tasksReturnGate(node, timeouts.agent, staysDrained),
     ...agent.sdkSchedulerIds.map(appId =>
       gate(`recovered${appId}`, `${appId} has recovered`, { ask: 'plans-complete', app: appId }, timeouts.agent),
     ),

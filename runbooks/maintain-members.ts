@@ -2,7 +2,7 @@
 
 import { formatFullList } from '../src/base/text/format.ts'
 import type { Action } from '../src/plan/actions.ts'
-import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
+import { gate, lane, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
@@ -31,6 +31,7 @@ import {
   trialStartGate,
 } from './member-by-member.ts'
 import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+import { describeRollout, rollout } from './rollout.ts'
 
 interface MemberMaintenanceOptions extends MemberRolloutOptions {
   readonly members: readonly NodeName[]
@@ -45,31 +46,35 @@ interface MemberMaintenanceOptions extends MemberRolloutOptions {
 export function buildMemberMaintenancePlan(maintenance: MaintenanceWork, options: MemberMaintenanceOptions): DcosPlan {
   const { members, allMembers, timeouts } = options
   const memberLanes = members.map(node => lane(node, buildLane(node, maintenance, options)))
-  return {
-    ...buildCommonMemberPlanFields(options),
-    runbook: 'maintain-nodes',
-    title: formatMaintenanceTitle(maintenance, options.cluster.name),
-    ...toNoteFields([
-      ...buildMaintenanceWorkNotes(maintenance),
-      ...buildMemberRolloutNotes(options),
-      ...describeBrokers(options),
-      ...options.notes,
-    ]),
-    stages: nonEmptyStages(
-      stage('preflight', 'Check the ensemble and its hosts', [
-        membersServeGate(allMembers, timeouts),
-        membersReadyGate(members, 0, timeouts),
-        ...survivesRebootGates(members, maintenance, timeouts.cluster),
-        ...options.noUnitNodes.map(installZookeeperUnitStep),
+  return describeRollout(
+    options,
+    { canaries: 'members' },
+    {
+      ...buildCommonMemberPlanFields(options),
+      runbook: 'maintain-nodes',
+      title: formatMaintenanceTitle(maintenance, options.cluster.name),
+      ...toNoteFields([
+        ...buildMaintenanceWorkNotes(maintenance),
+        ...buildMemberRolloutNotes(options),
+        ...describeBrokers(options),
+        ...options.notes,
       ]),
-      trialStage(members.map(node => ({ node, ...(!maintenance.command && { beforeBoot: true }) }))),
-      stage('backup', 'Take a backup', options.backup),
-      stage('members', `Maintain ${rolloutOrderTitle}`, [
-        rolling('members', 'Members', oneNodeAtATime('by-rank', timeouts.cluster), memberLanes),
-      ]),
-      stage('after', 'Check the ensemble', members.length > 0 ? [membersServeGate(allMembers, timeouts)] : []),
-    ),
-  }
+      stages: nonEmptyStages(
+        stage('preflight', 'Check the ensemble and its hosts', [
+          membersServeGate(allMembers, timeouts),
+          membersReadyGate(members, 0, timeouts),
+          ...survivesRebootGates(members, maintenance, timeouts.cluster),
+          ...options.noUnitNodes.map(installZookeeperUnitStep),
+        ]),
+        trialStage(members.map(node => ({ node, ...(!maintenance.command && { beforeBoot: true }) }))),
+        stage('backup', 'Take a backup', options.backup),
+        stage('members', `Maintain ${rolloutOrderTitle}`, [
+          rollout('members', 'Members', oneNodeAtATime('by-rank', timeouts.cluster), memberLanes, options),
+        ]),
+        stage('after', 'Check the ensemble', members.length > 0 ? [membersServeGate(allMembers, timeouts)] : []),
+      ),
+    },
+  )
 }
 
 function buildLane(node: NodeName, work: MaintenanceWork, options: MemberMaintenanceOptions): LaneParts {

@@ -23,9 +23,11 @@ export interface MaintenanceWork {
 
 export type LaneParts = readonly (Step<Action> | Gate<Check>)[]
 
-/** A node may go down twice, with the same gates. Those around its reboot get ids of their own. */
-export const aroundReboot = (laneParts: LaneParts): LaneParts =>
-  laneParts.map(lanePart => (lanePart.kind === 'gate' ? { ...lanePart, id: `reboot-${lanePart.id}` } : lanePart))
+/** A node may go down twice, with the same gates. Those around its reboot get ids of their own, but its first guard. */
+export const aroundReboot = (laneParts: LaneParts, isFirstStop = false): LaneParts =>
+  laneParts.map(part =>
+    part.kind === 'gate' && !(isFirstStop && part.guardsRollout) ? { ...part, id: `reboot-${part.id}` } : part,
+  )
 
 export function rebootStep(nodeName: NodeName, { reboot, bootTimeoutSeconds }: MaintenanceWork): Step<Action> {
   const onlyIfNeeded = reboot === 'if-needed'

@@ -4,7 +4,7 @@ import { formatFullList } from '../src/base/text/format.ts'
 import type { MemberTrial } from '../src/plan/actions/member.ts'
 import type { MemberEdit } from '../src/plan/actions/membership.ts'
 import type { Action } from '../src/plan/actions.ts'
-import { gate, lane, nonEmptyStages, omitFalse, rolling, stage, step } from '../src/plan/builders.ts'
+import { gate, lane, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { changeNote, type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
@@ -22,11 +22,13 @@ import { oneNodeAtATime } from './common.ts'
 import { pollEverySecond } from './gates.ts'
 import type { GateTimeouts } from './node-by-node.ts'
 import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+import { describeRollout, type RolloutSettings, rollout } from './rollout.ts'
 
 /** The risk of stopping a server without which there is no quorum. */
 export const outageRisk = 'outage'
 
 export interface MemberRolloutOptions {
+  readonly hooks: RolloutSettings['hooks']
   readonly cluster: DcosPlan['cluster']
   readonly noUnitNodes: readonly NodeName[]
   readonly timeouts: GateTimeouts
@@ -96,11 +98,12 @@ export const buildMemberRollout = (
   memberWork: readonly MemberWork[],
   options: MemberRolloutOptions,
 ): RollingPart<Action, Check> =>
-  rolling(
+  rollout(
     'members',
     'Members',
     oneNodeAtATime('by-rank', options.timeouts.cluster),
     memberWork.map(work => lane(work.node, buildMemberParts(work, options, memberWork.length))),
+    options,
   )
 
 const withKeptZxid = (restart: Step<Action>, keptZxid: string | undefined): Step<Action> =>
@@ -237,20 +240,24 @@ export function buildMemberRestartPlan(
       : restartMemberStep(node),
     mustStaySame: installCommand !== undefined,
   }))
-  return {
-    ...buildCommonMemberPlanFields(options),
-    runbook: 'restart-members',
-    title: `Restart ZooKeeper on ${formatFullList(memberNames)} of ${options.cluster.name}`,
-    ...toNoteFields([...planNotes, ...buildMemberRolloutNotes(options)]),
-    stages: nonEmptyStages(
-      stage('preflight', 'Check the hosts', [
-        membersReadyGate(memberNames, 0, options.timeouts),
-        ...options.noUnitNodes.map(installZookeeperUnitStep),
-      ]),
-      trialStage(downMemberNames.length > 0 ? [] : memberNames.map(node => ({ node }))),
-      stage('backup', 'Take a backup', backup),
-      stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(workPerMember, options)]),
-      stage('after', 'Check the ensemble', [membersServeGate(memberNames, options.timeouts)]),
-    ),
-  }
+  return describeRollout(
+    options,
+    { canaries: 'members' },
+    {
+      ...buildCommonMemberPlanFields(options),
+      runbook: 'restart-members',
+      title: `Restart ZooKeeper on ${formatFullList(memberNames)} of ${options.cluster.name}`,
+      ...toNoteFields([...planNotes, ...buildMemberRolloutNotes(options)]),
+      stages: nonEmptyStages(
+        stage('preflight', 'Check the hosts', [
+          membersReadyGate(memberNames, 0, options.timeouts),
+          ...options.noUnitNodes.map(installZookeeperUnitStep),
+        ]),
+        trialStage(downMemberNames.length > 0 ? [] : memberNames.map(node => ({ node }))),
+        stage('backup', 'Take a backup', backup),
+        stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(workPerMember, options)]),
+        stage('after', 'Check the ensemble', [membersServeGate(memberNames, options.timeouts)]),
+      ),
+    },
+  )
 }

@@ -2,13 +2,14 @@
 
 import type { NodeRole } from '../src/plan/actions/node.ts'
 import type { Action } from '../src/plan/actions.ts'
-import { gate, lane, rolling } from '../src/plan/builders.ts'
+import { gate, lane } from '../src/plan/builders.ts'
 import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
 import { listMasterConditions } from '../src/plan/rollout-conditions.ts'
-import type { Gate, GateTiming, NodeName, RollingPart, Step } from '../src/plan/types.ts'
+import { guardGate, healthyBeforeTurnGate, stillHealthyGate } from '../src/plan/rollout-gates.ts'
+import type { Gate, GateTiming, Lane, NodeName, RollingPart, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
 import {
   agentCanStartGate,
@@ -22,6 +23,7 @@ import {
   otherMastersHealthyGate,
   registrarRecoveredGate,
 } from './gates.ts'
+import { type RolloutSettings, rollout } from './rollout.ts'
 import { tasksKeptGate, tasksReturnGate, tasksSurviveGate, toUpgradeTarget } from './tasks.ts'
 
 export interface GateTimeouts {
@@ -44,6 +46,8 @@ export interface PerNodeRolloutOperation {
   version(nodeName: NodeName): string
   /** True if the step replaces /opt/mesosphere. */
   readonly isReinstall: boolean
+  /** Set if the step may be what makes the node healthy, so that its own health is not asked before. */
+  readonly isRepair?: true
   /** The digest of the DC/OS package ids that the node must have after a configuration change. */
   readonly packages?: string | undefined
 }
@@ -71,13 +75,40 @@ export const buildMasterRollout = (
   activeAgents: readonly NodeName[] | 'all-known',
   nodeOperation: PerNodeRolloutOperation,
   timeouts: GateTimeouts,
+  settings: RolloutSettings,
 ): RollingPart<Action, Check> =>
-  rolling(
+  rollout(
     'masters',
     'Masters',
     oneNodeAtATime('by-rank', timeouts.cluster),
     targetMasters.map(node => lane(node, buildMasterParts(node, allMasters, activeAgents, nodeOperation, timeouts))),
+    settings,
   )
+
+/** Ends the stage of the masters, unless it has none. */
+export const mastersStillHealthyGates = (
+  masters: readonly unknown[],
+  timeouts: GateTimeouts,
+): readonly Gate<Check>[] => (masters.length > 0 ? [stillHealthyGate('still-healthy', timeouts.master)] : [])
+
+/** The last gate of a rollout. */
+export const finallyHealthyGate = (agents: readonly unknown[], timeouts: GateTimeouts): Gate<Check> =>
+  stillHealthyGate('still-healthy', agents.length > 0 ? timeouts.agent : timeouts.master)
+
+/** Canaries go one at a time, and are watched all through the soak. */
+export const agentsRollout = (
+  lanes: readonly Lane<Action, Check>[],
+  { atMost, canaries, soak, failures }: AgentRolloutLimits,
+  timeouts: GateTimeouts,
+  settings: RolloutSettings,
+): RollingPart<Action, Check> => {
+  const rules = {
+    ...({ order: 'as-listed', atMost, canaries, soak, budget: { failures }, patience: timeouts.cluster } as const),
+    ...(soak > 0 && canaries > 0 && { soakGate: stillHealthyGate('agents/still-healthy', timeouts.agent) }),
+    ...(settings.zones && { zones: settings.zones }),
+  }
+  return rollout('agents', 'Agents', rules, lanes, settings)
+}
 
 /** The step that takes a master down, with the gates before and after it. */
 export const buildMasterParts = (
@@ -90,6 +121,7 @@ export const buildMasterParts = (
   otherMastersHealthyGate(masterName, allMasters, timeouts.cluster),
   mastersCanLeadGate(allMasters, timeouts.cluster, masterName),
   mastersCanStartGate(`${masterName} can start again`, [masterName], nodeOperation.isReinstall, timeouts.cluster),
+  guardGate('still-healthy', masterName, timeouts.master, nodeOperation.isRepair),
   nodeOperation.step(masterName),
   exhibitorAllServingGate(allMasters, timeouts.master),
   registrarRecoveredGate(`${masterName} has recovered its registrar log`, [masterName], timeouts.master),
@@ -106,42 +138,41 @@ export const buildAgentRollout = (
   appTaskCountsBefore: readonly AppTaskCountBaseline[],
   taskFacts: TaskFacts,
   nodeOperation: PerNodeRolloutOperation,
-  { atMost, canaries, soak, failures }: AgentRolloutLimits,
+  limits: AgentRolloutLimits,
   timeouts: GateTimeouts,
+  settings: RolloutSettings,
 ): RollingPart<Action, Check> => {
   const appsMissingTasks = listAppsMissingTasks(appTaskCountsBefore)
-  return rolling(
-    'agents',
-    'Agents',
-    { order: 'as-listed', atMost, canaries, soak, budget: { failures }, patience: timeouts.cluster },
-    agents.map(({ name: node, id }) =>
-      lane(node, [
-        agentCanStartGate(node, nodeOperation.version(node), nodeOperation.isReinstall, timeouts.cluster),
-        gate(
-          'apps-no-worse',
-          'Apps are as healthy as before',
-          { ask: 'apps-no-worse', node, baseline: appsMissingTasks },
-          timeouts.agent,
-        ),
-        tasksSurviveGate(
-          node,
-          taskFacts,
-          nodeOperation.isReinstall ? toUpgradeTarget(nodeOperation.version(node), nodeOperation.packages) : undefined,
-          timeouts.agent,
-        ),
-        nodeOperation.step(node),
-        gate(
-          'agent-registered',
-          `${node} is back in Mesos with its old id`,
-          { ask: 'agent-registered', node, id },
-          timeouts.agent,
-        ),
-        nodeHealthyGate(node, 'agent', nodeOperation, timeouts.agent),
-        tasksKeptGate(`Mesos has lost no task on ${node}`, [{ name: node, id }], taskFacts, timeouts.cluster),
-        tasksReturnGate(node, timeouts.agent),
-      ]),
-    ),
+  const lanes = agents.map(({ name: node, id }) =>
+    lane(node, [
+      agentCanStartGate(node, nodeOperation.version(node), nodeOperation.isReinstall, timeouts.cluster),
+      gate(
+        'apps-no-worse',
+        'Apps are as healthy as before',
+        { ask: 'apps-no-worse', node, baseline: appsMissingTasks },
+        timeouts.agent,
+      ),
+      tasksSurviveGate(
+        node,
+        taskFacts,
+        nodeOperation.isReinstall ? toUpgradeTarget(nodeOperation.version(node), nodeOperation.packages) : undefined,
+        timeouts.agent,
+      ),
+      ...(nodeOperation.isRepair ? [] : [healthyBeforeTurnGate('healthy-before-turn', node, timeouts.cluster)]),
+      guardGate('still-healthy', node, timeouts.agent, nodeOperation.isRepair),
+      nodeOperation.step(node),
+      gate(
+        'agent-registered',
+        `${node} is back in Mesos with its old id`,
+        { ask: 'agent-registered', node, id },
+        timeouts.agent,
+      ),
+      nodeHealthyGate(node, 'agent', nodeOperation, timeouts.agent),
+      tasksKeptGate(`Mesos has lost no task on ${node}`, [{ name: node, id }], taskFacts, timeouts.cluster),
+      tasksReturnGate(node, timeouts.agent),
+    ]),
   )
+  return agentsRollout(lanes, limits, timeouts, settings)
 }
 
 /**

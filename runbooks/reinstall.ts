@@ -6,7 +6,7 @@ import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/b
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import { toNoteFields } from '../src/plan/notes.ts'
-import { addRolloutGates, stillHealthyGate } from '../src/plan/rollout-gates.ts'
+import { stillHealthyGate } from '../src/plan/rollout-gates.ts'
 import type { NodeName } from '../src/plan/types.ts'
 import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import { buildDrainAgentSteps, type DrainAgentsPlanOptions } from './drain.ts'
@@ -24,12 +24,13 @@ import {
   registrarRecoveredGate,
 } from './gates.ts'
 import { type GateTimeouts, nodeHealthyGate } from './node-by-node.ts'
+import { describeRollout, type RolloutSettings } from './rollout.ts'
 import { canDrainGate } from './tasks.ts'
 
 /** The `--accept` value that allows a machine with no role and no cluster id. */
 export const emptyMachineAcceptFlagValue = 'empty-machine'
 
-export interface ReinstallOptions extends BasePlanOptions {
+export interface ReinstallOptions extends BasePlanOptions, RolloutSettings {
   readonly masters: readonly NodeName[]
   readonly installAction: ActionOf<'install-node'>
   /**
@@ -78,6 +79,12 @@ export function buildReinstallMasterPlan(
       timeouts.cluster,
     ),
     mastersCanLeadGate(otherMasterNames, timeouts.cluster, node),
+    gate(
+      'masters-can-start',
+      `${node} can start again`,
+      { ask: 'masters-can-start', masters: [node], reinstalls: true, onlyKeptSettings: true },
+      timeouts.cluster,
+    ),
     restIsHealthyGate(options),
   ]
   // CockroachDB replaces the copies of a lost member only once it calls it dead, so the gate waits for that too.
@@ -104,6 +111,7 @@ export function buildReinstallMasterPlan(
       oneMesosLeaderGate(masters, timeouts.master),
       databasesReplicatedGate(masters, timeouts.master),
       healthyAsBeforeGate(workingAgents, marathon, timeouts.master),
+      stillHealthyGate('still-healthy', timeouts.master),
     ]),
   )
 }
@@ -150,7 +158,7 @@ export function buildReinstallAgentPlan(
     stage(
       'drain',
       `Move the tasks away from ${node}`,
-      drainOptions?.agents.flatMap(agent => buildDrainAgentSteps(agent, drainOptions)) ?? [],
+      drainOptions?.agents.flatMap(agent => buildDrainAgentSteps(agent, drainOptions, !idIfActive)) ?? [],
     ),
     stage('install', 'Install DC/OS', [
       // Deactivate the agent so that a resumed run continues after this step, not at the drain's gates, which can't
@@ -158,6 +166,7 @@ export function buildReinstallAgentPlan(
       ...(drainOptions?.agents ?? []).map(({ id }) =>
         step('deactivate', `Keep new tasks away from ${node}`, { do: 'deactivate-agent', node, id }),
       ),
+      ...(drainOptions ? [restIsHealthyGate(options)] : []),
       installStep(options),
     ]),
     stage('after', `Put ${node} back to work`, [
@@ -169,6 +178,7 @@ export function buildReinstallAgentPlan(
             agentActiveGate('active', node, idIfActive, timeouts.agent),
           ]
         : []),
+      stillHealthyGate('still-healthy', timeouts.agent),
       ...oldAgentIds.map(oldAgentId =>
         step(`forget-${oldAgentId}`, `Forget its old id ${oldAgentId}`, {
           do: 'mark-agent-gone',
@@ -193,16 +203,20 @@ const healthyGate = ({ installAction, packages: digest, timeouts }: ReinstallOpt
   nodeHealthyGate(installAction.node, role, { version: () => installAction.version, packages: digest }, timeouts[role])
 
 const buildPlan = (
-  { cluster, installAction, lossLines, notes, accepted }: ReinstallOptions,
+  { cluster, installAction, lossLines, notes, accepted, ...settings }: ReinstallOptions,
   ...stages: DcosPlan['stages']
 ): DcosPlan =>
-  addRolloutGates({
-    ...resumablePlanFields('reinstall-node', cluster),
-    title: `Reinstall DC/OS ${installAction.version} on ${installAction.node} of ${cluster.name}`,
-    ...(lossLines.length > 0 && {
-      summary: { title: `What ${installAction.node} does not get back`, lines: lossLines },
-    }),
-    ...toNoteFields(notes),
-    accepted,
-    stages: nonEmptyStages(...stages),
-  })
+  describeRollout(
+    settings,
+    {},
+    {
+      ...resumablePlanFields('reinstall-node', cluster),
+      title: `Reinstall DC/OS ${installAction.version} on ${installAction.node} of ${cluster.name}`,
+      ...(lossLines.length > 0 && {
+        summary: { title: `What ${installAction.node} does not get back`, lines: lossLines },
+      }),
+      ...toNoteFields(notes),
+      accepted,
+      stages: nonEmptyStages(...stages),
+    },
+  )

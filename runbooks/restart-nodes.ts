@@ -8,7 +8,6 @@ import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
 import { lossNote, type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
-import { addRolloutGates } from '../src/plan/rollout-gates.ts'
 import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
 import { type AgentNameAddressAndId, healthyAsBeforeGate } from './gates.ts'
 import {
@@ -17,16 +16,19 @@ import {
   buildMasterRollout,
   chooseLockModeByMasterCount,
   clusterHealthyGates,
+  finallyHealthyGate,
   type GateTimeouts,
+  mastersStillHealthyGates,
   type PerNodeRolloutOperation,
 } from './node-by-node.ts'
+import { describeRollout, type RolloutSettings } from './rollout.ts'
 import { summarizeEndingTasks, tasksKeptGate } from './tasks.ts'
 import { buildDeactivatedAgentNotes, buildMaintenanceNotes, buildMasterOrderNotes } from './upgrade-notes.ts'
 
 /** A node that is to be restarted, with the version that it runs. */
 type NodeToRestart<N> = N & { readonly version: string }
 
-export interface RollingDcosRestartOptions {
+export interface RollingDcosRestartOptions extends RolloutSettings {
   readonly cluster: ClusterFacts['cluster']
   /** All masters of the cluster. */
   readonly allMasters: readonly NodeName[]
@@ -55,6 +57,7 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
     step: node => step('restart', `Restart ${node}`, { do: 'restart-node', node, role: nodeRole }),
     version: node => versionByNode.get(node) ?? '',
     isReinstall: false,
+    isRepair: true,
   })
   // The restart of one master, or of an inactive agent, may be a repair. It ignores the agents that are broken now.
   const repairedMaster = masterNames.length === 1 ? masterNames[0] : undefined
@@ -94,18 +97,29 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
         clusterHealthyGates(allMasters, requiredActiveAgents, timeouts.cluster, repairedMaster),
       ),
       stage('masters', 'Restart the masters one at a time, leaders last', [
-        buildMasterRollout(allMasters, masterNames, requiredActiveAgents, buildOperation('master'), timeouts),
+        buildMasterRollout(allMasters, masterNames, requiredActiveAgents, buildOperation('master'), timeouts, options),
+        ...mastersStillHealthyGates(masterNames, timeouts),
       ]),
       stage('agents', 'Restart the agents', [
-        buildAgentRollout(sortedAgents, marathon.apps, tasks, buildOperation('agent'), options.agentLimits, timeouts),
+        buildAgentRollout(
+          sortedAgents,
+          marathon.apps,
+          tasks,
+          buildOperation('agent'),
+          options.agentLimits,
+          timeouts,
+          options,
+        ),
       ]),
       stage('after', 'Compare with the cluster before the restart', [
         healthyAsBeforeGate(watchedAgents, marathon, timeouts.cluster, sortedMasters.length > 0 ? {} : { otherAgents }),
         tasksKeptGate('Mesos has lost no task', watchedAgents, tasks, timeouts.cluster),
+        ...(restartedNodeNames.length > 0 ? [finallyHealthyGate(sortedAgents, timeouts)] : []),
       ]),
     ),
   }
-  return addRolloutGates(plan)
+  const stops = { masters: masterNames.length > 0 && 'masters', canaries: sortedAgents.length > 0 && 'agents' }
+  return describeRollout(options, stops, plan)
 }
 
 export interface RestartServiceOptions {

@@ -56,8 +56,13 @@ export function tasksKeptGate(
   )
 }
 
-export const tasksReturnGate = (node: NodeName, timing: GateTiming): Gate<Check> =>
-  gate('tasks-return', 'Tasks that must return are back', { ask: 'tasks-return', node }, timing)
+export const tasksReturnGate = (node: NodeName, timing: GateTiming, staysDrained = false): Gate<Check> =>
+  gate(
+    'tasks-return',
+    'Tasks that must return are back',
+    { ask: 'tasks-return', node, ...(staysDrained && { staysDrained }) },
+    timing,
+  )
 
 /** Only a plan's preflight has several agents. */
 export function canDrainGate(

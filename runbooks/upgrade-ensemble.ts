@@ -26,6 +26,7 @@ import {
   trialStartGate,
 } from './member-by-member.ts'
 import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+import { describeRollout } from './rollout.ts'
 import { copyBackupSteps, maxNodesAtOnce, singleAttempt } from './upgrade.ts'
 
 /** Lets 3.5 load the logs of a 3.4 that never wrote a snapshot. If it stayed, it would hide a lost snapshot. */
@@ -64,34 +65,38 @@ export function buildEnsembleUpgradePlan(
       ? [{ node, nodeStep: step('stage', `Prepare ${node}`, { do: 'stage-archive', node, ...installMethod }) }]
       : [],
   )
-  return {
-    ...buildCommonMemberPlanFields(options),
-    runbook: 'upgrade-ensemble',
-    title: `Upgrade ${describeVersionStep(options)}`,
-    ...toNoteFields([
-      ...options.notes,
-      ...options.warnings,
-      ...(members.some(({ zooCfgLines }) => zooCfgLines.length > 0) ? [configManagementNote] : []),
-      ...buildMemberRolloutNotes(options),
-    ]),
-    ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
-    stages: nonEmptyStages(
-      stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
-      stage('backup', 'Take a backup', [...backupSteps, ...copyBackupSteps(options.copies)]),
-      stage('stage', 'Prepare the members while they keep running', [
-        atOnce('archives', 'Unpacking', unpackArchiveSteps, 0, timeouts.cluster),
-        ...options.noUnitNodes.map(installZookeeperUnitStep),
+  return describeRollout(
+    options,
+    { canaries: 'members' },
+    {
+      ...buildCommonMemberPlanFields(options),
+      runbook: 'upgrade-ensemble',
+      title: `Upgrade ${describeVersionStep(options)}`,
+      ...toNoteFields([
+        ...options.notes,
+        ...options.warnings,
+        ...(members.some(({ zooCfgLines }) => zooCfgLines.length > 0) ? [configManagementNote] : []),
+        ...buildMemberRolloutNotes(options),
       ]),
-      upgradeTrialStage(options, false),
-      stage('members', `Upgrade ${rolloutOrderTitle}`, [
-        buildMemberRollout(
-          members.map(memberUpgrade => upgradeWork(memberUpgrade, options)),
-          options,
-        ),
-      ]),
-      stage('after', 'Check the ensemble', [membersServeGate(allMembers, timeouts, to)]),
-    ),
-  }
+      ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
+      stages: nonEmptyStages(
+        stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
+        stage('backup', 'Take a backup', [...backupSteps, ...copyBackupSteps(options.copies)]),
+        stage('stage', 'Prepare the members while they keep running', [
+          atOnce('archives', 'Unpacking', unpackArchiveSteps, 0, timeouts.cluster),
+          ...options.noUnitNodes.map(installZookeeperUnitStep),
+        ]),
+        upgradeTrialStage(options, false),
+        stage('members', `Upgrade ${rolloutOrderTitle}`, [
+          buildMemberRollout(
+            members.map(memberUpgrade => upgradeWork(memberUpgrade, options)),
+            options,
+          ),
+        ]),
+        stage('after', 'Check the ensemble', [membersServeGate(allMembers, timeouts, to)]),
+      ),
+    },
+  )
 }
 
 /** The operator's command is never tried: the trial then has today's programs. A rehearsal has unpacked no archive. */
@@ -256,26 +261,30 @@ export function buildEnsembleRollbackPlan(
   })
   const memberNames = memberRollbacks.map(({ node }) => node)
   const [rollbackVersion, ...otherRollbackVersions] = new Set(workPerMember.map(member => member.expectedVersion))
-  return {
-    ...buildCommonMemberPlanFields(options),
-    runbook: 'roll-back-ensemble',
-    title: `Roll back ${formatFullList(memberNames)} of ${cluster.name}`,
-    ...toNoteFields([
-      changeNote(`This undoes the upgrade of run ${runName}.`),
-      ...notes,
-      ...warnings,
-      ...buildMemberRolloutNotes(options),
-    ]),
-    ...(warnings.length > 0 && { reportNotes: warnings }),
-    stages: nonEmptyStages(
-      stage('preflight', 'Check the hosts', [
-        membersReadyGate(memberNames, 0, timeouts),
-        ...options.noUnitNodes.map(installZookeeperUnitStep),
+  return describeRollout(
+    options,
+    { canaries: 'members' },
+    {
+      ...buildCommonMemberPlanFields(options),
+      runbook: 'roll-back-ensemble',
+      title: `Roll back ${formatFullList(memberNames)} of ${cluster.name}`,
+      ...toNoteFields([
+        changeNote(`This undoes the upgrade of run ${runName}.`),
+        ...notes,
+        ...warnings,
+        ...buildMemberRolloutNotes(options),
       ]),
-      stage('members', `Roll back ${rolloutOrderTitle}`, [buildMemberRollout(workPerMember, options)]),
-      stage('after', 'Check the ensemble', [
-        membersServeGate(memberNames, timeouts, otherRollbackVersions.length === 0 ? rollbackVersion : undefined),
-      ]),
-    ),
-  }
+      ...(warnings.length > 0 && { reportNotes: warnings }),
+      stages: nonEmptyStages(
+        stage('preflight', 'Check the hosts', [
+          membersReadyGate(memberNames, 0, timeouts),
+          ...options.noUnitNodes.map(installZookeeperUnitStep),
+        ]),
+        stage('members', `Roll back ${rolloutOrderTitle}`, [buildMemberRollout(workPerMember, options)]),
+        stage('after', 'Check the ensemble', [
+          membersServeGate(memberNames, timeouts, otherRollbackVersions.length === 0 ? rollbackVersion : undefined),
+        ]),
+      ),
+    },
+  )
 }

@@ -10,7 +10,6 @@ import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
 import { toNoteFields } from '../src/plan/notes.ts'
-import { addRolloutGates } from '../src/plan/rollout-gates.ts'
 import type { AcceptedRisk, Gate, GateTiming, NodeName, PartId, Step } from '../src/plan/types.ts'
 import { type BackupBeforeChange, buildBackupSteps } from './backup.ts'
 import { nodesInParallel } from './common.ts'
@@ -29,13 +28,16 @@ import {
   buildMasterRollout,
   chooseLockModeByMasterCount,
   clusterHealthyGates,
+  finallyHealthyGate,
   type GateTimeouts,
+  mastersStillHealthyGates,
   type PerNodeRolloutOperation,
 } from './node-by-node.ts'
+import { checkHookGates, describeRollout, type RolloutSettings } from './rollout.ts'
 import { rehearseTasksGate, summarizeEndingTasks, tasksKeptGate, toUpgradeTarget } from './tasks.ts'
 import { buildMaintenanceNotes, buildReconfigureNotes, buildUpgradeNotes, formatUpgradeTitle } from './upgrade-notes.ts'
 
-export interface UpgradeOptions {
+export interface UpgradeOptions extends RolloutSettings {
   readonly script: PinnedUpgradeScript
   readonly backup: BackupBeforeChange
   /** The names of the other stores that backups are copied to. */
@@ -68,7 +70,10 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
     packages: script.packages,
   })
 
-  return addRolloutGates<Action, Check>({
+  // The masters are done once they are backed up.
+  const stops = { masters: changesVersion ? 'backup-2' : 'masters', canaries: agents.length > 0 && 'agents' }
+
+  return describeRollout(options, stops, {
     format: 1,
     runbook: changesVersion ? 'upgrade' : 'reconfigure',
     lock: chooseLockModeByMasterCount(masterNames),
@@ -92,6 +97,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
           { ask: 'script-reachable', nodes: allNodeNames, script },
           timeouts.cluster,
         ),
+        ...checkHookGates(options, timeouts.cluster),
       ]),
 
       stage('backup', 'Take a backup', [
@@ -100,21 +106,31 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
       ]),
 
       stage('masters', `${titleVerb} the masters one at a time, the Mesos leader last`, [
-        buildMasterRollout(masterNames, masterNames, 'all-known', buildOperation('master'), timeouts),
+        buildMasterRollout(masterNames, masterNames, 'all-known', buildOperation('master'), timeouts, options),
         buildVersionGate(`All masters run ${script.to}`, masterNames),
+        ...mastersStillHealthyGates(masterNames, timeouts),
       ]),
 
       // Back up again: ZooKeeper and Mesos files only fit the version that wrote them, and the agents can take days.
       stage('backup-2', 'Back up the upgraded masters', changesVersion ? secondBackupSteps(options) : []),
 
       stage('agents', `${titleVerb} the agents, starting with a canary`, [
-        buildAgentRollout(agents, facts.marathon.apps, taskFacts, buildOperation('agent'), options.agents, timeouts),
+        buildAgentRollout(
+          agents,
+          facts.marathon.apps,
+          taskFacts,
+          buildOperation('agent'),
+          options.agents,
+          timeouts,
+          options,
+        ),
       ]),
 
       stage('after', 'Compare with the cluster before the upgrade', [
         buildVersionGate(`Every node of the plan runs ${script.to}`, allNodeNames),
         healthyAsBeforeGate(agents, facts.marathon, timeouts.cluster, { unreachable: options.unreachable }),
         tasksKeptGate('Mesos has lost no task', agents, taskFacts, timeouts.cluster),
+        finallyHealthyGate(agents, timeouts),
         ...(options.bundle ? buildServeBundleSteps(options.bundle) : []),
       ]),
     ),

@@ -44,12 +44,11 @@ ${runExitCodesHelp}`
     const { whoami } = await import('../../src/cli/whoami.ts')
     const { planConfigure } = await import('../../src/operations/members/configure/plan.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    const { applyRolloutSettings } = await import('../../src/runs/rollout/settings.ts')
     const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
     return planAndRun(
       this,
       { ...flags, names: argv.map(String), masters: flags.members },
-      async (ctx, options) => applyRolloutSettings(ctx, await planConfigure(ctx, options, whoami().user)),
+      (ctx, options) => planConfigure(ctx, options, whoami().user),
       async (ctx, { stages }) => {
         if (stages.some(({ id }) => id === 'backup')) await ensureSigningKey(ctx, this.printNote)
       },

@@ -49,9 +49,6 @@ ${runExitCodesHelp}`
     const { whoami } = await import('../../src/cli/whoami.ts')
     const { planNodeReinstall } = await import('../../src/operations/nodes/reinstall/plan.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    const { addCheckHook } = await import('../../src/runs/rollout/hooks.ts')
-    return planAndRun(this, flags, async ctx =>
-      addCheckHook(await planNodeReinstall(ctx, args.node, withIdentity(flags), whoami().user), ctx.file),
-    )
+    return planAndRun(this, flags, ctx => planNodeReinstall(ctx, args.node, withIdentity(flags), whoami().user))
   }
 }

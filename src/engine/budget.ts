@@ -3,6 +3,7 @@
 import type { Lane, NodeName, PartId, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import { hasLaneWorked } from './lane-progress.ts'
+import { findPlannedStop } from './planned-stop.ts'
 import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
 
 /**
@@ -37,6 +38,7 @@ export function isBlockedByFailures(
   ])
   const concernsAll = ([node, partId]: readonly [NodeName, PartId]): boolean =>
     findLane(node).parts.some(part => part.id === partId && ('isHook' in part || 'guardsRollout' in part))
-  const budget = isCanaryPhase(rolling, rollingState) ? 0 : rolling.budget.failures
+  const hasCanary = isCanaryPhase(rolling, rollingState) || findPlannedStop(state, 'canaries', rolling.id) !== undefined
+  const budget = hasCanary ? 0 : rolling.budget.failures
   return stoppedAt.size > budget || [...stoppedAt].some(concernsAll)
 }

@@ -2,7 +2,7 @@
 import { errorMessage } from '../base/errors.ts'
 import { type ActionData, listActions, type PartId } from '../plan/types.ts'
 import { JournalWriteError } from './errors.ts'
-import type { RunEvent, RunProgressEvent, RunStopReason } from './events.ts'
+import type { DisplayedEvent, RunEvent, RunProgressEvent, RunStopReason } from './events.ts'
 import { visitPlan } from './plan-parts.ts'
 import type { EnginePorts, StepContext } from './ports.ts'
 import type { ResumeState } from './resume-point.ts'
@@ -39,7 +39,7 @@ export function createRunDriver(initialState: RunState, enginePorts: EnginePorts
   const stateTracker = createRunStateTracker(initialState)
   const journalFailureAbort = new AbortController()
 
-  function emit(event: RunEvent | RunProgressEvent): void {
+  function emit(event: DisplayedEvent): void {
     try {
       enginePorts.emit({ ...event, at: clock.now().toISOString() })
     } catch (error) {
@@ -57,7 +57,7 @@ export function createRunDriver(initialState: RunState, enginePorts: EnginePorts
     }
     for (const event of newEvents) {
       stateTracker.applyEvent(event)
-      emit(event)
+      if (event.event !== 'remembered') emit(event)
     }
   }
 

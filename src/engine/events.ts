@@ -1,5 +1,6 @@
 // The events of a run. `RunEvent`s go to the journal, `RunProgressEvent` only to renderers.
 import { z } from 'zod'
+import { memoryChangesSchema } from '../plan/memory.ts'
 import { createPlanSchema } from '../plan/schema.ts'
 import {
   type CheckVerdict,
@@ -86,6 +87,8 @@ export const runEventSchema = z.discriminatedUnion('event', [
   z.object({ event: z.literal('gate-unwell'), part, verdict: checkVerdictSchema }),
   /** The gate was healthy for as long as required, or was overridden (then `verdict.well` is false). */
   z.object({ event: z.literal('gate-passed'), part, verdict: checkVerdictSchema }),
+  /** What a gate has seen, for later ones. It is never displayed. */
+  z.object({ event: z.literal('remembered'), changes: memoryChangesSchema }),
   z.object({ event: z.literal('lane-started'), rolling: part, node, because: text }),
   z.object({ event: z.literal('lane-finished'), rolling: part, node }),
   z.object({ event: z.literal('lane-stopped'), rolling: part, node, stop }),
@@ -121,7 +124,11 @@ export type RunProgressEvent =
   | { readonly event: 'waiting'; readonly part: PartId; readonly text: string }
   | { readonly event: 'stopping'; readonly text: string }
 
-export type TimestampedRunEvent = (RunEvent | RunProgressEvent) & {
+export type JournaledEvent = Exclude<RunEvent, { event: 'remembered' }> & { readonly at: string }
+
+export type DisplayedEvent = Exclude<RunEvent, { event: 'remembered' }> | RunProgressEvent
+
+export type TimestampedRunEvent = DisplayedEvent & {
   /** The time of the event, as ISO 8601 in UTC. */
   readonly at: string
 }

@@ -9,7 +9,7 @@ import type { RunStopReason } from './events.ts'
 import { createFlapTracker } from './flapping.ts'
 import { dropGoneNodesThrottled } from './membership.ts'
 import { findGate, findStepAfterGate } from './plan-parts.ts'
-import type { EnginePorts, GateChecker, OverriddenCheck } from './ports.ts'
+import type { EnginePorts, GateChecker, GateRunInfo, OverriddenCheck } from './ports.ts'
 import { getPartOrThrow, type RunState } from './state.ts'
 
 const noAnswerPrefix = 'the check failed to run: '
@@ -84,7 +84,7 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   const isOnlyWarning = (answer.onlyWarns || course === 'flapping') && countdown.isOver()
   const verdict: CheckVerdict = isOnlyWarning ? { ...fields, well: true, warning: answer.saw } : answer
   const isFine = verdict.well || (gate.noOverride === undefined && isAccepted(verdict, driver.state))
-  if (isFine && poll.hasPassed && !verdict.baseline && !(verdict.well && verdict.differences)) return undefined
+  if (isFine && poll.hasPassed && !(verdict.well && verdict.differences)) return undefined
   driver.emit({ event: 'gate-asked', part: gateId, verdict, secondsLeft: countdown.secondsLeft() })
 
   const monotonicNowMs = driver.ports.clock.monotonic()
@@ -97,9 +97,11 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
     poll.lastObserved = undefined
     return undefined
   }
-  if (verdict.saw !== poll.lastObserved) await driver.record({ event: 'gate-unwell', part: gateId, verdict })
-  poll.lastObserved = verdict.saw
-  const isGateTimeUp = countdown.isOver() && course !== 'new'
+  // An override covers what the journal has, and `saw` may name only the first few.
+  const observed = JSON.stringify([verdict.saw, verdict.differences, verdict.affected])
+  if (observed !== poll.lastObserved) await driver.record({ event: 'gate-unwell', part: gateId, verdict })
+  poll.lastObserved = observed
+  const isGateTimeUp = verdict.isFinal === true || (countdown.isOver() && course !== 'new')
   // If a node has just been dropped, poll again: the answer may be different without it.
   const hasDroppedNode = await dropGoneNodesThrottled(driver, isGateTimeUp)
   return isGateTimeUp && !hasDroppedNode ? (driver.halted(gateId) ?? toGateStop(gate, verdict)) : undefined
@@ -108,19 +110,20 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
 const isAccepted = ({ differences = [] }: CheckVerdict, { accepted }: RunState): boolean =>
   differences.length > 0 && differences.every(difference => accepted.has(difference))
 
-/** An override of what the operator has seen by name covers nothing else, such as a check that no longer answers. */
-const isCovered = ({ well, affected, differences }: CheckVerdict, covers: readonly string[] | undefined): boolean =>
-  well || !covers || ((affected ?? differences)?.every(name => covers.includes(name)) ?? false)
+/** An override covers what its pause has recorded, and nothing else. An older release may have had fewer names. */
+const isCovered = ({ well, saw, affected, differences }: CheckVerdict, covers: readonly string[]): boolean =>
+  well || [differences, affected, [saw]].some(names => names?.length && names.every(name => covers.includes(name)))
 
 async function runCheck<C extends CheckData>(
-  { ports, state }: { readonly ports: EnginePorts<ActionData, C>; readonly state: RunState },
+  driver: RunDriver & { readonly ports: EnginePorts<ActionData, C> },
   { id, check }: Gate<C>,
   countdown: PollCountdown,
 ): Promise<CheckVerdict | undefined> {
+  const { ports, state } = driver
   const checkType: C['ask'] = check.ask
   const checker: GateChecker<C, unknown> = ports.checkers[checkType]
   try {
-    const runInfo = { ...state, listOverridden: () => listOverriddenChecks(state) }
+    const runInfo = getRunInfo(driver)
     const result = await countdown.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), runInfo))
     if (result === undefined) return undefined
     const { saw, remedy } = result.value
@@ -138,10 +141,18 @@ async function runCheck<C extends CheckData>(
   }
 }
 
+export const getRunInfo = ({ state, record }: RunDriver): GateRunInfo => ({
+  ...state,
+  listOverridden: () => listOverriddenChecks(state),
+  remember: changes => record({ event: 'remembered', changes }),
+})
+
 const listOverriddenChecks = ({ plan, gates: gateStates }: RunState): readonly OverriddenCheck[] =>
   [...gateStates].flatMap(([gateId, { excused }]) => {
     const check = excused && findGate(plan, gateId)?.check
-    return check ? excused.map(({ affected }) => ({ check, affectedIds: affected })) : []
+    return check
+      ? excused.map(({ affected, differences }) => ({ check, affectedIds: differences ? undefined : affected }))
+      : []
   })
 
 /** Returns true if the step that follows this gate has been started before. */
@@ -150,8 +161,9 @@ function wasStepStarted({ plan, steps }: RunState, gateId: PartId): boolean {
   return guardedStepId !== undefined && getPartOrThrow(steps, guardedStepId).is !== 'not-started'
 }
 
-function toGateStop({ id, title, patience }: Gate<CheckData>, { saw, wanted, remedy }: CheckVerdict): RunStopReason {
-  const timeLimitSuffix = patience.within === 0 ? '' : ` within ${formatTimeLimit(patience.within)}`
+function toGateStop({ id, title, patience }: Gate<CheckData>, verdict: CheckVerdict): RunStopReason {
+  const { saw, wanted, remedy, isFinal } = verdict
+  const timeLimitSuffix = patience.within === 0 || isFinal ? '' : ` within ${formatTimeLimit(patience.within)}`
   const gateFailureText = `the check "${title}" did not pass${timeLimitSuffix}: ${saw} (expected: ${wanted})`
   return { part: id, why: 'gate', reason: gateFailureText, ...(remedy === undefined ? {} : { remedy }) }
 }

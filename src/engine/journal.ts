@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 import { DcosctlError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { addRolloutGates, isRolloutGateId } from '../plan/rollout-gates.ts'
-import { type RunEvent, runEventSchema } from './events.ts'
+import { type JournaledEvent, type RunEvent, runEventSchema } from './events.ts'
 
 const version = 1
 
@@ -14,6 +14,9 @@ export interface JournalRecord {
   readonly at: string
   readonly event: RunEvent
 }
+
+export const listDisplayedEvents = (records: readonly JournalRecord[]): readonly JournaledEvent[] =>
+  records.flatMap(({ at, event }) => (event.event === 'remembered' ? [] : { ...event, at }))
 
 /** A journal has a damaged line. `intactRecords` holds the records before the damage. */
 export class DamagedJournalError extends DcosctlError {
@@ -81,7 +84,7 @@ function withRolloutGates(records: readonly JournalRecord[]): readonly JournalRe
   if (first?.event.event !== 'run-started') return records
   const hasEnded = records.some(({ event }) => event.event === 'run-finished' || event.event === 'run-abandoned')
   if (hasEnded && !records.some(({ event }) => 'part' in event && isRolloutGateId(event.part))) return records
-  return records.with(0, { ...first, event: { ...first.event, plan: addRolloutGates(first.event.plan, true) } })
+  return records.with(0, { ...first, event: { ...first.event, plan: addRolloutGates(first.event.plan) } })
 }
 
 const newline = 0x0a

@@ -7,6 +7,7 @@ import type { ActiveLanes } from './active-lanes.ts'
 import { awaitUnlessAborted, sleepUnlessAborted, startPollCountdown } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
+import { getRunInfo } from './gate.ts'
 import { hasLaneBegun, hasLaneWorked } from './lane-progress.ts'
 import { dropGoneNodesThrottled } from './membership.ts'
 import { visitPlan } from './plan-parts.ts'
@@ -78,7 +79,8 @@ const lanesOf = ({ underWay, failedLanes, toRetry }: ActiveLanes, waitingNodes: 
   failedNodes: [...failedLanes, ...toRetry].map(({ node }) => node),
 })
 
-async function choose({ ports, state }: RunDriver, part: RollingPart, overview: LaneOverview): Promise<NextLaneChoice> {
+async function choose(driver: RunDriver, part: RollingPart, overview: LaneOverview): Promise<NextLaneChoice> {
+  const { ports, state } = driver
   const nextLaneChoice = await ports.choose(
     part,
     {
@@ -86,6 +88,7 @@ async function choose({ ports, state }: RunDriver, part: RollingPart, overview: 
       listBegun: () => listBegunLanes(state, part),
       droppedNodes: state.dropped,
       hasVerified: checkType => hasVerified(state, checkType),
+      run: getRunInfo(driver),
     },
     ports.ctx,
   )

@@ -1,5 +1,6 @@
 // The engine's dependencies: action handlers, gate checks, a journal, a clock and the lock.
 import type { Suggestion } from '../base/text/suggestion.ts'
+import type { MemoryChanges } from '../plan/memory.ts'
 import type { ActionData, CheckData, CheckVerdict, NodeName, PartId, Plan, RollingPart } from '../plan/types.ts'
 import type { NodeMissedByRun, RunEvent, RunProcessIdentity, RunStopReason, TimestampedRunEvent } from './events.ts'
 import type { RunState } from './state.ts'
@@ -68,7 +69,7 @@ type ExcusedNodes = Readonly<Record<'dropped' | 'held', Pick<ReadonlySet<NodeNam
 
 export interface OverriddenCheck {
   readonly check: CheckData
-  /** What its verdict named as affected when it passed. */
+  /** What its verdict named as affected when it passed, unless it had `differences`. */
   readonly affectedIds: readonly string[] | undefined
 }
 
@@ -76,6 +77,8 @@ export type GateRunInfo = ExcusedNodes &
   Partial<Omit<RunState, keyof ExcusedNodes>> & {
     /** Returns the checks of the gates that have passed only by an override. */
     listOverridden?(): readonly OverriddenCheck[]
+    /** Journals changes to `memory`, whether or not the gate passes. Only a process that executes the run has it. */
+    remember?(changes: MemoryChanges): Promise<void>
   }
 
 /**
@@ -106,6 +109,7 @@ export interface LaneOverview {
   readonly droppedNodes?: ExcusedNodes['dropped']
   /** Returns true if the run has passed gates of this kind, and none of them by an override. */
   hasVerified?(checkType: string): boolean
+  readonly run?: GateRunInfo
 }
 
 export interface PlannedNodeMissingFromCluster {

@@ -1,17 +1,16 @@
 // Computes the state of a run from its events.
 import { OperationError } from '../base/errors.ts'
+import { applyMemoryChanges, copyMemory, type RunMemory, recallFromVerdict } from '../plan/memory.ts'
 import { isHookWaiver } from '../plan/override.ts'
 import {
-  type AwaitedTask,
   type CheckVerdict,
   type DuringBlock,
   type Lane,
+  listCovered,
   listDifferences,
   type NodeName,
   type PartId,
   type Plan,
-  type RolloutBaseline,
-  type TaskCounts,
 } from '../plan/types.ts'
 import type { NodeMissedByRun, RunEvent, RunProcessIdentity, RunStopReason, StepAbsentOrInPlace } from './events.ts'
 import { visitParts, visitPlan } from './plan-parts.ts'
@@ -37,8 +36,8 @@ interface GateState {
   readonly verdict?: CheckVerdict
   /** The verdicts with which it was let pass. They outlast later answers, which a resume asks for. */
   readonly excused?: readonly CheckVerdict[]
-  /** An operator's override, which is used only once. `covers` is what the verdict had named as affected by then. */
-  readonly override?: { readonly by: string; readonly reason: string; readonly covers?: readonly string[] }
+  /** An operator's override, which is used only once. `covers` is what the gate had found by then. */
+  readonly override?: { readonly by: string; readonly reason: string; readonly covers: readonly string[] }
 }
 
 /**
@@ -61,7 +60,7 @@ export interface RollingState {
   /** The nodes in the order in which they were chosen, each with the reason. */
   readonly choices: readonly { readonly node: NodeName; readonly because: string }[]
   readonly doneCount: number
-  /** The nodes of finished lanes in the order of their end, without those that found all their steps already done. */
+  /** The nodes of finished lanes in the order of their end, without those that were idle or done already. */
   readonly changedNodes: readonly NodeName[]
   /** The lanes that have failed, and have not passed or left the run since. */
   readonly failures: ReadonlyMap<NodeName, RunStopReason>
@@ -84,13 +83,11 @@ export interface RunState {
   /** The last name that each step recorded with `recordName`. */
   readonly names: ReadonlyMap<PartId, string>
   readonly gates: ReadonlyMap<PartId, GateState>
-  /** What gates have counted for the lanes that are not over. */
-  readonly taskCounts: ReadonlyMap<NodeName, TaskCounts>
   /** The parts at which the run has made a planned stop. */
   readonly pausedAsPlanned: ReadonlySet<PartId>
   /** The differences that no gate waits for any more, and the hooks that were waived. */
   readonly accepted: ReadonlySet<string>
-  readonly baseline: RolloutBaseline
+  readonly memory: RunMemory
   /** The ids that nodes have got since the plan was made. */
   readonly newIds: ReadonlyMap<NodeName, string>
   readonly blocks: ReadonlyMap<PartId, DuringState>
@@ -148,10 +145,9 @@ export function createInitialRunState({ run, plan, by: firstDriver }: Started): 
     steps: stepStateById,
     names: new Map(),
     gates: gateStateById,
-    taskCounts: new Map(),
     pausedAsPlanned: new Set(),
     accepted: new Set(),
-    baseline: { tasks: [] },
+    memory: copyMemory(),
     newIds: new Map(),
     blocks: duringStateById,
     rollings: rollingStateById,
@@ -167,13 +163,9 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   const steps = new Map(initialState.steps)
   const chosenNameByStepId = new Map(initialState.names)
   const gates = new Map(initialState.gates)
-  const taskCounts = new Map(initialState.taskCounts)
   const pausedAsPlanned = new Set(initialState.pausedAsPlanned)
   const accepted = new Set(initialState.accepted)
-  const baseline: RolloutBaseline & { tasks: AwaitedTask[] } = {
-    ...initialState.baseline,
-    tasks: [...(initialState.baseline.tasks ?? [])],
-  }
+  const memory = copyMemory(initialState.memory)
   const newIds = new Map(initialState.newIds)
   const duringStateById = new Map(initialState.blocks)
   const rollings = new Map<PartId, MutableRolling>()
@@ -200,12 +192,17 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
     rolling: ({ id, lanes }) => lanesByRollingId.set(id, new Map(lanes.map(planLane => [planLane.node, planLane]))),
   })
 
-  function isSkipped(rollingId: PartId, node: NodeName): boolean {
+  function provesNothing(rollingId: PartId, node: NodeName): boolean {
     const stepStateList: StepState[] = []
+    let isIdle = false
     visitParts(lanesByRollingId.get(rollingId)?.get(node)?.parts ?? [], {
       step: ({ id, isHook }) => isHook ?? stepStateList.push(getPartOrThrow(steps, id)),
+      gate: ({ id }) => {
+        isIdle ||= gates.get(id)?.verdict?.isIdle === true
+      },
     })
-    return stepStateList.length > 0 && stepStateList.every(step => step.is === 'finished' && step.found === 'in-place')
+    const wasDone = (step: StepState): boolean => step.is === 'finished' && step.found === 'in-place'
+    return isIdle || (stepStateList.length > 0 && stepStateList.every(wasDone))
   }
 
   const getAttempt = (stepId: PartId): number => getPartOrThrow(steps, stepId).attempt
@@ -245,7 +242,6 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   function drop(node: NodeName, droppedNodeId: string): void {
     droppedNodeIdByName.set(node, droppedNodeId)
     holdByNode.delete(node)
-    taskCounts.delete(node)
     for (const rollingState of rollings.values()) {
       const laneState = rollingState.lanes.get(node)
       if (!laneState || laneState.is === 'finished' || laneState.is === 'dropped') continue
@@ -261,11 +257,8 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   function gatePassed(gateId: PartId, verdict: CheckVerdict): void {
     const excused = [...(gates.get(gateId)?.excused ?? []), ...(verdict.well ? [] : [verdict])]
     gates.set(gateId, { is: 'passed', verdict, ...(excused.length > 0 && { excused }) })
-    if (verdict.taskCounts) taskCounts.set(verdict.taskCounts.node, verdict.taskCounts)
     if (verdict.newId) newIds.set(verdict.newId.node, verdict.newId.id)
-    const { tasks = [], ...lists } = verdict.baseline ?? {}
-    Object.assign(baseline, lists)
-    for (const task of tasks) baseline.tasks.push(task)
+    applyMemoryChanges(memory, recallFromVerdict(verdict))
     accept(verdict)
   }
 
@@ -276,9 +269,8 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   function overridden({ part, by, reason }: Extract<RunEvent, { event: 'overridden' }>): void {
     if (isHookWaiver(part)) return void accepted.add(part)
     const gate = getPartOrThrow(gates, part)
-    const covers = gate.verdict?.affected ?? gate.verdict?.differences
     accept(gate.verdict)
-    gates.set(part, { ...gate, override: { by, reason, ...(covers && { covers }) } })
+    gates.set(part, { ...gate, override: { by, reason, covers: listCovered(gate.verdict) } })
   }
 
   function hear(event: RunEvent): void {
@@ -313,6 +305,9 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       case 'gate-passed':
         gatePassed(event.part, event.verdict)
         break
+      case 'remembered':
+        applyMemoryChanges(memory, event.changes)
+        break
       case 'lane-started': {
         const { lanes, choices } = getPartOrThrow(rollings, event.rolling)
         lanes.set(event.node, { is: 'under-way', because: event.because })
@@ -323,9 +318,8 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         const rollingState = getPartOrThrow(rollings, event.rolling)
         rollingState.lanes.set(event.node, { is: 'finished', because: reasonOf(rollingState, event.node) })
         rollingState.doneCount++
-        taskCounts.delete(event.node)
         rollingState.failures.delete(event.node)
-        if (!isSkipped(event.rolling, event.node)) rollingState.changedNodes.push(event.node)
+        if (!provesNothing(event.rolling, event.node)) rollingState.changedNodes.push(event.node)
         break
       }
       case 'lane-stopped': {
@@ -391,10 +385,9 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       steps,
       names: chosenNameByStepId,
       gates,
-      taskCounts,
       pausedAsPlanned,
       accepted,
-      baseline,
+      memory,
       newIds,
       blocks: duringStateById,
       rollings,

@@ -160,11 +160,17 @@ export const checkSchema = z.discriminatedUnion('ask', [
     version: versionSchema,
     /** True if /opt/mesosphere is replaced while the agent is down. */
     reinstalls: z.boolean(),
-    /** Set before a reinstallation, which repairs the rest. */
+    /** Set before a reinstallation, which repairs all but its identity and the settings that it leaves in place. */
     onlyIdentity: z.literal(true).exactOptional(),
   }),
   /** The services that run on these masters can start again. */
-  z.strictObject({ ask: z.literal('masters-can-start'), masters: names, reinstalls: z.boolean() }),
+  z.strictObject({
+    ask: z.literal('masters-can-start'),
+    masters: names,
+    reinstalls: z.boolean(),
+    /** Set before a reinstallation, which repairs all but the settings that it leaves in place. */
+    onlyKeptSettings: z.literal(true).exactOptional(),
+  }),
   /** A restart of the agent ends no task but the accepted ones. */
   z.strictObject({
     ask: z.literal('tasks-survive'),
@@ -216,13 +222,13 @@ export const checkSchema = z.discriminatedUnion('ask', [
   z.strictObject({
     ask: z.literal('apps-no-worse'),
     node: nodeNameSchema,
-    /** Apps that lacked tasks, or had unhealthy ones, when the plan was made. */
+    /** Apps that lacked tasks, or had unhealthy ones, when the plan was made. No gate reads it. */
     baseline: z.array(z.strictObject({ id: appIdSchema, tasks: z.int().min(1) })),
   }),
   z.strictObject({
     ask: z.literal('as-before'),
     baseline,
-    /** An app that was deleted since is not missed. One that was scaled down never needs more than it wants now. */
+    /** Set in the lane of one agent. */
     followsScaling: z.literal(true).exactOptional(),
     /** Set if the plan reboots agents. `machine-registered` has judged each new id then. */
     idsMayChange: z.literal(true).exactOptional(),

@@ -59,12 +59,28 @@ export function listUnapproved(saved: DcosPlan, fresh: DcosPlan, isFrom07 = fals
     ...(saved.plannedStops ?? [])
       .filter(({ after }) => !fresh.plannedStops?.some(stop => stop.after === after))
       .map(({ after }) => `--pause-after ${after} is in the plan, and would not be now`),
+    ...listNewExcuses(saved, fresh),
     ...hookNames.flatMap(name => {
       const [before, now = 'nothing'] = [saved.hooks?.[name], fresh.hooks?.[name]]
       return before === undefined || before === now
         ? []
         : `hooks.${name} runs ${before} in the plan, and would run ${now} now`
     }),
+  ]
+}
+
+function listNewExcuses({ watched: saved }: DcosPlan, { watched: fresh }: DcosPlan): readonly string[] {
+  if (!saved || !fresh) return []
+  const [before, now] = [new Map(Object.entries(saved.frameworks)), new Map(Object.entries(fresh.frameworks))]
+  return [
+    ...[...new Set([...before.keys(), ...now.keys()])]
+      .filter(
+        name => before.get(name) !== now.get(name) && before.get(name) !== 'may-end' && now.get(name) !== 'must-return',
+      )
+      .map(name => `upgrade.frameworks waits for tasks of ${name} in the plan, and would wait for fewer now`),
+    ...fresh.ignoredGroups.flatMap(group =>
+      saved.ignoredGroups.includes(group) ? [] : `upgrade.ignoredGroups does not have ${group} in the plan`,
+    ),
   ]
 }
 

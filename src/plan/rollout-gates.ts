@@ -1,10 +1,8 @@
-// Decides where a rollout of DC/OS asks whether the cluster is still healthy: for new plans, and for older runs.
+// The gates that ask whether a rollout of DC/OS is still healthy. Runbooks place them; older runs get them spliced in.
 
 import type { Action } from './actions.ts'
 import { getRunbookTraits } from './runbooks.ts'
 import {
-  type ActionData,
-  type CheckData,
   flattenPart,
   type Gate,
   type GateTiming,
@@ -24,8 +22,6 @@ const stoppingActions: ReadonlySet<string> = new Set<Action['do']>([
   'drain-agent',
 ])
 
-const takesNodeDown = (part: PlanPart): boolean => part.kind === 'step' && stoppingActions.has(part.action.do)
-
 export const isRolloutGateId = (partId: string): boolean => /(still-healthy|healthy-before-turn)$/.test(partId)
 
 export const stillHealthyGate = (
@@ -41,63 +37,52 @@ export const stillHealthyGate = (
     patience: { within, every, steady: 0 },
   }) as const
 
+/** Stands right before a step that takes its node down. */
+export const guardGate = (id: string, node: NodeName, timing: GateTiming, isRepair?: true) =>
+  ({ ...stillHealthyGate(id, timing, { node, ...(isRepair && { isRepair }) }), guardsRollout: true }) as const
+
+export const healthyBeforeTurnGate = (id: string, node: NodeName, timing: GateTiming) =>
+  ({
+    ...stillHealthyGate(id, timing),
+    title: `${node} is healthy before its turn`,
+    check: { ask: 'healthy-before-turn', node },
+  }) as const
+
 /** Only rollouts of DC/OS have this gate. Its time limit is that of a master or an agent, whichever it is about. */
 const findNodeTiming = (parts: readonly PlanPart[]): GateTiming | undefined =>
   parts.flatMap(flattenPart).findLast((part): part is Gate => part.kind === 'gate' && part.check.ask === 'node-is-well')
     ?.patience
 
-/**
- * Adds the gates before each stop, for the soak, after the masters, and at the end. A plan that has them, or is no
- * rollout of DC/OS, stays as it is.
- * @param hasBegun leaves out the gate after the masters, which a run may be past already
- */
-export function addRolloutGates<A extends ActionData, C extends CheckData>(
-  plan: Plan<A, C>,
-  hasBegun = false,
-): Plan<A, C> {
+/** Gives a run from before 0.8.0 the gates before each stop, for the soak, and at the end. Any other stays as it is. */
+export function addRolloutGates(plan: Plan): Plan {
   const { hasRolloutGates, repairsNodes } = getRunbookTraits(plan)
   const parts = listTopLevelParts(plan)
   const lastTiming = hasRolloutGates && findNodeTiming(parts)
   if (!lastTiming || parts.some(({ id }) => id === 'after/still-healthy')) return plan
   const stages = plan.stages.map(({ id, title, parts }) => {
     const guarded: PlanPart[] = parts.map(part => (part.kind === 'rolling' ? guardLanes(part, repairsNodes) : part))
-    if (id !== 'after' && (id !== 'masters' || hasBegun)) return { id, title, parts: guarded }
-    const lastGate = stillHealthyGate(`${id}/still-healthy`, findNodeTiming(parts) ?? lastTiming)
-    return {
-      id,
-      title,
-      parts: guarded.toSpliced(guarded.findLastIndex(({ kind }) => kind !== 'step') + 1, 0, lastGate),
-    }
+    if (id !== 'after') return { id, title, parts: guarded }
+    const lastGate = stillHealthyGate('after/still-healthy', findNodeTiming(parts) ?? lastTiming)
+    const index = guarded.findLastIndex(({ kind }) => kind !== 'step') + 1
+    return { id, title, parts: guarded.toSpliced(index, 0, lastGate) }
   })
-  // The checks of dcosctl's plans include those that were added, and a journal's plan has any check.
-  const guardedPlan: Plan = { ...plan, stages }
-  return guardedPlan as Plan<A, C>
+  return { ...plan, stages }
 }
 
 function guardLanes(rolling: RollingPart, isRepair: true | undefined): RollingPart {
   const timing = findNodeTiming([{ ...rolling, lanes: rolling.lanes.slice(0, 1) }])
   if (!timing) return rolling
   const lanes = rolling.lanes.map(({ node, parts }) => {
-    const stops = parts.filter(takesNodeDown)
-    // A drained agent has nothing more to lose.
-    const guardedStops = stops.some(part => 'action' in part && part.action.do === 'drain-agent')
-      ? stops.slice(0, 1)
-      : stops
+    const [firstStop] = parts.filter(part => part.kind === 'step' && stoppingActions.has(part.action.do))
     const prefix = `${rolling.id}/${node}/`
-    const ownHealthGate = {
-      ...stillHealthyGate(`${prefix}healthy-before-turn`, rolling.patience),
-      title: `${node} is healthy before its turn`,
-      check: { ask: 'healthy-before-turn', node },
-    }
+    const ownGates =
+      rolling.order === 'as-listed' && !isRepair
+        ? [healthyBeforeTurnGate(`${prefix}healthy-before-turn`, node, rolling.patience)]
+        : []
     const guard = (part: LanePart): readonly LanePart[] => {
-      const stopIndex = guardedStops.indexOf(part)
-      if (stopIndex === -1) return [part]
-      const id = `${prefix}${stopIndex > 0 ? 'reboot-' : ''}still-healthy`
-      return [
-        ...(stopIndex === 0 && rolling.order === 'as-listed' && !isRepair ? [ownHealthGate] : []),
-        { ...stillHealthyGate(id, timing, { node, ...(isRepair && { isRepair }) }), guardsRollout: true },
-        part,
-      ]
+      if (part === firstStop) return [...ownGates, guardGate(`${prefix}still-healthy`, node, timing, isRepair), part]
+      const isReboot = part.kind === 'step' && part.action.do === 'reboot-node'
+      return isReboot ? [guardGate(`${prefix}reboot-still-healthy`, node, timing), part] : [part]
     }
     return { node, parts: parts.flatMap(guard) }
   })

@@ -21,6 +21,7 @@ import {
   requiredLockKindSchema,
   type Stage,
   type Step,
+  watchedAtStartSchema,
 } from './types.ts'
 import { containerNameSchema, nodeNameSchema, nodePathSchema, singleLineSchema } from './values.ts'
 
@@ -106,6 +107,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     accepted: z.array(acceptedRiskSchema),
     hooks: z.partialRecord(z.enum(hookNames), z.string()).exactOptional(),
     until: z.iso.datetime().exactOptional(),
+    possibleStops: z.array(plannedStopSchema).exactOptional(),
     plannedStops: z.array(plannedStopSchema).exactOptional(),
     alreadyUpgraded: z.array(nodeNameSchema).exactOptional(),
     locations: z
@@ -114,6 +116,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
         z.strictObject({ container: containerNameSchema, dataDir: nodePathSchema, dataLogDir: nodePathSchema }),
       )
       .exactOptional(),
+    watched: watchedAtStartSchema.exactOptional(),
     release: singleLineSchema.exactOptional(),
     stages: z.array(stageSchema),
     madeFrom: planCommandLineOptionsSchema.exactOptional(),

@@ -7,6 +7,7 @@ import { lossSchema } from './losses.ts'
 import type { KeyNote } from './notes.ts'
 import type { RunbookName, StoredRunbookName } from './runbooks.ts'
 import {
+  appIdSchema,
   nodeNameSchema,
   sha512Schema,
   singleLineSchema,
@@ -219,6 +220,14 @@ export type HookName = (typeof hookNames)[number]
 export const plannedStopSchema = z.strictObject({ after: z.enum(['masters', 'canaries']), part: singleLineSchema })
 export type PlannedStop = Immutable<z.infer<typeof plannedStopSchema>>
 
+/** How many instances of each app count at the start, and the settings of `upgrade` that excuse tasks. */
+export const watchedAtStartSchema = z.strictObject({
+  apps: z.array(z.strictObject({ id: appIdSchema, instances: z.number(), serving: z.number() })),
+  frameworks: z.record(z.string(), z.enum(['must-return', 'may-end'])),
+  ignoredGroups: z.array(appIdSchema),
+})
+type WatchedAtStart = Immutable<z.infer<typeof watchedAtStartSchema>>
+
 export interface ContainerLocation {
   readonly container: string
   readonly dataDir: string
@@ -256,11 +265,15 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly hooks?: { readonly [H in HookName]?: string }
   /** The end of the window in which it was meant to run, in ISO 8601. */
   readonly until?: string
+  /** The points at which `--pause-after` can stop it, and those that were chosen. */
+  readonly possibleStops?: readonly PlannedStop[]
   readonly plannedStops?: readonly PlannedStop[]
   /** The nodes of an upgrade that had the new version before. */
   readonly alreadyUpgraded?: readonly NodeName[]
   /** Where the members in containers were when a run began that swaps their data. */
   readonly locations?: Readonly<Record<NodeName, ContainerLocation>>
+  /** What a rollout of DC/OS begins to watch. */
+  readonly watched?: WatchedAtStart
   /** The release of dcosctl that made it, from 0.8.0 on. */
   readonly release?: string
   readonly stages: readonly Stage<A, C>[]
@@ -299,11 +312,10 @@ export const listChecks = <C extends CheckData>(plan: Pick<Plan<ActionData, C>, 
 
 export const storedSuggestionSchema = z.string().transform(parseStoredSuggestion)
 
-/** How many tasks of each framework served just before an agent went down, and how many of them end with it. */
+/** Only in journals of 0.7.0 and 0.8.0: how many tasks of each framework served just before an agent went down. */
 const taskCountsSchema = z.object({
   node: z.string(),
   agentId: z.string(),
-  /** The newest change of a task that Mesos knew then, in seconds since 1970. */
   at: z.number(),
   frameworks: z.array(
     z.object({
@@ -315,19 +327,15 @@ const taskCountsSchema = z.object({
     }),
   ),
 })
-export type TaskCounts = Immutable<z.infer<typeof taskCountsSchema>>
 
-const awaitedTaskSchema = z.object({ framework: z.string(), id: z.string(), node: z.string(), hasVolume: z.boolean() })
-/** A task that must return, as it was before its node's turn. */
-export type AwaitedTask = Immutable<z.infer<typeof awaitedTaskSchema>>
-
+/** Only in journals of 0.8.0: what a rollout had seen. */
 const rolloutBaselineSchema = z.object({
   apps: z.array(z.string()).exactOptional(),
   agents: z.array(z.string()).exactOptional(),
-  tasks: z.array(awaitedTaskSchema).exactOptional(),
+  tasks: z
+    .array(z.object({ framework: z.string(), id: z.string(), node: z.string(), hasVolume: z.boolean() }))
+    .exactOptional(),
 })
-/** What a rollout has seen, and so must not lose. */
-export type RolloutBaseline = Immutable<z.infer<typeof rolloutBaselineSchema>>
 
 const verdictFieldsSchema = z.object({
   well: z.boolean(),
@@ -339,19 +347,21 @@ const verdictFieldsSchema = z.object({
   warning: z.string().exactOptional(),
   /** A suggested fix, which may contain `gateOverrideCommandTemplate`. */
   remedy: storedSuggestionSchema.exactOptional(),
-  /** Apps that existed when the plan was made, and have been deleted since. */
+  /** Apps that have vanished, perhaps without anybody deleting them. */
   deleted: z.array(z.string()).exactOptional(),
-  /** The ids of what would be harmed. An override covers only those that the operator has seen. */
+  /** The ids of what would be harmed. Without `differences`, an override covers these at this gate. */
   affected: z.array(z.string()).exactOptional(),
   /** A name for each thing that is wrong. An override accepts these for the rest of the run, as does a pass. */
   differences: z.array(z.string()).exactOptional(),
-  /** Once the gate has passed, the run keeps it. Tasks are added to the earlier ones, and the rest replaces them. */
   baseline: rolloutBaselineSchema.exactOptional(),
   /** Set if each difference has the gate's time limit to itself, since some keep coming and going. */
   mayFlap: z.literal(true).exactOptional(),
   /** Set if the gate only waits: when its time is up, it passes with a warning. */
   onlyWarns: z.literal(true).exactOptional(),
-  /** Once the gate has passed, the run keeps them until the node's lane is over. */
+  /** Set if waiting can't help, so that the run pauses at once. */
+  isFinal: z.literal(true).exactOptional(),
+  /** Set if the lane's node takes no work, and so proves nothing as a canary. */
+  isIdle: z.literal(true).exactOptional(),
   taskCounts: taskCountsSchema.exactOptional(),
   /** Set if a node of the plan has another id now. Once the gate has passed, the run knows it by that id. */
   newId: z.object({ node: z.string(), id: z.string() }).exactOptional(),
@@ -369,3 +379,7 @@ export const checkVerdictSchema = verdictFieldsSchema.transform(
 /** A verdict without names has one difference: exactly what it saw. */
 export const listDifferences = ({ well, differences, saw }: CheckVerdict): readonly string[] =>
   differences ?? (well ? [] : [saw])
+
+/** Returns what an override covers, if this is the last verdict of its gate. */
+export const listCovered = (verdict: CheckVerdict | undefined): readonly string[] =>
+  verdict?.well === false ? (verdict.differences ?? verdict.affected ?? [verdict.saw]) : []

@@ -21,6 +21,7 @@ import { isAgentDeactivated } from '../plan/facts/agent-status.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import { listSteps, type NodeName } from '../plan/types.ts'
 import type { RunResult } from './drive.ts'
+import { type BackupsOfApps, listLostApps } from './rollout/deleted-apps.ts'
 import { describeSettingsDrift } from './settings-drift.ts'
 import type { StoppedNode } from './stopped-nodes.ts'
 
@@ -38,6 +39,8 @@ export interface Aftermath {
   readonly diagnosis?: PauseDiagnosis | undefined
   /** For a run that has drained agents: those that get no tasks now. Not set if Mesos does not answer. */
   readonly deactivatedNodes?: readonly NodeName[] | undefined
+  /** For a run that has ended: where its vanished apps are. */
+  readonly backupsOfApps?: BackupsOfApps | undefined
   /** For an abandoned run: the steps that are still running on nodes. */
   readonly runningSteps?: RunningStepSearchResult
   /** For an abandoned run: the nodes that it had left down, or may have. */
@@ -51,7 +54,8 @@ export async function addSettingsDriftAndRunningSteps(
   result: RunResult,
 ): Promise<RunResultWithDetails> {
   const { state, outcome } = result
-  const runResult = { ...result, deactivatedNodes: await findDeactivatedNodes(ctx, state) }
+  const backupsOfApps = outcome.run === 'paused' ? undefined : await findBackupsOfLostApps(ctx, state)
+  const runResult = { ...result, backupsOfApps, deactivatedNodes: await findDeactivatedNodes(ctx, state) }
   const isAgent = (nodeName: NodeName) => ctx.nodes.get(nodeName)?.role === 'agent'
   if (state.status.is === 'finished') {
     const laneNodes = [...state.rollings.values()].flatMap(({ lanes }) => [...lanes.keys()])
@@ -64,6 +68,14 @@ export async function addSettingsDriftAndRunningSteps(
   if (outcome.run === 'paused') return { ...runResult, settingsDrift: describeSettingsDrift(state, ctx.file) }
   if (outcome.run !== 'abandoned' || midStepNodes.length === 0) return runResult
   return { ...runResult, runningSteps: await findRunningSteps(ctx, midStepNodes) }
+}
+
+/** A run's first backup is named like the run. Its second one is of the new version, which may have lost them. */
+async function findBackupsOfLostApps(ctx: ClusterContext, state: RunState): Promise<BackupsOfApps | undefined> {
+  const appIds = listLostApps(state)
+  if (appIds.length === 0) return undefined
+  const { findBackupsOfApps } = await import('../backup/diff/earlier-states.ts')
+  return findBackupsOfApps(ctx, appIds, state.run).catch(() => undefined)
 }
 
 async function findDeactivatedNodes(

@@ -7,7 +7,6 @@ import { type MembershipRequest, planMembershipChange } from '../operations/memb
 import type { PlanJson } from '../plan/dcos-plan.ts'
 import { type PlanRunFlags, planAndRun, type RunCommand } from './plan-and-run.ts'
 import type { RunOutcomeJson } from './report.ts'
-import { applyRolloutSettings } from './rollout/settings.ts'
 
 export const changeMembership = (
   runContext: RunCommand,
@@ -16,6 +15,6 @@ export const changeMembership = (
   planAndRun(
     runContext,
     flags,
-    async (ctx, request) => applyRolloutSettings(ctx, await planMembershipChange(ctx, request, whoami().user)),
+    (ctx, request) => planMembershipChange(ctx, request, whoami().user),
     async ctx => void (await ensureSigningKey(ctx, runContext.printNote)),
   )

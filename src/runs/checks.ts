@@ -18,7 +18,6 @@ import {
 } from '../operations/maintain/checks.ts'
 import { kafkaInSyncCheck } from '../operations/maintain/kafka.ts'
 import { machineRegisteredCheck } from '../operations/maintain/new-id.ts'
-import { checksBeforeTasksEnd, tasksReturnCheck } from '../operations/maintain/returning-tasks.ts'
 import { sameMachineCheck } from '../operations/maintain/same-machine.ts'
 import {
   memberCanStopCheck,
@@ -53,11 +52,23 @@ import { restoredDataServedCheck } from '../operations/restore/swap/restored-dat
 import { rebuiltMemberSyncedCheck } from '../operations/restore/zookeeper/member-synced.ts'
 import { membersReadyForRestoreCheck } from '../operations/restore/zookeeper/members-ready.ts'
 import type { Check } from '../plan/checks.ts'
+import { agentsAndAppsMatchBaselineCheck } from './rollout/as-before.ts'
 import { healthyBeforeTurnCheck, hookPassesCheck, stillHealthyCheck } from './rollout/still-healthy.ts'
+import {
+  appsNoWorseCheck,
+  canDrainAndNoteTasksCheck,
+  canLoseTasksCheck,
+  tasksReturnCheck,
+  tasksSurviveAndNoteCheck,
+} from './rollout/task-gates.ts'
 
 export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   ...clusterGateChecks,
-  ...checksBeforeTasksEnd,
+  'apps-no-worse': appsNoWorseCheck,
+  'as-before': agentsAndAppsMatchBaselineCheck,
+  'can-drain': canDrainAndNoteTasksCheck,
+  'can-lose-tasks': canLoseTasksCheck,
+  'tasks-survive': tasksSurviveAndNoteCheck,
   'still-healthy': stillHealthyCheck,
   'healthy-before-turn': healthyBeforeTurnCheck,
   'hook-passes': hookPassesCheck,

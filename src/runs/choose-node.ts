@@ -7,13 +7,15 @@ import { fetchAgents, getAgentName } from '../cluster/discovery/mesos-leader.ts'
 import { formatRunningStep, runningStepsSuggestion } from '../cluster/discovery/running-steps.ts'
 import { findUndrainedUnreachableAgents } from '../cluster/discovery/unreachable-agents.ts'
 import { listAgentsAbsentTooLong, resetAgentUnreachableTimer } from '../cluster/gates/agent-absence.ts'
-import type { EnginePorts, LaneOverview, NextLaneChoice } from '../engine/ports.ts'
+import type { EnginePorts, GateRunInfo, LaneOverview, NextLaneChoice } from '../engine/ports.ts'
 import { createConflictFinder } from '../operations/maintain/checks.ts'
 import type { Action } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
 import { isAgentDeactivated } from '../plan/facts/agent-status.ts'
+import { mapNodesToZones } from '../plan/facts/zones.ts'
 import type { NodeName, RollingPart } from '../plan/types.ts'
-import { mapNodesToZones } from './rollout/zones.ts'
+import { readLedger } from './rollout/ledger.ts'
+import { noRun } from './rollout/progress.ts'
 
 export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'] = async (rollingPart, lanes, ctx) => {
   switch (rollingPart.order) {
@@ -35,7 +37,15 @@ export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'
  */
 async function chooseAgentInOrder(
   rolling: RollingPart<Action, Check>,
-  { candidates, underWay, failedNodes = [], droppedNodes, hasVerified: hasPassedGate, listBegun }: LaneOverview,
+  {
+    candidates,
+    underWay,
+    failedNodes = [],
+    droppedNodes,
+    hasVerified: hasPassedGate,
+    listBegun,
+    run = noRun,
+  }: LaneOverview,
   ctx: ClusterContext,
 ): Promise<NextLaneChoice> {
   const { atMost, lanes: plannedLanes } = rolling
@@ -68,7 +78,11 @@ async function chooseAgentInOrder(
   ]
   const down = new Set(allAgentNames.filter(name => !liveAgentNames.has(name) && !underWay.includes(name)))
   const busy = new Set([...runningSteps.map(({ node }) => node), ...unknownNodes, ...nodesInMaintenance])
-  const { nextNode, obstacle } = await pickAgent(rolling, { candidates, underWay, nodesInMaintenance, down, busy }, ctx)
+  const { nextNode, obstacle } = await pickAgent(
+    rolling,
+    { candidates, underWay, nodesInMaintenance, down, busy, run },
+    ctx,
+  )
   if (!nextNode) return { wait: 'no node is waiting' }
   // Finishing or restarting an agent that is down takes nothing away, however many others are.
   if (down.has(nextNode) && (hasStep(rolling, 'restart-node') || listBegun?.().includes(nextNode)))
@@ -100,19 +114,22 @@ interface AgentOverview extends Pick<LaneOverview, 'candidates' | 'underWay'> {
   readonly nodesInMaintenance: readonly NodeName[]
   readonly down: ReadonlySet<NodeName>
   readonly busy: ReadonlySet<NodeName>
+  readonly run: GateRunInfo
 }
 
 /** Returns the best candidate, and why its zone or its tasks make it wait, if they do. */
 async function pickAgent(
   rollingPart: RollingPart<Action, Check>,
-  { candidates, underWay, nodesInMaintenance, down, busy: possiblyDown }: AgentOverview,
+  { candidates, underWay, nodesInMaintenance, down, busy: possiblyDown, run }: AgentOverview,
   ctx: ClusterContext,
 ): Promise<{ readonly nextNode?: NodeName; readonly obstacle?: string | undefined }> {
   const takenDownNodes = [...underWay, ...nodesInMaintenance]
   const candidateInMaintenance = candidates.find(candidate => nodesInMaintenance.includes(candidate))
   // Agents that have failed together would wait for each other for ever, so one goes on and its gates decide.
   const nodeToResume = underWay.length === 0 ? candidateInMaintenance : undefined
-  const findTaskConflict = await createConflictFinder(ctx, rollingPart.lanes, nodeToResume ? [] : takenDownNodes)
+  const listLacking = async () => (await readLedger(ctx, run, { concerns: ({ isApp }) => isApp === true })).missing
+  const busyNodes = nodeToResume ? [] : takenDownNodes
+  const findTaskConflict = await createConflictFinder(ctx, rollingPart.lanes, busyNodes, listLacking)
   const zoneByNode = mapNodesToZones(rollingPart)
   const currentZone = zoneByNode.get(underWay[0] ?? candidateInMaintenance ?? candidates[0] ?? '')
   const sameZoneCandidates = candidates.filter(candidate => zoneByNode.get(candidate) === currentZone)

@@ -24,6 +24,7 @@ import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
 import type { AcquiredLock } from '../cluster/lock/acquire.ts'
 import { readProcessStart } from '../cluster/lock/process-alive.ts'
 import type { RunOutcome } from '../engine/events.ts'
+import { listDisplayedEvents } from '../engine/journal.ts'
 import { type JournalFile, readJournal } from '../engine/journal-file.ts'
 import type { EnginePorts, InterruptSignals, LockHandle } from '../engine/ports.ts'
 import { type RunState, replayRunEvents } from '../engine/state.ts'
@@ -73,7 +74,7 @@ export async function executeRunAndReleaseLock(
     if (until !== undefined && !flags.quiet && flags.progress !== 'jsonl')
       writeStderr(`${wrapText(describeWindowEnd(until), defaultWrapColumns).join('\n')}\n`)
     renderer = await createRenderer(flags.progress, flags.quiet === true)
-    renderer.replay(journal.records.map(({ at, event }) => ({ ...event, at })))
+    renderer.replay(listDisplayedEvents(journal.records))
     const displayPorts = createEnginePorts(ctx, journal, lock.handle, interrupts, renderer)
     const emit: typeof displayPorts.emit = event => {
       const warning = findWarning(event)
@@ -161,7 +162,7 @@ function withWindow(
 ): EnginePorts<Action, Check, ClusterContext> {
   if (until === undefined) return enginePorts
   const timeLeftEstimator = createTimeLeftEstimator()
-  for (const { at, event } of records) timeLeftEstimator.handleEvent({ ...event, at })
+  for (const event of listDisplayedEvents(records)) timeLeftEstimator.handleEvent(event)
   return {
     ...enginePorts,
     processIdentity: { ...enginePorts.processIdentity, until },

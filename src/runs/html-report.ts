@@ -1,6 +1,7 @@
 // Finds the run to report on, and renders its HTML page.
 
 import { renderRunReportHtml } from '../cli/progress/run-page.ts'
+import { listDisplayedEvents } from '../engine/journal.ts'
 import { readJournal } from '../engine/journal-file.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
 import { type LoadedRun, loadRun } from './find-run.ts'
@@ -18,10 +19,5 @@ export async function findRunToReport(clusterName: string, runName: string | und
 }
 
 export async function buildRunHtmlReport({ folder, state }: LoadedRun): Promise<string> {
-  const journalRecords = await readJournal(folder)
-  return renderRunReportHtml(
-    journalRecords.map(({ at, event }) => ({ ...event, at })),
-    state,
-    getRunStatusLabel(state),
-  )
+  return renderRunReportHtml(listDisplayedEvents(await readJournal(folder)), state, getRunStatusLabel(state))
 }

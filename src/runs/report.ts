@@ -12,18 +12,20 @@ import { formatDuration } from '../cluster/config/duration.ts'
 import type { RunningStepSearchResult } from '../cluster/discovery/running-steps.ts'
 import { isSameProcessAlive } from '../cluster/lock/process-alive.ts'
 import type { NodeMissedByRun, RunStopReason } from '../engine/events.ts'
+import { findGate } from '../engine/plan-parts.ts'
 import type { ListedRun } from '../engine/runs.ts'
 import type { RunState } from '../engine/state.ts'
 import { describeSavedIamDatabase } from '../operations/restore/outcome.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
 import { toPlanJson } from '../plan/dcos-plan.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
-import type { LanePart, NodeName, PlanPart } from '../plan/types.ts'
+import { type LanePart, listCovered, type NodeName, type PlanPart } from '../plan/types.ts'
 import { explainRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import { maxNextSteps } from './brief-outcome.ts'
 import type { RunResult } from './drive.ts'
 import type { LoadedRun } from './find-run.ts'
 import { getRunError, hasRunTakenBackup, suggestForPausedRun } from './outcome.ts'
+import { describeGoneApps, listGoneApps } from './rollout/deleted-apps.ts'
 import { formatHostChanges, type HostChange, listHostChanges, listNodesOutOfService } from './rollout/outcome.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
 import {
@@ -75,13 +77,8 @@ export function formatRunTable(runRows: readonly RunRow[], useColours: boolean):
   return formatTable(['run', 'status', 'what'], tableRows, [23, 11], useColours)
 }
 
-/**
- * Suggests a new backup after an upgrade, since ZooKeeper and Mesos files fit only the version that wrote them. Also
- * suggests restoring deleted apps, which the next backup would lack.
- */
-function listFollowUpSuggestions(runName: string, runState: RunState): readonly Suggestion[] {
-  const vanishedAppIds = [...runState.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
-  const backupNameOrLatest = hasRunTakenBackup(runState) ? runName : 'latest'
+/** Suggests a new backup after an upgrade, since ZooKeeper and Mesos files fit only the version that wrote them. */
+function listFollowUpSuggestions(runState: RunState): readonly Suggestion[] {
   const { installsDcosVersion: isDcosUpgrade, followUpSuggestions = [] } = getRunbookTraits(runState.plan)
   const goneNodes = listGoneNodes(runState)
   return [
@@ -89,9 +86,6 @@ function listFollowUpSuggestions(runName: string, runState: RunState): readonly 
       ? [
           `remove ${formatShortList(goneNodes)} from \`nodes\` in the cluster file, or \`dcosctl check\` misses ${goneNodes.length === 1 ? 'it' : 'them'}`,
         ]
-      : []),
-    ...(vanishedAppIds.length > 0
-      ? [suggest`restore ${formatShortList(vanishedAppIds)}:  dcosctl restore ${backupNameOrLatest} --only marathon`]
       : []),
     ...(isDcosUpgrade && findBackupAfterMasterUpgrade(runState) === undefined ? [takeNewBackupSuggestion] : []),
     ...followUpSuggestions,
@@ -106,6 +100,8 @@ export interface RunOutcomeJson {
   readonly behind?: readonly NodeMissedByRun[]
   /** Agents of the plan that have ceased to exist. */
   readonly dropped?: readonly NodeName[]
+  /** Apps that the run has watched, and that Marathon no longer has. */
+  readonly deletedApps?: readonly string[]
   /** Steps that are still running after the run was abandoned, and nodes that could not be asked. */
   readonly running?: RunningStepSearchResult
   /** The backup that an upgrade took once all masters ran the new version. */
@@ -162,6 +158,7 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
   const goneNodes = listGoneNodes(state)
   const secondBackupName = findBackupAfterMasterUpgrade(state)
   const runWarnings = collectRunWarnings(state)
+  const deletedApps = listGoneApps(state)
   const hostChanges = listHostChanges(state)
   const checkWarnings = listCheckWarnings(state)
   const reportNotes = (state.plan.reportNotes ?? []).map(parseStoredSuggestion)
@@ -178,6 +175,7 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
         ]
       : []),
     ...buildMaintenanceNotes([...state.inMaintenance]),
+    ...describeGoneApps(state, runResult.backupsOfApps),
     ...runningStepsReport.state,
     ...(secondBackupName === undefined ? [] : [`Backup ${secondBackupName} has the upgraded masters.`]),
     ...runWarnings.text,
@@ -187,7 +185,7 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
   ]
   const outcomeSuggestions =
     outcome.run === 'finished'
-      ? listFollowUpSuggestions(runName, state)
+      ? listFollowUpSuggestions(state)
       : [...runningStepsReport.suggestions, ...looseEnds.map(looseEnd => looseEnd.suggestion)]
   const allSuggestions = uniqueSuggestions([...runWarnings.suggestions, ...outcomeSuggestions])
   // What an abandoned run leaves undone is a list of duties, and is never cut.
@@ -203,6 +201,7 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
       ...stopField,
       ...missedNodesField,
       ...(goneNodes.length > 0 && { dropped: goneNodes }),
+      ...(deletedApps.length > 0 && { deletedApps }),
       ...(runningSteps && { running: runningSteps }),
       ...(hostChanges.length > 0 && { hosts: hostChanges }),
       ...(secondBackupName !== undefined && { secondBackup: secondBackupName }),
@@ -261,6 +260,7 @@ export function formatRunDetails({ run: runName, state, startedAt, lastAt }: Loa
   if (progressText !== undefined) reportLines.push(`${progressText}.`)
   if (state.status.is === 'paused' || state.status.is === 'failed')
     reportLines.push(...wrapProse(`Stopped at ${state.status.stop.part}: ${state.status.stop.reason}`))
+  if (state.status.is === 'paused') reportLines.push(...listOverrideLines(state))
   if (state.status.is === 'finished')
     reportLines.push(...(state.status.behind ?? []).map(({ node, saw }) => `Joined meanwhile: ${node} ${saw}.`))
   for (const stage of state.plan.stages) {
@@ -270,6 +270,14 @@ export function formatRunDetails({ run: runName, state, startedAt, lastAt }: Loa
   if (nextStepSuggestions.length > 0) reportLines.push('', 'Try this:', ...formatBulletPoints(nextStepSuggestions))
   return reportLines.join('\n')
 }
+
+/** A pause shows only the first few things that its gate has found. */
+const listOverrideLines = ({ plan, gates }: RunState): readonly string[] =>
+  [...gates].flatMap(([id, { is, verdict }]) =>
+    is === 'unwell' && findGate(plan, id)?.noOverride === undefined
+      ? ['', `An override of ${id} accepts:`, ...formatBulletPoints(listCovered(verdict))]
+      : [],
+  )
 
 /**
  * Returns commands for continuing a paused or interrupted run. A backup gets none: backups are never continued, and the

@@ -17,7 +17,6 @@ import { assertJournalIsPrivate } from './journal-owner.ts'
 import { type PlanRunFlags, type RunCommand, showOrRunPlan } from './plan-and-run.ts'
 import { planOrRefuseOnce } from './refuse-once.ts'
 import { abandonRun } from './resume.ts'
-import { applyRolloutSettings } from './rollout/settings.ts'
 import { printLossesUnlessPlanIsShown } from './run-restore.ts'
 
 type RollbackFlags = PlanRunFlags & ApplicationFlags & Pick<RestoreFlags, 'accept' | 'reason'>
@@ -41,7 +40,7 @@ export async function rollBack(
     ? await planOrRefuseOnce(ctx.file.cluster.name, flags, request =>
         planUndoOfRestore(ctx, run, { forApplications, acceptedRisks: toAcceptances(request) }),
       )
-    : await applyRolloutSettings(ctx, await planEnsembleRollback(ctx, run.state, whoami().user, flags))
+    : await planEnsembleRollback(ctx, run.state, whoami().user, flags)
   if (isRestore) printLossesUnlessPlanIsShown(command, plan, flags)
   return showOrRunPlan(command, ctx, plan, { ...flags, endsRun: run.run }, () => endUpgradeForRollback(ctx, run))
 }

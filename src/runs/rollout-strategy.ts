@@ -18,7 +18,6 @@ import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { selectByClusterKind } from '../plan/facts/cluster-kind.ts'
 import type { NodeName } from '../plan/types.ts'
 import { chooseMasterByRank } from './choose-master.ts'
-import { applyRolloutSettings } from './rollout/settings.ts'
 
 type AnyUpgradeFlags = UpgradeFlags & EnsembleUpgradeFlags
 
@@ -35,31 +34,24 @@ interface RolloutStrategy {
   chooseByRank(waitingNodes: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice>
 }
 
-type Planner<F> = (ctx: ClusterContext, flags: F, operatorName: string) => Promise<DcosPlan>
-
-const withSettings =
-  <F>(buildBasePlan: Planner<F>): Planner<F> =>
-  async (ctx, flags, operatorName) =>
-    applyRolloutSettings(ctx, await buildBasePlan(ctx, flags, operatorName))
-
 const dcos: RolloutStrategy = {
-  planRestart: withSettings(planNodeRestart),
-  planUpgrade: withSettings(planUpgrade),
-  planMaintenance: withSettings(planDcosMaintenance),
+  planRestart: planNodeRestart,
+  planUpgrade: planUpgrade,
+  planMaintenance: planDcosMaintenance,
   planRehearsal: planUpgradeRehearsal,
   chooseByRank: chooseMasterByRank,
 }
 
 const ensemble: RolloutStrategy = {
-  planRestart: withSettings(async (ctx, flags, userName) => {
+  async planRestart(ctx, flags, userName) {
     if (flags.service) assertClusterHasFeature(ctx.file, 'dcos', '--service')
     const reason = getRestartReason(flags)
     const listPlan =
       flags.masters && !flags.installCommand && (await planEditedList(ctx, { ...flags, reason }, userName))
     return listPlan || planMemberRestart(ctx, await resolveNodeSelection(ctx, flags), { ...flags, reason }, userName)
-  }),
-  planUpgrade: withSettings(planEnsembleUpgrade),
-  planMaintenance: withSettings(planMemberMaintenance),
+  },
+  planUpgrade: planEnsembleUpgrade,
+  planMaintenance: planMemberMaintenance,
   planRehearsal: planEnsembleRehearsal,
   chooseByRank: chooseNextMember,
 }

@@ -14,7 +14,6 @@ import { inferPlanCommandLineOptions } from '../plan/made-from.ts'
 import { addReportNote } from '../plan/notes.ts'
 import { listActionAndCheckNames, omitStepsNewerThanSavedPlan } from '../plan/older-plans.ts'
 import type { PlanCommandLineOptions } from '../plan/types.ts'
-import { applyRolloutSettings } from './rollout/settings.ts'
 
 /**
  * Saves a plan as JSON. Never overwrites a file, since it may belong to a change ticket.
@@ -217,10 +216,9 @@ export async function replanAndCompare(
         ? error.withSuggestions([replanSuggestion, ...error.next], [])
         : error
     })
-    const prunedPlan = omitStepsNewerThanSavedPlan(savedPlan, unprunedPlan)
     const { plannedStops } = savedPlan
     const freshPlan = {
-      ...(planOptions.command === 'restore' ? prunedPlan : await applyRolloutSettings(ctx, prunedPlan)),
+      ...omitStepsNewerThanSavedPlan(savedPlan, unprunedPlan),
       release: dcosctlVersion,
       ...(plannedStops && { plannedStops }),
     }

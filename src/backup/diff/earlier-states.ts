@@ -34,15 +34,8 @@ export async function describeLastBackupsBeforeChange(
 ): Promise<string> {
   const changes = new Map<string, string>()
   const startMs = performance.now()
-  const withLoaded = async (name: string, onLoaded: (loadedSide: LoadedDiffSide) => Promise<void>): Promise<void> => {
-    const diffSource = await openBackupDiffSource(ctx, await ctx.store(), name, ageKeyPath)
-    const objectsToCompare = diffSource.objects.filter(({ kind: objectKind }) =>
-      'path' in scope ? isZookeeperObjectKind(objectKind) : objectKind === 'marathon-groups',
-    )
-    await withScratchFolder(objectsToCompare[0]?.plainBytes ?? 0, async scratchFolder =>
-      onLoaded(await loadDiffSide({ ...diffSource, objects: objectsToCompare }, scratchFolder, () => {})),
-    )
-  }
+  const withLoaded = (name: string, onLoaded: (loadedSide: LoadedDiffSide) => Promise<void>) =>
+    withLoadedBackup(ctx, name, 'path' in scope, ageKeyPath, onLoaded)
   const searchPromise = withLoaded(laterBackupName, async laterSide => {
     for await (const olderBackupName of listOlderBackups(ctx, laterSide.name)) {
       await withLoaded(olderBackupName, async earlierSide => {
@@ -59,10 +52,44 @@ export async function describeLastBackupsBeforeChange(
     : ['This backup may hold the damage already. The last ones before a change:', ...bulletLines].join('\n')
 }
 
-/** Yields the older backups that have a trusted signature, newest first. */
-async function* listOlderBackups(ctx: ClusterContext, referenceBackupName: string): AsyncGenerator<string> {
+/** Finds the newest backup that has each app. The search ends at one that can't be opened, which gets the rest. */
+export async function findBackupsOfApps(ctx: ClusterContext, appIds: readonly string[], notAfter?: string) {
+  const found = new Map<string, { readonly backup: string; readonly isRead: boolean }>()
+  const startMs = performance.now()
+  for await (const backup of listOlderBackups(ctx)) {
+    if (notAfter !== undefined && backup > notAfter) continue
+    const missing = appIds.filter(id => !found.has(id))
+    if (missing.length === 0 || performance.now() - startMs > searchTimeoutMs) break
+    await withLoadedBackup(ctx, backup, false, undefined, async ({ resources }) => {
+      for (const id of missing)
+        if (resources.some(({ items }) => items.has(id))) found.set(id, { backup, isRead: true })
+    }).catch(() => {
+      for (const id of missing) found.set(id, { backup, isRead: false })
+    })
+  }
+  return found
+}
+
+async function withLoadedBackup(
+  ctx: ClusterContext,
+  name: string,
+  wantsZookeeper: boolean,
+  ageKeyPath: string | undefined,
+  onLoaded: (loadedSide: LoadedDiffSide) => Promise<void>,
+): Promise<void> {
+  const diffSource = await openBackupDiffSource(ctx, await ctx.store(), name, ageKeyPath)
+  const objects = diffSource.objects.filter(({ kind }) =>
+    wantsZookeeper ? isZookeeperObjectKind(kind) : kind === 'marathon-groups',
+  )
+  await withScratchFolder(objects[0]?.plainBytes ?? 0, async scratchFolder =>
+    onLoaded(await loadDiffSide({ ...diffSource, objects }, scratchFolder, () => {})),
+  )
+}
+
+/** Yields the backups that have a trusted signature, newest first: all, or those that are older than the one named. */
+async function* listOlderBackups(ctx: ClusterContext, referenceBackupName?: string): AsyncGenerator<string> {
   let searchedBackupCount = 0
-  let isOlder = false
+  let isOlder = referenceBackupName === undefined
   for await (const catalogEntry of (await getBackupCatalog(ctx)).newestFirst()) {
     if (isOlder && catalogEntry.kind === 'whole' && catalogEntry.signed.by === 'trusted') yield catalogEntry.backup
     if (isOlder && ++searchedBackupCount === maxBackupsSearched) return

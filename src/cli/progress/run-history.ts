@@ -1,9 +1,8 @@
 // Derives a run's timeline from its journal: the work on each node, the pauses and the operator's decisions. Pure.
-import type { RunEvent, RunStopReason } from '../../engine/events.ts'
+import type { JournaledEvent, RunStopReason } from '../../engine/events.ts'
 import type { PartId } from '../../plan/types.ts'
 import { getPartLabels } from './titles.ts'
 
-export type JournaledEvent = RunEvent & { readonly at: string }
 type Started = Extract<JournaledEvent, { event: 'run-started' }>
 
 /** A span of time. Both ends are in milliseconds since the epoch. */

@@ -13,6 +13,16 @@ const resourceSchema = z.object({
   disk: z.object({ persistence: z.object({}).optional() }).optional(),
 })
 
+const statusSchema = z.object({
+  timestamp: z.number().default(0),
+  healthy: z.boolean().optional(),
+  /** The readiness check of an SDK service. It has no exit code before its first result. */
+  check_status: z
+    .object({ type: z.string(), command: z.object({ exit_code: z.number().optional() }) })
+    .partial()
+    .optional(),
+})
+
 const taskSchema = z.object({
   task_id: idSchema,
   framework_id: idSchema,
@@ -20,7 +30,7 @@ const taskSchema = z.object({
   state: z.string(),
   resources: z.array(resourceSchema).default([]),
   health_check: z.object({}).optional(),
-  statuses: z.array(z.object({ timestamp: z.number().default(0), healthy: z.boolean().optional() })).default([]),
+  statuses: z.array(statusSchema).default([]),
 })
 const tasksSchema = z.object({
   get_tasks: z.object({ tasks: z.array(taskSchema).default([]), completed_tasks: z.array(taskSchema).default([]) }),
@@ -38,11 +48,11 @@ export interface TaskWithResources {
   readonly agentId: string
   readonly framework: { readonly id: string; readonly name: string }
   readonly outcome: TaskOutcome
-  /** It runs, and passes its health check if it has one. */
+  /** It runs, and passes its health check and its `COMMAND` check, if it has them. */
   readonly isServing: boolean
-  readonly hasReservation: boolean
-  readonly hasVolume: boolean
+  readonly holds: 'volume' | 'reservation' | undefined
   /** In seconds since 1970. */
+  readonly startedAt: number
   readonly changedAt: number
 }
 
@@ -59,7 +69,10 @@ export async function fetchTasksWithResources(master: HttpService): Promise<read
     ]),
   )
   const convert = (task: z.output<typeof taskSchema>, isCompleted: boolean): TaskWithResources => {
-    const { timestamp = 0, healthy = task.health_check === undefined } = task.statuses.at(-1) ?? {}
+    const { timestamp = 0, healthy = task.health_check === undefined, check_status: check } = task.statuses.at(-1) ?? {}
+    const isReady = check?.type !== 'COMMAND' || check.command?.exit_code === 0
+    const hasVolume = task.resources.some(({ disk }) => disk?.persistence !== undefined)
+    const hasReservation = task.resources.some(({ role, reservations }) => role !== '*' || reservations.length > 0)
     const outcome = getTaskOutcome(task)
     return {
       id: task.task_id.value,
@@ -70,9 +83,9 @@ export async function fetchTasksWithResources(master: HttpService): Promise<read
       },
       // An agent that is shut down leaves tasks without a last state.
       outcome: isCompleted && outcome === 'running' ? 'lost' : outcome,
-      isServing: !isCompleted && task.state === 'TASK_RUNNING' && healthy,
-      hasReservation: task.resources.some(({ role, reservations }) => role !== '*' || reservations.length > 0),
-      hasVolume: task.resources.some(({ disk }) => disk?.persistence !== undefined),
+      isServing: !isCompleted && task.state === 'TASK_RUNNING' && healthy && isReady,
+      holds: hasVolume ? 'volume' : hasReservation ? 'reservation' : undefined,
+      startedAt: task.statuses[0]?.timestamp ?? 0,
       changedAt: timestamp,
     }
   }

@@ -274,6 +274,10 @@ export const clusterFileSchema = z.strictObject({
         .prefault({}),
       /** By the name of a framework. Without an entry, its tasks with a reservation or a volume must return. */
       frameworks: z.record(z.string(), z.enum(['must-return', 'may-end'])).optional(),
+      /** Marathon's groups whose apps come and go, such as previews. No rollout waits or pauses for them. */
+      ignoredGroups: z
+        .array(z.string().regex(/^(\/[a-z\d]([a-z\d.-]*[a-z\d])?)+$/, 'is not the id of a group, such as /preview'))
+        .optional(),
     })
     .prefault({}),
   patience: z

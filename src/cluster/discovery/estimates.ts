@@ -2,6 +2,7 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createTimeLeftEstimator } from '../../cli/progress/time-left.ts'
+import { listDisplayedEvents } from '../../engine/journal.ts'
 import { readJournal } from '../../engine/journal-file.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -59,7 +60,7 @@ async function readMeasuredTimes(runsFolder: string, plan: DcosPlan): Promise<Re
     if (firstEvent?.event !== 'run-started') continue
     if (firstEvent.plan.runbook !== plan.runbook || firstEvent.plan.cluster.id !== plan.cluster.id) continue
     const timeLeftEstimator = createTimeLeftEstimator()
-    for (const { at, event } of journalRecords) timeLeftEstimator.handleEvent({ ...event, at })
+    for (const event of listDisplayedEvents(journalRecords)) timeLeftEstimator.handleEvent(event)
     for (const { id } of rollingParts) {
       if (getRunbookTraits(plan).patchesHosts && describeWork(firstEvent.plan, id) !== describeWork(plan, id)) continue
       const each = timeLeftEstimator.getAverageSeconds(id)

@@ -1,33 +1,29 @@
-// Lists the tasks of all frameworks, and decides which of them must return after their agent was down.
+// Lists the running tasks of all frameworks, and says which of them must return after their agent was down.
 
+import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { fetchTasksWithResources, type TaskWithResources } from '../../clients/mesos/task-resources.ts'
-import type { CountedTask } from '../../plan/facts/task-counts.ts'
+import { isJob, type LedgerRules } from '../../plan/facts/task-ledger.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { fetchAgents, getMesosLeaderClient } from './mesos-leader.ts'
+import { getMesosLeaderClient } from './mesos-leader.ts'
+import { isOfMarathon } from './task-snapshot.ts'
 
-export type FrameworkTask = TaskWithResources & CountedTask
+export const getLedgerSettings = ({
+  upgrade: { frameworks = {}, ignoredGroups = [] },
+}: ClusterFile): Pick<LedgerRules, 'getSetting' | 'isIgnored'> => ({
+  getSetting: name => (Object.hasOwn(frameworks, name) ? frameworks[name] : undefined),
+  isIgnored: appId => ignoredGroups.some(group => isWithinGroup(appId, group)),
+})
 
-/** Marathon's apps are judged one by one, by what Marathon says of them. */
-export const isOfMarathon = ({ framework }: { readonly framework: { readonly name: string } }): boolean =>
-  framework.name === 'marathon'
+export const fetchRunningTasks = async (ctx: ClusterContext): Promise<readonly TaskWithResources[]> =>
+  (await fetchTasksWithResources(await getMesosLeaderClient(ctx))).filter(({ outcome }) => outcome === 'running')
 
-export const mustReturnByName = (
-  { upgrade: { frameworks = {} } }: ClusterFile,
-  name: string,
-  ifNotNamed: boolean,
-): boolean => (Object.hasOwn(frameworks, name) ? frameworks[name] === 'must-return' : ifNotNamed)
-
-export async function fetchFrameworkTasks(ctx: ClusterContext): Promise<readonly FrameworkTask[]> {
-  const [tasks, { agents }] = await Promise.all([
-    getMesosLeaderClient(ctx).then(fetchTasksWithResources),
-    fetchAgents(ctx),
-  ])
-  // For minutes, Mesos still lists the tasks of an agent that has disconnected.
-  const disconnectedIds = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? id : [])))
-  return tasks.map(task => ({
-    ...task,
-    isServing: task.isServing && !disconnectedIds.has(task.agentId),
-    mustReturn: mustReturnByName(ctx.file, task.framework.name, task.hasReservation),
-  }))
+/** Returns the names of the frameworks beside Marathon whose tasks must return, by the id of their agent. */
+export function mapReturningFrameworks({ file }: ClusterContext, tasks: readonly TaskWithResources[]) {
+  const rules = getLedgerSettings(file)
+  const returning = tasks.filter(
+    task => !isOfMarathon(task) && !isJob({ ...task, service: task.framework.name }, rules),
+  )
+  const tasksByAgentId = [...Map.groupBy(returning, ({ agentId }) => agentId)]
+  return new Map(tasksByAgentId.map(([id, own]) => [id, [...new Set(own.map(({ framework }) => framework.name))]]))
 }

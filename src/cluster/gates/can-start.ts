@@ -7,6 +7,7 @@ import { agentPort } from '../../clients/mesos/agents.ts'
 import { fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
+import { dcosInstallDir } from '../dcos/install-script.ts'
 import { suggestUnitRestart } from '../dcos/units.ts'
 import { discoverAgents, fetchAgents, findLeadingMaster, getAgentName } from '../discovery/mesos-leader.ts'
 import { fetchNextStart } from '../discovery/next-start.ts'
@@ -23,6 +24,10 @@ import { probeRegistration } from './registration.ts'
 
 const wanted = 'nothing that keeps it from starting'
 
+/** A reinstallation replaces the programs and their settings, and leaves all other files. */
+const isInKeptFile = ({ fix }: UnitProblem): boolean =>
+  typeof fix === 'object' && 'fileToEdit' in fix && !fix.fileToEdit.startsWith(`${dcosInstallDir}/`)
+
 export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
   { node, version, reinstalls, onlyIdentity: checksOnlyIdentity },
   ctx,
@@ -37,7 +42,12 @@ export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
   const findIdentityProblems = () => findAgentIdentityProblems(start, reinstalls ? reconfigurationPolicy : undefined)
   if (checksOnlyIdentity) {
     const identityProblems = findInvalidFlags(start).length > 0 ? [] : await findIdentityProblems()
-    return toVerdict(new Map([[node, identityProblems.map(problem => ({ ...problem, unitName: start.unit.name }))]]))
+    const settingsProblems = (await findStartProblems(nextStartConfig, async () => [])).filter(isInKeptFile)
+    const problems = [
+      ...identityProblems.map(problem => ({ ...problem, unitName: start.unit.name })),
+      ...settingsProblems,
+    ]
+    return toVerdict(new Map([[node, problems]]))
   }
   const [{ agents }, mesosLeaderName, { address }] = await Promise.all([
     fetchAgents(ctx),
@@ -77,7 +87,7 @@ async function findRefusedDomain(
 }
 
 export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async (
-  { masters, reinstalls },
+  { masters, reinstalls, onlyKeptSettings },
   ctx,
   _signal,
   isRetry,
@@ -95,7 +105,7 @@ export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async (
           findLockedOutAgents(ctx, nextStartConfig.mesos),
         ]),
       )
-      return [[masterName, startProblems] as const]
+      return [[masterName, onlyKeptSettings ? startProblems.filter(isInKeptFile) : startProblems] as const]
     }),
   )
   const byMaster = new Map(problemsPerMaster.flat())

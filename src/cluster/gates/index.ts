@@ -10,7 +10,6 @@ import {
   reinstalledAgentJoinedCheck,
 } from './agent-registered.ts'
 import { allAgentsRegisteredCheck } from './agents-registered.ts'
-import { agentsAndAppsMatchBaselineCheck, appsNoWorseCheck } from './as-before.ts'
 import { freshBackupCheck, storeWritableCheck } from './backups.ts'
 import { agentCanStartCheck, mastersCanStartCheck } from './can-start.ts'
 import { databasesHealthyCheck, etcdRunsCheck } from './databases-healthy.ts'
@@ -55,8 +54,6 @@ const checks = {
   'script-reachable': upgradeScriptReachableCheck,
   'store-writable': storeWritableCheck,
   'backup-fresh': freshBackupCheck,
-  'apps-no-worse': appsNoWorseCheck,
-  'as-before': agentsAndAppsMatchBaselineCheck,
   'others-can-fill': otherMembersInSyncCheck,
   'no-running-step': noRunningStepCheck,
   'marathon-connected': marathonConnectedCheck,

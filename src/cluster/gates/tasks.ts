@@ -7,27 +7,35 @@ import { fetchTasksFromAgent, fetchTasksFromMaster } from '../../clients/mesos/t
 import type { Check } from '../../plan/checks.ts'
 import {
   describeTasks,
+  type EndingTask,
   getTaskOutcome,
   includesTask,
   listFrameworkIds,
   type TaskRecord,
   taskLossRisk,
 } from '../../plan/facts/tasks.ts'
+import { nameFrameworkTask } from '../../plan/memory.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
-import type { CheckData, NodeName } from '../../plan/types.ts'
+import type { CheckData, CheckVerdict, NodeName } from '../../plan/types.ts'
 import { parseBackupIdTime } from '../../store/manifest.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { readCommandStart } from '../context/command-start.ts'
 import { hasInstalled } from '../dcos/node.ts'
 import { findEndingTasks } from '../discovery/ending-tasks.ts'
-import { isOfMarathon } from '../discovery/framework-tasks.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from '../discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
+import { isOfMarathon } from '../discovery/task-snapshot.ts'
 import { nameAbsentAgent } from './agents-registered.ts'
 import type { GateCheck } from './checker.ts'
 
-export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (tasksSurviveParams, ctx) => {
-  const { node, target, accepted, acceptedFrameworks, isRehearsal } = tasksSurviveParams
+/** One name for both gates, since whoever lets a task end is not asked again once it has. */
+const nameTaskEnd = ({ task }: EndingTask): string => `the end of ${nameFrameworkTask(task.id, task.framework.name)}`
+
+/** Also returns the tasks that may end, with an acceptance or without. */
+export async function checkTasksSurvive(
+  ctx: ClusterContext,
+  { node, target, accepted, acceptedFrameworks, isRehearsal }: Extract<Check, { ask: 'tasks-survive' }>,
+): Promise<{ readonly verdict: CheckVerdict; readonly mayEnd: readonly TaskRecord[] }> {
   const wanted = 'no task ends but those that you accepted'
   const runningTasks = (await fetchTasks(ctx, node)).filter(task => getTaskOutcome(task) === 'running')
   const protectedTasks = runningTasks.filter(
@@ -40,22 +48,28 @@ export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (tasksSurvive
     ...(await findEndingTasks(ctx, node, nonStagingTasks, target !== undefined)),
     ...(isRehearsal ? [] : stagingTasks.map(task => ({ task, node, reason: 'it is still starting' }))),
   ]
+  const mayEnd = [
+    ...runningTasks.filter(task => !protectedTasks.includes(task)),
+    ...endingTasks.map(({ task }) => task),
+  ]
   if (endingTasks.length === 0) {
-    const acceptedLossCount = runningTasks.length - protectedTasks.length
-    const mayEndSuffix = acceptedLossCount > 0 ? `, ${acceptedLossCount} may end as accepted` : ''
-    return { well: true, saw: `${formatCount(protectedTasks.length, 'task')} will keep running${mayEndSuffix}`, wanted }
+    const mayEndSuffix = mayEnd.length > 0 ? `, ${mayEnd.length} may end as accepted` : ''
+    const saw = `${formatCount(protectedTasks.length, 'task')} will keep running${mayEndSuffix}`
+    return { verdict: { well: true, saw, wanted }, mayEnd }
   }
   if (target && hasInstalled(await fetchNodeStatus(ctx, node), target))
-    return { well: true, saw: `${node} is done already, and is not stopped`, wanted }
-  return {
+    return { verdict: { well: true, saw: `${node} is done already, and is not stopped`, wanted }, mayEnd: [] }
+  const verdict: CheckVerdict = {
     well: false,
     saw: `${formatCount(endingTasks.length, 'task')} would end: ${formatShortList(describeTasks(endingTasks), '; ')}`,
     wanted,
     affected: listFrameworkIds(endingTasks),
+    differences: endingTasks.map(nameTaskEnd),
     remedy: isRehearsal
       ? suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`
       : suggest`resume when they have finished, or let them end:  ${gateOverrideCommandTemplate}`,
   }
+  return { verdict, mayEnd }
 }
 
 /** Asks the agent, whose answer is small. If it hangs or is down, the leader knows its tasks too. */
@@ -110,12 +124,13 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, c
   const hasLossOverride = ({ framework }: TaskRecord, agentName: string): boolean =>
     gateOverrides.some(
       ({ check: overriddenCheck, affectedIds: frameworkIds }) =>
-        listAgentsOfTaskCheck(overriddenCheck).includes(agentName) && (frameworkIds?.includes(framework.id) ?? true),
+        listAgentsOfTaskCheck(overriddenCheck).includes(agentName) && frameworkIds?.includes(framework.id),
     )
   const unacceptedLostTasks = allLostTasks
     .filter(({ task, agent }) => !includesTask(agent.accepted, task) && !hasLossOverride(task, agent.node))
     .filter(({ task }) => !tasksKeptParams.acceptedFrameworks.includes(task.framework.id))
     .map(({ task, agent }) => ({ task, node: agent.node, reason: task.state }))
+    .filter(lost => !activeRunInfo?.accepted?.has(nameTaskEnd(lost)))
   const countText = formatCount(unacceptedLostTasks.length, 'task')
   const lossText = unacceptedLostTasks.some(({ task }) => isEndedByCommand(task))
     ? `${countText} ${unacceptedLostTasks.length === 1 ? 'has' : 'have'} ended since the command began`
@@ -126,6 +141,7 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, c
       saw: `${lossText}: ${formatShortList(describeTasks(unacceptedLostTasks), '; ')}`,
       wanted,
       affected: listFrameworkIds(unacceptedLostTasks),
+      differences: unacceptedLostTasks.map(nameTaskEnd),
       remedy: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
     }
   if (silentNodes.length > 0) {
@@ -156,7 +172,7 @@ function hasEndedUnaskedSince(task: TaskRecord, sinceEpochSeconds: number): bool
   return isUnasked && startedAt < sinceEpochSeconds && changedAt >= sinceEpochSeconds
 }
 
-/** Whoever overrides a gate about one agent's tasks has accepted the loss that it named, and is not asked again. */
+/** Up to 0.8.0, an override of such a gate accepted the loss of whole frameworks on these agents. */
 function listAgentsOfTaskCheck(overriddenCheck: CheckData | Check): readonly string[] {
   if (overriddenCheck.ask === 'tasks-survive' && 'node' in overriddenCheck) return [overriddenCheck.node]
   return overriddenCheck.ask === 'tasks-kept' && 'acceptedFrameworks' in overriddenCheck && 'agents' in overriddenCheck

@@ -9,7 +9,7 @@ import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { findUnsupportedDocker } from '../../cluster/dcos/host-compatibility.ts'
 import { suggestUnitRestart } from '../../cluster/dcos/units.ts'
 import { fetchBootFacts, fetchNextBoot, survivesRebootWanted } from '../../cluster/discovery/boot.ts'
-import { fetchFrameworkTasks, isOfMarathon } from '../../cluster/discovery/framework-tasks.ts'
+import { fetchRunningTasks, mapReturningFrameworks } from '../../cluster/discovery/framework-tasks.ts'
 import {
   discoverAgents,
   fetchAgentStatus,
@@ -25,8 +25,9 @@ import type { Action } from '../../plan/actions.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { Check } from '../../plan/checks.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import type { MissingTask } from '../../plan/facts/task-ledger.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
-import type { Lane, NodeName } from '../../plan/types.ts'
+import type { CheckVerdict, Lane, NodeName } from '../../plan/types.ts'
 import { sdkPlansCompleteCheck } from '../frameworks/plans-complete.ts'
 import { fetchWorkloads } from './fetch-workloads.ts'
 import { findMachineDifferences } from './same-machine.ts'
@@ -102,7 +103,12 @@ async function findAgentObstacle(
 }
 
 /** It names all that is in the way, since an override covers only that. */
-export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx, signal, isRetry) => {
+export async function checkCapacity(
+  ctx: ClusterContext,
+  check: TaskCheck,
+  lacking: readonly MissingTask[],
+  { signal, isRetry }: { readonly signal: AbortSignal; readonly isRetry: boolean | undefined },
+): Promise<CheckVerdict> {
   const wanted = 'every app keeps its capacity'
   // Before the tasks are listed, since the agent may register in between.
   const ofAgent = isRetry ? undefined : await findAgentObstacle(ctx, check)
@@ -110,7 +116,7 @@ export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx,
   const letTasksEnd = suggest`let jobs finish, and give apps healthy instances on other agents; or let these tasks end:  ${gateOverrideCommandTemplate}`
   const obstacles: (Obstacle & { readonly remedy: Suggestion | undefined })[] = [
     ...(ofAgent ? [{ name: ofAgent.saw, description: ofAgent.saw, remedy: ofAgent.remedy }] : []),
-    ...listObstacles(workloads, id, [], check).map(obstacle => ({ ...obstacle, remedy: letTasksEnd })),
+    ...listObstacles(workloads, id, [], check, lacking).map(obstacle => ({ ...obstacle, remedy: letTasksEnd })),
   ]
   for (const { schedulerAppId: app, countByAgentId } of workloads) {
     if (app === undefined || !countByAgentId.has(id)) continue
@@ -123,7 +129,9 @@ export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx,
     obstacles.map(({ description }) => description),
     '; ',
   )
-  return { well: false, saw, wanted, affected: obstacles.map(({ name }) => name), ...(remedy && { remedy }) }
+  const differences = obstacles.flatMap(each => each.differences ?? `before ${check.node}: ${each.description}`)
+  const affected = obstacles.map(({ name }) => name)
+  return { well: false, saw, wanted, affected, differences, ...(remedy && { remedy }) }
 }
 
 export const appsSpreadCheck: GateCheck<'apps-spread'> = async ({ apps }, ctx) => {
@@ -163,20 +171,18 @@ export async function createConflictFinder(
   ctx: ClusterContext,
   lanes: readonly DcosLane[],
   busyNodes: readonly NodeName[],
+  listLacking: () => Promise<readonly MissingTask[]>,
 ): Promise<(node: NodeName) => string | undefined> {
   const busyLanes = lanes.filter(({ node }) => busyNodes.includes(node))
   if (!busyLanes.some(findTaskCheck)) return () => undefined
-  const [workloads, { agents }, tasks] = await Promise.all([
+  const [workloads, { agents }, tasks, lacking] = await Promise.all([
     fetchWorkloads(ctx),
     fetchAgents(ctx),
-    fetchFrameworkTasks(ctx),
+    fetchRunningTasks(ctx),
+    listLacking(),
   ])
-  const returningByAgentId = Map.groupBy(
-    tasks.filter(task => task.mustReturn && task.outcome === 'running' && !isOfMarathon(task)),
-    ({ agentId }) => agentId,
-  )
-  const listReturning = (agentId: string): readonly string[] =>
-    returningByAgentId.get(agentId)?.map(({ framework }) => framework.name) ?? []
+  const returningByAgentId = mapReturningFrameworks(ctx, tasks)
+  const listReturning = (agentId: string): readonly string[] => returningByAgentId.get(agentId) ?? []
   const getId = (planned: PlannedAgent): string => findAgentOnMachine(ctx, agents, planned)?.id ?? planned.id
   const laneByNode = new Map(lanes.map(lane => [lane.node, lane]))
   return node => {
@@ -193,6 +199,6 @@ export async function createConflictFinder(
     )
     return sharedServiceId
       ? `${sharedServiceId} has to recover first`
-      : listObstacles(workloads, getId(canLoseTasksCheck), busyAgentIds, canLoseTasksCheck)[0]?.description
+      : listObstacles(workloads, getId(canLoseTasksCheck), busyAgentIds, canLoseTasksCheck, lacking)[0]?.description
   }
 }

@@ -15,10 +15,11 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
 import { discoverCluster, discoverMarathon } from '../../cluster/discovery/discover.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
-import { fetchFrameworkTasks, isOfMarathon } from '../../cluster/discovery/framework-tasks.ts'
+import { fetchRunningTasks, mapReturningFrameworks } from '../../cluster/discovery/framework-tasks.ts'
 import { findLeadersByMaster } from '../../cluster/discovery/leaders.ts'
 import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, getMesosLeaderClient, type NamedAgent } from '../../cluster/discovery/mesos-leader.ts'
+import { discoverRolloutSettings } from '../../cluster/discovery/rollout-settings.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isOnlyShown } from '../../plan/expected-plan.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
@@ -49,25 +50,17 @@ export async function planDcosMaintenance(
   const { work, factsByNode, skippedAgents } = await checkMaintenanceRequest(ctx, flags)
   const allMasterNames = listMasterNames(ctx)
   const chosenMasters = allMasterNames.filter(candidate => factsByNode.has(candidate))
-  const [
-    ledServicesByNode,
-    allAgents,
-    marathonFacts,
-    workloads,
-    mesosVersion,
-    { tasks },
-    frameworkTasks,
-    resourcesById,
-  ] = await Promise.all([
-    findLeadersByMaster(ctx),
-    discoverAgents(ctx),
-    discoverMarathon(ctx),
-    fetchWorkloads(ctx),
-    getMesosLeaderClient(ctx).then(fetchMesosVersion),
-    planTaskLoss(ctx, { stopped: [], reinstalls: false }, flags, operatorName),
-    fetchFrameworkTasks(ctx),
-    fetchAgentResources(ctx),
-  ])
+  const [ledServicesByNode, allAgents, marathonFacts, workloads, mesosVersion, { tasks }, running, resourcesById] =
+    await Promise.all([
+      findLeadersByMaster(ctx),
+      discoverAgents(ctx),
+      discoverMarathon(ctx),
+      fetchWorkloads(ctx),
+      getMesosLeaderClient(ctx).then(fetchMesosVersion),
+      planTaskLoss(ctx, { stopped: [], reinstalls: false }, flags, operatorName),
+      fetchRunningTasks(ctx),
+      fetchAgentResources(ctx),
+    ])
   const chosenAgents = allAgents.filter(({ name }) => factsByNode.has(name))
   await assertAllRegistered(ctx, new Set(factsByNode.keys()), [
     ...chosenMasters,
@@ -77,18 +70,14 @@ export async function planDcosMaintenance(
     isOlderMesosVersion(mesosVersion ?? minDrainMesosVersion, minDrainMesosVersion),
   )
   const taskHandling = canDrain && !flags.keepsTasks ? 'drained' : work.reboot === 'never' ? 'kept' : 'ended'
-  const running = frameworkTasks.filter(({ outcome }) => outcome === 'running')
-  const returningByAgent = Map.groupBy(
-    running.filter(task => task.mustReturn && !isOfMarathon(task)),
-    ({ agentId }) => agentId,
-  )
+  const returningByAgent = mapReturningFrameworks(ctx, running)
   const agentsToMaintain = (await withVersions(ctx, chosenAgents)).map((agent): AgentToMaintain => {
     const agentWorkloads = workloads.filter(({ countByAgentId }) => countByAgentId.has(agent.id))
     return {
       ...agent,
       workloads: agentWorkloads.map(({ name }) => name),
       sdkSchedulerIds: agentWorkloads.flatMap(({ schedulerAppId }) => schedulerAppId ?? []),
-      mustReturn: [...new Set(returningByAgent.get(agent.id)?.map(({ framework }) => framework.name))],
+      mustReturn: returningByAgent.get(agent.id) ?? [],
       resources: resourcesById.get(agent.id) ?? noResources,
     }
   })
@@ -122,6 +111,7 @@ export async function planDcosMaintenance(
   for (const { name } of openRisks) getOpenRisks(ctx).add(name)
 
   const plan = buildDcosMaintenancePlan(work, {
+    ...(await discoverRolloutSettings(ctx, chosenAgents)),
     cluster: file.cluster,
     allMasters: allMasterNames,
     masters: await withVersions(

@@ -1,6 +1,7 @@
 // Decides whether the apps and frameworks of a cluster can do without the tasks on an agent. Pure.
 
 import { formatCount } from '../../base/text/format.ts'
+import type { MissingTask } from '../../plan/facts/task-ledger.ts'
 
 /** An app or pod of Marathon, or all tasks of another framework. */
 export interface Workload {
@@ -41,39 +42,41 @@ export function describeOutage(workload: Workload, agentIds: readonly string[]):
 interface Tolerance {
   readonly accepted: readonly string[]
   readonly mustServe?: readonly string[]
-  readonly baseline: readonly { readonly id: string; readonly tasks: number }[]
 }
 
 export interface Obstacle {
   readonly name: string
   readonly description: string
+  /** What an override accepts, if not the description. */
+  readonly differences?: readonly string[]
 }
 
-/** Lists why the agent can't go down now, while the agents in `otherDownAgentIds` are going down or are down. */
+/**
+ * Lists why the agent can't go down now, while the agents in `otherDownAgentIds` are going down or are down.
+ * @param lacking the tasks of apps that the ledger misses
+ */
 export function listObstacles(
   workloads: readonly Workload[],
   agentId: string,
   otherDownAgentIds: readonly string[],
-  { accepted, mustServe = [], baseline: missingAtPlan }: Tolerance,
+  { accepted, mustServe = [] }: Tolerance,
+  lacking: readonly MissingTask[],
 ): readonly Obstacle[] {
-  const describeObstacle = (workload: Workload): string | undefined => {
-    const { name, isApp, minHealthyCount, schedulerAppId, wantedCount, healthyCount } = workload
+  const findObstacle = (workload: Workload): Obstacle | [] => {
+    const { name, isApp, minHealthyCount, schedulerAppId, wantedCount, healthyCount, hasLocalVolume } = workload
     const outageText = describeOutage(workload, [agentId, ...otherDownAgentIds])
     // Without a healthy instance there is no outage to name, but its tasks may serve: a new leader has yet to ask them.
     const hasSpareInstances = minHealthyCount !== undefined && healthyCount > 0 && outageText === undefined
-    if (isApp ? !hasSpareInstances : schedulerAppId !== undefined) {
+    if (isApp ? !hasSpareInstances || hasLocalVolume : schedulerAppId !== undefined) {
       // It loses the instances of one agent at a time.
-      if (countOn(workload, otherDownAgentIds) > 0) return `${name} is losing tasks on another agent`
-      if (countMissing(workload) > (missingAtPlan.find(({ id }) => id === name)?.tasks ?? 0))
-        return `${name} lacks ${countMissing(workload)} of ${formatCount(wantedCount, 'healthy instance')}`
+      if (countOn(workload, otherDownAgentIds) > 0)
+        return { name, description: `${name} is losing tasks on another agent` }
+      const differences = lacking.flatMap(({ service, difference }) => (isApp && service === name ? difference : []))
+      const description = `${name} lacks ${differences.length} of ${formatCount(wantedCount, 'healthy instance')}`
+      if (differences.length > 0) return { name, description, differences }
     }
     const isOutageAccepted = accepted.includes(name) && (!mustServe.includes(name) || keepsServing(workload, agentId))
-    return isOutageAccepted ? undefined : outageText
+    return isOutageAccepted || outageText === undefined ? [] : { name, description: outageText }
   }
-  return workloads
-    .filter(({ countByAgentId }) => countByAgentId.has(agentId))
-    .flatMap(workload => {
-      const obstacleDescription = describeObstacle(workload)
-      return obstacleDescription === undefined ? [] : { name: workload.name, description: obstacleDescription }
-    })
+  return workloads.filter(({ countByAgentId }) => countByAgentId.has(agentId)).flatMap(findObstacle)
 }

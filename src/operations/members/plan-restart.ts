@@ -52,6 +52,7 @@ export async function getRolloutOptions(
       : `Without ${quorumCriticalNodes.join(' or ')} there is no quorum: meanwhile, clients have no service.`
   return {
     cluster: ctx.file.cluster,
+    hooks: ctx.file.hooks,
     noUnitNodes: listMembersWithoutUnit(ctx, memberNames),
     // A server that has written nothing reports 0 or -1.
     standaloneZxid: standaloneState && standaloneState.zxid > 0n ? formatHex(standaloneState.zxid) : undefined,

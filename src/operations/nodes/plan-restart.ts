@@ -19,6 +19,7 @@ import { assertNotInMaintenance, findAgentsInMaintenance } from '../../cluster/d
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
 import { findRefusedAgents } from '../../cluster/discovery/refused-agents.ts'
+import { discoverRolloutSettings } from '../../cluster/discovery/rollout-settings.ts'
 import { explainNoAnswer } from '../../cluster/gates/service-answers.ts'
 import { describeLockHolder, findLockHolder } from '../../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../../cluster/lock/session.ts'
@@ -76,6 +77,7 @@ export async function planNodeRestart(
   const taskLossPlan = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, { ...flags, reason }, userName)
   const mastersWithLeads = chosenMasters.map(name => ({ name, leads: ledServicesByNode.get(name) ?? [] }))
   const plan = buildRollingDcosRestartPlan({
+    ...(await discoverRolloutSettings(ctx, agents)),
     cluster: file.cluster,
     allMasters,
     masters: await withVersions(ctx, mastersWithLeads),

@@ -17,6 +17,7 @@ import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-an
 import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { findNewestBackup } from '../../cluster/discovery/newest-backup.ts'
+import { discoverRolloutSettings } from '../../cluster/discovery/rollout-settings.ts'
 import type { PinnedUpgradeScript } from '../../plan/actions/upgrade.ts'
 import type { ClusterBaseline } from '../../plan/checks.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -52,6 +53,7 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, oper
   const agentsToStop = facts.agents.filter(({ version }) => !isTargetVersion(version))
   const taskLossPlan = await planTaskLoss(ctx, { stopped: agentsToStop, reinstalls: true }, flags, operatorName)
   const basePlan = buildUpgradePlan(facts, {
+    ...(await discoverRolloutSettings(ctx, facts.agents)),
     script,
     backup: planBackupBeforeChange(facts, { store: store.where, encryption: clusterFile.encryption ?? 'none' }),
     copies: listCopyStoreNames(ctx),

@@ -61,14 +61,14 @@ export const maintenanceCheckSchemas = [
     accepted: z.array(z.string()),
     /** Those of them that may only fall below their capacity, and must keep a healthy instance. */
     mustServe: z.array(z.string()).exactOptional(),
-    /** The apps that lacked healthy instances when the plan was made. */
+    /** The apps that lacked healthy instances when the plan was made. No gate reads it. */
     baseline: z.array(z.strictObject({ id: z.string(), tasks: z.number() })),
     /** The frameworks whose tasks on this agent must return. No two agents with one of them are down together. */
     mustReturn: z.array(z.string()).exactOptional(),
     staysDrained: z.literal(true).exactOptional(),
     /** Its turn ends with its activation. */
     isActivated: z.literal(true).exactOptional(),
-    /** The command has run, and may have ended tasks that were counted before it. */
+    /** The command has run. No gate reads it. */
     isAfterCommand: z.literal(true).exactOptional(),
   }),
   /** Mesos would drain these agents, and the drain would end. */
@@ -78,8 +78,8 @@ export const maintenanceCheckSchemas = [
     /** Set where no other gate counts the tasks before the drain. */
     countsTasks: z.literal(true).exactOptional(),
   }),
-  /** The frameworks beside Marathon have as many tasks as before this agent went down. */
-  z.strictObject({ ask: z.literal('tasks-return'), node }),
+  /** The tasks that served on this agent have successors. If it stays drained, those that are tied to it are given up. */
+  z.strictObject({ ask: z.literal('tasks-return'), node, staysDrained: z.literal(true).exactOptional() }),
   /** Mesos lists the agent that runs on this machine now. With a new id, it must have what `before` has reserved. */
   z.strictObject({
     ask: z.literal('machine-registered'),

@@ -7,7 +7,7 @@ import { compareNamesNaturally } from './ranks.ts'
 
 interface RunningTask {
   readonly framework: { readonly name: string }
-  readonly hasVolume: boolean
+  readonly holds: string | undefined
 }
 
 /**
@@ -22,7 +22,7 @@ export function describeTaskTotals<T extends RunningTask>(
     const ending = tasks.filter(task => findNode(task) !== undefined)
     if (ending.length === 0) return []
     const nodes = [...new Set(ending.flatMap(task => findNode(task) ?? []))].toSorted(compareNamesNaturally)
-    const volumes = ending.filter(({ hasVolume }) => hasVolume).length
+    const volumes = ending.filter(({ holds }) => holds === 'volume').length
     const holders = volumes < ending.length ? `${volumes || 'None'} of them` : volumes === 1 ? 'It' : 'They'
     const volumeText =
       ending.length === 1 && volumes === 0

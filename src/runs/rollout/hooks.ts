@@ -1,89 +1,19 @@
 // The operator's commands for a rollout, which run on the control host.
 
 import { spawn } from 'node:child_process'
+import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
-import type { ClusterFile } from '../../cluster/config/schema.ts'
-import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import { durationToSeconds } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
-import type { Action, ActionOf } from '../../plan/actions.ts'
-import { gate, step } from '../../plan/builders.ts'
-import { getCheckTraits } from '../../plan/check-traits.ts'
-import type { Check } from '../../plan/checks.ts'
-import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { addNotes, changeNote, stopNote } from '../../plan/notes.ts'
-import { getRunbookTraits } from '../../plan/runbooks.ts'
-import {
-  type CheckVerdict,
-  type HookName,
-  hookNames,
-  type NodeName,
-  type RollingPart,
-  type Step,
-} from '../../plan/types.ts'
-
-/** The first hook stands before the lane's gates, since a resume repeats only those directly before a step. */
-export function addHooks(rollingPart: RollingPart<Action, Check>, { hooks }: ClusterFile): RollingPart<Action, Check> {
-  const lanesWithHooks = rollingPart.lanes.map(({ node, parts }) => {
-    const toHookStep = (hook: ActionOf<'run-hook'>['hook']): Step<Action> => ({
-      ...step(`${rollingPart.id}/${node}/${hook}`, `Run hooks.${hook} for ${node}`, { do: 'run-hook', node, hook }),
-      isHook: true,
-    })
-    const peersGates = [
-      parts.find(part => part.kind === 'gate' && getCheckTraits(part.check).asksOtherNodes),
-      parts.find(part => 'guardsRollout' in part),
-    ].flatMap(part => (part ? { ...part, id: `${part.id}-for-hook` } : []))
-    const prelude = [...peersGates, toHookStep('beforeNode')]
-    return {
-      node,
-      parts: [...(hooks?.beforeNode ? prelude : []), ...parts, ...(hooks?.afterNode ? [toHookStep('afterNode')] : [])],
-    }
-  })
-  return { ...rollingPart, lanes: lanesWithHooks }
-}
-
-/** Matches no substitution, whose end is hard to find. */
-const assignmentPattern = /\w+=(?:[\w$%+,./:=@~-]|\\.|'[^']*'|"[^"\\`({]*")*/
-const wrapperPattern = /(?:sudo|env)(?:\s+-[EHin]+|\s+-u\s+[\w-]+)*/
-const beforeProgramPattern = new RegExp(
-  `^(?:(?:${assignmentPattern.source}|${wrapperPattern.source})\\s+(?=[\\w./~]))*`,
-)
-
-/** Records and shows only the program, since its arguments may hold a token, and a plan is kept. */
-export function recordHooks(plan: DcosPlan, { hooks }: ClusterFile, names: readonly HookName[]): DcosPlan {
-  const planned = names.flatMap(name => {
-    const [word, ...args] = hooks?.[name]?.trim().replace(beforeProgramPattern, '').split(/\s+/) ?? []
-    if (!word) return []
-    const program = word.replace(/=.*/, '=')
-    const text = `hooks.${name} runs \`${program}${args.length > 0 ? ' …' : ''}\` on this host, for up to ${hooks?.timeLimit}.`
-    return { name, program, note: name === 'check' ? stopNote(text) : changeNote(text) }
-  })
-  if (planned.length === 0) return plan
-  const programs = Object.fromEntries(planned.map(({ name, program }) => [name, program]))
-  return addNotes(
-    { ...plan, hooks: { ...plan.hooks, ...programs } },
-    planned.map(({ note }) => note),
-  )
-}
-
-/** A repair may begin with a node that is down, so it first asks the hook where it knows that: at the node's turn. */
-export function addCheckHook(plan: DcosPlan, file: ClusterFile): DcosPlan {
-  const { hasRolloutGates, repairsNodes } = getRunbookTraits(plan)
-  const [first, ...laterStages] = plan.stages
-  if (!hasRolloutGates || file.hooks?.check === undefined || !first) return plan
-  const timing = { ...getGateTimeouts(file).cluster, steady: 0 }
-  const gates = repairsNodes
-    ? []
-    : [gate(`${first.id}/hooks.check`, 'hooks.check passes', { ask: 'hook-passes' }, timing)]
-  const stages = [{ ...first, parts: [...first.parts, ...gates] }, ...laterStages]
-  return recordHooks({ ...plan, stages }, file, ['check'])
-}
+import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { type CheckVerdict, hookNames, type NodeName } from '../../plan/types.ts'
 
 /** Returns how the hook has failed, or undefined if it has ended with 0. */
 async function runHook(
@@ -95,7 +25,7 @@ async function runHook(
     nodesOut,
   }: { readonly run: string | undefined; readonly node: NodeName | undefined; readonly nodesOut?: readonly NodeName[] },
   signal: AbortSignal,
-): Promise<string | undefined> {
+): Promise<{ readonly text: string; readonly wholeText: string } | undefined> {
   const { hooks: { timeLimit = '5m' } = {}, cluster } = ctx.file
   const { address, role } = ctx.nodes.get(node ?? '') ?? {}
   const hookEnvironment = {
@@ -112,7 +42,9 @@ async function runHook(
   const howHookEndedText = timeoutSignal.aborted
     ? `was ended after ${timeLimit} (hooks.timeLimit)`
     : `has ended with exit ${exit}`
-  return `${howHookEndedText}.${lastLine && ` Its last output: ${lastLine}`}`
+  const describe = (line: string): string => `${howHookEndedText}.${line && ` Its last output: ${line}`}`
+  const shownLine = lastLine.length > shownLineLength ? `${lastLine.slice(0, shownLineLength)}…` : lastLine
+  return { text: describe(shownLine), wholeText: describe(lastLine) }
 }
 
 const describeMissing = (names: readonly string[]): string =>
@@ -141,14 +73,17 @@ export const runHookHandler: ActionHandler<'run-hook'> = {
     const failure = await runHook(ctx, hookCommand, { run, node }, signal)
     if (failure === undefined) return 'the hook has ended with exit 0'
     throw new DcosctlError('FAILED', {
-      what: `it ${failure}`,
+      what: `it ${failure.text}`,
       next: [`repair hooks.${hookName}; a resume runs it as the cluster file has it then`],
     })
   },
 }
 
-/** Dates, times of day and durations change while the cause stays. A count or an address may be a new alarm. */
-const timePattern = /\b(\d{4}-\d\d-\d\d(T[\d:.]+)?|\d\d?:\d\d(:\d\d(\.\d+)?)?\b|\d+(\.\d+)? ?(ms|s|m|min|h)\b)/g
+/** Dates, times of day and durations. A port, as in `10.0.0.5:22`, is none of these. */
+const timePattern =
+  /(?<![\w.:-])(\d{4}-\d\d-\d\d(T[\d:.]+(Z|[+-][\d:]+)?)?|[0-2]?\d:[0-5]\d(:\d\d(\.\d+)?)?Z?|(\d+(\.\d+)? ?(ms|s|m|min|h))+)(?![\w:-])/g
+
+const nameWithAnyTimes = (difference: string): string => `${difference.replaceAll(timePattern, '…')}, with any times`
 
 export async function askCheckHook(
   ctx: ClusterContext,
@@ -172,12 +107,27 @@ export async function askCheckHook(
   }
   const failure = await runHook(ctx, command, turn, signal)
   if (failure === undefined) return { well: true, saw: wanted, wanted }
-  const saw = `hooks.check ${failure.replace(/\.$/, '')}`
-  const remedy = 'repair what it reports, or the hook; a resume runs it as the cluster file has it then'
-  return { well: false, saw, wanted, remedy, differences: [saw.replaceAll(timePattern, '')] }
+  const saw = `hooks.check ${failure.text.replace(/\.$/, '')}`
+  const exactly = `hooks.check ${failure.wholeText}`
+  const withAnyTimes = nameWithAnyTimes(exactly)
+  const isOnlyNewInTimes =
+    !accepted?.has(exactly) &&
+    [...(accepted ?? [])].some(name => name.startsWith('hooks.check ') && nameWithAnyTimes(name) === withAnyTimes)
+  if (!isOnlyNewInTimes) {
+    const remedy = 'repair what it reports, or the hook; a resume runs it as the cluster file has it then'
+    return { well: false, saw, wanted, remedy, differences: [exactly] }
+  }
+  return {
+    well: false,
+    saw: `${saw}. Only its times or durations differ from what you have accepted`,
+    wanted,
+    remedy: suggest`repair what it reports; or accept that line with any times and durations:  ${gateOverrideCommandTemplate}`,
+    differences: [withAnyTimes],
+  }
 }
 
-const keptOutputLength = 400
+const shownLineLength = 400
+const keptLineLength = 16_000
 
 /** It gets a process group of its own: Ctrl-C lets it finish, and `signal` ends its children too. */
 async function runInShell(shellCommand: string, extraEnv: NodeJS.ProcessEnv, signal: AbortSignal) {
@@ -185,9 +135,11 @@ async function runInShell(shellCommand: string, extraEnv: NodeJS.ProcessEnv, sig
   const child = spawn('/bin/sh', ['-c', shellCommand], { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
   const outputStreams = [child.stdout, child.stderr]
   let outputTail = ''
+  const digest = createHash('sha256')
   for (const outputStream of outputStreams)
-    outputStream.on('data', outputChunk => {
-      outputTail = `${outputTail}${outputChunk}`.slice(-keptOutputLength)
+    outputStream.setEncoding('utf8').on('data', (outputChunk: string) => {
+      digest.update(outputChunk)
+      outputTail = `${outputTail}${outputChunk}`.slice(-keptLineLength)
     })
   const killGroup = (): void => {
     try {
@@ -209,5 +161,8 @@ async function runInShell(shellCommand: string, extraEnv: NodeJS.ProcessEnv, sig
   await Promise.race([pipesClosedPromise, pause(200)])
   for (const outputStream of outputStreams) outputStream.destroy()
   const exitCodeOrSignal: number | string = exitCode ?? exitSignal
-  return { exit: exitCodeOrSignal, lastLine: toPrintableLine(outputTail.trimEnd().split('\n').at(-1) ?? '') }
+  const lines = outputTail.trimEnd().split('\n')
+  // What is cut off a line must still tell it from another.
+  const cutMark = lines.length === 1 && outputTail.length === keptLineLength ? `[${digest.digest('hex')}]…` : ''
+  return { exit: exitCodeOrSignal, lastLine: toPrintableLine(`${cutMark}${lines.at(-1)}`) }
 }

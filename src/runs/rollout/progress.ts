@@ -2,7 +2,7 @@
 
 import { hasLaneBegun, hasLaneWorked } from '../../engine/lane-progress.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
-import { listAgentsInPlan, listBaselines } from '../../plan/baselines.ts'
+import { listAgentsInPlan } from '../../plan/baselines.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollouts } from '../../plan/estimate.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
@@ -11,9 +11,9 @@ import { listTopLevelSteps, type NodeName } from '../../plan/types.ts'
 export interface RolloutProgress {
   readonly repairsNodes: boolean
   readonly plannedAgents: readonly NodeName[]
-  readonly plannedApps: readonly string[]
   /** A step other than a hook has begun there. */
   readonly touchedNodes: ReadonlySet<NodeName>
+  readonly hasOnlyTouchedMasters: boolean
   /** The touched nodes whose turn goes on. */
   readonly workingNodes: ReadonlySet<NodeName>
   /** These need not be registered: they are in their turn, have failed, are on hold, or have left the run. */
@@ -24,21 +24,25 @@ export interface RolloutProgress {
   readonly watchedAgents: readonly NodeName[]
 }
 
-/** Without a run, as for `--plan`, nothing is touched. */
+/** As for `--plan`: nothing is touched. */
+export const noRun: GateRunInfo = { dropped: new Set(), held: new Set() }
+
 export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dropped }: GateRunInfo): RolloutProgress {
   // A run's plan was validated before its start.
   const dcosPlan = { stages: [], runbook: 'reinstall-node', ...plan } as DcosPlan
   const rollouts = listRollouts(dcosPlan).map(part => ({ ...part, state: rollings?.get(part.id) }))
-  const begunLanes = rollouts.flatMap(({ lanes, state }) =>
+  const begunLanes = rollouts.flatMap(({ order, lanes, state }) =>
     lanes.flatMap(lane => {
       const { is = 'waiting' } = state?.lanes.get(lane.node) ?? {}
       return is !== 'waiting' && hasLaneBegun({ steps }, lane)
-        ? { is, node: lane.node, hasWorked: hasLaneWorked({ steps }, lane) }
+        ? { is, order, node: lane.node, hasWorked: hasLaneWorked({ steps }, lane) }
         : []
     }),
   )
   const reinstalledNodes = listTopLevelSteps(dcosPlan).flatMap(({ id, action }) =>
-    action.do === 'install-node' && steps.get(id)?.is !== 'not-started' ? action.node : [],
+    (action.do === 'drain-agent' || action.do === 'install-node') && steps.get(id)?.is !== 'not-started'
+      ? action.node
+      : [],
   )
   const workingNodes = new Set(
     begunLanes.flatMap(({ is, node, hasWorked }) => (hasWorked && is === 'under-way' ? node : [])),
@@ -50,14 +54,16 @@ export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dr
   return {
     repairsNodes: getRunbookTraits(dcosPlan).repairsNodes === true,
     plannedAgents: listAgentsInPlan(dcosPlan).map(({ node }) => node),
-    plannedApps: listBaselines(dcosPlan).flatMap(({ apps }) => apps.map(({ id }) => id)),
     touchedNodes: new Set([
       ...begunLanes.flatMap(({ node, hasWorked }) => (hasWorked ? node : [])),
       ...reinstalledNodes,
     ]),
+    hasOnlyTouchedMasters: begunLanes.length > 0 && begunLanes.every(({ order }) => order === 'by-rank'),
     workingNodes,
     excusedNodes: { has: node => workingNodes.has(node) || hasFailed(node) || held.has(node) || dropped.has(node) },
-    nodesOut: begunLanes.flatMap(({ is, node }) => (is === 'finished' ? [] : node)),
+    nodesOut: [
+      ...new Set([...begunLanes.flatMap(({ is, node }) => (is === 'finished' ? [] : node)), ...reinstalledNodes]),
+    ],
     watchedAgents: [...new Set(watchedAgents)].filter(node => !dropped.has(node)),
   }
 }

@@ -1,28 +1,24 @@
 // Asks all that must stay true during a rollout of DC/OS: of masters, agents, tasks, apps, and the operator's hook.
 
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/format.ts'
-import { suggest } from '../../base/text/suggestion.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
 import { createSharedAnswers, maxSharedAgeMs } from '../../cluster/discovery/request-cache.ts'
 import { allAgentsRegisteredCheck } from '../../cluster/gates/agents-registered.ts'
-import { describeDeletedApp, fetchRecentApps } from '../../cluster/gates/as-before.ts'
-import { checkAwaitedTasks } from '../../cluster/gates/awaited-tasks.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { checkNodesPassDcosChecks } from '../../cluster/gates/dcos-checks.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
 import { checkHosts, wasHostJustReady } from '../../cluster/gates/hosts-ready.ts'
 import { type ClusterCheck, clusterGateChecks } from '../../cluster/gates/index.ts'
-import { findNodeOutage } from '../../cluster/gates/service-answers.ts'
+import { explainNoAnswer, findNodeOutage } from '../../cluster/gates/service-answers.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
-import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { listMasterConditions } from '../../plan/rollout-conditions.ts'
-import { type CheckVerdict, listDifferences, type NodeName, type RolloutBaseline } from '../../plan/types.ts'
+import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
 import { askCheckHook } from './hooks.ts'
-import { getRolloutProgress, type RolloutProgress } from './progress.ts'
+import { getRolloutProgress, noRun, type RolloutProgress } from './progress.ts'
+import { checkTasksAndApps } from './task-gates.ts'
 
 interface Question extends RolloutProgress {
   readonly ctx: ClusterContext
@@ -30,8 +26,9 @@ interface Question extends RolloutProgress {
   readonly run: GateRunInfo
   /** The node that goes down next. */
   readonly node: NodeName | undefined
-  /** Set if its step may be what makes it healthy. */
+  /** Set if its own health is excused: its step is a repair, or has left it down. */
   readonly repairedNode: NodeName | undefined
+  readonly isMastersTurn: boolean
   readonly isDown: boolean
   readonly maxAgeMs: number
 }
@@ -86,60 +83,39 @@ export const rolloutConditions: Readonly<Record<string, Condition>> = {
   },
 
   /** A repair ignores the agents that were broken before it. */
-  async 'the agents'({ ctx, signal, run, node, repairsNodes, plannedAgents, excusedNodes }) {
+  async 'the agents'({ ctx, signal, run, node, isMastersTurn, repairsNodes, plannedAgents, excusedNodes }) {
     const { agents } = await fetchAgents(ctx)
-    if (repairsNodes && !run.baseline?.agents) {
-      const active = agents.flatMap(agent => (agent.standing === 'active' ? getAgentName(ctx, agent) : []))
-      return { well: true, saw: '', wanted, baseline: { agents: active } }
+    if (repairsNodes && !run.memory?.agents.size) {
+      const active = agents.filter(({ standing }) => standing === 'active')
+      if (active.length > 0) await run.remember?.({ agents: active.map(agent => [getAgentName(ctx, agent), true]) })
+      return []
     }
-    const names = (run.baseline?.agents ?? plannedAgents).filter(name => name !== node && !excusedNodes.has(name))
-    return allAgentsRegisteredCheck({ ask: 'agents-registered', wanted: names }, ctx, signal)
+    const known = repairsNodes ? [...(run.memory?.agents.keys() ?? [])] : plannedAgents
+    const names = known.filter(name => name !== node && !excusedNodes.has(name))
+    const check = { ask: 'agents-registered', wanted: isMastersTurn && !repairsNodes ? 'all-known' : names } as const
+    return allAgentsRegisteredCheck(check, ctx, signal, false, run)
   },
 
-  /** A drained agent may be switched off. */
+  /** One that was drained since may be switched off. */
   async 'the agents that are done'({ ctx, watchedAgents, maxAgeMs }) {
     if (watchedAgents.length === 0) return []
     const drained = (await fetchAgents(ctx)).agents.filter(isAgentDeactivated).map(agent => getAgentName(ctx, agent))
-    return checkNodesPassDcosChecks(
-      ctx,
-      watchedAgents.filter(name => !drained.includes(name)),
-      { maxAgeMs },
-    )
+    const isOff = async (name: NodeName) =>
+      drained.includes(name) && (await explainNoAnswer(ctx, name, 'agent').catch(errorMessage)) !== undefined
+    const running = await Promise.all(watchedAgents.map(async name => ((await isOff(name)) ? [] : name)))
+    return checkNodesPassDcosChecks(ctx, running.flat(), { maxAgeMs })
   },
 
-  /** A failed node excuses no task: the next one could take a second replica. */
-  async 'the tasks'({ ctx, run, node, isDown, workingNodes, touchedNodes, maxAgeMs }) {
-    return checkAwaitedTasks(ctx, run, {
-      isExcused: other => other === node || workingNodes.has(other) || run.held.has(other) || run.dropped.has(other),
-      isTouched: other => touchedNodes.has(other),
-      records: other => (other === node ? !isDown : touchedNodes.size === 0),
-      maxAgeMs,
-    })
-  },
+  'the tasks': question => checkTasksAndApps(question.ctx, question.run, question),
 
-  /** Until the first agent stops, a restore can still take the masters back. */
-  async 'the apps'({ ctx, run, node = '', touchedNodes, plannedApps }) {
-    const masters = listMasterNames(ctx)
-    if ([...touchedNodes].some(name => !masters.includes(name))) return []
-    if (touchedNodes.size === 0 && !masters.includes(node)) return []
-    const apps = new Set((await fetchRecentApps(ctx)).map(({ id }) => id))
-    if (touchedNodes.size === 0) return { well: true, saw: '', wanted, baseline: { apps: [...apps] } }
-    const differences = (run.baseline?.apps ?? plannedApps).filter(id => !apps.has(id)).map(describeDeletedApp)
-    const remedy = suggest`if nobody has deleted them, see "Go back after a failed upgrade" in runbooks/manual/emergencies/lost-masters.md; to go on without them:  ${gateOverrideCommandTemplate}`
-    return differences.length === 0
-      ? []
-      : { well: false, saw: formatShortList(differences, '; '), wanted, remedy, differences }
-  },
-
-  async 'hooks.check'({ ctx, signal, run, node, isDown, nodesOut }) {
-    return run.plan?.hooks?.check && !isDown ? askCheckHook(ctx, signal, { run: run.run, node, nodesOut }, run) : []
+  async 'hooks.check'({ ctx, signal, run, node, isDown, nodesOut: others }) {
+    const nodesOut = [...new Set([...others, ...(node !== undefined && isDown ? [node] : [])])]
+    return run.plan?.hooks?.check ? askCheckHook(ctx, signal, { run: run.run, node, nodesOut }, run) : []
   },
 }
 
 /** After a failure, no lane is satisfied with an older answer. */
 const getMemory = oncePerContext(() => ({ hasFailed: false }))
-
-const noRun: GateRunInfo = { dropped: new Set(), held: new Set() }
 
 export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
   { node, isRepair },
@@ -152,14 +128,16 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
   const outage = node === undefined ? 'none' : await findNodeOutage(ctx, node, mayRepair)
   if (isRetry && outage === 'whole') return { well: true, saw: `${node} is down, and has to come back first`, wanted }
   const memory = getMemory(ctx)
-  const isAgentsTurn = node !== undefined && !listMasterNames(ctx).includes(node)
+  const isMastersTurn = listMasterNames(ctx).includes(node ?? '')
+  const isAgentsTurn = node !== undefined && !isMastersTurn
   const question: Question = {
     ...getRolloutProgress(run),
     ctx,
     signal,
     run,
     node,
-    repairedNode: mayRepair ? node : undefined,
+    repairedNode: isRepair || (isRetry && outage !== 'none') ? node : undefined,
+    isMastersTurn,
     isDown: outage !== 'none',
     maxAgeMs: isAgentsTurn ? (memory.hasFailed ? 1000 : maxSharedAgeMs) : 0,
   }
@@ -168,20 +146,15 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
   )
   const isAccepted = (verdict: CheckVerdict): boolean => listDifferences(verdict).every(name => run.accepted?.has(name))
   const verdicts = answers.flat().filter(verdict => verdict.well || !isAccepted(verdict))
-  const failure = mergeFailures(verdicts, wanted)
+  const failure = verdicts.find(({ isFinal }) => isFinal) ?? mergeFailures(verdicts, wanted)
   memory.hasFailed = failure !== undefined
   if (failure) return failure
   const warning = [...new Set(verdicts.flatMap(verdict => verdict.warning ?? []))].join('; ')
-  const differences = verdicts.flatMap(listDifferences)
-  const { tasks = [], ...lists }: RolloutBaseline = Object.assign({}, ...verdicts.map(({ baseline }) => baseline))
-  const baseline = { ...lists, ...(tasks.length > 0 && { tasks }) }
   return {
     well: true,
     saw: verdicts.length < answers.flat().length ? 'but for what you have accepted' : 'nothing is lost',
     wanted,
     ...(warning && { warning }),
-    ...(differences.length > 0 && { differences }),
-    ...(Object.keys(baseline).length > 0 && { baseline }),
   }
 }
 
@@ -194,14 +167,13 @@ export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async (
   run,
 ) => {
   const wanted = "a healthy host, and DC/OS' own checks passing"
-  if (isRetry) return { well: true, saw: 'its step has begun, and may repair it', wanted }
   const verdicts = await Promise.all([
     checkNodesPassDcosChecks(ctx, [node]),
     ...(installsDcos(run) && !wasHostJustReady(ctx, node) ? [checkHosts(ctx, [node])] : []),
   ])
   const failure = mergeFailures(verdicts, wanted)
   if (failure)
-    return (await findNodeOutage(ctx, node, false)) === 'whole'
+    return (await findNodeOutage(ctx, node, isRetry === true)) === 'whole'
       ? { well: true, saw: 'it is down already', wanted, warning: `${node} was down before its turn` }
       : failure
   const warning = verdicts.flatMap(verdict => verdict.warning ?? []).join('; ')

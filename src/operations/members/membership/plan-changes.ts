@@ -110,6 +110,7 @@ export async function planChanges(
   const standaloneNode = getEnsembleMember(ctx, donor).id === undefined ? donor : undefined
   const rolloutOptions = {
     cluster: ctx.file.cluster,
+    hooks: ctx.file.hooks,
     timeouts: getGateTimeouts(ctx.file),
     accepted: isOnlyShown(flags)
       ? []

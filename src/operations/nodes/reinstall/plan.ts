@@ -24,6 +24,7 @@ import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
 import { discoverMarathon } from '../../../cluster/discovery/discover.ts'
 import { fetchBasicHostFacts } from '../../../cluster/discovery/host-facts.ts'
 import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
+import { discoverRolloutSettings } from '../../../cluster/discovery/rollout-settings.ts'
 import { findUnreachableAgents } from '../../../cluster/discovery/unreachable-agents.ts'
 import { otherMastersHealthyCheck } from '../../../cluster/gates/other-masters-healthy.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
@@ -75,6 +76,7 @@ export async function planNodeReinstall(
   const peers = await Promise.all(otherMasters.map(otherMasterName => fetchNodeDcosInventory(ctx, otherMasterName)))
   const { script, packages: packagesDigest, differingMasters } = await pinScript(ctx, peers, flags['script-url'])
   const reinstallOptions: ReinstallOptions = {
+    ...(await discoverRolloutSettings(ctx, [])),
     cluster: ctx.file.cluster,
     masters: masterNames,
     installAction: { do: 'install-node', node, address: ctx.nodes.get(node)?.address ?? '', role, ...script },

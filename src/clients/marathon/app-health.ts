@@ -1,0 +1,52 @@
+// Asks Marathon how many instances of each app and pod it wants, and how many of them are healthy.
+import { z } from 'zod'
+import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
+import { fetchPodStatuses } from './pods.ts'
+
+const appSchema = z.looseObject({
+  id: z.string(),
+  instances: z.number(),
+  tasksRunning: z.number().default(0),
+  tasksHealthy: z.number().default(0),
+  tasksUnhealthy: z.number().default(0),
+  healthChecks: z.array(z.unknown()).default([]),
+  labels: z.record(z.string(), z.string()).default({}),
+  lastTaskFailure: z
+    .object({
+      taskId: z.string().default(''),
+      slaveId: z.string().optional(),
+      host: z.string().default(''),
+      timestamp: z.string().default(''),
+      message: z.string().default(''),
+    })
+    .optional(),
+})
+type App = z.output<typeof appSchema>
+
+export interface AppHealth {
+  readonly id: string
+  readonly instances: number
+  readonly healthy: number
+  /** A pod has none. */
+  readonly app?: App
+}
+
+/** @throws UnexpectedResponseError */
+export async function fetchApps(marathon: HttpService): Promise<readonly App[]> {
+  const path = '/v2/apps?embed=apps.counts&embed=apps.lastTaskFailure'
+  return (await fetchLargeServiceJson(marathon, path, z.object({ apps: z.array(appSchema) }))).apps
+}
+
+/** Until its health check has a result, a task is neither healthy nor unhealthy (mesosphere/marathon TaskCounts). */
+export async function fetchAppHealth(marathon: HttpService): Promise<readonly AppHealth[]> {
+  const [apps, pods] = await Promise.all([fetchApps(marathon), fetchPodStatuses(marathon)])
+  return [
+    ...apps.map(app => ({
+      id: app.id,
+      instances: app.instances,
+      healthy: app.healthChecks.length > 0 ? app.tasksHealthy : app.tasksRunning - app.tasksUnhealthy,
+      app,
+    })),
+    ...pods.map(pod => ({ id: pod.id, instances: pod.desiredCount, healthy: pod.runningCount - pod.unhealthy })),
+  ]
+}

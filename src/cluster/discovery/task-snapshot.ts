@@ -1,0 +1,87 @@
+// Asks Mesos and Marathon which tasks serve, for the ledger of what must run.
+
+import { type AppHealth, fetchAppHealth } from '../../clients/marathon/app-health.ts'
+import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
+import { fetchTasksWithResources, type TaskWithResources } from '../../clients/mesos/task-resources.ts'
+import type { SeenTask, TaskSnapshot } from '../../plan/facts/task-ledger.ts'
+import { nameFrameworkTask } from '../../plan/memory.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { findMarathonLeader } from './marathon.ts'
+import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
+
+type IdentifiedTask = { readonly id: string; readonly framework: { readonly name: string } }
+
+export const isOfMarathon = ({ framework }: Pick<IdentifiedTask, 'framework'>): boolean => framework.name === 'marathon'
+
+/** The tasks of a pod's instance have one name, and so do a task and the one that starts again in its instance. */
+export function identifyTask(task: IdentifiedTask): Pick<SeenTask, 'name' | 'service' | 'isApp'> {
+  const instance = isOfMarathon(task) ? parseMarathonTaskId(task.id) : undefined
+  return instance
+    ? { name: `${instance.instanceId} of app ${instance.app}`, service: instance.app, isApp: true }
+    : { name: nameFrameworkTask(task.id, task.framework.name), service: task.framework.name }
+}
+
+export interface ClusterSnapshot extends TaskSnapshot {
+  /** The names of the tasks that don't serve only because their agent has disconnected. */
+  readonly cutOff: ReadonlySet<string>
+}
+
+export async function fetchTaskSnapshot(ctx: ClusterContext): Promise<ClusterSnapshot> {
+  const [mesosTasks, { agents }, { apps, marathonVersion }] = await Promise.all([
+    getMesosLeaderClient(ctx).then(fetchTasksWithResources),
+    fetchAgents(ctx),
+    findMarathonLeader(ctx).then(async ({ marathon, info }) => ({
+      apps: await fetchAppHealth(marathon),
+      marathonVersion: info.version,
+    })),
+  ])
+  const nodeById = new Map(agents.map(agent => [agent.id, getAgentName(ctx, agent)]))
+  const toSeenTask = (task: TaskWithResources): SeenTask => {
+    const { agentId, outcome, isServing, holds, startedAt, changedAt } = task
+    const node = nodeById.get(agentId) ?? agentId
+    return { ...identifyTask(task), node, outcome, isServing, startedAt, changedAt, ...(holds && { holds }) }
+  }
+  const seen = mesosTasks.map(toSeenTask)
+  const running = seen.filter(({ outcome }) => outcome === 'running')
+  // For minutes, Mesos and Marathon still count the tasks of an agent that has disconnected.
+  const absentNodes = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? nodeById.get(id) : [])))
+  for (const { id, standing } of agents) if (standing !== 'not active') absentNodes.delete(nodeById.get(id))
+  const serving = listServing(running, apps)
+  const cutOff = new Set(running.flatMap(({ name, node }) => (absentNodes.has(node) && serving.has(name) ? name : [])))
+  return {
+    now: Date.now() / 1000,
+    marathonVersion,
+    instancesByApp: new Map(apps.map(({ id, instances }) => [id, instances])),
+    tasks: [
+      ...seen.map(task => ({ ...task, isServing: task.isServing && serving.has(task.name) && !cutOff.has(task.name) })),
+      ...listForgottenFailures(apps, new Set(mesosTasks.map(({ id }) => id))),
+    ],
+    cutOff,
+  }
+}
+
+/** Only Marathon knows the results of its own kinds of health checks. It gives a count, so the newest tasks lack one. */
+function listServing(running: readonly SeenTask[], apps: readonly AppHealth[]): ReadonlySet<string> {
+  const unready = new Set(running.flatMap(({ name, isServing }) => (isServing ? [] : name)))
+  const healthyLeft = new Map(apps.map(({ id, healthy }) => [id, healthy]))
+  const serving = new Set<string>()
+  for (const { name, service, isApp } of running.toSorted((a, b) => a.startedAt - b.startedAt)) {
+    const left = isApp ? (healthyLeft.get(service) ?? 0) : 1
+    if (unready.has(name) || serving.has(name) || left <= 0) continue
+    serving.add(name)
+    if (isApp) healthyLeft.set(service, left - 1)
+  }
+  return serving
+}
+
+/**
+ * Mesos keeps few ended tasks, and Marathon does not say how long one has lived. Such a failure is taken for a crash,
+ * which excuses nothing with a volume.
+ */
+const listForgottenFailures = (apps: readonly AppHealth[], listedIds: ReadonlySet<string>): readonly SeenTask[] =>
+  apps.flatMap(({ id: service, app: { lastTaskFailure: failure } = {} }) => {
+    if (!failure || listedIds.has(failure.taskId)) return []
+    const time = Date.parse(failure.timestamp) / 1000 || 0
+    const times = { startedAt: time, changedAt: time }
+    return { name: failure.taskId, service, isApp: true, node: '', outcome: 'failed', isServing: false, ...times }
+  })

@@ -1,0 +1,213 @@
+// The ledger of what must run: each task that has served and is still wanted, followed to its successor on any node.
+
+import type { RunMemory, WatchedTask } from '../memory.ts'
+import type { NodeName } from '../types.ts'
+import type { TaskOutcome } from './tasks.ts'
+
+/** A task of a framework, or an instance of an app or a pod. Its times are in seconds since 1970. */
+export interface SeenTask extends Pick<WatchedTask, 'service' | 'isApp' | 'node' | 'holds'> {
+  readonly name: string
+  readonly outcome: TaskOutcome
+  readonly isServing: boolean
+  readonly startedAt: number
+  readonly changedAt: number
+}
+
+/** What Mesos and Marathon say at one time. `tasks` also has those that have ended lately. */
+export interface TaskSnapshot {
+  readonly now: number
+  readonly marathonVersion: string
+  readonly instancesByApp: ReadonlyMap<string, number>
+  readonly tasks: readonly SeenTask[]
+}
+
+export interface LedgerRules {
+  /** As `upgrade.frameworks` has it. */
+  getSetting(framework: string): 'must-return' | 'may-end' | undefined
+  isIgnored(app: string): boolean
+  isAccepted(difference: string): boolean
+  /** dcosctl has begun to work on the node. */
+  isTouched(node: NodeName): boolean
+  /** It is touched, and its turn is not over. */
+  isOpen(node: NodeName): boolean
+  /** Its missing tasks are the last to get a successor. */
+  isExcused(node: NodeName): boolean
+  /** dcosctl is about to end this task. */
+  ends?(task: SeenTask): boolean
+}
+
+export interface MissingTask extends WatchedTask {
+  readonly name: string
+  /** What an override accepts. A task that has recovered since gets another. */
+  readonly difference: string
+  /** False for a batch job, and for a task of an app that has no reservation and ended on an untouched node. */
+  readonly mustReturn: boolean
+}
+
+type Entry = readonly [name: string, task: WatchedTask]
+type Placed = Pick<WatchedTask, 'service' | 'isApp' | 'node' | 'holds'>
+
+/** A new app counts once it has served so long, and a task that ends by itself sooner has crashed. */
+const steadySeconds = 300
+
+/** Older versions of Marathon back off for up to an hour (maxLaunchDelaySeconds). */
+const crashMemorySeconds = 3600
+
+/** The scheduler of a framework is often an app with the same name. */
+export const getServiceKey = ({ service, isApp }: Pick<WatchedTask, 'service' | 'isApp'>): string =>
+  `${isApp ? 'app' : 'framework'} ${service}`
+
+/** A task with a volume can be replaced only on its node, and any other anywhere. */
+const getPlace = (task: Placed): string => `${task.holds === 'volume' ? task.node : ''} ${getServiceKey(task)}`
+
+const nameLoss = (name: string, acceptedLosses = 0): string =>
+  acceptedLosses > 0 ? `${name} (loss ${acceptedLosses + 1})` : name
+
+/** A job is followed only through the turn that ends it. */
+export const isJob = (
+  { service, isApp, holds }: Pick<Placed, 'service' | 'isApp'> & { readonly holds?: string | undefined },
+  { getSetting }: Pick<LedgerRules, 'getSetting'>,
+): boolean => !isApp && (getSetting(service) ?? (holds ? 'must-return' : 'may-end')) === 'may-end'
+
+/** Returns the ledger as of this snapshot, and the tasks in it that don't serve. */
+export function followTasks(
+  before: RunMemory,
+  snapshot: TaskSnapshot,
+  rules: LedgerRules,
+): { readonly ledger: RunMemory; readonly missing: readonly MissingTask[] } {
+  const { now, instancesByApp } = snapshot
+  const isWanted = ({ service, isApp }: Placed) => !isApp || (instancesByApp.has(service) && !rules.isIgnored(service))
+  const serving = new Map(snapshot.tasks.filter(task => task.isServing && isWanted(task)).map(t => [t.name, t]))
+  const isSteady = ({ changedAt }: SeenTask): boolean => now - changedAt >= steadySeconds
+  const apps = followApps(before, snapshot, rules)
+  for (const task of serving.values()) if (task.isApp && isSteady(task)) apps.set(task.service, 'present')
+  const crashes = followCrashes(before.crashes, snapshot)
+
+  const tasks = new Map<string, WatchedTask>()
+  const ended: Entry[] = []
+  const finished = new Set(snapshot.tasks.flatMap(({ name, outcome }) => (outcome === 'finished' ? name : [])))
+  for (const [name, task] of before.tasks) {
+    if (!isWanted(task) || rules.isAccepted(nameLoss(name, task.acceptedLosses))) continue
+    const node = serving.get(name)?.node
+    if (node !== undefined) tasks.set(name, node === task.node ? task : { ...task, node })
+    else if (!isDone(task, finished.has(name), rules)) ended.push([name, task])
+  }
+  const servingCounts = new Map<string, number>()
+  const count = (task: Placed) => task.isApp && servingCounts.set(task.service, getCount(task) + 1)
+  const getCount = ({ service }: Placed): number => servingCounts.get(service) ?? 0
+  const hasRoom = (task: Placed): boolean => !task.isApp || getCount(task) < (instancesByApp.get(task.service) ?? 0)
+  const watch = (task: SeenTask, endsAfter?: number): void => {
+    tasks.set(task.name, toWatchedTask(task, endsAfter, rules))
+    count(task)
+  }
+  for (const task of tasks.values()) count(task)
+
+  const rank = ([, { node }]: Entry): number => (rules.isExcused(node) ? 2 : rules.isTouched(node) ? 0 : 1)
+  const newcomers = [...serving.values()].filter(({ name }) => !tasks.has(name))
+  const unreplaced = pairWithSuccessors(
+    ended.toSorted((a, b) => rank(a) - rank(b)),
+    newcomers,
+    rules,
+    (task, successor) => watch(successor, task.endsAfter),
+  )
+  for (const task of newcomers) {
+    const isKnown = !task.isApp || apps.get(task.service) === 'present'
+    const counts = isSteady(task) || (isKnown && !crashes.has(getPlace(task)))
+    if (counts && !tasks.has(task.name) && !isJob(task, rules) && hasRoom(task)) watch(task)
+  }
+  const ending = rules.ends ? [...serving.values()].filter(task => !task.isApp && rules.ends?.(task)) : []
+  const newestStart = ending.length > 0 ? snapshot.tasks.reduce((max, task) => Math.max(max, task.startedAt), 0) : 0
+  for (const task of ending) {
+    const watched = tasks.get(task.name)
+    if (!watched && isJob(task, rules)) watch(task, newestStart)
+    else if (watched && watched.endsAfter === undefined) tasks.set(task.name, { ...watched, endsAfter: newestStart })
+  }
+
+  // What an app no longer has room for was scaled away.
+  const missing = unreplaced.toReversed().flatMap(([name, task]): readonly MissingTask[] => {
+    if (!hasRoom(task)) return []
+    tasks.set(name, task)
+    count(task)
+    const mustReturn = task.isApp ? task.holds !== undefined || rules.isTouched(task.node) : !isJob(task, rules)
+    return [{ ...task, name, difference: nameLoss(name, task.acceptedLosses), mustReturn }]
+  })
+  const versions = new Map([['marathon', snapshot.marathonVersion]])
+  return { ledger: { ...before, tasks, apps, crashes, versions }, missing: missing.toReversed() }
+}
+
+function toWatchedTask(seen: SeenTask, endsAfter: number | undefined, rules: LedgerRules): WatchedTask {
+  const { name, service, isApp, node, holds } = seen
+  let acceptedLosses = 0
+  while (rules.isAccepted(nameLoss(name, acceptedLosses))) acceptedLosses++
+  return {
+    service,
+    node,
+    ...(isApp ? { isApp } : rules.isTouched(node) && { isAfterTurn: true }),
+    ...(holds && { holds }),
+    ...(endsAfter !== undefined && { endsAfter }),
+    ...(acceptedLosses > 0 && { acceptedLosses }),
+  }
+}
+
+/** A task with only a reservation may be a job too. But one that is told to stop may exit with 0 as well. */
+function isDone(task: WatchedTask, hasFinished: boolean, rules: LedgerRules): boolean {
+  if (isJob(task, rules)) return !rules.isOpen(task.node)
+  const mayFinish = !task.isApp && task.holds === 'reservation' && rules.getSetting(task.service) === undefined
+  return mayFinish && hasFinished && (task.isAfterTurn === true || !rules.isTouched(task.node))
+}
+
+/** Gives each ended task a newcomer of its kind, on the same node if there is one. Returns those that get none. */
+function pairWithSuccessors(
+  ended: readonly Entry[],
+  newcomers: readonly SeenTask[],
+  rules: LedgerRules,
+  onPair: (task: WatchedTask, successor: SeenTask) => void,
+): readonly Entry[] {
+  const getKind = (task: Placed): string => `${isJob(task, rules)} ${getPlace(task)}`
+  // Other jobs are not in the ledger, so only its start shows that one is new.
+  const jobsEndAfter = new Map(ended.map(([, task]) => [getKind(task), task.endsAfter ?? 0]))
+  const isNew = (task: SeenTask) => !isJob(task, rules) || task.startedAt > (jobsEndAfter.get(getKind(task)) ?? 0)
+  const free = new Set(newcomers.filter(isNew))
+  const pairBy = (entries: readonly Entry[], getKey: (task: Placed) => string, applies = (_: Placed) => true) => {
+    const candidates = Map.groupBy(free, getKey)
+    return entries.filter(([, task]) => {
+      const successor = applies(task) && candidates.get(getKey(task))?.pop()
+      if (successor && free.delete(successor)) onPair(task, successor)
+      return !successor
+    })
+  }
+  const notOnSameNode = pairBy(ended, task => `${task.node} ${getKind(task)}`)
+  const isOnlyCounted = ({ node }: Placed): boolean => node === ''
+  return pairBy(
+    pairBy(notOnSameNode, getKind, task => !isOnlyCounted(task)),
+    getServiceKey,
+    isOnlyCounted,
+  )
+}
+
+/** People delete apps. Only a new version of Marathon, or the loss of most apps at once, suggests something else. */
+function followApps(before: RunMemory, { instancesByApp, marathonVersion }: TaskSnapshot, { isIgnored }: LedgerRules) {
+  const apps = new Map([...before.apps].filter(([id]) => !isIgnored(id)))
+  const present = [...apps].flatMap(([id, state]) => (state === 'present' ? id : []))
+  const gone = present.filter(id => !instancesByApp.has(id))
+  const hasNewVersion = (before.versions.get('marathon') ?? marathonVersion) !== marathonVersion
+  const isMost = gone.length >= 2 && gone.length > present.length / 2
+  for (const id of gone) apps.set(id, isMost ? 'lost-with-most' : hasNewVersion ? 'lost-with-version' : 'deleted')
+  for (const id of instancesByApp.keys()) if (apps.has(id)) apps.set(id, 'present')
+  return apps
+}
+
+/** Keeps the last crash of each place until a later task there has lasted, since a new leader forgets ended tasks. */
+function followCrashes(before: RunMemory['crashes'], { now, tasks }: TaskSnapshot): RunMemory['crashes'] {
+  const crashes = new Map(before)
+  const hasLasted = ({ outcome, startedAt, changedAt }: SeenTask): boolean =>
+    (outcome === 'running' ? now : changedAt) - startedAt >= steadySeconds
+  for (const task of tasks) {
+    const hasEndedByItself = task.outcome === 'failed' || (task.outcome === 'finished' && task.isApp)
+    if (hasEndedByItself && !hasLasted(task) && (task.isApp || task.holds))
+      crashes.set(getPlace(task), Math.max(task.changedAt, crashes.get(getPlace(task)) ?? 0))
+  }
+  for (const task of crashes.size > 0 ? tasks : [])
+    if (hasLasted(task) && task.startedAt >= (crashes.get(getPlace(task)) ?? now)) crashes.delete(getPlace(task))
+  return new Map([...crashes].filter(([, crashedAt]) => now - crashedAt < crashMemorySeconds))
+}

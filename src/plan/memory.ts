@@ -1,0 +1,84 @@
+// What the gates of a run remember for later ones. The engine journals the changes, and reads none of them.
+
+import { z } from 'zod'
+import type { CheckVerdict, Immutable } from './types.ts'
+
+const flag = z.literal(true).exactOptional()
+
+const watchedTaskSchema = z.object({
+  /** The id of an app or a pod, or the name of a framework. One that starts again gets another id. */
+  service: z.string(),
+  isApp: flag,
+  /** Empty for a task that a plan has only counted. */
+  node: z.string(),
+  holds: z.enum(['volume', 'reservation']).exactOptional(),
+  /** It was first seen after dcosctl had begun to work on its node. */
+  isAfterTurn: flag,
+  /** Set if dcosctl may end this task of a framework: when the newest task of that framework had started by then. */
+  endsAfter: z.number().exactOptional(),
+  /** How often an override has accepted the loss of a task with this name. */
+  acceptedLosses: z.number().exactOptional(),
+})
+export type WatchedTask = Immutable<z.infer<typeof watchedTaskSchema>>
+
+/** Null removes an entry. */
+const changesOf = <T extends z.ZodType>(value: T) => z.array(z.tuple([z.string(), value.nullable()])).exactOptional()
+
+export const memoryChangesSchema = z.object({
+  /** The tasks that have served and are still wanted, by their names. */
+  tasks: changesOf(watchedTaskSchema),
+  /** An app is `lost-…` if it went with Marathon's old version, or together with most others. */
+  apps: changesOf(z.enum(['present', 'deleted', 'lost-with-version', 'lost-with-most'])),
+  /** When a task has last crashed in this place, in seconds since 1970. */
+  crashes: changesOf(z.number()),
+  /** Marathon's, as of its last answer. */
+  versions: changesOf(z.string()),
+  /** The agents that were active when a repair began. */
+  agents: changesOf(z.literal(true)),
+})
+export type MemoryChanges = Immutable<z.infer<typeof memoryChangesSchema>>
+
+type Topic = keyof MemoryChanges
+export type RunMemory = {
+  readonly [T in Topic]: ReadonlyMap<string, NonNullable<NonNullable<MemoryChanges[T]>[number][1]>>
+}
+
+const topics = memoryChangesSchema.keyof().options
+
+export const copyMemory = (memory?: RunMemory): RunMemory => ({
+  tasks: new Map(memory?.tasks),
+  apps: new Map(memory?.apps),
+  crashes: new Map(memory?.crashes),
+  versions: new Map(memory?.versions),
+  agents: new Map(memory?.agents),
+})
+
+/** Changes a memory that `copyMemory` has made. */
+export function applyMemoryChanges(memory: RunMemory, changes: MemoryChanges): void {
+  for (const topic of topics) {
+    const entries = memory[topic] as Map<string, unknown>
+    for (const [key, value] of changes[topic] ?? []) value === null ? entries.delete(key) : entries.set(key, value)
+  }
+}
+
+/** Compares entries by identity. */
+export const listMemoryChanges = (before: RunMemory, after: RunMemory): MemoryChanges =>
+  Object.fromEntries(
+    topics.flatMap(topic => {
+      const changes: (readonly [string, unknown])[] = []
+      for (const key of before[topic].keys()) if (!after[topic].has(key)) changes.push([key, null])
+      for (const [key, value] of after[topic]) if (before[topic].get(key) !== value) changes.push([key, value])
+      return changes.length > 0 ? [[topic, changes]] : []
+    }),
+  )
+
+export const nameFrameworkTask = (id: string, framework: string): string => `task ${id} of ${framework}`
+
+/** The gates of 0.8.0 noted this in their verdicts. */
+export const recallFromVerdict = ({ baseline: { tasks = [], agents = [] } = {} }: CheckVerdict): MemoryChanges => ({
+  tasks: tasks.map(({ framework, id, node, hasVolume }) => [
+    nameFrameworkTask(id, framework),
+    { service: framework, node, holds: hasVolume ? 'volume' : 'reservation' },
+  ]),
+  agents: agents.map(name => [name, true]),
+})

@@ -1,0 +1,98 @@
+// Checks that nothing runs worse than when the plan was made, at the end of a run and between two agents.
+
+import { errorMessage } from '../../base/errors.ts'
+import { formatShortList } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { fetchAgents, getAgentName, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { nameAbsentAgent } from '../../cluster/gates/agents-registered.ts'
+import type { GateCheck } from '../../cluster/gates/checker.ts'
+import { mergeFailures } from '../../cluster/gates/every-node.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import { sanitizeName } from '../../plan/values.ts'
+import { readLedger } from './ledger.ts'
+import { noRun } from './progress.ts'
+import { isPinned, judgeMissingTasks } from './task-gates.ts'
+
+export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
+  { baseline, followsScaling, idsMayChange },
+  ctx,
+  _signal,
+  _again,
+  run = noRun,
+) => {
+  const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
+  const [ownNodes, ownApps] = [
+    new Set(baseline.agents.map(({ node }) => node)),
+    new Set(baseline.apps.map(({ id }) => id)),
+  ]
+  const [{ agents }, { info }, view] = await Promise.all([
+    fetchAgents(ctx),
+    findMarathonLeader(ctx),
+    readLedger(ctx, run, {
+      concerns(task, { isExcused, drainedNodes }) {
+        const isOwnTurn = ownNodes.has(task.node) && !drainedNodes.has(task.node) && !run.dropped.has(task.node)
+        const isAwaited = !isPinned(task) || isOwnTurn || !isExcused(task.node)
+        return task.isApp === true && (ownApps.has(task.service) || ownNodes.has(task.node)) && isAwaited
+      },
+    }),
+  ])
+  const worse: { readonly text: string; readonly name?: string }[] = []
+  // An agent that was drained in the meantime does not count as lost.
+  const connectedAgents = agents.filter(({ standing }) => standing !== 'not active')
+  const currentAgentIdByNode = new Map(connectedAgents.map(connected => [getAgentName(ctx, connected), connected.id]))
+  const baselineAgents = baseline.agents.filter(({ node }) => !run.dropped.has(node))
+  const isNewIdAccepted = (node: string) =>
+    run
+      .listOverridden?.()
+      .some(({ check }) => check.ask === 'agent-registered' && 'node' in check && check.node === node)
+  for (const { node: agentName, id: baselineId } of baselineAgents) {
+    if (!currentAgentIdByNode.has(agentName))
+      worse.push({ text: `agent ${agentName} is gone`, name: nameAbsentAgent(agentName) })
+    else if (currentAgentIdByNode.get(agentName) !== baselineId && !idsMayChange && !isNewIdAccepted(agentName))
+      worse.push({ text: `agent ${agentName} has a new id` })
+  }
+  if (baseline.frameworkId !== info.frameworkId)
+    worse.push({ text: `Marathon's framework id is ${info.frameworkId ?? 'none'}` })
+  const appsVerdict = judgeMissingTasks(view, wanted)
+  if (worse.length === 0 && appsVerdict.well) {
+    // A gate that follows scaling is that of one agent, and the end of the run has one more.
+    const warning = followsScaling
+      ? undefined
+      : await warnOfAbsentSchedulers(ctx).catch(
+          error => `can't tell whether all schedulers are connected: ${errorMessage(error)}`,
+        )
+    const saw = `agents: ${baselineAgents.length}, apps: ${baseline.apps.length}`
+    const unseenIds = (idsMayChange && !followsScaling ? baselineAgents : []).flatMap(({ node, id: plannedId }) => {
+      const id = currentAgentIdByNode.get(node) ?? plannedId
+      return id === (run.newIds?.get(node) ?? plannedId) ? [] : { node, id }
+    })
+    const warnings = omitFalse(
+      warning ?? false,
+      unseenIds.length > 0 &&
+        `new ids that no turn has seen, so these may be other machines: ${formatShortList(unseenIds.map(({ node }) => node))}`,
+    ).join('; ')
+    const [newId] = unseenIds
+    return { well: true, saw, wanted, ...(warnings && { warning: warnings }), ...(newId && { newId }) }
+  }
+  if (worse.length === 0) return appsVerdict
+  const saw = formatShortList(
+    worse.map(({ text }) => text),
+    '; ',
+  )
+  const remedy = suggest`see the whole cluster:  dcosctl status`
+  const verdict = { well: false, saw, wanted, remedy, differences: worse.map(({ text, name }) => name ?? text) }
+  return mergeFailures([verdict, appsVerdict], wanted) ?? verdict
+}
+
+/** Some schedulers never find a new leader. Their tasks run on, but nobody replaces one that ends. */
+async function warnOfAbsentSchedulers(ctx: ClusterContext): Promise<string | undefined> {
+  const tasks = await fetchMesosTasks(await getMesosLeaderClient(ctx))
+  const names = new Set(
+    tasks.flatMap(({ framework, hasEnded }) => (hasEnded || framework.connected ? [] : sanitizeName(framework.name))),
+  )
+  if (names.size === 0) return undefined
+  return `the scheduler of ${formatShortList([...names])} is not connected to Mesos. Restart it, if it does not find the leading master by itself`
+}

@@ -1,0 +1,29 @@
+// Says which apps have gone during a rollout, and how to restore those that nobody may have meant to delete.
+
+import { formatShortList } from '../../base/text/format.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import type { RunState } from '../../engine/state.ts'
+
+/** By app: the newest backup that has it. `isRead` is false for one that could not be opened, and so may lack it. */
+export type BackupsOfApps = ReadonlyMap<string, { readonly backup: string; readonly isRead: boolean }>
+
+export const listGoneApps = ({ memory }: RunState): readonly string[] =>
+  [...memory.apps].flatMap(([id, state]) => (state === 'present' ? [] : id))
+
+/** These have paused the run. */
+export const listLostApps = ({ memory }: RunState): readonly string[] =>
+  [...memory.apps].flatMap(([id, state]) => (state === 'present' || state === 'deleted' ? [] : id))
+
+export function describeGoneApps(state: RunState, backups: BackupsOfApps = new Map()): readonly Suggestion[] {
+  const lost = listLostApps(state)
+  const deleted = listGoneApps(state).filter(id => !lost.includes(id))
+  const notFound = lost.filter(id => !backups.has(id))
+  return [
+    ...(deleted.length > 0 ? [`Deleted during the run: ${formatShortList(deleted)}.`] : []),
+    ...[...backups].map(
+      ([id, { backup, isRead }]) =>
+        suggest`${id} has vanished. Restore it${isRead ? '' : ', if this backup has it'}:  dcosctl restore ${backup} --only ${`marathon:${id}`}`,
+    ),
+    ...(notFound.length > 0 ? [`Vanished, and not found in a backup: ${notFound.join(', ')}.`] : []),
+  ]
+}

@@ -1,0 +1,141 @@
+// Keeps a run's ledger of what must run up to date, for all gates about tasks and apps.
+
+import { formatCount, formatShortList } from '../../base/text/format.ts'
+import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { getLedgerSettings } from '../../cluster/discovery/framework-tasks.ts'
+import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
+import { type ClusterSnapshot, fetchTaskSnapshot } from '../../cluster/discovery/task-snapshot.ts'
+import type { GateRunInfo } from '../../engine/ports.ts'
+import { listBaselines } from '../../plan/baselines.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import { followTasks, getServiceKey, type LedgerRules, type MissingTask } from '../../plan/facts/task-ledger.ts'
+import { copyMemory, listMemoryChanges, type RunMemory, type WatchedTask } from '../../plan/memory.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { sanitizeName } from '../../plan/values.ts'
+import { getRolloutProgress, noRun, type RolloutProgress } from './progress.ts'
+
+interface Followed extends ReturnType<typeof followTasks> {
+  readonly snapshot: ClusterSnapshot
+  /** By `performance.now()`. */
+  readonly askedAt: number
+  readonly answeredAt: number
+}
+
+export interface LedgerView extends Followed {
+  /** The agents that get no tasks. */
+  readonly drainedNodes: ReadonlySet<NodeName>
+  /** An agent in its turn, drained, on hold or marked gone excuses its own tasks. A failed one does not. */
+  isExcused(node: NodeName): boolean
+}
+
+interface Question {
+  /** Picks the missing tasks that the gate waits for. */
+  concerns(task: MissingTask, view: LedgerView): boolean
+  /** The age up to which an answer that lanes share will do, if nothing is missing in it. */
+  readonly maxAgeMs?: number
+  readonly ends?: LedgerRules['ends']
+}
+
+interface Tracker {
+  latest?: Promise<Followed>
+  saved?: Promise<Followed>
+}
+
+const getTrackers = oncePerContext(() => new Map<object, Tracker>())
+
+/** Returns the ledger, with only those `missing` tasks that concern the question. */
+export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question: Question): Promise<LedgerView> {
+  const { concerns, maxAgeMs = 0, ends } = question
+  const tracker = getOrCreate(getTrackers(ctx), run.memory ?? noRun, (): Tracker => ({}))
+  const progress = getRolloutProgress(run)
+  const { agents } = await fetchAgents(ctx)
+  const listNodes = (listed: typeof agents) => new Set(listed.map(agent => getAgentName(ctx, agent)))
+  const drainedNodes = listNodes(agents.filter(isAgentDeactivated))
+  const isExcused = (node: NodeName): boolean =>
+    progress.workingNodes.has(node) || drainedNodes.has(node) || run.held.has(node) || run.dropped.has(node)
+  const isConnected = (node: NodeName) =>
+    agents.some(agent => agent.standing !== 'not active' && getAgentName(ctx, agent) === node)
+  const toView = (followed: Followed): LedgerView => {
+    const view = { ...followed, drainedNodes, isExcused }
+    const isBack = ({ name, node }: MissingTask) => followed.snapshot.cutOff.has(name) && isConnected(node)
+    const isOpen = (task: MissingTask) => !run.accepted?.has(task.difference) && concerns(task, view) && !isBack(task)
+    return { ...view, missing: followed.missing.filter(isOpen) }
+  }
+
+  const shared = maxAgeMs > 0 ? await tracker.latest?.catch(() => undefined) : undefined
+  const sharedView = shared && toView(shared)
+  const ageLimitMs = sharedView?.missing.length ? Math.min(maxAgeMs, 1000) : maxAgeMs
+  if (sharedView && performance.now() - sharedView.answeredAt < ageLimitMs) return sharedView
+
+  const askedAt = performance.now()
+  tracker.latest = fetchTaskSnapshot(ctx).then(snapshot => {
+    // Each snapshot is followed from the ledger that the one before has left, and never after a newer one.
+    tracker.saved = Promise.resolve(tracker.saved?.catch(() => undefined)).then(async last => {
+      const newest = last && last.askedAt > askedAt ? last : { snapshot, askedAt, answeredAt: performance.now() }
+      const memory = run.memory ?? copyMemory()
+      const now = getRolloutProgress(run)
+      const before = memory.versions.size > 0 ? memory : beginLedger(memory, run, now, newest.snapshot)
+      const followed = followTasks(before, newest.snapshot, {
+        ...getLedgerSettings(ctx.file),
+        isAccepted: name => run.accepted?.has(name) ?? false,
+        isTouched: node => now.touchedNodes.has(node),
+        isOpen: node => now.touchedNodes.has(node) && now.nodesOut.includes(node),
+        isExcused,
+        ...(ends && { ends }),
+      })
+      const changes = listMemoryChanges(memory, followed.ledger)
+      if (Object.keys(changes).length > 0) await run.remember?.(changes)
+      return { ...newest, ...followed }
+    })
+    return tracker.saved
+  })
+  return toView(await tracker.latest)
+}
+
+/** Begins with what the plan has counted, and what an older release has. Without a plan, nothing is excused. */
+function beginLedger(memory: RunMemory, run: GateRunInfo, progress: RolloutProgress, now: ClusterSnapshot): RunMemory {
+  const plan = run.plan as DcosPlan | undefined
+  const counted = (plan ? listBaselines(plan) : []).flatMap(({ apps }) => apps)
+  const apps =
+    plan?.watched?.apps ??
+    (plan
+      ? counted.map(({ id, instances, running, unhealthy }) => ({ id, instances, serving: running - unhealthy }))
+      : [...now.instancesByApp].map(([id, instances]) => ({ id, instances, serving: instances })))
+  const tasks = new Map(memory.tasks)
+  const withVolume = new Set(now.tasks.flatMap(task => (task.holds === 'volume' ? getServiceKey(task) : [])))
+  for (const { id: service, instances, serving } of apps) {
+    const holds = withVolume.has(getServiceKey({ service, isApp: true })) && { holds: 'volume' as const }
+    const task: WatchedTask = { service, isApp: true, node: '', ...holds }
+    // As 0.8.0 named them. Marathon takes any number of instances, so they are bounded by those that have run.
+    for (let lack = instances; lack > Math.max(0, instances - Math.min(serving, maxCountedTasks)); lack--)
+      tasks.set(`app ${service} lacks ${lack}`, task)
+  }
+  for (const { verdict: { taskCounts } = {} } of run.gates?.values() ?? [])
+    for (const { name: service, mustReturn, total } of taskCounts?.frameworks ?? []) {
+      const isOpen = mustReturn && progress.nodesOut.includes(taskCounts?.node ?? '')
+      const known = isOpen ? [...tasks.values()].filter(task => !task.isApp && task.service === service).length : total
+      for (let number = known + 1; number <= total; number++)
+        tasks.set(`task ${number} of ${total} of ${service}`, { service, node: '', holds: 'reservation' })
+    }
+  // An older release has not noted Marathon's version, which may have changed with the masters.
+  const mayHaveChanged = plan && getRunbookTraits(plan).installsDcosVersion && progress.hasOnlyTouchedMasters
+  const versions = new Map(mayHaveChanged ? [['marathon', '']] : [])
+  return { ...memory, tasks, apps: new Map(apps.map(({ id }) => [id, 'present'])), versions }
+}
+
+const maxCountedTasks = 100_000
+
+/** Returns a text such as `/web lacks 1 of 3; store lacks 2 tasks that ran on a1, a2`. */
+export function describeMissingTasks({ missing, snapshot }: Pick<LedgerView, 'missing' | 'snapshot'>): string {
+  const texts = [...Map.groupBy(missing, getServiceKey).values()].flatMap(tasks => {
+    const nodes = formatShortList([...new Set(tasks.flatMap(({ node }) => node || []))])
+    return tasks.slice(0, 1).map(({ service, isApp }) => {
+      if (isApp) return `${service} lacks ${tasks.length} of ${snapshot.instancesByApp.get(service)}`
+      return `${sanitizeName(service)} lacks ${formatCount(tasks.length, 'task')}${nodes && ` that ran on ${nodes}`}`
+    })
+  })
+  return formatShortList(texts, '; ')
+}

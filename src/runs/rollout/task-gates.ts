@@ -1,0 +1,199 @@
+// The gates that wait for tasks and apps. Each one picks from the ledger what it is about.
+
+import { formatShortList } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { fetchTasksFromAgent } from '../../clients/mesos/task-records.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
+import { normalizeServiceName, serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
+import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
+import { maxSharedAgeMs } from '../../cluster/discovery/request-cache.ts'
+import { identifyTask } from '../../cluster/discovery/task-snapshot.ts'
+import { canDrainCheck } from '../../cluster/gates/can-drain.ts'
+import type { GateCheck } from '../../cluster/gates/checker.ts'
+import { mergeFailures } from '../../cluster/gates/every-node.ts'
+import { checkTasksSurvive } from '../../cluster/gates/tasks.ts'
+import type { GateRunInfo } from '../../engine/ports.ts'
+import { checkCapacity } from '../../operations/maintain/checks.ts'
+import { kafkaInSyncCheck } from '../../operations/maintain/kafka.ts'
+import { getServiceKey, type MissingTask, type SeenTask } from '../../plan/facts/task-ledger.ts'
+import type { WatchedTask } from '../../plan/memory.ts'
+import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { sanitizeName } from '../../plan/values.ts'
+import { describeMissingTasks, type LedgerView, readLedger } from './ledger.ts'
+import { noRun } from './progress.ts'
+
+const waitSuggestion = suggest`wait for them, or repair them; if they are not meant to return:  ${gateOverrideCommandTemplate}`
+
+/** It can't start on another agent. Marathon moves a task that has only its agent's static reservation. */
+export const isPinned = ({ isApp, holds }: WatchedTask): boolean => (isApp ? holds === 'volume' : holds !== undefined)
+
+/** An app's lack may come and go, unless the task must return. A job that stays away is only a warning. */
+export function judgeMissingTasks(view: Pick<LedgerView, 'missing' | 'snapshot'>, wanted: string): CheckVerdict {
+  const { missing } = view
+  if (missing.length === 0) return { well: true, saw: wanted, wanted }
+  const saw = describeMissingTasks(view)
+  const awaited = missing.filter(({ isApp, mustReturn }) => isApp || mustReturn)
+  if (awaited.length === 0) return { well: false, saw, wanted, onlyWarns: true }
+  return {
+    well: false,
+    saw,
+    wanted,
+    remedy: waitSuggestion,
+    differences: awaited.map(({ difference }) => difference),
+    ...(!awaited.some(({ mustReturn }) => mustReturn) && { mayFlap: true }),
+  }
+}
+
+/** No node stops while a task that must return is missing, or after apps were lost. */
+export async function checkTasksAndApps(
+  ctx: ClusterContext,
+  run: GateRunInfo,
+  { node, isMastersTurn, maxAgeMs }: { node: NodeName | undefined; isMastersTurn: boolean; maxAgeMs: number },
+): Promise<readonly CheckVerdict[]> {
+  const view = await readLedger(ctx, run, {
+    concerns: (task, { isExcused }) => task.mustReturn && task.node !== node && !isExcused(task.node),
+    maxAgeMs,
+  })
+  const tasksVerdict = judgeMissingTasks(view, 'every task that must return runs')
+  // Masters must not stay on two versions, and a restore can take them back until the first agent stops.
+  const lost = [...view.ledger.apps].filter(
+    ([id, state]) =>
+      (state === 'lost-with-most' || (state === 'lost-with-version' && !isMastersTurn)) &&
+      !run.accepted?.has(nameLostApp(id)),
+  )
+  if (lost.length === 0) return [tasksVerdict]
+  const deleted = lost.map(([id]) => id)
+  const hasNewVersion = lost.some(([, state]) => state === 'lost-with-version')
+  const wayBack = getWayBack(run)
+  const appsVerdict: CheckVerdict = {
+    well: false,
+    saw: `${formatShortList(deleted)} ${deleted.length === 1 ? 'has' : 'have'} vanished ${hasNewVersion ? 'while Marathon got its new version' : 'at once, more than half of all apps'}`,
+    wanted: 'no app lost',
+    remedy: suggest`${wayBack}if apps come and go in their groups, add those to upgrade.ignoredGroups in the cluster file; or go on without them:  ${gateOverrideCommandTemplate}`,
+    differences: deleted.map(nameLostApp),
+    deleted,
+    isFinal: true,
+  }
+  return [appsVerdict]
+}
+
+const nameLostApp = (appId: string): string => `app ${appId} is gone`
+
+const getWayBack = ({ plan }: GateRunInfo): string =>
+  plan?.runbook === 'upgrade'
+    ? 'if nobody has deleted them, see "Go back after a failed upgrade" in runbooks/manual/emergencies/lost-masters.md; '
+    : ''
+
+export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node }, ctx, _signal, _isRetry, run = noRun) => {
+  const wanted = 'no app lacks more tasks than before'
+  const agent = (await fetchAgents(ctx)).agents.find(listed => getAgentName(ctx, listed) === node)
+  // Apps may be missing the tasks of this agent. The following steps bring it back, so don't block them.
+  if (!agent || agent.standing === 'not active')
+    return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted }
+  const view = await readLedger(ctx, run, {
+    concerns: (task, { isExcused }) =>
+      task.isApp === true && !(isPinned(task) && (task.node === node || isExcused(task.node))),
+    maxAgeMs: maxSharedAgeMs,
+  })
+  const verdict = judgeMissingTasks(view, wanted)
+  return verdict.well ? { ...verdict, saw: 'none lacks more tasks' } : verdict
+}
+
+export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, signal, _isRetry, run = noRun) => {
+  const { node, staysDrained } = check
+  const wanted = 'every task that must return runs'
+  const view = await readLedger(ctx, run, {
+    // An older release has only counted those of an open turn.
+    concerns: task => task.node === node || (task.node === '' && !task.isApp),
+    maxAgeMs: (await hasKeptAllTasks(ctx, run, node)) ? maxSharedAgeMs : 0,
+  })
+  const isIdle = view.drainedNodes.has(node)
+  const { stranded = [], awaited = [] } = Object.groupBy(view.missing, task =>
+    isIdle && isPinned(task) ? 'stranded' : 'awaited',
+  )
+  const restarted = [...view.ledger.tasks].flatMap(([name, task]) =>
+    task.node === node && task.endsAfter !== undefined ? { ...task, name } : [],
+  )
+  const kafka = await askKafka(ctx, restarted, signal)
+  const verdict = merge([judgeMissingTasks({ ...view, missing: awaited }, wanted), ...kafka])
+  const differences = staysDrained ? stranded.map(({ difference }) => difference) : []
+  return { ...verdict, ...(isIdle && { isIdle }), ...(verdict.well && differences.length > 0 && { differences }) }
+}
+
+/** An agent's own answer is small, so most turns can do without a new list of all tasks of the cluster. */
+async function hasKeptAllTasks(ctx: ClusterContext, { memory }: GateRunInfo, node: NodeName): Promise<boolean> {
+  const watched = [...(memory?.tasks ?? [])].filter(([, task]) => task.node === node)
+  if (watched.length === 0) return true
+  if (watched.some(([, { isApp, holds }]) => !isApp || holds)) return false
+  const own = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
+  const running = new Set(own?.tasks.flatMap(task => (task.state === 'TASK_RUNNING' ? identifyTask(task).name : [])))
+  return watched.every(([name]) => running.has(name))
+}
+
+/** Keeps the first verdict as it is if no other has failed. */
+function merge([first, ...others]: readonly [CheckVerdict, ...CheckVerdict[]]): CheckVerdict {
+  const warning = [first, ...others].flatMap(verdict => verdict.warning ?? []).join('; ')
+  const failure = others.some(({ well }) => !well) && mergeFailures([first, ...others], first.wanted)
+  return failure ? { ...first, ...failure, well: false } : { ...first, ...(warning && { warning }) }
+}
+
+/**
+ * A broker runs long before it has caught up. DC/OS' package calls it `kafka-0-broker`, and by default keeps its znodes
+ * in the masters' ZooKeeper (mesosphere/dcos-commons CuratorUtils.getServiceRootPath).
+ */
+async function askKafka(
+  ctx: ClusterContext,
+  tasks: readonly Pick<SeenTask, 'name' | 'service' | 'isApp'>[],
+  signal: AbortSignal,
+): Promise<readonly CheckVerdict[]> {
+  const verdicts: CheckVerdict[] = []
+  for (const service of new Set(tasks.flatMap(task => (!task.isApp && /kafka/i.test(task.name) ? task.service : [])))) {
+    const roots = [`${serviceZnodePrefix}${normalizeServiceName(service)}`]
+    const { well, unknown, saw, wanted } = await kafkaInSyncCheck({ ask: 'kafka-in-sync', roots }, ctx, signal)
+    const name = sanitizeName(service)
+    const warning = `${name} has no topics in the masters' ZooKeeper, so its replicas were not asked`
+    if (unknown) verdicts.push({ well: true, saw, wanted, warning })
+    else if (!well) verdicts.push({ well, saw: `${name} has ${saw}`, wanted, remedy: waitSuggestion })
+  }
+  return verdicts
+}
+
+/**
+ * The last gate before a turn ends tasks notes them. A service with a reservation loses none of them while it still
+ * lacks one elsewhere, whatever was accepted in the plan or excuses that agent.
+ */
+async function checkBeforeTasksEnd(
+  ctx: ClusterContext,
+  run: GateRunInfo,
+  signal: AbortSignal,
+  { node, ends = () => true }: { readonly node: NodeName; readonly ends?: (task: SeenTask) => boolean },
+  ask: (lacking: readonly MissingTask[]) => Promise<CheckVerdict>,
+): Promise<CheckVerdict> {
+  const isEnding = (task: SeenTask): boolean => task.isServing && task.node === node && ends(task)
+  const view = await readLedger(ctx, run, { concerns: task => task.node !== node, ends: isEnding })
+  const ending = view.snapshot.tasks.filter(isEnding)
+  const losing = new Set(ending.map(getServiceKey))
+  const missing = view.missing.filter(
+    task => (task.isApp ? isPinned(task) : task.mustReturn) && losing.has(getServiceKey(task)),
+  )
+  const lacking = view.missing.filter(task => task.isApp && !isPinned(task))
+  const waiting = judgeMissingTasks({ ...view, missing }, '')
+  return merge([await ask(lacking), waiting, ...(await askKafka(ctx, ending, signal))])
+}
+
+export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = (check, ctx, signal, isRetry, run = noRun) =>
+  checkBeforeTasksEnd(ctx, run, signal, check, lacking => checkCapacity(ctx, check, lacking, { signal, isRetry }))
+
+export const canDrainAndNoteTasksCheck: GateCheck<'can-drain'> = (check, ctx, signal, isRetry, run = noRun) => {
+  const ask = () => canDrainCheck(check, ctx, signal, isRetry, run)
+  return check.countsTasks && check.agents[0] ? checkBeforeTasksEnd(ctx, run, signal, check.agents[0], ask) : ask()
+}
+
+export const tasksSurviveAndNoteCheck: GateCheck<'tasks-survive'> = async (check, ctx, signal, _again, run = noRun) => {
+  const { verdict, mayEnd } = await checkTasksSurvive(ctx, check)
+  if (mayEnd.length === 0 || check.isRehearsal) return verdict
+  const names = new Set(mayEnd.map(task => identifyTask(task).name))
+  const turn = { node: check.node, ends: ({ name }: SeenTask) => names.has(name) }
+  return checkBeforeTasksEnd(ctx, run, signal, turn, async () => verdict)
+}
