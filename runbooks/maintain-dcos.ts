@@ -44,7 +44,7 @@ import {
 } from './node-by-node.ts'
 import type { RollingDcosRestartOptions } from './restart-nodes.ts'
 import { checkHookGates, describeRollout, rollout } from './rollout.ts'
-import { canDrainGate, tasksKeptGate, tasksReturnGate } from './tasks.ts'
+import { appsNoWorseGate, canDrainGate, tasksKeptGate, tasksReturnGate } from './tasks.ts'
 import { buildMasterOrderNotes } from './upgrade-notes.ts'
 
 interface NodeWithVersion {
@@ -219,25 +219,22 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
     timeouts.agent,
   )
   const baseline = listAppsMissingTasks(marathon.apps)
-  const firstGuard = [
-    healthyBeforeTurnGate('healthy-before-turn', node, timeouts.cluster),
-    guardGate('still-healthy', node, timeouts.agent),
-  ]
   const isDrained = tasksFate === 'drained'
-  const commandGuard = isDrained ? [guardGate('command-still-healthy', node, timeouts.agent)] : firstGuard
-  const rebootGuard = isDrained || work.command ? [guardGate('reboot-still-healthy', node, timeouts.agent)] : firstGuard
+  /** Stands before each step that takes the agent down. Those after the first have ids of their own. */
+  const guard = (idPrefix = '') => [
+    healthyBeforeTurnGate(`${idPrefix}healthy-before-turn`, node, timeouts.cluster),
+    guardGate(`${idPrefix}still-healthy`, node, timeouts.agent),
+  ]
   const partsByTasksFate = {
     drained: [
       taskLossGate(),
       canDrainGate([agent], timeouts.cluster),
-      ...firstGuard,
+      ...guard(),
       step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace: null }),
       drainedGate,
     ],
     ended: [taskLossGate()],
-    kept: [
-      gate('apps-no-worse', 'Apps are as healthy as before', { ask: 'apps-no-worse', node, baseline }, timeouts.agent),
-    ],
+    kept: [appsNoWorseGate(node, baseline, timeouts.agent)],
   }
   const beforeReboot = [
     ...survivesRebootGates([node], work, timeouts.cluster),
@@ -271,11 +268,19 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
     canStartGate,
     ...partsByTasksFate[tasksFate],
     ...(work.command
-      ? [...commandGuard, commandStep(node, work.command), dockerGate(agent, work, timeouts.cluster)]
+      ? [
+          ...guard(isDrained ? 'command-' : ''),
+          commandStep(node, work.command),
+          dockerGate(agent, work, timeouts.cluster),
+        ]
       : []),
     // An update of Docker may leave its daemon stopped, while the agent runs on.
     ...(reboots
-      ? [...aroundReboot(beforeReboot), ...rebootGuard, ...aroundReboot(rebootParts)]
+      ? [
+          ...aroundReboot(beforeReboot),
+          ...guard(isDrained || work.command ? 'reboot-' : ''),
+          ...aroundReboot(rebootParts),
+        ]
       : [{ ...canStartGate, id: `patched-${canStartGate.id}` }]),
     nodeHealthyGate(node, 'agent', { version: () => version }, timeouts.agent),
     registeredGate,

@@ -24,7 +24,7 @@ import {
   registrarRecoveredGate,
 } from './gates.ts'
 import { type RolloutSettings, rollout } from './rollout.ts'
-import { tasksKeptGate, tasksReturnGate, tasksSurviveGate, toUpgradeTarget } from './tasks.ts'
+import { appsNoWorseGate, tasksKeptGate, tasksReturnGate, tasksSurviveGate, toUpgradeTarget } from './tasks.ts'
 
 export interface GateTimeouts {
   readonly cluster: GateTiming
@@ -146,12 +146,7 @@ export const buildAgentRollout = (
   const lanes = agents.map(({ name: node, id }) =>
     lane(node, [
       agentCanStartGate(node, nodeOperation.version(node), nodeOperation.isReinstall, timeouts.cluster),
-      gate(
-        'apps-no-worse',
-        'Apps are as healthy as before',
-        { ask: 'apps-no-worse', node, baseline: appsMissingTasks },
-        timeouts.agent,
-      ),
+      appsNoWorseGate(node, appsMissingTasks, timeouts.agent),
       tasksSurviveGate(
         node,
         taskFacts,

@@ -25,7 +25,7 @@ import {
 } from './gates.ts'
 import { type GateTimeouts, nodeHealthyGate } from './node-by-node.ts'
 import { describeRollout, type RolloutSettings } from './rollout.ts'
-import { canDrainGate } from './tasks.ts'
+import { appsNoWorseGate, canDrainGate } from './tasks.ts'
 
 /** The `--accept` value that allows a machine with no role and no cluster id. */
 export const emptyMachineAcceptFlagValue = 'empty-machine'
@@ -178,6 +178,7 @@ export function buildReinstallAgentPlan(
             agentActiveGate('active', node, idIfActive, timeouts.agent),
           ]
         : []),
+      appsNoWorseGate(node, [], timeouts.agent),
       stillHealthyGate('still-healthy', timeouts.agent),
       ...oldAgentIds.map(oldAgentId =>
         step(`forget-${oldAgentId}`, `Forget its old id ${oldAgentId}`, {

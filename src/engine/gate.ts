@@ -110,9 +110,15 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
 const isAccepted = ({ differences = [] }: CheckVerdict, { accepted }: RunState): boolean =>
   differences.length > 0 && differences.every(difference => accepted.has(difference))
 
+/** Ages, sizes and zxids go on changing while their cause stays. */
+const withoutMeasurements = (text: string): string =>
+  text.replaceAll(/(?<![\w.])(0x[\da-f]+|([\d.]+ (ms|s|min|h|d|[KMGT]i?B|bytes|transactions?)\b ?)+)/g, '…')
+
 /** An override covers what its pause has recorded, and nothing else. An older release may have had fewer names. */
 const isCovered = ({ well, saw, affected, differences }: CheckVerdict, covers: readonly string[]): boolean =>
-  well || [differences, affected, [saw]].some(names => names?.length && names.every(name => covers.includes(name)))
+  well ||
+  [differences, affected].some(names => names?.length && names.every(name => covers.includes(name))) ||
+  (covers.length === 1 && withoutMeasurements(covers[0] ?? '') === withoutMeasurements(saw))
 
 async function runCheck<C extends CheckData>(
   driver: RunDriver & { readonly ports: EnginePorts<ActionData, C> },

@@ -1,11 +1,14 @@
 // Asks Mesos and Marathon which tasks serve, for the ledger of what must run.
 
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { type AppHealth, fetchAppHealth } from '../../clients/marathon/app-health.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
+import type { MesosAgent } from '../../clients/mesos/agents.ts'
+import { fetchTasksFromAgent } from '../../clients/mesos/task-records.ts'
 import { fetchTasksWithResources, type TaskWithResources } from '../../clients/mesos/task-resources.ts'
 import type { SeenTask, TaskSnapshot } from '../../plan/facts/task-ledger.ts'
-import { nameFrameworkTask } from '../../plan/memory.ts'
-import type { ClusterContext } from '../context/cluster-context.ts'
+import { nameFrameworkTask, type RunMemory } from '../../plan/memory.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { findMarathonLeader } from './marathon.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
 
@@ -26,7 +29,8 @@ export interface ClusterSnapshot extends TaskSnapshot {
   readonly cutOff: ReadonlySet<string>
 }
 
-export async function fetchTaskSnapshot(ctx: ClusterContext): Promise<ClusterSnapshot> {
+/** @param watched the tasks of the ledger */
+export async function fetchTaskSnapshot(ctx: ClusterContext, watched?: RunMemory['tasks']): Promise<ClusterSnapshot> {
   const [mesosTasks, { agents }, { apps, marathonVersion }] = await Promise.all([
     getMesosLeaderClient(ctx).then(fetchTasksWithResources),
     fetchAgents(ctx),
@@ -54,6 +58,7 @@ export async function fetchTaskSnapshot(ctx: ClusterContext): Promise<ClusterSna
     instancesByApp: new Map(apps.map(({ id, instances }) => [id, instances])),
     tasks: [
       ...seen.map(task => ({ ...task, isServing: task.isServing && serving.has(task.name) && !cutOff.has(task.name) })),
+      ...(await findForgottenJobs(ctx, watched ?? new Map(), seen, agents)),
       ...listForgottenFailures(apps, new Set(mesosTasks.map(({ id }) => id))),
     ],
     cutOff,
@@ -72,6 +77,33 @@ function listServing(running: readonly SeenTask[], apps: readonly AppHealth[]): 
     if (isApp) healthyLeft.set(service, left - 1)
   }
   return serving
+}
+
+/** A new leader knows no task that has ended. Its agent still knows whether one with a reservation has finished. */
+async function findForgottenJobs(
+  ctx: ClusterContext,
+  watched: RunMemory['tasks'],
+  seen: readonly SeenTask[],
+  agents: readonly MesosAgent[],
+): Promise<readonly SeenTask[]> {
+  const listed = new Set(seen.flatMap(({ name, isApp }) => (isApp ? [] : name)))
+  const forgotten = [...watched].filter(
+    ([name, task]) => !task.isApp && task.holds === 'reservation' && !listed.has(name),
+  )
+  const nodes = new Set(forgotten.map(([, { node }]) => node))
+  const asked = agents
+    .map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
+    .filter(({ name, standing }) => nodes.has(name) && standing !== 'not active')
+  ctx.addAgents(asked)
+  const finished = await mapParallel(asked, maxParallelNodes, async ({ name: node }) => {
+    const own = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
+    return (own?.tasks ?? []).flatMap(({ state, startedAt = 0, changedAt = 0, ...task }): SeenTask | [] =>
+      state === 'TASK_FINISHED'
+        ? { ...identifyTask(task), node, outcome: 'finished', isServing: false, startedAt, changedAt }
+        : [],
+    )
+  })
+  return finished.flat().filter(({ isApp }) => !isApp)
 }
 
 /**

@@ -37,6 +37,7 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
       well: false,
       saw: `${node} is ${registeredAgent ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
       wanted: expectedText,
+      affected: [`${node} is not active`],
       remedy: suggestUnitRestart(node, 'agent'),
     }
   }

@@ -28,6 +28,7 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ct
     well: false,
     saw: `${deployments.length} running${reasonsText || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
     wanted: expectedText,
+    affected: deployments.map(({ id }) => `deployment ${id}`),
     remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waitingDeployments[0] ?? deployments[0])?.id ?? 'ID'}`,
   }
 }

@@ -68,5 +68,6 @@ export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async (check, ctx, s
   const laggingPartitionTexts = kafkaTrees.flatMap(listLaggingPartitions)
   if (laggingPartitionTexts.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
   const saw = `${formatCount(laggingPartitionTexts.length, 'partition')} not in sync: ${formatShortList(laggingPartitionTexts, ', ', 3)}`
-  return { well: false, saw, wanted: expectedText, remedy: 'see that these brokers run, and let them catch up' }
+  const remedy = 'see that these brokers run, and let them catch up'
+  return { well: false, saw, wanted: expectedText, remedy, affected: laggingPartitionTexts }
 }

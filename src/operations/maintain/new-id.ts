@@ -50,7 +50,7 @@ export const machineRegisteredCheck: GateCheck<'machine-registered'> = async (ch
   const { id, agentStatus = 'not active' } = await fetchAgentStatus(ctx, check)
   if (own?.id !== id || agentStatus === 'not active') {
     const saw = `${own ? `${node} has not registered` : `the agent on ${node} does not answer`} (${describeAgentAbsence(ctx, node)})`
-    return { well: false, saw, wanted, remedy: suggestUnitRestart(node, 'agent') }
+    return { well: false, saw, wanted, remedy: suggestUnitRestart(node, 'agent'), affected: [`${node} is not active`] }
   }
   resetAgentUnreachableTimer(ctx, node)
   if (id === check.id) return { well: true, saw: `${agentStatus}, with its old id`, wanted }

@@ -85,12 +85,15 @@ export function followTasks(
 
   const tasks = new Map<string, WatchedTask>()
   const ended: Entry[] = []
-  const finished = new Set(snapshot.tasks.flatMap(({ name, outcome }) => (outcome === 'finished' ? name : [])))
+  const finished = Map.groupBy(
+    snapshot.tasks.filter(({ outcome, isApp }) => outcome === 'finished' && !isApp),
+    getServiceKey,
+  )
   for (const [name, task] of before.tasks) {
     if (!isWanted(task) || rules.isAccepted(nameLoss(name, task.acceptedLosses))) continue
     const node = serving.get(name)?.node
     if (node !== undefined) tasks.set(name, node === task.node ? task : { ...task, node })
-    else if (!isDone(task, finished.has(name), rules)) ended.push([name, task])
+    else if (!isDone([name, task], finished.get(getServiceKey(task)) ?? [], rules)) ended.push([name, task])
   }
   const servingCounts = new Map<string, number>()
   const count = (task: Placed) => task.isApp && servingCounts.set(task.service, getCount(task) + 1)
@@ -149,11 +152,16 @@ function toWatchedTask(seen: SeenTask, endsAfter: number | undefined, rules: Led
   }
 }
 
-/** A task with only a reservation may be a job too. But one that is told to stop may exit with 0 as well. */
-function isDone(task: WatchedTask, hasFinished: boolean, rules: LedgerRules): boolean {
-  if (isJob(task, rules)) return !rules.isOpen(task.node)
-  const mayFinish = !task.isApp && task.holds === 'reservation' && rules.getSetting(task.service) === undefined
-  return mayFinish && hasFinished && (task.isAfterTurn === true || !rules.isTouched(task.node))
+/**
+ * A task with only a reservation may be a job too. But one that is told to stop may exit with 0 as well.
+ * @param finished those of its framework. A short successor may have come and gone unseen
+ */
+function isDone([name, task]: Entry, finished: readonly SeenTask[], rules: LedgerRules): boolean {
+  const { node, endsAfter = Number.POSITIVE_INFINITY } = task
+  const isUndisturbed = task.isAfterTurn === true || !rules.isTouched(node)
+  const hasFinished = finished.some(other => (other.name === name ? isUndisturbed : other.startedAt > endsAfter))
+  if (isJob(task, rules)) return hasFinished || !rules.isOpen(node)
+  return hasFinished && task.holds === 'reservation' && rules.getSetting(task.service) === undefined
 }
 
 /** Gives each ended task a newcomer of its kind, on the same node if there is one. Returns those that get none. */

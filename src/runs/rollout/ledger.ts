@@ -71,7 +71,7 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
   if (sharedView && performance.now() - sharedView.answeredAt < ageLimitMs) return sharedView
 
   const askedAt = performance.now()
-  tracker.latest = fetchTaskSnapshot(ctx).then(snapshot => {
+  tracker.latest = fetchTaskSnapshot(ctx, run.memory?.tasks).then(snapshot => {
     // Each snapshot is followed from the ledger that the one before has left, and never after a newer one.
     tracker.saved = Promise.resolve(tracker.saved?.catch(() => undefined)).then(async last => {
       const newest = last && last.askedAt > askedAt ? last : { snapshot, askedAt, answeredAt: performance.now() }

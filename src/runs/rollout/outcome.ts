@@ -7,7 +7,7 @@ import type { RunState } from '../../engine/state.ts'
 import { listRollouts } from '../../plan/estimate.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
-import type { Lane, NodeName, Step } from '../../plan/types.ts'
+import { type Lane, listTopLevelSteps, type NodeName, type Step } from '../../plan/types.ts'
 
 const listLanes = ({ plan, dropped }: RunState): readonly Lane[] =>
   listRollouts(plan).flatMap(({ lanes }) => lanes.filter(({ node }) => !dropped.has(node)))
@@ -53,8 +53,12 @@ export function listNodesOutOfService(runState: RunState, deactivatedNodes?: rea
       )
       .map(({ node }) => node)
   const allLanes = listRollouts(runState.plan).flatMap(({ lanes }) => lanes)
+  const ownSteps = listTopLevelSteps(runState.plan)
+  const laneOfReinstall = ownSteps.flatMap(({ action }) =>
+    action.do === 'drain-agent' && 'node' in action ? { node: String(action.node), parts: ownSteps } : [],
+  )
   const stillDrainedNodes = listNodesTakenOut(
-    deactivatedNodes ? allLanes : listLanes(runState),
+    [...(deactivatedNodes ? allLanes : listLanes(runState)), ...laneOfReinstall],
     ({ action }) => action.do === 'drain-agent',
     ({ action }) => action.do === 'activate-agent',
   ).filter(node => deactivatedNodes?.includes(node) ?? true)

@@ -44,6 +44,9 @@ export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dr
       ? action.node
       : [],
   )
+  const reinstalledAgents = listTopLevelSteps(dcosPlan).flatMap(({ id, action }) =>
+    action.do === 'install-node' && action.role !== 'master' && steps.get(id)?.is === 'finished' ? action.node : [],
+  )
   const workingNodes = new Set(
     begunLanes.flatMap(({ is, node, hasWorked }) => (hasWorked && is === 'under-way' ? node : [])),
   )
@@ -64,6 +67,6 @@ export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dr
     nodesOut: [
       ...new Set([...begunLanes.flatMap(({ is, node }) => (is === 'finished' ? [] : node)), ...reinstalledNodes]),
     ],
-    watchedAgents: [...new Set(watchedAgents)].filter(node => !dropped.has(node)),
+    watchedAgents: [...new Set([...watchedAgents, ...reinstalledAgents])].filter(node => !dropped.has(node)),
   }
 }

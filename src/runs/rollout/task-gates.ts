@@ -18,6 +18,7 @@ import { kafkaInSyncCheck } from '../../operations/maintain/kafka.ts'
 import { getServiceKey, type MissingTask, type SeenTask } from '../../plan/facts/task-ledger.ts'
 import type { WatchedTask } from '../../plan/memory.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { describeMissingTasks, type LedgerView, readLedger } from './ledger.ts'
@@ -103,14 +104,16 @@ export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node }, ctx
 export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, signal, _isRetry, run = noRun) => {
   const { node, staysDrained } = check
   const wanted = 'every task that must return runs'
+  const isLastGuard = !run.plan || !getRunbookTraits(run.plan).hasRolloutGates
   const view = await readLedger(ctx, run, {
-    // An older release has only counted those of an open turn.
-    concerns: task => task.node === node || (task.node === '' && !task.isApp),
-    maxAgeMs: (await hasKeptAllTasks(ctx, run, node)) ? maxSharedAgeMs : 0,
+    // An older release has only counted the tasks of an open turn. A scheduler may take tasks on other agents with it.
+    concerns: (task, { isExcused }) =>
+      task.node === node || (!task.isApp && (task.node === '' || (isLastGuard && !isExcused(task.node)))),
+    maxAgeMs: !isLastGuard && (await hasKeptAllTasks(ctx, run, node)) ? maxSharedAgeMs : 0,
   })
   const isIdle = view.drainedNodes.has(node)
   const { stranded = [], awaited = [] } = Object.groupBy(view.missing, task =>
-    isIdle && isPinned(task) ? 'stranded' : 'awaited',
+    isIdle && isPinned(task) && task.node === node ? 'stranded' : 'awaited',
   )
   const restarted = [...view.ledger.tasks].flatMap(([name, task]) =>
     task.node === node && task.endsAfter !== undefined ? { ...task, name } : [],
@@ -135,7 +138,7 @@ async function hasKeptAllTasks(ctx: ClusterContext, { memory }: GateRunInfo, nod
 function merge([first, ...others]: readonly [CheckVerdict, ...CheckVerdict[]]): CheckVerdict {
   const warning = [first, ...others].flatMap(verdict => verdict.warning ?? []).join('; ')
   const failure = others.some(({ well }) => !well) && mergeFailures([first, ...others], first.wanted)
-  return failure ? { ...first, ...failure, well: false } : { ...first, ...(warning && { warning }) }
+  return failure || { ...first, ...(warning && { warning }) }
 }
 
 /**
@@ -148,13 +151,27 @@ async function askKafka(
   signal: AbortSignal,
 ): Promise<readonly CheckVerdict[]> {
   const verdicts: CheckVerdict[] = []
-  for (const service of new Set(tasks.flatMap(task => (!task.isApp && /kafka/i.test(task.name) ? task.service : [])))) {
+  const brokers = tasks.filter(({ name, service, isApp }) => !isApp && /kafka/i.test(name.slice(0, -service.length)))
+  for (const service of new Set(brokers.map(broker => broker.service))) {
     const roots = [`${serviceZnodePrefix}${normalizeServiceName(service)}`]
-    const { well, unknown, saw, wanted } = await kafkaInSyncCheck({ ask: 'kafka-in-sync', roots }, ctx, signal)
+    const {
+      well,
+      unknown,
+      saw,
+      wanted,
+      affected = [saw],
+    } = await kafkaInSyncCheck({ ask: 'kafka-in-sync', roots }, ctx, signal)
     const name = sanitizeName(service)
     const warning = `${name} has no topics in the masters' ZooKeeper, so its replicas were not asked`
     if (unknown) verdicts.push({ well: true, saw, wanted, warning })
-    else if (!well) verdicts.push({ well, saw: `${name} has ${saw}`, wanted, remedy: waitSuggestion })
+    else if (!well)
+      verdicts.push({
+        well,
+        saw: `${name} has ${saw}`,
+        wanted,
+        remedy: waitSuggestion,
+        differences: affected.map(lag => `${name} lags: ${lag}`),
+      })
   }
   return verdicts
 }

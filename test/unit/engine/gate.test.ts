@@ -1,6 +1,6 @@
 // Patience: how long a gate asks, what it says meanwhile, and who may let it pass.
 
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { type Suggestion, suggest } from '../../../src/base/text/suggestion.ts'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import type { GateChecker } from '../../../src/engine/ports.ts'
@@ -274,6 +274,44 @@ test.each([
   const second = new Workstation(cluster, disk)
 
   expect(await executeResumedRun(second.state, naming(second, later))).toMatchObject({ run })
+})
+
+test.each([
+  ['no answer', 'a check fails', 'paused'],
+  ['2 tasks run', '3 tasks run', 'paused'],
+  ['the backup is 2 h 5 min old', 'the backup is 3 h old', 'finished'],
+])('an override of a pause without names, "%s", then finds "%s": the run is %s', async (first, later, run) => {
+  const [cluster, disk] = [new FakeCluster(['m1']), [] as Disk]
+  const seeing = ({ ports }: Workstation, saw: string) => ({
+    ...ports,
+    checkers: { ...ports.checkers, 'all-serve': async () => ({ well: false, saw, wanted: 'well' }) },
+  })
+  await executePlan(plan(stage('only', gate('gate', allServe))), 'run-1', seeing(new Workstation(cluster, disk), first))
+  disk.push({ event: 'overridden', part: 'gate', by: 'operator', reason: 'known' })
+  const second = new Workstation(cluster, disk)
+
+  expect(await executeResumedRun(second.state, seeing(second, later))).toMatchObject({ run })
+})
+
+test('the journal has the last names that a gate has found, although its text stays the same', async () => {
+  const workstation = new Workstation(new FakeCluster(['m1']))
+  let asked = 0
+  const answer = async () => ({ well: false, saw: 'a and 1 more', wanted: '', differences: ['a', `b${++asked}`] })
+  const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'all-serve': answer } }
+
+  await executePlan(plan(stage('only', gate('gate', allServe, { within: 20, every: 10 }))), 'run-1', ports)
+
+  expect(workstation.state.gates.get('gate')?.verdict?.differences).toEqual(['a', 'b3'])
+})
+
+test('a final verdict does not wait out the time limit', async () => {
+  const workstation = new Workstation(new FakeCluster(['m1']))
+  const answer = vi.fn(async (): Promise<CheckVerdict> => ({ well: false, saw: 'gone', wanted: '', isFinal: true }))
+  const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'all-serve': answer } }
+
+  const outcome = await executePlan(plan(stage('only', gate('gate', allServe, { within: 600 }))), 'run-1', ports)
+
+  expect([outcome.run, answer.mock.calls.length]).toEqual(['paused', 1])
 })
 
 test('an override of another gate does not let this one pass', async () => {

@@ -38,11 +38,11 @@ test('a failing hook keeps the next node up, and says why', async () => {
   })
 })
 
-test('it holds up no node that is down', async () => {
-  const { fake, ask } = await restartWith('exit 1')
+test('it is asked for a node that is down too, and is told that this one is out', async () => {
+  const { fake, ask } = await restartWith('echo "out: $DCOSCTL_NODES_OUT"; exit 1')
   fake.node('a1').flags = undefined
 
-  expect(await ask('a1')).toMatchObject({ well: true })
+  expect(await ask('a1')).toMatchObject({ well: false, saw: expect.stringMatching(/out: a1$/) })
 })
 
 test('it is told which node is next, and which are out', async () => {
@@ -55,20 +55,43 @@ test('it is told which node is next, and which are out', async () => {
   expect(readFileSync(told, 'utf8')).toBe('a2/a1\n')
 })
 
-test('an override accepts its finding, whatever the times in it, and no other', async () => {
-  const { fake, ask, applyEvent } = await restartWith(
-    'echo 1 alarm on 10.0.0.7 for 3.5 min at 2026-11-20T23:59:58Z; exit 1',
-  )
+async function overridden(line: string) {
+  const { fake, ask, applyEvent } = await restartWith('true')
   const part = 'agents/a1/still-healthy'
-  applyEvent({ event: 'gate-unwell', part, verdict: await ask('a1') })
-  applyEvent({ event: 'overridden', part, by: 'ann', reason: 'known' })
-  const askWith = (check: string) => Object.assign(fake.ctx.file.hooks ?? {}, { check }) && ask('a2')
+  const askWith = (output: string) =>
+    Object.assign(fake.ctx.file.hooks ?? {}, { check: `echo ${output}; exit 1` }) && ask('a1')
+  async function override(output: string) {
+    applyEvent({ event: 'gate-unwell', part, verdict: await askWith(output) })
+    applyEvent({ event: 'overridden', part, by: 'ann', reason: 'known' })
+  }
+  await override(line)
+  return { askWith, override }
+}
 
-  const later = 'for 12 min at 2026-11-21T00:08:28Z'
+const alarms = (count: number) => Array.from({ length: count }, (_, n) => `DiskFull/host${n}.example`).join(' ')
 
-  expect(await askWith(`echo 1 alarm on 10.0.0.7 ${later}; exit 1`)).toMatchObject({ well: true })
-  for (const other of ['3 alarm on 10.0.0.7', '1 alarm on 10.0.0.8', 'the shop is down'])
-    expect(await askWith(`echo ${other} ${later}; exit 1`)).toMatchObject({ well: false })
+test.each([
+  ['another address', '10.0.0.5:22 is down', '10.0.0.6:22 is down'],
+  ['another host', 'web-11:22 is down', 'web-12:22 is down'],
+  ['another count', '1 alarm', '3 alarm'],
+  ['a new alarm at the front of a long line', alarms(25), `ShopIsDown ${alarms(25)}`],
+  ['a new alarm at the front of a line that is cut', alarms(1000), `ShopIsDown ${alarms(1000)}`],
+])('an override accepts its whole line, and not %s', async (_, first, second) => {
+  const { askWith } = await overridden(first)
+
+  expect(await askWith(first)).toMatchObject({ well: true })
+  expect(await askWith(second)).toMatchObject({ well: false, saw: expect.not.stringContaining('Only its times') })
+})
+
+test('a line that differs only in its times says so, and its override accepts any times', async () => {
+  const { askWith, override } = await overridden('1 alarm on 10.0.0.7:22 for 3.5 min at 2026-11-20T23:59:58Z')
+  const later = '1 alarm on 10.0.0.7:22 for 12 min at 2026-11-21T00:08:28Z'
+  expect(await askWith(later)).toMatchObject({ well: false, saw: expect.stringContaining('Only its times') })
+
+  await override(later)
+
+  expect(await askWith('1 alarm on 10.0.0.7:22 for 1h20m at 01:17')).toMatchObject({ well: true })
+  expect(await askWith(later.replace('0.7:', '0.8:'))).toMatchObject({ well: false })
 })
 
 test('a hook of the plan that has lost its command does not pass', async () => {

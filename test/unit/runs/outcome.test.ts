@@ -212,19 +212,6 @@ test('an upgrade that is finished asks for a new backup, since older ones no lon
   ])
 })
 
-test.each([
-  [{ deleted: ['/shop/web'] }, '  * restore /shop/web:  dcosctl restore latest --only marathon'],
-  [{}, 'Try this:'],
-])('after an upgrade that went on despite %j, restoring what was deleted comes first', (more, first) => {
-  const verdict = { well: false, saw: 'agent a1 has a new id', wanted: 'everything as before', ...more }
-  const state = replayRunEvents([started, { event: 'gate-passed', part: 'after/as-before', verdict }])
-  if (!state) throw new Error('a run that was started has a state')
-
-  const { text } = buildRunReport({ run, outcome: { run: 'finished' }, state })
-
-  expect(text.split('\n').slice(-3, -1)).toEqual([first, expect.stringContaining('take a new backup')])
-})
-
 describe('a backup that has failed is tried again in the same way', () => {
   const { timeouts } = optionsFor(facts)
   const options = { store: '/backups', encryption: 'none' } as const

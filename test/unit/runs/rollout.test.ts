@@ -11,7 +11,7 @@ import { invalidateRequestCache } from '../../../src/cluster/discovery/request-c
 import { collectSupportFiles } from '../../../src/health/support/collect.ts'
 import { listRollouts } from '../../../src/plan/estimate.ts'
 import { notifyOfRun } from '../../../src/runs/notify/run-notice.ts'
-import { recordHooks, runHookHandler } from '../../../src/runs/rollout/hooks.ts'
+import { runHookHandler } from '../../../src/runs/rollout/hooks.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
@@ -93,8 +93,7 @@ describe('a hook', () => {
     ['KEY=$(echo s3same x) /opt/lb', 'KEY= …'],
     ['KEY="$(echo "a s3same x")" /opt/lb', 'KEY= …'],
   ])('%s is shown as %s', async (beforeNode, shown) => {
-    const plan = { ...(await planUpgrade(cluster())), notes: [] }
-    const { notes } = recordHooks(plan, cluster({ hooks: { beforeNode } }).ctx.file, ['beforeNode'])
+    const { notes } = await planUpgrade(cluster({ hooks: { beforeNode } }))
     expect(notes.join()).toContain(`\`${shown}\``)
   })
 

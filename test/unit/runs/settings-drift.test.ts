@@ -5,7 +5,6 @@ import { createInitialRunState } from '../../../src/engine/state.ts'
 import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
 import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'
 import { getRunError } from '../../../src/runs/outcome.ts'
-import { applyRolloutSettings } from '../../../src/runs/rollout/settings.ts'
 import { describeSettingsDrift } from '../../../src/runs/settings-drift.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
@@ -15,7 +14,7 @@ async function started(fileKeys = {}) {
   const upgrade = { scriptUrl: 'http://ops:hunter2@bootstrap.example/first.sh' }
   const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { upgrade, ...fileKeys } })
   fake.node('m1').script = 'echo "Expecting to upgrade DC/OS from 2.1.1 to 2.2.1."'
-  const plan = await applyRolloutSettings(fake.ctx, await planUpgrade(fake.ctx, {}, 'ann'))
+  const plan = await planUpgrade(fake.ctx, {}, 'ann')
   const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
   return { file: fake.ctx.file, state: createInitialRunState({ event: 'run-started', run: 'r1', plan, by }) }
 }

@@ -6,6 +6,7 @@ import { planNodeActivate } from '../../../../src/operations/nodes/plan-drain.ts
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
+import { fakeRun } from '../../../utils/fake-run.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
@@ -223,11 +224,10 @@ describe('no-deployments', () => {
 })
 
 describe('apps-no-worse', () => {
-  const ask = (change: (fake: FakeContext) => void, before = 0) => {
+  const ask = (change: (fake: FakeContext) => void) => {
     const fake = fakeContext()
     change(fake)
-    const baseline = before === 0 ? [] : [{ id: '/web', tasks: before }]
-    return verdictOf(fake, { ask: 'apps-no-worse', node: 'a2', baseline })
+    return verdictOf(fake, { ask: 'apps-no-worse', node: 'a2', baseline: [] })
   }
   const web = (app: Partial<FakeContext['marathon']['apps'][number]>) => (fake: FakeContext) =>
     void Object.assign(fake.marathon, { apps: fake.marathon.apps.map(each => ({ ...each, ...app })) })
@@ -243,13 +243,13 @@ describe('apps-no-worse', () => {
   })
 
   test('what was missing before holds nothing back, more does', async () => {
-    expect(await ask(web({ tasksRunning: 1 }), 2)).toMatchObject({ well: true })
-    expect(await ask(web({ tasksRunning: 0 }), 2)).toMatchObject({
-      well: false,
-      saw: '/web lacks 3 of 3',
-    })
-    const other = { id: '/db', instances: 2, tasksRunning: 1, tasksUnhealthy: 0 }
-    expect(await ask(fake => Object.assign(fake.marathon, { apps: [other] }), 2)).toMatchObject({ well: false })
+    const fake = fakeContext()
+    web({ tasksRunning: 1 })(fake)
+    const run = fakeRun(fake, await planNodeRestart(fake.ctx, { names: ['a2'], reason: 'test' }, 'ann'))
+
+    expect(await run.ask('agents/a2/apps-no-worse')).toMatchObject({ well: true })
+    web({ tasksRunning: 0 })(fake)
+    expect(await run.ask('agents/a2/apps-no-worse')).toMatchObject({ well: false, saw: '/web lacks 1 of 3' })
   })
 
   test('a deleted app is no reason to wait, and more tasks than wanted make up for nothing', async () => {
@@ -306,13 +306,13 @@ describe('as-before', () => {
     expect(await saw(fake => Object.assign(fake.agent('a1'), { id: 'S9' }))).toBe('agent a1 has a new id')
   })
 
-  test('an app that is gone, runs less or is less healthy is worse', async () => {
+  test('an app that runs less or is less healthy is worse, and a deleted one is not', async () => {
     const app = (change: Readonly<Record<string, number>>) =>
       saw(fake => Object.assign(fake.marathon, { apps: fake.marathon.apps.map(app => ({ ...app, ...change })) }))
 
-    expect(await saw(fake => void fake.marathon.apps.pop())).toBe('app /web is gone')
-    expect(await app({ tasksRunning: 2 })).toBe('app /web runs 2 of 3')
-    expect(await app({ tasksUnhealthy: 1 })).toBe('app /web has 1 unhealthy tasks')
+    expect(await saw(fake => void fake.marathon.apps.pop())).toContain('well')
+    expect(await app({ tasksRunning: 2 })).toBe('/web lacks 1 of 3')
+    expect(await app({ tasksUnhealthy: 1 })).toBe('/web lacks 1 of 3')
     expect(await app({ tasksRunning: 4, instances: 4 })).toContain('well')
   })
 
@@ -328,18 +328,8 @@ describe('as-before', () => {
     }
 
     expect(await now('STABLE', 'STABLE')).toBe('agents: 2, apps: 1')
-    expect(await now('STABLE', 'STAGING')).toBe('app /shop/pod runs 1 of 2')
-    expect(await now('STABLE', 'DEGRADED')).toBe('app /shop/pod has 1 unhealthy tasks')
-  })
-
-  test('a deleted app does not come back by waiting: the remedy is to go on', async () => {
-    const fake = fakeContext({ agents: 2 })
-    fake.marathon.apps.pop()
-
-    expect(await verdictOf(fake, { ask: 'as-before', baseline })).toMatchObject({
-      remedy: expect.stringContaining('--override GATE'),
-      deleted: ['/web'],
-    })
+    expect(await now('STABLE', 'STAGING')).toBe('/shop/pod lacks 1 of 2')
+    expect(await now('STABLE', 'DEGRADED')).toBe('/shop/pod lacks 1 of 2')
   })
 
   test('another framework id means that the old tasks are orphans', async () => {

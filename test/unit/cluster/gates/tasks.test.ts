@@ -34,7 +34,7 @@ describe('before an agent goes down', () => {
       saw: '1 task would end: batch: job on a1 (the framework does not checkpoint)',
       wanted: 'no task ends but those that you accepted',
       affected: ['F1'],
-      taskCounts: expect.objectContaining({ frameworks: [expect.objectContaining({ name: 'batch', ending: 1 })] }),
+      differences: ['the end of task job of batch'],
       remedy: "resume when they have finished, or let them end:  dcosctl run resume --override GATE --reason '…'",
     })
   })

@@ -13,11 +13,7 @@ import * as journalFile from '../../../../src/engine/journal-file.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'
 import * as sdk from '../../../../src/operations/frameworks/plans-complete.ts'
-import {
-  canLoseTasksCheck,
-  dockerSupportedCheck,
-  survivesRebootCheck,
-} from '../../../../src/operations/maintain/checks.ts'
+import { dockerSupportedCheck, survivesRebootCheck } from '../../../../src/operations/maintain/checks.ts'
 import { listLaggingPartitions } from '../../../../src/operations/maintain/kafka.ts'
 import type { MaintainFlags } from '../../../../src/operations/maintain/request.ts'
 import { noteMachineState, sameMachineCheck } from '../../../../src/operations/maintain/same-machine.ts'
@@ -29,6 +25,7 @@ import { offersOverride } from '../../../../src/plan/override.ts'
 import { listChecks } from '../../../../src/plan/types.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
 import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
+import { canLoseTasksCheck } from '../../../../src/runs/rollout/task-gates.ts'
 import { getRolloutStrategy } from '../../../../src/runs/rollout-strategy.ts'
 import { describeSettingsDrift } from '../../../../src/runs/settings-drift.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
@@ -104,20 +101,27 @@ describe('what keeps a1 from going down', () => {
     hasLocalVolume: false,
   }
   const single = { countByAgentId: new Map([['a1', 1]]), wantedCount: 1, healthyCount: 1 }
-  const obstacle = (change: Partial<Workload>, busyIds: readonly string[] = [], tolerance = {}) =>
-    listObstacles([{ ...web, ...change }], 'a1', busyIds, { accepted: [], baseline: [], ...tolerance })[0]?.description
+  const obstacle = (change: Partial<Workload>, busyIds: readonly string[] = [], tolerance = {}, lack = 0) => {
+    const lacking = Array(lack).fill({ service: '/web', difference: 'an instance' })
+    return listObstacles([{ ...web, ...change }], 'a1', busyIds, { accepted: [], ...tolerance }, lacking)[0]
+      ?.description
+  }
 
   test("at Marathon's default, an app loses the instances of one agent at a time", () => {
     expect(obstacle({}, ['a4'])).toBeUndefined()
     expect(obstacle({}, ['a2'])).toContain('on another agent')
-    expect(obstacle({ healthyCount: 2 })).toContain('lacks 1 of 3')
-    expect(obstacle({ healthyCount: 2 }, [], { baseline: [{ id: '/web', tasks: 1 }] })).toBeUndefined()
+    expect(obstacle({ healthyCount: 2 }, [], {}, 1)).toContain('lacks 1 of 3')
+    expect(obstacle({ healthyCount: 2 })).toBeUndefined()
   })
 
   test('a lower capacity is used, and kept', () => {
     expect(obstacle({ minHealthyCount: 1 }, ['a2'])).toBeUndefined()
     expect(obstacle({ minHealthyCount: 2 }, ['a2'])).toBeDefined()
     expect(obstacle({ minHealthyCount: 3 })).toContain('keeps 2 of the 3')
+  })
+
+  test('an app with volumes loses the replicas of one agent at a time, whatever its capacity', () => {
+    expect(obstacle({ minHealthyCount: 0, hasLocalVolume: true }, ['a2'])).toContain('on another agent')
   })
 
   test('the last instance needs an acceptance, also at a capacity of 0', () => {
@@ -166,7 +170,7 @@ describe('gates', () => {
 
   test.each([
     [{ instances: 3, tasksRunning: 3 }, true, true],
-    [undefined, true, false],
+    [undefined, true, true],
     [{ instances: 3, tasksRunning: 2 }, false, false],
     [{ instances: 3, tasksRunning: 3, tasksUnhealthy: 1 }, false, false],
   ])('after an app of 4 has become %j, a lane passes: %s; the end of the run: %s', async (change, well, atEnd) => {
@@ -356,7 +360,7 @@ describe('gates', () => {
 describe('the plan', () => {
   test('drains first, and checks the host between the command and the reboot', async () => {
     expect(firstLane(await plan(cluster(), { command: 'true' }))).toMatch(
-      /can-lose-tasks can-drain healthy-before-turn still-healthy drain-agent agent-standing run-command docker-supported .*survives-reboot .*reboot-node machine-registered deactivate-agent same-machine docker-supported node-is-well machine-registered masters-reach-agent activate-agent .*tasks-return/,
+      /can-lose-tasks can-drain healthy-before-turn still-healthy drain-agent agent-standing healthy-before-turn still-healthy run-command docker-supported .*survives-reboot .*healthy-before-turn still-healthy reboot-node machine-registered deactivate-agent same-machine docker-supported node-is-well machine-registered masters-reach-agent activate-agent .*tasks-return/,
     )
   })
 
@@ -442,7 +446,7 @@ describe('the plan', () => {
     fake.node('m1').mesosVersion = '1.8.2'
     const planned = await plan(fake, { command: 'true' })
     expect(firstLane(planned)).not.toMatch(/drain|activate/)
-    expect(firstLane(planned)).toContain('can-lose-tasks still-healthy reboot-node')
+    expect(firstLane(planned)).toContain('can-lose-tasks healthy-before-turn still-healthy reboot-node')
     expect(planned.notes.join()).toContain('ends the tasks on that agent: /web')
   })
 

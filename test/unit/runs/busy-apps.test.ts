@@ -1,0 +1,317 @@
+// Which apps a rollout waits for while people scale, deploy and delete them, and some crash.
+
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { listUnapproved } from '../../../src/plan/expected-plan.ts'
+import { buildRunReport, formatRunDetails } from '../../../src/runs/report.ts'
+import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
+import { fakeRun } from '../../utils/fake-run.ts'
+import { type FakeTask, fakeContext } from '../../utils/fake-world.ts'
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2027-01-04T12:00:00Z') }))
+afterEach(() => void vi.useRealTimers())
+
+const now = () => Date.now() / 1000
+const pass = (seconds: number) => vi.setSystemTime(Date.now() + seconds * 1000)
+
+/** /web has run on a1, a2 and a3 for a day. */
+function cluster(upgrade = {}) {
+  const fake = fakeContext({ agents: 4, file: { upgrade } })
+  const tasks: FakeTask[] = []
+  fake.marathon.apps = []
+  fake.frameworks.push({ id: '68f22737-0001', name: 'marathon', roles: [], connected: true, tasks })
+  const getApp = (id: string) => fake.marathon.apps.find(app => app.id === id) ?? expect.unreachable()
+  const toPrefix = (id: string) => `${id.slice(1).replaceAll('/', '_')}.`
+  function start(id: string, node: string, more: Partial<FakeTask> = {}, ageSeconds = 0) {
+    const instance = `instance-${String(tasks.length).padStart(8, '0')}-0000-1000-8000-000000000000`
+    const statuses = [{ state: 'TASK_RUNNING', timestamp: now() - ageSeconds }]
+    const slave_id = fake.agent(node).id
+    tasks.push({ id: `${toPrefix(id)}${instance}._app.1`, slave_id, state: 'TASK_RUNNING', statuses, ...more })
+    getApp(id).tasksRunning++
+  }
+  function add(id: string, nodes: readonly string[], more: Partial<FakeTask> = {}, ageSeconds = 86_400) {
+    fake.marathon.apps.push({ id, instances: nodes.length, tasksRunning: 0, tasksUnhealthy: 0 })
+    for (const node of nodes) start(id, node, more, ageSeconds)
+  }
+  function end(id: string, node: string, state = 'TASK_FAILED') {
+    const isThere = (task: FakeTask) => task.slave_id === fake.agent(node).id && task.state === 'TASK_RUNNING'
+    const task = tasks.find(task => task.id.startsWith(toPrefix(id)) && isThere(task)) ?? expect.unreachable()
+    Object.assign(task, { state, statuses: [...(task.statuses ?? []), { state, timestamp: now() }] })
+    getApp(id).tasksRunning--
+    return task
+  }
+  const remove = (...ids: readonly string[]) => {
+    fake.marathon.apps = fake.marathon.apps.filter(({ id }) => !ids.includes(id))
+  }
+  const plan = () =>
+    getRolloutStrategy(fake.ctx).planRestart(
+      { ...fake.ctx, cache: new Map() },
+      { names: [], masters: true, agents: true, reason: 'test' },
+      'ann',
+    )
+  async function begin() {
+    const run = fakeRun(fake, await plan())
+    expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: true })
+    return { ...run, beforeMaster: () => run.ask('masters/m3/still-healthy'), beforeAgent: () => run.ask(appsGate) }
+  }
+  add('/web', ['a1', 'a2', 'a3'])
+  return { fake, tasks, getApp, add, start, end, remove, plan, begin }
+}
+
+const appsGate = 'agents/a4/apps-no-worse'
+
+describe('a missing instance', () => {
+  test('holds up agents and the end if it lasts, and no master', async () => {
+    const { begin, end } = cluster()
+    const run = await begin()
+    end('/web', 'a2')
+
+    expect(await run.beforeMaster()).toMatchObject({ well: true })
+    for (const gate of [appsGate, 'after/as-before'])
+      expect(await run.ask(gate)).toMatchObject({ well: false, saw: '/web lacks 1 of 3', mayFlap: true })
+  })
+
+  test('holds up every node if it has a volume, and only its own agent can replace it', async () => {
+    const { begin, add, start, end, getApp } = cluster()
+    add('/db', ['a1', 'a2'], { holds: 'volume' })
+    const run = await begin()
+    end('/db', 'a1', 'TASK_FINISHED')
+    getApp('/db').instances++
+    start('/db', 'a3', { holds: 'volume' })
+
+    expect(await run.beforeMaster()).toMatchObject({ well: false, saw: '/db lacks 1 of 3' })
+    start('/db', 'a1', { holds: 'volume' })
+    expect(await run.beforeMaster()).toMatchObject({ well: true })
+  })
+
+  test('must return if its node has had its turn', async () => {
+    const { begin, end } = cluster()
+    const run = await begin()
+    run.begin('a1')
+    end('/web', 'a1')
+    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: false })
+    run.finish('a1')
+
+    const verdict = await run.ask('agents/a2/still-healthy')
+
+    expect([verdict.saw, verdict.mayFlap]).toEqual(['/web lacks 1 of 3', undefined])
+  })
+
+  test('is not back before its health check has a result', async () => {
+    const { begin, start, end, getApp } = cluster()
+    Object.assign(getApp('/web'), { healthChecks: [{ protocol: 'HTTP' }], tasksHealthy: 3 })
+    const run = await begin()
+    end('/web', 'a1')
+    start('/web', 'a2')
+    getApp('/web').tasksHealthy = 2
+    expect(await run.beforeAgent()).toMatchObject({ well: false })
+    getApp('/web').tasksHealthy = 3
+    expect(await run.beforeAgent()).toMatchObject({ well: true })
+  })
+
+  test('is missed if it ends between the plan and the first node', async () => {
+    const { fake, plan, add, end } = cluster()
+    add('/db', ['a1', 'a2'], { holds: 'volume' })
+    const run = fakeRun(fake, await plan())
+    end('/db', 'a1')
+    expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: false, saw: '/db lacks 1 of 2' })
+  })
+
+  test('is missed on an agent that has disconnected, although Marathon still counts it', async () => {
+    const { fake, begin } = cluster()
+    const run = await begin()
+    fake.agent('a1').active = false
+    expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3' })
+  })
+})
+
+test('scaling down lowers what is wanted, and an instance that has never served is not missed', async () => {
+  const { begin, end, getApp } = cluster()
+  const run = await begin()
+  getApp('/web').instances = 2
+  end('/web', 'a1', 'TASK_KILLED')
+  expect(await run.beforeAgent()).toMatchObject({ well: true })
+  getApp('/web').instances = 9
+  expect(await run.beforeAgent()).toMatchObject({ well: true })
+  end('/web', 'a2')
+  expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 9' })
+})
+
+test('the plan names what is down, and that is watched as soon as it has recovered', async () => {
+  const { begin, start, end } = cluster()
+  end('/web', 'a1')
+  const run = await begin()
+  expect(run.state.plan.notes.join()).toContain('/web (1 of 3)')
+  expect(await run.beforeAgent()).toMatchObject({ well: true })
+  start('/web', 'a1')
+  await run.beforeAgent()
+  end('/web', 'a1')
+  expect(await run.beforeAgent()).toMatchObject({ well: false })
+})
+
+describe.each([
+  [299, true],
+  [300, false],
+])('after it has served for %s s, its end lets the run go on: %s', (seconds, well) => {
+  test('a new app', async () => {
+    const { begin, add, end } = cluster()
+    const run = await begin()
+    add('/new', ['a1'], {}, 0)
+    pass(seconds)
+    await run.beforeAgent()
+    end('/new', 'a1')
+    expect(await run.beforeAgent()).toMatchObject({ well })
+  })
+
+  test.each(['Mesos', 'Marathon', 'nobody any more'])('an instance whose crash is known to %s', async knownTo => {
+    const { begin, add, start, end, getApp } = cluster()
+    add('/flaky', ['a1'], {}, 15)
+    const crashed = end('/flaky', 'a1')
+    const forget = () => Object.assign(crashed, { knownTo: 'nobody' })
+    if (knownTo === 'Marathon') {
+      getApp('/flaky').lastTaskFailure = { taskId: crashed.id, timestamp: new Date().toISOString() }
+      forget()
+    }
+    start('/flaky', 'a1')
+    const run = await begin()
+    if (knownTo !== 'Mesos') forget()
+    expect(run.state.plan.notes.join()).toContain('/flaky (1 of 1)')
+    pass(seconds)
+    await run.beforeAgent()
+    end('/flaky', 'a1')
+    expect(await run.beforeAgent()).toMatchObject({ well })
+  })
+})
+
+describe('an override', () => {
+  test('accepts a lack by its count, and what has recovered is watched again', async () => {
+    const { begin, start, end } = cluster()
+    const run = await begin()
+    end('/web', 'a1')
+    await run.beforeAgent()
+    run.override(appsGate)
+    start('/web', 'a1')
+    end('/web', 'a2')
+    expect(await run.beforeAgent()).toMatchObject({ well: true })
+
+    start('/web', 'a2')
+    await run.beforeAgent()
+    end('/web', 'a3')
+    expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3' })
+  })
+
+  test('does not cover a second loss of the same instance', async () => {
+    const { begin, end, getApp } = cluster()
+    const run = await begin()
+    const task = end('/web', 'a1')
+    await run.beforeAgent()
+    run.override(appsGate)
+    task.state = 'TASK_RUNNING'
+    getApp('/web').tasksRunning++
+    await run.beforeAgent()
+    end('/web', 'a1')
+    expect(await run.beforeAgent()).toMatchObject({ well: false })
+  })
+
+  test('covers what `run show` lists, which is all of it', async () => {
+    const { begin, add, end } = cluster()
+    const ids = [...'abcdefg'].map(letter => `/${letter}`)
+    for (const id of ids) add(id, ['a1'])
+    const run = await begin()
+    for (const id of ids) end(id, 'a1')
+    expect((await run.beforeAgent()).saw).toContain('and 2 more')
+    run.applyEvent({ event: 'run-paused', stop: { part: appsGate, why: 'gate', reason: '' } })
+
+    const at = new Date().toISOString()
+    const text = formatRunDetails({ run: 'r', folder: '', state: run.state, startedAt: at, lastAt: at })
+
+    expect(text).toContain(`An override of ${appsGate} accepts:`)
+    expect(ids.filter(id => !text.includes(`of app ${id}\n`))).toEqual([])
+  })
+})
+
+describe('an app that is gone', () => {
+  async function withApps(upgrade = {}) {
+    const made = cluster(upgrade)
+    for (const id of ['/db', '/preview/a', '/preview/b']) made.add(id, ['a1'])
+    return { ...made, run: await made.begin() }
+  }
+  const report = ({ state }: ReturnType<typeof fakeRun>, more = {}) =>
+    buildRunReport({ run: 'r', outcome: { run: 'finished' }, state, ...more })
+
+  test('is one line of the result, also if half of all go at once', async () => {
+    const { run, remove } = await withApps()
+    remove('/preview/a', '/preview/b')
+    for (const gate of ['masters/m3/still-healthy', 'agents/a1/still-healthy', appsGate, 'after/as-before'])
+      expect(await run.ask(gate)).toMatchObject({ well: true })
+
+    const { text, json } = report(run)
+
+    expect(text.split('\n').slice(1)).toEqual(['Deleted during the run: /preview/a, /preview/b.'])
+    expect(json.deletedApps).toEqual(['/preview/a', '/preview/b'])
+  })
+
+  test('with the old version of Marathon lets the masters finish, and then pauses at once', async () => {
+    const { fake, run, remove } = await withApps()
+    remove('/db')
+    fake.marathon.version = '1.12.0'
+    expect(await run.beforeMaster()).toMatchObject({ well: true })
+
+    for (const gate of ['masters/still-healthy', 'agents/a1/still-healthy'])
+      expect(await run.ask(gate)).toMatchObject({
+        well: false,
+        isFinal: true,
+        saw: '/db has vanished while Marathon got its new version',
+        remedy: expect.stringContaining('upgrade.ignoredGroups'),
+      })
+    run.override('masters/still-healthy')
+    expect(await run.ask('agents/a1/still-healthy')).toMatchObject({ well: true })
+  })
+
+  test('with most others pauses before any node, and the advice restores exactly those apps', async () => {
+    const { run, remove } = await withApps()
+    remove('/preview/a')
+    await run.beforeMaster()
+    remove('/db', '/web')
+    expect(await run.beforeMaster()).toMatchObject({ well: false, isFinal: true, deleted: ['/web', '/db'] })
+
+    const { text } = report(run, { backupsOfApps: new Map([['/db', { backup: 'B', isRead: true }]]) })
+
+    expect(text.split('\n').slice(1)).toEqual([
+      'Deleted during the run: /preview/a.',
+      '/db has vanished. Restore it:  dcosctl restore B --only marathon:/db',
+      'Vanished, and not found in a backup: /web.',
+    ])
+  })
+
+  test('never counts in an ignored group, also if that is set during the pause', async () => {
+    const { fake, run, remove } = await withApps()
+    remove('/preview/a')
+    fake.marathon.version = '1.12.0'
+    expect(await run.ask('masters/still-healthy')).toMatchObject({ well: false })
+    fake.ctx.file.upgrade.ignoredGroups = ['/preview']
+    expect(await run.ask('masters/still-healthy')).toMatchObject({ well: true })
+    expect(report(run).json.deletedApps).toBeUndefined()
+  })
+})
+
+test('an app of an ignored group needs no acceptance for its outage, and is not waited for', async () => {
+  const { fake, add, end } = cluster({ ignoredGroups: ['/preview'] })
+  add('/preview/a', ['a1'])
+  const flags = { names: ['a1'], reboot: 'always', reason: 'test' } as const
+  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann'))
+  expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
+  run.begin('a1')
+  end('/preview/a', 'a1')
+  expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: true })
+})
+
+test.each([
+  [{ frameworks: { store: 'must-return' } }, { frameworks: { store: 'may-end' } }, 1],
+  [{ frameworks: { store: 'must-return' } }, {}, 1],
+  [{}, { frameworks: { store: 'may-end' } }, 1],
+  [{}, { ignoredGroups: ['/web'] }, 1],
+  [{ frameworks: { store: 'may-end' }, ignoredGroups: ['/web'] }, {}, 0],
+  [{}, { frameworks: { store: 'must-return' } }, 0],
+])('a plan that was saved with %j differs from one with %j in %i excuses', async (before, now, count) => {
+  expect(listUnapproved(await cluster(before).plan(), await cluster(now).plan())).toHaveLength(count)
+})
