@@ -61,9 +61,11 @@ export async function recordMembers(lab: Lab, recorder: Recorder): Promise<void>
   await record('add-by-restarts-plan', 'node', 'add', fourth, ...outage, '--plan', ...staging)
 
   const stopWebhook = await startWebhook(lab, recorder)
+  const slowOnce = '[ -e /home/ops/was-slow ] || { touch /home/ops/was-slow; sleep 60; }'
+  appendFileSync(join(host.home, 'dcosctl.yaml'), stringify({ hooks: { beforeNode: slowOnce, timeLimit: '2m' } }))
   const configure = ['node', 'configure', '--members', '--set', 'maxClientCnxns=90']
   await record('configure-plan', ...configure, '--plan')
-  // No member fits into this window, so the run pauses before the first.
+  // The first member's hook uses up this window, so the run pauses before the second.
   const soon = new Date(Date.now() + 60_000).toISOString().slice(0, 19)
   await record('configure-paused', ...configure, '--until', soon, ...approved)
   const later = new Date(Date.now() + 3_600_000).toISOString().slice(0, 19)
