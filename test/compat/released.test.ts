@@ -32,6 +32,7 @@ const versions: Readonly<Record<string, string>> = {
   '2b2694d2': '0.5.0',
   '2d6c1255': '0.6.0',
   '014e3005': '0.7.0',
+  bc41e444: '0.8.0',
 }
 
 // The bundle, as it is installed, starts in a fraction of the sources' time.

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect, test, vi } from 'vitest'
+import { readWarningRecord } from '../../src/backup/create/warnings.ts'
 import { listConfigLocations, loadClusterFile } from '../../src/cluster/config/load.ts'
 import type { ClusterContext } from '../../src/cluster/context/cluster-context.ts'
 import { type NodeRecord, readNodeRecords } from '../../src/cluster/discovery/node-records.ts'
@@ -31,6 +32,7 @@ test.each(releasedSites)('the state folder of %s, %s is read whole', async (rele
       await readWrittenBackupsStateFile({ file, stateFolder } as ClusterContext),
       json(path),
     ],
+    'backup-warnings.json': async path => [await readWarningRecord(stateFolder), json(path)],
     'history.jsonl': async path => [await metricsHistoryFile.read(environment, 'lab'), readLines(path)],
     'disks.jsonl': async path => [await freeSpaceHistoryFile.read(environment, 'lab'), readLines(path)],
     'watched-agents.jsonl': async path => [await readAgentsNeedingAttention({ file }), readLines(path).at(-1).agents],
