@@ -24,7 +24,7 @@ export default class RunResume extends DiagnosingCommand {
     progress: progressAndConfirmFlags.progress,
     override: Flags.string({
       description:
-        'let this gate pass once, although its check fails; or waive a hook that has no command (can be repeated)',
+        'accept what this gate has found, as `run show` lists it; or waive a hook that has no command (can be repeated)',
       helpValue: 'GATE',
       multiple: true,
       multipleNonGreedy: true,

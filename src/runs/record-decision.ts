@@ -2,6 +2,7 @@
 
 import { refusedError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
+import { writeStderr } from '../base/text/terminal.ts'
 import { formatUserAtHost } from '../cli/whoami.ts'
 import type { RunEvent } from '../engine/events.ts'
 import { openJournal } from '../engine/journal-file.ts'
@@ -9,10 +10,16 @@ import { createOverrideGateEvent, createResolveStepEvent, type StepResolution } 
 import { findStep } from '../engine/plan-parts.ts'
 import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
+import { listCovered } from '../plan/types.ts'
 import type { LoadedRun } from './find-run.ts'
 
-export const createGateOverrideByCurrentUser = (runState: RunState, gateId: string, overrideReason: string): RunEvent =>
-  createOverrideGateEvent(runState, gateId, formatUserAtHost(), overrideReason)
+export function createGateOverrideByCurrentUser(runState: RunState, gateId: string, overrideReason: string): RunEvent {
+  const event = createOverrideGateEvent(runState, gateId, formatUserAtHost(), overrideReason)
+  const gate = runState.gates.get(gateId)
+  if (gate && listCovered(gate.verdict).length === 0)
+    writeStderr(`Warning: ${gateId} has not failed,\nso this override accepts nothing.\n`)
+  return event
+}
 
 /**
  * Returns the event for `run resolve`.

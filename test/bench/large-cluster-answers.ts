@@ -41,6 +41,7 @@ function buildDocuments(apps: readonly ReturnType<typeof appStatus>[], pods: rea
   return {
     '2379 /health': { health: 'true' },
     '8080 /v2/apps?embed=apps.counts': { apps },
+    '8080 /v2/apps?embed=apps.counts&embed=apps.lastTaskFailure': { apps },
     '8080 /v2/pods/::status': pods,
     '8080 /v2/groups?embed=group.groups&embed=group.apps&embed=group.pods': { id: '/', apps: [], pods: [], groups },
   }

@@ -15,7 +15,7 @@ export const getLedgerSettings = ({
   isIgnored: appId => ignoredGroups.some(group => isWithinGroup(appId, group)),
 })
 
-export const fetchRunningTasks = async (ctx: ClusterContext): Promise<readonly TaskWithResources[]> =>
+export const fetchFrameworkTasks = async (ctx: ClusterContext): Promise<readonly TaskWithResources[]> =>
   (await fetchTasksWithResources(await getMesosLeaderClient(ctx))).filter(({ outcome }) => outcome === 'running')
 
 /** Returns the names of the frameworks beside Marathon whose tasks must return, by the id of their agent. */

@@ -9,7 +9,7 @@ import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { findUnsupportedDocker } from '../../cluster/dcos/host-compatibility.ts'
 import { suggestUnitRestart } from '../../cluster/dcos/units.ts'
 import { fetchBootFacts, fetchNextBoot, survivesRebootWanted } from '../../cluster/discovery/boot.ts'
-import { fetchRunningTasks, mapReturningFrameworks } from '../../cluster/discovery/framework-tasks.ts'
+import { fetchFrameworkTasks, mapReturningFrameworks } from '../../cluster/discovery/framework-tasks.ts'
 import {
   discoverAgents,
   fetchAgentStatus,
@@ -178,7 +178,7 @@ export async function createConflictFinder(
   const [workloads, { agents }, tasks, lacking] = await Promise.all([
     fetchWorkloads(ctx),
     fetchAgents(ctx),
-    fetchRunningTasks(ctx),
+    fetchFrameworkTasks(ctx),
     listLacking(),
   ])
   const returningByAgentId = mapReturningFrameworks(ctx, tasks)

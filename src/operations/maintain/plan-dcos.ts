@@ -15,7 +15,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
 import { discoverCluster, discoverMarathon } from '../../cluster/discovery/discover.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
-import { fetchRunningTasks, mapReturningFrameworks } from '../../cluster/discovery/framework-tasks.ts'
+import { fetchFrameworkTasks, mapReturningFrameworks } from '../../cluster/discovery/framework-tasks.ts'
 import { findLeadersByMaster } from '../../cluster/discovery/leaders.ts'
 import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, getMesosLeaderClient, type NamedAgent } from '../../cluster/discovery/mesos-leader.ts'
@@ -58,7 +58,7 @@ export async function planDcosMaintenance(
       fetchWorkloads(ctx),
       getMesosLeaderClient(ctx).then(fetchMesosVersion),
       planTaskLoss(ctx, { stopped: [], reinstalls: false }, flags, operatorName),
-      fetchRunningTasks(ctx),
+      fetchFrameworkTasks(ctx),
       fetchAgentResources(ctx),
     ])
   const chosenAgents = allAgents.filter(({ name }) => factsByNode.has(name))

@@ -16,7 +16,7 @@ import {
 } from '../../cluster/context/cluster-context.ts'
 import { suggestUnitRestart } from '../../cluster/dcos/units.ts'
 import { discoverMarathon } from '../../cluster/discovery/discover.ts'
-import { fetchRunningTasks } from '../../cluster/discovery/framework-tasks.ts'
+import { fetchFrameworkTasks } from '../../cluster/discovery/framework-tasks.ts'
 import { assertNotInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, findLeadingMaster, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
@@ -58,7 +58,7 @@ export async function discoverDrainOptions(
     fetchMesosTasks(await getMesosLeaderClient(ctx)),
     discoverMarathon(ctx),
     fetchLiveApps(ctx),
-    fetchRunningTasks(ctx),
+    fetchFrameworkTasks(ctx),
   ])
   const withVolume = new Set(
     frameworkTasks.flatMap(({ id, framework, holds }) => (holds === 'volume' ? `${framework.id}/${id}` : [])),

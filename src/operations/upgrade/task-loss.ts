@@ -7,7 +7,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findEndingTasks, listEndingTasks } from '../../cluster/discovery/ending-tasks.ts'
-import { fetchRunningTasks } from '../../cluster/discovery/framework-tasks.ts'
+import { fetchFrameworkTasks } from '../../cluster/discovery/framework-tasks.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isOnlyShown, type PlanFlags } from '../../plan/expected-plan.ts'
@@ -74,7 +74,7 @@ export async function planTaskLoss(
 async function describeTotals(ctx: ClusterContext, ending: readonly EndingTask[]): Promise<readonly string[]> {
   if (ending.length === 0) return []
   const nodeByTask = new Map(ending.map(({ task, node }) => [`${task.framework.id}/${task.id}`, node]))
-  const running = await fetchRunningTasks(ctx)
+  const running = await fetchFrameworkTasks(ctx)
   return [...describeTaskTotals(running, ({ id, framework }) => nodeByTask.get(`${framework.id}/${id}`)).values()]
 }
 

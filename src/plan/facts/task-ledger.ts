@@ -175,7 +175,8 @@ function pairWithSuccessors(
   // Other jobs are not in the ledger, so only its start shows that one is new.
   const jobsEndAfter = new Map(ended.map(([, task]) => [getKind(task), task.endsAfter ?? 0]))
   const isNew = (task: SeenTask) => !isJob(task, rules) || task.startedAt > (jobsEndAfter.get(getKind(task)) ?? 0)
-  const free = new Set(newcomers.filter(isNew))
+  // The one that has served longest is taken first, since a young one may be about to crash.
+  const free = new Set(newcomers.filter(isNew).toSorted((a, b) => b.changedAt - a.changedAt))
   const pairBy = (entries: readonly Entry[], getKey: (task: Placed) => string, applies = (_: Placed) => true) => {
     const candidates = Map.groupBy(free, getKey)
     return entries.filter(([, task]) => {

@@ -1081,6 +1081,7 @@
   .ask: '"masters-can-start"'
   .masters: array
   .masters[]: string
+  .onlyKeptSettings: boolean
   .reinstalls: boolean
 <check masters-reach-agent>:
   .: object
@@ -1458,6 +1459,7 @@
   .: object
   .ask: '"tasks-return"'
   .node: string
+  .staysDrained: boolean
 <check tasks-survive>:
   .: object
   .accepted: array
@@ -1530,6 +1532,8 @@
   .verdict.deleted[]: string
   .verdict.differences: array
   .verdict.differences[]: string
+  .verdict.isFinal: boolean
+  .verdict.isIdle: boolean
   .verdict.mayFlap: boolean
   .verdict.newId: object
   .verdict.newId.id: string
@@ -1576,6 +1580,8 @@
   .verdict.deleted[]: string
   .verdict.differences: array
   .verdict.differences[]: string
+  .verdict.isFinal: boolean
+  .verdict.isIdle: boolean
   .verdict.mayFlap: boolean
   .verdict.newId: object
   .verdict.newId.id: string
@@ -1622,6 +1628,8 @@
   .verdict.deleted[]: string
   .verdict.differences: array
   .verdict.differences[]: string
+  .verdict.isFinal: boolean
+  .verdict.isIdle: boolean
   .verdict.mayFlap: boolean
   .verdict.newId: object
   .verdict.newId.id: string
@@ -1697,6 +1705,33 @@
   .by: string
   .event: '"released"'
   .node: string
+  .run: string
+<event remembered>:
+  .: object
+  .changes: object
+  .changes.agents: array
+  .changes.agents[]: array
+  .changes.agents[][]: boolean | null | string
+  .changes.apps: array
+  .changes.apps[]: array
+  .changes.apps[][]: '"deleted" | "lost-with-most" | "lost-with-version" | "present" | null | string'
+  .changes.crashes: array
+  .changes.crashes[]: array
+  .changes.crashes[][]: null | number | string
+  .changes.tasks: array
+  .changes.tasks[]: array
+  .changes.tasks[][]: null | object | string
+  .changes.tasks[][].acceptedLosses: number
+  .changes.tasks[][].endsAfter: number
+  .changes.tasks[][].holds: '"reservation" | "volume"'
+  .changes.tasks[][].isAfterTurn: boolean
+  .changes.tasks[][].isApp: boolean
+  .changes.tasks[][].node: string
+  .changes.tasks[][].service: string
+  .changes.versions: array
+  .changes.versions[]: array
+  .changes.versions[][]: null | string
+  .event: '"remembered"'
   .run: string
 <event resolved>:
   .: object
@@ -2055,6 +2090,10 @@
   .plannedStops[]: object
   .plannedStops[].after: '"canaries" | "masters"'
   .plannedStops[].part: string
+  .possibleStops: array
+  .possibleStops[]: object
+  .possibleStops[].after: '"canaries" | "masters"'
+  .possibleStops[].part: string
   .release: string
   .reportNotes: array
   .reportNotes[]: string
@@ -2071,6 +2110,16 @@
   .summary.title: string
   .title: string
   .until: string
+  .watched: object
+  .watched.apps: array
+  .watched.apps[]: object
+  .watched.apps[].id: string
+  .watched.apps[].instances: number
+  .watched.apps[].serving: number
+  .watched.frameworks: object
+  .watched.frameworks.*: '"may-end" | "must-return"'
+  .watched.ignoredGroups: array
+  .watched.ignoredGroups[]: string
 <rolling>:
   .: object
   .atMost: number
@@ -2149,6 +2198,8 @@ agent forget:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2189,6 +2240,8 @@ apps apply:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2229,6 +2282,8 @@ apps cancel:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2299,6 +2354,8 @@ apps rollback:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2341,6 +2398,8 @@ backup:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .disagreement: object
   .disagreement.hasMajority: boolean
   .disagreement.oddMembers: array
@@ -2554,6 +2613,8 @@ backup prune:
   .copies[].decisions[].backup: string
   .copies[].decisions[].because: string
   .copies[].decisions[].isKept: boolean
+  .copies[].deletedApps: array
+  .copies[].deletedApps[]: string
   .copies[].dropped: array
   .copies[].dropped[]: string
   .copies[].error: object
@@ -2605,6 +2666,8 @@ backup prune:
   .decisions[].backup: string
   .decisions[].because: string
   .decisions[].isKept: boolean
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .fates: array
@@ -2651,6 +2714,8 @@ backup remove:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -2770,6 +2835,8 @@ backup sign:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3083,6 +3150,8 @@ check:
   .checks[].differences[]: string
   .checks[].healthy: boolean
   .checks[].id: string
+  .checks[].isFinal: boolean
+  .checks[].isIdle: boolean
   .checks[].mayFlap: boolean
   .checks[].newId: object
   .checks[].newId.id: string
@@ -3163,6 +3232,8 @@ disk:
   .deletable[].count: number
   .deletable[].kind: '"containers" | "images" | "journal" | "packages" | "sandboxes" | "zookeeper"'
   .deletable[].node: string
+  .deletedApps: array
+  .deletedApps[]: string
   .disks: array
   .disks[]: object
   .disks[].bytes: number
@@ -3243,6 +3314,8 @@ frameworks cleanup:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3321,6 +3394,8 @@ frameworks upgrade:
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
   .dcos: null | string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3567,6 +3642,8 @@ node activate:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3607,6 +3684,8 @@ node add:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3647,6 +3726,8 @@ node configure:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3701,6 +3782,8 @@ node drain:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3790,6 +3873,8 @@ node maintain:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3830,6 +3915,8 @@ node reinstall:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3870,6 +3957,8 @@ node remove:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3910,6 +3999,8 @@ node replace:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3950,6 +4041,8 @@ node restart:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -3996,6 +4089,8 @@ recover:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -4036,6 +4131,8 @@ restore:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -4076,6 +4173,8 @@ run abandon:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -4123,6 +4222,8 @@ run adopt:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -4155,9 +4256,9 @@ run adopt:
 run hold:
   .: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event lane-finished> | <event
     lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event released> | <event
-    resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
-    run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
-    step-named> | <event step-started>
+    remembered> | <event resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event
+    run-paused> | <event run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event
+    step-finished> | <event step-named> | <event step-started>
 run list:
   .: object
   .cluster: object
@@ -4197,17 +4298,17 @@ run log:
   .records[].at: string
   .records[].event: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event
     lane-finished> | <event lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event
-    released> | <event resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event
-    run-paused> | <event run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event
-    step-finished> | <event step-named> | <event step-started>
+    released> | <event remembered> | <event resolved> | <event run-abandoned> | <event run-failed> | <event
+    run-finished> | <event run-paused> | <event run-resumed> | <event run-started> | <event soaked> | <event
+    step-failed> | <event step-finished> | <event step-named> | <event step-started>
   .records[].seq: number
   .run: string
 run release:
   .: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event lane-finished> | <event
     lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event released> | <event
-    resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
-    run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
-    step-named> | <event step-started>
+    remembered> | <event resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event
+    run-paused> | <event run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event
+    step-finished> | <event step-named> | <event step-started>
 run report:
   .: object
   .file: string
@@ -4215,9 +4316,9 @@ run report:
 run resolve:
   .: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event lane-finished> | <event
     lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event released> | <event
-    resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
-    run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
-    step-named> | <event step-started>
+    remembered> | <event resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event
+    run-paused> | <event run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event
+    step-finished> | <event step-named> | <event step-started>
 run resume:
   .: object
   .behind: array
@@ -4229,6 +4330,8 @@ run resume:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -4269,6 +4372,8 @@ run rollback:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -4329,6 +4434,8 @@ run show:
   .gates.*.excused[].deleted[]: string
   .gates.*.excused[].differences: array
   .gates.*.excused[].differences[]: string
+  .gates.*.excused[].isFinal: boolean
+  .gates.*.excused[].isIdle: boolean
   .gates.*.excused[].mayFlap: boolean
   .gates.*.excused[].newId: object
   .gates.*.excused[].newId.id: string
@@ -4375,6 +4482,8 @@ run show:
   .gates.*.verdict.deleted[]: string
   .gates.*.verdict.differences: array
   .gates.*.verdict.differences[]: string
+  .gates.*.verdict.isFinal: boolean
+  .gates.*.verdict.isIdle: boolean
   .gates.*.verdict.mayFlap: boolean
   .gates.*.verdict.newId: object
   .gates.*.verdict.newId.id: string
@@ -5119,6 +5228,8 @@ upgrade:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -5165,6 +5276,8 @@ upgrade finish:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array
@@ -5205,6 +5318,8 @@ upgrade prepare:
   .checkWarnings[]: object
   .checkWarnings[].part: string
   .checkWarnings[].warning: string
+  .deletedApps: array
+  .deletedApps[]: string
   .dropped: array
   .dropped[]: string
   .hosts: array

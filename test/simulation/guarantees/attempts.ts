@@ -45,6 +45,16 @@ function failScriptOnce(world: World, machine: Machine): void {
 
 const breakEtcd = ({ node }: Machine) => Object.assign(node, { etcd: { exit: 1, stdout: 'unhealthy\n' } })
 
+function loseAppsWithMarathon({ fake }: World): void {
+  fake.marathon.apps.splice(0)
+  Object.defineProperty(fake.marathon, 'version', { get: () => '2.0.0', set: () => {} })
+}
+
+function drain(world: World, name: string): void {
+  const agent = world.machine(name)
+  agent.drain = Object.assign(world.simulation.cluster.entryOf(agent) ?? {}, { drain: 'DRAINED' as const }).drain
+}
+
 const findLeader = ({ simulation }: World) => simulation.cluster.masters.find(({ node }) => node.mesos === 'leading')
 
 export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
@@ -64,6 +74,11 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     ),
     'after the last master': duringPause(3, (_, master) => breakEtcd(master), /has no healthy etcd/),
     'between two agents': duringPause(5, world => breakEtcd(world.machine('m1')), /m1 has no healthy etcd/),
+    async 'between the drain and the reboot'(world) {
+      world.when('a1', 'is drained', () => world.sicken('m2'))
+      world.when('a1', 'boots', () => assert.fail('a1 has rebooted'))
+      assertPaused(await world.type('node maintain a1 --reboot always --reason test'), /m2 fails DC\/OS' checks/)
+    },
     async 'while another gate waits for a job'(world) {
       const job = { id: 'job', slave_id: world.machine('a3').node.idOnDisk ?? '', state: 'TASK_RUNNING' }
       const batch = { id: 'F2', name: 'batch', roles: ['*'], connected: true, checkpoint: false, tasks: [job] }
@@ -101,6 +116,13 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
       world.whenBack(name, () => Object.assign(node, healthy))
       assertFinished(await world.type(`node restart ${name} --reason test`))
     }),
+    async 'after an attempt that has stopped nothing'(world) {
+      const { node } = world.machine('a2')
+      node.steps.onStart = step => void Object.assign(step, { state: 'ended', exit: 22 })
+      assert.equal((await world.upgrade()).exit, 21)
+      node.freeKib = 0
+      assertPaused(await world.type('run resume'), /a2 .* disks/)
+    },
     async 'the restart of a master that is down'(world) {
       world.machine('m2').stopServices()
       await passTime(120)
@@ -110,6 +132,15 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
 
   3: {
     'before a master': duringPause(1, world => world.machine('a4').stopServices(), /a4 not active/),
+    'an agent that has joined since': duringPause(
+      1,
+      async ({ simulation }) => {
+        const agent = simulation.cluster.addAgent()
+        agent.stopServices()
+        await passTime(400)
+      },
+      /is unreachable/,
+    ),
     async 'before an agent, although the limit has room'(world) {
       world.limits.atMost = 3
       await duringPause(4, () => world.machine('a1').stopServices(), /a1 .* is unreachable/)(world)
@@ -129,6 +160,16 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
       assertPaused(await world.type('run resume'), /a1 fails DC\/OS' checks/)
       assert.deepEqual(world.stoppedAgents, ['a1'])
     }),
+    async 'the first agent is drained'(world) {
+      drain(world, 'a1')
+      for (const name of agents) world.whenBack(name, () => after(150, () => world.sicken(name)))
+      assertPaused(await world.upgrade(), /a2 fails DC\/OS' checks/)
+      assert.deepEqual(world.stoppedAgents, ['a1', 'a2'])
+    },
+    async 'the canary is drained in the soak'(world) {
+      world.whenBack('a1', () => after(100, () => [drain(world, 'a1'), world.sicken('a1')]))
+      assertPaused(await world.upgrade(), /a1 fails DC\/OS' checks/)
+    },
     'after the soak': duringPause(6, world => world.sicken('a1'), /a1 fails DC\/OS' checks/),
     'the last turn': duringPause(6, world => world.sicken('a3'), /a3 fails DC\/OS' checks/),
     'at the end': duringPause(8, world => world.sicken('a1'), /a1 fails DC\/OS' checks/),
@@ -150,6 +191,25 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
       assertPaused(await world.upgrade(), /store lacks 5 tasks/)
       assert.deepEqual(world.stoppedAgents, [])
     },
+    async 'a replica with a volume finishes before its turn'(world) {
+      const { end } = world.addStore()
+      await duringPause(1, () => end('a4', 'TASK_FINISHED'), /store lacks 1 task that ran on a4/)(world)
+    },
+    ...forEach(
+      { 'a new replica on an upgraded agent': 'a1', 'the successor from a drained agent': 'a2' },
+      node => async world => {
+        const { store, end } = world.addStore({ holds: 'reservation' })
+        await world.upgradeOnly(4)
+        if (node === 'a2') {
+          drain(world, 'a1')
+          end('a1', 'TASK_KILLED')
+        }
+        const task = { id: 'new', slave_id: world.machine(node).node.idOnDisk ?? '', state: 'TASK_RUNNING' }
+        store.tasks.push(Object.assign(task, { holds: 'reservation' as const }))
+        world.whenBack('a3', () => Object.assign(task, { state: 'TASK_FAILED' }))
+        assertPaused(await world.type('run resume'), new RegExp(`store lacks 1 task that ran on ${node}`))
+      },
+    ),
     async 'a store that starts during the run'(world) {
       await world.upgradeOnly(4)
       const { end } = world.addStore()
@@ -166,12 +226,16 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
   },
 
   6: {
-    'after the first master': duringPause(1, ({ fake }) => fake.marathon.apps.splice(0), /app \S+ is gone/),
-    'after the last one': duringPause(3, ({ fake }) => fake.marathon.apps.splice(0), /app \S+ is gone/),
-    async 'later, it is missed at the end'(world) {
-      world.whenBack('a1', () => world.fake.marathon.apps.splice(0))
-      assertPaused(await world.upgrade(), /as healthy as before.*is gone/)
-      assert.deepEqual(world.stoppedAgents, agents)
+    ...forEach({ 'with the first master': 1, 'with the last one': 3 }, done => async world => {
+      await world.upgradeOnly(done)
+      loseAppsWithMarathon(world)
+      assertPaused(await world.type('run resume'), /did not pass: \/web has vanished/)
+      assert.deepEqual([world.stopped.length, world.stoppedAgents], [3, []])
+    }),
+    'most apps at once': async world => {
+      const { apps } = world.fake.marathon
+      apps.push({ id: '/db', instances: 1, tasksRunning: 1, tasksUnhealthy: 0 })
+      await duringPause(1, () => apps.splice(0), /did not pass: \/web, \/db have vanished at once/)(world)
     },
   },
 
@@ -238,6 +302,21 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
       assertPaused(await world.override(await world.upgrade()), /store lacks 1 task/)
       assert.deepEqual(world.stoppedAgents, ['a1'])
     },
+    async 'one task, and not its framework'(world) {
+      const slave_id = world.machine('a1').node.idOnDisk ?? ''
+      const tasks = ['RUNNING', 'STAGING'].map(state => ({ id: state, slave_id, state: `TASK_${state}` }))
+      world.fake.frameworks.push({ id: 'F2', name: 'batch', roles: ['*'], connected: true, tasks })
+      world.whenBack('a1', () => tasks.map(task => Object.assign(task, { state: 'TASK_LOST' })))
+      assertPaused(await world.override(await world.upgrade()), /has lost 1 task: batch: RUNNING on a1/)
+    },
+    async 'no answer, and not what is found later'(world) {
+      const canary = world.machine('a1')
+      world.when('a1', 'script ended', () => after(1, () => Object.assign(canary, { isCutOff: true })))
+      const pause = await world.upgrade()
+      canary.isCutOff = false
+      world.sicken('a1')
+      assertPaused(await world.override(pause), /check components/)
+    },
     async 'what has changed before the resume'(world) {
       world.whenBack('a1', () => after(100, () => world.sicken('a1')))
       const pause = await world.upgrade()
@@ -253,7 +332,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     },
     async 'a vanished app'(world) {
       await world.upgradeOnly(1)
-      world.fake.marathon.apps.splice(0)
+      loseAppsWithMarathon(world)
       assertFinished(await world.override(await world.type('run resume')))
     },
   },
@@ -286,6 +365,14 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
       world.fake.marathon.apps.push({ ...(app ?? assert.fail('no app')), id: '/broken', tasksRunning: 0 })
       world.whenBack('a2', () => Object.assign(app ?? {}, { instances: 1, tasksRunning: 1 }))
       assertFinished(await world.upgrade())
+    },
+    async 'an app is scaled up without room, and then deleted'(world) {
+      const { apps } = world.fake.marathon
+      world.whenBack('a1', () => Object.assign(apps[0] ?? {}, { instances: 4 }))
+      world.whenBack('a4', () => apps.splice(0))
+      const screen = await world.upgrade()
+      assertFinished(screen)
+      assert.match(screen.text, /Deleted during the run: \/web\./)
     },
     async 'a replica was down, and another one restarts'(world) {
       const { store, end } = world.addStore()

@@ -45,7 +45,11 @@ export class World {
 
   /** When its services run again after its step. */
   whenBack(node: string, act: () => unknown): void {
-    this.#listeners.push({ node, kind: 'services run', act })
+    this.when(node, 'services run', act)
+  }
+
+  when(node: string, kind: string, act: () => unknown): void {
+    this.#listeners.push({ node, kind, act })
   }
 
   sicken(name: string, check?: string): void {

@@ -182,6 +182,18 @@ describe.each([
   })
 })
 
+test('an instance that keeps crashing is not taken for the steady one of its app', async () => {
+  const { begin, add, start, end, getApp } = cluster()
+  add('/flaky', ['a1'])
+  start('/flaky', 'a2', {}, 15)
+  end('/flaky', 'a2')
+  start('/flaky', 'a2')
+  getApp('/flaky').instances = 2
+  const run = await begin()
+  end('/flaky', 'a2')
+  expect(await run.beforeAgent()).toMatchObject({ well: true })
+})
+
 describe('an override', () => {
   test('accepts a lack by its count, and what has recovered is watched again', async () => {
     const { begin, start, end } = cluster()
