@@ -43,6 +43,16 @@ describe('a planned stop', () => {
     expect(await workstation.resume()).toEqual({ run: 'finished' })
   })
 
+  test('allows no agent to fail before it, also without canaries', async () => {
+    const cluster = new FakeCluster([...masters, ...agents])
+    for (const agent of agents) cluster.fault(agent, 'does-not-come-back')
+    const limits = { canaries: 0, budget: { failures: 2 } }
+
+    await executePlan({ ...rollout(limits), plannedStops: plannedStops.slice(1) }, 'r1', new Workstation(cluster).ports)
+
+    expect(cluster.upgrades).toEqual([...masters, 'a1'])
+  })
+
   test('is made although the process dies right before it', async () => {
     const whole = newWorkstation()
     await executePlan({ ...rollout(), plannedStops }, 'r1', whole.ports)

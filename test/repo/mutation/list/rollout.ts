@@ -150,8 +150,8 @@ export const rolloutMutations: readonly Mutation[] = [
     name: 'rollout/whole-line',
     rule: 'An override of hooks.check accepts its whole line.',
     file: 'src/runs/rollout/hooks.ts',
-    find: '`hooks.check ${failure.wholeText}`',
-    replace: "'hooks.check fails'",
+    find: 'wholeText: describe(lastLine)',
+    replace: 'wholeText: describe(lastLine.slice(-400))',
     tests: ['test/unit/runs/check-hook.test.ts'],
   },
   {

@@ -17,10 +17,10 @@ function askAgent(change: Change, check: object = {}) {
   return verdictOf(fake, { ask: 'attributes-kept', node: 'a1', version: '2.1.1', reinstalls: false, ...check })
 }
 
-function askMaster(change: Change) {
+function askMaster(change: Change, check: object = {}) {
   const fake = fakeContext()
   change(fake.node('m2').start, fake.node('m2'))
-  return verdictOf(fake, { ask: 'masters-can-start', masters: ['m1', 'm2'], reinstalls: false })
+  return verdictOf(fake, { ask: 'masters-can-start', masters: ['m1', 'm2'], reinstalls: false, ...check })
 }
 
 const all =
@@ -260,10 +260,18 @@ describe('before an installation, an agent', () => {
 
     expect(await askAgent(answer('findProgramFault', 'is missing'), check)).toMatchObject({ well: true })
     expect(await askAgent(set('MESOS_HOSTNAME=other'), check)).toMatchObject({ well: false })
+    expect((await askAgent(set('MESOS_GC_DELAY=soon'), check)).saw).toContain('MESOS_GC_DELAY')
   })
 })
 
 describe('a master', () => {
+  test('that is reinstalled may lack programs, but not have wrong settings in a file that stays', async () => {
+    const check = { reinstalls: true, onlyKeptSettings: true }
+
+    expect(await askMaster(answer('findProgramFault', 'is missing'), check)).toMatchObject({ well: true })
+    expect((await askMaster(set('MESOS_QUORUM=3'), check)).saw).toContain('MESOS_QUORUM is 3')
+  })
+
   const java = runs('java', 'java', '-cp', '/lib/*:/lib/zookeeper.jar')
   const jar = file('/lib/zookeeper.jar', 'x')
 
