@@ -79,7 +79,8 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   const answer = driver.halted(gateId) ? undefined : await runCheck(driver, gate, countdown)
   if (!answer) return driver.halted(gateId)
   poll.trackFlaps ??= createFlapTracker(gate.patience.within * 1000)
-  const course = answer.mayFlap && poll.trackFlaps(answer.differences ?? [], driver.ports.clock.monotonic())
+  const tracked = poll.trackFlaps(answer.differences ?? [], driver.ports.clock.monotonic(), countdown.isOver())
+  const course = answer.mayFlap && tracked
   const { unknown: _, differences: _names, ...fields } = answer
   const isOnlyWarning = (answer.onlyWarns || course === 'flapping') && countdown.isOver()
   const verdict: CheckVerdict = isOnlyWarning ? { ...fields, well: true, warning: answer.saw } : answer

@@ -304,6 +304,18 @@ test('the journal has the last names that a gate has found, although its text st
   expect(workstation.state.gates.get('gate')?.verdict?.differences).toEqual(['a', 'b3'])
 })
 
+test.each([
+  ['one lasts', () => ['a'], 'paused', 60],
+  ['a later one lasts', poll => [poll < 4 ? 'a' : 'b'], 'paused', 100],
+  ['each goes in time, and there is always a next one', poll => [`task ${Math.floor(poll / 4)}`], 'finished', 80],
+  ['one lasts among those that go', poll => ['a', `task ${poll}`], 'paused', 60],
+])('differences that may come and go, of which %s', async (_, name, run, seconds) => {
+  const verdict = { well: false, saw: 'lacks', wanted: '', mayFlap: true }
+  const answers = Array.from({ length: 100 }, (_, poll) => ({ ...verdict, differences: name(poll) }))
+
+  expect(await overAnswers({ within: 60, every: 10, steady: 0 }, answers)).toMatchObject({ outcome: { run }, seconds })
+})
+
 test('a final verdict does not wait out the time limit', async () => {
   const workstation = new Workstation(new FakeCluster(['m1']))
   const answer = vi.fn(async (): Promise<CheckVerdict> => ({ well: false, saw: 'gone', wanted: '', isFinal: true }))
