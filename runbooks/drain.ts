@@ -11,6 +11,7 @@ import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime, resumablePlanFields } from './common.ts'
 import { agentActiveGate, mesosRegistryWritableGates } from './gates.ts'
+import { describeRollout } from './rollout.ts'
 import { canDrainGate, tasksReturnGate } from './tasks.ts'
 
 interface CommonOptions {
@@ -43,10 +44,10 @@ export interface DrainAgentsPlanOptions extends CommonOptions {
 export const buildDrainLossNote = ({ losses }: DrainAgentsPlanOptions): KeyNote =>
   lossNote('Tasks that start there before the drain begins end too.', losses)
 
-export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
+export function buildDrainPlan(options: DrainAgentsPlanOptions, watched?: DcosPlan['watched']): DcosPlan {
   const { cluster, masters, agents, endingTasks: endingLines, timeouts } = options
   const agentNamesText = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
-  return {
+  const plan: DcosPlan = {
     ...resumablePlanFields('drain-agents', cluster),
     title: `Drain ${agentNamesText} of ${cluster.name}`,
     accepted: [],
@@ -88,6 +89,7 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
       ]),
     ),
   }
+  return describeRollout({ watched }, {}, plan)
 }
 
 export function buildDrainAgentSteps(

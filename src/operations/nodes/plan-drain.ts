@@ -20,6 +20,7 @@ import { fetchFrameworkTasks } from '../../cluster/discovery/framework-tasks.ts'
 import { assertNotInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, findLeadingMaster, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
+import { discoverRolloutSettings } from '../../cluster/discovery/rollout-settings.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveApps } from '../apps/app-sources.ts'
 import { resolveNodeSelection } from './choose-nodes.ts'
@@ -36,7 +37,7 @@ export interface DrainFlags {
  * @throws DcosctlError USAGE or REFUSED
  */
 export const planNodeDrain = async (ctx: ClusterContext, flags: DrainFlags): Promise<DcosPlan> =>
-  buildDrainPlan(await discoverDrainOptions(ctx, flags))
+  buildDrainPlan(await discoverDrainOptions(ctx, flags), (await discoverRolloutSettings(ctx, [])).watched)
 
 /**
  * Collects the agents, tasks and apps that a drain affects.
