@@ -12,7 +12,7 @@ import { addNotes, changeNote, type KeyNote, stopNote } from '../src/plan/notes.
 import type { Gate, GateTiming, HookName, Lane, PlannedStop, RollingPart, Step } from '../src/plan/types.ts'
 
 /** As the cluster file has them. */
-export type Hooks = { readonly [H in HookName]?: string | undefined } & { readonly timeLimit: string }
+type Hooks = { readonly [H in HookName]?: string | undefined } & { readonly timeLimit: string }
 
 export interface RolloutSettings {
   readonly hooks?: Hooks | undefined

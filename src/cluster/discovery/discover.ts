@@ -75,7 +75,7 @@ export async function discoverMarathon(ctx: ClusterContext): Promise<ClusterFact
   return { frameworkId: info.frameworkId, apps: toAppBaselines(statuses), packages: [...new Set(packages)].toSorted() }
 }
 
-export const toAppBaselines = (appStatuses: readonly MarathonAppStatus[]): readonly AppTaskCountBaseline[] =>
+const toAppBaselines = (appStatuses: readonly MarathonAppStatus[]): readonly AppTaskCountBaseline[] =>
   appStatuses
     .map(app => ({ id: app.id, instances: app.instances, running: app.tasksRunning, unhealthy: app.tasksUnhealthy }))
     .toSorted((a, b) => a.id.localeCompare(b.id))
