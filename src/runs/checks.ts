@@ -61,6 +61,7 @@ import {
   tasksReturnCheck,
   tasksSurviveAndNoteCheck,
 } from './rollout/task-gates.ts'
+import { tasksKeptCheck } from './rollout/tasks-kept.ts'
 
 export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   ...clusterGateChecks,
@@ -69,6 +70,7 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'can-drain': canDrainAndNoteTasksCheck,
   'can-lose-tasks': canLoseTasksCheck,
   'tasks-survive': tasksSurviveAndNoteCheck,
+  'tasks-kept': tasksKeptCheck,
   'still-healthy': stillHealthyCheck,
   'healthy-before-turn': healthyBeforeTurnCheck,
   'hook-passes': hookPassesCheck,

@@ -1,20 +1,33 @@
 // Finds out which tasks a restart of their agent would end.
+
+import { fetchTasksFromAgent } from '../../clients/mesos/task-records.ts'
 import { parseMesosDuration } from '../../formats/mesos/flags.ts'
 import {
   type AgentRestartFacts,
   type EndingTask,
   findWhyRestartEndsTask,
+  getTaskOutcome,
+  includesTask,
   type TaskRecord,
+  toTaskIds,
 } from '../../plan/facts/tasks.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { listContainerizers } from '../next-start/agent-problems.ts'
 import type { NextStart } from '../next-start/next-start.ts'
+import { getLedgerSettings } from './framework-tasks.ts'
 import { fetchNextStart } from './next-start.ts'
+import { identifyTask } from './task-snapshot.ts'
+
+/** A restart is meant to keep every task that runs, except those of `upgrade.ignoredGroups`. */
+export function isKept(file: ClusterContext['file'], task: TaskRecord): boolean {
+  const { service, isApp } = identifyTask(task)
+  return getTaskOutcome(task) === 'running' && !(isApp && getLedgerSettings(file).isIgnored(service))
+}
 
 /** List `tasksOnAgent` before you call this, since a later task may lack its checkpoint here. */
 export async function findEndingTasks(
-  ctx: Pick<ClusterContext, 'hosts' | 'cache'>,
+  ctx: ClusterContext,
   agentName: NodeName,
   tasksOnAgent: readonly TaskRecord[],
   isReinstall: boolean,
@@ -22,7 +35,12 @@ export async function findEndingTasks(
   const nextStartFacts = tasksOnAgent.some(({ framework }) => framework.checkpoints)
     ? await fetchNextStart(ctx, agentName, isReinstall)
     : undefined
-  return listEndingTasks(agentName, tasksOnAgent, nextStartFacts && (await readRestartFacts(nextStartFacts)))
+  const ending = listEndingTasks(agentName, tasksOnAgent, nextStartFacts && (await readRestartFacts(nextStartFacts)))
+  if (!ending.some(({ task }) => task.framework.checkpoints)) return ending
+  // One that has ended meanwhile has no checkpoint either.
+  const own = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, agentName, 'agent')).catch(() => undefined)
+  const ended = toTaskIds(own?.tasks.filter(task => getTaskOutcome(task) !== 'running') ?? [])
+  return ending.filter(({ task }) => !includesTask(ended, task))
 }
 
 export const listEndingTasks = (

@@ -24,7 +24,6 @@ import { noRunningStepCheck } from './no-running-step.ts'
 import { otherMastersHealthyCheck, otherMembersInSyncCheck } from './other-masters-healthy.ts'
 import { overlaySubnetsCheck } from './overlay-subnets.ts'
 import { serviceAnswersCheck } from './service-answers.ts'
-import { tasksKeptCheck } from './tasks.ts'
 import { exhibitorAllServingCheck, offlineBackupPossibleCheck, zookeeperQuorumCheck } from './zookeeper-quorum.ts'
 
 const checks = {
@@ -41,7 +40,6 @@ const checks = {
   'node-is-well': nodeHealthyCheck,
   'attributes-kept': agentCanStartCheck,
   'masters-can-start': mastersCanStartCheck,
-  'tasks-kept': tasksKeptCheck,
   'agent-registered': agentRegisteredCheck,
   'agent-not-awaited': agentNotAwaitingReregistrationCheck,
   'agent-joined': reinstalledAgentJoinedCheck,

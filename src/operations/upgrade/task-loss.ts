@@ -6,7 +6,7 @@ import { formatCount } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { findEndingTasks, listEndingTasks } from '../../cluster/discovery/ending-tasks.ts'
+import { findEndingTasks, isKept, listEndingTasks } from '../../cluster/discovery/ending-tasks.ts'
 import { fetchFrameworkTasks } from '../../cluster/discovery/framework-tasks.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -17,7 +17,6 @@ import { describeTaskTotals } from '../../plan/facts/task-totals.ts'
 import {
   describeTasks,
   type EndingTask,
-  getTaskOutcome,
   laterTaskLossRisk,
   listFrameworkIds,
   type TaskFacts,
@@ -47,7 +46,7 @@ export async function planTaskLoss(
 ): Promise<{ readonly tasks: TaskFacts; readonly accepted: readonly AcceptedRisk[] }> {
   const allTasks = await fetchTasksFromMaster(await getMesosLeaderClient(ctx))
   const runningTasksByAgent = Map.groupBy(
-    allTasks.filter(task => getTaskOutcome(task) === 'running'),
+    allTasks.filter(task => isKept(ctx.file, task)),
     ({ agentId }) => agentId,
   )
   const unasked: NodeName[] = []

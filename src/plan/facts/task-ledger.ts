@@ -2,7 +2,7 @@
 
 import type { RunMemory, WatchedTask } from '../memory.ts'
 import type { NodeName } from '../types.ts'
-import type { TaskOutcome } from './tasks.ts'
+import type { TaskOutcome, TaskRecord } from './tasks.ts'
 
 /** A task of a framework, or an instance of an app or a pod. Its times are in seconds since 1970. */
 export interface SeenTask extends Pick<WatchedTask, 'service' | 'isApp' | 'node' | 'holds'> {
@@ -136,6 +136,22 @@ export function followTasks(
   })
   const versions = new Map([['marathon', snapshot.marathonVersion]])
   return { ledger: { ...before, tasks, apps, crashes, versions }, missing: missing.toReversed() }
+}
+
+/** Tells whether the ledger had no use for a task that has ended: its app is not wanted, or it was young and had no entry to fill. */
+export function createExcuseTest(
+  { tasks }: RunMemory,
+  { instancesByApp }: TaskSnapshot,
+  { isIgnored }: Pick<LedgerRules, 'isIgnored'>,
+) {
+  const watched = Map.groupBy(tasks.values(), getServiceKey)
+  return (task: Pick<SeenTask, 'service' | 'isApp'> & Pick<TaskRecord, 'startedAt' | 'changedAt'>): boolean => {
+    const { service, isApp, changedAt = 0, startedAt = changedAt } = task
+    if (!isApp) return false
+    const wanted = isIgnored(service) ? 0 : (instancesByApp.get(service) ?? 0)
+    const isYoung = changedAt - startedAt < steadySeconds
+    return wanted === 0 || (isYoung && (watched.get(getServiceKey(task))?.length ?? 0) < wanted)
+  }
 }
 
 function toWatchedTask(seen: SeenTask, endsAfter: number | undefined, rules: LedgerRules): WatchedTask {

@@ -59,6 +59,46 @@ function cluster(upgrade = {}) {
 
 const appsGate = 'agents/a4/apps-no-worse'
 
+describe('a task that a restart would end, or that Mesos has lost', () => {
+  test.each([
+    ['of a steady app', '/web', false],
+    ['of a young app that was healthy', '/young', false],
+    ['of an app that keeps crashing', '/crashing', true],
+    ['of an ignored group', '/preview/shop', true],
+  ])('%s', async (_, app, well) => {
+    const { add, start, end, begin } = cluster({ ignoredGroups: ['/preview'] })
+    add('/young', ['a1'], {}, 10)
+    add('/preview/shop', ['a1'])
+    add('/crashing', ['a1'], {}, 20)
+    end('/crashing', 'a1')
+    pass(5)
+    start('/crashing', 'a1')
+    const run = await begin()
+    pass(15)
+    end(app, 'a1', 'TASK_LOST')
+    start(app, 'a2')
+
+    expect(await run.ask('agents/a1/tasks-kept')).toMatchObject({ well })
+  })
+
+  test('is only waited for while Marathon is still starting it', async () => {
+    const { start, begin } = cluster()
+    const run = await begin()
+    start('/web', 'a1', { state: 'TASK_STAGING', statuses: [] })
+
+    expect(await run.ask('agents/a1/tasks-survive')).toMatchObject({ well: false, onlyWarns: true })
+  })
+
+  test('needs no acceptance in an ignored group', async () => {
+    const { add, plan } = cluster({ ignoredGroups: ['/preview'] })
+    add('/preview/shop', ['a1'], { isDocker: true })
+    await expect(plan()).resolves.not.toHaveProperty('summary')
+
+    add('/shop', ['a1'], { isDocker: true })
+    await expect(plan()).rejects.toThrow('1 task would end')
+  })
+})
+
 describe('a missing instance', () => {
   test('holds up agents and the end if it lasts, and no master', async () => {
     const { begin, end } = cluster()

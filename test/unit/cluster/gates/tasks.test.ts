@@ -67,6 +67,22 @@ describe('before an agent goes down', () => {
     expect((await verdictOf(fake, survive)).saw).toBe(`1 task would end: batch: job on a1 (${reason})`)
   })
 
+  test('a task that has finished since the leader listed it needs no checkpoint', async () => {
+    const fake = clusterWith([
+      task('job', { knownTo: 'master' }),
+      task('job', { knownTo: 'agent', state: 'TASK_FINISHED' }),
+    ])
+    fake.node('a1').start.files[`${own}/frameworks/F1/framework.pid`] = ''
+
+    const plan = await planNodeRestart(
+      fake.ctx,
+      { names: ['a1'], masters: false, agents: false, reason: 'a test' },
+      'ann',
+    )
+
+    expect(plan.summary).toBeUndefined()
+  })
+
   test('an upgrade needs a longer recovery time-out than a restart', async () => {
     const fake = clusterWith([task('job')])
     fake.node('a1').start.environment.MESOS_RECOVERY_TIMEOUT = '2mins'
