@@ -123,7 +123,8 @@ export async function checkCapacity(
     const verdict = await sdkPlansCompleteCheck({ ask: 'plans-complete', app }, ctx, signal)
     if (!verdict.well) obstacles.push({ name: app, description: `in ${app}, ${verdict.saw}`, remedy: verdict.remedy })
   }
-  if (!obstacles[0]) return { well: true, saw: wanted, wanted }
+  if (!obstacles[0])
+    return { well: true, saw: check.accepted.length > 0 ? `${wanted}, or its outage is accepted` : wanted, wanted }
   const { remedy } = obstacles[0]
   const saw = formatShortList(
     obstacles.map(({ description }) => description),
