@@ -11,9 +11,12 @@ export const fetchMasterMetrics = (masterClient: HttpService): Promise<MesosMetr
 
 const flagsSchema = z.object({ flags: z.record(z.string(), z.string()) })
 
-/** Returns 1 if the overlay network's log has been recovered, or undefined if there is no overlay network. */
+/**
+ * Returns 1 if the overlay network's log has been recovered, or undefined if there is no overlay network.
+ * The second name is that of DC/OS before 2.0.
+ */
 export const getOverlayLogRecoveredMetric = (metrics: MesosMetrics): number | undefined =>
-  metrics['overlay/master/log/recovered']
+  metrics['overlay/master/log/recovered'] ?? metrics['overlay/log/recovered']
 
 /** Fetches the flags of a master or an agent. */
 export const fetchMesosFlags = async (masterOrAgent: HttpService): Promise<Readonly<Record<string, string>>> =>

@@ -25,7 +25,8 @@ const port = 5050
 const config = readNodeConfig()
 const { timing, address } = config
 const startTime = Date.now() / 1000
-const version = componentsOf(installedVersion(config)).mesos
+const dcosVersion = installedVersion(config)
+const version = componentsOf(dcosVersion).mesos
 const identity: MasterIdentity = { id: randomUUID(), address, version }
 const flags = { ...masterFlags(config), ...(process.env.MESOS_WORK_DIR && { work_dir: process.env.MESOS_WORK_DIR }) }
 
@@ -103,6 +104,7 @@ function measured(): Measured {
     uptime: Date.now() / 1000 - startTime,
     recovered: log.recovered,
     overlayRecovered: overlayLog.recovered,
+    dcosVersion,
     masters: election.replicas,
     registry: leading?.ready
       ? { bytes: registrar.sizeInBytes, fetchTime: registrar.fetchTime, storeTimes: registrar.storeTimes }

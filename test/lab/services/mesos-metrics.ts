@@ -1,6 +1,7 @@
 // The metrics of a Mesos master by name. Names: recorded answers of Mesos 1.12; those of the overlay module: DC/OS.
 import { cpus, freemem, loadavg, totalmem } from 'node:os'
 import { type Cluster, type Framework, isActive, type Task } from './mesos-model.ts'
+import { isSince } from './node-config.ts'
 
 export type Metrics = Readonly<Record<string, number>>
 
@@ -28,6 +29,7 @@ export type Measured = {
   readonly uptime: number
   readonly recovered: boolean
   readonly overlayRecovered: boolean
+  readonly dcosVersion: string
   readonly masters: number
   /** Of a leading master that has fetched its registry. */
   readonly registry:
@@ -205,6 +207,8 @@ export function metrics(measured: Measured): Metrics {
   const agents = [...cluster.agents.values()]
   const tasks = [...cluster.tasks.values()]
   const running = tasks.filter(({ state }) => state === 'TASK_RUNNING')
+  // Renamed in dcos/dcos-mesos-modules 54e94e7.
+  const overlayLog = isSince(measured.dcosVersion, 2, 0) ? 'overlay/master/log' : 'overlay/log'
   const connected = agents.filter(agent => agent.connected).length
   const activeAgents = agents.filter(isActive).length
   const frameworks = [...cluster.frameworks.values()]
@@ -250,8 +254,8 @@ export function metrics(measured: Measured): Metrics {
     'master/tasks_killed': cluster.ended.length,
     'registrar/log/ensemble_size': measured.masters,
     'registrar/log/recovered': measured.recovered ? 1 : 0,
-    'overlay/master/log/ensemble_size': measured.masters,
-    'overlay/master/log/recovered': measured.overlayRecovered ? 1 : 0,
+    [`${overlayLog}/ensemble_size`]: measured.masters,
+    [`${overlayLog}/recovered`]: measured.overlayRecovered ? 1 : 0,
   }
   return Object.fromEntries(Object.entries(all).sort(([a], [b]) => (a < b ? -1 : 1)))
 }
