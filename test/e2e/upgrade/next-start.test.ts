@@ -119,7 +119,7 @@ const agentFaults: Record<string, readonly [string, string]> = {
     'MB free in /var/lib/mesos/slave/meta',
   ],
   'an empty library': [
-    "lib=$(ldd /opt/lab/mesos/bin/mesos | awk '/libsvn_delta/ { print $3 }'); : >/root/empty; mount --bind /root/empty $lib; later umount -l $lib",
+    "lib=$(ldd /opt/lab/mesos/bin/mesos-1.10.0 | awk '/libsvn_delta/ { print $3 }'); : >/root/empty; mount --bind /root/empty $lib; later umount -l $lib",
     'libsvn_delta-1.so.1: file too short',
   ],
   'a missing environment file': ['unit EnvironmentFile=/etc/proxy.env', 'environment file /etc/proxy.env is missing'],

@@ -50,7 +50,7 @@ export function realMesosDropIn(config: NodeConfig): NodeFile {
     // Tasks outlive their agent. On DC/OS, they run in a slice of their own.
     'KillMode=process',
     'ExecStart=',
-    `ExecStart=${realMesosOfNode}/bin/mesos ${config.role}`,
+    `ExecStart=${launchers}/mesos ${config.role}`,
   ]
   return {
     path: `/etc/systemd/system/dcos-mesos-${isMaster ? 'master' : 'slave'}.service.d/real-mesos.conf`,
