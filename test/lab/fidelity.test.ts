@@ -9,6 +9,7 @@ import { reservedFor } from '../unit/operations/frameworks/reserved.ts'
 import { hangLimitMs } from '../utils/hang-limit.ts'
 import { unless } from '../utils/needs.ts'
 import { until as untilSeen } from './deadline.ts'
+import { expectAgreementOnTasks } from './marathon-and-mesos.ts'
 import { differentFields, notSimulated, notSimulatedOfAgents } from './services/deliberate-differences.ts'
 import { askWord } from './services/four-letter-word.ts'
 import { isObject, type Json, listAt, numberAt, objectAt, parseJson, sorted, textAt } from './services/json.ts'
@@ -702,6 +703,16 @@ describe('simulated services on loopback', unless(reason), () => {
     expect(await tasksOf(cluster.address('m1'))).toEqual(before)
   })
 
+  test('Mesos and Marathon tell the same of a task that fails, and of one whose check has no result yet', async () => {
+    const leader = cluster.address(await leaderNow())
+    await expectAgreementOnTasks(async (port, method, path, body) => {
+      const url = `http://${port === 5050 ? leader : cluster.address('m1')}:${port}${path}`
+      const answer = await fetch(url, { method, headers: { 'Content-Type': 'application/json' }, body: body ?? null })
+      return answer.text()
+    })
+    await settled(await leaderNow())
+  })
+
   test('without a quorum a leader is elected, answers as an empty one, and exits', async () => {
     const leader = await leaderNow()
     const [gone = 'm1', last = 'm2'] = masterNames.filter(name => name !== leader)
@@ -732,6 +743,12 @@ describe('simulated services on loopback', unless(reason), () => {
     })
     expect(last).toMatchObject({ 'master/elected': 1, 'registrar/log/recovered': 1, 'master/slaves_active': 3 })
     await until('it exits', 10, async () => (cluster.runs(leader, 'mesos-master') ? undefined : true))
+  })
+
+  test('every Marathon has exited when that interrupted its connection to ZooKeeper, standbys too', async () => {
+    const exitCodes = () => masterNames.map(name => cluster.exitCode(name, 'marathon'))
+    await expect.poll(exitCodes, { timeout: hangLimitMs }).toEqual([101, 101, 101])
+    for (const name of masterNames) expect(cluster.log(name, 'marathon')).toContain('ZooKeeper is interrupted')
   })
 })
 

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
+import { expectAgreementOnTasks } from '../../lab/marathon-and-mesos.ts'
 import { realMesosMissing } from '../../lab/real-mesos/install.ts'
 import { unless } from '../../utils/needs.ts'
 import { agentsOf, onNode, taskProcessesOn } from '../helpers/lab-cluster.ts'
@@ -39,6 +40,12 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
   test('the lab refuses a fault that would have no effect', async () => {
     await expect(lab.fault('tasks-do-not-end', 'm1')).rejects.toThrow('needs the simulated Mesos')
   })
+
+  test('Mesos and Marathon tell the same of a task that fails, and of one whose check has no result yet', () =>
+    expectAgreementOnTasks((port, method, path, body = '') => {
+      const url = `http://${lab.node('m1').address}:${port}${path}`
+      return onNode(lab, 'm1', `curl -fsS -X ${method} -H 'Content-Type: application/json' -d '${body}' '${url}'`)
+    }))
 
   test('a drain moves all tasks to the other agent, and back', async () => {
     await change('node', 'drain', 'a1')

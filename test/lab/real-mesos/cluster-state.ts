@@ -1,23 +1,25 @@
 // Reads a framework's tasks from a real master's /state, in the form that the simulated Marathon knows.
-import { type Json, listAt, numberAt, objectAt, textAt } from '../services/json.ts'
+import { isObject, type Json, listAt, numberAt, objectAt, textAt } from '../services/json.ts'
 import type { Task } from '../services/mesos-model.ts'
 import { idAt } from './http-api.ts'
 
-/** Those that run or are unreachable. */
+/** Those that have lately ended, run or are unreachable. */
 export function tasksIn(state: Json, frameworkId: string): readonly Task[] {
   const framework = listAt(state, 'frameworks').find(each => textAt(each, 'id') === frameworkId)
   const agents = listAt(state, 'slaves')
-  return [...listAt(framework, 'tasks'), ...listAt(framework, 'unreachable_tasks')].flatMap(
-    task => taskOf(task, agents) ?? [],
+  return ['completed_tasks', 'tasks', 'unreachable_tasks'].flatMap(list =>
+    listAt(framework, list).flatMap(task => taskOf(task, agents, list === 'completed_tasks') ?? []),
   )
 }
 
-function taskOf(task: Json, agents: readonly Json[]): Task | undefined {
+function taskOf(task: Json, agents: readonly Json[], isCompleted: boolean): Task | undefined {
   const state = textAt(task, 'state')
-  if (state !== 'TASK_RUNNING' && state !== 'TASK_UNREACHABLE') return undefined
+  if (!isCompleted && /^TASK_(STAGING|STARTING|KILLING)$/.test(state)) return undefined
+  const hasEnded = isCompleted || !/^TASK_(RUNNING|UNREACHABLE)$/.test(state)
   const agentId = textAt(task, 'slave_id')
   const agent = agents.find(each => textAt(each, 'id') === agentId)
   const statuses = listAt(task, 'statuses')
+  const { healthy, timestamp = 0 } = statuses.filter(isObject).at(-1) ?? {}
   const container = objectAt(statuses.at(-1), 'container_status')
   return {
     id: textAt(task, 'id'),
@@ -30,7 +32,9 @@ function taskOf(task: Json, agents: readonly Json[]): Task | undefined {
     role: textAt(task, 'role'),
     containerId: idAt(container, 'container_id'),
     startingAt: numberAt(statuses[0], 'timestamp'),
-    runningAt: numberAt(statuses.at(-1), 'timestamp'),
+    runningAt: Number(timestamp),
+    ...(healthy === true && { healthyAt: Number(timestamp) }),
+    ...(hasEnded && { endedAt: Number(timestamp) }),
     executorPid: numberAt(container, 'executor_pid'),
     statusUuid: '',
     address: textAt(agent, 'hostname'),

@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Json, type JsonObject, listAt, objectAt, textAt } from '../services/json.ts'
+import { type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from '../services/json.ts'
 import { call, eventsIn } from './http-api.ts'
 
 const {
@@ -25,7 +25,7 @@ const send = (body: JsonObject) =>
 const unacknowledged = new Map<string, JsonObject>()
 let kill = (): void => process.exit()
 
-async function report(task: JsonObject, state: string): Promise<void> {
+async function report(task: JsonObject, state: string, more: JsonObject = {}): Promise<void> {
   // An agent drops updates whose uuid is not of version 4, and crashes at its next start.
   const uuid = Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64')
   const status = {
@@ -34,6 +34,7 @@ async function report(task: JsonObject, state: string): Promise<void> {
     uuid,
     source: 'SOURCE_EXECUTOR',
     timestamp: Date.now() / 1000,
+    ...more,
   }
   unacknowledged.set(uuid, { status })
   await send({ type: 'UPDATE', update: { status } }).catch(console.error)
@@ -88,7 +89,14 @@ async function run(task: JsonObject): Promise<never> {
   }
   await report(task, 'TASK_STARTING')
   await report(task, 'TASK_RUNNING')
+  // No check is run. A real one has no result before its delay either.
+  const passCheck = () =>
+    report(task, 'TASK_RUNNING', { healthy: true, reason: 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED' })
+  const check = task.health_check
+    ? setTimeout(passCheck, numberAt(task.health_check, 'delay_seconds') * 1000)
+    : undefined
   await ended
+  clearTimeout(check)
   const byItself = child.exitCode === 0 ? 'TASK_FINISHED' : 'TASK_FAILED'
   await report(task, isKilled ? 'TASK_KILLED' : byItself)
   while (unacknowledged.size > 0) await sleep(100)

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Json, type JsonObject, listAt, numberAt, objectAt, parseJson, textAt } from '../services/json.ts'
 import type { FromFramework, ToFramework } from '../services/lab-messages.ts'
+import { hasEnded } from '../services/mesos-model.ts'
 import { tasksIn } from './cluster-state.ts'
 import { call, eventsIn, idAt } from './http-api.ts'
 
@@ -100,7 +101,7 @@ export class Scheduler {
       const answer = await fetch(`${this.#master}/state`, { signal, redirect: 'error' })
       const state = parseJson(await answer.text())
       const tasks = tasksIn(state, this.#frameworkId)
-      for (const { id } of tasks) this.#starting.delete(id)
+      for (const { id } of tasks.filter(task => !hasEnded(task))) this.#starting.delete(id)
       const agents = [...this.#offers.values()].map(offer => idAt(offer, 'agent_id'))
       const awaited = listAt(state, 'recovered_slaves').map(agent => textAt(agent, 'id'))
       this.#listener.message({ kind: 'cluster', agents, awaited, tasks })
@@ -108,7 +109,7 @@ export class Scheduler {
     }
   }
 
-  #launch({ agentId, taskId, name, cpus, mem, image }: Message<'launch'>): void {
+  #launch({ agentId, taskId, name, cpus, mem, image, failsAfter, checkedAfter }: Message<'launch'>): void {
     if ([...this.#starting.values()].includes(name)) return
     const offers = [...this.#offers.values()].filter(offer => idAt(offer, 'agent_id') === agentId)
     const wanted = Object.entries({ cpus, mem })
@@ -119,7 +120,10 @@ export class Scheduler {
       agent_id: { value: agentId },
       resources: wanted.map(([resource, value]) => ({ name: resource, type: 'SCALAR', scalar: { value } })),
       // Whatever the app says: the lab does not have its programs.
-      command: { value: 'exec sleep infinity' },
+      command: { value: failsAfter === undefined ? 'exec sleep infinity' : `sleep ${failsAfter}; exit 1` },
+      ...(checkedAfter !== undefined && {
+        health_check: { type: 'COMMAND', command: { value: 'true' }, delay_seconds: checkedAfter },
+      }),
       ...(image &&
         hasDocker && {
           container: {

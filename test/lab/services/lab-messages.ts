@@ -39,6 +39,10 @@ export type FromFramework =
       readonly mem: number
       /** Empty unless the app runs in Docker. */
       readonly image: string
+      /** Seconds, for a task that fails. */
+      readonly failsAfter?: number
+      /** Seconds until the first result, for a task with a health check. */
+      readonly checkedAfter?: number
     }
   | { readonly kind: 'kill'; readonly taskId: string }
 
@@ -49,6 +53,7 @@ export type ToFramework =
       readonly agents: readonly string[]
       /** Agents of the registry that have not registered with this leader yet: nothing is known of their tasks. */
       readonly awaited: readonly string[]
+      /** With those that have lately ended. */
       readonly tasks: readonly Task[]
     }
 

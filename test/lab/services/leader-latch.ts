@@ -7,6 +7,8 @@ type Setup = {
   readonly servers: readonly string[]
   /** Milliseconds. */
   readonly sessionTimeout: number
+  /** As Marathon does, on a standby too (core/storage/store/impl/zk/RichCuratorFramework.scala). */
+  readonly exitsWhenInterrupted?: boolean
   readonly election: string
   /** `address:port`, for the others to pass questions on to. */
   readonly self: string
@@ -28,7 +30,7 @@ export class LeaderLatch {
   }
 
   #contend(): void {
-    const { servers, sessionTimeout } = this.#setup
+    const { servers, sessionTimeout, exitsWhenInterrupted } = this.#setup
     const session = new ZookeeperSession(servers, sessionTimeout)
     const look = inTurn(async () => {
       const known = await this.#look(session)
@@ -38,6 +40,7 @@ export class LeaderLatch {
     this.#ownLatch = undefined
     session.on('connected', look)
     session.on('changed', look)
+    if (exitsWhenInterrupted) session.on('disconnected', () => crash(101, 'The connection to ZooKeeper is interrupted'))
     session.once('expired', () => {
       this.leader = undefined
       if (this.#leads) crash(101, 'The ZooKeeper session is lost')

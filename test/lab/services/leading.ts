@@ -6,12 +6,14 @@ import type { Json } from './json.ts'
 import { type FromAgent, type FromFramework, messageOf, type ToAgent, type ToFramework } from './lab-messages.ts'
 import { Link } from './link.ts'
 import { type DrainingCall, drained, drainStateOf, standingAfter, standingIn, withStanding } from './mesos-draining.ts'
+import { endedTasksPerFramework } from './mesos-flags.ts'
 import { type Counters, noCounters } from './mesos-metrics.ts'
 import {
   type Agent,
   type AgentInfo,
   type Cluster,
   type Framework,
+  hasEnded,
   isActive,
   type MasterIdentity,
   masterInfo,
@@ -107,7 +109,7 @@ export class Leading {
     this.#agentLinks.get(id)?.close()
     // Mesos goes on waiting for a recovered one (MESOS-9739).
     for (const known of [this.#agents, this.#unreachable]) known.delete(id)
-    for (const task of this.#tasks.values()) if (task.agentId === id) this.#tasks.delete(task.id)
+    for (const task of this.#tasks.values()) if (task.agentId === id) this.#end(task, 'TASK_GONE_BY_OPERATOR')
   }
 
   /** Changes what is reserved on an agent, which keeps it on its disk. @throws NotPossible */
@@ -215,9 +217,10 @@ export class Leading {
     if (agent && link) this.#tell(link, { kind: 'overlay', agent })
   }
 
+  /** Those that the agent no longer has have failed, as real Mesos says after a reboot. */
   #takeTasks(agentId: string, tasks: readonly Task[]): void {
     for (const task of this.#tasks.values())
-      if (task.agentId === agentId && task.state !== 'TASK_KILLED') this.#tasks.delete(task.id)
+      if (task.agentId === agentId && !tasks.some(({ id }) => id === task.id)) this.#end(task, 'TASK_FAILED')
     for (const task of tasks) this.#tasks.set(task.id, { ...task, agentId, state: 'TASK_RUNNING' })
   }
 
@@ -294,8 +297,7 @@ export class Leading {
     const registeredTime = known?.registeredTime ?? now()
     this.#frameworks.set(id, { id, name, role, hostname, webuiUrl, connected: true, registeredTime, reregisteredTime })
     this.#frameworkLinks.set(id, link)
-    for (const task of this.#tasks.values())
-      if (task.frameworkId === id && task.state === 'TASK_KILLED') this.#acknowledged(task)
+    for (const task of this.#tasks.values()) if (task.frameworkId === id && hasEnded(task)) this.#acknowledged(task)
     this.#tell(link, { kind: 'subscribed', id })
     return id
   }
@@ -306,7 +308,10 @@ export class Leading {
     if (framework !== undefined) this.#frameworks.set(id, { ...framework, connected: false })
   }
 
-  #launch(frameworkId: string, { agentId, taskId, name, cpus, mem }: Extract<FromFramework, { kind: 'launch' }>): void {
+  #launch(
+    frameworkId: string,
+    { agentId, taskId, name, cpus, mem, failsAfter, checkedAfter }: Extract<FromFramework, { kind: 'launch' }>,
+  ): void {
     const agent = this.#agents.get(agentId)
     const framework = this.#frameworks.get(frameworkId)
     if (agent === undefined || framework === undefined || !isActive(agent) || this.#tasks.has(taskId)) return
@@ -322,6 +327,8 @@ export class Leading {
       containerId: randomUUID(),
       startingAt: now(),
       runningAt: now(),
+      ...(failsAfter !== undefined && { failsAt: now() + failsAfter }),
+      ...(checkedAfter !== undefined && { healthyAt: now() + checkedAfter }),
       executorPid: 4711,
       statusUuid: Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64'),
       address: agent.info.hostname,
@@ -332,23 +339,31 @@ export class Leading {
 
   #kill(taskId: string): void {
     const task = this.#tasks.get(taskId)
-    if (task === undefined) return
-    const killed: Task = { ...task, state: 'TASK_KILLED', killedAt: task.killedAt ?? now() }
-    this.#tell(this.#agentLinks.get(task.agentId), { kind: 'kill', taskId })
-    if (this.#frameworkLinks.has(task.frameworkId)) this.#acknowledged(killed)
-    else this.#tasks.set(taskId, killed)
+    if (task) this.#end(task, 'TASK_KILLED')
+  }
+
+  #end(task: Task, state: string): void {
+    const ended = hasEnded(task) ? task : { ...task, state, endedAt: now() }
+    this.#tell(this.#agentLinks.get(task.agentId), { kind: 'kill', taskId: task.id })
+    if (this.#frameworkLinks.has(task.frameworkId)) this.#acknowledged(ended)
+    else this.#tasks.set(task.id, ended)
   }
 
   #acknowledged(task: Task): void {
     this.#tasks.delete(task.id)
     this.#ended.push(task)
+    const forgotten = this.#ended.filter(each => each.frameworkId === task.frameworkId).at(-endedTasksPerFramework - 1)
+    if (forgotten) this.#ended.splice(this.#ended.indexOf(forgotten), 1)
     void this.#settleDrain(task.agentId)
   }
 
   #tellFrameworks(): void {
+    for (const task of this.#tasks.values())
+      if (task.failsAt !== undefined && task.failsAt <= now() && this.#agentLinks.has(task.agentId))
+        this.#end(task, 'TASK_FAILED')
     const agents = [...this.#agents.values()].filter(isActive).map(({ info }) => info.id)
     for (const [id, link] of this.#frameworkLinks) {
-      const tasks = [...this.#tasks.values()].filter(({ frameworkId }) => frameworkId === id)
+      const tasks = [...this.#ended, ...this.#tasks.values()].filter(({ frameworkId }) => frameworkId === id)
       this.#tell(link, { kind: 'cluster', agents, awaited: [...this.#recovered.keys()], tasks })
     }
   }

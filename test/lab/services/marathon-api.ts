@@ -2,7 +2,7 @@
 import { toAbsoluteAppId } from '../../../src/clients/marathon/ids.ts'
 import { type Answer, json, type Request } from './http.ts'
 import { type Json, parseJson } from './json.ts'
-import { Refused } from './marathon-app.ts'
+import { type App, Refused } from './marathon-app.ts'
 import type { MarathonState } from './marathon-state.ts'
 import {
   appView,
@@ -50,14 +50,19 @@ const reads: Readonly<Record<string, (facts: MarathonFacts, call: Call) => Json>
   info: (facts, { state }) => info(facts, state.settings),
   leader: ({ leader = '' }) => ({ leader }),
   deployments,
-  queue,
+  queue: (_, { state }) => queue(state),
 
-  apps(facts, { state, id: path }) {
-    if (path === '/') return { apps: state.apps.filter(({ kind }) => kind === 'app').map(app => appView(facts, app)) }
+  apps(facts, { state, id: path, query }) {
+    const showsFailure = path !== '/' || query.getAll('embed').some(name => /(lastTaskFailure|failures)$/.test(name))
+    const view = (app: App) => {
+      const lastTaskFailure = showsFailure && state.failures.lastOf(app)
+      return { ...appView(facts, app), ...(lastTaskFailure && { lastTaskFailure }) }
+    }
+    if (path === '/') return { apps: state.apps.filter(({ kind }) => kind === 'app').map(view) }
     const [, id = path, versions, version] = /^(.+)(\/versions)(?:\/([^/]+))?$/.exec(path) ?? []
     const app = state.find('app', id)
     if (!app) throw notFound(`App '${id}'`)
-    if (!versions) return { app: appView(facts, app) }
+    if (!versions) return { app: view(app) }
     if (!version) return { versions: state.versionsOf(id).map(each => each.version) }
     if (Number.isNaN(Date.parse(version)))
       throw new Refused(422, `Invalid timestamp provided '${version}'. Expecting ISO-8601 datetime string.`)

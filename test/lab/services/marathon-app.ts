@@ -10,7 +10,8 @@ import {
   validateAndNormalizeDefinition,
 } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { type Answer, json } from './http.ts'
-import { type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'
+import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'
+import { isHealthy, type Task } from './mesos-model.ts'
 
 export type App = {
   readonly kind: AppOrPodKind
@@ -105,6 +106,30 @@ export function dockerImageOf({ definition }: App): string {
   const container = objectAt(definition, 'container')
   return textAt(container, 'type') === 'DOCKER' ? textAt(objectAt(container, 'docker'), 'image') : ''
 }
+
+/** The lab has no app's programs. Its tasks run for ever, unless the command is `exit 1` or `sleep SECONDS; exit 1`. */
+export function secondsUntilFailure({ definition }: App): number | undefined {
+  const found = /^(?:sleep (\d+); )?exit 1$/.exec(textAt(definition, 'cmd'))
+  return found ? Number(found[1] ?? 0) : undefined
+}
+
+export const healthChecksOf = ({ definition }: App): readonly JsonObject[] =>
+  listAt(definition, 'healthChecks').filter(isObject)
+
+/** Marathon runs the other kinds itself, and Mesos knows nothing of them. */
+const isRunByMesos = (check: JsonObject): boolean => /^(MESOS_|COMMAND)/.test(textAt(check, 'protocol'))
+
+/** Undefined if Mesos does not check the app. */
+export function secondsUntilMesosChecks(app: App): number | undefined {
+  const check = healthChecksOf(app).find(isRunByMesos)
+  return check && numberAt(check, 'delaySeconds')
+}
+
+/** Every check passes at its first try. Marathon's own come at their next interval, which here is a whole one away. */
+export const passesHealthChecks = (app: App, task: Task): boolean =>
+  healthChecksOf(app).every(check =>
+    isRunByMesos(check) ? isHealthy(task) : task.runningAt + numberAt(check, 'intervalSeconds') <= Date.now() / 1000,
+  )
 
 /** The simulation places tasks without offers. Only what asks for more than this waits. */
 const largest = [

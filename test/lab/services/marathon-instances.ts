@@ -1,56 +1,99 @@
-// The instances that the simulated Marathon has stored. It keeps their tasks, and kills all others of its framework.
-// Rules: mesosphere/marathon core/task/update/impl/TaskStatusUpdateProcessorImpl.scala.
-import type { FromFramework } from './lab-messages.ts'
-import { forgetInstance, keepInstance, loadInstanceIds, type Storage } from './marathon-store.ts'
-import type { Task } from './mesos-model.ts'
+// The instances that the simulated Marathon has stored. It keeps their newest tasks, and kills all others of its framework.
+// Rules: mesosphere/marathon core/task/update/impl/TaskStatusUpdateProcessorImpl.scala, core/instance/Instance.scala (isScheduled).
+import type { FromFramework, ToFramework } from './lab-messages.ts'
+import type { MarathonState } from './marathon-state.ts'
+import { forgetInstance, keepInstance, loadTaskIds, type Storage } from './marathon-store.ts'
+import { hasEnded, type Task } from './mesos-model.ts'
 
 /** A task's id is that of its instance, then its container and incarnation. */
 const instanceIdOf = (taskId: string): string => taskId.replace(/\._app\.\d+$/, '')
+const nextIncarnation = (taskId: string): string => taskId.replace(/\d+$/, last => String(Number(last) + 1))
+
+/** A `scheduled` task was asked for at that time, in seconds since 1970, and does not run yet. */
+type Instance = { readonly taskId: string } & (
+  | { readonly is: 'active' | 'ended' }
+  | { readonly is: 'scheduled'; readonly at: number }
+)
 
 export class MarathonInstances {
   readonly #session: Storage
-  readonly #stored: Set<string>
-  /** The ids of tasks that were asked for and don't run yet, by the tasks' name. */
-  readonly #scheduled = new Map<string, string>()
+  readonly #state: MarathonState
+  readonly #instances = new Map<string, Instance>()
 
-  private constructor(session: Storage, stored: readonly string[]) {
+  constructor(session: Storage, state: MarathonState) {
     this.#session = session
-    this.#stored = new Set(stored)
+    this.#state = state
   }
 
-  static async load(session: Storage): Promise<MarathonInstances> {
-    return new MarathonInstances(session, await loadInstanceIds(session))
+  async load(): Promise<void> {
+    for (const taskId of await loadTaskIds(this.#session)) this.#set({ taskId, is: 'active' })
   }
 
-  knows({ id }: Task): boolean {
-    return this.#stored.has(instanceIdOf(id))
+  async reconcile(
+    { agents, awaited, tasks }: Extract<ToFramework, { kind: 'cluster' }>,
+    send: (message: FromFramework) => void,
+  ): Promise<void> {
+    const state = this.#state
+    const knows = ({ id }: Task) => this.#instances.get(instanceIdOf(id))?.taskId === id
+    const alive = tasks.filter(task => !hasEnded(task))
+    for (const task of alive) if (!knows(task)) send({ kind: 'kill', taskId: task.id })
+    state.tasks = [...alive.filter(knows), ...state.tasks.filter(({ agentId }) => awaited.includes(agentId))]
+    // A real Marathon starts nothing anew before the master has told of a task's end, and it tells nothing of agents it waits for.
+    if (awaited.length > 0) return
+    for (const instance of this.#instances.values()) await this.#follow(instance, tasks)
+    await this.#expungeUnwanted()
+    const messages: FromFramework[] = []
+    await state.reconcile(agents, message => messages.push(message))
+    for (const message of messages)
+      send(message.kind === 'launch' ? { ...message, taskId: await this.#schedule(message.taskId) } : message)
   }
 
-  /** Forgets the instances that Mesos has no task of. Should such a task turn up later, it is a stranger. */
-  async expungeAllBut(tasks: readonly Task[]): Promise<void> {
-    for (const [name, taskId] of this.#scheduled)
-      if (tasks.some(({ id }) => id === taskId)) this.#scheduled.delete(name)
-    const alive = new Set([...tasks.map(({ id }) => id), ...this.#scheduled.values()].map(instanceIdOf))
-    for (const id of this.#stored) {
-      if (alive.has(id)) continue
-      await forgetInstance(this.#session, id)
-      this.#stored.delete(id)
+  #set(instance: Instance): void {
+    this.#instances.set(instanceIdOf(instance.taskId), instance)
+  }
+
+  async #follow(instance: Instance, tasks: readonly Task[]): Promise<void> {
+    const { taskId, is } = instance
+    // After a restore, an id is used a second time.
+    const own = tasks.filter(({ id }) => id === taskId)
+    const end = own.findLast(({ startingAt }) => instance.is !== 'scheduled' || startingAt >= instance.at)
+    const app = this.#state.appOfTask(taskId)
+    if (own.some(task => !hasEnded(task))) {
+      if (app && is === 'scheduled') this.#state.failures.noteStart(app)
+      this.#set({ taskId, is: 'active' })
+    } else if (is === 'active' || (is === 'scheduled' && end)) {
+      if (app && end) await this.#state.failures.noteEnd(app, end)
+      this.#set({ taskId, is: 'ended' })
     }
   }
 
-  /** Gives up the scheduled instances that are not among these launches. */
-  unscheduleAllBut(messages: readonly FromFramework[]): void {
-    for (const name of this.#scheduled.keys())
-      if (!messages.some(message => message.kind === 'launch' && message.name === name)) this.#scheduled.delete(name)
+  /** The instances without a task of the app that this task belongs to, a scheduled one first. */
+  #listIdle(taskId: string): readonly Instance[] {
+    const app = this.#state.appOfTask(taskId)
+    return [...this.#instances.values()]
+      .filter(each => each.is !== 'active' && this.#state.appOfTask(each.taskId) === app)
+      .filter(each => !this.#state.isReplaced(each.taskId))
+      .toSorted((a, b) => Number(b.is === 'scheduled') - Number(a.is === 'scheduled'))
   }
 
-  /** Stores an instance before its task is launched. Until that runs, a launch for the same app is the same one. */
-  async prepare(message: FromFramework): Promise<FromFramework> {
-    if (message.kind !== 'launch') return message
-    const taskId = this.#scheduled.get(message.name) ?? message.taskId
-    this.#scheduled.set(message.name, taskId)
-    if (!this.#stored.has(instanceIdOf(taskId))) await keepInstance(this.#session, instanceIdOf(taskId), taskId)
-    this.#stored.add(instanceIdOf(taskId))
-    return { ...message, taskId }
+  /** Should the task of such an instance turn up later, it is a stranger. */
+  async #expungeUnwanted(): Promise<void> {
+    for (const [id, instance] of this.#instances) {
+      if (instance.is === 'active') continue
+      const app = this.#state.appOfTask(instance.taskId)
+      if (app && this.#listIdle(instance.taskId).slice(0, this.#state.countMissing(app)).includes(instance)) continue
+      await forgetInstance(this.#session, id)
+      this.#instances.delete(id)
+    }
+  }
+
+  /** Returns the id to launch, once that is stored. `newTaskId` is used if no instance of the app is idle. */
+  async #schedule(newTaskId: string): Promise<string> {
+    const [idle] = this.#listIdle(newTaskId)
+    if (idle?.is === 'scheduled') return idle.taskId
+    const taskId = idle ? nextIncarnation(idle.taskId) : newTaskId
+    await keepInstance(this.#session, instanceIdOf(taskId), taskId)
+    this.#set({ taskId, is: 'scheduled', at: Date.now() / 1000 })
+    return taskId
   }
 }

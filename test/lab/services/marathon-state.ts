@@ -15,12 +15,16 @@ import {
   dockerImageOf,
   instancesOf,
   onlyScaled,
+  passesHealthChecks,
   portNumbers,
   Refused,
   refuseFor,
+  secondsUntilFailure,
+  secondsUntilMesosChecks,
   whyItWaits,
   withServicePorts,
 } from './marathon-app.ts'
+import { MarathonFailures } from './marathon-failures.ts'
 import { withMissingGroups } from './marathon-groups.ts'
 import { stepsBetween } from './marathon-steps.ts'
 import {
@@ -53,6 +57,7 @@ export class MarathonState {
   readonly #versions: App[] = []
   #lastChange = Date.now()
   readonly startedAt = new Date(this.#lastChange).toISOString()
+  readonly failures: MarathonFailures
   apps: readonly App[] = []
   groups: readonly Group[] = []
   deployments: readonly Deployment[] = []
@@ -62,6 +67,7 @@ export class MarathonState {
     this.#session = session
     this.#flags = flags
     this.#seconds = seconds
+    this.failures = new MarathonFailures(session)
   }
 
   static async load(session: Storage, config: NodeConfig): Promise<MarathonState> {
@@ -72,6 +78,7 @@ export class MarathonState {
     // The group of the first apps is like one from before DC/OS 2.0: it does not enforce its role.
     state.groups = withMissingGroups({ apps: state.apps, groups: await loadGroups(session) }, false).groups
     state.deployments = await loadDeployments(session, flags)
+    await state.failures.load()
     state.#versions.push(...state.apps)
     return state
   }
@@ -86,6 +93,10 @@ export class MarathonState {
 
   find(kind: App['kind'], id: string): App | undefined {
     return this.apps.find(app => app.id === id && app.kind === kind)
+  }
+
+  appOfTask(taskId: string): App | undefined {
+    return this.apps.find(({ id }) => taskId.startsWith(`${taskPrefix(id)}.instance-`))
   }
 
   hasGroup(id: string): boolean {
@@ -126,7 +137,10 @@ export class MarathonState {
     await this.#makeWay([...deployment.apps, ...deployment.pods], force)
     if (deployment.steps.length > 0) await keepDeployment(this.#session, deployment)
     for (const app of put) await keepApp(this.#session, app)
-    for (const { id } of before) if (!put.some(app => app.id === id)) await forgetApp(this.#session, id)
+    for (const { id } of before.filter(old => !put.some(app => app.id === old.id))) {
+      await forgetApp(this.#session, id)
+      await this.failures.forget(id)
+    }
     const hasEmpty = groups.some(group => !apps.some(({ id }) => isWithinGroup(id, group.id)))
     if (hasEmpty || !isDeepStrictEqual(groups, this.groups)) await keepGroups(this.#session, groups)
     this.#versions.push(...put)
@@ -181,13 +195,16 @@ export class MarathonState {
 
   #reconcile(app: App, agents: readonly string[], send: (message: FromFramework) => void): void {
     const own = this.#running(app)
-    const old = own.filter(({ id }) => this.#isReplaced(id))
-    const fresh = own.filter(({ id }) => !this.#isReplaced(id))
+    const old = own.filter(({ id }) => this.isReplaced(id))
+    const fresh = own.filter(({ id }) => !this.isReplaced(id))
     const count = (agent: string) => own.filter(({ agentId }) => agentId === agent).length
     const [agentId] = agents.toSorted((a, b) => count(a) - count(b))
-    const surplus = [...old.slice(0, Math.max(0, own.length - instancesOf(app))), ...fresh.slice(instancesOf(app))]
+    const spare = old.length + fresh.filter(task => passesHealthChecks(app, task)).length - instancesOf(app)
+    const surplus = [...old.slice(0, Math.max(0, spare)), ...fresh.slice(instancesOf(app))]
     for (const { id } of surplus) send({ kind: 'kill', taskId: id })
     if (fresh.length >= instancesOf(app) || agentId === undefined || whyItWaits(app)) return
+    if ((this.failures.secondsLeft(app) ?? 0) > 0) return
+    const [failsAfter, checkedAfter] = [secondsUntilFailure(app), secondsUntilMesosChecks(app)]
     send({
       kind: 'launch',
       agentId,
@@ -196,14 +213,21 @@ export class MarathonState {
       cpus: amountOf(app, 'cpus'),
       mem: amountOf(app, 'mem'),
       image: dockerImageOf(app),
+      ...(failsAfter !== undefined && { failsAfter }),
+      ...(checkedAfter !== undefined && { checkedAfter }),
     })
+  }
+
+  /** How many tasks it has yet to start. */
+  countMissing(app: App): number {
+    return Math.max(0, instancesOf(app) - this.#running(app).filter(({ id }) => !this.isReplaced(id)).length)
   }
 
   #running(app: App): readonly Task[] {
     return tasksOfApp(this.tasks, app).filter(({ state }) => state === 'TASK_RUNNING')
   }
 
-  #isReplaced(taskId: string): boolean {
+  isReplaced(taskId: string): boolean {
     return this.deployments.some(({ replaces }) => replaces.includes(taskId))
   }
 
@@ -212,8 +236,9 @@ export class MarathonState {
     if (this.tasks.some(({ id }) => replaces.includes(id))) return false
     return [...apps, ...pods].every(id => {
       const app = this.app(id)
-      if (app) return this.#running(app).length === instancesOf(app)
-      return !this.tasks.some(task => task.id.startsWith(`${taskPrefix(id)}.`))
+      if (!app) return !this.tasks.some(task => task.id.startsWith(`${taskPrefix(id)}.`))
+      const running = this.#running(app)
+      return running.length === instancesOf(app) && running.every(task => passesHealthChecks(app, task))
     })
   }
 }

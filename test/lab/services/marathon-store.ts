@@ -1,7 +1,7 @@
-// Marathon's state in the real ZooKeeper: its apps, deployments, instances and its framework id, under the paths of a real Marathon.
+// Marathon's state in the real ZooKeeper: its apps, deployments, instances, failures and its framework id, under the paths of a real Marathon.
 // Paths: mesosphere/marathon core/storage/store/impl/zk; the data is JSON here, protobuf there.
 import { defaultMarathonSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
-import { isObject, type Json, listAt, numberAt, objectAt, parseJson, textAt } from './json.ts'
+import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, parseJson, textAt } from './json.ts'
 import { type App, appFrom } from './marathon-app.ts'
 import { componentsOf, installedVersion, type NodeConfig } from './node-config.ts'
 import type { ZookeeperSession } from './zookeeper-session.ts'
@@ -40,7 +40,7 @@ function bucketOf(id: string): string {
 
 const fileName = (id: string): string => id.replaceAll('/', '_')
 
-type Category = 'apps' | 'deployment' | 'instance'
+type Category = 'apps' | 'deployment' | 'instance' | 'taskFailures'
 
 const pathOf = (category: Category, id: string): string => `${state}/${category}/${bucketOf(id)}/${fileName(id)}`
 
@@ -121,14 +121,26 @@ export const keepDeployment = (session: Storage, deployment: Deployment): Promis
 export const forgetDeployment = (session: Storage, id: string): Promise<void> =>
   session.remove(pathOf('deployment', id))
 
-export const loadInstanceIds = async (session: Storage): Promise<readonly string[]> =>
-  (await all(session, 'instance')).map(value => textAt(objectAt(value, 'instanceId'), 'idString'))
+/** The newest of each instance. */
+export const loadTaskIds = async (session: Storage): Promise<readonly string[]> =>
+  (await all(session, 'instance')).flatMap(value => Object.keys(objectAt(value, 'tasksMap')))
 
 /** `id` is `shop_web.instance-UUID`, with which the id of its task begins. */
 export const keepInstance = (session: Storage, id: string, taskId: string): Promise<void> =>
   keep(session, pathOf('instance', id), { instanceId: { idString: id }, tasksMap: { [taskId]: { taskId } } })
 
 export const forgetInstance = (session: Storage, id: string): Promise<void> => session.remove(pathOf('instance', id))
+
+export const loadFailures = async (session: Storage): Promise<readonly JsonObject[]> =>
+  (await session.readIfThere(`${state}/taskFailures`)) === undefined
+    ? []
+    : (await all(session, 'taskFailures')).filter(isObject)
+
+export const keepFailure = (session: Storage, appId: string, failure: JsonObject): Promise<void> =>
+  keep(session, pathOf('taskFailures', appId), failure)
+
+export const forgetFailure = (session: Storage, appId: string): Promise<void> =>
+  session.remove(pathOf('taskFailures', appId))
 
 async function keep(session: Storage, path: string, value: Json): Promise<void> {
   const data = JSON.stringify(value)

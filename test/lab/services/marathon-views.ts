@@ -5,7 +5,16 @@ import { getParentGroupId, isTopLevelId } from '../../../src/clients/marathon/id
 import { defaultMarathonSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { validateAndNormalizeDefinition } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { isObject, type Json, type JsonObject, listAt, textAt } from './json.ts'
-import { type App, instancesOf, Refused, refuseFor, whyItWaits } from './marathon-app.ts'
+import {
+  type App,
+  healthChecksOf,
+  instancesOf,
+  passesHealthChecks,
+  Refused,
+  refuseFor,
+  whyItWaits,
+} from './marathon-app.ts'
+import type { MarathonState } from './marathon-state.ts'
 import type { Deployment, Group } from './marathon-store.ts'
 import type { Task } from './mesos-model.ts'
 
@@ -49,12 +58,11 @@ export function definitionView({ kind, definition, version, configVersion }: App
 export function appView({ apps, deployments: all, tasks, deploymentRuns }: MarathonFacts, app: App): JsonObject {
   const own = tasksOfApp(tasks, app)
   const running = own.filter(({ state }) => state === 'TASK_RUNNING')
-  const checked = Array.isArray(app.definition.healthChecks) && app.definition.healthChecks.length > 0
   return {
     ...definitionView(app),
     tasksStaged: 0,
     tasksRunning: running.length,
-    tasksHealthy: checked ? running.length : 0,
+    tasksHealthy: healthChecksOf(app).length > 0 ? running.filter(task => passesHealthChecks(app, task)).length : 0,
     tasksUnhealthy: 0,
     deployments: [
       ...all.filter(deployment => deployment.apps.includes(app.id)).map(({ id }) => ({ id })),
@@ -138,15 +146,16 @@ export function deployments({ apps: [first], deployments: all, deploymentRuns }:
   return [...all, { id: deploymentId, version: first.version, apps: [first.id], pods: [], steps }].map(deploymentView)
 }
 
-export const queue = ({ apps }: MarathonFacts): JsonObject => ({
-  queue: apps.flatMap(app => {
-    const reason = whyItWaits(app)
-    if (!reason) return []
+export const queue = (state: MarathonState): JsonObject => ({
+  queue: state.apps.flatMap(app => {
+    const [reason, secondsLeft, count] = [whyItWaits(app), state.failures.secondsLeft(app), state.countMissing(app)]
+    if (!reason && (secondsLeft === undefined || count === 0)) return []
+    const wholeSeconds = Math.trunc(secondsLeft ?? -1)
     return {
-      count: instancesOf(app),
-      delay: { timeLeftSeconds: 0, overdue: true },
-      since: app.version,
-      processedOffersSummary: { rejectSummaryLastOffers: [{ reason, declined: 1, processed: 1 }] },
+      count: reason ? instancesOf(app) : count,
+      delay: { timeLeftSeconds: Math.max(0, wholeSeconds), overdue: wholeSeconds < 0 },
+      since: reason ? app.version : (state.failures.lastOf(app)?.timestamp ?? app.version),
+      processedOffersSummary: { rejectSummaryLastOffers: reason ? [{ reason, declined: 1, processed: 1 }] : [] },
       [app.kind]: definitionView(app),
     }
   }),

@@ -4,7 +4,7 @@ import { Scheduler } from '../real-mesos/scheduler.ts'
 import { faultIsOn } from './faults.ts'
 import { type Answer, json, plain, type Request, serve, unauthorized } from './http.ts'
 import { isObject, type Json, parseJson, textAt } from './json.ts'
-import { type FromFramework, messageOf, type ToFramework } from './lab-messages.ts'
+import { messageOf, type ToFramework } from './lab-messages.ts'
 import { LeaderLatch } from './leader-latch.ts'
 import { passOn } from './leader-proxy.ts'
 import { dial, type Link } from './link.ts'
@@ -29,8 +29,11 @@ let instances: MarathonInstances | undefined
 let frameworkId = ''
 let link: Link | Scheduler | undefined
 
+// A real client picks any server. Beginning with the next master's lets each turn interrupt another master's Marathon.
+const next = config.masters.findIndex(master => master.address === address) + 1
 const latch = new LeaderLatch({
-  servers: config.masters.map(master => `${master.address}:2181`),
+  servers: [...config.masters.slice(next), ...config.masters.slice(0, next)].map(master => `${master.address}:2181`),
+  exitsWhenInterrupted: true,
   sessionTimeout: timing.marathonSession,
   election: '/marathon/leader-curator',
   self,
@@ -52,8 +55,9 @@ const facts = (): MarathonFacts => ({
 })
 
 async function lead(session: ZookeeperSession): Promise<void> {
-  instances = await MarathonInstances.load(session)
   state = await MarathonState.load(session, config)
+  instances = new MarathonInstances(session, state)
+  await instances.load()
   frameworkId = await loadFrameworkId(session)
   leaderSince = Date.now() / 1000
   console.log('Elected as the leading Marathon')
@@ -92,39 +96,20 @@ async function subscribe(session: ZookeeperSession): Promise<void> {
   made.send({ kind: 'subscribe', id: frameworkId, name: 'marathon', role: 'slave_public', hostname: address, webuiUrl })
 }
 
+let reconciling = false
 async function receive(session: ZookeeperSession, message: ToFramework): Promise<void> {
   if (message.kind === 'subscribed') {
     frameworkId = message.id
     await keepFrameworkId(session, frameworkId)
     return
   }
-  if (!state || !instances || reconciling) return
+  if (!instances || reconciling) return
   reconciling = true
-  await reconcile(state, instances, message).finally(() => {
-    reconciling = false
-  })
-}
-
-let reconciling = false
-async function reconcile(
-  leading: MarathonState,
-  known: MarathonInstances,
-  { agents, awaited, tasks }: Extract<ToFramework, { kind: 'cluster' }>,
-): Promise<void> {
-  for (const task of tasks) if (!known.knows(task)) link?.send({ kind: 'kill', taskId: task.id })
-  const own = tasks.filter(task => known.knows(task))
-  leading.tasks = [...own, ...leading.tasks.filter(({ agentId }) => awaited.includes(agentId))]
-  // A real Marathon starts nothing anew before the master has told of a task's end, and it tells nothing of agents it waits for.
-  if (awaited.length > 0) return
-  await known.expungeAllBut(own)
-  const messages: FromFramework[] = []
-  await leading.reconcile(agents, message => messages.push(message))
-  // Without an offer it asks for no launch, whatever it wants.
-  if (agents.length > 0) known.unscheduleAllBut(messages)
-  for (const message of messages) {
-    const prepared = await known.prepare(message)
-    link?.send(prepared)
-  }
+  await instances
+    .reconcile(message, reply => link?.send(reply))
+    .finally(() => {
+      reconciling = false
+    })
 }
 
 /** Changes are taken one after the other. */

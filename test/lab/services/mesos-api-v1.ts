@@ -5,8 +5,11 @@ import {
   type AgentInfo,
   agentCapabilities,
   type Framework,
+  hasEnded,
+  healthCheckOf,
   isActive,
   masterInfo,
+  type Status,
   statusesOf,
   type Task,
 } from './mesos-model.ts'
@@ -68,13 +71,12 @@ function framework(found: Framework, tasks: readonly Task[]): Json {
 }
 
 function task(found: Task): Json {
-  const status = (state: string, timestamp: number): Json => ({
+  const status = (said: Status): Json => ({
     task_id: { value: found.id },
-    state,
+    ...said,
     source: 'SOURCE_EXECUTOR',
     agent_id: { value: found.agentId },
     executor_id: { value: found.id },
-    timestamp,
     uuid: found.statusUuid,
     container_status: {
       container_id: { value: found.containerId },
@@ -89,8 +91,9 @@ function task(found: Task): Json {
     agent_id: { value: found.agentId },
     state: found.state,
     resources: taskList(found),
-    statuses: statusesOf(found).map(([state, at]) => status(state, at)),
-    status_update_state: found.state === 'TASK_KILLED' ? found.state : 'TASK_RUNNING',
+    statuses: statusesOf(found).map(status),
+    ...healthCheckOf(found),
+    status_update_state: hasEnded(found) ? found.state : 'TASK_RUNNING',
     status_update_uuid: found.statusUuid,
   }
 }

@@ -5,6 +5,9 @@ import type { NodeConfig } from './node-config.ts'
 const seconds = (milliseconds: number): string =>
   milliseconds % 60_000 === 0 ? `${milliseconds / 60_000}mins` : `${milliseconds / 1000}secs`
 
+/** As DC/OS 2.1 and 2.2 (gen/calc.py). */
+export const endedTasksPerFramework = 100
+
 /** Every flag as text, in alphabetical order. */
 export function masterFlags({ address, masters, timing }: NodeConfig): JsonObject {
   return {
@@ -35,8 +38,8 @@ export function masterFlags({ address, masters, timing }: NodeConfig): JsonObjec
     logbufsecs: '0',
     logging_level: 'INFO',
     max_agent_ping_timeouts: String(timing.agentPingTimeouts),
-    max_completed_frameworks: '50',
-    max_completed_tasks_per_framework: '1000',
+    max_completed_frameworks: '10',
+    max_completed_tasks_per_framework: String(endedTasksPerFramework),
     max_operator_event_stream_subscribers: '1000',
     max_unreachable_tasks_per_framework: '1000',
     memory_profiling: 'false',

@@ -7,15 +7,19 @@ export type Task = {
   readonly name: string
   readonly frameworkId: string
   readonly agentId: string
-  readonly state: 'TASK_RUNNING' | 'TASK_UNREACHABLE' | 'TASK_KILLED'
+  /** `TASK_RUNNING`, `TASK_UNREACHABLE`, or how it has ended. */
+  readonly state: string
   readonly cpus: number
   readonly mem: number
   readonly role: string
   readonly containerId: string
   readonly startingAt: number
   readonly runningAt: number
-  /** Of one that was killed. */
-  readonly killedAt?: number
+  readonly endedAt?: number
+  /** Of one with a health check: the time of its first result, which may be yet to come. */
+  readonly healthyAt?: number
+  /** Of one that will fail. */
+  readonly failsAt?: number
   readonly executorPid: number
   readonly statusUuid: string
   /** The agent's address, for the task's network. */
@@ -71,21 +75,30 @@ export type Cluster = {
   readonly unreachable: ReadonlyMap<string, Unreachable>
   readonly frameworks: ReadonlyMap<string, Framework>
   readonly tasks: ReadonlyMap<string, Task>
-  /** Killed since this master leads; the next leader knows none of them. */
+  /** The last ones that ended since this master leads; the next leader knows none of them. */
   readonly ended: readonly Task[]
 }
 
-/** What was said of a task, oldest first, with its time. */
-export const statusesOf = ({ startingAt, runningAt, killedAt }: Task): readonly (readonly [string, number])[] => [
-  ['TASK_STARTING', startingAt],
-  ['TASK_RUNNING', runningAt],
-  ...(killedAt === undefined
-    ? []
-    : ([
-        ['TASK_KILLING', killedAt],
-        ['TASK_KILLED', killedAt],
-      ] as const)),
-]
+export const hasEnded = ({ endedAt }: Task): boolean => endedAt !== undefined
+
+export const isHealthy = ({ healthyAt, endedAt = Date.now() / 1000 }: Task): boolean =>
+  healthyAt !== undefined && healthyAt <= endedAt
+
+export const healthCheckOf = ({ healthyAt }: Task): JsonObject =>
+  healthyAt === undefined ? {} : { health_check: { type: 'COMMAND', command: { value: 'true' } } }
+
+export type Status = { readonly state: string; readonly timestamp: number; readonly healthy?: boolean }
+
+/** What was said of a task, oldest first. A result of its health check replaces the status before it (Master::updateTask). */
+export function statusesOf(task: Task): readonly Status[] {
+  const { state, startingAt, runningAt, healthyAt = 0, endedAt } = task
+  const endings = state === 'TASK_KILLED' ? ['TASK_KILLING', state] : [state]
+  return [
+    { state: 'TASK_STARTING', timestamp: startingAt },
+    { state: 'TASK_RUNNING', timestamp: runningAt, ...(isHealthy(task) && { timestamp: healthyAt, healthy: true }) },
+    ...(endedAt === undefined ? [] : endings.map(ending => ({ state: ending, timestamp: endedAt }))),
+  ]
+}
 
 export const noCluster: Cluster = {
   agents: new Map(),

@@ -7,8 +7,10 @@ import {
   type Cluster,
   capabilityNames,
   type Framework,
+  healthCheckOf,
   isActive,
   type MasterIdentity,
+  type Status,
   statusesOf,
   type Task,
 } from './mesos-model.ts'
@@ -138,9 +140,8 @@ export function stateSummary(view: MasterView): JsonObject {
 }
 
 export function taskView(task: Task): JsonObject {
-  const status = (state: string, timestamp: number): Json => ({
-    state,
-    timestamp,
+  const status = (said: Status): Json => ({
+    ...said,
     container_status: {
       container_id: { value: task.containerId },
       network_infos: [{ ip_addresses: [{ protocol: 'IPv4', ip_address: task.address }] }],
@@ -155,7 +156,8 @@ export function taskView(task: Task): JsonObject {
     state: task.state,
     resources: summed(task),
     role: task.role,
-    statuses: statusesOf(task).map(([state, at]) => status(state, at)),
+    statuses: statusesOf(task).map(status),
+    ...healthCheckOf(task),
   }
 }
 

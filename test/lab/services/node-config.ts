@@ -30,7 +30,8 @@ export const labTiming: Timing = {
   agentPingTimeouts: 20,
   agentReregister: 60_000,
   exhibitorPoll: 1_000,
-  marathonSession: 4_000,
+  // Marathon exits after two thirds of this without an answer.
+  marathonSession: 6_000,
   taskEnd: 2_000,
 }
 

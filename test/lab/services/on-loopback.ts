@@ -122,6 +122,10 @@ export class ClusterOnLoopback {
     return child !== undefined && child.exitCode === null && child.signalCode === null
   }
 
+  exitCode(node: string, service: Service): number | undefined {
+    return this.#running.get(`${node}/${service}`)?.exitCode ?? undefined
+  }
+
   setFault(node: string, fault: ServiceFault, on: boolean): void {
     const file = join(this.root(node), faultsFolder, fault)
     mkdirSync(dirname(file), { recursive: true })

@@ -9,7 +9,7 @@ import { withServices } from '../../../utils/fake-apps.ts'
 import { recordedSettings } from './recordings.ts'
 
 const nothing = async () => undefined
-const nowhere = {
+export const nowhere = {
   children: async () => [],
   read: async () => '',
   readIfThere: nothing,
@@ -76,6 +76,7 @@ export class SimulatedMarathon {
               statusUuid: '',
               startingAt: 0,
               runningAt: 0,
+              healthyAt: 0,
             },
           ]
       })
