@@ -107,7 +107,11 @@ export function buildMasterOrderNotes(
   return omitFalse<Note>(
     order.length > 1 && `Order of the masters: ${masterOrderText}. The order changes if other masters become leaders.`,
     isOnlyMaster && stopNote(singleMasterOutageText),
-    !isOnlyMaster && leadingMasters.length > 0 && stopNote(`Expect fail-overs of a few seconds each: ${failoverText}.`),
+    !isOnlyMaster && leadingMasters.length > 0 && stopNote(`Expect fail-overs: ${failoverText}.`),
+    // Marathon exits when its ZooKeeper server stops or elects, and systemd waits 15 s. Measured: 38 to 61 s.
+    !isOnlyMaster &&
+      order.length > 0 &&
+      stopNote("Marathon's API can be away for about a minute in each master's turn."),
   )
 }
 
