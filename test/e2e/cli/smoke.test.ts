@@ -13,6 +13,8 @@ import { parseProfiles } from '../../lab/host-profiles.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { bestMesos, realMesosMissing } from '../../lab/real-mesos/install.ts'
 import { unless } from '../../utils/needs.ts'
+import { removeFramework, startFramework } from '../helpers/jobs.ts'
+import { atRest } from '../helpers/lab-apps.ts'
 import {
   agentsOf,
   appsOf,
@@ -40,8 +42,14 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     await Promise.all(nodes.map(node => lab.fault('operator-cut', node)))
     execFileSync('age-keygen', ['-o', ageKey], { stdio: 'ignore' })
     const recipient = execFileSync('age-keygen', ['-y', ageKey], { encoding: 'utf8' }).trim()
-    const { ssh } = clusterFileOf(lab, folder)
-    operator = operatorOf(lab, { file: { ssh: { ...ssh, jump: jumpHost() }, encryption: [recipient] } })
+    const { ssh, upgrade } = clusterFileOf(lab, folder)
+    operator = operatorOf(lab, {
+      file: {
+        ssh: { ...ssh, jump: jumpHost() },
+        encryption: [recipient],
+        upgrade: { ...upgrade, ignoredGroups: ['/preview'] },
+      },
+    })
     swapTakes(lab, 1, nodes)
   })
 
@@ -175,6 +183,33 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     expect([exec.exit, (await operator.dcosctl(follow, { through })).exit]).toEqual([203, 0])
   })
 
+  const mesosVersions = () =>
+    Promise.all(
+      [...mastersOf(lab), ...agentsOf(lab)].map(async node => {
+        const url = `http://${lab.node(node).address}:${mastersOf(lab).includes(node) ? 5050 : 5051}/version`
+        return (await onNode(lab, node, `curl -fsS ${url} | jq -r .version`)).trim()
+      }),
+    )
+  /** What the teams and the framework of jobs have done so far. */
+  async function countWork() {
+    const log = await onNode(lab, 'm1', 'journalctl -o cat -u teams -u jobs')
+    const count = (line: RegExp) => log.match(line)?.length ?? 0
+    return { scaled: count(/^PUT \/busy/gm), deleted: count(/^DELETE/gm), finished: count(/TASK_FINISHED/g) }
+  }
+  let workBefore = { scaled: 0, deleted: 0, finished: 0 }
+
+  test('Mesos is 1.10.0, and the cluster gets busy', unless(realMesosMissing()), async () => {
+    expect(await mesosVersions()).toEqual(Array(5).fill('1.10.0'))
+
+    const addresses = mastersOf(lab).map(master => lab.node(master).address)
+    const teams = `/opt/lab/bin/node /opt/lab/repo/test/e2e/programs/busy-teams.ts ${addresses.join(' ')}`
+    await startFramework(lab, 'jobs', 'batch')
+    await onNode(lab, 'm1', `systemd-run --unit teams ${teams}`)
+
+    await until('a job has finished', 60, async () => (await countWork()).finished > 0)
+    workBefore = await countWork()
+  })
+
   test('every node is upgraded once: SIGHUP pauses the run, but not under nohup, and SIGKILL loses nothing', async () => {
     async function interrupt(typed: Typed, signal: NodeJS.Signals) {
       await until('a script runs', 120, () => typed.output.includes('script is running'))
@@ -191,12 +226,28 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     const nodes = [...mastersOf(lab), ...agentsOf(lab)]
     expect(await Promise.all(nodes.map(node => versionOn(lab, node)))).toEqual(nodes.map(() => '2.2.1'))
     expect(await executionsOfAll(lab, nodes)).toEqual(Object.fromEntries(nodes.map(node => [node, 1])))
+  })
+
+  test('Mesos is 1.11.0, and people went on working meanwhile', unless(realMesosMissing()), async () => {
+    const work = await countWork()
+    await onNode(lab, 'm1', 'systemctl stop teams')
+    await removeFramework(lab, 'jobs')
+    for (const group of ['busy', 'preview'])
+      await onNode(lab, 'm1', `curl -fsS -X DELETE ${lab.node('m1').address}:8080/v2/groups/${group}?force=true`)
+
+    expect(await mesosVersions()).toEqual(Array(5).fill('1.11.0'))
+    for (const kind of ['scaled', 'deleted', 'finished'] as const)
+      expect(work[kind], kind).toBeGreaterThan(workBefore[kind])
+  })
+
+  test('check calls the upgraded cluster healthy', async () => {
+    await atRest(lab)
     await dcosctl('check')
   })
 
   test('the processes of all tasks outlived the restart and the upgrade', unless(realMesosMissing()), async () => {
     expect(processesBefore).toHaveLength(4)
-    expect(await taskProcesses()).toEqual(processesBefore)
+    await expect.poll(taskProcesses, { timeout: 60_000, interval: 1000 }).toEqual(processesBefore)
   })
 
   test('an agent is drained, patched, rebooted once, and takes tasks again', async () => {

@@ -12,7 +12,9 @@ export async function askLeader(lab: Lab, path: string, body?: unknown): Promise
 }
 
 const taskSchema = z.object({ id: z.string(), state: z.string() })
-const frameworksSchema = z.object({ frameworks: z.array(z.object({ name: z.string(), tasks: z.array(taskSchema) })) })
+const frameworksSchema = z.object({
+  frameworks: z.array(z.object({ id: z.string(), name: z.string(), tasks: z.array(taskSchema) })),
+})
 
 /** Returns `FRAMEWORK/TASK` of each task that runs, sorted. */
 export async function listRunningTasks(lab: Lab): Promise<readonly string[]> {
@@ -28,11 +30,18 @@ export async function listRunningTasks(lab: Lab): Promise<readonly string[]> {
 export async function startFramework(
   lab: Lab,
   name: string,
-  mode: 'checkpoint' | 'no-checkpoint' | 'replicas',
+  mode: 'checkpoint' | 'no-checkpoint' | 'replicas' | 'batch',
 ): Promise<void> {
   const masters = mastersOf(lab).map(master => lab.node(master).address)
   const program = '/opt/lab/bin/node /opt/lab/repo/test/lab/real-mesos/job-framework.ts'
   await onNode(lab, 'm1', `systemd-run --unit ${name} ${program} ${name} ${mode} ${masters.join(' ')}`)
+}
+
+export async function removeFramework(lab: Lab, name: string): Promise<void> {
+  await onNode(lab, 'm1', `systemctl stop ${name}`)
+  const { frameworks } = frameworksSchema.parse(JSON.parse(await askLeader(lab, '/frameworks')))
+  for (const { id } of frameworks.filter(framework => framework.name === name))
+    await askLeader(lab, '/api/v1', { type: 'TEARDOWN', teardown: { framework_id: { value: id } } })
 }
 
 /** Marathon holds all offers, so a job gets its resources by a reservation. */

@@ -15,7 +15,7 @@ async function call(lab: Lab, which: keyof typeof port, method: string, path: st
   return text === '' ? undefined : JSON.parse(text)
 }
 
-const atRest = (lab: Lab): Promise<unknown> =>
+export const atRest = (lab: Lab): Promise<unknown> =>
   until('Marathon has no deployment', 30, async () => {
     const list = z.array(z.unknown()).parse(await call(lab, 'marathon', 'GET', '/v2/deployments'))
     return list.length === 0
