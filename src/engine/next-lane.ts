@@ -63,7 +63,11 @@ export async function isStillNodesTurn(
   activeLanes: ActiveLanes,
 ): Promise<boolean> {
   const { node } = lane
-  const isRanked = rollingPart.order === 'by-rank' && !hasLaneBegun(driver.state, lane)
+  // While a failed node is half done, the waiting ones are not chosen, so they must not take the turn away either.
+  const retried = new Set([node, ...activeLanes.toRetry.map(retry => retry.node)])
+  const isRanked =
+    rollingPart.order === 'by-rank' &&
+    !rollingPart.lanes.some(other => retried.has(other.node) && hasLaneBegun(driver.state, other))
   const rivals = isRanked ? activeLanes.waitingNodes : []
   if (rollingPart.order !== 'as-listed' && rivals.length === 0) return true
   const countdown = startPollCountdown({ ...rollingPart.patience, within: 0 }, driver.ports.clock, driver.stopSignal)

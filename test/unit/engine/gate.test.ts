@@ -7,7 +7,7 @@ import type { GateChecker } from '../../../src/engine/ports.ts'
 import { gateOverrideCommandTemplate } from '../../../src/plan/override.ts'
 import type { CheckVerdict } from '../../../src/plan/types.ts'
 import { FakeCluster, type ToyCheck } from './fake-cluster.ts'
-import { gate, note, plan, stage, upgradeOf } from './plans.ts'
+import { gate, note, plan, rolling, stage, upgradeOf } from './plans.ts'
 import { type Disk, Workstation } from './workstation.ts'
 
 const allServe = { ask: 'all-serve' } as const
@@ -304,16 +304,46 @@ test('the journal has the last names that a gate has found, although its text st
   expect(workstation.state.gates.get('gate')?.verdict?.differences).toEqual(['a', 'b3'])
 })
 
-test.each([
+test.each<[string, (poll: number) => string[], string, number]>([
   ['one lasts', () => ['a'], 'paused', 60],
   ['a later one lasts', poll => [poll < 4 ? 'a' : 'b'], 'paused', 100],
   ['each goes in time, and there is always a next one', poll => [`task ${Math.floor(poll / 4)}`], 'finished', 80],
   ['one lasts among those that go', poll => ['a', `task ${poll}`], 'paused', 60],
 ])('differences that may come and go, of which %s', async (_, name, run, seconds) => {
-  const verdict = { well: false, saw: 'lacks', wanted: '', mayFlap: true }
+  const verdict = { well: false, saw: 'lacks', wanted: '', mayFlap: true } as const
   const answers = Array.from({ length: 100 }, (_, poll) => ({ ...verdict, differences: name(poll) }))
 
   expect(await overAnswers({ within: 60, every: 10, steady: 0 }, answers)).toMatchObject({ outcome: { run }, seconds })
+})
+
+test('a master that failed untouched gets its turn while another one is half done, although a third ranks first', async () => {
+  const [cluster, disk] = [new FakeCluster(['m1', 'm2', 'm3']), [] as Disk]
+  const lanes = ['m1', 'm2', 'm3'].map(node => ({
+    node,
+    parts: [gate(`${node}/before`, allServe), note(`${node}/work`), gate(`${node}/after`, allServe)],
+  }))
+  let choices = 0
+  const run = (ranks: readonly string[], healthyPolls: number) => {
+    const workstation = new Workstation(cluster, disk)
+    const ports = {
+      ...workstation.ports,
+      checkers: {
+        ...workstation.ports.checkers,
+        'all-serve': async () => ({ well: healthyPolls-- > 0, saw: '', wanted: '' }),
+      },
+      choose: async (_: unknown, { candidates }: { candidates: readonly string[] }) =>
+        ++choices > 50
+          ? { wait: 'in circles' }
+          : { start: ranks.find(node => candidates.includes(node)) ?? '', reason: '' },
+    }
+    return disk.length > 0
+      ? executeResumedRun(workstation.state, ports)
+      : executePlan(plan(stage('only', rolling('masters', lanes, { order: 'by-rank' }))), 'run-1', ports)
+  }
+
+  expect(await run(['m3', 'm2', 'm1'], 0)).toMatchObject({ stop: { part: 'm3/before' } })
+  expect(await run(['m2', 'm3', 'm1'], 1)).toMatchObject({ stop: { part: 'm2/after' } })
+  expect(await run(['m1', 'm3', 'm2'], Infinity)).toMatchObject({ run: 'finished' })
 })
 
 test('a final verdict does not wait out the time limit', async () => {
