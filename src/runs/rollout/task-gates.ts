@@ -22,7 +22,7 @@ import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { describeMissingTasks, type LedgerView, readLedger } from './ledger.ts'
-import { noRun } from './progress.ts'
+import { getRolloutProgress, noRun } from './progress.ts'
 
 const waitSuggestion = suggest`wait for them, or repair them; if they are not meant to return:  ${gateOverrideCommandTemplate}`
 
@@ -188,7 +188,8 @@ async function checkBeforeTasksEnd(
   ask: (lacking: readonly MissingTask[]) => Promise<CheckVerdict>,
 ): Promise<CheckVerdict> {
   const isEnding = (task: SeenTask): boolean => task.isServing && task.node === node && ends(task)
-  const view = await readLedger(ctx, run, { concerns: task => task.node !== node, ends: isEnding })
+  const isTouched = getRolloutProgress(run).touchedNodes.has(node)
+  const view = await readLedger(ctx, run, { concerns: task => task.node !== node || !isTouched, ends: isEnding })
   const ending = view.snapshot.tasks.filter(isEnding)
   const losing = new Set(ending.map(getServiceKey))
   const missing = view.missing.filter(

@@ -156,6 +156,25 @@ describe('a missing instance', () => {
     expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: false, saw: '/db lacks 1 of 2' })
   })
 
+  test('is excused if its agent was drained between the plan and the first node', async () => {
+    const { fake, plan, add, end } = cluster()
+    add('/db', ['a1', 'a2'], { holds: 'volume' })
+    const run = fakeRun(fake, await plan())
+    end('/db', 'a1', 'TASK_KILLED')
+    fake.agent('a1').deactivated = true
+    expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: true })
+  })
+
+  test('keeps its own agent from being drained of a second replica', async () => {
+    const { fake, add, end } = cluster()
+    add('/db', ['a1', 'a1', 'a2', 'a3', 'a4'], { holds: 'volume' })
+    const flags = { names: ['a1'], reboot: 'always', reason: 'test' } as const
+    const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann'))
+    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
+    end('/db', 'a1')
+    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: false, saw: '/db lacks 1 of 5' })
+  })
+
   test('is missed on an agent that has disconnected, although Marathon still counts it', async () => {
     const { fake, begin } = cluster()
     const run = await begin()
