@@ -31,7 +31,7 @@ export function fakeRun(fake: FakeContext, plan: DcosPlan, events: readonly RunE
       invalidateRequestCache(fake.ctx)
       const remember = async (changes: MemoryChanges) => applyEvent({ event: 'remembered', changes })
       const check = checkSchema.parse(findGate(plan, part)?.check)
-      const verdict = await askCheck(check, { ...fake.ctx, cache: new Map() }, { ...state, remember })
+      const verdict = await askCheck(check, { ...fake.ctx, cache: new Map() }, Object.assign({ remember }, state))
       applyEvent({ event: verdict.well ? 'gate-passed' : 'gate-unwell', part, verdict })
       return verdict
     },

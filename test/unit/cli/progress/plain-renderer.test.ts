@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { beginWait } from '../../../../src/base/text/pending-waits.ts'
 import { createPlainRenderer } from '../../../../src/cli/progress/plain-renderer.ts'
-import type { RunEvent, RunProgressEvent, TimestampedRunEvent } from '../../../../src/engine/events.ts'
+import type { DisplayedEvent, TimestampedRunEvent } from '../../../../src/engine/events.ts'
 import { expectShortScreen, withoutBeginningsAndWaits } from '../../../utils/screen.ts'
 import { masterBegins, planOf, preflight, recordedRun, recorder, takeBackup, upgradeAgents } from './recorded-run.ts'
 
@@ -33,7 +33,7 @@ function follow({ told }: ReturnType<typeof recorder>) {
     vi.advanceTimersByTime(seconds * 1000)
     return written.map(line => line.slice('22:00:00 '.length)).join('')
   }
-  const emit = (event: RunEvent | RunProgressEvent) => renderer.emit({ ...event, at: new Date().toISOString() })
+  const emit = (event: DisplayedEvent) => renderer.emit({ ...event, at: new Date().toISOString() })
   return { pass, emit, lookAt: (part: string) => renderer.lookingAt?.(part) }
 }
 

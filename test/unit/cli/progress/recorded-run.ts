@@ -1,7 +1,7 @@
 // One run as renderers hear it: an upgrade of 3 masters and 4 agents, paused by an agent that does not come back, resumed, finished.
 // Made in the order in which the engine tells such a run; `follow` accepts each event.
 import { buildUpgradePlan } from '../../../../runbooks/upgrade.ts'
-import type { RunEvent, RunProgressEvent, RunStopReason, TimestampedRunEvent } from '../../../../src/engine/events.ts'
+import type { DisplayedEvent, RunStopReason, TimestampedRunEvent } from '../../../../src/engine/events.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import type { CheckVerdict, NodeName, PartId } from '../../../../src/plan/types.ts'
 import { factsOf, optionsFor } from '../../runbooks/facts.ts'
@@ -20,7 +20,7 @@ export function planOf(agents: number, atMost = 2): DcosPlan {
 export function recorder(plan: DcosPlan) {
   const told: TimestampedRunEvent[] = []
   let clock = began
-  const emit = (event: RunEvent | RunProgressEvent): void => {
+  const emit = (event: DisplayedEvent): void => {
     told.push({ ...event, at: new Date(clock).toISOString() })
   }
   const by = (pid: number) => ({ user: 'ann', host: 'desk', pid, token: pid })

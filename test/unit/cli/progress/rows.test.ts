@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { ScreenRow } from '../../../../src/cli/progress/marks.ts'
 import { createProgressTracker } from '../../../../src/cli/progress/progress-tracker.ts'
 import { buildProgressScreenContent } from '../../../../src/cli/progress/rows.ts'
-import type { RunEvent, RunProgressEvent } from '../../../../src/engine/events.ts'
+import type { DisplayedEvent } from '../../../../src/engine/events.ts'
 import { note, plan, rolling, serves, stage, upgrade, whileStopped } from '../../engine/plans.ts'
 
 const at = '2026-11-20T22:00:00.000Z'
@@ -21,7 +21,7 @@ const toy = plan(
 )
 
 /** The screen after these events, a row a line, each with its mark. */
-function screenAfter(...events: readonly (RunEvent | RunProgressEvent)[]): readonly string[] {
+function screenAfter(...events: readonly DisplayedEvent[]): readonly string[] {
   const watching = createProgressTracker({ event: 'run-started', run: 'r1', plan: toy, by, at })
   for (const event of events) watching.handleEvent({ ...event, at })
   const { rows, foot } = buildProgressScreenContent(watching, 40, Date.parse(at) + 30_000)
@@ -33,8 +33,13 @@ const linesOf = ({ mark, lines, rows }: ScreenRow, indent: string): readonly str
   ...rows.flatMap(row => linesOf(row, `${indent}  `)),
 ]
 
-const done = (part: string): RunEvent => ({ event: 'step-finished', part, found: 'absent', evidence: 'as wanted' })
-const started = (part: string): RunEvent => ({ event: 'step-started', part })
+const done = (part: string): DisplayedEvent => ({
+  event: 'step-finished',
+  part,
+  found: 'absent',
+  evidence: 'as wanted',
+})
+const started = (part: string): DisplayedEvent => ({ event: 'step-started', part })
 
 test('a step that failed ends the turning, and leaves its reason to the error below', () => {
   const stop = { part: 'note/first', why: 'step', reason: 'note (note/first) failed: no ink' } as const
@@ -102,7 +107,7 @@ test('what was brought back before its turn is to do again', () => {
 })
 
 test('held nodes are counted', () => {
-  const lane = (node: string): readonly RunEvent[] => [
+  const lane = (node: string): readonly DisplayedEvent[] => [
     { event: 'lane-started', rolling: 'agents', node, because: 'it is next' },
     done(`${node}/upgrade`),
     { event: 'gate-passed', part: `${node}/serves`, verdict: { well: true, saw: 'serves', wanted: 'serves' } },

@@ -1,12 +1,8 @@
 // The report of a run for a browser, from its events alone.
 import { expect, test } from 'vitest'
-import {
-  buildRunTimeline,
-  createTimeScaleWithoutPauses,
-  type JournaledEvent,
-} from '../../../../src/cli/progress/run-history.ts'
+import { buildRunTimeline, createTimeScaleWithoutPauses } from '../../../../src/cli/progress/run-history.ts'
 import { renderRunReportHtml } from '../../../../src/cli/progress/run-page.ts'
-import type { TimestampedRunEvent } from '../../../../src/engine/events.ts'
+import type { JournaledEvent, TimestampedRunEvent } from '../../../../src/engine/events.ts'
 import { replayRunEvents } from '../../../../src/engine/state.ts'
 import { pauseAtA2, planOf, recordedRun, recorder, upgradeAgents } from './recorded-run.ts'
 

@@ -39,6 +39,7 @@ const plan = (...args: Parameters<typeof order>) =>
     ...{ cluster: file.cluster, timeouts: getGateTimeouts(file), accepted: [], noUnitNodes: [], title: '', notes: [] },
     ...{
       backupSteps: [],
+      hooks: undefined,
       donorNode: 'zk1',
       newMachines: [],
       editsByNode: new Map(),
