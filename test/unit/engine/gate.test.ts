@@ -316,11 +316,16 @@ test.each<[string, (poll: number) => string[], string, number]>([
   expect(await overAnswers({ within: 60, every: 10, steady: 0 }, answers)).toMatchObject({ outcome: { run }, seconds })
 })
 
-test('a master that failed untouched gets its turn while another one is half done, although a third ranks first', async () => {
+test('a master that failed untouched gets its turn while another one has had its hook, although a third ranks first', async () => {
   const [cluster, disk] = [new FakeCluster(['m1', 'm2', 'm3']), [] as Disk]
   const lanes = ['m1', 'm2', 'm3'].map(node => ({
     node,
-    parts: [gate(`${node}/before`, allServe), note(`${node}/work`), gate(`${node}/after`, allServe)],
+    parts: [
+      gate(`${node}/before`, allServe),
+      { ...note(`${node}/hook`), isHook: true as const },
+      gate(`${node}/after`, allServe),
+      note(`${node}/work`),
+    ],
   }))
   let choices = 0
   const run = (ranks: readonly string[], healthyPolls: number) => {
