@@ -272,10 +272,16 @@ export function formatRunDetails({ run: runName, state, startedAt, lastAt }: Loa
 }
 
 /** A pause shows only the first few things that its gate has found. */
-const listOverrideLines = ({ plan, gates }: RunState): readonly string[] =>
+const listOverrideLines = ({ plan, gates, memory }: RunState): readonly string[] =>
   [...gates].flatMap(([id, { is, verdict }]) =>
     is === 'unwell' && findGate(plan, id)?.noOverride === undefined
-      ? ['', `An override of ${id} accepts:`, ...formatBulletPoints(listCovered(verdict))]
+      ? [
+          '',
+          `An override of ${id} accepts:`,
+          ...formatBulletPoints(
+            listCovered(verdict).map(name => (memory.tasks.get(name)?.node ? `the lack of ${name}` : name)),
+          ),
+        ]
       : [],
   )
 

@@ -32,7 +32,8 @@ export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PlanPartLabel> {
 /** Removes the node's name from the start or end of a title, because the display shows the name beside it. */
 function stripNodeName(nodeName: NodeName, title: string): string {
   if (title.startsWith(`${nodeName} `)) return title.slice(nodeName.length + 1)
-  return title.endsWith(` ${nodeName}`) ? title.slice(0, -nodeName.length - 1).replace(/ (for|on)$/, '') : title
+  const canEndEarlier = title.endsWith(` ${nodeName}`) && !title.endsWith(` without ${nodeName}`)
+  return canEndEarlier ? title.slice(0, -nodeName.length - 1).replace(/ (for|on)$/, '') : title
 }
 
 /** Removes a leading `m1: `. Text that merely mentions m1 is unchanged. */

@@ -145,14 +145,29 @@ function listNodesOfLostVolumes(tasks: readonly SeenTask[], counted: number): No
   )
 }
 
-/** Returns a text such as `/web lacks 1 of 3; store lacks 2 tasks that ran on a1, a2`. */
+/** Returns a text such as `/web lacks 1 of 3 (ended on a1); store lacks 2 tasks that ran on a1, a2`. */
 export function describeMissingTasks({ missing, snapshot }: Pick<LedgerView, 'missing' | 'snapshot'>): string {
-  const texts = [...Map.groupBy(missing, getServiceKey).values()].flatMap(tasks => {
+  const running = new Set(snapshot.tasks.flatMap(({ name, outcome }) => (outcome === 'running' ? name : [])))
+  const listNodes = (tasks: readonly MissingTask[], prefix: string): string => {
     const nodes = formatShortList([...new Set(tasks.flatMap(({ node }) => node || []))])
-    return tasks.slice(0, 1).map(({ service, isApp }) => {
-      if (isApp) return `${service} lacks ${tasks.length} of ${snapshot.instancesByApp.get(service)}`
-      return `${sanitizeName(service)} lacks ${formatCount(tasks.length, 'task')}${nodes && ` that ran on ${nodes}`}`
-    })
-  })
+    return nodes && `${prefix} ${nodes}`
+  }
+  const getCause = ({ name }: MissingTask) =>
+    snapshot.cutOff.has(name) ? 'cutOff' : running.has(name) ? 'sick' : 'ended'
+  const texts = [...Map.groupBy(missing, getServiceKey).values()].flatMap(tasks =>
+    tasks.slice(0, 1).map(({ service, isApp }) => {
+      if (!isApp)
+        return `${sanitizeName(service)} lacks ${formatCount(tasks.length, 'task')}${listNodes(tasks, ' that ran on')}`
+      const { ended = [], cutOff = [], sick } = Object.groupBy(tasks, getCause)
+      // Marathon only counts the results of its own health checks, so their agents are not known.
+      const causes = [
+        listNodes(ended, 'ended on'),
+        listNodes(cutOff, 'cut off on'),
+        sick && `${sick.length} not healthy`,
+      ]
+      const cause = causes.filter(Boolean).join('; ')
+      return `${service} lacks ${tasks.length} of ${snapshot.instancesByApp.get(service)}${cause && ` (${cause})`}`
+    }),
+  )
   return formatShortList(texts, '; ')
 }

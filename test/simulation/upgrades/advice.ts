@@ -91,7 +91,7 @@ const rules: readonly Rule[] = [
     (simulation, node, line) => isGoneForGood(simulation.machineNamed(node)) && type(simulation, line),
   ],
   [
-    /^wait for them, or repair them; .*dcosctl (run resume --override.*)/,
+    /^wait for the missing tasks, or repair them; .*dcosctl (run resume --override.*)/,
     (simulation, line) => {
       if (!simulation.frameworks.store.connected) simulation.startScheduler()
       return simulation.frameworks.giveUpLostReplicas() && type(simulation, line)

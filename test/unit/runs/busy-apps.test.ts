@@ -107,7 +107,7 @@ describe('a missing instance', () => {
 
     expect(await run.beforeMaster()).toMatchObject({ well: true })
     for (const gate of [appsGate, 'after/as-before'])
-      expect(await run.ask(gate)).toMatchObject({ well: false, saw: '/web lacks 1 of 3', mayFlap: true })
+      expect(await run.ask(gate)).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (ended on a2)', mayFlap: true })
   })
 
   test('holds up every node if it has a volume, and only its own agent can replace it', async () => {
@@ -118,7 +118,7 @@ describe('a missing instance', () => {
     getApp('/db').instances++
     start('/db', 'a3', { holds: 'volume' })
 
-    expect(await run.beforeMaster()).toMatchObject({ well: false, saw: '/db lacks 1 of 3' })
+    expect(await run.beforeMaster()).toMatchObject({ well: false, saw: '/db lacks 1 of 3 (ended on a1)' })
     start('/db', 'a1', { holds: 'volume' })
     expect(await run.beforeMaster()).toMatchObject({ well: true })
   })
@@ -133,7 +133,7 @@ describe('a missing instance', () => {
 
     const verdict = await run.ask('agents/a2/still-healthy')
 
-    expect([verdict.saw, verdict.mayFlap]).toEqual(['/web lacks 1 of 3', undefined])
+    expect([verdict.saw, verdict.mayFlap]).toEqual(['/web lacks 1 of 3 (ended on a1)', undefined])
   })
 
   test('is not back before its health check has a result', async () => {
@@ -148,12 +148,22 @@ describe('a missing instance', () => {
     expect(await run.beforeAgent()).toMatchObject({ well: true })
   })
 
+  test('may still run, and is then called unhealthy', async () => {
+    const { begin, getApp } = cluster()
+    const run = await begin()
+    getApp('/web').tasksUnhealthy = 1
+    expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (1 not healthy)' })
+  })
+
   test('is missed if it ends between the plan and the first node', async () => {
     const { fake, plan, add, end } = cluster()
     add('/db', ['a1', 'a2'], { holds: 'volume' })
     const run = fakeRun(fake, await plan())
     end('/db', 'a1')
-    expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: false, saw: '/db lacks 1 of 2' })
+    expect(await run.ask('masters/m2/still-healthy')).toMatchObject({
+      well: false,
+      saw: '/db lacks 1 of 2 (ended on a1)',
+    })
   })
 
   test('is excused if its agent was drained between the plan and the first node', async () => {
@@ -172,14 +182,17 @@ describe('a missing instance', () => {
     const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann'))
     expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
     end('/db', 'a1')
-    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: false, saw: '/db lacks 1 of 5' })
+    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({
+      well: false,
+      saw: '/db lacks 1 of 5 (ended on a1)',
+    })
   })
 
   test('is missed on an agent that has disconnected, although Marathon still counts it', async () => {
     const { fake, begin } = cluster()
     const run = await begin()
     fake.agent('a1').active = false
-    expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3' })
+    expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (cut off on a1)' })
   })
 })
 
@@ -192,7 +205,7 @@ test('scaling down lowers what is wanted, and an instance that has never served 
   getApp('/web').instances = 9
   expect(await run.beforeAgent()).toMatchObject({ well: true })
   end('/web', 'a2')
-  expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 9' })
+  expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 9 (ended on a2)' })
 })
 
 test('the plan names what is down, and that is watched as soon as it has recovered', async () => {
@@ -267,7 +280,7 @@ describe('an override', () => {
     start('/web', 'a2')
     await run.beforeAgent()
     end('/web', 'a3')
-    expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3' })
+    expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (ended on a3)' })
   })
 
   test('does not cover a second loss of the same instance', async () => {

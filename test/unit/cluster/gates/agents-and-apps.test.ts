@@ -249,7 +249,10 @@ describe('apps-no-worse', () => {
 
     expect(await run.ask('agents/a2/apps-no-worse')).toMatchObject({ well: true })
     web({ tasksRunning: 0 })(fake)
-    expect(await run.ask('agents/a2/apps-no-worse')).toMatchObject({ well: false, saw: '/web lacks 1 of 3' })
+    expect(await run.ask('agents/a2/apps-no-worse')).toMatchObject({
+      well: false,
+      saw: expect.stringMatching(/^\/web lacks 1 of 3 /),
+    })
   })
 
   test('a deleted app is no reason to wait, and more tasks than wanted make up for nothing', async () => {
