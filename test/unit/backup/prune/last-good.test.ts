@@ -1,6 +1,6 @@
 // When newer backups hold the damage, the last one without it is named, and kept.
 import { expect, test } from 'vitest'
-import { describeLastBackupsBeforeChange } from '../../../../src/backup/diff/earlier-states.ts'
+import { describeLastBackupsBeforeChange, findBackupsOfApps } from '../../../../src/backup/diff/earlier-states.ts'
 import { planPrune } from '../../../../src/backup/prune/plan.ts'
 import { deleteBackup } from '../../../../src/store/backup-folder.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
@@ -45,6 +45,15 @@ test('the last backup before a much smaller one is kept, also when that one is g
   expect(await keptIn(0)).toMatchObject(kept)
   await deleteBackup(store, ctx.file.cluster, night(2))
   expect(await keptIn(0)).toMatchObject(kept)
+})
+
+test('each vanished app gets the newest backup that has it, and none that is later than asked', async () => {
+  const { ctx } = await nights({ db: '1', web: '1' }, { web: '1' }, { web: '2', new: '1' })
+
+  expect(Object.fromEntries(await findBackupsOfApps(ctx, ['/db', '/web', '/new'], night(1)))).toEqual({
+    '/db': { backup: night(0), isRead: true },
+    '/web': { backup: night(1), isRead: true },
+  })
 })
 
 test('each app has its own last backup before a change', async () => {
