@@ -138,7 +138,7 @@ export function followTasks(
   return { ledger: { ...before, tasks, apps, crashes, versions }, missing: missing.toReversed() }
 }
 
-/** Tells whether the ledger had no use for a task that has ended: its app is not wanted, or it was young and had no entry to fill. */
+/** Excuses an app's ended task if it never ran, is not wanted, or was young while an instance was not yet counted. */
 export function createExcuseTest(
   { tasks }: RunMemory,
   { instancesByApp }: TaskSnapshot,
@@ -146,8 +146,9 @@ export function createExcuseTest(
 ) {
   const watched = Map.groupBy(tasks.values(), getServiceKey)
   return (task: Pick<SeenTask, 'service' | 'isApp'> & Pick<TaskRecord, 'startedAt' | 'changedAt'>): boolean => {
-    const { service, isApp, changedAt = 0, startedAt = changedAt } = task
+    const { service, isApp, changedAt = 0, startedAt } = task
     if (!isApp) return false
+    if (startedAt === undefined) return true
     const wanted = isIgnored(service) ? 0 : (instancesByApp.get(service) ?? 0)
     const isYoung = changedAt - startedAt < steadySeconds
     return wanted === 0 || (isYoung && (watched.get(getServiceKey(task))?.length ?? 0) < wanted)

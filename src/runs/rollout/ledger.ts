@@ -148,6 +148,7 @@ function listNodesOfLostVolumes(tasks: readonly SeenTask[], counted: number): No
 /** Returns a text such as `/web lacks 1 of 3 (ended on a1); store lacks 2 tasks that ran on a1, a2`. */
 export function describeMissingTasks({ missing, snapshot }: Pick<LedgerView, 'missing' | 'snapshot'>): string {
   const running = new Set(snapshot.tasks.flatMap(({ name, outcome }) => (outcome === 'running' ? name : [])))
+  const servingByApp = Map.groupBy(snapshot.tasks, ({ isApp, isServing, service }) => isApp && isServing && service)
   const listNodes = (tasks: readonly MissingTask[], prefix: string): string => {
     const nodes = formatShortList([...new Set(tasks.flatMap(({ node }) => node || []))])
     return nodes && `${prefix} ${nodes}`
@@ -165,8 +166,12 @@ export function describeMissingTasks({ missing, snapshot }: Pick<LedgerView, 'mi
         listNodes(cutOff, 'cut off on'),
         sick && `${sick.length} not healthy`,
       ]
-      const cause = causes.filter(Boolean).join('; ')
-      return `${service} lacks ${tasks.length} of ${snapshot.instancesByApp.get(service)}${cause && ` (${cause})`}`
+      const instances = snapshot.instancesByApp.get(service) ?? 0
+      const serving = new Set(servingByApp.get(service)?.map(({ name }) => name)).size
+      // An excuse for the others must not hide how few are left.
+      const left = serving + tasks.length < instances && `${serving === 0 ? 'none' : `only ${serving}`} serving`
+      const cause = [...causes, left].filter(Boolean).join('; ')
+      return `${service} lacks ${tasks.length} of ${instances}${cause && ` (${cause})`}`
     }),
   )
   return formatShortList(texts, '; ')

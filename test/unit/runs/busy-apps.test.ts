@@ -81,6 +81,15 @@ describe('a task that a restart would end, or that Mesos has lost', () => {
     expect(await run.ask('agents/a1/tasks-kept')).toMatchObject({ well })
   })
 
+  test('of a steady app is not missed if it never ran', async () => {
+    const { start, plan, fake } = cluster()
+    start('/web', 'a4', { state: 'TASK_STAGING', statuses: [] })
+    const run = fakeRun(fake, await plan())
+    Object.assign(fake.frameworks.at(-1)?.tasks.at(-1) ?? {}, { state: 'TASK_DROPPED' })
+
+    expect(await run.ask('agents/a4/tasks-kept')).toMatchObject({ well: true })
+  })
+
   test('is only waited for while Marathon is still starting it', async () => {
     const { start, begin } = cluster()
     const run = await begin()
@@ -205,7 +214,7 @@ test('scaling down lowers what is wanted, and an instance that has never served 
   getApp('/web').instances = 9
   expect(await run.beforeAgent()).toMatchObject({ well: true })
   end('/web', 'a2')
-  expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 9 (ended on a2)' })
+  expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 9 (ended on a2; only 1 serving)' })
 })
 
 test('the plan names what is down, and that is watched as soon as it has recovered', async () => {
@@ -281,6 +290,16 @@ describe('an override', () => {
     await run.beforeAgent()
     end('/web', 'a3')
     expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (ended on a3)' })
+  })
+
+  test('does not hide how few instances are left', async () => {
+    const { begin, end } = cluster()
+    const run = await begin()
+    for (const node of ['a1', 'a2']) end('/web', node)
+    await run.beforeAgent()
+    run.override(appsGate)
+    end('/web', 'a3')
+    expect(await run.beforeAgent()).toMatchObject({ saw: '/web lacks 1 of 3 (ended on a3; none serving)' })
   })
 
   test('does not cover a second loss of the same instance', async () => {
