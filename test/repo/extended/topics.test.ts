@@ -34,7 +34,7 @@ test('the nearest folder decides', () => {
 test('a change of the simulation concerns no lab, and a change of the upgrade concerns both', () => {
   const simulated = listConcerned('test/simulation/upgrades/terminal.ts')
 
-  expect(simulated).toContain('test/simulation/releases/more-seeds.test.ts')
+  expect(simulated).toContain('test/simulation/busy/more-seeds.test.ts')
   expect(simulated.filter(path => !path.startsWith('test/simulation/'))).toEqual([])
   expect(listConcerned('src/operations/upgrade/plan.ts')).toEqual(
     expect.arrayContaining([...simulated, 'test/e2e/upgrade/next-start.test.ts']),

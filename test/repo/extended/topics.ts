@@ -1,6 +1,6 @@
 // Which slow test files a change concerns. Pure. A fix repeats these, and `bin/test --changed` chooses among them.
 
-const simulatedUpgrades = ['simulation/upgrades/', 'simulation/releases/'] as const
+const simulatedUpgrades = ['simulation/upgrades/', 'simulation/busy/'] as const
 
 /** Each topic has the test files whose paths, below `test/`, begin with one of its entries. */
 export const topics = {

@@ -23,7 +23,7 @@ export class Cluster {
   readonly agents: Machine[] = []
   /** By agent id: since when Mesos lists it without a break, in seconds. */
   readonly listedSince = new Map<string, number>()
-  frameworks: Frameworks | undefined
+  frameworks: Pick<Frameworks, 'endTasks' | 'holdsDrain'> | undefined
   /** Called for each machine, also for those that join. */
   readonly #equip: (machine: Machine) => void
   readonly #leaders = new Map<Service, Machine>()

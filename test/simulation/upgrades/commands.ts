@@ -11,6 +11,7 @@ import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.t
 import { runChecksWithDiagnosis } from '../../../src/health/check-causes.ts'
 import { getClusterStatus } from '../../../src/health/status.ts'
 import { planForgetAgent } from '../../../src/operations/nodes/plan-forget.ts'
+import { planNodeReinstall } from '../../../src/operations/nodes/reinstall/plan.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { loadRun } from '../../../src/runs/find-run.ts'
 import { createValidatedResolveStepEvent, journalOperatorDecision } from '../../../src/runs/record-decision.ts'
@@ -69,6 +70,8 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
       } as const
       return start(await strategy.planMaintenance(ctx, request, 'ann'))
     }
+    case 'node reinstall':
+      return start(await planNodeReinstall(ctx, target, flags, 'ann'))
     case 'agent forget':
       return start(await planForgetAgent(ctx, target, flags))
     case 'run resume': {

@@ -34,8 +34,8 @@ export class Simulation {
   /** The latest one. */
   rollout: Rollout = new Rollout(this, '')
 
-  constructor(seed: number) {
-    this.scenario = scenarioOf(seed)
+  constructor(seed: number, fixed: Partial<Scenario> = {}) {
+    this.scenario = { ...scenarioOf(seed), ...fixed }
     this.random = new Random(seed, 'scripts')
     this.network = new Random(seed, 'network')
     this.cluster = new Cluster(this.scenario, this.trace, machine => {

@@ -44,7 +44,7 @@ export async function type(simulation: Simulation, line: string, interruption?: 
   })
   let writes = 0
   let cancelInterruption = (): void => {}
-  const isRollout = /^(upgrade|node (restart|maintain)|run (resume|abandon))/.test(line)
+  const isRollout = /^(upgrade|node (restart|maintain|reinstall)|run (resume|abandon))/.test(line)
   disk.onAppend = records => {
     if (isRollout) watchJournal(simulation, line, records)
     if (!interruption || !records.includes(interruption.event) || ++writes !== interruption.afterWrites) return

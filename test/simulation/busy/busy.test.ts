@@ -1,0 +1,22 @@
+// @module-tag heavy
+import { expect, test } from 'vitest'
+import { expectNoFailure } from './play.ts'
+import { harms } from './scenario.ts'
+
+const toReach = [
+  ...harms,
+  ...['job starts', 'reserved job finishes', 'leader moves', 'is away', 'changes its version'],
+  ...['app is scaled up', 'app is scaled up without room', 'app is scaled down', 'app is deployed'],
+  ...['app crashes again and again', 'app is broken before the run', 'task stays staging'],
+  ...['app is deleted in /preview', 'app is deleted in /ci'],
+  ...['task restarts at the plan', 'task restarts', 'replica is broken before the run', 'replica is added'],
+  ...['young replica dies', 'is drained by somebody else', 'is activated by somebody else', 'step fails'],
+  ...['would not start again', 'kill', 'Ctrl-C', 'override', 'repairs', 'resume without a repair'],
+  ...['upgrade finishes', 'restart finishes', 'maintain finishes', 'reinstall finishes'],
+]
+
+test('harm stops a rollout and churn does not, in 24 seeds with every kind of both', { tags: ['long'] }, async () => {
+  const reached = await expectNoFailure(1, 24)
+
+  expect(toReach.filter(kind => !reached.includes(kind))).toEqual([])
+})

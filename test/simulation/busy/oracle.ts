@@ -1,0 +1,225 @@
+// Judges one run by the simulated cluster, the command, and the screen. It reads no verdict and no journal.
+import type { Machine } from '../upgrades/machine.ts'
+import type { Screen } from '../upgrades/terminal.ts'
+import { nowInSeconds } from '../upgrades/virtual-time.ts'
+import { Grounds } from './grounds.ts'
+import { counts, type Lack, mustReturn, Owed } from './owed.ts'
+import type { Command } from './scenario.ts'
+import { type Service, serves } from './service.ts'
+import type { Task } from './task.ts'
+import { graceSeconds, Turns } from './turns.ts'
+import type { Ailment, World } from './world.ts'
+
+export interface Violation {
+  readonly invariant:
+    | 'no node follows a sick master'
+    | 'harm never gets past the canaries'
+    | 'a node is healthy before its step'
+    | 'no node follows a missing task'
+    | 'a lasting lack holds the agents'
+    | 'no drain takes a second task'
+    | 'no agent follows a lost task'
+    | 'no agent follows a loss of state'
+    | 'no pause without harm'
+    | 'a pause names only what is missing'
+    | 'exit 0 means that every node is done'
+  readonly details: string
+}
+
+type Fail = (invariant: Violation['invariant'], details: string) => void
+
+/** The longest time limit. */
+const lastingSeconds = 300
+
+const describe = ({ service, since, agents }: Lack): string =>
+  `${service.name} has lacked its task on ${agents.at(-1)?.name} for ${Math.round(nowInSeconds() - since)} s`
+
+export class Oracle {
+  readonly turns: Turns
+  readonly grounds: Grounds
+  readonly #owed: Owed
+  readonly #world: World
+  readonly #violations: Violation[]
+  readonly #accepted = new Set<Ailment | Task | Service>()
+  /** At the last pause: accepts what it has named. */
+  #acceptPause = (): void => {}
+
+  constructor(world: World, command: Command, violations: Violation[]) {
+    this.#world = world
+    this.#violations = violations
+    this.turns = new Turns(world, command)
+    this.grounds = new Grounds(world, this.turns)
+    this.#owed = new Owed(world, this.turns)
+  }
+
+  /** When dcosctl orders a drain or a script that stops services. A node that is down may always be finished. */
+  onStop(machine: Machine, how: 'drain' | 'script'): void {
+    if (machine.isUp) {
+      this.#judge(machine)
+      if (how === 'drain' && !machine.isDrained) this.#judgeDrain(machine)
+      this.#owed.look()
+      this.turns.looks.push(nowInSeconds())
+    }
+    this.turns.begin(machine)
+  }
+
+  onFinish(): void {
+    this.#judge(undefined)
+    const { planned, began, command } = this.turns
+    const { target } = this.#world.simulation.scenario
+    const isHarmed = (machine: Machine) => [...this.#world.ailments].some(each => each.machine === machine)
+    const isUpgraded = (machine: Machine) => machine.has(target) && (machine.isUp || machine.isDrained)
+    const isDone = (machine: Machine) => (command.verb === 'upgrade' ? isUpgraded(machine) : began.has(machine))
+    const behind = planned.filter(machine => !isDone(machine) && !isHarmed(machine))
+    if (behind.length > 0) this.#break('exit 0 means that every node is done', behind.map(({ name }) => name).join())
+  }
+
+  /** When a process that nobody has interrupted ends otherwise than with 0. */
+  onPause({ exit, text }: Screen): void {
+    const { services, ailments, drainChanges } = this.#world
+    const { grounds, turns } = this
+    grounds.update()
+    const names = (name: string) => new RegExp(`(?<![\\w/-])${name}(?![\\w/-])`).test(text)
+    const named = services.filter(({ name, tasks }) => names(name) || tasks.some(({ id }) => text.includes(id)))
+    const isCut = / and \d+ more/.test(text)
+    // The plan of a run that drains has the state of each agent.
+    const isPlanStale = [...drainChanges].some(([{ name }, at]) => turns.drains && at > turns.startedAt && names(name))
+    // An election fails a step that asks Mesos, and hides at the last poll what a gate has waited for.
+    const isUnanswered = nowInSeconds() - this.#world.unansweredAt < 2 * graceSeconds.agent
+    const hasStepFailed = isUnanswered && exit === 21
+    const causes = isCut || isUnanswered ? services : named
+    const wronged = named.find(service => !grounds.mayName(service))
+    if (wronged) this.#break('a pause names only what is missing', `${wronged.name}; exit ${exit}: ${text}`)
+    else if (ailments.size === 0 && !isPlanStale && !hasStepFailed && !causes.some(each => grounds.mayPauseFor(each)))
+      this.#break('no pause without harm', `exit ${exit}: ${text}`)
+
+    const isAboutLoss = /would end|has lost/.test(text)
+    const shown = isCut ? services : named
+    const missing = shown.map(service => [service, service.instances.filter(each => !serves(each))] as const)
+    const accepted = [
+      ...[...ailments].filter(({ machine }) => names(machine.name)),
+      ...shown.filter(({ deletedAt }) => deletedAt !== undefined),
+      ...services
+        .flatMap(({ tasks }) => tasks)
+        .filter(
+          ({ id, agent, isLive }) => text.includes(id) || (!isLive && /has lost/.test(text) && names(agent.name)),
+        ),
+    ]
+    this.#acceptPause = () => {
+      for (const each of accepted) this.#accepted.add(each)
+      // Who accepts the loss of a task still waits for its return.
+      for (const [service, instances] of isAboutLoss ? [] : missing) {
+        this.#owed.accept(instances)
+        grounds.accept(service, instances)
+      }
+    }
+  }
+
+  onOverride(): void {
+    this.#acceptPause()
+  }
+
+  /** @param next the node that stops, or none at the end of the run */
+  #judge(next: Machine | undefined): void {
+    const fail: Fail = (invariant, details) =>
+      this.#break(invariant, `${next ? `${next.name} stops` : 'exit 0'}, but ${details}`)
+    this.#judgeNodes(next, fail)
+    this.#judgeLacks(next, fail)
+    this.#judgeLosses(next, fail)
+  }
+
+  #judgeNodes(next: Machine | undefined, fail: Fail): void {
+    const { turns } = this
+    const {
+      ailments,
+      scenario: { limits },
+    } = this.#world
+    const isPast = turns.isPastCanaries(next)
+    if (next && isPast && nowInSeconds() < turns.soakEnd && !turns.canaries.some(({ isDrained }) => isDrained))
+      fail('harm never gets past the canaries', 'their soak is not over')
+    const isLastWatched = limits.atMost === 1 && limits.failures === 0 && !(next && turns.began.has(next))
+    const watched = [...(isPast ? turns.canaries : []), ...(isLastWatched ? turns.agents.slice(-1) : [])]
+    for (const ailment of ailments) {
+      const { machine, kind, since } = ailment
+      if (this.#accepted.has(ailment) || kind === 'failed step' || since > turns.knownUntil(next)) continue
+      const details = `${machine.name} has been ${kind} for ${Math.round(nowInSeconds() - since)} s`
+      if (machine === next) {
+        if (kind === 'bad settings' || !turns.repairs) fail('a node is healthy before its step', details)
+      } else if (kind === 'bad settings') continue
+      else if (machine.node.role === 'master') fail('no node follows a sick master', details)
+      else if (watched.includes(machine) && !machine.isDrained) fail('harm never gets past the canaries', details)
+    }
+  }
+
+  #judgeLacks(next: Machine | undefined, fail: Fail): void {
+    const { turns } = this
+    const { drainChanges, scenario } = this.#world
+    const isExcused = (agent: Machine) =>
+      agent === next || agent.isDrained || nowInSeconds() - (drainChanges.get(agent) ?? 0) < graceSeconds.agent
+    const lacks = this.#owed
+      .listLacks()
+      .filter(({ since, agents }) => since <= turns.knownUntil(next) && !agents.some(isExcused))
+    const hasEndedAfterTurn = ({ agents, since }: Lack) =>
+      agents.every(agent => (turns.began.get(agent) ?? since) < since)
+    const open = turns.listOpen(next)
+    const inTurn = new Set<Machine>()
+    for (const lack of lacks) {
+      const excuse = lack.agents.find(agent => open.includes(agent))
+      if (excuse && inTurn.add(excuse).size < scenario.limits.atMost) continue
+      if (mustReturn(lack.service) || hasEndedAfterTurn(lack)) fail('no node follows a missing task', describe(lack))
+      else if (next?.node.role !== 'master' && nowInSeconds() - lack.since > lastingSeconds)
+        fail('a lasting lack holds the agents', describe(lack))
+    }
+  }
+
+  /** An app that states its capacity may lose more, as long as it keeps that. */
+  #judgeDrain(agent: Machine): void {
+    for (const lack of this.#owed.listLacks()) {
+      const { tasks, traits } = lack.service
+      const isHit = tasks.some(task => task.serves && task.agent === agent)
+      if (isHit && (traits.minimumHealthCapacity ?? 1) === 1 && lack.since <= this.turns.knownUntil(agent))
+        this.#break('no drain takes a second task', `${agent.name} is drained, but ${describe(lack)}`)
+    }
+  }
+
+  #judgeLosses(next: Machine | undefined, fail: Fail): void {
+    const { turns } = this
+    const { services, scenario, marathon } = this.#world
+    const isKnown = (at = Number.NaN) => turns.startedAt < at && at <= turns.knownUntil(next)
+    const isLostByRestart = (task: Task) =>
+      task.state === 'TASK_LOST' &&
+      (task.runningSince ?? Number.NaN) < (turns.began.get(task.agent) ?? 0) &&
+      task.endedAt === turns.backAt.get(task.agent)
+    const lost = services
+      .flatMap(({ tasks }) => tasks)
+      .filter(task => isLostByRestart(task) && isKnown(task.endedAt) && !this.#accepted.has(task))
+    const failed = new Set(lost.map(({ agent }) => agent).filter(agent => agent !== next))
+    const allowed = next ? scenario.limits.atMost - 1 + scenario.limits.failures : 0
+    if (failed.size > allowed || (turns.isPastCanaries(next) && turns.canaries.some(canary => failed.has(canary))))
+      fail('no agent follows a lost task', `a restart has lost ${lost.map(({ id }) => id).join()}`)
+
+    const wasSeen = ({ createdAt }: Service) => createdAt < turns.startedAt
+    const gone = services.filter(each => counts(each) && wasSeen(each) && isKnown(each.deletedAt))
+    const missed = gone.filter(app => !this.#accepted.has(app))
+    const migrated = missed.find(({ deletedAt }) => deletedAt === marathon.versionChanges[0])
+    if (migrated && next?.node.role !== 'master')
+      fail('no agent follows a loss of state', `${migrated.name} went with Marathon's migration`)
+    for (const [at = 0, apps] of Map.groupBy(missed, ({ deletedAt }) => deletedAt)) {
+      const others = services.filter(
+        each =>
+          each.isApp &&
+          counts(each) &&
+          !apps.includes(each) &&
+          each.createdAt < at &&
+          !((each.deletedAt ?? at) < turns.startedAt),
+      )
+      if (apps.length >= 2 && apps.length > others.length)
+        fail('no agent follows a loss of state', `${apps.length} apps went together`)
+    }
+  }
+
+  #break(invariant: Violation['invariant'], details: string): void {
+    this.#violations.push({ invariant, details })
+    this.#world.trace.log(`BROKEN: ${invariant}: ${details}`)
+  }
+}

@@ -1,0 +1,105 @@
+// What a seed decides before anything happens: the commands, their limits, the harms, and the churn.
+import { Random } from '../upgrades/random.ts'
+
+export const agentHarms = [
+  "agent fails DC/OS' checks",
+  'Mesos agent dies',
+  'agent falls silent',
+  'task fails',
+  'task is killed',
+  'task finishes',
+  'task vanishes',
+  'task is lost',
+  'successor never serves',
+  'restart loses tasks',
+] as const
+export const masterHarms = [
+  'etcd is sick',
+  'CockroachDB is sick',
+  'Marathon is sick',
+  "master fails DC/OS' checks",
+  'replicas end',
+  'framework vanishes',
+  'most apps vanish',
+] as const
+export const harms = [...agentHarms, ...masterHarms, 'app vanishes'] as const
+export type Harm = (typeof harms)[number]
+
+/** With their chances. */
+const churns = {
+  jobs: 0.3,
+  'reserved jobs': 0.15,
+  scaling: 0.4,
+  deployments: 0.3,
+  'crashing app': 0.4,
+  'broken app': 0.2,
+  'stuck task': 0.12,
+  previews: 0.3,
+  'short-lived apps': 0.25,
+  'restart at the plan': 0.35,
+  restarts: 0.35,
+  'broken replica': 0.15,
+  'new replica': 0.2,
+  'young replica dies': 0.2,
+  'drained before': 0.2,
+  'drained meanwhile': 0.2,
+  elections: 0.2,
+  'failed step': 0.2,
+  'bad settings': 0.04,
+}
+export type Churn = keyof typeof churns
+
+export interface Command {
+  readonly verb: 'upgrade' | 'restart' | 'maintain' | 'reinstall'
+  readonly nodes: readonly string[]
+}
+
+export type BusyScenario = ReturnType<typeof busyScenarioOf>
+
+export function busyScenarioOf(seed: number) {
+  const random = new Random(seed, 'busy')
+  const canaries = random.pick([1, 1, 2])
+  const masters = namesOf('m', random.chance(0.05) ? 5 : 3)
+  const agents = namesOf('a', canaries + random.pick([2, 2, 3]))
+  // Every fourth release is good. The others take turns, so that any 24 seeds in a row have every harm.
+  const harm = seed % 4 === 0 ? undefined : harms[(seed - Math.floor(seed / 4)) % harms.length]
+  return {
+    seed,
+    masters: masters.length,
+    agents: agents.length,
+    limits: { atMost: random.pick([1, 1, 2, 3]), canaries, failures: random.pick([0, 0, 0, 1, 2]) },
+    soakSeconds: random.pick([60, 120, 300]),
+    commands: drawCommands(random, harm, masters, agents),
+    harms: harm ? [...new Set([harm, random.chance(0.25) ? random.pick(harms) : harm])] : [],
+    /** Otherwise a harm strikes one node. */
+    harmsEveryNode: random.chance(0.5),
+    store: random.pick([
+      { holds: 'volume' },
+      { holds: 'volume' },
+      { holds: 'reservation' },
+      { holds: 'reservation' },
+      { holds: 'volume', policy: 'must-return' },
+      { holds: 'reservation', policy: 'must-return' },
+      { policy: 'must-return' },
+      { holds: 'volume', policy: 'may-end' },
+    ] as const),
+    churn: (Object.keys(churns) as Churn[]).filter(kind =>
+      random.chance(harm === 'restart loses tasks' && kind === 'stuck task' ? 0.6 : churns[kind]),
+    ),
+    interruptions: random.pick([0, 0, 1, 2]),
+    /** After so many the operator gives up. */
+    pauses: random.pick([1, 2, 2, 3, 4]),
+  }
+}
+
+const namesOf = (letter: string, length: number) => Array.from({ length }, (_, index) => `${letter}${index + 1}`)
+
+/** They take down a node that the harm can strike. Each one follows if the last has ended with 0, as in a shell's loop. */
+function drawCommands(random: Random, harm: Harm | undefined, masters: string[], agents: string[]): Command[] {
+  const verb = random.pick(['upgrade', 'upgrade', 'upgrade', 'restart', 'maintain', 'maintain', 'reinstall'] as const)
+  if (verb === 'upgrade' || harm === 'app vanishes') return [{ verb: 'upgrade', nodes: [...masters, ...agents] }]
+  const isOfMasters = harm ? masterHarms.some(each => each === harm) : random.chance(0.3)
+  const all = isOfMasters ? masters : agents
+  const isLoop = verb === 'reinstall' || random.chance(0.2)
+  return isLoop ? all.slice(0, 2).map(node => ({ verb, nodes: [node] })) : [{ verb, nodes: all }]
+}
