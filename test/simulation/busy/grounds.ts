@@ -1,6 +1,6 @@
 // For which apps and frameworks a run may pause. In doubt, it has seen all that has served.
 import { nowInSeconds } from '../upgrades/virtual-time.ts'
-import { counts, followsCrash, mustReturn, probationSeconds } from './owed.ts'
+import { counts, hasCrashed, mustReturn, probationSeconds } from './owed.ts'
 import type { Instance, Service } from './service.ts'
 import type { Task } from './task.ts'
 import { graceSeconds, type Turns } from './turns.ts'
@@ -9,19 +9,19 @@ import { ignoredGroup, type World } from './world.ts'
 /** Well below each time limit. */
 const lastingSeconds = 60
 /** A pause may name what was so at the last poll. */
-const ageSeconds = 45
+export const pollSeconds = 45
 
-/** Instances that can stand in for each other: one with a volume, or all of a service. */
-interface Group {
-  /** So many have served together. */
-  peak: number
-  lacksSince?: number
-  lackedAt?: number
-}
+const listGroups = (service: Service): readonly (readonly [Instance | Service, readonly Instance[]])[] =>
+  service.traits.holds === 'volume'
+    ? service.instances.map(instance => [instance, [instance]])
+    : [[service, service.instances]]
 
 export class Grounds {
-  readonly #groups = new Map<Instance | Service, Group>()
-  /** The last time at which something else than a lack could hold a run. */
+  /** So many have served together, of those that can stand in for each other: one with a volume, or all of a service. */
+  readonly #peaks = new Map<Instance | Service, number>()
+  /** The latest time in which it has lacked tasks. */
+  readonly #lacks = new Map<Service, { readonly since: number; readonly until: number }>()
+  /** The last time at which it could hold the run. */
   readonly #heldAt = new Map<Service, number>()
   readonly #world: World
   readonly #turns: Turns
@@ -38,63 +38,56 @@ export class Grounds {
       if (this.#holdsStart(service) || this.#holdsDrain(service) || this.#holdsRestart(service))
         this.#heldAt.set(service, now)
       if (!counts(service)) continue
-      for (const [group, instances] of this.#listGroups(service)) {
-        const tasks = instances.flatMap(({ tasks }) => tasks.slice(-1))
-        const wanted = service.traits.holds === 'volume' ? 1 : service.wanted
-        const counted = tasks.filter(task => task.serves && !this.#isOnProbation(service, task))
-        group.peak = Math.max(group.peak, Math.min(wanted, counted.length))
-        const serving = tasks.filter(task => task.serves && this.#world.isRegistered(task.agent) && task.agent.isUp)
-        const isExcused = service.traits.holds === 'volume' && !this.#turns.drains && tasks[0]?.agent.isDrained
-        if (isExcused || serving.length >= Math.min(group.peak, wanted)) continue
-        if (now - (group.lackedAt ?? 0) > ageSeconds) group.lacksSince = now
-        group.lackedAt = now
-      }
+      const lacking = listGroups(service).filter(([key, instances]) => this.#isLacking(service, key, instances))
+      if (lacking.length === 0) continue
+      const last = this.#lacks.get(service)
+      const since = last && now - last.until <= pollSeconds ? last.since : now
+      this.#lacks.set(service, { since, until: now })
+      if (now - since >= lastingSeconds && (mustReturn(service) || !this.#turns.hasMastersLeft))
+        this.#heldAt.set(service, now)
     }
   }
 
-  /** After an override, what lacks now is missed again only once it has served. */
-  accept(service: Service, missing: readonly Instance[]): void {
-    for (const [group, instances] of this.#listGroups(service))
-      group.peak = Math.min(group.peak, instances.filter(instance => !missing.includes(instance)).length)
+  /** After an override, `count` of them are missed again only once they have served. */
+  accept(service: Service, missing: readonly Instance[], count: number): void {
+    if (service.traits.holds !== 'volume') {
+      const peak = Math.min(service.wanted, this.#peaks.get(service) ?? 0)
+      this.#peaks.set(service, Math.max(service.instances.length - missing.length, peak - count))
+    } else if (count >= missing.length) for (const instance of missing) this.#peaks.delete(instance)
   }
 
   /** Whether a pause may name it beside its cause. */
-  mayName(service: Service): boolean {
-    return this.#listLacks(service).length > 0 || this.mayPauseFor(service)
+  mayName(service: Service, since: number): boolean {
+    return (this.#lacks.get(service)?.until ?? 0) >= since || this.mayPauseFor(service, since)
   }
 
-  mayPauseFor(service: Service): boolean {
-    const hasLasted = this.#listLacks(service).some(
-      ({ lacksSince = 0 }) => nowInSeconds() - lacksSince >= lastingSeconds,
-    )
+  mayPauseFor(service: Service, since: number): boolean {
     return (
-      (hasLasted && (mustReturn(service) || !this.#turns.hasMastersLeft)) ||
-      nowInSeconds() - (this.#heldAt.get(service) ?? 0) <= ageSeconds ||
-      service.tasks.some(task => this.#isLost(task) || (counts(service) && this.#hasFinishedInTurn(service, task))) ||
+      (this.#heldAt.get(service) ?? 0) >= since ||
+      service.tasks.some(task => this.#isLost(task) || this.#hasFinishedInTurn(service, task)) ||
       this.#hasVanished(service)
     )
   }
 
-  #listLacks(service: Service): readonly Group[] {
-    const groups = this.#listGroups(service).map(([group]) => group)
-    return groups.filter(({ lackedAt = 0 }) => nowInSeconds() - lackedAt <= ageSeconds)
-  }
-
-  #listGroups(service: Service): readonly (readonly [Group, readonly Instance[]])[] {
-    const groupOf = (key: Instance | Service): Group => {
-      const group = this.#groups.get(key) ?? { peak: 0 }
-      this.#groups.set(key, group)
-      return group
-    }
-    if (service.traits.holds === 'volume') return service.instances.map(instance => [groupOf(instance), [instance]])
-    return [[groupOf(service), service.instances]]
+  /** Also raises its peak. */
+  #isLacking(service: Service, key: Instance | Service, instances: readonly Instance[]): boolean {
+    const hasVolume = service.traits.holds === 'volume'
+    const tasks = instances.flatMap(({ tasks }) => tasks.slice(-1))
+    const wanted = hasVolume ? 1 : service.wanted
+    const counted = tasks.filter(task => task.serves && !this.#isOnProbation(service, task))
+    const peak = Math.max(this.#peaks.get(key) ?? 0, Math.min(wanted, counted.length))
+    this.#peaks.set(key, peak)
+    const serving = tasks.filter(task => task.serves && this.#world.isRegistered(task.agent) && task.agent.isUp)
+    const isExcused = hasVolume && !this.#turns.drains && tasks[0]?.agent.isDrained
+    return !isExcused && serving.length < Math.min(peak, wanted)
   }
 
   #isOnProbation(service: Service, task: Task): boolean {
     const hasServedLong = (each: Task) =>
       (each.endedAt ?? nowInSeconds()) - (each.runningSince ?? nowInSeconds()) >= probationSeconds - 10
-    if (service.createdAt > this.#turns.startedAt + ageSeconds && !service.tasks.some(hasServedLong)) return true
-    return service.isApp && followsCrash(task, probationSeconds - 30) && !hasServedLong(task)
+    if (service.createdAt > this.#turns.startedAt + pollSeconds && !service.tasks.some(hasServedLong)) return true
+    const followsCrash = task.predecessor !== undefined && hasCrashed(task.predecessor, probationSeconds - 30)
+    return service.isApp && followsCrash && !hasServedLong(task)
   }
 
   #holdsStart({ isDeployed }: Service): boolean {
@@ -107,7 +100,7 @@ export class Grounds {
     if (!drains) return false
     const isPlanned = ({ agent }: Task) => planned.includes(agent)
     const ranAtPlan = ({ launchedAt, endedAt = Number.POSITIVE_INFINITY }: Task) =>
-      launchedAt < startedAt && endedAt > startedAt + ageSeconds
+      launchedAt < startedAt && endedAt > startedAt + pollSeconds
     const threatened = tasks.filter(task => task.isLive && isPlanned(task))
     if (!isApp) return threatened.length > 0 && !tasks.some(task => isPlanned(task) && ranAtPlan(task))
     const { minimumHealthCapacity: share = 1 } = traits
@@ -129,7 +122,12 @@ export class Grounds {
 
   #hasFinishedInTurn({ traits }: Service, { state, agent, launchedAt, endedAt = 0 }: Task): boolean {
     const turn = this.#turns.began.get(agent) ?? Number.NaN
-    return state === 'TASK_FINISHED' && !!traits.hasJobs && launchedAt < turn && endedAt > turn - graceSeconds.agent
+    return (
+      state === 'TASK_FINISHED' &&
+      !!(traits.hasJobs && traits.holds) &&
+      launchedAt < turn &&
+      endedAt > turn - graceSeconds.agent
+    )
   }
 
   /** With a change of Marathon's version, or with most other apps. */

@@ -42,6 +42,7 @@ export class Operator {
     const oracle = new Oracle(this.#world, command, this.violations)
     this.#oracle = oracle
     for (let line = this.#spell(command); this.violations.length === 0; ) {
+      const typedAt = nowInSeconds()
       const firstLine = trace.lines.length
       const interruption = this.#interruptions-- > 0 ? this.#drawInterruption(command) : undefined
       const screen = await type(simulation, line, interruption)
@@ -51,7 +52,7 @@ export class Operator {
         return true
       }
       const isInterrupted = trace.lines.slice(firstLine).some(text => text.endsWith(`operator: ${interruption?.how}`))
-      if (!isInterrupted) oracle.onPause(screen)
+      if (!isInterrupted) oracle.onPause(screen, typedAt)
       const canResume = isInterrupted || screen.next.some(point => point.includes('run resume'))
       if (!canResume || (!isInterrupted && --this.#pauses < 0)) return false
       await passTime(this.#random.pick([1, 60, 400]))

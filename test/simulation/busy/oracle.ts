@@ -2,7 +2,7 @@
 import type { Machine } from '../upgrades/machine.ts'
 import type { Screen } from '../upgrades/terminal.ts'
 import { nowInSeconds } from '../upgrades/virtual-time.ts'
-import { Grounds } from './grounds.ts'
+import { Grounds, pollSeconds } from './grounds.ts'
 import { counts, type Lack, mustReturn, Owed } from './owed.ts'
 import type { Command } from './scenario.ts'
 import { type Service, serves } from './service.ts'
@@ -75,7 +75,7 @@ export class Oracle {
   }
 
   /** When a process that nobody has interrupted ends otherwise than with 0. */
-  onPause({ exit, text }: Screen): void {
+  onPause({ exit, text }: Screen, typedAt: number): void {
     const { services, ailments, drainChanges } = this.#world
     const { grounds, turns } = this
     grounds.update()
@@ -88,9 +88,18 @@ export class Oracle {
     const isUnanswered = nowInSeconds() - this.#world.unansweredAt < 2 * graceSeconds.agent
     const hasStepFailed = isUnanswered && exit === 21
     const causes = isCut || isUnanswered ? services : named
-    const wronged = named.find(service => !grounds.mayName(service))
+    // While other agents go on, the failure of one is reported later.
+    const { atMost, failures } = this.#world.scenario.limits
+    const isLate = atMost + failures > 1 && turns.agents.length > 0
+    const since = isLate ? typedAt : nowInSeconds() - pollSeconds
+    const wronged = named.find(service => !grounds.mayName(service, since))
     if (wronged) this.#break('a pause names only what is missing', `${wronged.name}; exit ${exit}: ${text}`)
-    else if (ailments.size === 0 && !isPlanStale && !hasStepFailed && !causes.some(each => grounds.mayPauseFor(each)))
+    else if (
+      ailments.size === 0 &&
+      !isPlanStale &&
+      !hasStepFailed &&
+      !causes.some(each => grounds.mayPauseFor(each, since))
+    )
       this.#break('no pause without harm', `exit ${exit}: ${text}`)
 
     const isAboutLoss = /would end|has lost/.test(text)
@@ -109,8 +118,9 @@ export class Oracle {
       for (const each of accepted) this.#accepted.add(each)
       // Who accepts the loss of a task still waits for its return.
       for (const [service, instances] of isAboutLoss ? [] : missing) {
-        this.#owed.accept(instances)
-        grounds.accept(service, instances)
+        const count = Number(new RegExp(`${service.name} lacks (\\d+)`).exec(text)?.[1] ?? instances.length)
+        this.#owed.accept(service, instances, count)
+        grounds.accept(service, instances, count)
       }
     }
   }
@@ -163,21 +173,30 @@ export class Oracle {
       agents.every(agent => (turns.began.get(agent) ?? since) < since)
     const open = turns.listOpen(next)
     const inTurn = new Set<Machine>()
-    for (const lack of lacks) {
-      const excuse = lack.agents.find(agent => open.includes(agent))
-      if (excuse && inTurn.add(excuse).size < scenario.limits.atMost) continue
+    const isInTurn = ({ agents }: Lack): boolean => {
+      const excuse = agents.find(agent => open.includes(agent))
+      return (
+        excuse !== undefined &&
+        (inTurn.has(excuse) || (inTurn.size < scenario.limits.atMost - 1 && !!inTurn.add(excuse)))
+      )
+    }
+    for (const lack of this.#owed.withoutWaived(lacks.filter(lack => !isInTurn(lack)))) {
       if (mustReturn(lack.service) || hasEndedAfterTurn(lack)) fail('no node follows a missing task', describe(lack))
       else if (next?.node.role !== 'master' && nowInSeconds() - lack.since > lastingSeconds)
         fail('a lasting lack holds the agents', describe(lack))
     }
   }
 
-  /** An app that states its capacity may lose more, as long as it keeps that. */
+  /** An app without volumes that states its capacity may lose more, as long as it keeps that. */
   #judgeDrain(agent: Machine): void {
-    for (const lack of this.#owed.listLacks()) {
+    for (const lack of this.#owed.withoutWaived(this.#owed.listLacks())) {
       const { tasks, traits } = lack.service
       const isHit = tasks.some(task => task.serves && task.agent === agent)
-      if (isHit && (traits.minimumHealthCapacity ?? 1) === 1 && lack.since <= this.turns.knownUntil(agent))
+      if (
+        isHit &&
+        (traits.holds || traits.minimumHealthCapacity === undefined) &&
+        lack.since <= this.turns.knownUntil(agent)
+      )
         this.#break('no drain takes a second task', `${agent.name} is drained, but ${describe(lack)}`)
     }
   }

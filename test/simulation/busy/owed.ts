@@ -16,10 +16,8 @@ export const counts = (service: Service): boolean =>
   !service.name.startsWith(`${ignoredGroup}/`) &&
   (service.isApp || mustReturn(service))
 
-export function followsCrash({ predecessor }: Task, withinSeconds: number): boolean {
-  const hasCrashed = predecessor?.state === 'TASK_FAILED' || predecessor?.state === 'TASK_FINISHED'
-  return hasCrashed && (predecessor.endedAt ?? 0) - (predecessor.runningSince ?? 0) < withinSeconds
-}
+export const hasCrashed = ({ state, runningSince = 0, endedAt = 0 }: Task, withinSeconds: number): boolean =>
+  (state === 'TASK_FAILED' || state === 'TASK_FINISHED') && endedAt - runningSince < withinSeconds
 
 export interface Lack {
   readonly service: Service
@@ -31,6 +29,7 @@ export interface Lack {
 
 export class Owed {
   readonly #seen = new Map<Instance, Task>()
+  readonly #waivers = new Map<Service, { readonly instances: Set<Instance>; readonly count: number }>()
   readonly #world: World
   readonly #turns: Turns
 
@@ -50,20 +49,44 @@ export class Owed {
           if (!missing.has(instance)) this.#seen.delete(instance)
           continue
         }
-        const isNew = service.createdAt >= this.#turns.startedAt || followsCrash(task, probationSeconds + 30)
+        const isNew = !this.#seen.has(instance) && this.#mayBeOnProbation(service, instance)
         const isOld = (task.servingSince ?? 0) + (isNew ? probationSeconds : 0) < since
         if (isOld && this.#world.isRegistered(task.agent)) this.#seen.set(instance, task)
       }
     }
   }
 
-  /** Until they are seen serving again. */
-  accept(instances: readonly Instance[]): void {
-    for (const instance of instances) this.#seen.delete(instance)
+  /** An override accepts `count` of them, until they are seen serving again. */
+  accept(service: Service, missing: readonly Instance[], count: number): void {
+    const waiver = this.#waivers.get(service) ?? { instances: new Set(), count: 0 }
+    if (count >= missing.length) for (const instance of missing) this.#seen.delete(instance)
+    else
+      this.#waivers.set(service, { instances: waiver.instances.union(new Set(missing)), count: waiver.count + count })
+  }
+
+  /** Without as many as an override may have meant. */
+  withoutWaived(lacks: readonly Lack[]): readonly Lack[] {
+    return [...Map.groupBy(lacks, ({ service }) => service)].flatMap(([service, own]) => {
+      const { instances, count = 0 } = this.#waivers.get(service) ?? {}
+      const waived = own.filter(({ instance }) => instances?.has(instance)).slice(0, count)
+      return own.filter(lack => !waived.includes(lack))
+    })
   }
 
   listLacks(): readonly Lack[] {
     return this.#world.services.flatMap(service => this.#listLacksOf(service))
+  }
+
+  /** Of an app's last failure that Mesos no longer lists, nobody knows how long the task had lived. */
+  #mayBeOnProbation(service: Service, instance: Instance): boolean {
+    const hasVolume = service.traits.holds === 'volume'
+    const isObscure = ({ state }: Task) => service.isApp && !hasVolume && /FAILED|LOST/.test(state)
+    return (
+      service.createdAt >= this.#turns.startedAt ||
+      (hasVolume ? instance : service).tasks.some(
+        task => hasCrashed(task, probationSeconds + 30) || (isObscure(task) && task.isForgottenByLeader),
+      )
+    )
   }
 
   #listLacksOf(service: Service): readonly Lack[] {

@@ -39,6 +39,7 @@ export class Task {
     this.endedAt = nowInSeconds()
   }
 
+  /** It ends if it has not yet, and nobody lists it. */
   vanish(): void {
     this.end('TASK_GONE')
     this.isForgottenByLeader = this.isForgottenByAgent = true

@@ -58,9 +58,10 @@ export class Turns {
     return isNew && this.canaries.length === this.#world.scenario.limits.canaries
   }
 
+  /** A restart has no soak. */
   get soakEnd(): number {
     const backs = this.canaries.map(canary => this.backAt.get(canary) ?? this.began.get(canary) ?? 0)
-    return Math.max(...backs) + this.#world.scenario.soakSeconds
+    return Math.max(...backs) + (this.repairs ? 0 : this.#world.scenario.soakSeconds)
   }
 
   /** dcosctl must know what has happened until then. The soak ends with a fresh answer. */

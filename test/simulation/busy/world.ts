@@ -109,10 +109,7 @@ export class World {
   }
 
   #listFramework(id: string, name: string, owns: (service: Service) => boolean): void {
-    const list = ({ tasks, traits }: Service) =>
-      tasks
-        .filter(({ endedAt }) => endedAt === undefined || nowInSeconds() - endedAt < memorySeconds)
-        .flatMap(task => task.list(traits, this.isRegistered(task.agent)))
+    const list = ({ tasks, traits }: Service) => tasks.flatMap(task => task.list(traits, this.isRegistered(task.agent)))
     const { services } = this
     this.cluster.fake.frameworks.push({
       ...{ id, name, roles: [name], connected: true },
@@ -125,6 +122,7 @@ export class World {
   #step(): void {
     const { cluster } = this
     this.marathon.step()
+    for (const task of this.#tasks) if (nowInSeconds() - (task.endedAt ?? Number.NaN) > memorySeconds) task.vanish()
     for (const agent of cluster.agents) {
       if (cluster.isUnreachable(agent)) this.endTasks(agent, 'TASK_LOST')
       if (agent.drain === 'DRAINING' && agent.isUp) this.endTasks(agent)
