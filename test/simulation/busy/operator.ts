@@ -22,7 +22,7 @@ export class Operator {
     this.#pauses = world.scenario.pauses
     world.onStep = () => this.#oracle?.grounds.update()
     world.on('is drained', agent => this.#oracle?.onStop(agent, 'drain'))
-    world.on('services run', machine => this.#oracle?.turns.backAt.set(machine, nowInSeconds()))
+    world.on('services run', machine => this.#oracle?.turns.onBack(machine))
     for (const machine of world.cluster.machines) {
       const { steps, role } = machine.node
       const { onStart } = steps

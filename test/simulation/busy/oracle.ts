@@ -86,7 +86,7 @@ export class Oracle {
     const isPlanStale = [...drainChanges].some(([{ name }, at]) => turns.drains && at > turns.startedAt && names(name))
     // An election fails a step that asks Mesos, and hides at the last poll what a gate has waited for.
     const isUnanswered = nowInSeconds() - this.#world.unansweredAt < 2 * graceSeconds.agent
-    const hasStepFailed = isUnanswered && exit === 21
+    const hasStepFailed = exit === 21 && /Mesos/.test(text) && this.#world.unansweredAt > typedAt
     const causes = isCut || isUnanswered ? services : named
     // While other agents go on, the failure of one is reported later.
     const { atMost, failures } = this.#world.scenario.limits
@@ -145,7 +145,7 @@ export class Oracle {
       scenario: { limits },
     } = this.#world
     const isPast = turns.isPastCanaries(next)
-    if (next && isPast && nowInSeconds() < turns.soakEnd && !turns.canaries.some(({ isDrained }) => isDrained))
+    if (next && isPast && nowInSeconds() < turns.soakEnd)
       fail('harm never gets past the canaries', 'their soak is not over')
     const isLastWatched = limits.atMost === 1 && limits.failures === 0 && !(next && turns.began.has(next))
     const watched = [...(isPast ? turns.canaries : []), ...(isLastWatched ? turns.agents.slice(-1) : [])]

@@ -29,6 +29,8 @@ export interface Lack {
 
 export class Owed {
   readonly #seen = new Map<Instance, Task>()
+  /** Tasks of a framework don't say whom they replace, so a lack may be blamed on the agent of another one. */
+  readonly #blamed = new Map<Instance, readonly Machine[]>()
   readonly #waivers = new Map<Service, { readonly instances: Set<Instance>; readonly count: number }>()
   readonly #world: World
   readonly #turns: Turns
@@ -42,8 +44,9 @@ export class Owed {
   look(): void {
     const since = nowInSeconds() - 2 * graceSeconds.agent
     for (const service of this.#world.services.filter(counts)) {
-      const missing = new Set(this.#listLacksOf(service).map(({ instance }) => instance))
+      const missing = new Map(this.#listLacksOf(service).map(({ instance, agents }) => [instance, agents]))
       for (const instance of service.instances) {
+        this.#blamed.set(instance, missing.get(instance) ?? [])
         const task = instance.tasks.at(-1)
         if (!task?.serves) {
           if (!missing.has(instance)) this.#seen.delete(instance)
@@ -90,12 +93,16 @@ export class Owed {
   }
 
   #listLacksOf(service: Service): readonly Lack[] {
+    const isAnonymous = !service.isApp && service.traits.holds !== 'volume'
+    const replaced = (isAnonymous ? service.instances.filter(serves) : [])
+      .flatMap(instance => this.#seen.get(instance) ?? [])
+      .filter(({ isLive }) => !isLive)
     const lacks = service.instances.flatMap(instance => {
       const seen = this.#seen.get(instance)
       if (!seen || serves(instance)) return []
       const served = instance.tasks.slice(instance.tasks.indexOf(seen)).filter(task => task.servingSince !== undefined)
       if (served.some(task => this.#hasDoneItsJob(service, task))) return []
-      const agents = served.map(({ agent }) => agent)
+      const agents = [...(this.#blamed.get(instance) ?? []), ...[...replaced, ...served].map(({ agent }) => agent)]
       return { service, instance, since: served.at(-1)?.endedAt ?? 0, agents }
     })
     if (service.traits.holds === 'volume') return lacks

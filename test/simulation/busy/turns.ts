@@ -11,7 +11,7 @@ export class Turns {
   readonly startedAt = nowInSeconds()
   /** When each node was first drained or got a script, in order. */
   readonly began = new Map<Machine, number>()
-  /** When its services last started. */
+  /** When its services started after its last step. */
   readonly backAt = new Map<Machine, number>()
   /** Right before each of these times, dcosctl must have looked at the cluster. */
   readonly looks: number[] = []
@@ -44,18 +44,28 @@ export class Turns {
 
   /** A drained agent is no canary. */
   begin(machine: Machine): void {
+    this.backAt.delete(machine)
     if (this.began.has(machine)) return
     this.began.set(machine, nowInSeconds())
-    const isJustDrained = nowInSeconds() - (this.#world.drainChanges.get(machine) ?? 0) < graceSeconds.agent
-    const isCanary = machine.node.role === 'agent' && (!machine.isDrained || isJustDrained)
+    const isCanary = machine.node.role === 'agent' && !machine.isDrained
     if (isCanary && this.canaries.length < this.#world.scenario.limits.canaries) this.canaries.push(machine)
+  }
+
+  onBack(machine: Machine): void {
+    if (!this.backAt.has(machine)) this.backAt.set(machine, nowInSeconds())
+  }
+
+  /** An agent that somebody has drained or activated since its turn began may be one of them, or not. */
+  get areCanariesInDoubt(): boolean {
+    const changes = [...this.#world.drainChanges]
+    return changes.some(([agent, at]) => at > (this.began.get(agent) ?? Number.NaN) - graceSeconds.agent)
   }
 
   /** @param next the node that stops, or none at the end of the run */
   isPastCanaries(next: Machine | undefined): boolean {
     if (!next) return true
     const isNew = next.node.role === 'agent' && !this.began.has(next)
-    return isNew && this.canaries.length === this.#world.scenario.limits.canaries
+    return isNew && !this.areCanariesInDoubt && this.canaries.length === this.#world.scenario.limits.canaries
   }
 
   /** A restart has no soak. */

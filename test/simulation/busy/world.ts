@@ -56,6 +56,7 @@ export class World {
     this.#listFramework(this.cluster.fake.marathon.frameworkId ?? '', 'marathon', ({ isApp }) => isApp)
     this.cluster.frameworks = { endTasks: agent => this.endTasks(agent), holdsDrain: () => false }
     this.on('leads mesos', () => {
+      this.unansweredAt = nowInSeconds()
       for (const task of this.#tasks) task.isForgottenByLeader ||= !task.isLive
     })
 
