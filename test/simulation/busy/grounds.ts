@@ -64,7 +64,7 @@ export class Grounds {
   mayPauseFor(service: Service, since: number): boolean {
     return (
       (this.#heldAt.get(service) ?? 0) >= since ||
-      service.tasks.some(task => this.#isLost(task) || this.#hasFinishedInTurn(service, task)) ||
+      service.tasks.some(task => this.#isLost(task) || this.#hasFinishedInDoubt(service, task)) ||
       this.#hasVanished(service)
     )
   }
@@ -120,14 +120,11 @@ export class Grounds {
     return state === 'TASK_LOST' && runningSince !== undefined && endedAt >= this.#turns.startedAt
   }
 
-  #hasFinishedInTurn({ traits }: Service, { state, agent, launchedAt, endedAt = 0 }: Task): boolean {
-    const turn = this.#turns.began.get(agent) ?? Number.NaN
-    return (
-      state === 'TASK_FINISHED' &&
-      !!(traits.hasJobs && traits.holds) &&
-      launchedAt < turn &&
-      endedAt > turn - graceSeconds.agent
-    )
+  /** A reserved job that its agent's turn may have ended, or of whose end nobody knows any more. */
+  #hasFinishedInDoubt({ traits }: Service, task: Task): boolean {
+    if (task.state !== 'TASK_FINISHED' || !traits.hasJobs || !traits.holds) return false
+    const turn = this.#turns.began.get(task.agent) ?? Number.NaN
+    return task.isForgottenByAgent || (task.launchedAt < turn && (task.endedAt ?? 0) > turn - graceSeconds.agent)
   }
 
   /** With a change of Marathon's version, or with most other apps. */
