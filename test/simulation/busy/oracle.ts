@@ -5,7 +5,7 @@ import { nowInSeconds } from '../upgrades/virtual-time.ts'
 import { Grounds, pollSeconds } from './grounds.ts'
 import { counts, type Lack, mustReturn, Owed } from './owed.ts'
 import type { Command } from './scenario.ts'
-import { type Service, serves } from './service.ts'
+import { type Instance, type Service, serves } from './service.ts'
 import type { Task } from './task.ts'
 import { graceSeconds, Turns } from './turns.ts'
 import type { Ailment, World } from './world.ts'
@@ -104,7 +104,8 @@ export class Oracle {
 
     const isAboutLoss = /would end|has lost/.test(text)
     const shown = isCut ? services : named
-    const missing = shown.map(service => [service, service.instances.filter(each => !serves(each))] as const)
+    const isAway = (instance: Instance) => !serves(instance) || !instance.tasks.at(-1)?.agent.isUp
+    const missing = shown.map(service => [service, service.instances.filter(isAway)] as const)
     const accepted = [
       ...[...ailments].filter(({ machine }) => names(machine.name)),
       ...shown.filter(({ deletedAt }) => deletedAt !== undefined),
@@ -207,6 +208,7 @@ export class Oracle {
     const isKnown = (at = Number.NaN) => turns.startedAt < at && at <= turns.knownUntil(next)
     const isLostByRestart = (task: Task) =>
       task.state === 'TASK_LOST' &&
+      !task.isForgottenByAgent &&
       (task.runningSince ?? Number.NaN) < (turns.began.get(task.agent) ?? 0) &&
       task.endedAt === turns.backAt.get(task.agent)
     const lost = services

@@ -172,7 +172,8 @@ function createSimulation({ seed, masters, agents, limits, soakSeconds, commands
     Object.assign(Reflect.get(file.patience, kind), { within, every: '30s' })
 
   const members = cluster.masters.map(({ node }) => ({ name: `etcd-${node.address}` }))
-  for (const { node } of cluster.masters) node.etcd = { exit: 0, stdout: `${JSON.stringify({ members })}\n` }
+  const etcd = { exit: 0, stdout: `${JSON.stringify({ members })}\n` }
+  for (const { node } of cluster.masters) Object.assign(node, { etcd, syncedFollowers: masters - 1 })
   if (commands[0]?.verb === 'reinstall') serveInstaller(cluster)
   else for (const { node } of cluster.masters) node.hostSays = ['iam=0']
   return simulation
