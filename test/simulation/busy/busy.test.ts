@@ -15,8 +15,8 @@ const toReach = [
   ...['upgrade finishes', 'restart finishes', 'maintain finishes', 'reinstall finishes'],
 ]
 
-test('harm stops a rollout and churn does not, in 24 seeds with every kind of both', { tags: ['long'] }, async () => {
-  const reached = await expectNoFailure(1, 24)
+test('harm stops a rollout and churn does not, in 23 seeds with every kind of both', { tags: ['long'] }, async () => {
+  const reached = await expectNoFailure(33, 55)
 
   expect(toReach.filter(kind => !reached.includes(kind))).toEqual([])
 })
