@@ -64,7 +64,7 @@ export class Owed {
     const waiver = this.#waivers.get(service) ?? { instances: new Set(), count: 0 }
     if (count >= missing.length) for (const instance of missing) this.#seen.delete(instance)
     else
-      this.#waivers.set(service, { instances: waiver.instances.union(new Set(missing)), count: waiver.count + count })
+      this.#waivers.set(service, { instances: new Set([...waiver.instances, ...missing]), count: waiver.count + count })
   }
 
   /** Without as many as an override may have meant. */

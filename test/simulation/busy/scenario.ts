@@ -13,7 +13,7 @@ export const agentHarms = [
   'successor never serves',
   'restart loses tasks',
 ] as const
-export const masterHarms = [
+const masterHarms = [
   'etcd is sick',
   'CockroachDB is sick',
   'Marathon is sick',
