@@ -20,3 +20,5 @@ test('harm stops a rollout and churn does not, in 23 seeds with every kind of bo
 
   expect(toReach.filter(kind => !reached.includes(kind))).toEqual([])
 })
+
+test('a canary counts as one if its script has ended while dcosctl was away', () => expectNoFailure(148, 148))
