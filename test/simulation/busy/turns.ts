@@ -18,6 +18,7 @@ export class Turns {
   readonly canaries: Machine[] = []
   readonly command: Command
   readonly planned: readonly Machine[]
+  readonly #drainedBefore: Machine[] = []
   readonly #world: World
 
   constructor(world: World, command: Command) {
@@ -47,6 +48,7 @@ export class Turns {
     this.backAt.delete(machine)
     if (this.began.has(machine)) return
     this.began.set(machine, nowInSeconds())
+    if (machine.isDrained) this.#drainedBefore.push(machine)
     const isCanary = machine.node.role === 'agent' && !machine.isDrained
     if (isCanary && this.canaries.length < this.#world.scenario.limits.canaries) this.canaries.push(machine)
   }
@@ -55,8 +57,9 @@ export class Turns {
     if (!this.backAt.has(machine)) this.backAt.set(machine, nowInSeconds())
   }
 
-  /** An agent that somebody has drained or activated since its turn began may be one of them, or not. */
+  /** An agent that was drained or activated after its turn began may be one of them, or not. */
   get areCanariesInDoubt(): boolean {
+    if (this.#drainedBefore.some(({ isDrained }) => !isDrained)) return true
     const changes = [...this.#world.drainChanges]
     return changes.some(([agent, at]) => at > (this.began.get(agent) ?? Number.NaN) - graceSeconds.agent)
   }
