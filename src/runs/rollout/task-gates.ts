@@ -14,7 +14,9 @@ import { mergeFailures } from '../../cluster/gates/every-node.ts'
 import { checkTasksSurvive } from '../../cluster/gates/tasks.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
 import { checkCapacity } from '../../operations/maintain/checks.ts'
+import { fetchWorkloads } from '../../operations/maintain/fetch-workloads.ts'
 import { kafkaInSyncCheck } from '../../operations/maintain/kafka.ts'
+import { countMissing, describeOutage } from '../../operations/maintain/workloads.ts'
 import { getServiceKey, type MissingTask, type SeenTask } from '../../plan/facts/task-ledger.ts'
 import type { WatchedTask } from '../../plan/memory.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
@@ -205,7 +207,26 @@ export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = (check, ctx, signa
 
 export const canDrainAndNoteTasksCheck: GateCheck<'can-drain'> = (check, ctx, signal, isRetry, run = noRun) => {
   const ask = () => canDrainCheck(check, ctx, signal, isRetry, run)
-  return check.countsTasks && check.agents[0] ? checkBeforeTasksEnd(ctx, run, signal, check.agents[0], ask) : ask()
+  const [agent] = check.agents
+  if (!check.countsTasks || !agent) return ask()
+  return checkBeforeTasksEnd(ctx, run, signal, agent, async () =>
+    merge([await ask(), ...(await askIncompleteApps(ctx, run, agent))]),
+  )
+}
+
+/** The plan of a drain names what ends, and needs no acceptance. That does not cover an app with volumes that lacks some. */
+async function askIncompleteApps(
+  ctx: ClusterContext,
+  { plan }: GateRunInfo,
+  { node, id }: { readonly node: NodeName; readonly id: string },
+): Promise<readonly CheckVerdict[]> {
+  const incomplete = new Set(plan?.watched?.apps.flatMap(app => (app.serving < app.instances ? app.id : [])))
+  return (incomplete.size > 0 ? await fetchWorkloads(ctx) : []).flatMap(app => {
+    const outage = app.hasLocalVolume && incomplete.has(app.name) && countMissing(app) > 0 && describeOutage(app, [id])
+    if (!outage) return []
+    const remedy = suggest`bring back its other replicas first; or let this one end too:  ${gateOverrideCommandTemplate}`
+    return { well: false, saw: outage, wanted: '', remedy, differences: [`before ${node}: ${outage}`] }
+  })
 }
 
 export const tasksSurviveAndNoteCheck: GateCheck<'tasks-survive'> = async (check, ctx, signal, _again, run = noRun) => {

@@ -1,6 +1,7 @@
 // Which apps a rollout waits for while people scale, deploy and delete them, and some crash.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
 import { listUnapproved } from '../../../src/plan/expected-plan.ts'
 import { buildRunReport, formatRunDetails } from '../../../src/runs/report.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
@@ -195,6 +196,25 @@ describe('a missing instance', () => {
       well: false,
       saw: '/db lacks 1 of 5 (ended on a1)',
     })
+  })
+
+  test.each([
+    [3, true],
+    [2, false],
+  ])('at the time of the plan, with %i of 3 replicas up, lets a drain go ahead: %s', async (count, well) => {
+    const { fake, add, getApp } = cluster()
+    add('/db', ['a1', 'a2', 'a3'].slice(0, count), { holds: 'volume' })
+    const definition = {
+      instances: 3,
+      container: { volumes: [{ persistent: {} }] },
+      upgradeStrategy: { minimumHealthCapacity: 0.5 },
+    }
+    Object.assign(getApp('/db'), definition)
+    const run = fakeRun(fake, await planNodeDrain(fake.ctx, { names: ['a1'] }))
+
+    expect(await run.ask('agents/a1/can-drain')).toMatchObject(
+      well ? { well } : { well, saw: '/db keeps 1 of the 2 healthy instances that it needs' },
+    )
   })
 
   test('is missed on an agent that has disconnected, although Marathon still counts it', async () => {
