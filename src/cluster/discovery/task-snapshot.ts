@@ -6,7 +6,8 @@ import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import type { MesosAgent } from '../../clients/mesos/agents.ts'
 import { fetchTasksFromAgent } from '../../clients/mesos/task-records.ts'
 import { fetchTasksWithResources, type TaskWithResources } from '../../clients/mesos/task-resources.ts'
-import type { SeenTask, TaskSnapshot } from '../../plan/facts/task-ledger.ts'
+import { crashMemorySeconds, type SeenTask, type TaskSnapshot } from '../../plan/facts/task-ledger.ts'
+import { getTaskOutcome, type TaskRecord } from '../../plan/facts/tasks.ts'
 import { nameFrameworkTask, type RunMemory } from '../../plan/memory.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { findMarathonLeader } from './marathon.ts'
@@ -52,14 +53,26 @@ export async function fetchTaskSnapshot(ctx: ClusterContext, watched?: RunMemory
   for (const { id, standing } of agents) if (standing !== 'not active') absentNodes.delete(nodeById.get(id))
   const serving = listServing(running, apps)
   const cutOff = new Set(running.flatMap(({ name, node }) => (absentNodes.has(node) && serving.has(name) ? name : [])))
+  const now = Date.now() / 1000
+  const failures = listForgottenFailures(apps, new Set(mesosTasks.map(({ id }) => id)))
+  const volumes = Map.groupBy(running, ({ isApp, holds, service }) => isApp && holds === 'volume' && service)
+  const failedReplicas = failures.flatMap(({ name, service, changedAt }) =>
+    (volumes.get(service) ?? [])
+      .filter(({ startedAt }) => startedAt >= changedAt && now - changedAt < crashMemorySeconds)
+      .map(({ node }): ForgottenTask => ({ node, holds: 'volume', is: ({ id }) => id === name })),
+  )
   return {
-    now: Date.now() / 1000,
+    now,
     marathonVersion,
     instancesByApp: new Map(apps.map(({ id, instances }) => [id, instances])),
     tasks: [
       ...seen.map(task => ({ ...task, isServing: task.isServing && serving.has(task.name) && !cutOff.has(task.name) })),
-      ...(await findForgottenJobs(ctx, watched ?? new Map(), seen, agents)),
-      ...listForgottenFailures(apps, new Set(mesosTasks.map(({ id }) => id))),
+      ...(await fetchForgottenTasks(
+        ctx,
+        [...listForgottenJobs(watched ?? new Map(), seen), ...failedReplicas],
+        agents,
+      )),
+      ...failures,
     ],
     cutOff,
   }
@@ -79,36 +92,45 @@ function listServing(running: readonly SeenTask[], apps: readonly AppHealth[]): 
   return serving
 }
 
-/** A new leader knows no task that has ended. Its agent still knows whether one with a reservation has finished. */
-async function findForgottenJobs(
+interface ForgottenTask extends Required<Pick<SeenTask, 'node' | 'holds'>> {
+  is(task: TaskRecord): boolean
+}
+
+/** Of a job, any finished task of its framework is of interest, since it may be its successor. */
+function listForgottenJobs(watched: RunMemory['tasks'], seen: readonly SeenTask[]): readonly ForgottenTask[] {
+  const listed = new Set(seen.flatMap(({ name, isApp }) => (isApp ? [] : name)))
+  const is = (task: TaskRecord) => task.state === 'TASK_FINISHED' && !identifyTask(task).isApp
+  return [...watched].flatMap(([name, { isApp, holds, node }]) =>
+    !isApp && holds === 'reservation' && !listed.has(name) ? { node, holds, is } : [],
+  )
+}
+
+/** A new leader knows no task that has ended. Its agent still knows how one with a reservation has, and when. */
+async function fetchForgottenTasks(
   ctx: ClusterContext,
-  watched: RunMemory['tasks'],
-  seen: readonly SeenTask[],
+  forgotten: readonly ForgottenTask[],
   agents: readonly MesosAgent[],
 ): Promise<readonly SeenTask[]> {
-  const listed = new Set(seen.flatMap(({ name, isApp }) => (isApp ? [] : name)))
-  const forgotten = [...watched].filter(
-    ([name, task]) => !task.isApp && task.holds === 'reservation' && !listed.has(name),
-  )
-  const nodes = new Set(forgotten.map(([, { node }]) => node))
+  const byNode = Map.groupBy(forgotten, ({ node }) => node)
   const asked = agents
     .map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
-    .filter(({ name, standing }) => nodes.has(name) && standing !== 'not active')
+    .filter(({ name, standing }) => byNode.has(name) && standing !== 'not active')
   ctx.addAgents(asked)
-  const finished = await mapParallel(asked, maxParallelNodes, async ({ name: node }) => {
+  const found = await mapParallel(asked, maxParallelNodes, async ({ name: node }) => {
     const own = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
-    return (own?.tasks ?? []).flatMap(({ state, startedAt = 0, changedAt = 0, ...task }): SeenTask | [] =>
-      state === 'TASK_FINISHED'
-        ? { ...identifyTask(task), node, outcome: 'finished', isServing: false, startedAt, changedAt }
-        : [],
-    )
+    return (own?.tasks ?? []).flatMap((task): SeenTask | [] => {
+      const { startedAt = 0, changedAt = 0 } = task
+      const { holds } = byNode.get(node)?.find(({ is }) => is(task)) ?? {}
+      const outcome = getTaskOutcome(task)
+      return holds ? { ...identifyTask(task), node, holds, outcome, isServing: false, startedAt, changedAt } : []
+    })
   })
-  return finished.flat().filter(({ isApp }) => !isApp)
+  return found.flat()
 }
 
 /**
  * Mesos keeps few ended tasks, and Marathon does not say how long one has lived. Such a failure is taken for a crash,
- * which excuses nothing with a volume.
+ * which excuses nothing with a volume: there, the agent is asked.
  */
 const listForgottenFailures = (apps: readonly AppHealth[], listedIds: ReadonlySet<string>): readonly SeenTask[] =>
   apps.flatMap(({ id: service, app: { lastTaskFailure: failure } = {} }) => {

@@ -51,7 +51,7 @@ type Placed = Pick<WatchedTask, 'service' | 'isApp' | 'node' | 'holds'>
 const steadySeconds = 300
 
 /** Older versions of Marathon back off for up to an hour (maxLaunchDelaySeconds). */
-const crashMemorySeconds = 3600
+export const crashMemorySeconds = 3600
 
 /** The scheduler of a framework is often an app with the same name. */
 export const getServiceKey = ({ service, isApp }: Pick<WatchedTask, 'service' | 'isApp'>): string =>

@@ -283,6 +283,24 @@ describe.each([
   })
 })
 
+test.each([
+  ['agent', 15, 0],
+  ['agent', 86_400, 1],
+  ['nobody', 15, 1],
+])(
+  'a replica with a volume, of whose last task the %s knows that it ran for %i s, counts as %i',
+  async (knownTo, age, serving) => {
+    const { plan, add, start, end, getApp } = cluster()
+    add('/db', ['a1'], { holds: 'volume' }, age)
+    const { id: taskId } = Object.assign(end('/db', 'a1'), { knownTo })
+    getApp('/db').lastTaskFailure = { taskId, timestamp: new Date().toISOString() }
+    pass(5)
+    start('/db', 'a1', { holds: 'volume' })
+
+    expect((await plan()).watched?.apps).toContainEqual({ id: '/db', instances: 1, serving })
+  },
+)
+
 test('an instance that keeps crashing is not taken for the steady one of its app', async () => {
   const { begin, add, start, end, getApp } = cluster()
   add('/flaky', ['a1'])
