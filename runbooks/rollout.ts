@@ -9,7 +9,7 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { listRollouts } from '../src/plan/estimate.ts'
 import { mapNodesToZones } from '../src/plan/facts/zones.ts'
 import { addNotes, changeNote, type KeyNote, stopNote } from '../src/plan/notes.ts'
-import type { Gate, GateTiming, HookName, Lane, PlannedStop, RollingPart, Step } from '../src/plan/types.ts'
+import type { Gate, GateTiming, HookName, Lane, NodeName, PlannedStop, RollingPart, Step } from '../src/plan/types.ts'
 
 /** As the cluster file has them. */
 type Hooks = { readonly [H in HookName]?: string | undefined } & { readonly timeLimit: string }
@@ -18,6 +18,7 @@ export interface RolloutSettings {
   readonly hooks?: Hooks | undefined
   /** The zones of all agents. */
   readonly zones?: RollingPart['zones']
+  readonly drainedAgents?: readonly NodeName[]
   readonly watched?: DcosPlan['watched']
 }
 
@@ -64,7 +65,7 @@ export const checkHookGates = ({ hooks }: RolloutSettings, timing: GateTiming): 
  * @param stops the stage or `rolling` for each point of `--pause-after`
  */
 export function describeRollout(
-  { hooks, watched }: RolloutSettings,
+  { hooks, watched, drainedAgents = [] }: RolloutSettings,
   stops: { readonly [P in PlannedStop['after']]?: string | false | undefined },
   plan: DcosPlan,
 ): DcosPlan {
@@ -87,6 +88,7 @@ export function describeRollout(
   return addNotes({ ...plan, ...fields }, [
     ...(watched ? describeExcusedApps(watched) : []),
     ...rollouts.flatMap(describeZones),
+    ...rollouts.flatMap(part => describeDrainedCanaries(part, drainedAgents)),
     ...plannedHooks.map(({ note }) => note),
   ])
 }
@@ -114,6 +116,13 @@ function describeZones(rollingPart: RollingPart): KeyNote | [] {
     ([zone, lanes]) => `${zone} (${formatCount(lanes.length, 'agent')})`,
   )
   return stopNote(`One zone at a time: ${formatShortList(zoneTexts)}.`)
+}
+
+function describeDrainedCanaries({ lanes, canaries }: RollingPart, drainedAgents: readonly NodeName[]): KeyNote | [] {
+  const nodes = lanes.map(({ node }) => node)
+  const real = nodes.filter(node => !drainedAgents.includes(node)).slice(0, canaries)
+  if (real.every((node, index) => node === nodes[index])) return []
+  return stopNote(`A drained agent is no canary, so agents go one at a time up to ${real.at(-1)}.`)
 }
 
 function describeExcusedApps({ apps, ignoredGroups }: NonNullable<DcosPlan['watched']>): readonly KeyNote[] {

@@ -1,6 +1,7 @@
 // Collects what the cluster file adds to the plan of a rollout of DC/OS, and what its run begins to watch.
 
 import type { RolloutSettings } from '../../../runbooks/rollout.ts'
+import { type AgentStatus, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { followTasks } from '../../plan/facts/task-ledger.ts'
 import { copyMemory, type RunMemory } from '../../plan/memory.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -15,7 +16,7 @@ import { discoverZones } from './zones.ts'
  */
 export async function discoverRolloutSettings(
   ctx: ClusterContext,
-  agents: readonly { readonly name: NodeName }[],
+  agents: readonly { readonly name: NodeName; readonly standing: AgentStatus }[],
 ): Promise<RolloutSettings> {
   const [snapshot, zones] = await Promise.all([fetchTaskSnapshot(ctx), discoverZones(ctx, agents)])
   const { frameworks = {}, ignoredGroups = [] } = ctx.file.upgrade
@@ -26,5 +27,6 @@ export async function discoverRolloutSettings(
   const { ledger } = followTasks(known, snapshot, rules)
   const tasksByApp = Map.groupBy(ledger.tasks.values(), ({ service, isApp }) => isApp && service)
   const apps = wanted.map(([id, instances]) => ({ id, instances, serving: tasksByApp.get(id)?.length ?? 0 }))
-  return { hooks: ctx.file.hooks, zones, watched: { apps, frameworks, ignoredGroups } }
+  const drainedAgents = agents.filter(isAgentDeactivated).map(({ name }) => name)
+  return { hooks: ctx.file.hooks, zones, drainedAgents, watched: { apps, frameworks, ignoredGroups } }
 }

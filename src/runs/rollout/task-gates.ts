@@ -73,7 +73,7 @@ export async function checkTasksAndApps(
     well: false,
     saw: `${formatShortList(deleted)} ${deleted.length === 1 ? 'has' : 'have'} vanished ${hasNewVersion ? 'while Marathon got its new version' : 'at once, more than half of all apps'}`,
     wanted: 'no app lost',
-    remedy: suggest`${wayBack}if apps come and go in their groups, add those to upgrade.ignoredGroups in the cluster file; or go on without them:  ${gateOverrideCommandTemplate}`,
+    remedy: suggest`${wayBack}if apps come and go in their groups, add those to upgrade.ignoredGroups in the cluster file; or go on without them, and the result says how to restore them:  ${gateOverrideCommandTemplate}`,
     differences: deleted.map(nameLostApp),
     deleted,
     isFinal: true,

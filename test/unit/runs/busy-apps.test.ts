@@ -225,6 +225,13 @@ describe('a missing instance', () => {
   })
 })
 
+test('the plan says which agent is the canary if the first one is drained', async () => {
+  const { fake, plan } = cluster()
+  expect((await plan()).notes.join()).not.toContain('no canary')
+  fake.agent('a1').deactivated = true
+  expect((await plan()).notes).toContain('A drained agent is no canary, so agents go one at a time up to a2.')
+})
+
 test('scaling down lowers what is wanted, and an instance that has never served is not missed', async () => {
   const { begin, end, getApp } = cluster()
   const run = await begin()
