@@ -33,12 +33,14 @@ export interface RunningTasksAndApps {
 }
 
 /** Groups Marathon's tasks by their app or pod, and all others by their framework. */
-export const groupRunningTasks = (
-  tasks: readonly MesosTask[],
+export const groupRunningTasks = <
+  T extends { readonly id: string; readonly framework: { readonly id: string; readonly name: string } },
+>(
+  runningTasks: readonly T[],
   marathonFrameworkId: string | null,
-): ReadonlyMap<string, readonly MesosTask[]> =>
+): ReadonlyMap<string, readonly T[]> =>
   Map.groupBy(
-    tasks.filter(({ hasEnded }) => !hasEnded),
+    runningTasks,
     ({ id, framework }) => (framework.id === marathonFrameworkId && parseMarathonTaskId(id)?.app) || framework.name,
   )
 
@@ -46,7 +48,8 @@ export function assessDrainImpact(
   agentsToDrain: readonly { readonly name: NodeName; readonly id: string }[],
   { tasks: allTasks, apps, marathon: marathonId, withVolume }: RunningTasksAndApps,
 ): readonly DrainImpact[] {
-  return [...groupRunningTasks(allTasks, marathonId)]
+  const runningTasks = allTasks.filter(({ hasEnded }) => !hasEnded)
+  return [...groupRunningTasks(runningTasks, marathonId)]
     .flatMap(([name, groupTasks]): readonly DrainImpact[] => {
       const appOrPod = apps.find(({ id }) => id === name)
       const countInstances = (taskSubset: readonly MesosTask[]) =>

@@ -26,7 +26,7 @@ import { sanitizeName } from '../../plan/values.ts'
 import { describeMissingTasks, type LedgerView, readLedger } from './ledger.ts'
 import { getRolloutProgress, noRun } from './progress.ts'
 
-const waitSuggestion = suggest`wait for the missing tasks, or repair them; if they are not meant to return:  ${gateOverrideCommandTemplate}`
+const waitSuggestion = suggest`wait for the missing tasks, or repair them; or go on without them:  ${gateOverrideCommandTemplate}`
 
 /** It can't start on another agent. Marathon moves a task that has only its agent's static reservation. */
 export const isPinned = ({ isApp, holds }: WatchedTask): boolean => (isApp ? holds === 'volume' : holds !== undefined)

@@ -120,10 +120,16 @@ export class Grounds {
     return state === 'TASK_LOST' && runningSince !== undefined && endedAt >= this.#turns.startedAt
   }
 
-  /** A reserved job that its agent's turn may have ended, or of whose end nobody knows any more. */
+  /**
+   * A reserved job that its agent's turn may have ended, or of whose end nobody knows any more. Nor can a run tell the
+   * successor of one that it has not ended itself from a service's side job, once that has finished.
+   */
   #hasFinishedInDoubt({ traits }: Service, task: Task): boolean {
     if (task.state !== 'TASK_FINISHED' || !traits.hasJobs || !traits.holds) return false
     const turn = this.#turns.began.get(task.agent) ?? Number.NaN
+    const { predecessor } = task
+    if (predecessor && !((this.#turns.began.get(predecessor.agent) ?? Number.NaN) <= (predecessor.endedAt ?? 0)))
+      return true
     return task.isForgottenByAgent || (task.launchedAt < turn && (task.endedAt ?? 0) > turn - graceSeconds.agent)
   }
 

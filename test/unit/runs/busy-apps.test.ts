@@ -225,6 +225,19 @@ describe('a missing instance', () => {
   })
 })
 
+test('a replica whose health check has no result in Mesos gives no capacity, although Marathon counts it', async () => {
+  const { fake, add, start, getApp } = cluster()
+  add('/db', ['a2', 'a3'], { holds: 'volume' })
+  start('/db', 'a1', { holds: 'volume', hasHealthCheck: true })
+  const upgradeStrategy = { minimumHealthCapacity: 0.5 }
+  Object.assign(getApp('/db'), { instances: 3, healthChecks: [{}], tasksHealthy: 3, upgradeStrategy })
+  const flags = { names: ['a3'], reboot: 'always', reason: 'test' } as const
+
+  await expect(getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann')).rejects.toThrow(
+    '/db keeps 1 of the 2',
+  )
+})
+
 test('the plan says which agent is the canary if the first one is drained', async () => {
   const { fake, plan } = cluster()
   expect((await plan()).notes.join()).not.toContain('no canary')
