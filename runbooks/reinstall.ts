@@ -53,15 +53,23 @@ interface MasterDetails {
   readonly workingAgents: readonly AgentNameAddressAndId[]
   readonly marathon: ClusterFacts['marathon']
   readonly hasCockroach: boolean
+  /** Such a machine has no settings that could keep it from starting. */
+  readonly isEmpty: boolean
 }
 
 export function buildReinstallMasterPlan(
   options: ReinstallOptions,
-  { tls, workingAgents, marathon, hasCockroach }: MasterDetails,
+  { tls, workingAgents, marathon, hasCockroach, isEmpty }: MasterDetails,
 ): DcosPlan {
   const { masters, installAction, timeouts } = options
   const { node, address } = installAction
   const otherMasterNames = masters.filter(candidate => candidate !== node)
+  const keptSettingsCheck = {
+    ask: 'masters-can-start',
+    masters: [node],
+    reinstalls: true,
+    onlyKeptSettings: true,
+  } as const
   const otherMasterGates = [
     ...[
       gate(
@@ -79,12 +87,7 @@ export function buildReinstallMasterPlan(
       timeouts.cluster,
     ),
     mastersCanLeadGate(otherMasterNames, timeouts.cluster, node),
-    gate(
-      'masters-can-start',
-      `${node} can start again`,
-      { ask: 'masters-can-start', masters: [node], reinstalls: true, onlyKeptSettings: true },
-      timeouts.cluster,
-    ),
+    ...(isEmpty ? [] : [gate('masters-can-start', `${node} can start again`, keptSettingsCheck, timeouts.cluster)]),
     restIsHealthyGate(options),
   ]
   // CockroachDB replaces the copies of a lost member only once it calls it dead, so the gate waits for that too.

@@ -96,7 +96,10 @@ export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async (
   const masterCount = listMasterNames(ctx).length
   const problemsPerMaster = await Promise.all(
     masters.map(async masterName => {
-      const nextStartConfig = await fetchNextStart(ctx, masterName, reinstalls)
+      const nextStartConfig = await fetchNextStart(ctx, masterName, reinstalls).catch(error => {
+        // What is reinstalled may have no units left.
+        if (!onlyKeptSettings) throw error
+      })
       const masterAddress = ctx.nodes.get(masterName)?.address ?? ''
       if (!nextStartConfig) return []
       const startProblems = await findStartProblems(nextStartConfig, () =>
@@ -113,7 +116,7 @@ export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async (
   const stopped = masters.filter(master => !byMaster.has(master))
   if (!verdict.well || stopped.length === 0) return verdict
   const saw = `Mesos is not running on ${formatShortList(stopped)}, so dcosctl can't tell how it would start`
-  if (mayRepairNode(isRetry, run)) return { well: true, saw, wanted, warning: saw }
+  if (onlyKeptSettings || mayRepairNode(isRetry, run)) return { well: true, saw, wanted, warning: saw }
   return { well: false, unknown: true, saw, wanted, remedy: suggestUnitRestart(stopped[0] ?? '', 'mesosMaster') }
 }
 

@@ -114,6 +114,7 @@ export async function planNodeReinstall(
       workingAgents: (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active'),
       marathon: await discoverMarathon(ctx),
       hasCockroach: peerFacts.some(({ iamRanges }) => iamRanges !== undefined),
+      isEmpty: inventory.roles.length === 0,
     },
   )
 }

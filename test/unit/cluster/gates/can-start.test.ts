@@ -272,6 +272,19 @@ describe('a master', () => {
     expect((await askMaster(set('MESOS_QUORUM=3'), check)).saw).toContain('MESOS_QUORUM is 3')
   })
 
+  test('that is reinstalled may have lost its units, which holds up any other step', async () => {
+    const fake = fakeContext()
+    const { host } = fake.node('m1')
+    host.run = async () => ({ exit: 2, stdout: '', stderr: "cd: can't cd to /etc/systemd/system/dcos.target.wants" })
+    const check = { ask: 'masters-can-start', masters: ['m1'], reinstalls: true } as const
+
+    expect(await verdictOf(fake, check)).toMatchObject({ well: false })
+    expect(await verdictOf(fake, { ...check, onlyKeptSettings: true })).toMatchObject({
+      well: true,
+      warning: expect.stringContaining("can't tell how it would start"),
+    })
+  })
+
   const java = runs('java', 'java', '-cp', '/lib/*:/lib/zookeeper.jar')
   const jar = file('/lib/zookeeper.jar', 'x')
 
