@@ -222,7 +222,15 @@ export type PlannedStop = Immutable<z.infer<typeof plannedStopSchema>>
 
 /** How many instances of each app count at the start, and the settings of `upgrade` that excuse tasks. */
 export const watchedAtStartSchema = z.strictObject({
-  apps: z.array(z.strictObject({ id: appIdSchema, instances: z.number(), serving: z.number() })),
+  apps: z.array(
+    z.strictObject({
+      id: appIdSchema,
+      instances: z.number(),
+      serving: z.number(),
+      /** The node of each serving instance, if they have volumes. */
+      volumes: z.array(z.string()).exactOptional(),
+    }),
+  ),
   frameworks: z.record(z.string(), z.enum(['must-return', 'may-end'])),
   ignoredGroups: z.array(appIdSchema),
 })

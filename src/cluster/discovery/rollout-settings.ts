@@ -26,7 +26,11 @@ export async function discoverRolloutSettings(
   const known: RunMemory = { ...copyMemory(), apps: new Map(wanted.map(([id]) => [id, 'present'])) }
   const { ledger } = followTasks(known, snapshot, rules)
   const tasksByApp = Map.groupBy(ledger.tasks.values(), ({ service, isApp }) => isApp && service)
-  const apps = wanted.map(([id, instances]) => ({ id, instances, serving: tasksByApp.get(id)?.length ?? 0 }))
+  const apps = wanted.map(([id, instances]) => {
+    const tasks = tasksByApp.get(id) ?? []
+    const volumes = tasks.flatMap(({ holds, node }) => (holds === 'volume' ? node : []))
+    return { id, instances, serving: tasks.length, ...(volumes.length > 0 && { volumes }) }
+  })
   const drainedAgents = agents.filter(isAgentDeactivated).map(({ name }) => name)
   return { hooks: ctx.file.hooks, zones, drainedAgents, watched: { apps, frameworks, ignoredGroups } }
 }

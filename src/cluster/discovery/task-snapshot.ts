@@ -6,7 +6,7 @@ import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import type { MesosAgent } from '../../clients/mesos/agents.ts'
 import { fetchTasksFromAgent } from '../../clients/mesos/task-records.ts'
 import { fetchTasksWithResources, type TaskWithResources } from '../../clients/mesos/task-resources.ts'
-import { crashMemorySeconds, type SeenTask, type TaskSnapshot } from '../../plan/facts/task-ledger.ts'
+import { crashMemorySeconds, type SeenTask, steadySeconds, type TaskSnapshot } from '../../plan/facts/task-ledger.ts'
 import { getTaskOutcome, type TaskRecord } from '../../plan/facts/tasks.ts'
 import { nameFrameworkTask, type RunMemory } from '../../plan/memory.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
@@ -54,25 +54,19 @@ export async function fetchTaskSnapshot(ctx: ClusterContext, watched?: RunMemory
   const serving = listServing(running, apps)
   const cutOff = new Set(running.flatMap(({ name, node }) => (absentNodes.has(node) && serving.has(name) ? name : [])))
   const now = Date.now() / 1000
-  const failures = listForgottenFailures(apps, new Set(mesosTasks.map(({ id }) => id)))
-  const volumes = Map.groupBy(running, ({ isApp, holds, service }) => isApp && holds === 'volume' && service)
-  const failedReplicas = failures.flatMap(({ name, service, changedAt }) =>
-    (volumes.get(service) ?? [])
-      .filter(({ startedAt }) => startedAt >= changedAt && now - changedAt < crashMemorySeconds)
-      .map(({ node }): ForgottenTask => ({ node, holds: 'volume', is: ({ id }) => id === name })),
-  )
+  const listedIds = new Set(mesosTasks.map(({ id }) => id))
+  const forgotten = [
+    ...listForgottenJobs(watched ?? new Map(), seen),
+    ...listEarlierReplicas(running, apps, listedIds, now),
+  ]
   return {
     now,
     marathonVersion,
     instancesByApp: new Map(apps.map(({ id, instances }) => [id, instances])),
     tasks: [
       ...seen.map(task => ({ ...task, isServing: task.isServing && serving.has(task.name) && !cutOff.has(task.name) })),
-      ...(await fetchForgottenTasks(
-        ctx,
-        [...listForgottenJobs(watched ?? new Map(), seen), ...failedReplicas],
-        agents,
-      )),
-      ...failures,
+      ...(await fetchForgottenTasks(ctx, forgotten, agents)),
+      ...listForgottenFailures(apps, listedIds),
     ],
     cutOff,
   }
@@ -103,6 +97,24 @@ function listForgottenJobs(watched: RunMemory['tasks'], seen: readonly SeenTask[
   return [...watched].flatMap(([name, { isApp, holds, node }]) =>
     !isApp && holds === 'reservation' && !listed.has(name) ? { node, holds, is } : [],
   )
+}
+
+/** If an app has had a failure lately, a young task with a volume may be about to crash like the one before it. */
+function listEarlierReplicas(
+  running: readonly SeenTask[],
+  apps: readonly AppHealth[],
+  listedIds: ReadonlySet<string>,
+  now: number,
+): readonly ForgottenTask[] {
+  const hasFailedLately = ({ app }: AppHealth) =>
+    now - Date.parse(app?.lastTaskFailure?.timestamp ?? '') / 1000 < crashMemorySeconds
+  const failing = new Set(apps.filter(hasFailedLately).map(({ id }) => id))
+  return running.flatMap(({ service, isApp, holds, node, startedAt }) => {
+    if (!isApp || holds !== 'volume' || !failing.has(service) || now - startedAt >= steadySeconds) return []
+    const is = (task: TaskRecord) =>
+      !listedIds.has(task.id) && identifyTask(task).service === service && getTaskOutcome(task) !== 'running'
+    return { node, holds, is }
+  })
 }
 
 /** A new leader knows no task that has ended. Its agent still knows how one with a reservation has, and when. */

@@ -48,7 +48,7 @@ type Entry = readonly [name: string, task: WatchedTask]
 type Placed = Pick<WatchedTask, 'service' | 'isApp' | 'node' | 'holds'>
 
 /** A new app counts once it has served so long, and a task that ends by itself sooner has crashed. */
-const steadySeconds = 300
+export const steadySeconds = 300
 
 /** Older versions of Marathon back off for up to an hour (maxLaunchDelaySeconds). */
 export const crashMemorySeconds = 3600
@@ -107,17 +107,25 @@ export function followTasks(
 
   const rank = ([, { node }]: Entry): number => (rules.isExcused(node) ? 2 : rules.isTouched(node) ? 0 : 1)
   const newcomers = [...serving.values()].filter(({ name }) => !tasks.has(name))
-  const unreplaced = pairWithSuccessors(
-    ended.toSorted((a, b) => rank(a) - rank(b)),
-    newcomers,
-    rules,
-    (task, successor) => watch(successor, task.endsAfter),
+  const counts = (task: SeenTask): boolean =>
+    isSteady(task) || ((!task.isApp || apps.get(task.service) === 'present') && !crashes.has(getPlace(task)))
+  const pair = (entries: readonly Entry[], candidates: readonly SeenTask[]) =>
+    pairWithSuccessors(entries, candidates, rules, (task, successor) => watch(successor, task.endsAfter))
+  // One that still runs, as while its agent restarts, may serve again. A task that is about to crash must not replace it.
+  const running = new Set(ended.length > 0 ? snapshot.tasks.flatMap(t => (t.outcome === 'running' ? t.name : [])) : [])
+  const byRank = (a: Entry, b: Entry): number => rank(a) - rank(b)
+  const { stopped = [], ailing = [] } = Object.groupBy(ended.toSorted(byRank), ([name]) =>
+    running.has(name) ? 'ailing' : 'stopped',
   )
-  for (const task of newcomers) {
-    const isKnown = !task.isApp || apps.get(task.service) === 'present'
-    const counts = isSteady(task) || (isKnown && !crashes.has(getPlace(task)))
-    if (counts && !tasks.has(task.name) && !isJob(task, rules) && hasRoom(task)) watch(task)
-  }
+  const unreplaced = [
+    ...pair(stopped, newcomers),
+    ...pair(
+      ailing,
+      newcomers.filter(task => !tasks.has(task.name) && counts(task)),
+    ),
+  ].toSorted(byRank)
+  for (const task of newcomers)
+    if (counts(task) && !tasks.has(task.name) && !isJob(task, rules) && hasRoom(task)) watch(task)
   const ending = rules.ends ? [...serving.values()].filter(task => !task.isApp && rules.ends?.(task)) : []
   const newestStart = ending.length > 0 ? snapshot.tasks.reduce((max, task) => Math.max(max, task.startedAt), 0) : 0
   for (const task of ending) {
@@ -138,9 +146,9 @@ export function followTasks(
   return { ledger: { ...before, tasks, apps, crashes, versions }, missing: missing.toReversed() }
 }
 
-/** Excuses an app's ended task if it never ran, is not wanted, or was young while an instance was not yet counted. */
+/** Excuses an app's ended task if it never ran, is not wanted, or was a young one of an app that is new or crashing. */
 export function createExcuseTest(
-  { tasks }: RunMemory,
+  { tasks, apps, crashes }: RunMemory,
   { instancesByApp }: TaskSnapshot,
   { isIgnored }: Pick<LedgerRules, 'isIgnored'>,
 ) {
@@ -151,7 +159,9 @@ export function createExcuseTest(
     if (startedAt === undefined) return true
     const wanted = isIgnored(service) ? 0 : (instancesByApp.get(service) ?? 0)
     const isYoung = changedAt - startedAt < steadySeconds
-    return wanted === 0 || (isYoung && (watched.get(getServiceKey(task))?.length ?? 0) < wanted)
+    const isOnTrial =
+      apps.get(service) !== 'present' || [...crashes.keys()].some(place => place.endsWith(` ${getServiceKey(task)}`))
+    return wanted === 0 || (isYoung && isOnTrial && (watched.get(getServiceKey(task))?.length ?? 0) < wanted)
   }
 }
 

@@ -10,13 +10,7 @@ import type { GateRunInfo } from '../../engine/ports.ts'
 import { listBaselines } from '../../plan/baselines.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
-import {
-  followTasks,
-  getServiceKey,
-  type LedgerRules,
-  type MissingTask,
-  type SeenTask,
-} from '../../plan/facts/task-ledger.ts'
+import { followTasks, getServiceKey, type LedgerRules, type MissingTask } from '../../plan/facts/task-ledger.ts'
 import { copyMemory, listMemoryChanges, type RunMemory, type WatchedTask } from '../../plan/memory.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -105,20 +99,21 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
 function beginLedger(memory: RunMemory, run: GateRunInfo, progress: RolloutProgress, now: ClusterSnapshot): RunMemory {
   const plan = run.plan as DcosPlan | undefined
   const counted = (plan ? listBaselines(plan) : []).flatMap(({ apps }) => apps)
-  const apps =
+  const apps: NonNullable<DcosPlan['watched']>['apps'] =
     plan?.watched?.apps ??
     (plan
       ? counted.map(({ id, instances, running, unhealthy }) => ({ id, instances, serving: running - unhealthy }))
       : [...now.instancesByApp].map(([id, instances]) => ({ id, instances, serving: instances })))
   const tasks = new Map(memory.tasks)
-  const volumesByApp = Map.groupBy(now.tasks, ({ isApp, holds, service }) => isApp && holds === 'volume' && service)
-  for (const { id: service, instances, serving } of apps) {
-    const volumes = volumesByApp.get(service)
-    const task: WatchedTask = { service, isApp: true, node: '', ...(volumes && { holds: 'volume' }) }
-    const nodes = volumes ? listNodesOfLostVolumes(volumes, serving) : []
+  const withVolume = new Set(
+    now.tasks.flatMap(({ isApp, holds, service }) => (isApp && holds === 'volume' ? service : [])),
+  )
+  for (const { id: service, instances, serving, volumes = [] } of apps) {
+    const hasVolume = volumes.length > 0 || withVolume.has(service)
+    const task: WatchedTask = { service, isApp: true, node: '', ...(hasVolume && { holds: 'volume' }) }
     // As 0.8.0 named them. Marathon takes any number of instances, so they are bounded by those that have run.
     for (let lack = instances; lack > Math.max(0, instances - Math.min(serving, maxCountedTasks)); lack--)
-      tasks.set(`app ${service} lacks ${lack}`, { ...task, node: nodes.pop() ?? '' })
+      tasks.set(`app ${service} lacks ${lack}`, { ...task, node: volumes[instances - lack] ?? '' })
   }
   for (const { verdict: { taskCounts } = {} } of run.gates?.values() ?? [])
     for (const { name: service, mustReturn, total } of taskCounts?.frameworks ?? []) {
@@ -134,16 +129,6 @@ function beginLedger(memory: RunMemory, run: GateRunInfo, progress: RolloutProgr
 }
 
 const maxCountedTasks = 100_000
-
-/** Returns where those instances were that have ended since the plan counted them, as far as Mesos still knows. */
-function listNodesOfLostVolumes(tasks: readonly SeenTask[], counted: number): NodeName[] {
-  const serving = new Set(tasks.flatMap(({ name, isServing }) => (isServing ? name : [])))
-  const ended = tasks.filter(({ name }) => !serving.has(name)).toSorted((a, b) => b.changedAt - a.changedAt)
-  return [...new Map(ended.map(({ name, node }) => [name, node])).values()].slice(
-    0,
-    Math.max(0, counted - serving.size),
-  )
-}
 
 /** Returns a text such as `/web lacks 1 of 3 (ended on a1); store lacks 2 tasks that ran on a1, a2`. */
 export function describeMissingTasks({ missing, snapshot }: Pick<LedgerView, 'missing' | 'snapshot'>): string {

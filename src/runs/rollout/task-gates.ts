@@ -224,7 +224,7 @@ async function askIncompleteApps(
   return (incomplete.size > 0 ? await fetchWorkloads(ctx) : []).flatMap(app => {
     const outage = app.hasLocalVolume && incomplete.has(app.name) && countMissing(app) > 0 && describeOutage(app, [id])
     if (!outage) return []
-    const remedy = suggest`bring back its other replicas first; or let this one end too:  ${gateOverrideCommandTemplate}`
+    const remedy = suggest`bring back its other replicas; to activate their agent, abandon this run first. Or let this one end too:  ${gateOverrideCommandTemplate}`
     return { well: false, saw: outage, wanted: '', remedy, differences: [`before ${node}: ${outage}`] }
   })
 }

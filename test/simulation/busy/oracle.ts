@@ -87,6 +87,10 @@ export class Oracle {
     // An election fails a step that asks Mesos, and hides at the last poll what a gate has waited for.
     const isUnanswered = nowInSeconds() - this.#world.unansweredAt < 2 * graceSeconds.agent
     const hasStepFailed = exit === 21 && /Mesos/.test(text) && this.#world.unansweredAt > typedAt
+    const isRefusedInElection =
+      exit === 10 &&
+      /has no quorum/.test(text) &&
+      !this.#world.cluster.masters.some(({ node }) => node.zookeeper === 'leader')
     const causes = isCut || isUnanswered ? services : named
     // While other agents go on, the failure of one is reported later.
     const { atMost, failures } = this.#world.scenario.limits
@@ -98,13 +102,16 @@ export class Oracle {
       ailments.size === 0 &&
       !isPlanStale &&
       !hasStepFailed &&
+      !isRefusedInElection &&
       !causes.some(each => grounds.mayPauseFor(each, since))
     )
       this.#break('no pause without harm', `exit ${exit}: ${text}`)
 
     const isAboutLoss = /would end|has lost/.test(text)
     const shown = isCut ? services : named
-    const isAway = (instance: Instance) => !serves(instance) || !instance.tasks.at(-1)?.agent.isUp
+    const isCutOff = ({ agent }: Task) => !agent.isUp || !this.#world.isRegistered(agent)
+    // A pause that is reported late may be about an instance that has recovered since.
+    const isAway = (instance: Instance) => isLate || !serves(instance) || instance.tasks.slice(-1).some(isCutOff)
     const missing = shown.map(service => [service, service.instances.filter(isAway)] as const)
     const accepted = [
       ...[...ailments].filter(({ machine }) => names(machine.name)),
@@ -223,7 +230,10 @@ export class Oracle {
     const gone = services.filter(each => counts(each) && wasSeen(each) && isKnown(each.deletedAt))
     const missed = gone.filter(app => !this.#accepted.has(app))
     const migrated = missed.find(({ deletedAt }) => deletedAt === marathon.versionChanges[0])
-    if (migrated && next?.node.role !== 'master')
+    // No answer shows a new version if the old one leads again at once.
+    const [change = 0, changeBack] = marathon.versionChanges
+    const wasUndone = changeBack !== undefined && turns.areTogether(change, changeBack)
+    if (migrated && !wasUndone && next?.node.role !== 'master')
       fail('no agent follows a loss of state', `${migrated.name} went with Marathon's migration`)
     for (const [at = 0, apps] of Map.groupBy(missed, ({ deletedAt }) => deletedAt)) {
       const others = services.filter(

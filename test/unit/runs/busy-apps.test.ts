@@ -67,8 +67,9 @@ describe('a task that a restart would end, or that Mesos has lost', () => {
     ['of an app that keeps crashing', '/crashing', true],
     ['of an ignored group', '/preview/shop', true],
   ])('%s', async (_, app, well) => {
-    const { add, start, end, begin } = cluster({ ignoredGroups: ['/preview'] })
+    const { add, start, end, begin, getApp } = cluster({ ignoredGroups: ['/preview'] })
     add('/young', ['a1'], {}, 10)
+    getApp('/young').instances = 5
     add('/preview/shop', ['a1'])
     add('/crashing', ['a1'], {}, 20)
     end('/crashing', 'a1')
@@ -180,7 +181,7 @@ describe('a missing instance', () => {
     const { fake, plan, add, end } = cluster()
     add('/db', ['a1', 'a2'], { holds: 'volume' })
     const run = fakeRun(fake, await plan())
-    end('/db', 'a1', 'TASK_KILLED')
+    end('/db', 'a1', 'TASK_KILLED').knownTo = 'nobody'
     fake.agent('a1').deactivated = true
     expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: true })
   })
@@ -317,9 +318,25 @@ test.each([
     pass(5)
     start('/db', 'a1', { holds: 'volume' })
 
-    expect((await plan()).watched?.apps).toContainEqual({ id: '/db', instances: 1, serving })
+    expect((await plan()).watched?.apps).toContainEqual(expect.objectContaining({ id: '/db', serving }))
   },
 )
+
+test('an instance that keeps crashing does not replace one whose agent restarts', async () => {
+  const { fake, begin, add, start, end, getApp } = cluster()
+  add('/flaky', ['a1'])
+  getApp('/flaky').instances++
+  start('/flaky', 'a2', {}, 15)
+  end('/flaky', 'a2')
+  const run = await begin()
+  start('/flaky', 'a2')
+  fake.agent('a1').active = false
+  await run.beforeAgent()
+  fake.agent('a1').active = true
+  await run.beforeAgent()
+  end('/flaky', 'a2')
+  expect(await run.beforeAgent()).toMatchObject({ well: true })
+})
 
 test('an instance that keeps crashing is not taken for the steady one of its app', async () => {
   const { begin, add, start, end, getApp } = cluster()
