@@ -2116,6 +2116,8 @@
   .watched.apps[].id: string
   .watched.apps[].instances: number
   .watched.apps[].serving: number
+  .watched.apps[].volumes: array
+  .watched.apps[].volumes[]: string
   .watched.frameworks: object
   .watched.frameworks.*: '"may-end" | "must-return"'
   .watched.ignoredGroups: array

@@ -41,6 +41,8 @@ export class Oracle {
   readonly #world: World
   readonly #violations: Violation[]
   readonly #accepted = new Set<Ailment | Task | Service>()
+  /** The operator has accepted that the tasks can't be checked, for as long as Marathon does not answer. */
+  #mayBeBlind = false
   /** At the last pause: accepts what it has named. */
   #acceptPause = (): void => {}
 
@@ -123,6 +125,7 @@ export class Oracle {
         ),
     ]
     this.#acceptPause = () => {
+      this.#mayBeBlind ||= text.includes("can't check the tasks")
       for (const each of accepted) this.#accepted.add(each)
       // Who accepts the loss of a task still waits for its return.
       for (const [service, instances] of isAboutLoss ? [] : missing) {
@@ -142,7 +145,7 @@ export class Oracle {
     const fail: Fail = (invariant, details) =>
       this.#break(invariant, `${next ? `${next.name} stops` : 'exit 0'}, but ${details}`)
     this.#judgeNodes(next, fail)
-    this.#judgeLacks(next, fail)
+    if (!this.#mayBeBlind || this.#world.marathon.works) this.#judgeLacks(next, fail)
     this.#judgeLosses(next, fail)
   }
 
@@ -219,7 +222,7 @@ export class Oracle {
       (task.runningSince ?? Number.NaN) < (turns.began.get(task.agent) ?? 0) &&
       task.endedAt === turns.backAt.get(task.agent)
     const lost = services
-      .flatMap(({ tasks }) => tasks)
+      .flatMap(({ instances }) => instances.flatMap(({ tasks }) => tasks))
       .filter(task => isLostByRestart(task) && isKnown(task.endedAt) && !this.#accepted.has(task))
     const failed = new Set(lost.map(({ agent }) => agent).filter(agent => agent !== next))
     const allowed = next ? scenario.limits.atMost - 1 + scenario.limits.failures : 0
