@@ -145,7 +145,8 @@ export class Oracle {
     const fail: Fail = (invariant, details) =>
       this.#break(invariant, `${next ? `${next.name} stops` : 'exit 0'}, but ${details}`)
     this.#judgeNodes(next, fail)
-    if (!this.#mayBeBlind || this.#world.marathon.works) this.#judgeLacks(next, fail)
+    const { marathon } = this.#world
+    if (!this.#mayBeBlind || (marathon.works && marathon.faults.size === 0)) this.#judgeLacks(next, fail)
     this.#judgeLosses(next, fail)
   }
 
