@@ -79,7 +79,7 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
     const briefly = { patience: { ...patience, agent: { within: '30s', every: '1s', steady: '0s' } } }
     operator.writeFile(briefly)
     const paused = await restart('a1', '--accept', 'task-loss')
-    expect(paused).toEqual(exits(20, 'batch runs 0 of the 1 task that it had'))
+    expect(paused).toEqual(exits(20, 'batch lacks 1 task that ran on a1'))
     expect(paused.text).toContain('1 ended as accepted')
     expect(await listRunningTasks(lab)).not.toContain('batch/job-1')
 
