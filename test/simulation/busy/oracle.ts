@@ -93,7 +93,8 @@ export class Oracle {
       exit === 10 &&
       /has no quorum/.test(text) &&
       !this.#world.cluster.masters.some(({ node }) => node.zookeeper === 'leader')
-    const causes = isCut || isUnanswered ? services : named
+    // A gate's time may go to one lack, and the next one be there at its end.
+    const causes = isCut || isUnanswered || named.length > 0 ? services : []
     // While other agents go on, the failure of one is reported later.
     const { atMost, failures } = this.#world.scenario.limits
     const isLate = atMost + failures > 1 && turns.agents.length > 0
