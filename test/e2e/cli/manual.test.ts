@@ -198,6 +198,13 @@ describe('DC/OS', suiteOptions, () => {
 
   test('a master without ZooKeeper', async () => {
     await onNode(lab, 'm1', 'systemctl stop dcos-exhibitor')
+    // The Marathon of m3 uses that ZooKeeper. It exits, and systemd starts it again.
+    await until(
+      'Marathon is back',
+      90,
+      async () => !/Marathon on|down$/m.test((await desk.type('dcosctl status')).text),
+      1000,
+    )
     await show('emergencies/unhealthy', 'status')
     await onNode(lab, 'm1', 'systemctl start dcos-exhibitor')
     await electUsualLeaders()
