@@ -202,7 +202,7 @@ describe('DC/OS', suiteOptions, () => {
     await until(
       'Marathon is back',
       90,
-      async () => !/Marathon on|down$/m.test((await desk.type('dcosctl status')).text),
+      async () => !/Marathon on|down$/m.test((await desk.type('dcosctl status')).text.join('\n')),
       1000,
     )
     await show('emergencies/unhealthy', 'status')
