@@ -231,7 +231,9 @@ async function askIncompleteApps(
 
 export const tasksSurviveAndNoteCheck: GateCheck<'tasks-survive'> = async (check, ctx, signal, _again, run = noRun) => {
   const { verdict, mayEnd } = await checkTasksSurvive(ctx, check)
-  if (mayEnd.length === 0 || check.isRehearsal) return verdict
+  // The ledger must see that a job has finished before the turn, or it takes that for the turn's doing.
+  const wasAwaited = (task: WatchedTask): boolean => task.node === check.node && task.endsAfter !== undefined
+  if (check.isRehearsal || (mayEnd.length === 0 && !run.memory?.tasks.values().some(wasAwaited))) return verdict
   const names = new Set(mayEnd.map(task => identifyTask(task).name))
   const turn = { node: check.node, ends: ({ name }: SeenTask) => names.has(name) }
   return checkBeforeTasksEnd(ctx, run, signal, turn, async () => verdict)

@@ -198,6 +198,16 @@ describe('after its turn', () => {
 })
 
 describe('before its turn', () => {
+  test('a job with a reservation that a restart has waited for is done', async () => {
+    const { fake, end, planRestart } = cluster('reservation', { checkpoint: false })
+    const run = fakeRun(fake, await planRestart())
+    await run.ask('agents/a1/tasks-survive')
+    end('a1', 'TASK_FINISHED')
+    await run.ask('agents/a1/tasks-survive')
+    run.begin('a1')
+    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: true })
+  })
+
   test('an acceptance does not switch off the waiting for an earlier turn', async () => {
     const { beforeTurn, end } = await maintenance('volume')
     await beforeTurn('a1')
