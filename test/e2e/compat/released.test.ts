@@ -140,7 +140,8 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     async 'saved plans are run'() {
       await host.dcosctl(['backup'])
       const taken = backup()
-      await lab.node('m1').exec('curl -fsS -X DELETE http://10.77.0.11:8080/v2/apps/shop/queue')
+      const deleteApp = () => lab.node('m1').exec('curl -fsS -X DELETE http://10.77.0.11:8080/v2/apps/shop/queue')
+      await deleteApp()
       await healthy()
       const plans = ['marathon', 'metronome', 'path:/marathon', 'replicated-log', 'zookeeper']
       for (const [at, only] of plans.entries())
@@ -152,6 +153,9 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
       for (const at of plans.keys()) {
         const ended = await host.dcosctl(['restore', `restore-${at}.json`, '--confirm', 'lab'])
         expect({ only: plans[at], ...ended }).toMatchObject({ exit: 0 })
+        await healthy()
+        // As when the plans were saved. Since 0.8.0, a plan is refused if it would now end a newer instance too.
+        await deleteApp()
         await healthy()
       }
       expect(await host.dcosctl(['upgrade', 'upgrade.json', '--confirm', 'lab'])).toMatchObject({ exit: 0 })
