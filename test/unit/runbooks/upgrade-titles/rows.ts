@@ -320,19 +320,17 @@ export const rowsByCondition = {
   "the masters' hosts": hostIsHealthy('m2'),
   'the agents': agentsRegistered('a4'),
   'the agents that are done': dcosChecks('a1'),
-  'the tasks': tasksRun('a1'),
-  'the apps': [
-    isFalse('an app vanishes', '/web', deleteApp),
-    noAnswer('Marathon does not list its apps', 'did not answer', silenceAppList),
-  ],
+  'the tasks': [...tasksRun('a1'), noAnswer('Marathon does not list its apps', 'did not answer', silenceAppList)],
   'hooks.check': hookPasses,
 } satisfies Record<string, readonly Row[]>
 
 const stillHealthy = (['the masters', 'the agents', 'the tasks', 'hooks.check'] as const).flatMap(
   condition => rowsByCondition[condition],
 )
-/** Between the first master's stop and the first agent's. */
-const noAppVanishes = rowsByCondition['the apps']
+/** The masters are finished first. */
+const appVanishes = isFalse("an app vanishes with Marathon's old version", '/web', deleteApp, ({ marathon }) =>
+  Object.assign(marathon, { version: '9.9.9' }),
+)
 const canaryPasses = rowsByCondition['the agents that are done']
 
 /** m1 leads, so m3 follows m2. a1 is the canary, and a3 follows a2. The other lanes have the same gates. */
@@ -417,7 +415,6 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
   'masters/m3/masters-can-start': masterCanStart('m3'),
   'masters/m3/still-healthy': [
     ...stillHealthy,
-    ...noAppVanishes,
     ...databases('m3'),
     ...dcosChecks('m3'),
     ...rowsByCondition["the masters' hosts"],
@@ -434,7 +431,7 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
   'masters/m3/marathon-connected': marathonConnected('m3'),
   'masters/m3/agents-registered': agentsRegistered('a4'),
   'masters/one-version': oneVersion('m2'),
-  'masters/still-healthy': [...stillHealthy, ...noAppVanishes],
+  'masters/still-healthy': [...stillHealthy, appVanishes],
 
   'agents/still-healthy': [...stillHealthy, ...canaryPasses, ...agentsRegistered('a1'), replicaFinishes('a1')],
   'agents/a3/attributes-kept': [
@@ -500,7 +497,6 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
   'after/one-version': [...oneVersion('m2'), ...oneVersion('a3')],
   'after/as-before': [
     ...appsAsBefore,
-    isFalse('an app is deleted', '/web', deleteApp),
     isFalse('a3 has disconnected', 'a3', disconnect('a3')),
     isFalse('a3 has a new id', 'a3', giveNewId('a3')),
     isFalse('Marathon is another framework', 'framework id', ({ marathon }) =>
@@ -508,5 +504,5 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
     ),
   ],
   'after/tasks-kept': tasksKept('a3'),
-  'after/still-healthy': [...stillHealthy, ...canaryPasses, ...dcosChecks('a4'), replicaFinishes('a2')],
+  'after/still-healthy': [...stillHealthy, ...canaryPasses, ...dcosChecks('a4'), replicaFinishes('a2'), appVanishes],
 }

@@ -6,6 +6,7 @@ import type { RunEvent } from '../../../../src/engine/events.ts'
 import { type RunState, replayRunEvents } from '../../../../src/engine/state.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
+import type { MemoryChanges } from '../../../../src/plan/memory.ts'
 import type { CheckVerdict, Gate, PlanPart } from '../../../../src/plan/types.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
 import { getRolloutStrategy } from '../../../../src/runs/rollout-strategy.ts'
@@ -93,7 +94,8 @@ export async function listMoments(): Promise<ReadonlyMap<string, Moment>> {
     if (part.kind === 'gate') {
       const moment = { gate: part, events: [...events], upgraded: [...upgraded] }
       moments.set(part.id, moment)
-      events.push({ event: 'gate-passed', part: part.id, verdict: await askAt(moment) })
+      const verdict = await askAt(moment, undefined, event => events.push(event))
+      events.push({ event: 'gate-passed', part: part.id, verdict })
     } else if (part.kind === 'step') {
       events.push(
         { event: 'step-started', part: part.id },
@@ -118,13 +120,15 @@ export async function listMoments(): Promise<ReadonlyMap<string, Moment>> {
 export async function askAt(
   { gate: { check }, events, upgraded }: Moment,
   change: (scene: Scene) => unknown = () => {},
+  record: (event: RunEvent) => unknown = () => {},
 ): Promise<CheckVerdict> {
   const scene = createScene()
   for (const name of upgraded) Object.assign(scene.node(name), newRelease)
   const intactStore = { ...scene.store }
   change(scene)
   if (check.ask === 'backup-fresh' && scene.backup !== 'none') await takeBackup(scene, intactStore)
-  return ask(check, scene, replayRunEvents(events)).catch(error => ({
+  const remember = async (changes: MemoryChanges) => void record({ event: 'remembered', changes })
+  return ask(check, scene, Object.assign({ remember }, replayRunEvents(events))).catch(error => ({
     well: false,
     unknown: true,
     saw: errorMessage(error),
