@@ -3,7 +3,7 @@
 import { formatCount } from '../base/text/format.ts'
 import { listAddedFields, listPlanDifferences } from './compare.ts'
 import type { DcosPlan } from './dcos-plan.ts'
-import { type Loss, listLargerLosses } from './losses.ts'
+import { type Loss, listLargerLosses, lossesRecordedSince09 } from './losses.ts'
 import { hookNames, isAccepted, listChecks, listSteps } from './types.ts'
 
 export interface PlanFlags {
@@ -41,9 +41,9 @@ export function listUnapproved(saved: DcosPlan, fresh: DcosPlan, isFrom07 = fals
   const taskLosses = [...listNewOutages(saved, fresh), ...listNewTaskLosses(saved, fresh)]
   const approved = listLosses(saved)
   const wasRecorded = ({ what, items, isUnknown }: Loss): boolean =>
-    saved.release !== undefined ||
+    (saved.release !== undefined && !(saved.release.startsWith('0.8.') && lossesRecordedSince09.has(what))) ||
     approved.some(other => other.what === what) ||
-    (isFrom07 && !items && !isUnknown && !what.startsWith('--accept'))
+    (isFrom07 && !items && !isUnknown && !what.startsWith('--accept') && !lossesRecordedSince09.has(what))
   const acceptedByBoth = fresh.accepted.filter(({ what }) => isAccepted(saved.accepted, what))
   const savedTexts = listUncountedLosses(saved)
   return [

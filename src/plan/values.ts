@@ -48,6 +48,7 @@ export const bootstrapHostPathSchema = patternSchema(/^(?!.*\/\.\.(\/|$))\/[\w@.
 export const diskPathOrDockerIdSchema = patternSchema(/^[\w@.+:~=,%/-]+$/, 'the name of something on a disk')
 /** Text without control characters, for display or for names that no shell reads. */
 export const singleLineSchema = patternSchema(/^[^\p{Cc}]*$/u, 'one line of text')
+export const toSingleLine = (text: string): string => text.replaceAll(/\p{Cc}/gu, '_')
 export const sha512Schema = patternSchema(/^[0-9a-f]{128}$/, 'a SHA-512 digest')
 export const zookeeperVersionSchema = patternSchema(/^\d{1,3}\.\d{1,3}\.\d{1,3}$/, 'a version of ZooKeeper')
 /** The absolute path of a folder with ZooKeeper's programs. */

@@ -1,0 +1,126 @@
+// Reads what the znodes of Marathon and of SDK services say about persistent volumes (mesosphere/marathon
+// ZkStoreSerialization and marathon.proto; mesosphere/dcos-commons StateStore and FrameworkStore). Pure.
+
+import { ReplicatedLogDamageError } from '../../formats/replicated-log/damage.ts'
+import { ProtobufMessage } from '../../formats/replicated-log/protobuf.ts'
+import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
+import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
+import { type SchedulerZnode, toAppId } from '../../plan/facts/volumes.ts'
+import { toSingleLine } from '../../plan/values.ts'
+
+type Content = Omit<SchedulerZnode, 'path' | 'root'>
+
+const decode = (data: Uint8Array): ProtobufMessage =>
+  new ProtobufMessage(data, 'znode', { file: 'ZooKeeper', offset: 0 })
+const getText = (message: ProtobufMessage | undefined, field: number): string =>
+  toSingleLine(message?.text(field) ?? '')
+
+const readFrameworkId = (data: Buffer): Content => ({ frameworkId: getText(decode(data), 1) })
+
+function readRootGroup(data: Buffer): Content {
+  const groups = [decode(data)]
+  for (const group of groups) groups.push(...group.messages(4, 'groups'))
+  const list = (category: string, field: number) =>
+    groups
+      .flatMap(group => group.messages(field, category))
+      .map(app => `${category}/${getText(app, 1)}/${getText(app, 2)}`)
+  return { definitions: [...list('apps', 6), ...list('pods', 7)] }
+}
+
+/** Finds a field at any depth, since older Marathons have the reservation in each task. */
+export const listJsonTexts = (json: string, field: string): readonly string[] =>
+  [...json.matchAll(new RegExp(`"${field}"\\s*:\\s*"([^"]*)"`, 'g'))].map(([, text = '']) => toSingleLine(text))
+
+function readInstance(data: Buffer): Content {
+  const json = data.toString()
+  const volumes = [...new Set(listJsonTexts(json, 'persistenceId'))]
+  if (volumes[0] === undefined) return {}
+  return {
+    owner: getAppOfVolume(volumes[0]),
+    volumes,
+    agentId: listJsonTexts(json, 'agentId')[0] ?? '',
+    ...(listJsonTexts(json, 'goal').includes('Decommissioned') && { isReleased: true }),
+    ...(!json.includes('"taskId"') && { isNew: true }),
+  }
+}
+
+/** The id of Marathon's volume is `APP#NAME#UUID`. */
+export const getAppOfVolume = (volumeId: string): string => toAppId(volumeId.split('#')[0] ?? '')
+
+function readTaskInfo(data: Buffer): Content {
+  const task = decode(data)
+  const getLabel = (message: ProtobufMessage | undefined, field: number, key: string) => {
+    const labels = message?.message(field, 'labels')?.messages(1, 'labels')
+    return getText(
+      labels?.find(label => label.text(1) === key),
+      2,
+    )
+  }
+  const resources = [...task.messages(4, 'resources'), ...(task.message(5, 'executor')?.messages(5, 'resources') ?? [])]
+  const reserved = resources.map(resource => {
+    const reservation = resource.messages(13, 'reservations').at(-1) ?? resource.message(8, 'reservation')
+    const isVolume = resource.message(7, 'disk')?.bytes(1) !== undefined
+    return {
+      role: getText(reservation, 3) || getText(resource, 6),
+      key: isVolume ? getLabel(reservation, 2, 'resource_id') : '',
+    }
+  })
+  return {
+    owner: getText(task, 1),
+    volumes: [...new Set(reserved.flatMap(({ key }) => key || []))],
+    agentId: getText(task.message(3, 'slave_id'), 1),
+    roles: [...new Set(reserved.map(({ role }) => role))],
+    ...(getLabel(task, 10, 'permanently-failed').toLowerCase() === 'true' && { isReleased: true }),
+  }
+}
+
+const marathonState = '^(/.+)/state'
+const sdkRoot = '^(/dcos-service-[^/]+)'
+const sdkTask = `${sdkRoot}(?:/Services/[^/]+)?/Tasks/[^/]+`
+
+const readers: readonly (readonly [RegExp, (data: Buffer) => Content])[] = [
+  [new RegExp(`${marathonState}/framework-id/[0-9a-f]+/id$`), readFrameworkId],
+  [new RegExp(`${marathonState}/group/[0-9a-f]+/root$`), readRootGroup],
+  [new RegExp(`${marathonState}/instance/[0-9a-f]+/[^/]+$`), readInstance],
+  [new RegExp(`${sdkRoot}/FrameworkID$`), readFrameworkId],
+  [new RegExp(`${sdkTask}/TaskInfo$`), readTaskInfo],
+  [
+    new RegExp(`${sdkTask}/Metadata/goal-state-override$`),
+    data => (data.toString() === 'DECOMMISSIONED' ? { isReleased: true } : {}),
+  ],
+]
+
+const mayBeOfScheduler = (path: string): boolean => path.includes('/state/') || path.startsWith('/dcos-service-')
+
+/** Returns nothing for other znodes. A damaged one says nothing, as it does to its scheduler. */
+export function readSchedulerZnode(path: string, getData: () => Uint8Array | null): SchedulerZnode | undefined {
+  for (const [pattern, read] of mayBeOfScheduler(path) ? readers : []) {
+    const root = pattern.exec(path)?.[1]
+    if (root === undefined) continue
+    const location = { path: toSingleLine(path), root: toSingleLine(root) }
+    try {
+      return { ...location, ...read(Buffer.from(getData() ?? [])) }
+    } catch (error) {
+      if (error instanceof ReplicatedLogDamageError) return location
+      throw error
+    }
+  }
+  return undefined
+}
+
+export async function readSchedulerZnodesOfTree(
+  tree: Pick<DataTree, 'parentsFirst'>,
+): Promise<readonly SchedulerZnode[]> {
+  const znodes: SchedulerZnode[] = []
+  for await (const batch of tree.parentsFirst(mayBeOfScheduler))
+    for (const [key, { data }] of batch) {
+      const znode = mayBeOfScheduler(key) && readSchedulerZnode(znodeKeyToPath(key), () => data)
+      if (znode) znodes.push(znode)
+    }
+  return znodes
+}
+
+/** False for the large subtrees of a scheduler that say nothing about volumes. */
+export const mayLeadToSchedulerZnode = (path: string): boolean =>
+  !/\/state\/((?!(framework-id|group|instance)(\/|$))|([^/]+\/){3})/.test(path) &&
+  !/^\/dcos-service-[^/]+(\/Services\/[^/]+)?\/(Configurations|Properties|Tasks\/[^/]+\/TaskStatus)$/.test(path)
