@@ -7,6 +7,11 @@ import { hasEnded, type Task } from './services/mesos-model.ts'
 
 const now = () => Date.now() / 1000
 
+const cluster = {
+  ...({ kind: 'cluster', frameworkId: 'marathon' } as const),
+  ...{ agents: ['a1'], registered: ['a1'], awaited: [], gone: [], offers: [] },
+}
+
 let marathon: SimulatedMarathon
 let instances: MarathonInstances
 /** As Mesos lists them, with those that have ended. */
@@ -31,7 +36,7 @@ function end(taskId: string | undefined, state: string): void {
 async function after(seconds: number): Promise<void> {
   vi.setSystemTime(Date.now() + seconds * 1000)
   for (let round = 0; round < 4; round++)
-    await instances.reconcile({ kind: 'cluster', agents: ['a1'], awaited: [], tasks }, message => {
+    await instances.reconcile({ ...cluster, tasks }, message => {
       if (message.kind === 'kill') end(message.taskId, 'TASK_KILLED')
       if (message.kind !== 'launch') return
       const { taskId: id, checkedAfter } = message

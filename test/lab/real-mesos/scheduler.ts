@@ -1,9 +1,19 @@
 // The simulated Marathon as a framework of a real master: its messages become calls of the scheduler API.
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Json, type JsonObject, listAt, numberAt, objectAt, parseJson, textAt } from '../services/json.ts'
-import type { FromFramework, ToFramework } from '../services/lab-messages.ts'
+import {
+  isObject,
+  type Json,
+  type JsonObject,
+  listAt,
+  numberAt,
+  objectAt,
+  parseJson,
+  textAt,
+} from '../services/json.ts'
+import { type FromFramework, hasRoomFor, type Offer, type ToFramework } from '../services/lab-messages.ts'
 import { hasEnded } from '../services/mesos-model.ts'
+import { goneIn } from '../services/registry.ts'
 import { tasksIn } from './cluster-state.ts'
 import { call, eventsIn, idAt } from './http-api.ts'
 
@@ -14,6 +24,8 @@ type Listener = { readonly message: (message: ToFramework) => void; readonly clo
 const oneWeek = 604_800
 const capabilities = ['MULTI_ROLE', 'PARTITION_AWARE', 'RESERVATION_REFINEMENT'].map(type => ({ type }))
 const hasDocker = existsSync('/usr/sbin/dockerd')
+/** Longer than Mesos' allocation interval, so that another role gets its turn. */
+const secondsOfOtherRoles = 2
 const alive = ['TASK_STAGING', 'TASK_STARTING', 'TASK_RUNNING']
 
 /** One subscription. Any failure closes it, and Marathon then looks for the leader again. */
@@ -25,6 +37,12 @@ export class Scheduler {
   readonly #offers = new Map<string, Json>()
   /** The names of launched tasks that don't run yet, by id. Marathon asks again until they do. */
   readonly #starting = new Map<string, string>()
+  /** Its first role, which always gets offers. Tasks without volumes run in it, whatever their app's role. */
+  #role = ''
+  #info: JsonObject = {}
+  /** Its other roles, and whether each gets offers. */
+  #roles = new Map<string, boolean>()
+  #rolesWithReservations: readonly string[] = []
   #frameworkId = ''
   #stream = ''
 
@@ -36,6 +54,9 @@ export class Scheduler {
   send(message: FromFramework): void {
     if (message.kind === 'subscribe') this.#subscribe(message).catch(this.#close)
     else if (message.kind === 'launch') this.#launch(message)
+    else if (message.kind === 'operate') this.#operate(message)
+    else if (message.kind === 'make-room') this.#makeRoom(message)
+    else if (message.kind === 'roles') this.#updateRoles(message)
     else this.#call({ type: 'KILL', kill: { task_id: { value: message.taskId } } })
   }
 
@@ -65,6 +86,8 @@ export class Scheduler {
       failover_timeout: oneWeek,
       capabilities,
     }
+    this.#role = role
+    this.#info = info
     const body = { ...(id && { framework_id: { value: id } }), type: 'SUBSCRIBE', subscribe: { framework_info: info } }
     setTimeout(() => this.#frameworkId || this.#close('the master does not answer'), 10_000)
     const events = await call(`${this.#master}/api/v1/scheduler`, body, { signal: this.#closed.signal })
@@ -97,28 +120,104 @@ export class Scheduler {
   /** A real Marathon reconciles its tasks through the scheduler API. This one reads the master's state. */
   async #watch(): Promise<never> {
     for (;;) {
-      const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(5_000)])
-      const answer = await fetch(`${this.#master}/state`, { signal, redirect: 'error' })
-      const state = parseJson(await answer.text())
+      const state = await this.#get('/state')
+      const gone = this.#roles.size > 0 ? goneIn(await this.#get('/registrar(1)/registry')) : []
       const tasks = tasksIn(state, this.#frameworkId)
       for (const { id } of tasks.filter(task => !hasEnded(task))) this.#starting.delete(id)
-      const agents = [...this.#offers.values()].map(offer => idAt(offer, 'agent_id'))
-      const awaited = listAt(state, 'recovered_slaves').map(agent => textAt(agent, 'id'))
-      this.#listener.message({ kind: 'cluster', agents, awaited, tasks })
+      const idsIn = (list: string) => listAt(state, list).map(agent => textAt(agent, 'id'))
+      this.#rolesWithReservations = listAt(state, 'slaves').flatMap(agent =>
+        Object.keys(objectAt(agent, 'reserved_resources')),
+      )
+      this.#decline(offer => roleOf(offer) !== this.#role && !this.#roles.get(roleOf(offer)), 0)
+      const offers = summarize([...this.#offers.values()])
+      this.#listener.message({
+        kind: 'cluster',
+        frameworkId: this.#frameworkId,
+        agents: offers.map(({ agentId }) => agentId),
+        registered: idsIn('slaves'),
+        awaited: idsIn('recovered_slaves'),
+        gone,
+        offers,
+        tasks,
+      })
       await sleep(500)
     }
   }
 
-  #launch({ agentId, taskId, name, cpus, mem, image, failsAfter, checkedAfter }: Message<'launch'>): void {
-    if ([...this.#starting.values()].includes(name)) return
-    const offers = [...this.#offers.values()].filter(offer => idAt(offer, 'agent_id') === agentId)
-    const wanted = Object.entries({ cpus, mem })
-    if (wanted.some(([resource, amount]) => offered(offers, resource) < amount)) return
+  async #get(path: string): Promise<JsonObject> {
+    const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(5_000)])
+    const answer = parseJson(await (await fetch(`${this.#master}${path}`, { signal, redirect: 'error' })).text())
+    return isObject(answer) ? answer : {}
+  }
+
+  /** It takes on a role only for the sake of volumes. */
+  #updateRoles({ wanted, known }: Message<'roles'>): void {
+    const names = [
+      ...this.#roles.keys(),
+      ...known,
+      ...wanted.filter(role => this.#rolesWithReservations.includes(role)),
+    ]
+    const roles = new Map(names.map(role => [role, role === this.#role || wanted.includes(role)]))
+    if ([...roles].every(([role, getsOffers]) => this.#roles.get(role) === getsOffers)) return
+    this.#roles = roles
+    const info = { ...this.#info, id: { value: this.#frameworkId }, roles: [...new Set([this.#role, ...names])] }
+    const suppressed = [...roles.keys()].filter(role => !roles.get(role))
+    this.#call({ type: 'UPDATE_FRAMEWORK', update_framework: { framework_info: info, suppressed_roles: suppressed } })
+  }
+
+  /** They are used up by this. */
+  #take(matches: (offer: Json) => boolean): readonly Json[] {
+    const offers = [...this.#offers.values()].filter(matches)
+    for (const offer of offers) this.#offers.delete(idAt(offer, 'id'))
+    return offers.map(offer => objectAt(offer, 'id'))
+  }
+
+  #decline(matches: (offer: Json) => boolean, seconds: number): void {
+    const ids = this.#take(matches)
+    if (ids.length > 0)
+      this.#call({ type: 'DECLINE', decline: { offer_ids: ids, filters: { refuse_seconds: seconds } } })
+  }
+
+  #accept(agentId: string, role: string, operations: readonly Json[]): boolean {
+    const ids = this.#take(offer => idAt(offer, 'agent_id') === agentId && roleOf(offer) === role)
+    if (ids.length > 0)
+      this.#call({ type: 'ACCEPT', accept: { offer_ids: ids, operations, filters: { refuse_seconds: 0 } } })
+    return ids.length > 0
+  }
+
+  #makeRoom({ agentId, role }: { agentId: string; role: string }): void {
+    this.#decline(offer => idAt(offer, 'agent_id') === agentId && roleOf(offer) !== role, secondsOfOtherRoles)
+  }
+
+  #operate({ agentId, role, operations }: Message<'operate'>): void {
+    const forMesos = operations.map(({ type, resources }) => ({
+      type,
+      [type.toLowerCase()]: type.endsWith('RESERVE') ? { resources } : { volumes: resources },
+    }))
+    this.#accept(agentId, role, forMesos)
+  }
+
+  #launch({ agentId, taskId, name, cpus, mem, image, failsAfter, checkedAfter, reservation }: Message<'launch'>): void {
+    const role = reservation?.role ?? this.#role
+    if (!reservation) {
+      if ([...this.#starting.values()].includes(name)) return
+      const offers = summarize([...this.#offers.values()]).filter(offer => offer.agentId === agentId)
+      const own = offers.filter(offer => offer.role === role)
+      if (!hasRoomFor(own, { cpus, mem, disk: 0 })) {
+        if (hasRoomFor(offers, { cpus, mem, disk: 0 })) this.#makeRoom({ agentId, role })
+        return
+      }
+    }
+    const unreserved = Object.entries({ cpus, mem }).map(([name, value]) => ({
+      name,
+      type: 'SCALAR',
+      scalar: { value },
+    }))
     const task = {
       name,
       task_id: { value: taskId },
       agent_id: { value: agentId },
-      resources: wanted.map(([resource, value]) => ({ name: resource, type: 'SCALAR', scalar: { value } })),
+      resources: reservation?.resources ?? unreserved,
       // Whatever the app says: the lab does not have its programs.
       command: { value: failsAfter === undefined ? 'exec sleep infinity' : `sleep ${failsAfter}; exit 1` },
       ...(checkedAfter !== undefined && {
@@ -132,19 +231,26 @@ export class Scheduler {
           },
         }),
     }
-    const accept = {
-      offer_ids: offers.map(offer => objectAt(offer, 'id')),
-      operations: [{ type: 'LAUNCH', launch: { task_infos: [task] } }],
-      filters: { refuse_seconds: 0 },
-    }
-    for (const offer of offers) this.#offers.delete(idAt(offer, 'id'))
-    this.#starting.set(taskId, name)
-    this.#call({ type: 'ACCEPT', accept })
+    if (this.#accept(agentId, role, [{ type: 'LAUNCH', launch: { task_infos: [task] } }]))
+      this.#starting.set(taskId, name)
   }
 }
 
-const offered = (offers: readonly Json[], name: string): number =>
-  offers
-    .flatMap(offer => listAt(offer, 'resources'))
-    .filter(resource => textAt(resource, 'name') === name && listAt(resource, 'reservations').length === 0)
-    .reduce<number>((sum, resource) => sum + numberAt(objectAt(resource, 'scalar'), 'value'), 0)
+const roleOf = (offer: Json | undefined): string => textAt(objectAt(offer, 'allocation_info'), 'role')
+const isReserved = (resource: Json): boolean => listAt(resource, 'reservations').length > 0
+
+const summarize = (offers: readonly Json[]): readonly Offer[] =>
+  [...Map.groupBy(offers, offer => `${idAt(offer, 'agent_id')} ${roleOf(offer)}`).values()].map(group => {
+    const resources = group.flatMap(offer => listAt(offer, 'resources')).filter(isObject)
+    const amount = (name: string) =>
+      resources
+        .filter(resource => resource.name === name && !isReserved(resource))
+        .reduce((sum, resource) => sum + numberAt(resource.scalar, 'value'), 0)
+    return {
+      agentId: idAt(group[0], 'agent_id'),
+      host: textAt(group[0], 'hostname'),
+      role: roleOf(group[0]),
+      unreserved: { cpus: amount('cpus'), mem: amount('mem'), disk: amount('disk') },
+      reserved: resources.filter(isReserved),
+    }
+  })

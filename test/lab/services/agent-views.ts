@@ -2,6 +2,7 @@
 import { cpus, freemem, loadavg, totalmem } from 'node:os'
 import type { Json, JsonObject } from './json.ts'
 import { type AgentInfo, agentCapabilities, type Task } from './mesos-model.ts'
+import { fullByRole, reservedAmounts, summedByRole } from './mesos-reservations.ts'
 import { anyRole, sum, summed, totalList, totalSummed } from './mesos-resources.ts'
 import { build, taskView } from './mesos-views.ts'
 import type { NodeConfig } from './node-config.ts'
@@ -9,6 +10,7 @@ import type { NodeConfig } from './node-config.ts'
 export type AgentFacts = {
   readonly info: AgentInfo
   readonly tasks: readonly Task[]
+  readonly reserved: readonly JsonObject[]
   readonly version: string
   readonly startTime: number
   readonly registered: boolean
@@ -41,8 +43,9 @@ function executor(task: Task, workFolder: string, agentId: string): Json {
 }
 
 export function agentState(facts: AgentFacts): JsonObject {
-  const { info, tasks, version, startTime, leader, registered } = facts
-  const total = totalSummed(info)
+  const { info, tasks, version, startTime, leader, registered, reserved } = facts
+  const taken = reservedAmounts(reserved)
+  const unreserved = { ...info, cpus: info.cpus - taken.cpus, mem: info.mem - taken.mem, disk: info.disk - taken.disk }
   return {
     ...build(version),
     start_time: startTime,
@@ -50,11 +53,11 @@ export function agentState(facts: AgentFacts): JsonObject {
     pid: `slave(1)@${info.hostname}:${info.port}`,
     hostname: info.hostname,
     capabilities: agentCapabilities,
-    resources: total,
-    reserved_resources: {},
-    unreserved_resources: total,
-    reserved_resources_full: {},
-    unreserved_resources_full: totalList(info, anyRole),
+    resources: totalSummed(info),
+    reserved_resources: summedByRole(reserved),
+    unreserved_resources: totalSummed(unreserved),
+    reserved_resources_full: fullByRole(reserved),
+    unreserved_resources_full: totalList(unreserved, anyRole),
     reserved_resources_allocated: {},
     unreserved_resources_allocated: summed(held(tasks)),
     resource_providers: [],

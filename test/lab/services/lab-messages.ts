@@ -21,6 +21,29 @@ export type ToAgent =
   | { readonly kind: 'kill'; readonly taskId: string }
   | { readonly kind: 'reserve'; readonly reserved: readonly JsonObject[] }
 
+export type Amounts = { readonly cpus: number; readonly mem: number; readonly disk: number }
+
+/** All that one agent offers to one role. */
+export type Offer = {
+  readonly agentId: string
+  readonly host: string
+  readonly role: string
+  /** The simulated master does not give what is unreserved to one role at a time. */
+  readonly isForAnyRole?: true
+  readonly unreserved: Amounts
+  readonly reserved: readonly JsonObject[]
+}
+
+export const hasRoomFor = (offers: readonly Offer[], wanted: Amounts): boolean =>
+  (['cpus', 'mem', 'disk'] as const).every(
+    name => offers.reduce((sum, { unreserved }) => sum + unreserved[name], 0) >= wanted[name],
+  )
+
+export type Operation = {
+  readonly type: 'RESERVE' | 'CREATE' | 'DESTROY' | 'UNRESERVE'
+  readonly resources: readonly JsonObject[]
+}
+
 export type FromFramework =
   | {
       readonly kind: 'subscribe'
@@ -43,19 +66,36 @@ export type FromFramework =
       readonly failsAfter?: number
       /** Seconds until the first result, for a task with a health check. */
       readonly checkedAfter?: number
+      /** What was offered, for a task with persistent volumes. */
+      readonly reservation?: { readonly role: string; readonly resources: readonly JsonObject[] }
     }
+  | {
+      readonly kind: 'operate'
+      readonly agentId: string
+      readonly role: string
+      readonly operations: readonly Operation[]
+    }
+  /** Gives back what this agent offers to other roles. */
+  | { readonly kind: 'make-room'; readonly agentId: string; readonly role: string }
+  /** Those that need offers, and those of the instances with volumes. */
+  | { readonly kind: 'roles'; readonly wanted: readonly string[]; readonly known: readonly string[] }
   | { readonly kind: 'kill'; readonly taskId: string }
 
-export type ToFramework =
-  | { readonly kind: 'subscribed'; readonly id: string }
-  | {
-      readonly kind: 'cluster'
-      readonly agents: readonly string[]
-      /** Agents of the registry that have not registered with this leader yet: nothing is known of their tasks. */
-      readonly awaited: readonly string[]
-      /** With those that have lately ended. */
-      readonly tasks: readonly Task[]
-    }
+export type ClusterReport = {
+  readonly kind: 'cluster'
+  readonly frameworkId: string
+  /** Those on which a task can start. */
+  readonly agents: readonly string[]
+  readonly registered: readonly string[]
+  /** Agents of the registry that have not registered with this leader yet: nothing is known of their tasks. */
+  readonly awaited: readonly string[]
+  readonly gone: readonly string[]
+  readonly offers: readonly Offer[]
+  /** With those that have lately ended. */
+  readonly tasks: readonly Task[]
+}
+
+export type ToFramework = { readonly kind: 'subscribed'; readonly id: string } | ClusterReport
 
 /** A line of a link as one of these messages; both ends run the same code, so that only the kind is looked at. */
 export function messageOf<T extends { readonly kind: string }>(line: Json): T {

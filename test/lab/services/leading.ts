@@ -22,7 +22,9 @@ import {
   type Unreachable,
 } from './mesos-model.ts'
 import {
+  asOperatorCall,
   NotPossible,
+  offersOf,
   type ReservingCall,
   reservedAfter,
   reservedAmounts,
@@ -31,7 +33,7 @@ import {
 import type { Timing } from './node-config.ts'
 import type { Overlay } from './overlay.ts'
 import type { Registrar } from './registrar.ts'
-import { admit, agentsIn, isGone, markGone, markUnreachable, unreachableIn, withLeader } from './registry.ts'
+import { admit, agentsIn, goneIn, isGone, markGone, markUnreachable, unreachableIn, withLeader } from './registry.ts'
 
 type Setup = {
   readonly identity: MasterIdentity
@@ -281,7 +283,8 @@ export class Leading {
         const message = messageOf<FromFramework>(line)
         if (message.kind === 'subscribe') id = this.#subscribe(message, link)
         else if (message.kind === 'launch') this.#launch(id, message)
-        else this.#kill(message.taskId)
+        else if (message.kind === 'kill') this.#kill(message.taskId)
+        else if (message.kind === 'operate') this.#operate(message)
       },
       close: () => this.#frameworkLinks.get(id) === link && this.#frameworkGone(id),
     })
@@ -308,9 +311,27 @@ export class Leading {
     if (framework !== undefined) this.#frameworks.set(id, { ...framework, connected: false })
   }
 
+  #operate({ agentId, operations }: Extract<FromFramework, { kind: 'operate' }>): void {
+    try {
+      for (const operation of operations) this.reserve(...asOperatorCall(agentId, operation))
+    } catch (error) {
+      if (!(error instanceof NotPossible)) throw error
+      console.log(`Dropping an operation: ${error.message}`)
+    }
+  }
+
   #launch(
     frameworkId: string,
-    { agentId, taskId, name, cpus, mem, failsAfter, checkedAfter }: Extract<FromFramework, { kind: 'launch' }>,
+    {
+      agentId,
+      taskId,
+      name,
+      cpus,
+      mem,
+      failsAfter,
+      checkedAfter,
+      reservation,
+    }: Extract<FromFramework, { kind: 'launch' }>,
   ): void {
     const agent = this.#agents.get(agentId)
     const framework = this.#frameworks.get(frameworkId)
@@ -323,7 +344,7 @@ export class Leading {
       state: 'TASK_RUNNING',
       cpus,
       mem,
-      role: framework.role,
+      role: reservation?.role ?? framework.role,
       containerId: randomUUID(),
       startingAt: now(),
       runningAt: now(),
@@ -361,10 +382,17 @@ export class Leading {
     for (const task of this.#tasks.values())
       if (task.failsAt !== undefined && task.failsAt <= now() && this.#agentLinks.has(task.agentId))
         this.#end(task, 'TASK_FAILED')
-    const agents = [...this.#agents.values()].filter(isActive).map(({ info }) => info.id)
+    const active = [...this.#agents.values()].filter(isActive)
+    const cluster = {
+      agents: active.map(({ info }) => info.id),
+      registered: [...this.#agents.keys()],
+      awaited: [...this.#recovered.keys()],
+      gone: goneIn(this.#setup.registrar.value ?? {}),
+      offers: active.flatMap(agent => offersOf(agent, [...this.#tasks.keys()])),
+    }
     for (const [id, link] of this.#frameworkLinks) {
       const tasks = [...this.#ended, ...this.#tasks.values()].filter(({ frameworkId }) => frameworkId === id)
-      this.#tell(link, { kind: 'cluster', agents, awaited: [...this.#recovered.keys()], tasks })
+      this.#tell(link, { kind: 'cluster', frameworkId: id, ...cluster, tasks })
     }
   }
 }

@@ -14,6 +14,7 @@ import {
   notFound,
   podStatus,
   queue,
+  taskViews,
 } from './marathon-views.ts'
 import { type Call, writes } from './marathon-writes.ts'
 
@@ -27,7 +28,7 @@ export async function answerAsLeader(
   const call = { state, id: toAbsoluteAppId(rest), query, body: null }
   const [read, write] = [method === 'GET' && reads[topic], writes[`${method} ${topic}`]]
   try {
-    if (read) return json(read(facts, call))
+    if (read) return json(read({ ...facts, residents: state.residents }, call))
     if (write) return await write({ ...call, body: method === 'DELETE' ? null : bodyOf(await request.body()) })
     return json({ message: `The lab does not simulate ${method} ${path}` }, 404)
   } catch (error) {
@@ -51,6 +52,7 @@ const reads: Readonly<Record<string, (facts: MarathonFacts, call: Call) => Json>
   leader: ({ leader = '' }) => ({ leader }),
   deployments,
   queue: (_, { state }) => queue(state),
+  tasks: facts => ({ tasks: facts.apps.flatMap(app => (app.kind === 'app' ? taskViews(facts, app) : [])) }),
 
   apps(facts, { state, id: path, query }) {
     const showsFailure = path !== '/' || query.getAll('embed').some(name => /(lastTaskFailure|failures)$/.test(name))

@@ -11,6 +11,7 @@ import {
 } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { type Answer, json } from './http.ts'
 import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'
+import type { FromFramework } from './lab-messages.ts'
 import { isHealthy, type Task } from './mesos-model.ts'
 
 export type App = {
@@ -102,13 +103,15 @@ export function amountOf({ kind, definition }: App, name: string): number {
   return parts.reduce((sum, part) => sum + numberAt(part, name), 0)
 }
 
-export function dockerImageOf({ definition }: App): string {
+export const roleOf = ({ definition }: App): string => textAt(definition, 'role') || 'slave_public'
+
+function dockerImageOf({ definition }: App): string {
   const container = objectAt(definition, 'container')
   return textAt(container, 'type') === 'DOCKER' ? textAt(objectAt(container, 'docker'), 'image') : ''
 }
 
 /** The lab has no app's programs. Its tasks run for ever, unless the command is `exit 1` or `sleep SECONDS; exit 1`. */
-export function secondsUntilFailure({ definition }: App): number | undefined {
+function secondsUntilFailure({ definition }: App): number | undefined {
   const found = /^(?:sleep (\d+); )?exit 1$/.exec(textAt(definition, 'cmd'))
   return found ? Number(found[1] ?? 0) : undefined
 }
@@ -120,9 +123,24 @@ export const healthChecksOf = ({ definition }: App): readonly JsonObject[] =>
 const isRunByMesos = (check: JsonObject): boolean => /^(MESOS_|COMMAND)/.test(textAt(check, 'protocol'))
 
 /** Undefined if Mesos does not check the app. */
-export function secondsUntilMesosChecks(app: App): number | undefined {
+function secondsUntilMesosChecks(app: App): number | undefined {
   const check = healthChecksOf(app).find(isRunByMesos)
   return check && numberAt(check, 'delaySeconds')
+}
+
+export function launchOf(app: App, agentId: string, taskId: string): Extract<FromFramework, { kind: 'launch' }> {
+  const [failsAfter, checkedAfter] = [secondsUntilFailure(app), secondsUntilMesosChecks(app)]
+  return {
+    kind: 'launch',
+    agentId,
+    taskId,
+    name: app.id.split('/').toReversed().join('.').slice(0, -1),
+    cpus: amountOf(app, 'cpus'),
+    mem: amountOf(app, 'mem'),
+    image: dockerImageOf(app),
+    ...(failsAfter !== undefined && { failsAfter }),
+    ...(checkedAfter !== undefined && { checkedAfter }),
+  }
 }
 
 /** Every check passes at its first try. Marathon's own come at their next interval, which here is a whole one away. */

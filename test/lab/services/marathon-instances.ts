@@ -1,13 +1,11 @@
 // The instances that the simulated Marathon has stored. It keeps their newest tasks, and kills all others of its framework.
 // Rules: mesosphere/marathon core/task/update/impl/TaskStatusUpdateProcessorImpl.scala, core/instance/Instance.scala (isScheduled).
-import type { FromFramework, ToFramework } from './lab-messages.ts'
+import { objectAt } from './json.ts'
+import type { ClusterReport, FromFramework } from './lab-messages.ts'
+import { instanceIdOf, isResident, nextIncarnation } from './marathon-resident.ts'
 import type { MarathonState } from './marathon-state.ts'
-import { forgetInstance, keepInstance, loadTaskIds, type Storage } from './marathon-store.ts'
+import { forgetInstance, keepInstance, loadInstances, type Storage } from './marathon-store.ts'
 import { hasEnded, type Task } from './mesos-model.ts'
-
-/** A task's id is that of its instance, then its container and incarnation. */
-const instanceIdOf = (taskId: string): string => taskId.replace(/\._app\.\d+$/, '')
-const nextIncarnation = (taskId: string): string => taskId.replace(/\d+$/, last => String(Number(last) + 1))
 
 /** A `scheduled` task was asked for at that time, in seconds since 1970, and does not run yet. */
 type Instance = { readonly taskId: string } & (
@@ -26,15 +24,17 @@ export class MarathonInstances {
   }
 
   async load(): Promise<void> {
-    for (const taskId of await loadTaskIds(this.#session)) this.#set({ taskId, is: 'active' })
+    const znodes = await loadInstances(this.#session)
+    // Only instances with volumes are stored with a state here.
+    await this.#state.residents.load(znodes.filter(znode => znode.state))
+    for (const znode of znodes.filter(({ state }) => !state))
+      for (const taskId of Object.keys(objectAt(znode, 'tasksMap'))) this.#set({ taskId, is: 'active' })
   }
 
-  async reconcile(
-    { agents, awaited, tasks }: Extract<ToFramework, { kind: 'cluster' }>,
-    send: (message: FromFramework) => void,
-  ): Promise<void> {
+  async reconcile(cluster: ClusterReport, send: (message: FromFramework) => void): Promise<void> {
+    const { agents, awaited, tasks } = cluster
     const state = this.#state
-    const knows = ({ id }: Task) => this.#instances.get(instanceIdOf(id))?.taskId === id
+    const knows = ({ id }: Task) => this.#instances.get(instanceIdOf(id))?.taskId === id || state.residents.knows(id)
     const alive = tasks.filter(task => !hasEnded(task))
     for (const task of alive) if (!knows(task)) send({ kind: 'kill', taskId: task.id })
     state.tasks = [...alive.filter(knows), ...state.tasks.filter(({ agentId }) => awaited.includes(agentId))]
@@ -42,8 +42,10 @@ export class MarathonInstances {
     if (awaited.length > 0) return
     for (const instance of this.#instances.values()) await this.#follow(instance, tasks)
     await this.#expungeUnwanted()
+    for (const message of await state.residents.reconcile(cluster)) send(message)
     const messages: FromFramework[] = []
-    await state.reconcile(agents, message => messages.push(message))
+    const withoutVolumes = state.apps.filter(app => !isResident(app))
+    await state.reconcile(agents, message => messages.push(message), withoutVolumes)
     for (const message of messages)
       send(message.kind === 'launch' ? { ...message, taskId: await this.#schedule(message.taskId) } : message)
   }
@@ -92,7 +94,8 @@ export class MarathonInstances {
     const [idle] = this.#listIdle(newTaskId)
     if (idle?.is === 'scheduled') return idle.taskId
     const taskId = idle ? nextIncarnation(idle.taskId) : newTaskId
-    await keepInstance(this.#session, instanceIdOf(taskId), taskId)
+    const id = instanceIdOf(taskId)
+    await keepInstance(this.#session, id, { instanceId: { idString: id }, tasksMap: { [taskId]: { taskId } } })
     this.#set({ taskId, is: 'scheduled', at: Date.now() / 1000 })
     return taskId
   }

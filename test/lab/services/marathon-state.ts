@@ -5,27 +5,24 @@ import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { addOwnAndInheritedDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
-import { isWithinGroup } from '../../../src/clients/marathon/ids.ts'
 import { findDefinitionConflicts } from '../../../src/clients/marathon/rules/conflicts.ts'
 import { type MarathonSettings, withEnforceRoleOfGroups } from '../../../src/clients/marathon/rules/settings.ts'
 import type { FromFramework } from './lab-messages.ts'
 import {
   type App,
-  amountOf,
-  dockerImageOf,
   instancesOf,
+  launchOf,
   onlyScaled,
   passesHealthChecks,
   portNumbers,
   Refused,
   refuseFor,
-  secondsUntilFailure,
-  secondsUntilMesosChecks,
   whyItWaits,
   withServicePorts,
 } from './marathon-app.ts'
 import { MarathonFailures } from './marathon-failures.ts'
 import { withMissingGroups } from './marathon-groups.ts'
+import { MarathonResidents } from './marathon-residents.ts'
 import { stepsBetween } from './marathon-steps.ts'
 import {
   type Deployment,
@@ -34,10 +31,9 @@ import {
   type Group,
   keepApp,
   keepDeployment,
-  keepGroups,
-  loadApps,
+  keepRootGroup,
   loadDeployments,
-  loadGroups,
+  loadTree,
   marathonSettingsOf,
   type Storage,
   type Tree,
@@ -58,6 +54,9 @@ export class MarathonState {
   #lastChange = Date.now()
   readonly startedAt = new Date(this.#lastChange).toISOString()
   readonly failures: MarathonFailures
+  readonly residents: MarathonResidents
+  /** Tasks that a request wants to end. */
+  readonly toKill = new Set<string>()
   apps: readonly App[] = []
   groups: readonly Group[] = []
   deployments: readonly Deployment[] = []
@@ -68,15 +67,16 @@ export class MarathonState {
     this.#flags = flags
     this.#seconds = seconds
     this.failures = new MarathonFailures(session)
+    this.residents = new MarathonResidents(session, this)
   }
 
   static async load(session: Storage, config: NodeConfig): Promise<MarathonState> {
     const flags = marathonSettingsOf(config)
     const file = nodePath(config, '/var/lib/lab/settings/deployment-seconds')
     const state = new MarathonState(session, flags, () => (existsSync(file) ? Number(readFileSync(file, 'utf8')) : 1))
-    state.apps = await loadApps(session, flags)
-    // The group of the first apps is like one from before DC/OS 2.0: it does not enforce its role.
-    state.groups = withMissingGroups({ apps: state.apps, groups: await loadGroups(session) }, false).groups
+    const { apps, groups } = await loadTree(session, flags)
+    state.apps = apps
+    state.groups = groups
     state.deployments = await loadDeployments(session, flags)
     await state.failures.load()
     state.#versions.push(...state.apps)
@@ -137,16 +137,17 @@ export class MarathonState {
     await this.#makeWay([...deployment.apps, ...deployment.pods], force)
     if (deployment.steps.length > 0) await keepDeployment(this.#session, deployment)
     for (const app of put) await keepApp(this.#session, app)
-    for (const { id } of before.filter(old => !put.some(app => app.id === old.id))) {
-      await forgetApp(this.#session, id)
-      await this.failures.forget(id)
+    await keepRootGroup(this.#session, { apps, groups }, version)
+    const removed = before.filter(old => !put.some(app => app.id === old.id))
+    for (const app of removed) {
+      await forgetApp(this.#session, app)
+      await this.failures.forget(app.id)
     }
-    const hasEmpty = groups.some(group => !apps.some(({ id }) => isWithinGroup(id, group.id)))
-    if (hasEmpty || !isDeepStrictEqual(groups, this.groups)) await keepGroups(this.#session, groups)
     this.#versions.push(...put)
     this.apps = apps
     this.groups = groups
     if (deployment.steps.length > 0) this.deployments = [...this.deployments, deployment]
+    await Promise.all(removed.map(({ id }) => this.residents.decommission(id)))
     return deployment
   }
 
@@ -185,11 +186,13 @@ export class MarathonState {
   }
 
   /** One task at a time for each app, on the agent that has the fewest of its tasks; what nobody wants any more ends. */
-  async reconcile(agents: readonly string[], send: (message: FromFramework) => void): Promise<void> {
+  async reconcile(agents: readonly string[], send: (message: FromFramework) => void, apps = this.apps): Promise<void> {
+    for (const taskId of this.toKill) send({ kind: 'kill', taskId })
+    this.toKill.clear()
     const wanted = this.apps.map(({ id }) => `${taskPrefix(id)}.`)
     for (const { id } of this.tasks)
       if (!wanted.some(prefix => id.startsWith(prefix))) send({ kind: 'kill', taskId: id })
-    for (const app of this.apps) this.#reconcile(app, agents, send)
+    for (const app of apps) this.#reconcile(app, agents, send)
     for (const deployment of this.deployments) if (this.#hasEnded(deployment)) await this.cancel(deployment.id)
   }
 
@@ -204,18 +207,7 @@ export class MarathonState {
     for (const { id } of surplus) send({ kind: 'kill', taskId: id })
     if (fresh.length >= instancesOf(app) || agentId === undefined || whyItWaits(app)) return
     if ((this.failures.secondsLeft(app) ?? 0) > 0) return
-    const [failsAfter, checkedAfter] = [secondsUntilFailure(app), secondsUntilMesosChecks(app)]
-    send({
-      kind: 'launch',
-      agentId,
-      taskId: `${taskPrefix(app.id)}.instance-${randomUUID()}._app.1`,
-      name: app.id.split('/').toReversed().join('.').slice(0, -1),
-      cpus: amountOf(app, 'cpus'),
-      mem: amountOf(app, 'mem'),
-      image: dockerImageOf(app),
-      ...(failsAfter !== undefined && { failsAfter }),
-      ...(checkedAfter !== undefined && { checkedAfter }),
-    })
+    send(launchOf(app, agentId, `${taskPrefix(app.id)}.instance-${randomUUID()}._app.1`))
   }
 
   /** How many tasks it has yet to start. */

@@ -1,9 +1,13 @@
 // Marathon's state in the real ZooKeeper: its apps, deployments, instances, failures and its framework id, under the paths of a real Marathon.
-// Paths: mesosphere/marathon core/storage/store/impl/zk; the data is JSON here, protobuf there.
+// Paths: mesosphere/marathon core/storage/store/impl/zk; the root group, the framework id and instances with volumes have its formats.
+// The rest is JSON of the lab's own.
 import { defaultMarathonSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
-import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, parseJson, textAt } from './json.ts'
+import { isObject, type Json, type JsonObject, listAt, numberAt, parseJson, textAt } from './json.ts'
 import { type App, appFrom } from './marathon-app.ts'
+import { withMissingGroups } from './marathon-groups.ts'
+import { decodeRootGroup, encodeRootGroup, toSafePath, toStoredVersion } from './marathon-root-group.ts'
 import { componentsOf, installedVersion, type NodeConfig } from './node-config.ts'
+import { decode, encode, message, one } from './protobuf.ts'
 import type { ZookeeperSession } from './zookeeper-session.ts'
 
 export type Storage = Pick<ZookeeperSession, 'children' | 'ensure' | 'read' | 'readIfThere' | 'remove' | 'write'>
@@ -40,7 +44,7 @@ function bucketOf(id: string): string {
 
 const fileName = (id: string): string => id.replaceAll('/', '_')
 
-type Category = 'apps' | 'deployment' | 'instance' | 'taskFailures'
+type Category = 'apps' | 'pods' | 'deployment' | 'instance' | 'taskFailures'
 
 const pathOf = (category: Category, id: string): string => `${state}/${category}/${bucketOf(id)}/${fileName(id)}`
 
@@ -66,40 +70,66 @@ export function marathonSettingsOf(config: NodeConfig): MarathonSettings {
 }
 
 export async function keepFirstApps(session: Storage, now: Date, settings: MarathonSettings): Promise<void> {
-  for (const app of firstApps(now.toISOString())) await keepApp(session, appFrom(app, settings))
+  const apps = firstApps(now.toISOString()).map(app => appFrom(app, settings))
+  await keepTree(session, { apps, groups: [] }, now)
 }
 
-export async function loadApps(session: Storage, settings: MarathonSettings): Promise<readonly App[]> {
-  await session.ensure(`${state}/internal:storage:version`, JSON.stringify({ format: 'PERSISTENCE_STORE' }))
-  return (await all(session, 'apps')).map(app => appFrom(app, settings))
+/** Its groups are like those from before DC/OS 2.0: they don't enforce their roles. */
+async function keepTree(session: Storage, given: Tree, now: Date): Promise<Tree> {
+  const tree = withMissingGroups(given, false)
+  for (const app of tree.apps) await keepApp(session, app)
+  await keepRootGroup(session, tree, now.toISOString())
+  return tree
 }
 
-/** Marathon never stores an app without its root group (GroupManagerImpl.scala), and dcosctl knows it by that. */
+const appPath = ({ kind, id }: Pick<App, 'kind' | 'id'>): string => pathOf(`${kind}s`, toSafePath(id))
+
 export async function keepApp(session: Storage, app: App): Promise<void> {
-  await session.ensure(groupsPath, '{}')
-  await keep(session, pathOf('apps', app.id), app)
+  await keep(session, appPath(app), app)
+  await keep(session, `${appPath(app)}/${toStoredVersion(app.version)}`, app)
 }
 
-export const forgetApp = (session: Storage, id: string): Promise<void> => session.remove(pathOf('apps', id))
+/** Its versions stay. */
+export const forgetApp = (session: Storage, app: App): Promise<void> => keep(session, appPath(app), Buffer.alloc(0))
+
+export async function hasStoredVersions(session: Storage, id: string): Promise<boolean> {
+  const path = appPath({ kind: 'app', id })
+  return (await session.readIfThere(path)) !== undefined && (await session.children(path)).length > 0
+}
 
 const strings = (value: Json, name: string) => listAt(value, name).filter(each => typeof each === 'string')
 
-const groupsPath = `${state}/group/${bucketOf('root')}/root`
+const rootGroupPath = `${state}/group/${bucketOf('root')}/root`
 
-/** None until the first one is changed. */
-export async function loadGroups(session: Storage): Promise<readonly Group[]> {
-  const stored = parseJson((await session.readIfThere(groupsPath)) ?? '{}')
-  return listAt(stored, 'groups')
+export const keepRootGroup = (session: Storage, tree: Tree, version: string): Promise<void> =>
+  keep(session, rootGroupPath, encodeRootGroup(tree, version))
+
+/** An app exists if the root group names it, and that version of it is stored. */
+export async function loadTree(session: Storage, settings: MarathonSettings): Promise<Tree> {
+  await session.ensure(`${state}/internal:storage:version`, JSON.stringify({ format: 'PERSISTENCE_STORE' }))
+  const root = (await session.readIfThere(rootGroupPath, 'latin1')) || '{}'
+  if (root.startsWith('{')) return loadTreeOfOlderLab(session, parseJson(root), settings)
+  const { references, groups } = decodeRootGroup(Buffer.from(root, 'latin1'))
+  const apps: App[] = []
+  for (const reference of references) {
+    const stored = await session.readIfThere(`${appPath(reference)}/${reference.version}`)
+    if (stored) apps.push(appFrom(parseJson(stored), settings))
+  }
+  return { apps, groups }
+}
+
+/** The backups in test/compat have JSON as their root group, or none, and the names of their apps' znodes begin with `_`. */
+async function loadTreeOfOlderLab(session: Storage, root: Json, settings: MarathonSettings): Promise<Tree> {
+  const apps = (await all(session, 'apps', '_')).map(app => appFrom(app, settings))
+  const groups = listAt(root, 'groups')
     .filter(isObject)
     .map(group => ({
       id: textAt(group, 'id'),
       enforceRole: group.enforceRole === true,
       dependencies: strings(group, 'dependencies'),
     }))
+  return apps.length > 0 ? keepTree(session, { apps, groups }, new Date()) : { apps, groups }
 }
-
-export const keepGroups = (session: Storage, groups: readonly Group[]): Promise<void> =>
-  keep(session, groupsPath, { groups })
 
 export async function loadDeployments(session: Storage, settings: MarathonSettings): Promise<readonly Deployment[]> {
   return (await all(session, 'deployment')).map(value => ({
@@ -121,13 +151,12 @@ export const keepDeployment = (session: Storage, deployment: Deployment): Promis
 export const forgetDeployment = (session: Storage, id: string): Promise<void> =>
   session.remove(pathOf('deployment', id))
 
-/** The newest of each instance. */
-export const loadTaskIds = async (session: Storage): Promise<readonly string[]> =>
-  (await all(session, 'instance')).flatMap(value => Object.keys(objectAt(value, 'tasksMap')))
+export const loadInstances = async (session: Storage): Promise<readonly JsonObject[]> =>
+  (await all(session, 'instance')).filter(isObject)
 
 /** `id` is `shop_web.instance-UUID`, with which the id of its task begins. */
-export const keepInstance = (session: Storage, id: string, taskId: string): Promise<void> =>
-  keep(session, pathOf('instance', id), { instanceId: { idString: id }, tasksMap: { [taskId]: { taskId } } })
+export const keepInstance = (session: Storage, id: string, instance: JsonObject): Promise<void> =>
+  keep(session, pathOf('instance', id), instance)
 
 export const forgetInstance = (session: Storage, id: string): Promise<void> => session.remove(pathOf('instance', id))
 
@@ -142,18 +171,19 @@ export const keepFailure = (session: Storage, appId: string, failure: JsonObject
 export const forgetFailure = (session: Storage, appId: string): Promise<void> =>
   session.remove(pathOf('taskFailures', appId))
 
-async function keep(session: Storage, path: string, value: Json): Promise<void> {
-  const data = JSON.stringify(value)
+async function keep(session: Storage, path: string, value: Json | Buffer): Promise<void> {
+  const data = Buffer.isBuffer(value) ? value : JSON.stringify(value)
   await session.ensure(path, data)
   await session.write(path, data)
 }
 
-async function all(session: Storage, category: Category): Promise<readonly Json[]> {
+async function all(session: Storage, category: Category, prefix = ''): Promise<readonly Json[]> {
   const found: Json[] = []
   await session.ensure(`${state}/${category}`)
   for (const bucket of (await session.children(`${state}/${category}`)).toSorted()) {
     for (const name of (await session.children(`${state}/${category}/${bucket}`)).toSorted()) {
-      found.push(parseJson(await session.read(`${state}/${category}/${bucket}/${name}`)))
+      const data = name.startsWith(prefix) && (await session.read(`${state}/${category}/${bucket}/${name}`))
+      if (data) found.push(parseJson(data))
     }
   }
   return found
@@ -161,11 +191,14 @@ async function all(session: Storage, category: Category): Promise<readonly Json[
 
 const frameworkIdPath = `${state}/framework-id/${bucketOf('id')}/id`
 
-/** '' before the first subscription. */
+const frameworkId = message({ value: one(1, 'string') })
+
+/** '' before the first subscription. An older lab has stored plain text. */
 export async function loadFrameworkId(session: Storage): Promise<string> {
-  return (await session.readIfThere(frameworkIdPath)) ?? ''
+  const stored = (await session.readIfThere(frameworkIdPath)) ?? ''
+  return stored.startsWith('\n') ? textAt(decode(frameworkId, Buffer.from(stored)), 'value') : stored
 }
 
 export async function keepFrameworkId(session: Storage, id: string): Promise<void> {
-  await session.ensure(frameworkIdPath, id)
+  await session.ensure(frameworkIdPath, encode(frameworkId, { value: id }))
 }

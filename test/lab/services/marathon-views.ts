@@ -14,6 +14,7 @@ import {
   refuseFor,
   whyItWaits,
 } from './marathon-app.ts'
+import type { MarathonResidents } from './marathon-residents.ts'
 import type { MarathonState } from './marathon-state.ts'
 import type { Deployment, Group } from './marathon-store.ts'
 import type { Task } from './mesos-model.ts'
@@ -27,6 +28,7 @@ export type MarathonFacts = {
   readonly apps: readonly App[]
   readonly deployments: readonly Deployment[]
   readonly tasks: readonly Task[]
+  readonly residents?: MarathonResidents
   /** The fault of a deployment that does not end. */
   readonly deploymentRuns: boolean
   readonly leaderSince: number | undefined
@@ -55,9 +57,9 @@ export function definitionView({ kind, definition, version, configVersion }: App
   return { ...definition, version, ...(kind === 'app' ? { versionInfo } : {}) }
 }
 
-export function appView({ apps, deployments: all, tasks, deploymentRuns }: MarathonFacts, app: App): JsonObject {
-  const own = tasksOfApp(tasks, app)
-  const running = own.filter(({ state }) => state === 'TASK_RUNNING')
+export function appView(facts: MarathonFacts, app: App): JsonObject {
+  const { apps, deployments: all, tasks, deploymentRuns } = facts
+  const running = tasksOfApp(tasks, app).filter(({ state }) => state === 'TASK_RUNNING')
   return {
     ...definitionView(app),
     tasksStaged: 0,
@@ -68,19 +70,48 @@ export function appView({ apps, deployments: all, tasks, deploymentRuns }: Marat
       ...all.filter(deployment => deployment.apps.includes(app.id)).map(({ id }) => ({ id })),
       ...(deploymentRuns && app.id === apps[0]?.id ? [{ id: deploymentId }] : []),
     ],
-    tasks: own.map(task => ({
+    tasks: taskViews(facts, app),
+  }
+}
+
+/** An instance with volumes shows its last task also after that has ended. */
+export function taskViews(
+  { tasks, residents }: Pick<MarathonFacts, 'tasks' | 'residents'>,
+  app: App,
+): readonly JsonObject[] {
+  const own = tasksOfApp(tasks, app)
+  const withVolumes = residents?.of(app.id) ?? []
+  const volumesOf = (taskId: string) => {
+    const resident = withVolumes.find(({ task }) => task?.id === taskId)
+    return resident && { localVolumes: resident.reservation?.volumeIds ?? [], role: resident.role }
+  }
+  const ended = withVolumes.flatMap(({ task, agent }) => {
+    if (!task || !agent || own.some(({ id }) => id === task.id)) return []
+    const state = `TASK_${task.condition.replace('Provisioned', 'Staging').toUpperCase()}`
+    return {
       id: task.id,
       appId: app.id,
-      slaveId: task.agentId,
-      host: task.address,
-      state: task.state,
-      stagedAt: new Date(task.startingAt * 1000).toISOString(),
-      startedAt: new Date(task.runningAt * 1000).toISOString(),
-      // Only schedulers listen.
-      ports: textAt(app.definition.labels, 'DCOS_SERVICE_PORT_INDEX') ? [31000 + (crc32(task.id) % 1000)] : [],
-      version: app.version,
-    })),
-  }
+      slaveId: agent.agentId,
+      host: agent.host,
+      state,
+      ports: [],
+      ...volumesOf(task.id),
+    }
+  })
+  const alive = own.map(task => ({
+    id: task.id,
+    appId: app.id,
+    slaveId: task.agentId,
+    host: task.address,
+    state: task.state,
+    stagedAt: new Date(task.startingAt * 1000).toISOString(),
+    startedAt: new Date(task.runningAt * 1000).toISOString(),
+    // Only schedulers listen.
+    ports: textAt(app.definition.labels, 'DCOS_SERVICE_PORT_INDEX') ? [31000 + (crc32(task.id) % 1000)] : [],
+    version: app.version,
+    ...volumesOf(task.id),
+  }))
+  return [...alive, ...ended]
 }
 
 /** An instance is one task here, however many containers it has. */
@@ -148,11 +179,13 @@ export function deployments({ apps: [first], deployments: all, deploymentRuns }:
 
 export const queue = (state: MarathonState): JsonObject => ({
   queue: state.apps.flatMap(app => {
-    const [reason, secondsLeft, count] = [whyItWaits(app), state.failures.secondsLeft(app), state.countMissing(app)]
+    const [tooLarge, secondsLeft, count] = [whyItWaits(app), state.failures.secondsLeft(app), state.countMissing(app)]
+    const lacksVolume = (secondsLeft ?? 0) <= 0 && state.residents.waitsForVolume(app)
+    const reason = tooLarge ?? (lacksVolume && 'NoCorrespondingReservationFound')
     if (!reason && (secondsLeft === undefined || count === 0)) return []
     const wholeSeconds = Math.trunc(secondsLeft ?? -1)
     return {
-      count: reason ? instancesOf(app) : count,
+      count: tooLarge ? instancesOf(app) : count,
       delay: { timeLeftSeconds: Math.max(0, wholeSeconds), overdue: wholeSeconds < 0 },
       since: reason ? app.version : (state.failures.lastOf(app)?.timestamp ?? app.version),
       processedOffersSummary: { rejectSummaryLastOffers: reason ? [{ reason, declined: 1, processed: 1 }] : [] },

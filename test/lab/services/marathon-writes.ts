@@ -3,13 +3,14 @@
 import { isWithinGroup, toAbsoluteAppId } from '../../../src/clients/marathon/ids.ts'
 import type { AppOrPodKind } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { type Answer, json } from './http.ts'
-import { isObject, type Json, type JsonObject, textAt } from './json.ts'
+import { isObject, type Json, type JsonObject, listAt, textAt } from './json.ts'
 import { type App, accepted, notValid, Refused } from './marathon-app.ts'
 import { withApp, withGroupBody, without } from './marathon-groups.ts'
+import { instanceIdOf } from './marathon-resident.ts'
 import type { MarathonState } from './marathon-state.ts'
 import { stepsBetween } from './marathon-steps.ts'
 import type { Tree } from './marathon-store.ts'
-import { definitionView, notFound } from './marathon-views.ts'
+import { definitionView, notFound, taskViews } from './marathon-views.ts'
 
 export type Call = {
   readonly state: MarathonState
@@ -32,6 +33,7 @@ export const writes: Readonly<Record<string, (call: Call) => Promise<Answer>>> =
   'PATCH groups': patchGroup,
   'DELETE groups': removeGroup,
   'DELETE deployments': stop,
+  'POST tasks': killTasks,
 }
 
 const notAllowed = () => new Refused(405, 'Method Not Allowed')
@@ -161,6 +163,19 @@ async function patchGroup(call: Call): Promise<Answer> {
 async function removeGroup(call: Call): Promise<Answer> {
   if (!call.state.hasGroup(call.id)) throw new Refused(404, `Group '${call.id}' does not exist`)
   return deploy(call, without(call.state, call.id))
+}
+
+/** An id stands for its instance, whatever its incarnation. */
+async function killTasks({ state, id, query, body }: Call): Promise<Answer> {
+  if (id !== '/delete') throw notAllowed()
+  if (query.get('scale') === 'true') throw new Refused(501, 'The lab does not simulate scale=true')
+  const instanceIds = listAt(body, 'ids').map(taskId => instanceIdOf(String(taskId)))
+  const tasks = state.apps
+    .flatMap(app => (app.kind === 'app' ? taskViews(state, app) : []))
+    .filter(task => instanceIds.includes(instanceIdOf(textAt(task, 'id'))))
+  for (const task of state.tasks) if (instanceIds.includes(instanceIdOf(task.id))) state.toKill.add(task.id)
+  if (query.get('wipe') === 'true') for (const instanceId of instanceIds) await state.residents.wipe(instanceId)
+  return json({ tasks })
 }
 
 async function stop({ state, id, query }: Call): Promise<Answer> {

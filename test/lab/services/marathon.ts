@@ -55,9 +55,10 @@ const facts = (): MarathonFacts => ({
 })
 
 async function lead(session: ZookeeperSession): Promise<void> {
-  state = await MarathonState.load(session, config)
-  instances = new MarathonInstances(session, state)
+  const loaded = await MarathonState.load(session, config)
+  instances = new MarathonInstances(session, loaded)
   await instances.load()
+  state = loaded
   frameworkId = await loadFrameworkId(session)
   leaderSince = Date.now() / 1000
   console.log('Elected as the leading Marathon')

@@ -133,7 +133,8 @@ function watchLeader(): void {
 
 async function answer({ path }: Request): Promise<Answer> {
   if (faultIsOn(config.root, 'unauthorized')) return unauthorized
-  const facts = { info: info(), tasks: [...tasks.values()], version, startTime, registered, leader, config }
+  const { reserved } = memory
+  const facts = { info: info(), tasks: [...tasks.values()], reserved, version, startTime, registered, leader, config }
   if (path === '/health' || path === '/slave(1)/health') return empty(200)
   if (path === '/version') return json(build(version))
   if (path === '/flags') return json({ flags: agentFlags(facts) })

@@ -1,6 +1,8 @@
 // What is reserved on a simulated agent at runtime, and the operator calls that change it. Pure.
 // Rules: apache/mesos src/common/resources_utils.cpp (getResourceConversions, convertResourceFormat), src/master/http.cpp.
 import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, sorted, textAt } from './json.ts'
+import type { Offer, Operation } from './lab-messages.ts'
+import type { Agent } from './mesos-model.ts'
 
 const reservingCalls = ['RESERVE_RESOURCES', 'CREATE_VOLUMES', 'DESTROY_VOLUMES', 'UNRESERVE_RESOURCES'] as const
 export type ReservingCall = (typeof reservingCalls)[number]
@@ -21,6 +23,31 @@ export function reservingRequest(type: ReservingCall, call: Json): { agent: stri
   const of = objectAt(call, type.toLowerCase())
   const resources = listAt(of, type.endsWith('VOLUMES') ? 'volumes' : 'resources')
   return { agent: textAt(objectAt(of, 'agent_id'), 'value'), resources: resources.filter(isObject).map(asListed) }
+}
+
+/** What a framework does with an offer has the effect of this call. */
+export function asOperatorCall(agentId: string, { type, resources }: Operation): [ReservingCall, Json] {
+  const call = type === 'CREATE' || type === 'DESTROY' ? (`${type}_VOLUMES` as const) : (`${type}_RESOURCES` as const)
+  return [call, { [call.toLowerCase()]: { agent_id: { value: agentId }, resources, volumes: resources } }]
+}
+
+/** A reservation is in use while a task runs whose id begins with one of its labels, as Marathon's do. */
+export function offersOf({ info, reserved }: Agent, taskIds: readonly string[]): readonly Offer[] {
+  const isInUse = ({ reservation }: JsonObject) =>
+    listAt(objectAt(reservation, 'labels'), 'labels').some(label =>
+      taskIds.some(id => id.startsWith(`${textAt(label, 'value')}.`)),
+    )
+  const { cpus, mem, disk } = reservedAmounts(reserved)
+  const unreserved = { cpus: info.cpus - cpus, mem: info.mem - mem, disk: info.disk - disk }
+  const free = Map.groupBy(
+    reserved.filter(resource => !isInUse(resource)),
+    resource => textAt(resource, 'role'),
+  )
+  const agent = { agentId: info.id, host: info.hostname }
+  return [
+    { ...agent, role: '', isForAnyRole: true, unreserved, reserved: [] },
+    ...[...free].map(([role, held]) => ({ ...agent, role, unreserved: reservedAmounts([]), reserved: held })),
+  ]
 }
 
 /** All reservations of the agent after the call. @throws NotPossible */
@@ -55,7 +82,7 @@ function asListed(resource: JsonObject): JsonObject {
   return { ...rest, role, reservation: by, reservations: [only] }
 }
 
-const withoutVolume = ({ disk, ...rest }: JsonObject): JsonObject => {
+export const withoutVolume = ({ disk, ...rest }: JsonObject): JsonObject => {
   const source = objectAt(disk, 'source')
   return Object.keys(source).length > 0 ? { ...rest, disk: { source } } : rest
 }
@@ -80,6 +107,12 @@ function minus(held: readonly JsonObject[], less: JsonObject): readonly JsonObje
 /** `reserved_resources_full`. */
 export const fullByRole = (reserved: readonly JsonObject[]): JsonObject =>
   Object.fromEntries(Map.groupBy(reserved, each => textAt(each, 'role')))
+
+/** `reserved_resources`. */
+export const summedByRole = (reserved: readonly JsonObject[]): JsonObject =>
+  Object.fromEntries(
+    [...Map.groupBy(reserved, each => textAt(each, 'role'))].map(([role, held]) => [role, reservedAmounts(held)]),
+  )
 
 /** Of one role, or of all: what `reserved_resources` sums up, and `unreserved_resources` lacks. */
 export const reservedAmounts = (reserved: readonly JsonObject[]) => {

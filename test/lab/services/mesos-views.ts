@@ -14,7 +14,7 @@ import {
   statusesOf,
   type Task,
 } from './mesos-model.ts'
-import { fullByRole, reservedAmounts } from './mesos-reservations.ts'
+import { fullByRole, reservedAmounts, summedByRole } from './mesos-reservations.ts'
 import { allocatedList, anyRole, sum, summed, totalList, totalSummed } from './mesos-resources.ts'
 
 export type MasterView = {
@@ -51,7 +51,6 @@ function unreserved({ info, reserved }: Agent): AgentInfo {
 
 function agentCore(agent: Agent, tasks: readonly Task[]): JsonObject {
   const { info, version, registeredTime, reregisteredTime, reserved, standing, drainStart } = agent
-  const byRole = Map.groupBy(reserved, ({ role }) => String(role))
   return {
     id: info.id,
     hostname: info.hostname,
@@ -63,7 +62,7 @@ function agentCore(agent: Agent, tasks: readonly Task[]): JsonObject {
     resources: totalSummed(info),
     used_resources: summed(sum(tasks)),
     offered_resources: noOffers,
-    reserved_resources: Object.fromEntries([...byRole].map(([role, held]) => [role, reservedAmounts(held)])),
+    reserved_resources: summedByRole(reserved),
     unreserved_resources: totalSummed(unreserved(agent)),
     active: isActive(agent),
     ...standing,

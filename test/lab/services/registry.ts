@@ -46,8 +46,10 @@ export const markGone =
     }
   }
 
-export const isGone = (registry: JsonObject, id: string): boolean =>
-  listAt(objectAt(registry, 'gone'), 'slaves').some(entry => idOf(entry) === id)
+export const goneIn = (registry: JsonObject): readonly string[] =>
+  listAt(objectAt(registry, 'gone'), 'slaves').map(idOf)
+
+export const isGone = (registry: JsonObject, id: string): boolean => goneIn(registry).includes(id)
 
 /** Deleting the schedule leaves an empty one. */
 export const withSchedule =

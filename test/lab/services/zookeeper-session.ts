@@ -85,18 +85,18 @@ export class ZookeeperSession extends EventEmitter<Events> {
   /** Creates a znode and answers its real path; throws ZookeeperError NODE_EXISTS or NO_NODE. */
   async create(
     path: string,
-    data: string,
+    data: string | Buffer,
     kind: 'persistent' | 'ephemeral' | 'ephemeral-sequential',
     access: Access = 'open',
   ): Promise<string> {
     const flags = { persistent: 0, ephemeral: 1, 'ephemeral-sequential': 3 }[kind]
     const acl = [int(1), int(permissions[access]), text('world'), text('anyone')]
-    const reply = await this.#ask(ops.create, [text(path), text(data), ...acl, int(flags)])
+    const reply = await this.#ask(ops.create, [text(path), bytes(Buffer.from(data)), ...acl, int(flags)])
     return reply.text()
   }
 
   /** Creates a persistent znode and its parents where they are missing. */
-  async ensure(path: string, data = '', access: Access = 'open'): Promise<void> {
+  async ensure(path: string, data: string | Buffer = '', access: Access = 'open'): Promise<void> {
     const parts = path.split('/').slice(1)
     for (const [index] of parts.entries()) {
       const last = index === parts.length - 1
@@ -111,14 +111,14 @@ export class ZookeeperSession extends EventEmitter<Events> {
     }
   }
 
-  async read(path: string): Promise<string> {
+  async read(path: string, encoding: BufferEncoding = 'utf8'): Promise<string> {
     const reply = await this.#ask(ops.getData, [text(path), bool(false)])
-    return reply.text()
+    return reply.bytes().toString(encoding)
   }
 
   /** As read, but undefined where there is no such znode. */
-  async readIfThere(path: string): Promise<string | undefined> {
-    return this.read(path).catch((error: unknown) => {
+  async readIfThere(path: string, encoding?: BufferEncoding): Promise<string | undefined> {
+    return this.read(path, encoding).catch((error: unknown) => {
       if (error instanceof ZookeeperError && error.code === 'NO_NODE') return undefined
       throw error
     })
@@ -135,8 +135,8 @@ export class ZookeeperSession extends EventEmitter<Events> {
     await this.#ask(ops.sync, [text(path)])
   }
 
-  async write(path: string, data: string): Promise<void> {
-    await this.#ask(ops.setData, [text(path), text(data), int(-1)])
+  async write(path: string, data: string | Buffer): Promise<void> {
+    await this.#ask(ops.setData, [text(path), bytes(Buffer.from(data)), int(-1)])
   }
 
   async remove(path: string): Promise<void> {
