@@ -22,6 +22,7 @@ import {
   findMarathonLbApps,
   getAppLabel,
 } from './deploy/side-by-side.ts'
+import { withVolumesOfDeletedApps } from './lost-volumes.ts'
 
 export interface AppsApplyFlags {
   /** Apps in this group are deleted if no file has them. */
@@ -69,7 +70,7 @@ export async function planAppsApply(
   const rejections = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparedApps, mode), liveApps, settings)
   const replacedApps = strategy === 'rolling' ? [] : comparedApps.filter(isReplaced)
   const { cluster: clusterIdentity } = ctx.file
-  return buildDeployAppsPlan(comparedApps, {
+  const plan = buildDeployAppsPlan(comparedApps, {
     cluster: clusterIdentity,
     runbook: 'apply-apps',
     title: `Deploy ${desiredApps.length} ${desiredApps.length === 1 ? 'app' : 'apps'} to ${clusterIdentity.name} from ${paths.join(', ')}`,
@@ -92,6 +93,7 @@ export async function planAppsApply(
       "If a deployment doesn't end in time, Marathon rolls it back.",
     ],
   })
+  return withVolumesOfDeletedApps(ctx, plan, liveApps)
 }
 
 /**

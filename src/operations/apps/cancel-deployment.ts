@@ -4,12 +4,15 @@ import { buildCancelDeploymentPlan } from '../../../runbooks/cancel-deployment.t
 import { OperationError, refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { cancelDeploymentWithoutRollback, rollBackDeployment } from '../../clients/marathon/apps.ts'
+import { fetchIdsCreatedBy } from '../../clients/marathon/created-apps.ts'
 import { fetchDeployments, type MarathonDeployment } from '../../clients/marathon/marathon.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { fetchLiveApps } from './app-sources.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './deploy/follow-deployment.ts'
+import { withVolumesOfDeletedApps } from './lost-volumes.ts'
 
 /** Finds a deployment by its id, or by an app or pod that it changes. Marathon allows only one per app at a time. */
 async function findDeployment(ctx: ClusterContext, idOrPath: string): Promise<MarathonDeployment | undefined> {
@@ -29,7 +32,7 @@ export async function planCancelDeployment(ctx: ClusterContext, named: string, n
       `No deployment of ${named} is running.`,
       suggest`see those that are:  dcosctl check no-deployments`,
     )
-  return buildCancelDeploymentPlan(ctx.file.cluster, {
+  const plan = buildCancelDeploymentPlan(ctx.file.cluster, {
     do: 'cancel-deployment',
     deployment: deployment.id,
     how: noRollback ? 'stop' : 'roll-back',
@@ -39,6 +42,8 @@ export async function planCancelDeployment(ctx: ClusterContext, named: string, n
     ],
     within: getGateTimeouts(ctx.file).agent.within,
   })
+  const createdIds = noRollback ? [] : await fetchIdsCreatedBy((await findMarathonLeader(ctx)).marathon, deployment.id)
+  return createdIds.length === 0 ? plan : withVolumesOfDeletedApps(ctx, plan, await fetchLiveApps(ctx), createdIds)
 }
 
 export const cancelDeploymentHandler: ActionHandler<'cancel-deployment'> = {

@@ -15,6 +15,7 @@ import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveApps } from './app-sources.ts'
 import { blueGreenReplacedVersionLabel, findMarathonLbApps, getAppLabel } from './deploy/side-by-side.ts'
+import { withVolumesOfDeletedApps } from './lost-volumes.ts'
 
 /**
  * Returns the plan for `apps rollback`, without changing anything.
@@ -30,9 +31,10 @@ export async function planAppRollback(ctx: ClusterContext, appId: string): Promi
       suggest`return to its version in a backup:  dcosctl restore BACKUP --only ${`marathon:${appId}`} --how overwrite --plan`,
       suggest`or deploy its file:  dcosctl apps apply FILE`,
     )
-  const balancerIds = findMarathonLbApps(await fetchLiveApps(ctx))
+  const liveApps = await fetchLiveApps(ctx)
+  const balancerIds = findMarathonLbApps(liveApps)
   const deploymentIds = await findDeploymentsAffecting(marathon, 'app', getNextVersionAppId(appId))
-  return buildAppRollbackPlan({
+  const plan = buildAppRollbackPlan({
     cluster: ctx.file.cluster,
     app: appId,
     version: oldAppVersion,
@@ -43,4 +45,5 @@ export async function planAppRollback(ctx: ClusterContext, appId: string): Promi
     balancerAppIds: balancerIds,
     timing: getGateTimeouts(ctx.file).agent,
   })
+  return withVolumesOfDeletedApps(ctx, plan, liveApps)
 }

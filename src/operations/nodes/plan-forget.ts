@@ -23,6 +23,7 @@ import { wayBackNote } from '../../plan/notes.ts'
 import { riskNote, withExtent } from '../../plan/risks.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
+import { withVolumesOfAgent } from '../apps/lost-volumes.ts'
 import type { AcceptRiskFlagValues } from '../upgrade/risks.ts'
 
 export interface ForgetAgentFlags extends Pick<AcceptRiskFlagValues, 'accept' | 'reason'> {
@@ -49,7 +50,7 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
       'you can leave it: Mesos forgets unreachable agents after two weeks',
     )
   const acceptances = verdict.kind === 'unclear' ? [requireAcceptance(agentToForget, verdict.why, flags)] : []
-  return buildForgetAgentPlan({
+  const plan = buildForgetAgentPlan({
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
     goneAction: { do: 'mark-agent-gone', id, host: agentHost, mayReturn: acceptances.length > 0 },
@@ -66,6 +67,7 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
     accepted: acceptances,
     timing: getGateTimeouts(ctx.file).cluster,
   })
+  return withVolumesOfAgent(ctx, plan, agentHost?.node ?? sanitizeName(id), [id])
 }
 
 type AgentToForget = Pick<UnreachableAgent, 'id' | 'host'> & {

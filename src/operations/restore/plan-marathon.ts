@@ -11,6 +11,7 @@ import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { fetchLiveMarathonState } from '../apps/app-sources.ts'
 import { compareApps, planGroupChanges, predictMarathonRejections } from '../apps/deploy/compare.ts'
 import { readBackedUpRootGroup } from '../apps/deploy/load-definition.ts'
+import { withVolumesOfDeletedApps } from '../apps/lost-volumes.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
 
 export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options) => {
@@ -27,7 +28,7 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
   const liveSettings = withEnforceRoleOfGroups(liveState.settings, groupChanges.before)
   const appDiffs = compareApps(wanted, appsInGroup(liveState, groupId), liveSettings)
   const targetNoun = wanted.find(({ id }) => id === groupId)?.kind ?? 'group'
-  return buildDeployAppsPlan(appDiffs, {
+  const plan = buildDeployAppsPlan(appDiffs, {
     cluster,
     mode: options.how,
     risks: options.accepted,
@@ -39,6 +40,7 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
     groups: groupChanges,
     remarks: predictMarathonRejections(selectAppsToDeploy(wanted, appDiffs, options.how), liveState.apps, liveSettings),
   })
+  return withVolumesOfDeletedApps(ctx, plan, liveState.apps)
 }
 
 const appsInGroup = ({ apps }: AppsAndGroups, groupId: string): readonly AppOrPod[] =>

@@ -11,6 +11,7 @@ import { databaseMutations } from './list/databases.ts'
 import { diagnosisMutations } from './list/diagnosis.ts'
 import { extractMutations } from './list/extract.ts'
 import { inputMutations } from './list/input.ts'
+import { lostVolumeMutations } from './list/lost-volumes.ts'
 import { maintenanceMutations } from './list/maintain.ts'
 import { memberMutations } from './list/members.ts'
 import { nextStartMutations } from './list/next-start.ts'
@@ -47,6 +48,7 @@ export const mutations: readonly Mutation[] = [
   ...connectionStringMutations,
   ...sshConfigMutations,
   ...nodeMutations,
+  ...lostVolumeMutations,
   ...nextStartMutations,
   ...memberMutations,
   ...maintenanceMutations,

@@ -100,6 +100,7 @@ export function findBlueGreenObstacle(
   const liveCount = getInstanceCount('app', liveSpec)
   const wanted = getInstanceCount('app', desiredSpec)
   if (desiredApp.kind === 'pod') return 'Marathon-LB does not serve pods'
+  if (isObject(residency) || isObject(liveSpec.residency)) return 'its persistent volumes stay with the old version'
   if (![desiredSpec, liveSpec].every(isServed)) return 'Marathon-LB does not serve it: it has no label HAPROXY_GROUP'
   if (group === undefined || getAppLabel(desiredSpec, groupLabel) !== group)
     return `the version that runs and the file need the same label ${groupLabel}. Add it to the file, and deploy that once with --strategy rolling`
@@ -110,7 +111,6 @@ export function findBlueGreenObstacle(
     return 'its label MARATHON_SINGLE_INSTANCE_APP forbids a second instance'
   if (asObjectList(healthChecks).length === 0)
     return "without a health check, dcosctl can't tell when the new version is ready"
-  if (isObject(residency)) return 'its persistent volumes stay with the old version'
   if (asObjectList(networks).some(({ mode }) => mode === 'container'))
     return "its instances have their own IP addresses, so dcosctl can't find them in Marathon-LB"
   if (mappings.some(({ hostPort }) => isFixed(hostPort)) || (requirePorts === true && hasFixedPort(portDefinitions)))

@@ -14,7 +14,6 @@ import { prefixSuggestion, suggest } from '../../../base/text/suggestion.ts'
 import { minDrainMesosVersion } from '../../../clients/mesos/drain.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../../clients/mesos/master.ts'
 import { minMarkGoneMesosVersion } from '../../../clients/mesos/operator-call.ts'
-import { fetchReservations, getPersistentVolumeId } from '../../../clients/mesos/reservations.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { agentSettingsFiles } from '../../../cluster/dcos/agent-settings.ts'
@@ -33,8 +32,9 @@ import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { changeNote, type Note, stopNote } from '../../../plan/notes.ts'
 import { withExtent } from '../../../plan/risks.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { sanitizeName, webUrlSchema } from '../../../plan/values.ts'
+import { webUrlSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
+import { withVolumesOfAgent } from '../../apps/lost-volumes.ts'
 import type { AcceptRiskFlagValues } from '../../upgrade/risks.ts'
 import { resolveNodeSelection } from '../choose-nodes.ts'
 import { discoverDrainOptions } from '../plan-drain.ts'
@@ -200,19 +200,15 @@ async function planAgentReinstall(
 ): Promise<DcosPlan> {
   const { node, address } = reinstallOptions.installAction
   const mesosClient = await getMesosLeaderClient(ctx)
-  const [{ agents }, lostAgents, version, reservations] = await Promise.all([
+  const [{ agents }, lostAgents, version] = await Promise.all([
     fetchAgents(ctx),
     findUnreachableAgents(ctx, ageIdentityFile && resolve(ageIdentityFile)),
     fetchMesosVersion(mesosClient),
-    fetchReservations(mesosClient),
   ])
   const agentsAtAddress = agents.filter(registeredAgent => registeredAgent.address === address)
   const oldIds = [...agentsAtAddress, ...lostAgents.filter(({ host }) => 'address' in host && host.address === address)]
     .map(({ id }) => id)
     .filter(agentId => agentId !== inventory.agentId)
-  const lostVolumeIds = reservations.agents
-    .filter(({ id }) => oldIds.includes(id))
-    .flatMap(({ resources }) => resources.flatMap(({ resource }) => getPersistentVolumeId(resource) ?? []))
   const liveAgent = agentsAtAddress.find(({ id }) => id === inventory.agentId)
   const isRunning = liveAgent !== undefined && liveAgent.standing !== 'not active' && inventory.activeUnits.length > 0
   const canDrain =
@@ -222,13 +218,12 @@ async function planAgentReinstall(
   const lacksId = inventory.agentId === undefined
   const canMarkGone = !isOlderMesosVersion(version, minMarkGoneMesosVersion)
   const hostlessAgentCount = lostAgents.filter(({ host }) => 'unknown' in host).length
-  return buildReinstallAgentPlan(
+  const plan = buildReinstallAgentPlan(
     {
       ...reinstallOptions,
       lossLines: omitFalse(
         lacksId &&
           'Its id, tasks, reservations and persistent volumes. If they are on a disk that is not mounted, mount it first.',
-        ...lostVolumeIds.map(volumeId => `The volume ${sanitizeName(volumeId)}.`),
         (lacksId || !inventory.hasPrograms) &&
           !inventory.ownFiles.includes(agentSettingsFiles.attributes) &&
           `Its attributes, unless you first write them to ${agentSettingsFiles.attributes}.`,
@@ -255,4 +250,5 @@ async function planAgentReinstall(
     },
     { drainOptions, activeId, oldAgentIds: canMarkGone ? oldIds : [] },
   )
+  return oldIds.length === 0 ? plan : withVolumesOfAgent(ctx, plan, node, oldIds)
 }

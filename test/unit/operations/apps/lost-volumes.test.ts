@@ -1,0 +1,244 @@
+// What a plan and its report say about the persistent volumes of deleted apps and forgotten agents.
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { OperationError } from '../../../../src/base/errors.ts'
+import { fetchVolumes, readLiveSchedulerZnodes } from '../../../../src/cluster/discovery/volumes.ts'
+import { planAppsApply } from '../../../../src/operations/apps/apply.ts'
+import { planCancelDeployment } from '../../../../src/operations/apps/cancel-deployment.ts'
+import { findBlueGreenObstacle } from '../../../../src/operations/apps/deploy/side-by-side.ts'
+import { planAppRollback } from '../../../../src/operations/apps/rollback.ts'
+import { planForgetAgent } from '../../../../src/operations/nodes/plan-forget.ts'
+import { planMarathonRestore } from '../../../../src/operations/restore/plan-marathon.ts'
+import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { listDeviations } from '../../../../src/plan/expected-plan.ts'
+import { volumesLoss } from '../../../../src/plan/losses.ts'
+import { formatPlanSummary } from '../../../../src/plan/summary.ts'
+import { fakeMarathon, withServices } from '../../../utils/fake-apps.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { backupWith } from '../restore/restore-backup.ts'
+import { web } from './side-by-side/balanced-cluster.ts'
+
+vi.mock('../../../../src/cluster/discovery/volumes.ts', { spy: true })
+
+beforeEach(() => {
+  vi.resetAllMocks()
+  vi.stubEnv('XDG_STATE_HOME', scratch())
+})
+afterEach(() => void vi.unstubAllEnvs())
+
+const marathonId = '68f22737-0001'
+const container = { type: 'MESOS', volumes: [{ containerPath: 'data', mode: 'RW', persistent: { size: 9 } }] }
+const plain = (id: string) => ({ id, cmd: 'serve', instances: 1 })
+const resident = (id: string) => ({ ...plain(id), container })
+
+const disk = (id: string, labels: Record<string, string> = { marathon_framework_id: marathonId }) => ({
+  name: 'disk',
+  role: 'shop',
+  scalar: { value: 9 },
+  reservations: [
+    {
+      type: 'DYNAMIC',
+      role: 'shop',
+      labels: { labels: Object.entries(labels).map(([key, value]) => ({ key, value })) },
+    },
+  ],
+  disk: { persistence: { id } },
+})
+
+/** /shop/db is suspended, and has a volume on a1. /shop/kept has one on a2. */
+function cluster(more: Parameters<typeof fakeContext>[0] = {}) {
+  const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } }, ...more })
+  const marathon = fakeMarathon([plain('/shop/web'), resident('/shop/kept'), { ...resident('/shop/db'), instances: 0 }])
+  fake.agent('a1').reserved = [disk('shop_db#data#1')]
+  fake.agent('a2').reserved = [disk('shop_kept#data#2')]
+  const deployments: object[] = []
+  const info = { version: '1.11.24', leader: '127.0.0.11:8080', frameworkId: marathonId, marathon_config: {} }
+  const answers: Record<string, unknown> = { '/v2/info': info, '/v2/deployments': deployments }
+  const ctx = withServices(fake.ctx, {
+    8080: {
+      answer: request =>
+        request.path in answers
+          ? { status: 200, headers: {}, body: Buffer.from(JSON.stringify(answers[request.path])) }
+          : marathon.answer(request),
+    },
+  })
+  const file = join(scratch(), 'apps.json')
+  async function prune(apps: readonly object[] = [plain('/shop/web'), resident('/shop/kept')]) {
+    await writeFile(file, JSON.stringify(apps))
+    return planAppsApply(ctx, [file], { prune: '/shop' })
+  }
+  return { fake, marathon, deployments, ctx, prune }
+}
+
+const lossOf = ({ keyNotes = [] }: DcosPlan) =>
+  keyNotes.flatMap(({ losses = [] }) => losses).find(({ what }) => what === volumesLoss)
+const lostIds = (plan: DcosPlan) => lossOf(plan)?.items
+const deleting = 'Deleting an app destroys its persistent volumes, with their data:'
+
+describe('a deleted app', () => {
+  test('has its volumes named under "Lost" and in the report, also without instances', async () => {
+    const plan = await cluster().prune()
+
+    expect(formatPlanSummary(plan).slice(-6).join('\n')).toMatchInlineSnapshot(`
+      "Lost      Will delete, with all tasks: /shop/db (0 instances).
+                Deleting an app destroys its persistent volumes, with their data:
+                - /shop/db on a1: WORK_DIR/volumes/roles/shop/shop_db#data#1
+      Changes   Instances: 2 now, 2 afterwards.
+      Way back  None for the volumes: no backup has their data.
+      "
+    `)
+    expect(plan.reportNotes).toEqual([deleting, '- /shop/db on a1: WORK_DIR/volumes/roles/shop/shop_db#data#1'])
+  })
+
+  test('by a mirror, as is a pod, has no way back for its data', async () => {
+    const apps = [plain('/shop/web'), resident('/shop/kept')]
+    const { store, manifest } = await backupWith({ 'marathon/groups.json': { id: '/', apps, groups: [], pods: [] } })
+    const { fake, marathon, ctx } = cluster({ store })
+    marathon.pods.set('/old/pod', { id: '/old/pod', containers: [], volumes: [{ name: 'v', persistent: { size: 9 } }] })
+    fake.agent('a3').reserved = [disk('old_pod#v#3')]
+    const unset = { at: undefined, into: undefined, node: undefined, identity: undefined }
+    const restore = (how: 'mirror' | 'overwrite') =>
+      planMarathonRestore(ctx, manifest, { ...unset, scope: { kind: 'marathon', group: '/' }, how, accepted: [] })
+
+    const plan = await restore('mirror')
+
+    expect(lostIds(plan)).toEqual(['shop_db#data#1', 'old_pod#v#3'])
+    expect(formatPlanSummary(plan)).toContain('Way back  None for the volumes: no backup has their data.')
+    expect(lossOf(await restore('overwrite'))).toBeUndefined()
+  })
+
+  test('by the rollback of a blue-green deployment', async () => {
+    const { fake, marathon, ctx } = cluster()
+    const labels = { DCOSCTL_REPLACES: marathon.apps.get('/shop/web')?.version }
+    marathon.apps.set('/shop/web-next', { ...resident('/shop/web-next'), labels })
+    fake.agent('a3').reserved = [disk('shop_web-next#data#3')]
+
+    expect(lostIds(await planAppRollback(ctx, '/shop/web'))).toEqual(['shop_web-next#data#3'])
+  })
+
+  test('by `apps cancel` is only one that the deployment has created', async () => {
+    const { deployments, ctx } = cluster()
+    const steps = [
+      { actions: [{ action: 'StartApplication', app: '/shop/db' }] },
+      { actions: [{ action: 'RestartApplication', app: '/shop/kept' }] },
+    ]
+    deployments.push({ id: 'd1', affectedApps: ['/shop/db', '/shop/kept'], steps })
+
+    expect(lostIds(await planCancelDeployment(ctx, 'd1', false))).toEqual(['shop_db#data#1'])
+    expect(lossOf(await planCancelDeployment(ctx, 'd1', true))).toBeUndefined()
+  })
+
+  test("without a volume, such as an SDK service's scheduler, causes no sentence and no request", async () => {
+    const { fake, prune } = cluster()
+    fake.agent('a3').reserved = [disk('broker-0', { resource_id: 'r0' })]
+
+    const plan = await prune([resident('/shop/db'), resident('/shop/kept')])
+
+    expect(plan.notes.join()).toContain('Will delete, with all tasks: /shop/web')
+    expect([lossOf(plan), plan.reportNotes]).toEqual([undefined, undefined])
+    expect(fetchVolumes).not.toHaveBeenCalled()
+  })
+
+  test('does not take the volume of its namesake in another Marathon', async () => {
+    const { fake, prune } = cluster()
+    fake.agent('a3').reserved = [disk('shop_db#data#9', { marathon_framework_id: 'other' })]
+
+    expect(lostIds(await prune())).toEqual(['shop_db#data#1'])
+  })
+
+  test('may have more volumes on an agent that is unreachable', async () => {
+    const { fake, prune } = cluster()
+    fake.lost.push({ id: 'S9', since: '2026-11-20T02:11:00.000Z' })
+
+    const plan = await prune()
+
+    expect(plan.reportNotes?.slice(1)).toEqual([
+      expect.stringContaining('shop_db#data#1'),
+      "- Those of /shop/db could not all be listed: Mesos can't reach S9.",
+    ])
+    expect(lossOf(plan)).toMatchObject({ isUnknown: true })
+  })
+
+  test('loses its volumes also while no master leads Mesos', async () => {
+    const { fake, prune } = cluster()
+    fake.node('m1').mesos = 'standby'
+
+    const plan = await prune()
+
+    expect(plan.reportNotes).toEqual([
+      deleting,
+      expect.stringMatching(/^- Those of \/shop\/db could not all be listed/),
+    ])
+    expect(lossOf(plan)).toMatchObject({ isUnknown: true })
+  })
+
+  test('with a newer volume than in the approved plan deviates from it', async () => {
+    const { fake, prune } = cluster()
+    const approved = { ...(await prune()), release: '0.9.0' }
+    fake.agent('a1').reserved = [disk('shop_db#data#7')]
+
+    expect(listDeviations(approved, await prune())).toEqual([`${volumesLoss}: the plan lacks shop_db#data#7`])
+  })
+})
+
+describe('a forgotten agent', () => {
+  const accepted = { accept: ['agent-may-return'], reason: 'scrapped' }
+  const forgetting =
+    'Forgetting an agent gives up its persistent volumes, whose files stay on its disk. Their apps start again with EMPTY ones:'
+  const instance = (agentId: string, owner: string, volume: string) => ({
+    path: `/marathon/state/instance/0/${volume}`,
+    root: '/marathon',
+    owner,
+    agentId,
+    volumes: [volume],
+  })
+  function forgetUnreachable() {
+    const { fake, ctx } = cluster()
+    fake.lost.push({ id: 'S9', since: '2026-11-20T02:11:00.000Z' })
+    return planForgetAgent(ctx, 'S9', accepted)
+  }
+
+  test('that Mesos still lists has the volumes of all frameworks named', async () => {
+    const { fake, ctx } = cluster()
+    Object.assign(fake.agent('a1'), { active: false, reserved: [disk('shop_db#data#1'), disk('theirs', {})] })
+    fake.node('a1').reachable = false
+    // Only then does the fake's registry list the agents of the test.
+    fake.gone.push('another')
+
+    const plan = await planForgetAgent(ctx, fake.agent('a1').id, accepted)
+
+    expect(plan.reportNotes).toEqual([forgetting, '- /shop/db on a1: shop_db#data#1', '- the role shop on a1: theirs'])
+    expect(lostIds(plan)).toEqual(['shop_db#data#1', 'theirs'])
+  })
+
+  test('that is unreachable has those named that the schedulers remember there', async () => {
+    const znodes = [instance('S9', '/shop/db', 'shop_db#data#9'), instance('S1', '/shop/kept', 'shop_kept#data#2')]
+    vi.mocked(readLiveSchedulerZnodes).mockResolvedValue(znodes)
+
+    expect((await forgetUnreachable()).reportNotes).toEqual([forgetting, '- /shop/db on S9: shop_db#data#9'])
+  })
+
+  test('without volumes causes no sentence', async () => {
+    vi.mocked(readLiveSchedulerZnodes).mockResolvedValue([])
+
+    expect((await forgetUnreachable()).notes.join()).not.toContain('volume')
+  })
+
+  test('may have some while ZooKeeper does not answer', async () => {
+    vi.mocked(readLiveSchedulerZnodes).mockRejectedValue(new OperationError('no server answers'))
+
+    const plan = await forgetUnreachable()
+
+    expect(plan.reportNotes).toEqual([forgetting, '- Those of S9 could not all be listed: no server answers'])
+    expect(lossOf(plan)).toMatchObject({ isUnknown: true })
+  })
+})
+
+test('blue-green refuses an app that has a volume now, though its file has none', () => {
+  const app = (more = {}) => ({ kind: 'app', id: '/shop/web', dependsOn: [], definition: web(more) }) as const
+
+  expect(findBlueGreenObstacle(app(), app(), [])).toBeUndefined()
+  expect(findBlueGreenObstacle(app(), app({ container }), [])).toBe('its persistent volumes stay with the old version')
+})
