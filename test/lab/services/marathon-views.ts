@@ -12,6 +12,7 @@ import {
   passesHealthChecks,
   Refused,
   refuseFor,
+  roleOf,
   whyItWaits,
 } from './marathon-app.ts'
 import type { MarathonResidents } from './marathon-residents.ts'
@@ -83,7 +84,7 @@ export function taskViews(
   const withVolumes = residents?.of(app.id) ?? []
   const volumesOf = (taskId: string) => {
     const resident = withVolumes.find(({ task }) => task?.id === taskId)
-    return resident && { localVolumes: resident.reservation?.volumeIds ?? [], role: resident.role }
+    return { localVolumes: resident?.reservation?.volumeIds ?? [], role: resident?.role ?? roleOf(app) }
   }
   const ended = withVolumes.flatMap(({ task, agent }) => {
     if (!task || !agent || own.some(({ id }) => id === task.id)) return []
