@@ -71,15 +71,9 @@ export function marathonSettingsOf(config: NodeConfig): MarathonSettings {
 
 export async function keepFirstApps(session: Storage, now: Date, settings: MarathonSettings): Promise<void> {
   const apps = firstApps(now.toISOString()).map(app => appFrom(app, settings))
-  await keepTree(session, { apps, groups: [] }, now)
-}
-
-/** Its groups are like those from before DC/OS 2.0: they don't enforce their roles. */
-async function keepTree(session: Storage, given: Tree, now: Date): Promise<Tree> {
-  const tree = withMissingGroups(given, false)
-  for (const app of tree.apps) await keepApp(session, app)
-  await keepRootGroup(session, tree, now.toISOString())
-  return tree
+  for (const app of apps) await keepApp(session, app)
+  // Their group is like one from before DC/OS 2.0: it does not enforce its role.
+  await keepRootGroup(session, withMissingGroups({ apps, groups: [] }, false), now.toISOString())
 }
 
 const appPath = ({ kind, id }: Pick<App, 'kind' | 'id'>): string => pathOf(`${kind}s`, toSafePath(id))
@@ -107,8 +101,7 @@ export const keepRootGroup = (session: Storage, tree: Tree, version: string): Pr
 /** An app exists if the root group names it, and that version of it is stored. */
 export async function loadTree(session: Storage, settings: MarathonSettings): Promise<Tree> {
   await session.ensure(`${state}/internal:storage:version`, JSON.stringify({ format: 'PERSISTENCE_STORE' }))
-  const root = (await session.readIfThere(rootGroupPath, 'latin1')) || '{}'
-  if (root.startsWith('{')) return loadTreeOfOlderLab(session, parseJson(root), settings)
+  const root = (await session.readIfThere(rootGroupPath, 'latin1')) ?? ''
   const { references, groups } = decodeRootGroup(Buffer.from(root, 'latin1'))
   const apps: App[] = []
   for (const reference of references) {
@@ -116,19 +109,6 @@ export async function loadTree(session: Storage, settings: MarathonSettings): Pr
     if (stored) apps.push(appFrom(parseJson(stored), settings))
   }
   return { apps, groups }
-}
-
-/** The backups in test/compat have JSON as their root group, or none, and the names of their apps' znodes begin with `_`. */
-async function loadTreeOfOlderLab(session: Storage, root: Json, settings: MarathonSettings): Promise<Tree> {
-  const apps = (await all(session, 'apps', '_')).map(app => appFrom(app, settings))
-  const groups = listAt(root, 'groups')
-    .filter(isObject)
-    .map(group => ({
-      id: textAt(group, 'id'),
-      enforceRole: group.enforceRole === true,
-      dependencies: strings(group, 'dependencies'),
-    }))
-  return apps.length > 0 ? keepTree(session, { apps, groups }, new Date()) : { apps, groups }
 }
 
 export async function loadDeployments(session: Storage, settings: MarathonSettings): Promise<readonly Deployment[]> {
@@ -177,12 +157,12 @@ async function keep(session: Storage, path: string, value: Json | Buffer): Promi
   await session.write(path, data)
 }
 
-async function all(session: Storage, category: Category, prefix = ''): Promise<readonly Json[]> {
+async function all(session: Storage, category: Category): Promise<readonly Json[]> {
   const found: Json[] = []
   await session.ensure(`${state}/${category}`)
   for (const bucket of (await session.children(`${state}/${category}`)).toSorted()) {
     for (const name of (await session.children(`${state}/${category}/${bucket}`)).toSorted()) {
-      const data = name.startsWith(prefix) && (await session.read(`${state}/${category}/${bucket}/${name}`))
+      const data = await session.read(`${state}/${category}/${bucket}/${name}`)
       if (data) found.push(parseJson(data))
     }
   }
@@ -193,10 +173,10 @@ const frameworkIdPath = `${state}/framework-id/${bucketOf('id')}/id`
 
 const frameworkId = message({ value: one(1, 'string') })
 
-/** '' before the first subscription. An older lab has stored plain text. */
+/** '' before the first subscription. */
 export async function loadFrameworkId(session: Storage): Promise<string> {
   const stored = (await session.readIfThere(frameworkIdPath)) ?? ''
-  return stored.startsWith('\n') ? textAt(decode(frameworkId, Buffer.from(stored)), 'value') : stored
+  return textAt(decode(frameworkId, Buffer.from(stored)), 'value')
 }
 
 export async function keepFrameworkId(session: Storage, id: string): Promise<void> {
