@@ -17,7 +17,7 @@ export default class Recover extends DiagnosingCommand {
   static override needs = 'dcos' as const
   static override summary = 'Bring the cluster back after losing most or all masters.'
   static override description =
-    `Installs the backup's version of DC/OS on empty or newly installed masters. Puts back the cluster id, the masters' own files, ZooKeeper, the replicated logs, etcd and the users, and waits for the agents. Tasks keep running, and nothing is deleted.
+    `Installs the backup's version of DC/OS on empty or newly installed masters. Puts back the cluster id, the masters' own files, ZooKeeper, the replicated logs, etcd and the users, and waits for the agents. Tasks keep running, and nothing is deleted on the masters.
 If a master has survived, its newer data is used. With the backup from before an upgrade, it returns the masters to the old version, as long as no agent is upgraded. See "Disaster recovery" in the manual.
 
 ${runExitCodesHelp}`

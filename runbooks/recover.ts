@@ -8,6 +8,7 @@ import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { getNoteText, type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { GateTiming, NodeName, Stage } from '../src/plan/types.ts'
+import type { VolumeGuard } from '../src/plan/volumes.ts'
 import { nodesInParallel } from './common.ts'
 import {
   databasesReplicatedGate,
@@ -19,6 +20,7 @@ import {
 import { type GateTimeouts, nodeHealthyGate } from './node-by-node.ts'
 import { buildCalicoStage, etcdRestoredGate } from './restore-etcd.ts'
 import { buildRestoreIamParts } from './restore-iam.ts'
+import { keepVolumesParts } from './volumes.ts'
 
 type StageDataAction = ActionOf<'lay-zookeeper-image' | 'lay-log-image' | 'lay-etcd-image' | 'lay-survivor-data'>
 type CheckOf<K extends Check['ask']> = Extract<Check, { ask: K }>
@@ -51,6 +53,7 @@ export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'a
   readonly agents: CheckOf<'agents-returned'>['agents']
   /** True if the operator has accepted that tasks end which the recovered data does not know. */
   readonly mayEndTasks: boolean
+  readonly volumes?: VolumeGuard
   readonly marathonCheck: CheckOf<'marathon-recovered'>
   readonly timeouts: GateTimeouts
 }
@@ -180,6 +183,8 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
               ),
             ]),
       ]),
+      // The deactivation is kept in the registry, which has only now been replaced.
+      stage('volumes', 'Keep the persistent volumes', keepVolumesParts(options.volumes, timeouts.cluster)),
       buildNodeStage('open', 'Start Marathon, Metronome and Admin Router', buildReleaseActions(frontServices)),
       ...(calico ? [buildCalicoStage(masters, calico.source, timeouts.master)] : []),
       stage('after', 'Check the recovered cluster', [

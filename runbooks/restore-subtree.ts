@@ -6,8 +6,10 @@ import type { StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
+import type { VolumeGuard } from '../src/plan/volumes.ts'
 import { resumablePlanFields } from './common.ts'
 import { applicationsStoppedGates, zookeeperQuorumGate } from './gates.ts'
+import { keepVolumesParts } from './volumes.ts'
 
 export interface ClusterAndMasterNames {
   readonly cluster: DcosPlan['cluster']
@@ -21,6 +23,7 @@ export function buildRestoreSubtreePlan(
   acceptedRisks: readonly AcceptedRisk[],
   timing: GateTiming,
   stoppedClientApps: readonly StoppedApplication[] = [],
+  volumes?: VolumeGuard,
 ): DcosPlan {
   const { path, into, source } = subtreeRestoreParams
   const restoredPathText = into === path ? path : `${path} into ${into}`
@@ -32,6 +35,7 @@ export function buildRestoreSubtreePlan(
     stages: nonEmptyStages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, timing)]),
       stage('subtree', 'Restore the subtree', [
+        ...keepVolumesParts(volumes, timing),
         ...applicationsStoppedGates(stoppedClientApps, timing),
         step('restore', `Restore ${restoredPathText}`, { do: 'restore-subtree', ...subtreeRestoreParams }),
         gate('as-backup', `${into} matches the backup`, { ask: 'subtree-as-backup', ...subtreeRestoreParams }, timing),

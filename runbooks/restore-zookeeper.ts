@@ -7,14 +7,17 @@ import type { Check, StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { toNoteFields } from '../src/plan/notes.ts'
 import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
+import type { VolumeGuard } from '../src/plan/volumes.ts'
 import type { BasePlanOptions } from './common.ts'
 import {
+  agentActiveGate,
   applicationsStoppedGates,
   exhibitorAllServingGate,
   mesosHealthyGates,
   pollEverySecond,
   zookeeperQuorumGate,
 } from './gates.ts'
+import { keepVolumesParts } from './volumes.ts'
 
 export interface ReplaceMasterDataOptions extends BasePlanOptions {
   readonly masters: readonly string[]
@@ -28,11 +31,22 @@ export interface ReplaceMasterDataOptions extends BasePlanOptions {
 export interface RestoreZookeeperOptions extends ReplaceMasterDataOptions {
   readonly action: ZookeeperImageAction
   readonly stoppedApps?: readonly StoppedApplication[]
+  readonly volumes?: VolumeGuard | undefined
+  /** The agents that the restore has deactivated which this one undoes. */
+  readonly activate?: VolumeGuard['deactivate']
+  /** The apps that ran in the restored data. */
+  readonly apps?: Extract<Check, { ask: 'apps-restarted' }>['apps']
   readonly sample: readonly { readonly path: string; readonly czxid: string }[]
 }
 
 export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): DcosPlan {
-  const { masters, version: dcosVersion, timeouts, action } = options
+  const { masters, version: dcosVersion, timeouts, action, volumes, activate = [], apps = [] } = options
+  const appsGate = (id: string, title: string, wanted: typeof apps) =>
+    gate(id, title, { ask: 'apps-restarted', apps: wanted }, timeouts.cluster)
+  const activation = activate.flatMap(({ node, id }) => [
+    step(`activate-${node}`, `Activate ${node}`, { do: 'activate-agent', node, id }),
+    agentActiveGate(`${node}-active`, node, id, timeouts.master),
+  ])
   return {
     ...buildCommonZookeeperRestoreFields(options),
     runbook: 'restore-zookeeper',
@@ -49,6 +63,7 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
         step('image', 'Copy the same data to every master', action),
       ]),
       stage('swap', 'Stop ZooKeeper and switch to the restored data', [
+        ...keepVolumesParts(volumes, timeouts.cluster),
         ...applicationsStoppedGates(options.stoppedApps ?? [], timeouts.cluster),
         buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', options),
       ]),
@@ -59,6 +74,15 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
         // Mesos masters and agents reconnect once their old ZooKeeper sessions have expired.
         ...mesosHealthyGates(masters, 'all-known', timeouts.master),
         gate('marathon-answers', 'Marathon answers', { ask: 'marathon-answers' }, timeouts.master),
+        // A scheduler that has started since still has the other state in its memory, and would destroy volumes by that.
+        ...(activate.length > 0
+          ? [appsGate('newer-tasks', 'Marathon has ended the newer tasks', []), ...activation]
+          : []),
+        appsGate(
+          'apps',
+          'The apps run again',
+          apps.filter(({ id }) => volumes?.stayDown !== 'all' && !volumes?.stayDown.includes(id)),
+        ),
       ]),
     ),
   }

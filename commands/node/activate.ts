@@ -1,12 +1,12 @@
 // `dcosctl node activate`: lets tasks start again on agents that were drained.
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class NodeActivate extends BaseCommand {
   static override needs = 'mesos' as const
   static override summary = 'Let tasks start again on agents that were drained or deactivated.'
   static override description =
-    `Switch the machine on first: Mesos has to list the agent. While an agent is still draining, it can't be activated.
+    `Switch the machine on first: Mesos has to list the agent. While an agent is still draining, it can't be activated. If a scheduler would then destroy a persistent volume that it does not know, that needs --accept lose-volumes.
 
 ${runExitCodesHelp}`
   static override examples = ['<%= config.bin %> node activate a1']
@@ -17,12 +17,12 @@ ${runExitCodesHelp}`
       required: true,
     }),
   }
-  static override flags = planAndRunFlags
+  static override flags = { ...planAndRunFlags, ...buildAcceptRiskFlags(['lose-volumes']) }
 
   async run() {
     const { argv, flags } = await this.parse(NodeActivate)
     const { planNodeActivate } = await import('../../src/operations/nodes/plan-drain.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planNodeActivate(ctx, argv.map(String)))
+    return planAndRun(this, flags, ctx => planNodeActivate(ctx, argv.map(String), flags))
   }
 }

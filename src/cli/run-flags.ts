@@ -71,8 +71,12 @@ export const buildAcceptRiskFlags = (riskNames?: readonly string[]) => ({
   }),
 })
 
-/** The flags that change what a restore of ZooKeeper writes for Kafka. */
+/** The flags that change what a restore of ZooKeeper does for Kafka, and for persistent volumes. */
 export const applicationFlags = {
+  'keep-volumes': Flags.boolean({
+    description:
+      'deactivate the agents with persistent volumes that the restored data does not know, so that no scheduler destroys those',
+  }),
   'kafka-brokers': Flags.string({
     description:
       "take Kafka's leaders from the disks of these stopped brokers, over SSH; HOST:/DIR,/DIR names log.dirs",

@@ -32,6 +32,7 @@ import { fullDiagnosis, startChecksForDiagnosis } from './complete-diagnosis.ts'
 import { awaitFields, queryCommonFacts } from './status-facts.ts'
 import { getAgentsSummary, getAppsSummary, getFrameworksSummary } from './status-parts.ts'
 import { findRunningStepsAndOutdatedAgents, findRunningStepsOnMaster } from './steps-and-outdated-agents.ts'
+import { findVolumeProblems } from './volumes.ts'
 import { readLiveZnodeTreeSize } from './znodes-lost.ts'
 
 export async function getClusterStatus(
@@ -62,6 +63,7 @@ export async function getClusterStatus(
     leftovers: queryLeftovers(ctx, query, commonFactPromises.lock),
     tree: query('tree', () => readLiveZnodeTreeSize(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
     lastTry: query('last try', () => readLastBackupRecord(backupRecordPath, identity.id)).then(getQueryValueIfAnswered),
+    volumes: query('volumes', () => findVolumeProblems(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
     lostLogs: query('lost logs', () => findMastersWithLostReplicatedLogs(ctx)).then(getQueryValueIfAnswered),
     evidence: queryEvidence(
       ctx,
@@ -90,6 +92,7 @@ export async function getClusterStatus(
     ...collectedFacts.leftovers,
     ...collectedFacts.tree,
     frameworks: frameworksSummary?.frameworks,
+    volumes: collectedFacts.volumes,
     unhealthyEtcdNode: unhealthyEtcd,
     memberComparison: compared,
     lastTry: collectedFacts.lastTry?.ended,

@@ -31,6 +31,7 @@ const checks: Record<Check['ask'], CheckTraits> = {
   'all-serving': { guards: 'quorum', onlySeesFailure: true },
   'applications-stopped': { guards: 'data' },
   'apps-no-worse': { guards: 'tasks', asksOtherNodes: true },
+  'apps-restarted': { guards: 'nothing' },
   'apps-settled': { guards: 'nothing', followsTasks: true },
   'apps-spread': { guards: 'nothing', followsTasks: true },
   'as-before': { guards: 'nothing' },
@@ -104,6 +105,8 @@ const checks: Record<Check['ask'], CheckTraits> = {
   'tasks-return': { guards: 'tasks' },
   'tasks-survive': { guards: 'tasks' },
   'version-reads-data': { guards: 'data' },
+  // A plan that accepts a loss of unknown size has none.
+  'volumes-kept': { guards: 'data', followsTasks: true },
   'zookeeper-at-rest': { guards: 'nothing' },
   'zookeeper-quorum': { guards: 'quorum', onlySeesFailure: true },
 }

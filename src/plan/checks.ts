@@ -22,6 +22,7 @@ import {
   zookeeperVersionSchema,
   zxidSchema,
 } from './values.ts'
+import { volumesKeptCheckSchema } from './volumes.ts'
 
 const names = z.array(nodeNameSchema)
 
@@ -217,6 +218,12 @@ export const checkSchema = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('backup-fresh'), atMost: z.number() }),
   /** No server of these applications runs, or has run since the plan was made. */
   z.strictObject({ ask: z.literal('applications-stopped'), applications: z.array(stoppedApplication) }),
+  volumesKeptCheckSchema,
+  /** Mesos runs so many instances of each app, and no task that Marathon does not know. It only warns. */
+  z.strictObject({
+    ask: z.literal('apps-restarted'),
+    apps: z.array(z.strictObject({ id: appIdSchema, instances: z.int().min(1) })),
+  }),
   /** The subtree matches the backup as far as `how` requires, and no sequence number would be used twice. */
   z.strictObject({ ask: z.literal('subtree-as-backup'), ...subtreeRestoreFields }),
   z.strictObject({

@@ -179,6 +179,7 @@ export const planCommandLineOptionsSchema = z.discriminatedUnion('command', [
     otherCluster: nodeNameSchema.exactOptional(),
     exact: z.literal(true).exactOptional(),
     keepKafkaMessages: z.literal(true).exactOptional(),
+    keepVolumes: z.literal(true).exactOptional(),
     kafkaBrokers: z.string().refine(parseKafkaBrokers, 'is not a list of brokers').exactOptional(),
     kafkaReplicas: singleLineSchema.startsWith('/').exactOptional(),
   }),

@@ -49,6 +49,8 @@ import { iamAnswersCheck, iamRestoredCheck } from '../operations/restore/iam/che
 import { subtreeMatchesBackupCheck } from '../operations/restore/subtree/subtree-matches-backup.ts'
 import { mastersReadyForDataSwapCheck } from '../operations/restore/swap/ready-for-swap.ts'
 import { restoredDataServedCheck } from '../operations/restore/swap/restored-data-serves.ts'
+import { volumesKeptCheck } from '../operations/restore/volumes/volumes-kept.ts'
+import { appsRestartedCheck } from '../operations/restore/zookeeper/apps-restarted.ts'
 import { rebuiltMemberSyncedCheck } from '../operations/restore/zookeeper/member-synced.ts'
 import { membersReadyForRestoreCheck } from '../operations/restore/zookeeper/members-ready.ts'
 import type { Check } from '../plan/checks.ts'
@@ -79,6 +81,8 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'gets-traffic': appGetsMarathonLbTrafficCheck,
   'operator-agrees': waitForCanaryApprovalCheck,
   'applications-stopped': applicationsStoppedCheck,
+  'volumes-kept': volumesKeptCheck,
+  'apps-restarted': appsRestartedCheck,
   'subtree-as-backup': subtreeMatchesBackupCheck,
   'restored-data-serves': restoredDataServedCheck,
   'etcd-restored': etcdRestoredCheck,

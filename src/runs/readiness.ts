@@ -9,7 +9,7 @@ import { describeLockHolder, findLockHolder } from '../cluster/lock/lock-holder.
 import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import type { RunState } from '../engine/state.ts'
 import { findWindowBlocker } from '../engine/window.ts'
-import { getOpenRisks } from '../operations/upgrade/risks.ts'
+import { getOpenRisks } from '../operations/restore/risks.ts'
 import { getCheckTraits } from '../plan/check-traits.ts'
 import type { Check } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
@@ -28,6 +28,8 @@ export interface FirstAnswers {
   readonly blockers: readonly Blocker[]
   /** Of the checks that pass. */
   readonly warnings: readonly string[]
+  /** All ways past a risk that has several. */
+  readonly choices?: readonly Suggestion[]
 }
 
 /** It is long because, before an upgrade, every node downloads the script. */
@@ -86,16 +88,17 @@ export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRu
     // An override only makes sense during a run.
     well ? [] : { id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) },
   )
-  const openRisks = [...getOpenRisks(ctx)].map(name => ({
+  const openRisks = [...getOpenRisks(ctx)].map(([name, choices]) => ({
     id: 'risk',
     says: `The risk ${name} is not accepted.`,
-    remedy: suggest`read the plan, then accept it:  --accept ${name} --reason '…'`,
+    remedy: choices[0] ?? suggest`read the plan, then accept it:  --accept ${name} --reason '…'`,
   }))
   const lateness = findWindowBlocker(plan, Date.now())
   const remedy = suggest`give it a later end:  --until TIME`
   const window = lateness === undefined ? [] : [{ id: 'window', says: `The window is too short: ${lateness}.`, remedy }]
   const warnings = answers.flatMap(({ well, warning }) => (well && warning) || [])
-  return { blockers: [...blockers, ...openRisks, ...window], warnings: [...new Set(warnings)] }
+  const choices = [...getOpenRisks(ctx).values()].flat()
+  return { blockers: [...blockers, ...openRisks, ...window], warnings: [...new Set(warnings)], choices }
 }
 
 /** @param subject such as `the upgrade` */
@@ -111,7 +114,10 @@ export const describePlanReadiness = async (plan: DcosPlan, ctx: ClusterContext,
   formatPlanReadiness(plan, await askFirstChecks(plan, ctx, endsRun))
 
 export function formatPlanReadiness(plan: DcosPlan, answers: FirstAnswers): string {
-  const remedies = uniqueSuggestions(answers.blockers.flatMap(({ remedy }) => remedy ?? []))
+  const remedies = uniqueSuggestions([
+    ...answers.blockers.flatMap(({ remedy }) => remedy ?? []),
+    ...(answers.choices ?? []),
+  ])
   const subject = plan.madeFrom?.command.startsWith('upgrade') ? 'the upgrade' : 'this'
   return [
     describeReadiness(subject, answers),

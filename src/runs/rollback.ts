@@ -10,6 +10,7 @@ import { planEnsembleRollback } from '../operations/members/plan-rollback.ts'
 import { type ApplicationFlags, toApplicationChoices } from '../operations/restore/applications/options.ts'
 import { type RestoreFlags, toAcceptances } from '../operations/restore/plan-restore.ts'
 import { planUndoOfRestore } from '../operations/restore/zookeeper/plan-undo.ts'
+import { isOnlyShown } from '../plan/expected-plan.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import { type LoadedRun, loadRun } from './find-run.ts'
 import { cleanUpOrStop } from './interruption.ts'
@@ -35,10 +36,16 @@ export async function rollBack(
   if (!isRestore) assertEnsemble()
   const forApplications = toApplicationChoices(flags)
   if (!isRestore && (flags.accept?.some(risk => risk !== 'outage') || Object.keys(forApplications).length > 0))
-    throw usageError('--exact, the flags for Kafka, and every --accept but outage are only for undoing a restore.')
+    throw usageError(
+      '--exact, --keep-volumes, the flags for Kafka, and every --accept but outage are only for undoing a restore.',
+    )
   const plan = isRestore
     ? await planOrRefuseOnce(ctx.file.cluster.name, flags, request =>
-        planUndoOfRestore(ctx, run, { forApplications, acceptedRisks: toAcceptances(request) }),
+        planUndoOfRestore(ctx, run, {
+          forApplications,
+          acceptedRisks: toAcceptances(request),
+          isOnlyShown: isOnlyShown(flags),
+        }),
       )
     : await planEnsembleRollback(ctx, run.state, whoami().user, flags)
   if (isRestore) printLossesUnlessPlanIsShown(command, plan, flags)

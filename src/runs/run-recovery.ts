@@ -18,6 +18,7 @@ import { addKnownNeeds } from '../operations/recover/missing-flags.ts'
 import { planRecovery } from '../operations/recover/plan-recovery.ts'
 import { type ApplicationFlags, toApplicationChoices } from '../operations/restore/applications/options.ts'
 import { isBackupTrustRisk, loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
+import { isOnlyShown } from '../plan/expected-plan.ts'
 import type { Acceptance } from '../plan/types.ts'
 import { willPromptForConfirmation } from './confirm.ts'
 import type { PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
@@ -96,6 +97,7 @@ async function planAndRunRecovery(
       ...request,
       oldAddresses: addressEdit?.oldAddresses,
       applicationChoices: toApplicationChoices(flags),
+      isOnlyShown: isOnlyShown(flags),
     })
     if (!flags.plan) await retryAfterReleasingStaleLock(mainCtx, () => refuseWhileRunIsActiveOrPaused(mainCtx))
     const plan = {

@@ -6,6 +6,7 @@ import { oldInstallDir } from '../cluster/dcos/install-script.ts'
 import type { RunState } from '../engine/state.ts'
 import { loseNewerDataRisk } from '../operations/recover/acceptances.ts'
 import { describeHeldServices } from '../operations/recover/outcome.ts'
+import { listDeactivatedForVolumes } from '../operations/restore/outcome.ts'
 import { type Action, actionSchema } from '../plan/actions.ts'
 import { omitFalse } from '../plan/builders.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
@@ -25,6 +26,10 @@ export const listUnfinishedWork = (
   ...describeUnfinishedReinstall(runState, deactivatedNodes),
   ...describeUnservedBundle(runState),
   ...describeUnfinishedRecovery(runState),
+  ...listDeactivatedForVolumes(runState).map(({ node }) => ({
+    state: `${node} stays deactivated, and gets no new tasks.`,
+    suggestion: suggest`activate it; that is refused if a volume would be destroyed:  dcosctl node activate ${node}`,
+  })),
   ...listNodesOutOfService(runState, deactivatedNodes),
 ]
 

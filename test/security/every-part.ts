@@ -384,6 +384,24 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
   'agent-not-awaited': { ask: 'agent-not-awaited', id: '68f22737-S1' },
   'agents-returned': { ask: 'agents-returned', agents: [{ node: 'a1', address: '10.0.0.21', id: '68f22737-S0' }] },
   'marathon-knows-tasks': { ask: 'marathon-knows-tasks', frameworkId: '68f22737-0001' },
+  'apps-restarted': { ask: 'apps-restarted', apps: [{ id: '/web', instances: 1 }] },
+  'volumes-kept': {
+    ask: 'volumes-kept',
+    restored: {
+      znodes: [
+        { path: '/marathon/state/framework-id/b/id', root: '/marathon', frameworkId: '68f22737-0001' },
+        { path: '/marathon/state/group/2/root', root: '/marathon', definitions: ['apps/db/2026-11-20T02:00:00Z'] },
+        {
+          ...{ path: '/marathon/state/instance/1/db.instance-1', root: '/marathon', owner: '/db', isReleased: true },
+          ...{ volumes: ['db#data#1'], agentId: '68f22737-S0', roles: ['data'], task: 'db.instance-1._app.1' },
+        },
+      ],
+      path: '/',
+      how: 'mirror',
+      savedAt: '2026-11-20T02:00:00.000Z',
+    },
+    accepted: ['db#data#2'],
+  },
   'marathon-recovered': { ask: 'marathon-recovered', frameworkId: '68f22737-0001', instances: 3 },
   'marathon-connected': { ask: 'marathon-connected', masters: ['m1'] },
   'marathon-answers': { ask: 'marathon-answers' },

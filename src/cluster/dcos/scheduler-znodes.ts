@@ -5,8 +5,9 @@ import { ReplicatedLogDamageError } from '../../formats/replicated-log/damage.ts
 import { ProtobufMessage } from '../../formats/replicated-log/protobuf.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
-import { type SchedulerZnode, toAppId } from '../../plan/facts/volumes.ts'
 import { toSingleLine } from '../../plan/values.ts'
+import type { SchedulerZnode } from '../../plan/volumes.ts'
+import { toAppId } from './volumes.ts'
 
 type Content = Omit<SchedulerZnode, 'path' | 'root'>
 
@@ -35,12 +36,13 @@ function readInstance(data: Buffer): Content {
   const json = data.toString()
   const volumes = [...new Set(listJsonTexts(json, 'persistenceId'))]
   if (volumes[0] === undefined) return {}
+  const [task] = listJsonTexts(json, 'taskId')
   return {
     owner: getAppOfVolume(volumes[0]),
     volumes,
     agentId: listJsonTexts(json, 'agentId')[0] ?? '',
     ...(listJsonTexts(json, 'goal').includes('Decommissioned') && { isReleased: true }),
-    ...(!json.includes('"taskId"') && { isNew: true }),
+    ...(task !== undefined && { task }),
   }
 }
 

@@ -3,6 +3,7 @@
 import { OperationError } from '../../base/errors.ts'
 import { readScript } from '../../base/shell/script.ts'
 import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
+import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { getOrFetch, oncePerContext } from '../context/cache.ts'
 import type { NodeQueryContext } from '../context/cluster-context.ts'
@@ -29,4 +30,15 @@ async function fetchLocation(ctx: NodeQueryContext, masterName: NodeName): Promi
   if (/^(\/[\w.+@-]+)+$/.test(workDir) && !workDir.split('/').includes('..'))
     return { ...defaultMesosMasterDataLocation, root: workDir }
   throw new OperationError(`the work directory of Mesos on ${masterName} has a name that dcosctl can't use: ${workDir}`)
+}
+
+/** Streams a tar of the replicated logs on a master's disk, which need no running master. */
+export async function streamReplicatedLogs(
+  ctx: NodeQueryContext,
+  masterName: NodeName,
+): Promise<AsyncIterable<Uint8Array>> {
+  const location = await findMesosMasterDataLocation(ctx, masterName)
+  const script = buildLogCopyScript({ root: location.root, timeoutSeconds: 60 })
+  const host = await ctx.hosts.host(masterName)
+  return host.stream(script, { isLarge: true, purpose: 'reading its registry', runAs: location, idleTimeoutMs: 60_000 })
 }

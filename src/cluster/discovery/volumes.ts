@@ -1,7 +1,7 @@
 // Finds the persistent volumes on the agents, and what their schedulers have in ZooKeeper now.
 
 import { posix } from 'node:path'
-import { OperationError } from '../../base/errors.ts'
+import { ignoreMissing, OperationError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
@@ -14,18 +14,13 @@ import {
   type ReservedResource,
 } from '../../clients/mesos/reservations.ts'
 import { ZookeeperRefusedError } from '../../clients/zookeeper/session/errors.ts'
-import { walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
+import { type WalkedZnode, walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
+import type { RegistrySummary } from '../../formats/replicated-log/registry.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
-import {
-  type AgentVolumes,
-  isTouchedBy,
-  isUsualRoot,
-  type SchedulerZnode,
-  type Volume,
-} from '../../plan/facts/volumes.ts'
-import { toSingleLine } from '../../plan/values.ts'
+import { sanitizeName, toSingleLine } from '../../plan/values.ts'
+import type { SchedulerZnode } from '../../plan/volumes.ts'
 import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import {
   getAppOfVolume,
@@ -33,6 +28,7 @@ import {
   readSchedulerZnode,
   readSchedulerZnodesOfTree,
 } from '../dcos/scheduler-znodes.ts'
+import { type AgentVolumes, isTouchedBy, isUsualRoot, type Volume } from '../dcos/volumes.ts'
 import { compareMemberTrees } from './member-trees.ts'
 import { discoverAgents, fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
 import { findUnreachableAgents, getLostAgentName } from './unreachable-agents.ts'
@@ -60,6 +56,7 @@ export async function fetchVolumes(ctx: ClusterContext): Promise<AgentVolumes> {
   const agentById = new Map(agents.map(agent => [agent.id, agent]))
   const unreachable = unreachableCount === 0 ? [] : await findUnreachableAgents(ctx)
   return {
+    activeCount: agents.filter(({ standing }) => standing === 'active').length,
     volumes: reserving.flatMap(({ id, hostname, resources }) => {
       const agent = agentById.get(id)
       const node = agent?.name ?? getAgentName(ctx, { id, address: hostname })
@@ -82,24 +79,40 @@ export async function fetchVolumes(ctx: ClusterContext): Promise<AgentVolumes> {
 /** Asks the agents of the cluster file and of these registries themselves. They don't know whether they are deactivated. */
 export async function askAgentsForVolumes(
   ctx: ClusterContext,
-  registered: readonly { readonly hostname: string; readonly id?: string | undefined }[],
+  registries: readonly (Pick<RegistrySummary, 'unreachable'> & {
+    readonly agents: readonly { readonly hostname: string; readonly id: string | undefined }[]
+  })[],
 ): Promise<AgentVolumes> {
-  const idByAddress = new Map(registered.map(({ hostname, id }) => [hostname, id]))
+  const idByAddress = new Map(registries.flatMap(({ agents }) => agents).map(({ hostname, id }) => [hostname, id]))
   const addresses = [...new Set([...Object.keys(ctx.file.nodes), ...idByAddress.keys()])]
-  const answers = await mapParallel(addresses, maxParallelNodes, async (address): Promise<AgentVolumes> => {
-    const node = getAgentName(ctx, { address, id: address })
-    const silence = { volumes: [], silent: [{ node, id: idByAddress.get(address) }] }
-    if (!isIpv4Address(address)) return silence
-    ctx.addAgents([{ name: node, address }])
-    return fetchReservationsOfAgent(createNodeServiceHttpClient(ctx, node, 'agent')).then(
-      ({ id, resources }) => ({
-        volumes: toVolumes(resources, { node, agentId: id, isDeactivated: false }),
-        silent: [],
-      }),
-      () => silence,
-    )
-  })
-  return { volumes: answers.flatMap(({ volumes }) => volumes), silent: answers.flatMap(({ silent }) => silent) }
+  const answers = await mapParallel(
+    addresses,
+    maxParallelNodes,
+    async (address): Promise<Omit<AgentVolumes, 'activeCount'> & { readonly id?: string }> => {
+      const node = getAgentName(ctx, { address, id: address })
+      const silence = { volumes: [], silent: [{ node, id: idByAddress.get(address) }] }
+      if (!isIpv4Address(address)) return silence
+      ctx.addAgents([{ name: node, address }])
+      return fetchReservationsOfAgent(createNodeServiceHttpClient(ctx, node, 'agent')).then(
+        ({ id, resources }) => ({
+          id,
+          volumes: toVolumes(resources, { node, agentId: id, isDeactivated: false }),
+          silent: [],
+        }),
+        () => silence,
+      )
+    },
+  )
+  const askedIds = new Set([...idByAddress.values(), ...answers.map(({ id }) => id)])
+  const unreachable = new Map(registries.flatMap(registry => registry.unreachable).map(({ id, since }) => [id, since]))
+  return {
+    activeCount: answers.filter(({ silent }) => silent.length === 0).length,
+    volumes: answers.flatMap(({ volumes }) => volumes),
+    silent: [
+      ...answers.flatMap(({ silent }) => silent),
+      ...[...unreachable].flatMap(([id, since]) => (askedIds.has(id) ? [] : { node: sanitizeName(id), id, since })),
+    ],
+  }
 }
 
 /** Makes the folders absolute, as far as their agents answer. */
@@ -122,27 +135,33 @@ export async function withWholeFolders<V extends Volume>(
 }
 
 /**
- * Reads the znodes of the schedulers at the usual paths and at `otherRoots`. Where ZooKeeper does not let dcosctl, it
- * reads a master's files.
- * @throws NoZookeeperServerError, OperationError
+ * Reads the znodes of the schedulers at the usual paths and at `otherRoots`. Returns undefined if dcosctl may not.
+ * @throws NoZookeeperServerError
  */
-export async function readLiveSchedulerZnodes(
+export async function walkSchedulerZnodes(
   ctx: ClusterContext,
   otherRoots: readonly string[] = [],
-): Promise<readonly SchedulerZnode[]> {
+): Promise<readonly SchedulerZnode[] | undefined> {
   const znodes: SchedulerZnode[] = []
   const isWanted = (path: string) =>
     (path === '/' || isUsualRoot(path) || otherRoots.some(root => isTouchedBy({ path }, root))) &&
     mayLeadToSchedulerZnode(path)
-  const onZnode = ({ path, data }: { readonly path: string; readonly data: Buffer | null }) => {
+  const onZnode = ({ path, data }: WalkedZnode) => {
     const znode = readSchedulerZnode(znodeKeyToPath(path), () => data)
     if (znode) znodes.push(znode)
   }
-  const isWhole = await withBatchClient(ctx, client => walkZnodes(client, '/', { isWanted, onZnode })).then(
-    ({ unreadable }) => unreadable.length === 0,
-    (error: unknown) => (error instanceof ZookeeperRefusedError ? false : Promise.reject(error)),
-  )
-  if (isWhole) return znodes
+  const walk = withBatchClient(ctx, client => walkZnodes(client, '/', { isWanted, onZnode }))
+  const result = await ignoreMissing(walk, error => error instanceof ZookeeperRefusedError)
+  return result?.unreadable.length === 0 ? znodes : undefined
+}
+
+/** Where ZooKeeper does not let dcosctl read them, it reads a master's files. @throws OperationError */
+export async function readLiveSchedulerZnodes(
+  ctx: ClusterContext,
+  otherRoots?: readonly string[],
+): Promise<readonly SchedulerZnode[]> {
+  const znodes = await walkSchedulerZnodes(ctx, otherRoots)
+  if (znodes) return znodes
   for (const master of listMasterNames(ctx)) {
     const [tree] = (await compareMemberTrees(ctx, [master])).trees
     if (tree) return readSchedulerZnodesOfTree(tree.dataTree).finally(() => tree.dataTree.close())

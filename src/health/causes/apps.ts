@@ -4,6 +4,7 @@ import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { getQueryValueIfAnswered } from '../cluster-status.ts'
+import { volumesCauseId } from '../volumes.ts'
 import { describeZnodeLoss, znodesLostCauseId } from '../znodes-lost.ts'
 import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
 import { findSymptoms } from './symptoms.ts'
@@ -61,9 +62,11 @@ const tasksFailingRule: DiagnosisRule = {
 
 const appsUnhealthyRule: DiagnosisRule = {
   id: 'apps-unhealthy',
-  find({ apps: appsQuery, backup: backupStatusQuery }) {
+  find({ apps: appsQuery, backup: backupStatusQuery, volumes }) {
     const { unhealthy = [], deploying } = getQueryValueIfAnswered(appsQuery) ?? {}
-    const unhealthyAppIds = unhealthy.filter(appId => !deploying?.apps.includes(appId))
+    const unhealthyAppIds = unhealthy.filter(
+      id => !deploying?.apps.includes(id) && !volumes?.waitingServices.includes(id),
+    )
     if (unhealthyAppIds.length === 0) return []
     const newestBackupId = getQueryValueIfAnswered(backupStatusQuery)?.newest?.backup
     const next = [
@@ -141,6 +144,7 @@ const appsLostEarlierRule: DiagnosisRule = {
 export const dataLossRules: readonly DiagnosisRule[] = [appsLostRule, znodesLostRule, backupShrunkRule]
 
 export const appCauseRules: readonly DiagnosisRule[] = [
+  { id: volumesCauseId, find: ({ volumes }) => volumes?.causes ?? [] },
   tasksFailingRule,
   deploymentStuckRule,
   appsUnhealthyRule,

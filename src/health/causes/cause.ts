@@ -20,6 +20,7 @@ import {
 } from '../cluster-status.ts'
 import type { HealthCheckResult } from '../health-check.ts'
 import type { RunningStepsAndOutdatedAgents } from '../steps-and-outdated-agents.ts'
+import type { VolumeProblems } from '../volumes.ts'
 
 /** Evidence from one node. `skewSeconds` is the least and the most by which its clock is ahead of ours. */
 export type NodeEvidenceWithClockOffset = NodeDiagnostics & { readonly skewSeconds?: readonly [number, number] }
@@ -56,6 +57,7 @@ export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence,
   readonly taskFailures?: readonly TaskFailure[] | undefined
   /** A master whose etcd says that it is not healthy. */
   readonly unhealthyEtcdNode?: NodeName | undefined
+  readonly volumes?: VolumeProblems | undefined
   readonly frameworks?: RegisteredFrameworks | undefined
   /** The name of the run that holds the lock, if a process is still executing it. */
   readonly activeRunName?: string | undefined

@@ -27,11 +27,13 @@ import { compareEveryZnodeHealthCheck } from './same-data.ts'
 import { securityHealthChecks } from './security.ts'
 import { backupStoreHealthChecks } from './stores.ts'
 import { trendHealthChecks } from './trends.ts'
+import { volumesKnownHealthCheck } from './volumes.ts'
 import { znodeSizeHealthCheck, zookeeperInSyncHealthCheck, zookeeperLoadHealthChecks } from './zookeeper-load.ts'
 
 const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   ...quickHealthChecks,
   ...electionHealthChecks,
+  { ...volumesKnownHealthCheck, needs: 'mesos' },
   ...markAllAsRequiringFeature('plain-zookeeper', [backupPossibleHealthCheck, restoreFinishedHealthCheck]),
   { ...compareEveryZnodeHealthCheck, needs: 'shell' },
   ...markAllAsRequiringFeature('dcos', [

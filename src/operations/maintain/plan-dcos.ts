@@ -30,7 +30,8 @@ import { addNotes, changeNote, lossNote, stopNote } from '../../plan/notes.ts'
 import { riskNote } from '../../plan/risks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { assertAllRegistered, withVersions } from '../nodes/plan-restart.ts'
-import { createRiskAcceptanceChecker, getOpenRisks } from '../upgrade/risks.ts'
+import { getOpenRisks } from '../restore/risks.ts'
+import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { addSkippedAgentsNote } from '../upgrade/skipped-agents.ts'
 import { planTaskLoss } from '../upgrade/task-loss.ts'
 import { fetchWorkloads } from './fetch-workloads.ts'
@@ -108,7 +109,7 @@ export async function planDcosMaintenance(
       description: 'There is only one master: meanwhile, the cluster has none.',
     })
   const openRisks = isOnlyShown(flags) ? risks.filter(({ name }) => !flags.accept?.includes(name)) : []
-  for (const { name } of openRisks) getOpenRisks(ctx).add(name)
+  for (const { name } of openRisks) getOpenRisks(ctx).set(name, [])
 
   const plan = buildDcosMaintenancePlan(work, {
     ...(await discoverRolloutSettings(ctx, chosenAgents)),

@@ -21,8 +21,13 @@ import { assertNotInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, findLeadingMaster, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import { discoverRolloutSettings } from '../../cluster/discovery/rollout-settings.ts'
+import { fetchVolumes } from '../../cluster/discovery/volumes.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { isOnlyShown, type PlanFlags } from '../../plan/expected-plan.ts'
 import { fetchLiveApps } from '../apps/app-sources.ts'
+import { type RestoreFlags, toAcceptances } from '../restore/plan-restore.ts'
+import { addVolumeNotes, decideKeptVolumes } from '../restore/volumes/decide.ts'
+import { findKeptVolumes } from '../restore/volumes/survey.ts'
 import { resolveNodeSelection } from './choose-nodes.ts'
 import { assessDrainImpact, formatDrainImpact, listDrainLosses } from './drain-impact.ts'
 
@@ -96,7 +101,11 @@ export async function discoverDrainOptions(
  * Returns the plan for `node activate`.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planNodeActivate(ctx: ClusterContext, agentNames: readonly string[]): Promise<DcosPlan> {
+export async function planNodeActivate(
+  ctx: ClusterContext,
+  agentNames: readonly string[],
+  flags: Pick<RestoreFlags, 'accept' | 'reason'> & PlanFlags = {},
+): Promise<DcosPlan> {
   const { chosenAgents } = await selectDrainableAgents(ctx, agentNames)
   const drainingAgent = chosenAgents.find(({ standing }) => standing === 'draining')
   if (drainingAgent)
@@ -108,13 +117,20 @@ export async function planNodeActivate(ctx: ClusterContext, agentNames: readonly
   const noSshNamesPerAgent = await mapParallel(chosenAgents, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [name] : [],
   )
-  return buildActivateAgentsPlan({
+  const { volumes } = await fetchVolumes(ctx)
+  const held = volumes.filter(
+    ({ agentId, isDeactivated }) => isDeactivated && chosenAgents.some(({ id }) => id === agentId),
+  )
+  const choice = { accepted: toAcceptances(flags), isOnlyShown: isOnlyShown(flags) }
+  const keptVolumes = decideKeptVolumes(ctx, await findKeptVolumes(ctx, held), choice)
+  const plan = buildActivateAgentsPlan({
     agentsWithoutSsh: noSshNamesPerAgent.flat(),
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
     agents: chosenAgents.map(({ name, id, standing }) => ({ name, id, status: standing })),
     timeouts: getGateTimeouts(ctx.file),
   })
+  return addVolumeNotes(plan, keptVolumes)
 }
 
 /**

@@ -1,24 +1,18 @@
 // Checks that the agents and Marathon are back after a recovery.
 
-import { ignoreMissing } from '../../base/errors.ts'
-import { mapParallel } from '../../base/parallel.ts'
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { fetchFrameworks } from '../../clients/mesos/frameworks.ts'
 import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
-import { NoNodeError } from '../../clients/zookeeper/session/errors.ts'
-import { openZookeeperSession } from '../../clients/zookeeper/session/session.ts'
-import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { buildNodeLogsCommand, suggestUnitRestart } from '../../cluster/dcos/units.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
-import { buildZookeeperSessionOptions } from '../../cluster/discovery/zookeeper-session.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
-import { listTaskIdsOfInstance } from './describe-data.ts'
+import { fetchKnownTaskIds } from '../restore/zookeeper/apps-restarted.ts'
 
 export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents }, ctx) => {
   const allAgents = (await fetchAgents(ctx)).agents
@@ -33,25 +27,6 @@ export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents
     saw: `not back: ${formatShortList(missingAgentNames)}`,
     wanted: expectedText,
     remedy: suggestUnitRestart(missingAgentNames[0], 'agent'),
-  }
-}
-
-const maxOpenRequests = 256
-
-/** Returns the ids of the tasks in Marathon's instances. */
-async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySet<string>> {
-  const session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
-  try {
-    const instanceRoot = '/marathon/state/instance'
-    const buckets = (await ignoreMissing(session.children(instanceRoot), error => error instanceof NoNodeError)) ?? []
-    const listChildren = async (parent: string) => (await session.children(parent)).map(name => `${parent}/${name}`)
-    const instancePaths = (await Promise.all(buckets.map(bucket => listChildren(`${instanceRoot}/${bucket}`)))).flat()
-    const taskIdsPerInstance = await mapParallel(instancePaths, maxOpenRequests, async instancePath =>
-      listTaskIdsOfInstance((await session.get(instancePath)).data),
-    )
-    return new Set(taskIdsPerInstance.flat())
-  } finally {
-    await session.close()
   }
 }
 

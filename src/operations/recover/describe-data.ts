@@ -1,5 +1,7 @@
 // Reduces a copy of ZooKeeper, of the replicated logs or of etcd to what the plan of a recovery needs.
 import { type MemberList, readMemberLists } from '../../cluster/dcos/member-lists.ts'
+import { listJsonTexts, readSchedulerZnodesOfTree } from '../../cluster/dcos/scheduler-znodes.ts'
+import { toAppId } from '../../cluster/dcos/volumes.ts'
 import { summarizeEtcdSnapshot } from '../../formats/etcd/snapshot.ts'
 import { diffRegistries } from '../../formats/replicated-log/compare-registries.ts'
 import { type AgentOutOfService, listAgentsOutOfService } from '../../formats/replicated-log/out-of-service.ts'
@@ -13,6 +15,7 @@ import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import type { InspectedZookeeperState } from '../../formats/zookeeper/inspect.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import { measureRestoreSnapshot } from '../../formats/zookeeper/restore-snapshot.ts'
+import type { SchedulerZnode } from '../../plan/volumes.ts'
 import { getEtcdRequiredKib } from '../restore/etcd/plan-etcd.ts'
 import { summarizeRegistryInLogs } from '../restore/replicated-log/preview.ts'
 import { pickZnodeSample } from '../restore/zookeeper/sample.ts'
@@ -26,6 +29,7 @@ export interface SizedData extends Positioned {
 export interface ZookeeperDescription extends SizedData, ZookeeperTreeSummary {
   readonly sample: Awaited<ReturnType<typeof pickZnodeSample>>
   readonly memberLists: readonly MemberList[]
+  readonly schedulerZnodes: readonly SchedulerZnode[]
 }
 
 export interface LogsDescription extends SizedData {
@@ -43,6 +47,7 @@ export const describeZookeeper = async ({ zxid, state }: InspectedZookeeperState
   roomKib: (await measureRestoreSnapshot(state)).maxSnapshotKib,
   sample: await pickZnodeSample(state),
   memberLists: await readMemberLists(state),
+  schedulerZnodes: await readSchedulerZnodesOfTree(state),
 })
 
 export function describeLogs(logsByName: PreparedLogs): LogsDescription {
@@ -92,17 +97,6 @@ const uuid = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}'
 /** Returns the instance's UUID in the id of a Marathon task. It is the last one, since app ids come first. */
 export const getInstanceUuid = (taskId: string): string => taskId.match(new RegExp(uuid, 'g'))?.at(-1) ?? taskId
 
-/**
- * Returns the ids of the tasks in an instance's JSON. Marathon ends every other task, also a later one of the same
- * instance (mesosphere/marathon TaskStatusUpdateProcessorImpl.scala).
- */
-export const listTaskIdsOfInstance = (instanceJson: Uint8Array): readonly string[] =>
-  [
-    ...Buffer.from(instanceJson)
-      .toString('utf8')
-      .matchAll(/"taskId":"([^"]*)"/g),
-  ].map(([, taskId = '']) => taskId)
-
 /** Marathon keeps each item in /marathon/state/CATEGORY/BUCKET/ID (mesosphere/marathon core/storage/store/impl/zk). */
 const marathonItem = /^\/marathon\/state\/([\w-]+)\/[0-9a-f]+\/([^/]+)$/
 
@@ -120,8 +114,9 @@ export async function summarizeZookeeperTree(tree: Pick<DataTree, 'parentsFirst'
       if (znodeKey === '/cluster-id') clusterId = Buffer.from(data).toString('utf8').trim()
       const [, marathonCategory, marathonItemId = ''] = marathonItem.exec(znodeKey) ?? []
       if (marathonCategory === 'apps' || marathonCategory === 'pods')
-        appIds.push(`/${znodeKeyToPath(marathonItemId).replaceAll('_', '/').replace(/^\//, '')}`)
-      if (marathonCategory === 'instance') for (const taskId of listTaskIdsOfInstance(data)) marathonTaskIds.add(taskId)
+        appIds.push(toAppId(znodeKeyToPath(marathonItemId).replace(/^_/, '')))
+      if (marathonCategory === 'instance')
+        for (const taskId of listJsonTexts(Buffer.from(data).toString(), 'taskId')) marathonTaskIds.add(taskId)
       if (marathonCategory === 'framework-id')
         marathonFrameworkId = new RegExp(`${uuid}-\\d+`).exec(Buffer.from(data).toString('latin1'))?.[0]
     }

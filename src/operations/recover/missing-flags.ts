@@ -2,7 +2,7 @@
 
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { missingAgeKeyError } from '../../backup/read/pinned-object.ts'
-import { DcosctlError, type MissingFlag, mergeRefusals } from '../../base/errors.ts'
+import { type DcosctlError, type MissingFlag, mergeRefusals } from '../../base/errors.ts'
 import type { Risk } from '../../plan/risks.ts'
 import { type Acceptance, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
@@ -37,13 +37,4 @@ export function addKnownNeeds(
     confirmWith === undefined || isFlagRequested('confirm') ? [] : [{ name: 'confirm', value: confirmWith }]
   const mergedRefusal = mergeRefusals(refusal, ...extraRefusals)
   return mergedRefusal.withMissingFlags(...mergedRefusal.missingFlags, ...confirmFlags)
-}
-
-/** Returns the results of two checks. If both refuse, it throws one refusal for both. */
-export async function bothOrRefuseOnce<A, B>(runFirst: () => Promise<A>, runSecond: () => Promise<B>): Promise<[A, B]> {
-  const firstResult = await runFirst().catch(async (error: unknown) => {
-    const laterError: unknown = await runSecond().catch(secondCheckError => secondCheckError)
-    throw error instanceof DcosctlError && laterError instanceof DcosctlError ? mergeRefusals(error, laterError) : error
-  })
-  return [firstResult, await runSecond()]
 }

@@ -4,12 +4,15 @@ import { buildRecoveryPlan, type RecoveryOptions } from '../../../runbooks/recov
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { errorMessage, refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { isOlderMesosVersion } from '../../clients/mesos/master.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { hasCalico } from '../../cluster/dcos/calico.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
+import { findVolumesAtRisk } from '../../cluster/dcos/volumes.ts'
 import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import { provesServiceDown } from '../../cluster/discovery/outage.ts'
+import { askAgentsForVolumes, withWholeFolders } from '../../cluster/discovery/volumes.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
@@ -21,7 +24,9 @@ import { addApplicationNotes } from '../restore/applications/assess.ts'
 import { type ApplicationChoices, loadApplicationOptions } from '../restore/applications/options.ts'
 import { calicoForgetsAddressesNote } from '../restore/etcd/plan-etcd.ts'
 import { iamAnswersCheck } from '../restore/iam/checks.ts'
-import { requireAccepted } from '../restore/risks.ts'
+import { bothOrRefuseOnce, requireAccepted } from '../restore/risks.ts'
+import { addVolumeNotes, decideVolumes } from '../restore/volumes/decide.ts'
+import type { AssessedVolumes } from '../restore/volumes/survey.ts'
 import { endNewerTasksRisk, getClusterIdRisk, loseNewerDataRisk } from './acceptances.ts'
 import { type BackupAccess, readBackedUpMasters, readBackupData } from './backup-data.ts'
 import { requireNewCertificates } from './certificates.ts'
@@ -34,10 +39,10 @@ import {
   listOwnMasters,
   type RecoveryFacts,
 } from './decide-recovery.ts'
+import type { LogsDescription, ZookeeperDescription } from './describe-data.ts'
 import { listIdentityRisks, requireAllMasters } from './identify-masters.ts'
 import { pinInstallScript } from './install-script.ts'
 import { judgeTasks, refuseOtherCluster, refuseUpgradedAgents } from './judge-agents.ts'
-import { bothOrRefuseOnce } from './missing-flags.ts'
 import { assessAddressChange } from './new-addresses.ts'
 import { findAddressesOnAgents, findFormerAddresses } from './old-masters.ts'
 import { describeAgents, describeDataSources, describeMasters, describeUnknownAgents } from './preview.ts'
@@ -48,6 +53,7 @@ export interface RecoveryRequest extends BackupAccess {
   /** The addresses that `--new-address` takes out of the cluster file. */
   readonly oldAddresses?: readonly string[] | undefined
   readonly applicationChoices?: ApplicationChoices
+  readonly isOnlyShown?: boolean
   /** `allowAcceptedMachines` must have been called with them. */
   readonly accepted: readonly Acceptance[]
 }
@@ -59,7 +65,7 @@ export interface RecoveryRequest extends BackupAccess {
 export async function planRecovery(
   ctx: ClusterContext,
   manifest: Manifest,
-  { scriptUrl, oldAddresses: replaced = [], accepted, applicationChoices, ...access }: RecoveryRequest,
+  { scriptUrl, oldAddresses: replaced = [], accepted, applicationChoices, isOnlyShown, ...access }: RecoveryRequest,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
   await requireAllMasters(ctx, accepted)
@@ -144,15 +150,20 @@ export async function planRecovery(
         ]
       : []),
   ]
-  const [acceptances, appAssessment] = await bothOrRefuseOnce(
-    async () => requireAccepted(risks, accepted),
+  const atRisk = await assessVolumesOfAgents(ctx, agents, recoveredZk, recoveredLogs, version)
+  const [[acceptances, volumes], appAssessment] = await bothOrRefuseOnce(
+    () =>
+      bothOrRefuseOnce(
+        async () => requireAccepted(risks, accepted),
+        async () => decideVolumes(ctx, atRisk, { keeps: applicationChoices?.keepVolumes, accepted, isOnlyShown }),
+      ),
     // The survivors' ZooKeeper takes no application back in time.
     async () =>
       dataSources.zookeeper.origin === 'backup'
         ? askAndAssessApplications(
             ctx,
             { backup: backup.applications, liveTrees: [], root: '/', mode: 'whole' },
-            await loadApplicationOptions(ctx, manifest.started, applicationChoices),
+            { ...(await loadApplicationOptions(ctx, manifest.started, applicationChoices)), knowsAgents: true },
             accepted,
           )
         : undefined,
@@ -195,6 +206,7 @@ export async function planRecovery(
       'id' in mesos && mesos.id !== undefined ? [{ node: agentName, address: agentAddress, id: mesos.id }] : [],
     ),
     mayEndTasks,
+    volumes,
     marathonCheck: {
       ask: 'marathon-recovered',
       frameworkId: recoveredZk.marathonFrameworkId ?? null,
@@ -202,7 +214,25 @@ export async function planRecovery(
     },
     timeouts: getGateTimeouts(ctx.file),
   })
-  return appAssessment ? addApplicationNotes(plan, appAssessment) : plan
+  return addVolumeNotes(appAssessment ? addApplicationNotes(plan, appAssessment) : plan, volumes)
+}
+
+async function assessVolumesOfAgents(
+  ctx: ClusterContext,
+  agents: readonly SurveyedAgent[],
+  { schedulerZnodes: znodes, writtenAt }: ZookeeperDescription,
+  { registry }: LogsDescription,
+  dcosVersion: string,
+): Promise<AssessedVolumes> {
+  const asked = agents.map(({ address }) => ({
+    hostname: address,
+    id: registry?.agents.find(({ hostname }) => hostname === address)?.id,
+  }))
+  const seen = await askAgentsForVolumes(ctx, [{ agents: asked, unreachable: registry?.unreachable ?? [] }])
+  const savedAt = new Date(writtenAt * 1000).toISOString()
+  const atRisk = findVolumesAtRisk(seen, [], { znodes, path: '/', how: 'mirror', savedAt })
+  const keepObstacle = isOlderMesosVersion(dcosVersion, '2.0') ? 'old-mesos' : undefined
+  return { ...atRisk, destroyed: await withWholeFolders(ctx, atRisk.destroyed), keepObstacle }
 }
 
 const listRegisteredHosts = (masters: readonly SurveyedMaster[]): readonly string[] =>

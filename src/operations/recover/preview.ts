@@ -65,7 +65,7 @@ export function describeMasters(facts: RecoveryFacts, nodesToInstall: readonly N
       'DC/OS stops on all masters. Its services stay stopped until their data is back, also on a pause or after a reboot. Agents and their tasks are not stopped.',
     ),
     wayBackNote(
-      `Nothing is deleted. Replaced data is kept in .dcosctl-restore-RUN/old beside the new, replaced files as NAME.~1~${nodesToInstall.length > 0 ? `, and old programs in ${oldInstallDir}` : ''}.`,
+      `Nothing is deleted on the masters. Replaced data is kept in .dcosctl-restore-RUN/old beside the new, replaced files as NAME.~1~${nodesToInstall.length > 0 ? `, and old programs in ${oldInstallDir}` : ''}.`,
     ),
   )
 }

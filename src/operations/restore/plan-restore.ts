@@ -11,6 +11,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import { getContextForOtherCluster, getContextForStore, listCopyStoreNames } from '../../cluster/context/stores.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { isOnlyShown, type PlanFlags } from '../../plan/expected-plan.ts'
 import { formatManualRebuild } from '../../plan/facts/member-comparison.ts'
 import { addNotes, wayBackNote } from '../../plan/notes.ts'
 import { withExtent } from '../../plan/risks.ts'
@@ -53,7 +54,7 @@ export const restorePlanners: { readonly [W in RestoreScope['kind']]: RestorePla
   metronome: planMetronomeRestore,
 }
 
-export interface RestoreFlags extends ApplicationFlags {
+export interface RestoreFlags extends ApplicationFlags, PlanFlags {
   readonly only?: string | undefined
   readonly at?: string | undefined
   readonly into?: string | undefined
@@ -101,6 +102,7 @@ export async function planRestore(
       ...toApplicationChoices(flags),
     },
     toAcceptances(flags),
+    flags,
   )
 }
 
@@ -123,6 +125,7 @@ export async function planRestoreFromRequest(
   baseCtx: ClusterContext,
   from: RestoreRequest,
   acceptedRisks: readonly Acceptance[],
+  planFlags: PlanFlags = {},
 ): Promise<DcosPlan> {
   const ctx = getContextForStore(baseCtx, from.store)
   const scope = parseOnlyFlag(from.only)
@@ -144,6 +147,7 @@ export async function planRestoreFromRequest(
     node: rebuildNode,
     identity: from.identity ?? undefined,
     otherCluster,
+    isOnlyShown: isOnlyShown(planFlags),
     // Unless a planner finds out more.
     accepted: acceptedRisks.map(acceptance => withExtent(acceptance, { extent: 'unknown' })),
   }

@@ -2,7 +2,6 @@
 
 import { refusedError, toAcceptFlag } from '../../base/errors.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
-import { oncePerContext } from '../../cluster/context/cache.ts'
 import { classifyUpgradePath, findIntermediateReleases } from '../../cluster/dcos/upgrade-paths.ts'
 import type { Extent } from '../../plan/losses.ts'
 import { withExtent } from '../../plan/risks.ts'
@@ -14,9 +13,6 @@ export interface AcceptRiskFlagValues {
   /** Risks that were already accepted in a saved plan, with their reasons. */
   readonly accepted?: readonly Acceptance[] | undefined
 }
-
-/** The risks that a plan which is only shown has left unaccepted. Without `--plan`, the command is refused for them. */
-export const getOpenRisks = oncePerContext(() => new Set<string>())
 
 /**
  * Returns the operator's acceptance of the risk `riskName`.

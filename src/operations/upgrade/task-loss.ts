@@ -25,7 +25,8 @@ import {
 } from '../../plan/facts/tasks.ts'
 import { withExtent } from '../../plan/risks.ts'
 import { type AcceptedRisk, listChecks, type NodeName } from '../../plan/types.ts'
-import { type AcceptRiskFlagValues, getOpenRisks } from './risks.ts'
+import { getOpenRisks } from '../restore/risks.ts'
+import type { AcceptRiskFlagValues } from './risks.ts'
 
 export interface TaskLossFlags extends AcceptRiskFlagValues, PlanFlags {
   /** The plan that is made again. It accepts the tasks that it named, and the gates ask about others. */
@@ -64,7 +65,7 @@ export async function planTaskLoss(
   const ending = endingTasksPerAgent.flat()
   const idsByAgent = new Map([...runningTasksByAgent].map(([agentId, agentTasks]) => [agentId, toTaskIds(agentTasks)]))
   const { risks, ...acceptance } = flags.savedPlan ? readAcceptance(flags.savedPlan) : accept(ending, flags, userName)
-  if (!flags.savedPlan && ending.length > 0 && risks.length === 0) getOpenRisks(ctx).add(taskLossRisk)
+  if (!flags.savedPlan && ending.length > 0 && risks.length === 0) getOpenRisks(ctx).set(taskLossRisk, [])
   unasked.sort(compareNamesNaturally)
   const totals = await describeTotals(ctx, ending)
   return { tasks: { idsByAgent, ending, unasked, totals, ...acceptance }, accepted: risks }

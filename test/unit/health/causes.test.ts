@@ -262,6 +262,14 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'Marathon counts 2 running tasks that Mesos does not have',
     'node restart m1',
   ],
+  'volumes-unknown': [
+    {
+      ...apps({ unhealthy: ['/db'] }),
+      volumes: { volumeCount: 0, waitingServices: ['/db'], causes: [{ says: '/db waits.', next: ['start it empty'] }] },
+    },
+    '/db waits.',
+    'start it empty',
+  ],
   'check-failed': [
     { failedChecks: [{ id: 'one-version', title: 'Same version', saw: 'a1 refuses the key', remedy: 'add the key' }] },
     'The check "Same version" fails: a1 refuses the key',

@@ -31,6 +31,7 @@ describe('asking', () => {
       'one-mesos-leader',
       'agents-registered',
       'marathon-connected',
+      'volumes-known',
     ])
     expect(checks.find(({ id }) => id === 'one-version')?.saw).toBe('2.1.1 on 3 of 3 nodes; agents not checked')
   })
@@ -53,7 +54,7 @@ describe('asking', () => {
       /^UNKNOWN +zookeeper-quorum(?:.|\n)*^FAILED +no-deployments +1 running, for \/pod$/m,
     )
     expect(failure?.message).toBe(
-      '1 of 11 checks failed on orchard: no-deployments.\n1 of 11 checks got no answer from orchard: zookeeper-quorum.',
+      '1 of 12 checks failed on orchard: no-deployments.\n1 of 12 checks got no answer from orchard: zookeeper-quorum.',
     )
     expect(failure?.next.join('\n')).toMatch(/dcosctl apps cancel d1$/m)
     const noLogin = { id: 'no-login', nodes: ['m2'], says: '', next: [], explains: [] }

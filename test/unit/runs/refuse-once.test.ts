@@ -1,7 +1,7 @@
 // One refusal for all the flags that a plan lacks.
 import { expect, test } from 'vitest'
 import { type DcosctlError, refusedError, toAcceptFlag, usageError } from '../../../src/base/errors.ts'
-import { bothOrRefuseOnce } from '../../../src/operations/recover/missing-flags.ts'
+import { bothOrRefuseOnce } from '../../../src/operations/restore/risks.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { planOrRefuseOnce } from '../../../src/runs/refuse-once.ts'
 

@@ -23,7 +23,8 @@ import { changeNote, getNoteText, type Note, stopNote, wayBackNote } from '../..
 import { riskNote } from '../../../plan/risks.ts'
 import { describeListEdits, formatHost, hasGroups, listVoters } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { createRiskAcceptanceChecker, getOpenRisks } from '../../upgrade/risks.ts'
+import { getOpenRisks } from '../../restore/risks.ts'
+import { createRiskAcceptanceChecker } from '../../upgrade/risks.ts'
 import { planEnsembleBackupParts } from '../backup-parts.ts'
 import { prepareClusterFileEdits } from '../cluster-file.ts'
 import { assertEditsAreSafe, describeEditedSettings } from '../edited-settings.ts'
@@ -106,7 +107,7 @@ export async function planChanges(
     },
   )
   const requireAccepted = createRiskAcceptanceChecker(flags, operatorName)
-  for (const { name } of risks) if (isOnlyShown(flags) && !flags.accept?.includes(name)) getOpenRisks(ctx).add(name)
+  for (const { name } of risks) if (isOnlyShown(flags) && !flags.accept?.includes(name)) getOpenRisks(ctx).set(name, [])
   const standaloneNode = getEnsembleMember(ctx, donor).id === undefined ? donor : undefined
   const rolloutOptions = {
     cluster: ctx.file.cluster,

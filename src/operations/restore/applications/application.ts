@@ -52,6 +52,8 @@ export interface RestoredInstallation {
 /** The operator's choices, and the times against which they are checked. */
 export interface ApplicationOptions {
   readonly isExact: boolean
+  /** True if the restore asks the agents for their volumes. */
+  readonly knowsAgents?: boolean
   readonly keepsKafkaMessages: boolean
   readonly kafkaLogDirReports: readonly KafkaLogDirReport[]
   readonly backupTimeMs: number

@@ -1,11 +1,26 @@
 // Marathon. It keeps each item in state/CATEGORY/BUCKET/ID (mesosphere/marathon core/storage/store/impl/zk), and reads
 // them only when it becomes the leader.
 
+import { formatCount } from '../../../base/text/format.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import { parseMarathonTaskId } from '../../../clients/marathon/task-id.ts'
+import { listJsonTexts } from '../../../cluster/dcos/scheduler-znodes.ts'
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
 import { omitFalse } from '../../../plan/builders.ts'
-import { lossNote, type Note } from '../../../plan/notes.ts'
-import type { Application, ApplicationZnodes, RestoredInstallation } from './application.ts'
-import { formatStopFirstNote, getZnodeName, listMatchingPaths, listServers } from './znodes.ts'
+import { restartedTasksLoss, toLoss } from '../../../plan/losses.ts'
+import { lossNote, type Note, stopNote } from '../../../plan/notes.ts'
+import { riskNote } from '../../../plan/risks.ts'
+import { appIdSchema } from '../../../plan/values.ts'
+import { loseVolumesRisk } from '../../../plan/volumes.ts'
+import type { Application, ApplicationRisk, ApplicationZnodes, RestoredInstallation } from './application.ts'
+import {
+  formatNamesForNote,
+  formatStopFirstNote,
+  getRestoredZnode,
+  getZnodeName,
+  listMatchingPaths,
+  listServers,
+} from './znodes.ts'
 
 const instances = 'state/instance/*/*'
 
@@ -18,10 +33,13 @@ export const marathonApplication: Application = {
   znodes: [instances, 'state/framework-id', 'state/group', 'leader-curator/*', 'leader'],
   serverZnodePatterns: ['leader-curator/*'],
   nameServer: (serverZnodePath, znodes) => znodes.get(serverZnodePath)?.text || getZnodeName(serverZnodePath),
-  assess: installations =>
-    installations.map(installation => ({
-      notes: installation.mode === 'whole' ? describeInstances(installation) : [askToStop(installation)],
-    })),
+  riskNames: [loseVolumesRisk],
+  assess: (installations, { knowsAgents }) =>
+    installations.map(installation => {
+      const risks = knowsAgents ? [] : findVolumeRisk(installation)
+      const notes = installation.mode === 'whole' ? describeInstances(installation) : [askToStop(installation)]
+      return { risks, notes: [...risks.map(riskNote), ...notes] }
+    }),
 }
 
 const askToStop = ({ root, stopInstruction, live }: RestoredInstallation): string =>
@@ -33,23 +51,72 @@ const askToStop = ({ root, stopInstruction, live }: RestoredInstallation): strin
   )
 
 /** Marathon deletes an item by emptying its znode. */
-const listInstances = (znodes: ApplicationZnodes): ReadonlySet<string> =>
-  new Set(listMatchingPaths(znodes, instances).filter(instanceZnodePath => znodes.get(instanceZnodePath)?.text))
+const readInstances = (znodes: ApplicationZnodes) =>
+  listMatchingPaths(znodes, instances).flatMap(path => {
+    const json = znodes.get(path)?.text
+    if (!json) return []
+    const hasEnded = /^(Killed|Failed|Finished|Error|Gone|Dropped|Unknown|Scheduled|Reserved)$/.test(
+      listJsonTexts(json, 'condition').at(-1) ?? '',
+    )
+    const [tasks, volumes] = [listJsonTexts(json, 'taskId'), listJsonTexts(json, 'persistenceId')]
+    return { path, app: parseMarathonTaskId(getZnodeName(path))?.app ?? '', hasEnded, tasks, volumes }
+  })
 
-const countMissing = (instancePaths: ReadonlySet<string>, otherInstancePaths: ReadonlySet<string>): number =>
-  [...instancePaths].filter(instancePath => !otherInstancePaths.has(instancePath)).length
+const groupRunning = (all: ReturnType<typeof readInstances>) =>
+  Map.groupBy(
+    all.filter(({ app, hasEnded }) => !hasEnded && appIdSchema.safeParse(app).success),
+    ({ app }) => app,
+  )
 
+export const listRunningApps = (
+  znodes: ApplicationZnodes,
+): readonly { readonly id: string; readonly instances: number }[] =>
+  [...groupRunning(readInstances(znodes))].map(([id, { length }]) => ({ id, instances: length }))
+
+/** A task that is started again keeps its instance, and gets a new id. Marathon kills a task whose id it does not know. */
 function describeInstances({ backup: backupZnodes, live: liveZnodes }: RestoredInstallation): readonly Note[] {
   if (liveZnodes.size === 0) return []
-  const backupInstancePaths = listInstances(backupZnodes)
-  const liveInstancePaths = listInstances(liveZnodes)
-  const started = countMissing(liveInstancePaths, backupInstancePaths)
-  const endedInstanceCount = countMissing(backupInstancePaths, liveInstancePaths)
-  return omitFalse<Note>(
-    started > 0 &&
-      lossNote(`${started} instances were started since then. Marathon will not know them and will kill their tasks.`, [
-        { what: 'the end of instances that were started since the backup', count: started },
-      ]),
-    endedInstanceCount > 0 && `${endedInstanceCount} instances have ended since then. Marathon will start them again.`,
+  const [backup, live] = [readInstances(backupZnodes), readInstances(liveZnodes)]
+  const [backupPaths, livePaths] = [backup, live].map(all => new Set(all.map(({ path }) => path)))
+  const knownTasks = new Set(backup.flatMap(({ tasks }) => tasks))
+  const started = live.filter(({ path }) => !backupPaths?.has(path))
+  const restarted = live.filter(
+    ({ path, hasEnded, tasks }) => backupPaths?.has(path) && !hasEnded && tasks.some(id => !knownTasks.has(id)),
   )
+  const killed = new Set([...started, ...restarted])
+  const emptiedApps = [...groupRunning(live)].flatMap(([app, running]) =>
+    running.every(each => killed.has(each)) ? app : [],
+  )
+  const endedCount = backup.filter(({ path, volumes }) => !livePaths?.has(path) && volumes.length === 0).length
+  return omitFalse<Note>(
+    started.length > 0 &&
+      lossNote(
+        `${started.length} instances were started since then. Marathon will not know them and will kill their tasks.`,
+        [{ what: 'the end of instances that were started since the backup', count: started.length }],
+      ),
+    restarted.length > 0 &&
+      lossNote(
+        `Since then, ${formatCount(restarted.length, 'older instance')} got a new task. Marathon will kill those tasks too, and start them again.`,
+        [toLoss(restartedTasksLoss, restarted.length)],
+      ),
+    emptiedApps.length > 0 &&
+      stopNote(`These apps lose all their instances at once: ${formatNamesForNote(emptiedApps.toSorted())}.`),
+    endedCount > 0 && `${endedCount} instances have ended since then. Marathon will start them again.`,
+  )
+}
+
+/** Without Mesos to ask, the live instances are all that shows the volumes. A restored root group lacks newer apps. */
+function findVolumeRisk(installation: RestoredInstallation): readonly ApplicationRisk[] {
+  const backupApps = new Set(readInstances(installation.backup).map(({ app }) => app))
+  const losesApps = installation.mode !== 'merge' && installation.covers('state/group/2/root')
+  const lost = readInstances(installation.live)
+    .filter(({ path, app }) => !getRestoredZnode(installation, path)?.text || (losesApps && !backupApps.has(app)))
+    .flatMap(({ volumes }) => volumes)
+  if (lost.length === 0) return []
+  const description = `The Marathon at ${installation.root} will destroy the persistent volumes that its restored data does not know: ${formatNamesForNote(lost)}.`
+  const suggestions = [
+    "first copy their folders, in volumes/roles below each agent's work_dir",
+    suggest`then add:  --accept ${loseVolumesRisk}`,
+  ]
+  return [{ name: loseVolumesRisk, description, extent: lost, suggestions }]
 }

@@ -12,6 +12,7 @@ import { readKafkaReplicaReport } from './kafka/replica-report.ts'
 export interface ApplicationChoices {
   readonly exact?: true
   readonly keepKafkaMessages?: true
+  readonly keepVolumes?: true
   readonly kafkaBrokers?: string
   /** An absolute path. */
   readonly kafkaReplicas?: string
@@ -20,6 +21,7 @@ export interface ApplicationChoices {
 export interface ApplicationFlags {
   readonly exact?: boolean | undefined
   readonly 'keep-kafka-messages'?: boolean | undefined
+  readonly 'keep-volumes'?: boolean | undefined
   readonly 'kafka-brokers'?: string | undefined
   readonly 'kafka-replicas'?: string | undefined
 }
@@ -27,16 +29,17 @@ export interface ApplicationFlags {
 export const toApplicationChoices = (flags: ApplicationFlags): ApplicationChoices => ({
   ...(flags.exact && { exact: true }),
   ...(flags['keep-kafka-messages'] && { keepKafkaMessages: true }),
+  ...(flags['keep-volumes'] && { keepVolumes: true }),
   ...(flags['kafka-brokers'] !== undefined && { kafkaBrokers: flags['kafka-brokers'] }),
   ...(flags['kafka-replicas'] !== undefined && { kafkaReplicas: resolve(flags['kafka-replicas']) }),
 })
 
 /** @throws DcosctlError USAGE if one was given */
 export function rejectApplicationChoices(applicationChoices: ApplicationChoices): void {
-  const { exact, keepKafkaMessages, kafkaBrokers, kafkaReplicas: replicaListPath } = applicationChoices
-  if (exact || keepKafkaMessages || kafkaBrokers !== undefined || replicaListPath !== undefined)
+  const { exact, keepKafkaMessages, keepVolumes, kafkaBrokers, kafkaReplicas: replicaListPath } = applicationChoices
+  if (exact || keepKafkaMessages || keepVolumes || kafkaBrokers !== undefined || replicaListPath !== undefined)
     throw usageError(
-      '--exact, --kafka-brokers, --kafka-replicas and --keep-kafka-messages are only for restoring znodes from a backup.',
+      '--exact, --kafka-brokers, --kafka-replicas, --keep-kafka-messages and --keep-volumes are only for restoring znodes from a backup.',
       suggest`see:  dcosctl restore --help`,
     )
 }

@@ -12,6 +12,7 @@ import { fetchRegistry } from '../../../clients/mesos/registry.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
+import type { Volume } from '../../../cluster/dcos/volumes.ts'
 import { canRecoverEmptyReplicatedLogs, restoreReplicatedLogsSuggestion } from '../../../cluster/discovery/lost-logs.ts'
 import { getMasterHealth } from '../../../cluster/discovery/master-health.ts'
 import { getAgentName, getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
@@ -20,14 +21,17 @@ import {
   type PreparedLogs,
   readPreparedLogs,
 } from '../../../formats/replicated-log/prepare-for-restore.ts'
+import type { RegistrySummary } from '../../../formats/replicated-log/registry.ts'
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { riskNote } from '../../../plan/risks.ts'
 import type { Manifest } from '../../../store/manifest.ts'
 import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
-import { requireAccepted } from '../risks.ts'
+import { bothOrRefuseOnce, requireAccepted } from '../risks.ts'
 import { formatRestoreVersionNote, getMastersDcosVersion, requireMatchingDcosVersion } from '../versions.ts'
+import { addVolumeNotes, decideKeptVolumes, toVolumeChoice } from '../volumes/decide.ts'
+import { findKeptVolumes, surveyVolumes } from '../volumes/survey.ts'
 import { describeTaskLoss, previewLogRebuild, previewLogRestore, summarizeRegistryInLogs } from './preview.ts'
 
 /**
@@ -49,12 +53,17 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, re
   const backupRegistry = summarizeRegistryInLogs(preparedLogs)
   const nameHost = (hostname: string): string => getAgentName(ctx, { address: hostname, id: hostname })
   const taskLossRisks = backupRegistry ? describeTaskLoss(backupRegistry, liveRegistry, nameHost) : []
-  return buildRestoreReplicatedLogsPlan({
+  const kept = await findKeptVolumes(ctx, await listVolumesOfferedAgain(ctx, backupRegistry))
+  const [volumes, taskLossAcceptances] = await bothOrRefuseOnce(
+    async () => decideKeptVolumes(ctx, kept, toVolumeChoice(restoreOptions)),
+    async () => requireAccepted(taskLossRisks, restoreOptions.acceptedRisks ?? []),
+  )
+  const plan = buildRestoreReplicatedLogsPlan({
     cluster: ctx.file.cluster,
     masters: masterNames,
     version: dcosVersions.now,
     minKib: requiredFreeKib,
-    accepted: [...restoreOptions.accepted, ...requireAccepted(taskLossRisks, restoreOptions.acceptedRisks ?? [])],
+    accepted: [...restoreOptions.accepted, ...taskLossAcceptances],
     timeouts: gateTimeouts,
     stageAction: { do: 'lay-log-image', masters: masterNames, source: pinnedCopy, room: requiredFreeKib },
     notes: [
@@ -69,6 +78,17 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, re
       ),
     ],
   })
+  return addVolumeNotes(plan, volumes)
+}
+
+/** The registry says which agents are deactivated. Without a leader, any of them may be now. */
+async function listVolumesOfferedAgain(
+  ctx: ClusterContext,
+  restored: RegistrySummary | undefined,
+): Promise<readonly Volume[]> {
+  const { volumes, hasLeader } = await surveyVolumes(ctx, restored)
+  const staysDeactivated = new Set(restored?.agents.flatMap(({ id, deactivated }) => (deactivated ? id : [])))
+  return volumes.filter(({ agentId, isDeactivated }) => (isDeactivated || !hasLeader) && !staysDeactivated.has(agentId))
 }
 
 /**

@@ -3,9 +3,11 @@
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { findMemberLists, withCurrentMembers } from '../../../cluster/dcos/member-lists.ts'
+import { readSchedulerZnode } from '../../../cluster/dcos/scheduler-znodes.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
+import type { SchedulerZnode } from '../../../plan/volumes.ts'
 import type { KnownInstallation } from '../applications/application.ts'
 import type { ApplicationsAssessment, ZookeeperRestoreFacts } from '../applications/assess.ts'
 import { knownApplications } from '../applications/index.ts'
@@ -17,6 +19,8 @@ import { type DesiredSubtree, editDesiredSubtree, rebasePath } from './desired-s
 import { compareSubtree, type SubtreeComparison } from './reconcile-subtree.ts'
 
 export class SubtreePlanComparer {
+  /** Those of the backup, at the paths that they would have. */
+  readonly schedulerZnodes: SchedulerZnode[] = []
   readonly #sourcePath: string
   readonly #targetPath: string
   readonly #backupZnodes: ApplicationZnodeCollector
@@ -31,6 +35,8 @@ export class SubtreePlanComparer {
   readonly seeBackedUpZnode = (znodeKey: string, readBackedUpZnode: () => BackedUpZnode): void => {
     const rebasedPath = this.#toTargetPath(znodeKeyToPath(znodeKey))
     if (rebasedPath === undefined) return
+    const schedulerZnode = readSchedulerZnode(rebasedPath, () => readBackedUpZnode().data)
+    if (schedulerZnode) this.schedulerZnodes.push(schedulerZnode)
     this.#backupZnodes.add(rebasedPath, () => {
       const { data, lifetime, createdCount } = readBackedUpZnode()
       return { ...toZnodeData(data), isEphemeral: lifetime === 'ephemeral', mtimeMs: 0, counter: createdCount }

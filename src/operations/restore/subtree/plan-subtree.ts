@@ -11,6 +11,7 @@ import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
+import { isTouchedBy, isUsualRoot } from '../../../cluster/dcos/volumes.ts'
 import { compareMembersAsFarAsPossible } from '../../../cluster/discovery/compare-members.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
@@ -32,6 +33,9 @@ import { dcosInstallations, warnOfDcosServices } from '../applications/index.ts'
 import { refuseMesosLogMembers } from '../applications/mesos.ts'
 import { loadApplicationOptions } from '../applications/options.ts'
 import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
+import { bothOrRefuseOnce } from '../risks.ts'
+import { addVolumeNotes, decideVolumes, toVolumeChoice } from '../volumes/decide.ts'
+import { assessVolumes } from '../volumes/survey.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
 import { SubtreePlanComparer } from './compare-for-plan.ts'
 import { describeExceededQuotas, previewSubtreeRestore, readQuotas } from './preview.ts'
@@ -93,12 +97,30 @@ export async function planSubtreeRestore(
       }
   const modeWithoutCutoff = toRestoreModeAndCutoff({ ...baseAction, removesUpTo: formatHex((1n << 63n) - 1n) })
   const assess = (facts: ZookeeperRestoreFacts) =>
-    askAndAssessApplications(ctx, facts, appOptions, options.acceptedRisks ?? [])
+    askAndAssessApplications(
+      ctx,
+      facts,
+      { ...appOptions, knowsAgents: dcosFacts !== undefined },
+      options.acceptedRisks ?? [],
+    )
   const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
-  const [{ difference, upTo: liveZxid, applications }, liveQuotas] = await Promise.all([
-    withBatchClient(ctx, client => comparer.compare(client, wanted, modeWithoutCutoff, assess, dcosFacts)),
-    withBatchClient(ctx, readQuotas, { chroot: '' }),
-  ])
+  const restored = {
+    znodes: comparer.schedulerZnodes,
+    path: to,
+    how,
+    ...(zxid === null && { savedAt: new Date(manifest.started).toISOString() }),
+  }
+  const touchesScheduler =
+    to === '/' || isUsualRoot(to) || restored.znodes.some(({ root }) => isTouchedBy(restored, root))
+  const atRisk = dcosFacts && touchesScheduler ? await assessVolumes(ctx, restored) : undefined
+  const [volumes, [{ difference, upTo: liveZxid, applications }, liveQuotas]] = await bothOrRefuseOnce(
+    async () => atRisk && decideVolumes(ctx, atRisk, toVolumeChoice(options)),
+    () =>
+      Promise.all([
+        withBatchClient(ctx, client => comparer.compare(client, wanted, modeWithoutCutoff, assess, dcosFacts)),
+        withBatchClient(ctx, readQuotas, { chroot: '' }),
+      ]),
+  )
   const { edits } = applications
   const restore: SubtreeRestore = { ...baseAction, at: zxid, removesUpTo: formatHex(liveZxid), ...(edits && { edits }) }
   const juteMaxBufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
@@ -124,8 +146,9 @@ export async function planSubtreeRestore(
     [...accepted, ...applications.accepted],
     getGateTimeouts(ctx.file).cluster,
     applications.stoppedApps,
+    volumes,
   )
-  return addApplicationNotes(plan, applications)
+  return addVolumeNotes(addApplicationNotes(plan, applications), volumes)
 }
 
 const formatDisagreementNote = (memberComparison: MemberComparison): string =>

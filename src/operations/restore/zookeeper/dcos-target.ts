@@ -57,6 +57,7 @@ async function createDcosRestoreTarget(
       'Agents stay registered: Mesos keeps them in its replicated logs, which are not restored here.',
       ...(dcosVersions ? [formatRestoreVersionNote(dcosVersions)] : []),
     ],
+    hasAgents: true,
     editTree: async (tree, edits) => withCurrentMembers(edits, await readMemberLists(tree), masterAddresses),
     runbook: planOptions => buildRestoreZookeeperPlan({ ...planOptions, version }),
   }

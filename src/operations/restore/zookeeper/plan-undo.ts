@@ -7,13 +7,16 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import { ScriptFailedError } from '../../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun, listZookeeperVoters } from '../../../cluster/context/kind.ts'
+import { fetchAgents } from '../../../cluster/discovery/mesos-leader.ts'
 import type { RunState } from '../../../engine/state.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperImageAction } from '../../../plan/actions.ts'
 import { type DcosPlan, parsePlan } from '../../../plan/dcos-plan.ts'
 import { changeNote, lossNote, type Note } from '../../../plan/notes.ts'
 import { listActions, listChecks } from '../../../plan/types.ts'
+import type { VolumeGuard } from '../../../plan/volumes.ts'
 import type { RestoreOptions } from '../options.ts'
+import { listDeactivatedForVolumes } from '../outcome.ts'
 import { readSwapStates } from '../swap/masters.ts'
 import { getMastersDcosVersion } from '../versions.ts'
 import { buildKeptTree, DamagedCopyError, type KeptCopy, readKeptCopy, sortKeptCopies } from './kept-data.ts'
@@ -27,7 +30,7 @@ const restoreFromBackup = suggest`restore a backup from before that run; see the
 export async function planUndoOfRestore(
   ctx: ClusterContext,
   { state: runState, startedAt }: { readonly state: RunState; readonly startedAt: string },
-  options: Pick<RestoreOptions, 'acceptedRisks' | 'forApplications'>,
+  options: Pick<RestoreOptions, 'acceptedRisks' | 'forApplications' | 'isOnlyShown'>,
 ): Promise<DcosPlan> {
   const { run } = runState
   const plan = parsePlan(runState.plan)
@@ -47,6 +50,7 @@ export async function planUndoOfRestore(
       action: { do: 'lay-kept-zookeeper', source: { run, node, sha256 } } as const,
       point: { zxid, time: undefined },
       takenAt: startedAt,
+      deactivated: await findStillDeactivated(ctx, runState),
       readState: () => buildKeptTree(copy),
     }
     const isOpen = runState.status.is === 'paused' || runState.status.is === 'running'
@@ -63,6 +67,15 @@ export async function planUndoOfRestore(
     files.close?.()
     throw error
   }
+}
+
+/** An agent that was drained or removed since stays as it is. Without a leader, nobody can have done that. */
+async function findStillDeactivated(ctx: ClusterContext, runState: RunState): Promise<VolumeGuard['deactivate']> {
+  const deactivated = listDeactivatedForVolumes(runState)
+  const listed = deactivated.length === 0 ? undefined : await fetchAgents(ctx).catch(() => undefined)
+  return deactivated.filter(
+    ({ id }) => listed?.agents.some(agent => agent.id === id && agent.standing === 'deactivated') ?? true,
+  )
 }
 
 async function refuseChangedCluster(

@@ -4,12 +4,15 @@ import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { refusedError } from '../../../base/errors.ts'
 import { mapParallel } from '../../../base/parallel.ts'
+import { formatFullList } from '../../../base/text/format.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../../cluster/context/kind.ts'
+import { readSchedulerZnodesOfTree } from '../../../cluster/dcos/scheduler-znodes.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
+import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../../formats/zookeeper/inspect.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
@@ -17,16 +20,23 @@ import { measureRestoreSnapshot } from '../../../formats/zookeeper/restore-snaps
 import { dcosctlZnodePath, isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 import type { ActionOf, ZookeeperImageAction } from '../../../plan/actions.ts'
+import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
+import { addNotes, changeNote, wayBackNote } from '../../../plan/notes.ts'
+import type { VolumeGuard } from '../../../plan/volumes.ts'
 import { getBackupConnectionString } from '../../../store/restorable.ts'
 import { askAndAssessApplications } from '../applications/ask-servers.ts'
 import { addApplicationNotes } from '../applications/assess.ts'
+import { listRunningApps, marathonApplication } from '../applications/marathon.ts'
 import { loadApplicationOptions } from '../applications/options.ts'
 import { collectApplicationZnodes, readLiveInstallations } from '../applications/read-znodes.ts'
 import { formatSessions } from '../applications/znodes.ts'
 import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
+import { bothOrRefuseOnce } from '../risks.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
 import { planRestoreIntoEmptyEnsemble } from '../through-client-port.ts'
+import { addVolumeNotes, decideVolumes, toVolumeChoice } from '../volumes/decide.ts'
+import { type AssessedVolumes, assessVolumes } from '../volumes/survey.ts'
 import { type CurrentMemberZnodeTrees, readCurrentMemberZnodeTrees } from './current-tree.ts'
 import { countTreeRestoreChanges, previewZookeeperRestore } from './preview.ts'
 import { type RestorePoint, readRestorePointFromLogs } from './restore-point.ts'
@@ -76,6 +86,8 @@ interface TreeSource {
   readonly point: Pick<RestorePoint, 'zxid' | 'time'>
   readonly takenAt: string
   readState(): Promise<InspectedZookeeperState>
+  /** The agents that the restore has deactivated which this one undoes. */
+  readonly deactivated?: VolumeGuard['deactivate']
   /** Set if reading them has begun. */
   readonly liveTrees?: Promise<CurrentMemberZnodeTrees>
 }
@@ -85,7 +97,7 @@ export async function planRestoreOfTree(
   ctx: ClusterContext,
   target: RestoreNotesAndPlanBuilder,
   source: TreeSource,
-  options: Pick<RestoreOptions, 'accepted' | 'acceptedRisks' | 'forApplications'>,
+  options: Pick<RestoreOptions, 'accepted' | 'acceptedRisks' | 'forApplications' | 'isOnlyShown'>,
 ): Promise<DcosPlan> {
   const masterNames = listMasterNames(ctx)
   // Comparing the members holds two trees at once, so the backup's comes afterwards.
@@ -106,17 +118,25 @@ export async function planRestoreOfTree(
     trees.length > 0
       ? await mapParallel(trees, 1, ({ dataTree }) => collectApplicationZnodes(dataTree, recordLiveEphemeral))
       : await readLiveInstallations(ctx, backupAppZnodes)
+  const atRisk = target.hasAgents && (await assessVolumesOfTree(ctx, source, verifiedBackupState.state, trees))
   for (const { dataTree } of trees) dataTree.close()
   const deletions = {
     deletedPaths: changesPerMemberGroup.flatMap(({ treeChanges }) => [...treeChanges.subtreesWithDeletions]),
     ephemeralPaths: [...sessionIdByEphemeral.keys()].map(znodeKeyToPath),
   }
-  const appAssessment = await askAndAssessApplications(
-    ctx,
-    { backup: backupAppZnodes, liveTrees: liveAppZnodesPerGroup, root: '/', mode: 'whole', deletions },
-    await loadApplicationOptions(ctx, source.takenAt, options.forApplications),
-    options.acceptedRisks ?? [],
+  const appOptions = await loadApplicationOptions(ctx, source.takenAt, options.forApplications)
+  const [volumes, appAssessment] = await bothOrRefuseOnce(
+    async () => atRisk && decideVolumes(ctx, atRisk, toVolumeChoice(options)),
+    () =>
+      askAndAssessApplications(
+        ctx,
+        { backup: backupAppZnodes, liveTrees: liveAppZnodesPerGroup, root: '/', mode: 'whole', deletions },
+        { ...appOptions, knowsAgents: atRisk !== undefined },
+        options.acceptedRisks ?? [],
+      ),
   )
+  const keptIds = new Set(options.forApplications?.keepVolumes ? atRisk?.destroyed.map(({ agentId }) => agentId) : [])
+  const activate = source.deactivated?.filter(({ id }) => !keptIds.has(id)) ?? []
   const znodeEdits = (await target.editTree?.(verifiedBackupState.state, appAssessment.edits)) ?? appAssessment.edits
   const gateTimeouts = getGateTimeouts(ctx.file)
   const action: ZookeeperImageAction = {
@@ -134,6 +154,9 @@ export async function planRestoreOfTree(
     minKib: requiredFreeKib,
     accepted: [...options.accepted, ...appAssessment.accepted],
     stoppedApps: appAssessment.stoppedApps,
+    volumes,
+    activate,
+    apps: listRunningApps(backupAppZnodes.get(marathonApplication, '/marathon')),
     timeouts: gateTimeouts,
     sample: await pickZnodeSample(verifiedBackupState.state, new Set(znodeEdits?.leaveOut)),
     action,
@@ -149,7 +172,26 @@ export async function planRestoreOfTree(
       autoRestartSeconds: gateTimeouts.master.within,
     }),
   })
-  return addApplicationNotes(plan, appAssessment)
+  const [deactivatedText, activatedText] = [volumes?.deactivate ?? [], activate].map(agents =>
+    formatFullList(agents.map(({ node }) => node)),
+  )
+  const agentNotes = omitFalse(
+    activatedText !== '' && changeNote(`Activates ${activatedText} again, once the schedulers know their volumes.`),
+    deactivatedText !== '' &&
+      wayBackNote(`The rollback activates ${deactivatedText} again, and the services start with their data.`),
+  )
+  return addVolumeNotes(addNotes(addApplicationNotes(plan, appAssessment), agentNotes), volumes)
+}
+
+async function assessVolumesOfTree(
+  ctx: ClusterContext,
+  { point, takenAt }: TreeSource,
+  tree: DataTree,
+  [liveTree]: CurrentMemberZnodeTrees['trees'],
+): Promise<AssessedVolumes> {
+  const savedAt = new Date(Math.min(point.time ?? tree.lastTimeMs ?? Infinity, Date.parse(takenAt))).toISOString()
+  const restored = { znodes: await readSchedulerZnodesOfTree(tree), path: '/', how: 'mirror', savedAt } as const
+  return assessVolumes(ctx, restored, liveTree ? await readSchedulerZnodesOfTree(liveTree.dataTree) : [])
 }
 
 /**

@@ -21,6 +21,8 @@ export interface RestoreNotesAndPlanBuilder {
   marks(liveServerVersion: string | undefined): SupportedZnodeKinds
   /** Notes on how the restore affects the cluster and its clients. */
   readonly impactNotes: readonly Note[]
+  /** Set if dcosctl knows the agents that have the schedulers' volumes. */
+  readonly hasAgents?: true
   /** Adds the edits that the cluster itself needs in the restored tree. */
   editTree?(restoredTree: DataTree, applicationEdits: ZnodeEdits | undefined): Promise<ZnodeEdits | undefined>
   runbook(restorePlanOptions: Omit<RestoreZookeeperOptions, 'version'>): DcosPlan

@@ -47,6 +47,8 @@ const meanings: Readonly<Record<string, string>> = {
   'lose-pinot-segments': 'Pinot forgets the segments that are newer than the backup.',
   'lose-pulsar-messages': "Pulsar's topics lose the messages in ledgers that are newer than the backup.",
   'lose-solr-cores': 'Solr may delete the cores that are newer than the backup.',
+  'lose-volumes':
+    'Schedulers destroy the persistent volumes that the plan names, and those on agents that could not be asked. No rollback brings their data back.',
   'lose-newer-data': 'Everything comes from the backup, although masters have newer data.',
   'lose-newer-users':
     'The users come from the backup, because CockroachDB does not answer. If most masters still have the database, start CockroachDB on them, and you need not accept this.',

@@ -120,6 +120,8 @@ const ofTwoVersions: readonly Check['ask'][] = ['gets-traffic', 'operator-agrees
 const ofDatabases: readonly Check['ask'][] = ['etcd-restored', 'calico-network', 'iam-answers', 'iam-restored']
 /** test/unit/operations/recover */
 const ofRecovery: readonly Check['ask'][] = ['marathon-knows-tasks', 'marathon-recovered', 'old-masters-silent']
+/** test/unit/operations/restore/volumes */
+const ofRestoredApps: Check['ask'] = 'apps-restarted'
 /** test/unit/operations/restore/applications */
 const ofApplications: Check['ask'] = 'applications-stopped'
 /** test/unit/operations/members */
@@ -156,6 +158,7 @@ const testedElsewhere = [
   ofNoQuorum,
   ofDatabases,
   ofRecovery,
+  ofRestoredApps,
 ].flat()
 
 test.each(checks.filter(({ ask }) => !testedElsewhere.includes(ask)))(

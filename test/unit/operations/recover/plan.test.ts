@@ -58,6 +58,7 @@ const tree = (position: bigint, more = {}) => ({
     { path: '/cockroach/nodes', czxid: '0x4' },
   ],
   memberLists: [],
+  schedulerZnodes: [],
   writtenAt: 5000,
   ...more,
 })

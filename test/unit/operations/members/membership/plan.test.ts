@@ -18,7 +18,7 @@ import {
 import { identifyMachine } from '../../../../../src/operations/members/membership/new-machine.ts'
 import { type MembershipRequest, planMembershipChange } from '../../../../../src/operations/members/membership/plan.ts'
 import { planEditedList } from '../../../../../src/operations/members/membership/plan-edited-list.ts'
-import { getOpenRisks } from '../../../../../src/operations/upgrade/risks.ts'
+import { getOpenRisks } from '../../../../../src/operations/restore/risks.ts'
 import type { Check } from '../../../../../src/plan/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../../src/plan/dcos-plan.ts'
 import { gateChecks } from '../../../../../src/runs/checks.ts'
@@ -94,9 +94,9 @@ describe('a removal', () => {
     const { plan, member, ctx } = await ensemble(3)
     member(2).process = undefined
     await plan({ remove: ['zk2'], plan: true, accept: ['outage'] })
-    expect([...getOpenRisks(ctx)]).toEqual([])
+    expect([...getOpenRisks(ctx).keys()]).toEqual([])
     await plan({ remove: ['zk2'], plan: true })
-    expect([...getOpenRisks(ctx)]).toEqual(['outage'])
+    expect([...getOpenRisks(ctx).keys()]).toEqual(['outage'])
   })
 
   test('needs an acceptance for an outage, and offers the old address of a dead server first', async () => {

@@ -2,12 +2,10 @@
 // volume that it does not know, when Mesos next offers it (mesosphere/marathon OfferMatcherReconciler;
 // mesosphere/dcos-commons DefaultScheduler.getUnexpectedResources).
 
-import { z } from 'zod'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
-import type { Immutable, NodeName, RestoreMode } from '../types.ts'
-import { singleLineSchema, znodePathSchema } from '../values.ts'
-
-export const loseVolumesRisk = 'lose-volumes'
+import type { NodeName } from '../../plan/types.ts'
+import type { RestoredZnodes, SchedulerZnode } from '../../plan/volumes.ts'
+import { getServiceNameFromRole } from './service-name.ts'
 
 /** A persistent volume of Marathon or of an SDK service. */
 export interface Volume {
@@ -38,37 +36,8 @@ export interface AgentVolumes {
   readonly volumes: readonly Volume[]
   /** The agents whose volumes are not known. */
   readonly silent: readonly SilentAgent[]
-}
-
-const texts = z.array(singleLineSchema).exactOptional()
-const flag = z.literal(true).exactOptional()
-
-/** What one znode of a scheduler says about volumes. */
-export const schedulerZnodeSchema = z.strictObject({
-  path: znodePathSchema,
-  /** The path below which its scheduler keeps all its znodes. */
-  root: znodePathSchema,
-  frameworkId: singleLineSchema.exactOptional(),
-  /** Marathon's apps and pods, each as the path of its definition without the bucket: `apps/shop_web/VERSION`. */
-  definitions: texts,
-  /** Set for an instance of Marathon or a task of an SDK service: the id of its app, or its name. */
-  owner: singleLineSchema.exactOptional(),
-  /** The keys of its volumes. */
-  volumes: texts,
-  agentId: singleLineSchema.exactOptional(),
-  roles: texts,
-  /** The operator has deleted or replaced the owner, so its volumes are meant to go. */
-  isReleased: flag,
-  /** It has had no task yet, so its volumes may not exist yet. */
-  isNew: flag,
-})
-export type SchedulerZnode = Immutable<z.infer<typeof schedulerZnodeSchema>>
-
-/** The znodes of schedulers in a backup, and how they are restored. */
-export interface RestoredZnodes {
-  readonly znodes: readonly SchedulerZnode[]
-  readonly path: string
-  readonly how: RestoreMode
+  /** The number of agents that get tasks. */
+  readonly activeCount: number
 }
 
 /** True if the restore leaves nothing of the live znodes. */
@@ -77,7 +46,7 @@ export const replacesAll = ({ path, how }: RestoredZnodes): boolean => path === 
 export const isTouchedBy = ({ path }: Pick<RestoredZnodes, 'path'>, root: string): boolean =>
   isAtOrBelow(root, path) || isAtOrBelow(path, root)
 
-export function applyRestore(live: readonly SchedulerZnode[], restored: RestoredZnodes): readonly SchedulerZnode[] {
+function applyRestore(live: readonly SchedulerZnode[], restored: RestoredZnodes): readonly SchedulerZnode[] {
   const { znodes: backedUp, path: top, how } = restored
   const written = backedUp.filter(({ path }) => isAtOrBelow(path, top))
   // Marathon drops an app whose definition a mirror has deleted, also if its root group still lists it.
@@ -106,24 +75,34 @@ function toScheduler(root: string, znodes: readonly SchedulerZnode[]) {
   const owners = znodes.flatMap(({ path, owner, volumes = [], isReleased, ...rest }) =>
     owner === undefined
       ? []
-      : { ...rest, path, owner, volumes, isReleased: isReleased ?? releasedFolders.some(each => isAtOrBelow(path, each)) },
+      : { ...rest, owner, volumes, isReleased: isReleased ?? releasedFolders.some(each => isAtOrBelow(path, each)) },
   )
   const roles = new Set(znodes.flatMap(znode => znode.roles ?? []))
   const frameworkId = znodes.find(znode => znode.frameworkId)?.frameworkId
-  const apps = new Set(znodes.flatMap(({ definitions = [] }) => definitions.map(id => toAppId(id.split('/')[1] ?? ''))))
-  const wanted = owners.filter(({ owner, isReleased }) => !isReleased && (sdkName !== undefined || apps.has(owner)))
-  const listKeys = (list: typeof owners) => new Set(list.flatMap(({ volumes }) => volumes))
+  const definitions = znodes.flatMap(znode => znode.definitions ?? []).map(definition => definition.split('/'))
+  const kindByApp = new Map(
+    definitions.map(([category, id = '']) => [toAppId(id), category === 'pods' ? 'pod' : 'app'] as const),
+  )
+  const service = sdkName?.replaceAll('__', '/')
+  const wanted = owners.flatMap(({ owner, isReleased, volumes, agentId = '', task = service && owner }) => {
+    const kind = service === undefined ? kindByApp.get(owner) : ('sdk' as const)
+    return isReleased || !kind || volumes.length === 0
+      ? []
+      : { service: service ?? owner, task, kind, root, agentId, volumes }
+  })
+  const listKeys = (list: readonly { readonly volumes: readonly string[] }[]) =>
+    new Set(list.flatMap(({ volumes }) => volumes))
   return {
     root,
     frameworkId,
-    service: sdkName?.replaceAll('__', '/'),
+    service,
     wanted,
     wantedKeys: listKeys(wanted),
     releasedKeys: listKeys(owners.filter(({ isReleased }) => isReleased)),
     /** True if it would destroy the volume unless it knows it. */
     takes: ({ app, frameworkId: label, role }: Volume): boolean =>
       (app === undefined) === (sdkName !== undefined) &&
-      (label === undefined ? roles.has(role) || role.split('/').at(-1) === `${sdkName}-role` : label === frameworkId),
+      (label === undefined ? roles.has(role) || getServiceNameFromRole(role) === sdkName : label === frameworkId),
   }
 }
 
@@ -138,10 +117,10 @@ export interface UnknownVolume extends Volume {
 /** An instance that starts only on its volume, which no agent has. */
 export interface WaitingInstance {
   readonly service: string
-  /** Set for an SDK service. */
-  readonly task: string | undefined
+  /** The id of Marathon's task, or the name of the SDK's. */
+  readonly task: string
+  readonly kind: 'app' | 'pod' | 'sdk'
   readonly root: string
-  readonly path: string
 }
 
 export interface VolumeComparison {
@@ -149,17 +128,25 @@ export interface VolumeComparison {
   /** No scheduler has them, and none destroys them. */
   readonly orphaned: readonly UnknownVolume[]
   readonly waiting: readonly WaitingInstance[]
+  /** The instances that run only on one agent, which has their volumes. */
+  readonly bound: readonly { readonly service: string; readonly agentId: string }[]
 }
 
 /** True at and below the paths where DC/OS' Marathon, the Marathons of its packages and SDK services keep their state. */
 export const isUsualRoot = (path: string): boolean => /^\/(marathon|universe|dcos-service-[^/]+)(\/|$)/.test(path)
 
-export function compareVolumes({ volumes, silent }: AgentVolumes, znodes: readonly SchedulerZnode[]): VolumeComparison {
+export function compareVolumes(
+  { volumes, silent }: Omit<AgentVolumes, 'activeCount'>,
+  znodes: readonly SchedulerZnode[],
+): VolumeComparison {
   const found = [...Map.groupBy(znodes, ({ root }) => root)].map(([root, ofRoot]) => toScheduler(root, ofRoot))
   const usualIds = new Set(found.flatMap(({ root, frameworkId }) => (isUsualRoot(root) && frameworkId) || []))
   // No scheduler reads a copy of its state at another path.
   const schedulers = found.filter(({ root, frameworkId = '' }) => isUsualRoot(root) || !usualIds.has(frameworkId))
-  const unknown = volumes.flatMap((volume): readonly UnknownVolume[] => {
+  const sorted = volumes.toSorted((a, b) =>
+    `${a.node} ${a.id}`.localeCompare(`${b.node} ${b.id}`, 'en', { numeric: true }),
+  )
+  const unknown = sorted.flatMap((volume): readonly UnknownVolume[] => {
     const takers = schedulers.filter(({ takes }) => takes(volume))
     if (takers.some(({ wantedKeys }) => wantedKeys.has(volume.key))) return []
     const isReleased = takers.some(({ releasedKeys }) => releasedKeys.has(volume.key))
@@ -167,16 +154,50 @@ export function compareVolumes({ volumes, silent }: AgentVolumes, znodes: readon
     return [{ ...volume, service, root: takers[0]?.root, isReleased }]
   })
   const keys = new Set(volumes.map(({ key }) => key))
-  const waiting = schedulers.flatMap(({ root, service, wanted }) =>
-    wanted
-      .filter(({ isNew, volumes: wantedKeys }) => !isNew && wantedKeys.some(key => !keys.has(key)))
-      .filter(({ agentId }) => !silent.some(({ id = agentId }) => id === agentId))
-      .map(({ owner, path }) => ({ service: service ?? owner, task: service && owner, root, path })),
+  const bound = schedulers.flatMap(({ wanted }) => wanted)
+  const waiting = bound.flatMap(({ task, volumes: wantedKeys, agentId, ...instance }) =>
+    task && wantedKeys.some(key => !keys.has(key)) && !silent.some(({ id = agentId }) => id === agentId)
+      ? { ...instance, task }
+      : [],
   )
   return {
     destroyed: unknown.filter(({ root }) => root !== undefined),
     orphaned: unknown.filter(({ root }) => root === undefined),
     waiting,
+    bound,
+  }
+}
+
+export interface VolumesAtRisk extends VolumeComparison, Pick<AgentVolumes, 'activeCount'> {
+  readonly restored: RestoredZnodes
+  /** The operator has deleted their owners, so they would go without the restore too. */
+  readonly released: readonly UnknownVolume[]
+  /** The agents that may have more. */
+  readonly unasked: readonly NodeName[]
+}
+
+/** Compares the volumes with the state after a restore, for the schedulers whose znodes it touches. */
+export function findVolumesAtRisk(
+  seen: AgentVolumes,
+  live: readonly SchedulerZnode[],
+  restored: RestoredZnodes,
+): VolumesAtRisk {
+  const isTouched = ({ root }: { readonly root: string | undefined }) => isTouchedBy(restored, root ?? '/')
+  const before = compareVolumes(seen, live)
+  const after = compareVolumes(seen, applyRestore(live, restored))
+  const released = before.destroyed.filter(({ isReleased }) => isReleased)
+  const isNoneOf = (others: readonly Volume[]) => (volume: Volume) => !others.some(({ id }) => id === volume.id)
+  const hasVolumes = seen.volumes.length > 0 || [...live, ...restored.znodes].some(znode => znode.volumes?.length)
+  const mayHaveNewer = ({ since = '' }: SilentAgent) => !(Date.parse(since) < Date.parse(restored.savedAt ?? ''))
+  return {
+    restored,
+    activeCount: seen.activeCount,
+    released,
+    destroyed: after.destroyed.filter(isTouched).filter(isNoneOf(released)),
+    orphaned: after.orphaned.filter(isNoneOf(before.orphaned)),
+    waiting: after.waiting.filter(isTouched),
+    bound: after.bound,
+    unasked: hasVolumes ? seen.silent.filter(mayHaveNewer).map(({ node }) => node) : [],
   }
 }
 

@@ -1,0 +1,20 @@
+// Asks again, right before a scheduler gets the restored data, what the plan has asked.
+
+import { formatShortList } from '../../../base/text/format.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import { replacesAll } from '../../../cluster/dcos/volumes.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { assessVolumes } from './survey.ts'
+
+export const volumesKeptCheck: GateCheck<'volumes-kept'> = async ({ restored, accepted }, ctx) => {
+  const wanted = 'no volume that the restored data does not know, except on deactivated agents'
+  const { destroyed, unasked } = await assessVolumes(ctx, restored, replacesAll(restored) ? [] : undefined)
+  const lost = destroyed.filter(({ id, isDeactivated }) => !isDeactivated && !accepted.includes(id))
+  const remedy = suggest`make a new plan, after:  dcosctl run abandon --reason '…'`
+  if (lost.length > 0) {
+    const saw = `it would destroy the volume of ${formatShortList(lost.map(({ service, node }) => `${service} on ${node}`))}`
+    return { well: false, isFinal: true, saw, wanted, remedy }
+  }
+  if (unasked.length === 0) return { well: true, saw: 'none but those of the plan', wanted }
+  return { well: false, unknown: true, saw: `can't tell: no answer from ${formatShortList(unasked)}`, wanted, remedy }
+}
