@@ -29,7 +29,13 @@ import { metricsHistoryFile } from './history.ts'
 import { toCheckCommandJson } from './json.ts'
 import { formatChecksAsJunit, formatChecksAsPrometheus } from './machine-formats.ts'
 import { takeMetricsReading } from './metrics-readings.ts'
-import { failedChecksError, formatCheckTable, formatFailedChecksPage, withoutRepeatedLoginErrors } from './report.ts'
+import {
+  failedChecksError,
+  formatAdviceForNonFatalFindings,
+  formatCheckTable,
+  formatFailedChecksPage,
+  withoutRepeatedLoginErrors,
+} from './report.ts'
 import { getHealthStrategyForClusterKind } from './strategy.ts'
 
 interface CheckFlags extends ConfigFlag {
@@ -92,7 +98,7 @@ export async function runCheckCommand(
     const error = failedChecksError(clusterIdentity.name, results, failOnSeverity, suggestions, failureReason, causes)
     // If checks failed, wait only a second for the backup store.
     const silentLosses = await (error ? Promise.race([pendingLosses, pause(1000, [], { ref: false })]) : pendingLosses)
-    const warningLines = all || error ? [] : await strategy.formatWarnings(results, failOnSeverity)
+    const warningLines = all || error ? [] : formatAdviceForNonFatalFindings(results, failOnSeverity, '\nWhat to do:')
     // The table would only repeat the cause, and push it off a terminal.
     const shouldHideCheckTable =
       process.stdout.isTTY &&

@@ -1,7 +1,6 @@
 // Implements the parts of `check` and `status` that differ between DC/OS and a ZooKeeper ensemble. Each method imports
 // its code lazily, so that a backup loads neither.
 
-import type { Severity } from '../base/findings.ts'
 import type { Suggestion } from '../base/text/suggestion.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
@@ -24,8 +23,6 @@ interface HealthStrategy {
     ctx: ClusterContext,
     checkResults: readonly HealthCheckResult[],
   ): Promise<[advice: readonly Suggestion[], reason: string | undefined]>
-  /** Returns the lines below the table of a `check` that passed. */
-  formatWarnings(checkResults: readonly HealthCheckResult[], failOnSeverity: Severity): Promise<readonly string[]>
 }
 
 /** Each query reports a failed login itself. */
@@ -47,7 +44,6 @@ const dcosHealth: HealthStrategy = {
     const { explainStrictModeFailures, suggestZookeeperRebuild } = await import('./explain-failures.ts')
     return Promise.all([suggestZookeeperRebuild(ctx, checkResults), explainStrictModeFailures(ctx, checkResults)])
   },
-  formatWarnings: async () => [],
 }
 
 const ensembleHealth: HealthStrategy = {
@@ -56,8 +52,6 @@ const ensembleHealth: HealthStrategy = {
   recordMetrics: async () => {},
   withGauges: async checkHistory => ({ history: checkHistory, gauges: [] }),
   explainFailures: async () => [[], undefined],
-  formatWarnings: async (checkResults, failOnSeverity) =>
-    (await import('./report.ts')).formatAdviceForNonFatalFindings(checkResults, failOnSeverity, '\nWhat to do:'),
 }
 
 export const getHealthStrategyForClusterKind = ({ file }: ClusterContext): HealthStrategy =>

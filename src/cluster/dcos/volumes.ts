@@ -112,6 +112,8 @@ export interface UnknownVolume extends Volume {
   /** The root of the scheduler that destroys it. Undefined if it has none, and so stays. */
   readonly root: string | undefined
   readonly isReleased: boolean
+  /** Set if ZooKeeper has it, and only the running Marathon does not. */
+  readonly isNotLoaded?: true
 }
 
 /** An instance that starts only on its volume, which no agent has. */
@@ -123,13 +125,20 @@ export interface WaitingInstance {
   readonly root: string
 }
 
+export interface BoundInstance extends Omit<WaitingInstance, 'task'> {
+  readonly task: string | undefined
+  readonly agentId: string
+  /** Their keys. */
+  readonly volumes: readonly string[]
+}
+
 export interface VolumeComparison {
   readonly destroyed: readonly UnknownVolume[]
   /** No scheduler has them, and none destroys them. */
   readonly orphaned: readonly UnknownVolume[]
   readonly waiting: readonly WaitingInstance[]
   /** The instances that run only on one agent, which has their volumes. */
-  readonly bound: readonly { readonly service: string; readonly agentId: string }[]
+  readonly bound: readonly BoundInstance[]
 }
 
 /** True at and below the paths where DC/OS' Marathon, the Marathons of its packages and SDK services keep their state. */

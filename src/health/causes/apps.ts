@@ -44,11 +44,14 @@ const maxTaskFailureAgeMs = 10 * 60_000
 const tasksFailingRule: DiagnosisRule = {
   id: 'tasks-failing',
   find(evidence) {
-    const { taskFailures = [], now, backup: backupStatusQuery } = evidence
+    const { taskFailures = [], now, backup: backupStatusQuery, volumes } = evidence
     const newestBackupId = getQueryValueIfAnswered(backupStatusQuery)?.newest?.backup
     if (findSymptoms(evidence).size > 0) return []
     const recentTaskFailures = taskFailures.filter(
-      ({ time, message }) => message !== '' && now.getTime() - Date.parse(time) < maxTaskFailureAgeMs,
+      ({ appId, time, message }) =>
+        message !== '' &&
+        !volumes?.waitingServices.includes(appId) &&
+        now.getTime() - Date.parse(time) < maxTaskFailureAgeMs,
     )
     return [...Map.groupBy(recentTaskFailures, ({ message }) => message)].map(([failureMessage, sameFailures]) => {
       const failedHostsText = formatShortList([...new Set(sameFailures.map(({ host }) => host))])

@@ -1,6 +1,5 @@
 // Relates failed health checks to causes, so that one that fails is reported once: as its cause, or else by itself.
 import { type DiagnosedCause, unitFailingCauseId } from '../cluster-status.ts'
-import { volumesCauseId } from '../volumes.ts'
 import { deploymentStuckRule } from './apps.ts'
 import type { CauseFoundByRule, FailedCheck } from './cause.ts'
 import { zookeeperMembersDisagreeRule } from './services.ts'
@@ -16,7 +15,6 @@ const detectedByCheck: Readonly<Record<string, readonly string[]>> = {
   'no-deployments': ['apps', deploymentStuckRule.id],
   'one-version': ['login'],
   'etcd-runs': [unitFailingCauseId],
-  'volumes-known': ['mesos', 'zookeeper', volumesCauseId],
   'hosts-answer': ['login'],
   'zookeeper-same-data': [zookeeperMembersDisagreeRule.id],
 }

@@ -17,6 +17,7 @@ import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts
 import {
   askAgentsForVolumes,
   fetchVolumes,
+  findVolumesNotLoaded,
   readLiveSchedulerZnodes,
   withWholeFolders,
 } from '../../../cluster/discovery/volumes.ts'
@@ -74,9 +75,7 @@ export async function findKeptVolumes(
   volumes: readonly Volume[],
 ): Promise<readonly UnknownVolume[]> {
   if (volumes.length === 0) return []
-  const { destroyed } = compareVolumes({ volumes, silent: [] }, await readLiveSchedulerZnodes(ctx))
-  return withWholeFolders(
-    ctx,
-    destroyed.filter(({ isReleased }) => !isReleased),
-  )
+  const { destroyed, bound } = compareVolumes({ volumes, silent: [] }, await readLiveSchedulerZnodes(ctx))
+  const notLoaded = await findVolumesNotLoaded(ctx, volumes, bound)
+  return withWholeFolders(ctx, [...destroyed.filter(({ isReleased }) => !isReleased), ...notLoaded])
 }
