@@ -12,7 +12,12 @@ export const keepVolumesParts = (
   timing: GateTiming,
 ): readonly (Step<Action> | Gate<Check>)[] => [
   ...(guard?.deactivate ?? []).map(({ node, id }) =>
-    step(`deactivate-${node}`, `Deactivate ${node}, to keep its volumes`, { do: 'deactivate-agent', node, id }),
+    step(`deactivate-${node}`, `Deactivate ${node}, to keep its volumes`, {
+      do: 'deactivate-agent',
+      node,
+      id,
+      keepsVolumes: true,
+    }),
   ),
   ...(guard?.check
     ? [

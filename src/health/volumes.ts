@@ -82,7 +82,7 @@ function describeUnknown(
   const subject = `persistent volumes of ${formatShortList([...new Set(volumes.map(({ service, node }) => `${service} on ${node}`))])}`
   const onActivation = `It destroys them as soon as you activate ${formatShortList(nodes)}.`
   const waysToKeep = [
-    suggest`if a restore has caused that, undo it:  dcosctl run rollback RUN`,
+    suggest`after a restore of all of ZooKeeper, undo that:  dcosctl run rollback RUN`,
     'to keep both the restore and a volume, see "Persistent volumes" in the manual',
   ]
   return {

@@ -441,7 +441,8 @@ function agentState(cluster: FakeCluster, { address, idOnDisk }: FakeNode) {
       checkpoint,
       executors: [{ tasks: [task] }],
     }))
-  return { id, start_time: 1000, frameworks }
+  const reserved = cluster.agents.find(agent => agent.address === address)?.reserved ?? []
+  return { id, start_time: 1000, frameworks, reserved_resources_full: fullByRole(reserved) }
 }
 
 const services: ReadonlyMap<number, 'mesos' | 'marathon' | 'exhibitor'> = new Map([
@@ -719,9 +720,14 @@ function reserve({ agents }: FakeCluster, type: ReservingCall, call: Json): Serv
 }
 
 /** As recorded in drain. Tasks end when the test says so. */
-function changeStanding({ agents, scheduled }: FakeCluster, type: DrainingCall, id: string): ServiceResponse {
+function changeStanding({ agents, scheduled, lost }: FakeCluster, type: DrainingCall, id: string): ServiceResponse {
   const answer = (status: number, text = '') => ({ status, headers: {}, body: Buffer.from(text) })
   const agent = agents.find(each => each.id === id)
+  const unreachable = lost.find(each => each.id === id)
+  if (!agent && unreachable && type === 'DEACTIVATE_AGENT') {
+    Object.assign(unreachable, { deactivated: true })
+    return answer(200)
+  }
   if (!agent) return answer(400, 'Unknown agent')
   if (type === 'DRAIN_AGENT' && scheduled.includes(agent.address))
     return answer(400, `Agent ${id} is part of a maintenance schedule`)

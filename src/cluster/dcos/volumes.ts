@@ -30,6 +30,7 @@ export interface SilentAgent {
   readonly id?: string | undefined
   /** Since when Mesos lists it as unreachable. */
   readonly since?: string
+  readonly isDeactivated?: boolean
 }
 
 export interface AgentVolumes {
@@ -182,7 +183,7 @@ export interface VolumesAtRisk extends VolumeComparison, Pick<AgentVolumes, 'act
   /** The operator has deleted their owners, so they would go without the restore too. */
   readonly released: readonly UnknownVolume[]
   /** The agents that may have more. */
-  readonly unasked: readonly NodeName[]
+  readonly unasked: readonly SilentAgent[]
 }
 
 /** Compares the volumes with the state after a restore, for the schedulers whose znodes it touches. */
@@ -206,7 +207,7 @@ export function findVolumesAtRisk(
     orphaned: after.orphaned.filter(isNoneOf(before.orphaned)),
     waiting: after.waiting.filter(isTouched),
     bound: after.bound,
-    unasked: hasVolumes ? seen.silent.filter(mayHaveNewer).map(({ node }) => node) : [],
+    unasked: hasVolumes ? seen.silent.filter(mayHaveNewer) : [],
   }
 }
 

@@ -78,10 +78,14 @@ export async function fetchVolumes(ctx: ClusterContext): Promise<AgentVolumes> {
       })
     }),
     silent: [
-      ...agents.filter(isAwaitingReregistration).map(({ name, id }) => ({ node: name, id })),
+      ...agents
+        .filter(isAwaitingReregistration)
+        .map(agent => ({ node: agent.name, id: agent.id, isDeactivated: isAgentDeactivated(agent) })),
       // The new id of a machine has the volumes of its old one.
       ...unreachable.flatMap(lost =>
-        lost.newId ? [] : { node: getLostAgentName(lost), id: lost.id, since: lost.since },
+        lost.newId
+          ? []
+          : { node: getLostAgentName(lost), id: lost.id, since: lost.since, isDeactivated: lost.deactivated === true },
       ),
     ],
   }

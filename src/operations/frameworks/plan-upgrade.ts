@@ -28,7 +28,7 @@ import { fetchLiveMarathonState } from '../apps/app-sources.ts'
 import { predictMarathonRejections } from '../apps/deploy/compare.ts'
 import { formatPackageNameAndVersion, renderAppFromPackage } from '../apps/deploy/load-definition.ts'
 import { getDefinitionVersion } from '../apps/deploy/put-app.ts'
-import { getAppLabel } from '../apps/deploy/side-by-side.ts'
+import { getAppLabel, hasSdkPlans } from '../apps/deploy/side-by-side.ts'
 import {
   assertNotManagedByOtherPackage,
   fetchPackageUpgrades,
@@ -37,7 +37,6 @@ import {
 } from './list-packages.ts'
 import { findUpgradePath, isOlderVersion, isVersionListedOrWildcard } from './package-versions.ts'
 import { planBackupBeforeFrameworkChange } from './plan-cleanup.ts'
-import { hasSdkPlans } from './plans-complete.ts'
 
 export interface PackageUpgradeFlags {
   readonly to?: string | undefined

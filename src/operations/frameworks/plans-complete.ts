@@ -6,7 +6,6 @@ import { formatShortList } from '../../base/text/format.ts'
 import { type ShellCommand, shell, suggest } from '../../base/text/suggestion.ts'
 import { fetchServiceJson, type HttpService, parseJsonResponse } from '../../clients/http/service.ts'
 import { fetchCurrentDefinition, fetchRunningTasks } from '../../clients/marathon/apps.ts'
-import type { AppDefinition } from '../../clients/marathon/groups.ts'
 import {
   type ActionHandler,
   type ClusterContext,
@@ -16,9 +15,7 @@ import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { DeploymentStalledError } from '../apps/deploy/follow-deployment.ts'
-import { getAppLabel } from '../apps/deploy/side-by-side.ts'
-
-export const hasSdkPlans = (app: AppDefinition): boolean => getAppLabel(app, 'DCOS_COMMONS_API_VERSION') === 'v1'
+import { getAppLabel, hasSdkPlans } from '../apps/deploy/side-by-side.ts'
 
 const servicePlanSchema = z.object({
   status: z.string(),

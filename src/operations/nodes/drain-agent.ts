@@ -3,6 +3,7 @@
 import { OperationError } from '../../base/errors.ts'
 import type { HttpService } from '../../clients/http/service.ts'
 import { deactivateMesosAgent, drainMesosAgent, reactivateMesosAgent } from '../../clients/mesos/drain.ts'
+import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { fetchAgentStatus } from '../../cluster/discovery/mesos-leader.ts'
 import type { EngineActionHandler } from '../../engine/ports.ts'
@@ -26,21 +27,29 @@ export const activateAgentHandler = createStateChangeHandler(
   agentStatus => agentStatus === 'active' || agentStatus === 'not active',
 )
 
+async function fetchStatus(ctx: ClusterContext, action: Change): ReturnType<typeof fetchAgentStatus> {
+  const found = await fetchAgentStatus(ctx, action)
+  if (found.agentStatus !== undefined || !('keepsVolumes' in action)) return found
+  const lost = (await fetchRegistry(found.mesos)).unreachable.find(({ id }) => id === action.id)
+  return { ...found, agentStatus: lost && (lost.deactivated ? 'deactivated' : 'not active') }
+}
+
 function createStateChangeHandler<A extends Change>(
   sendChangeRequest: (mesosClient: HttpService, action: A) => Promise<void>,
   isWantedStatus: (agentStatus: AgentStatus) => boolean,
 ): EngineActionHandler<A, ClusterContext> {
   return {
-    async probe({ node, id }, ctx) {
-      const { agentStatus } = await fetchAgentStatus(ctx, { node, id })
+    async probe(action, ctx) {
+      const { node, id } = action
+      const { agentStatus } = await fetchStatus(ctx, action)
       if (agentStatus === undefined) return { unclear: `${node} is not registered with Mesos (${id})` }
       return isWantedStatus(agentStatus) ? 'in-place' : 'absent'
     },
 
     async perform(action, ctx) {
-      const { mesos, id } = await fetchAgentStatus(ctx, action)
+      const { mesos, id } = await fetchStatus(ctx, action)
       await sendChangeRequest(mesos, { ...action, id })
-      const { agentStatus: newStatus } = await fetchAgentStatus(ctx, action)
+      const { agentStatus: newStatus } = await fetchStatus(ctx, action)
       if (newStatus !== undefined && isWantedStatus(newStatus)) return `${action.node} is ${newStatus}`
       throw new OperationError(`Mesos accepted the request, but ${action.node} is ${newStatus ?? 'not registered'}`)
     },

@@ -6,7 +6,7 @@ import { type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts
 import { visitPlan } from '../../engine/plan-parts.ts'
 import type { RunState } from '../../engine/state.ts'
 import { actionSchema } from '../../plan/actions.ts'
-import { listSteps, type PlanCommandLineOptions } from '../../plan/types.ts'
+import { listTopLevelSteps, type PlanCommandLineOptions } from '../../plan/types.ts'
 import type { VolumeGuard } from '../../plan/volumes.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { getObjectsForRestore, type RestoreKind } from '../../store/restorable.ts'
@@ -44,12 +44,9 @@ export function describeSavedIamDatabase({ plan, steps: stepStates, run: runName
   return savedDumpNotes
 }
 
-/** Returns the agents that a restore or a recovery may have deactivated. No other plan does so without a drain. */
-export function listDeactivatedForVolumes({ plan, steps }: RunState): VolumeGuard['deactivate'] {
-  const planSteps = listSteps(plan)
-  if (planSteps.some(({ action }) => action.do === 'drain-agent')) return []
-  return planSteps.flatMap(({ id, action }) => {
-    const parsed = action.do === 'deactivate-agent' && steps.get(id)?.is !== 'not-started' && actionSchema.parse(action)
+/** Returns the agents that a restore or a recovery may have deactivated. */
+export const listDeactivatedForVolumes = ({ plan, steps }: RunState): VolumeGuard['deactivate'] =>
+  listTopLevelSteps(plan).flatMap(({ id, action }) => {
+    const parsed = 'keepsVolumes' in action && steps.get(id)?.is !== 'not-started' && actionSchema.parse(action)
     return parsed && parsed.do === 'deactivate-agent' ? { node: parsed.node, id: parsed.id } : []
   })
-}

@@ -11,6 +11,7 @@ import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { fetchLiveMarathonState } from '../apps/app-sources.ts'
 import { compareApps, planGroupChanges, predictMarathonRejections } from '../apps/deploy/compare.ts'
 import { readBackedUpRootGroup } from '../apps/deploy/load-definition.ts'
+import { hasSdkPlans } from '../apps/deploy/side-by-side.ts'
 import { withVolumesOfDeletedApps } from '../apps/lost-volumes.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
 
@@ -28,6 +29,7 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
   const liveSettings = withEnforceRoleOfGroups(liveState.settings, groupChanges.before)
   const appDiffs = compareApps(wanted, appsInGroup(liveState, groupId), liveSettings)
   const targetNoun = wanted.find(({ id }) => id === groupId)?.kind ?? 'group'
+  const toDeploy = selectAppsToDeploy(wanted, appDiffs, options.how)
   const plan = buildDeployAppsPlan(appDiffs, {
     cluster,
     mode: options.how,
@@ -38,7 +40,15 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
     sourceLabel: 'the backup',
     getSource: () => groupsJsonObject,
     groups: groupChanges,
-    remarks: predictMarathonRejections(selectAppsToDeploy(wanted, appDiffs, options.how), liveState.apps, liveSettings),
+    remarks: [
+      ...predictMarathonRejections(toDeploy, liveState.apps, liveSettings),
+      ...toDeploy
+        .filter(({ id, definition }) => hasSdkPlans(definition) && liveState.apps.some(app => app.id === id))
+        .map(
+          ({ id }) =>
+            `${id} is the scheduler of a service. If its old settings have fewer nodes, it may remove the others, and destroy their volumes.`,
+        ),
+    ],
   })
   return withVolumesOfDeletedApps(ctx, plan, liveState.apps)
 }

@@ -70,7 +70,12 @@ export const nodeActionSchemas = [
   /** Ends the agent's tasks, giving each at most `grace` seconds. Null means no limit. */
   z.strictObject({ do: z.literal('drain-agent'), ...agent, grace: z.number().nullable() }),
   /** Deactivates an agent: its tasks keep running, but no new ones start. */
-  z.strictObject({ do: z.literal('deactivate-agent'), ...agent }),
+  z.strictObject({
+    do: z.literal('deactivate-agent'),
+    ...agent,
+    /** Set in a restore or a recovery, which also deactivates an agent that is unreachable. */
+    keepsVolumes: z.literal(true).exactOptional(),
+  }),
   z.strictObject({ do: z.literal('activate-agent'), ...agent }),
   z.strictObject({
     do: z.literal('mark-agent-gone'),

@@ -78,6 +78,7 @@
   .: object
   .do: '"deactivate-agent"'
   .id: string
+  .keepsVolumes: boolean
   .node: string
 <action delete-service-znodes>:
   .: object
@@ -881,6 +882,13 @@
   .baseline[].id: string
   .baseline[].tasks: number
   .node: string
+<check apps-restarted>:
+  .: object
+  .apps: array
+  .apps[]: object
+  .apps[].id: string
+  .apps[].instances: number
+  .ask: '"apps-restarted"'
 <check apps-settled>:
   .: object
   .apps: array
@@ -1480,6 +1488,30 @@
   .ask: '"version-reads-data"'
   .node: string
   .version: string
+<check volumes-kept>:
+  .: object
+  .accepted: array
+  .accepted[]: string
+  .ask: '"volumes-kept"'
+  .restored: object
+  .restored.how: '"merge" | "mirror" | "overwrite"'
+  .restored.path: string
+  .restored.savedAt: string
+  .restored.znodes: array
+  .restored.znodes[]: object
+  .restored.znodes[].agentId: string
+  .restored.znodes[].definitions: array
+  .restored.znodes[].definitions[]: string
+  .restored.znodes[].frameworkId: string
+  .restored.znodes[].isReleased: boolean
+  .restored.znodes[].owner: string
+  .restored.znodes[].path: string
+  .restored.znodes[].roles: array
+  .restored.znodes[].roles[]: string
+  .restored.znodes[].root: string
+  .restored.znodes[].task: string
+  .restored.znodes[].volumes: array
+  .restored.znodes[].volumes[]: string
 <check zookeeper-at-rest>:
   .: object
   .ask: '"zookeeper-at-rest"'
@@ -1852,24 +1884,24 @@
   .: object
   .check: <check agent-joined> | <check agent-not-awaited> | <check agent-registered> | <check agent-standing> | <check
     agents-registered> | <check agents-returned> | <check all-serving> | <check applications-stopped> | <check
-    apps-no-worse> | <check apps-settled> | <check apps-spread> | <check as-before> | <check attributes-kept> | <check
-    backup-fresh> | <check calico-network> | <check can-drain> | <check can-lose-tasks> | <check databases-healthy> |
-    <check docker-supported> | <check etcd-restored> | <check etcd-runs> | <check gets-traffic> | <check
-    healthy-before-turn> | <check hook-passes> | <check host-changes> | <check hosts-ready> | <check iam-answers> |
-    <check iam-restored> | <check kafka-in-sync> | <check machine-has-files> | <check machine-is-empty> | <check
-    machine-registered> | <check marathon-answers> | <check marathon-connected> | <check marathon-knows-tasks> | <check
-    marathon-recovered> | <check masters-can-lead> | <check masters-can-start> | <check masters-reach-agent> | <check
-    member-can-stop> | <check member-has-settings> | <check member-has-snapshot> | <check member-is-filled> | <check
-    members-can-start> | <check members-can-upgrade> | <check members-ready> | <check members-serve> | <check
-    no-deployments> | <check no-running-step> | <check node-checks> | <check node-is-well> | <check old-masters-silent>
-    | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> | <check
-    others-can-fill> | <check overlay-subnets> | <check plans-complete> | <check ready-for-swap> | <check
-    registrar-recovered> | <check restored-data-serves> | <check same-as-model> | <check same-machine> | <check
-    same-server> | <check script-reachable> | <check server-can-stop> | <check server-has-joined> | <check
-    server-is-dead> | <check server-kept-data> | <check servers-can-elect> | <check servers-have-lists> | <check
-    servers-in-sync> | <check service-answers> | <check still-healthy> | <check store-writable> | <check
+    apps-no-worse> | <check apps-restarted> | <check apps-settled> | <check apps-spread> | <check as-before> | <check
+    attributes-kept> | <check backup-fresh> | <check calico-network> | <check can-drain> | <check can-lose-tasks> |
+    <check databases-healthy> | <check docker-supported> | <check etcd-restored> | <check etcd-runs> | <check
+    gets-traffic> | <check healthy-before-turn> | <check hook-passes> | <check host-changes> | <check hosts-ready> |
+    <check iam-answers> | <check iam-restored> | <check kafka-in-sync> | <check machine-has-files> | <check
+    machine-is-empty> | <check machine-registered> | <check marathon-answers> | <check marathon-connected> | <check
+    marathon-knows-tasks> | <check marathon-recovered> | <check masters-can-lead> | <check masters-can-start> | <check
+    masters-reach-agent> | <check member-can-stop> | <check member-has-settings> | <check member-has-snapshot> | <check
+    member-is-filled> | <check members-can-start> | <check members-can-upgrade> | <check members-ready> | <check
+    members-serve> | <check no-deployments> | <check no-running-step> | <check node-checks> | <check node-is-well> |
+    <check old-masters-silent> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check
+    others-are-well> | <check others-can-fill> | <check overlay-subnets> | <check plans-complete> | <check
+    ready-for-swap> | <check registrar-recovered> | <check restored-data-serves> | <check same-as-model> | <check
+    same-machine> | <check same-server> | <check script-reachable> | <check server-can-stop> | <check server-has-joined>
+    | <check server-is-dead> | <check server-kept-data> | <check servers-can-elect> | <check servers-have-lists> |
+    <check servers-in-sync> | <check service-answers> | <check still-healthy> | <check store-writable> | <check
     subtree-as-backup> | <check survives-reboot> | <check tasks-kept> | <check tasks-return> | <check tasks-survive> |
-    <check version-reads-data> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
+    <check version-reads-data> | <check volumes-kept> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .guardsRollout: boolean
   .id: string
@@ -2071,6 +2103,7 @@
   .madeFrom.kafkaBrokers: string
   .madeFrom.kafkaReplicas: string
   .madeFrom.keepKafkaMessages: boolean
+  .madeFrom.keepVolumes: boolean
   .madeFrom.node: null | string
   .madeFrom.only: string
   .madeFrom.otherCluster: string

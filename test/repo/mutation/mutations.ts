@@ -25,6 +25,7 @@ import { securedZookeeperMutations } from './list/secured.ts'
 import { sshConfigMutations } from './list/ssh-config.ts'
 import { trustMutations } from './list/trust.ts'
 import { undoMutations } from './list/undo.ts'
+import { volumeMutations } from './list/volumes.ts'
 import type { Mutation } from './mutation.ts'
 
 export const mutations: readonly Mutation[] = [
@@ -49,6 +50,7 @@ export const mutations: readonly Mutation[] = [
   ...sshConfigMutations,
   ...nodeMutations,
   ...lostVolumeMutations,
+  ...volumeMutations,
   ...nextStartMutations,
   ...memberMutations,
   ...maintenanceMutations,

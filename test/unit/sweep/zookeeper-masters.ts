@@ -23,7 +23,7 @@ export const { root, dataDir } = dcosZookeeperServerSettings
 const { dataLogDir } = dcosZookeeperServerSettings
 
 /** Parents come first. Null is an ephemeral znode. */
-export type Znodes = Record<string, string | null>
+export type Znodes = Record<string, string | Buffer | null>
 
 export const solrAt = (root: string): Znodes => ({
   [root]: '',

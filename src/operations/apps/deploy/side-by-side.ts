@@ -18,6 +18,9 @@ export function getAppLabel({ labels }: AppDefinition, labelKey: string): string
   return typeof labelValue === 'string' ? labelValue : undefined
 }
 
+/** True for the scheduler of an SDK service. */
+export const hasSdkPlans = (app: AppDefinition): boolean => getAppLabel(app, 'DCOS_COMMONS_API_VERSION') === 'v1'
+
 /**
  * Labels `desiredApp` as started after `olderApp`. Marathon-LB treats the earlier of two apps in a group as the old one: it
  * uses that app's ports and labels, and drains as many of its tasks as the other app has healthy ones

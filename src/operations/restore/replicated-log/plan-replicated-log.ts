@@ -82,7 +82,7 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, re
 }
 
 /** The registry says which agents are deactivated. Without a leader, any of them may be now. */
-async function listVolumesOfferedAgain(
+export async function listVolumesOfferedAgain(
   ctx: ClusterContext,
   restored: RegistrySummary | undefined,
 ): Promise<readonly Volume[]> {

@@ -4,7 +4,7 @@ import { refusedError } from '../../../base/errors.ts'
 import { formatCount, formatFullList, formatShortList } from '../../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
 import type { ContextWithCache } from '../../../cluster/context/cache.ts'
-import { formatVolume, type UnknownVolume } from '../../../cluster/dcos/volumes.ts'
+import { formatVolume, type SilentAgent, type UnknownVolume } from '../../../cluster/dcos/volumes.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import {
@@ -38,12 +38,14 @@ export const toVolumeChoice = (
 })
 
 export interface VolumeDecision extends VolumeGuard {
+  /** The ids of the agents that must stay deactivated. */
+  readonly keptOn: readonly string[]
   readonly notes: readonly KeyNote[]
   readonly reportNotes: readonly string[]
   readonly accepted: readonly AcceptedRisk[]
 }
 
-const listNodes = (volumes: readonly UnknownVolume[]): string =>
+const listNodes = (volumes: readonly { readonly node: string }[]): string =>
   formatFullList([...new Set(volumes.map(({ node }) => node))])
 const listServices = (items: readonly { readonly service: string }[]): string =>
   formatShortList([...new Set(items.map(({ service }) => service))], ', ', 50)
@@ -90,7 +92,7 @@ function requireLossAccepted(
 const waysToKeep = {
   'no-leader': [
     'Mesos has no leader to deactivate their agents, so --keep-volumes needs a recovery',
-    suggest`to keep them, put back all data of the masters:  dcosctl recover BACKUP --keep-volumes --plan`,
+    suggest`to keep them, put back all data of the masters:  dcosctl recover BACKUP --keep-volumes --accept lose-newer-data --reason '…' --plan`,
     copyFirstSuggestion,
   ],
   'old-mesos': ['before DC/OS 2.0 no agent can be deactivated, so --keep-volumes is not possible', copyFirstSuggestion],
@@ -99,19 +101,24 @@ const waysToKeep = {
 const describeUnknown = ({ length }: readonly UnknownVolume[]): string =>
   `The restored data does not know ${formatCount(length, 'persistent volume')}`
 
-function describeLoss(lost: readonly UnknownVolume[], { unasked, keepObstacle }: AssessedVolumes): VolumeLoss {
-  const silentText = formatShortList(unasked)
+function describeLoss(
+  lost: readonly UnknownVolume[],
+  unasked: readonly SilentAgent[],
+  keepObstacle: AssessedVolumes['keepObstacle'],
+): VolumeLoss {
+  const silentText = formatShortList(unasked.map(({ node }) => node))
+  const known = [...lost, ...unasked.filter(({ id }) => id !== undefined)]
   const keepWays = keepObstacle
     ? waysToKeep[keepObstacle]
-    : [suggest`to keep the data by deactivating ${listNodes(lost)}, add:  --keep-volumes`]
+    : [suggest`to keep the data by deactivating ${listNodes(known)}, add:  --keep-volumes`]
   return {
     cause: `${describeUnknown(lost)}. Schedulers destroy such volumes, at once or days later:`,
     volumes: lost,
     unknown:
       silentText &&
-      `${silentText} can't be asked, so more may be lost: any persistent volume there that the restored data does not know.`,
+      `The loss on ${silentText} is unknown, for lack of an answer. Schedulers destroy any persistent volume there that the restored data does not know.`,
     ways: [
-      ...(lost.length > 0 ? keepWays : []),
+      ...(known.length > 0 ? keepWays : []),
       ...omitFalse(silentText !== '' && `bring back ${silentText}, and try again`),
     ],
   }
@@ -119,23 +126,31 @@ function describeLoss(lost: readonly UnknownVolume[], { unasked, keepObstacle }:
 
 /** @throws DcosctlError REFUSED */
 export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, choice: VolumeChoice): VolumeDecision {
-  const { destroyed, released, unasked, waiting, orphaned, bound, keepObstacle, restored, activeCount } = atRisk
-  const [kept, lost] = choice.keeps && !keepObstacle ? [destroyed, []] : [[], destroyed]
-  const loss = requireLossAccepted(ctx, describeLoss(lost, atRisk), choice)
-  const agents = new Map(
-    kept.flatMap(({ node, agentId: id, isDeactivated }) => (isDeactivated ? [] : [[id, { node, id }]])),
+  const { destroyed, released, waiting, orphaned, bound, keepObstacle, restored, activeCount } = atRisk
+  const keeps = choice.keeps === true && !keepObstacle
+  const [kept, lost] = keeps ? [destroyed, []] : [[], destroyed]
+  // Mesos also deactivates an agent that is away, if it knows its id.
+  const away = atRisk.unasked.flatMap(({ id, ...agent }) =>
+    keeps && id !== undefined ? { ...agent, agentId: id } : [],
   )
-  const held = bound.filter(({ agentId }) => kept.some(volume => volume.agentId === agentId))
-  const takesAll = kept.length > 0 && agents.size >= activeCount
+  const unasked = atRisk.unasked.filter(({ id }) => !keeps || id === undefined)
+  const loss = requireLossAccepted(ctx, describeLoss(lost, unasked, keepObstacle), choice)
+  const keptOn = [...kept, ...away]
+  const toDeactivate = (list: Readonly<typeof keptOn>) =>
+    new Map(list.flatMap(({ node, agentId: id, isDeactivated }) => (isDeactivated ? [] : [[id, { node, id }]])))
+  const held = bound.filter(({ agentId }) => keptOn.some(each => each.agentId === agentId))
+  const takesAll = kept.length > 0 && toDeactivate(kept).size >= activeCount
   const cost = takesAll
     ? ' NO OTHER AGENT is active, so no app can start at all.'
     : held.length > 0 && ` These have a volume there, and stay down if their task ends: ${listServices(held)}.`
+  const awayText = `The volumes on ${listNodes(away)} are unknown, for lack of an answer. A deactivation keeps them.`
   const waitingText = `In the restored data, instances of ${listServices(waiting)} have a volume that no longer exists. They wait for it, and do not start.`
   // An instance without volumes would only make the plan larger.
   const znodes = restored.znodes.filter(znode => Object.keys(znode).length > 2)
   const accepted = [...lost, ...released].map(({ id }) => id)
   return {
-    deactivate: [...agents.values()],
+    deactivate: [...toDeactivate(keptOn).values()],
+    keptOn: keptOn.map(({ agentId }) => agentId),
     // A loss of unknown size covers any.
     check: unasked.length > 0 ? undefined : { ask: 'volumes-kept', restored: { ...restored, znodes }, accepted },
     stayDown: takesAll ? 'all' : [...waiting, ...held].map(({ service }) => service),
@@ -143,9 +158,10 @@ export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, ch
     notes: omitFalse(
       ...loss.notes,
       waiting.length > 0 && uncomparedLossNote(waitingText),
-      kept.length > 0 && stopNote(`No task starts on ${listNodes(kept)} until you activate them again.${cost || ''}`),
+      keptOn.length > 0 && stopNote(`While deactivated, ${listNodes(keptOn)} can start no task.${cost || ''}`),
       kept.length > 0 && changeNote(`${describeUnknown(kept)}. Deactivating ${listNodes(kept)} keeps them:`),
       ...listVolumes(kept).map(changeNote),
+      away.length > 0 && changeNote(awayText),
       orphaned.length > 0 &&
         changeNote(
           `The restored data has no scheduler for the volumes of ${listServices(orphaned)}. They stay on ${listNodes(orphaned)}.`,
@@ -156,7 +172,8 @@ export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, ch
       waiting.length > 0 && waitingText,
       kept.length > 0 &&
         `Only the deactivation of ${listNodes(kept)} keeps the volumes of ${listServices(kept)}. No task starts there.`,
-      waiting.length + kept.length > 0 && 'See what you can do about that:  dcosctl status',
+      away.length > 0 && awayText,
+      waiting.length + keptOn.length > 0 && 'See what you can do about that:  dcosctl status',
     ),
   }
 }

@@ -15,6 +15,13 @@ export const volumesKeptCheck: GateCheck<'volumes-kept'> = async ({ restored, ac
     const saw = `it would destroy the volume of ${formatShortList(lost.map(({ service, node }) => `${service} on ${node}`))}`
     return { well: false, isFinal: true, saw, wanted, remedy }
   }
-  if (unasked.length === 0) return { well: true, saw: 'none but those of the plan', wanted }
-  return { well: false, unknown: true, saw: `can't tell: no answer from ${formatShortList(unasked)}`, wanted, remedy }
+  const silentNodes = unasked.flatMap(({ node, isDeactivated }) => (isDeactivated ? [] : node))
+  if (silentNodes.length === 0) return { well: true, saw: 'none but those of the plan', wanted }
+  return {
+    well: false,
+    unknown: true,
+    saw: `can't tell: no answer from ${formatShortList(silentNodes)}`,
+    wanted,
+    remedy,
+  }
 }

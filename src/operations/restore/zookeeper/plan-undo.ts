@@ -4,6 +4,7 @@ import { largestZnodeToManifestField } from '../../../backup/objects/zookeeper-z
 import { errorMessage, refusedError } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
+import { isAwaitingReregistration } from '../../../clients/mesos/agents.ts'
 import { ScriptFailedError } from '../../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun, listZookeeperVoters } from '../../../cluster/context/kind.ts'
@@ -74,7 +75,10 @@ async function findStillDeactivated(ctx: ClusterContext, runState: RunState): Pr
   const deactivated = listDeactivatedForVolumes(runState)
   const listed = deactivated.length === 0 ? undefined : await fetchAgents(ctx).catch(() => undefined)
   return deactivated.filter(
-    ({ id }) => listed?.agents.some(agent => agent.id === id && agent.standing === 'deactivated') ?? true,
+    ({ id }) =>
+      listed?.agents.some(
+        agent => agent.id === id && agent.standing === 'deactivated' && !isAwaitingReregistration(agent),
+      ) ?? true,
   )
 }
 

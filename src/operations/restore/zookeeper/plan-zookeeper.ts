@@ -135,8 +135,7 @@ export async function planRestoreOfTree(
         options.acceptedRisks ?? [],
       ),
   )
-  const keptIds = new Set(options.forApplications?.keepVolumes ? atRisk?.destroyed.map(({ agentId }) => agentId) : [])
-  const activate = source.deactivated?.filter(({ id }) => !keptIds.has(id)) ?? []
+  const activate = source.deactivated?.filter(({ id }) => !volumes?.keptOn.includes(id)) ?? []
   const znodeEdits = (await target.editTree?.(verifiedBackupState.state, appAssessment.edits)) ?? appAssessment.edits
   const gateTimeouts = getGateTimeouts(ctx.file)
   const action: ZookeeperImageAction = {

@@ -13,11 +13,13 @@ import { ApplicationZnodeCollector } from '../../../../src/operations/restore/ap
 import { iamAnswersCheck } from '../../../../src/operations/restore/iam/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
+import type { JsonObject } from '../../../lab/services/json.ts'
 import type { HttpFault } from '../../../utils/fake-node.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
 import { checkAndFormatPlan, formatShortPlan, formatVerbosePlan } from '../../plan/plan-text.ts'
 import { readRecordedTree } from '../restore/applications/recordings.ts'
+import { readZnodes, recordedVolumes, without } from '../restore/volumes/recorded.ts'
 
 vi.mock('../../../../src/operations/recover/backup-data.ts')
 vi.mock('../../../../src/operations/recover/certificates.ts')
@@ -110,9 +112,12 @@ async function plan(
     onAgents = [] as string[],
     hasStaticList = true,
     withNewCertificates = [] as string[],
+    reserved = [] as JsonObject[],
+    applicationChoices = {},
   } = {},
 ) {
   const cluster = fakeContext({ agents: 1 })
+  cluster.agent('a1').reserved = reserved
   if (!mesosLeads) for (const name of names) cluster.node(name).mesos = 'standby'
   if (leaderFault) cluster.node('m1').faults.mesos = leaderFault
   vi.mocked(surveyMasters).mockResolvedValue(masters as never)
@@ -158,6 +163,7 @@ async function plan(
       scriptUrl: undefined,
       damaged: new Set(),
       accepted,
+      applicationChoices,
     }),
   )
   const parts = made.stages
@@ -561,4 +567,19 @@ test('a master that was renamed in the cluster file is refused, since it would l
   expect(await refusal(plan(allEmpty, ['empty-machine'], { saved: ['m1', 'm2', 'ip-13'] }))).toMatch(
     /own files of ip-13.*their old names/s,
   )
+})
+
+test('a newer volume is refused, or its agent is deactivated after Mesos has started, and before Marathon does', async () => {
+  const zookeeper = {
+    source: pinned('zookeeper/files.tar.zst'),
+    content: { serverVersion: '3.4.14', fuzzEnd: '0x1' },
+    data: tree(100n, { schedulerZnodes: readZnodes(without('data_paused.instance')) }),
+  }
+  const found = { backup: { zookeeper }, reserved: recordedVolumes.flat() }
+
+  expect(await refusal(plan(allEmpty, ['empty-machine'], found))).toMatch(/data\/paused on a1: .*--keep-volumes/s)
+
+  const { ids } = await plan(allEmpty, ['empty-machine'], { ...found, applicationChoices: { keepVolumes: true } })
+  const order = ['agents/returned', 'volumes/deactivate-a1', 'volumes/volumes', 'open/m1/open']
+  expect(ids.filter(id => order.includes(id))).toEqual(order)
 })

@@ -75,3 +75,42 @@ test('sessions are named with their znodes', () => {
 
   expect(formatSessions(ephemerals)).toBe('0x1a (/a/1 and 1 more), 0xffffffffffffffff (/b)')
 })
+
+const instance = (app: string, n: number, incarnation = 1, more = {}) => {
+  const id = `${app}.instance-0000000${n}-0843-11f2-bec4-e25bd83be2f2`
+  const taskId = `${id}._app.${incarnation}`
+  const json = { tasksMap: { [taskId]: { taskId } }, state: { condition: 'Running' }, ...more }
+  return { [`/prod/state/instance/1/${id}`]: JSON.stringify(json) }
+}
+
+test('a task that was started again is killed too, and the apps that lose all instances are named', () => {
+  const stopped = { state: { condition: 'Killed' } }
+  const from = change(marathon(), {
+    ...instance('web', 1),
+    ...instance('web', 2),
+    ...instance('db', 3),
+    ...instance('idle', 5),
+  })
+  const live = change(from, {
+    ...instance('web', 1, 2),
+    ...instance('db', 3, 2),
+    ...instance('new', 4),
+    ...instance('idle', 5, 2, stopped),
+  })
+
+  const { text, keyNotes } = assess({ root: '/', mode: 'whole', from, live: [live] })
+
+  expect(text).toContain('These apps lose all their instances at once: /db, /new.')
+  expect(keyNotes?.flatMap(({ losses = [] }) => losses.map(({ count }) => count))).toEqual([1, 2])
+})
+
+test("where no agent can be asked, Marathon's newer volumes are known from its znodes, and need an acceptance", () => {
+  const withVolume = instance('db', 1, 1, { reservation: { volumeIds: [{ persistenceId: 'db#data#1' }] } })
+  const restore = { root: '/prod', from: marathon(), live: [change(marathon(), withVolume)] }
+
+  for (const mode of ['mirror', 'overwrite'] as const)
+    expect(refusalOf({ ...restore, mode })).toMatch(/will destroy.*db#data#1.*--accept lose-volumes/s)
+  expect(assess({ ...restore, mode: 'merge' }).text).not.toContain('volume')
+  expect(assess({ ...restore, mode: 'mirror', from: restore.live[0] }).text).not.toContain('volume')
+  expect(assess({ ...restore, mode: 'mirror', accept: ['lose-volumes'] }).text).toContain('db#data#1')
+})

@@ -1,0 +1,219 @@
+// What stands between a volume and a scheduler that does not know it: refusals, gates, `node activate` and `check`.
+import { beforeEach, describe, expect, test, vi } from 'vitest'
+import { fetchInstanceIds } from '../../../../../src/clients/marathon/instances.ts'
+import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../../../src/cluster/discovery/volumes.ts'
+import { findVolumeProblems } from '../../../../../src/health/volumes.ts'
+import { deactivateAgentHandler } from '../../../../../src/operations/nodes/drain-agent.ts'
+import { planNodeActivate } from '../../../../../src/operations/nodes/plan-drain.ts'
+import { getOpenRisks } from '../../../../../src/operations/restore/risks.ts'
+import { decideVolumes, type VolumeChoice } from '../../../../../src/operations/restore/volumes/decide.ts'
+import { assessVolumes } from '../../../../../src/operations/restore/volumes/survey.ts'
+import { type FakeContext, fakeContext } from '../../../../utils/fake-world.ts'
+import { scratch } from '../../../../utils/scratch.ts'
+import { verdictOf } from '../../../cluster/gates/verdict.ts'
+import { contextOf } from '../restore-backup.ts'
+import { defined, giveRecordedVolumes, holderOf, readZnodes, recordedTree, type Tree, without } from './recorded.ts'
+
+vi.mock('../../../../../src/cluster/discovery/volumes.ts', { spy: true })
+vi.mock('../../../../../src/clients/marathon/instances.ts')
+
+beforeEach(() => {
+  vi.stubEnv('XDG_STATE_HOME', scratch())
+  const taskIds = readZnodes(recordedTree).flatMap(({ task }) => task ?? [])
+  vi.mocked(fetchInstanceIds).mockResolvedValue(taskIds)
+  return () => void vi.unstubAllEnvs()
+})
+
+/** ZooKeeper has `live`. The volume of the suspended /data/paused is on `holder`. */
+function cluster(live: Tree = recordedTree) {
+  const fake = fakeContext()
+  giveRecordedVolumes(fake)
+  vi.mocked(readLiveSchedulerZnodes).mockResolvedValue(readZnodes(live))
+  vi.mocked(walkSchedulerZnodes).mockResolvedValue(readZnodes(live))
+  const holder = holderOf(fake)
+  fake.node(holder.name).flags = { work_dir: '/srv/mesos' }
+  return { fake, holder, other: defined(fake.agents.find(agent => agent !== holder)) }
+}
+
+const older = without('data_paused.instance')
+const accepted = [{ what: 'lose-volumes', by: 'ann', reason: 'a test' }]
+const decide = async ({ ctx }: FakeContext, choice: Partial<VolumeChoice> = {}, backup = older) =>
+  decideVolumes(ctx, await assessVolumes(ctx, { znodes: readZnodes(backup), path: '/', how: 'mirror' }, []), {
+    accepted: [],
+    ...choice,
+  })
+const refusalOf = (pending: Promise<unknown>) =>
+  pending.then(
+    () => 'no refusal',
+    error => `${error.code} ${error.message}\n${error.next?.join('\n')}`,
+  )
+const textOf = ({ notes }: Awaited<ReturnType<typeof decide>>) =>
+  notes.map(({ topic, text }) => `${topic}: ${text}`).join('\n')
+const loseLeader = (fake: FakeContext) => {
+  for (const name of fake.masters) fake.node(name).mesos = 'standby'
+}
+
+describe('a restore that lacks a volume', () => {
+  test('is refused with its service, agent and folder, and with both choices', async () => {
+    const { fake, holder } = cluster()
+
+    expect(await refusalOf(decide(fake))).toMatch(
+      new RegExp(
+        `^REFUSED.*\n- /data/paused on ${holder.name}: /srv/mesos/volumes/roles/data/data_paused#data#.*\n.*--keep-volumes\n.*--accept lose-volumes`,
+      ),
+    )
+    expect(await decide(fake, {}, recordedTree)).toMatchObject({ notes: [], deactivate: [], accepted: [] })
+  })
+
+  test('is shown without a choice, as a plan that can not start', async () => {
+    const { fake } = cluster()
+
+    expect(textOf(await decide(fake, { isOnlyShown: true }))).toContain('loss: - /data/paused')
+    expect([...getOpenRisks(fake.ctx).keys()]).toEqual(['lose-volumes'])
+  })
+
+  test('goes on with an acceptance, which covers only that volume', async () => {
+    const { fake } = cluster()
+
+    const decision = await decide(fake, { accepted })
+
+    expect(textOf(decision)).toContain('way-back: Destroyed volumes will not return')
+    expect(decision.accepted).toMatchObject([{ losses: [{ items: [expect.stringContaining('data_paused#')] }] }])
+    expect(await verdictOf(fake, defined(decision.check))).toMatchObject({ well: true })
+    expect(await verdictOf(fake, { ...defined(decision.check), accepted: [] })).toMatchObject({
+      well: false,
+      isFinal: true,
+      saw: expect.stringContaining('/data/paused'),
+    })
+  })
+
+  test('keeps it by deactivating its agent, and says what that costs', async () => {
+    const { fake, holder } = cluster()
+
+    const decision = await decide(fake, { keeps: true })
+
+    expect(decision).toMatchObject({ deactivate: [{ node: holder.name, id: holder.id }], accepted: [] })
+    expect(textOf(decision)).toContain(
+      `stop: While deactivated, ${holder.name} can start no task. These have a volume there`,
+    )
+    expect(await verdictOf(fake, defined(decision.check))).toMatchObject({ well: false })
+    holder.deactivated = true
+    const again = { ...fake, ctx: { ...fake.ctx, cache: new Map() } }
+    expect(await verdictOf(again, defined(decision.check))).toMatchObject({ well: true })
+    // No rollback may activate what the operator has deactivated.
+    expect(await decide(again, { keeps: true })).toMatchObject({ deactivate: [], keptOn: [holder.id] })
+  })
+
+  test('says so if no agent stays active', async () => {
+    const { fake, holder } = cluster()
+    for (const agent of fake.agents) agent.deactivated = agent !== holder
+
+    expect(textOf(await decide(fake, { keeps: true }))).toContain('NO OTHER AGENT is active')
+  })
+
+  test("can't keep it before DC/OS 2.0, and says how to copy it", async () => {
+    const { fake } = cluster()
+    fake.node('m1').mesosVersion = '1.8.2'
+
+    expect(await refusalOf(decide(fake, { keeps: true }))).toMatch(/\/data\/paused.*before DC\/OS 2\.0.*cp -a/s)
+  })
+
+  test('finds it without a Mesos leader, and leads to a recovery to keep it', async () => {
+    const { fake } = cluster()
+    loseLeader(fake)
+
+    expect(await refusalOf(decide(fake, { keeps: true }))).toMatch(
+      /\/data\/paused.*dcosctl recover BACKUP --keep-volumes/s,
+    )
+  })
+})
+
+describe('an agent that does not answer', () => {
+  test('makes the loss unknown, unless nothing has a volume', async () => {
+    const { fake, other } = cluster()
+    loseLeader(fake)
+    fake.node(other.name).reachable = false
+
+    expect(await refusalOf(decide(fake, {}, recordedTree))).toMatch(
+      new RegExp(`The loss on ${other.name}.* is unknown`),
+    )
+    expect(await decide(fake, { accepted }, recordedTree)).toMatchObject({
+      check: undefined,
+      accepted: [{ losses: [{ isUnknown: true }] }],
+    })
+    for (const agent of fake.agents) agent.reserved = []
+    expect((await decide(fake, {}, without('.instance-'))).notes).toEqual([])
+  })
+
+  test('fails the gate, until it is deactivated too', async () => {
+    const { fake } = cluster()
+    fake.lost.push({ id: 'old-S7', since: '2026-11-01T00:00:00.000Z' })
+    fake.unreachableAgents = 1
+
+    const { check, deactivate } = await decide(fake, { keeps: true }, recordedTree)
+
+    expect(deactivate).toEqual([{ node: 'old-S7', id: 'old-S7' }])
+    expect(await verdictOf(fake, defined(check))).toMatchObject({ well: false, unknown: true })
+    const action = { do: 'deactivate-agent', node: 'old-S7', id: 'old-S7', keepsVolumes: true } as const
+    expect(await deactivateAgentHandler.probe(action, fake.ctx, contextOf())).toBe('absent')
+    await deactivateAgentHandler.perform(action, fake.ctx, contextOf())
+    expect(await verdictOf(fake, defined(check))).toMatchObject({ well: true })
+  })
+})
+
+describe('a kept volume', () => {
+  const keeping = (live = older) => {
+    const found = cluster(live)
+    for (const agent of found.fake.agents) agent.deactivated = true
+    return found
+  }
+  const say = async ({ ctx }: FakeContext) =>
+    (await findVolumeProblems(ctx)).causes.map(({ says, next }) => [says, ...next].join('\n')).join('\n')
+
+  test('keeps its agent from being activated without an acceptance, and no other agent', async () => {
+    const { fake, holder, other } = keeping()
+
+    expect(await refusalOf(planNodeActivate(fake.ctx, [holder.name]))).toMatch(
+      /\/data\/paused on.*--accept lose-volumes/s,
+    )
+    expect(await refusalOf(planNodeActivate(fake.ctx, [other.name]))).toBe('no refusal')
+    const plan = await planNodeActivate(fake.ctx, [holder.name], { accept: ['lose-volumes'], reason: 'gone' })
+    expect(plan.reportNotes?.join()).toContain('/data/paused')
+  })
+
+  test('does so too while only ZooKeeper has its instance, and the running Marathon has not read it', async () => {
+    const { fake, holder } = keeping(recordedTree)
+    expect(await refusalOf(planNodeActivate(fake.ctx, [holder.name]))).toBe('no refusal')
+    expect(await say(fake)).toBe('')
+
+    vi.mocked(fetchInstanceIds).mockResolvedValue([])
+
+    expect(await refusalOf(planNodeActivate(fake.ctx, [holder.name]))).toContain('/data/paused')
+    expect(await say(fake)).toMatch(/Marathon has not read.*DELETE 127.0.0.11:8080\/v2\/leader/s)
+  })
+
+  test('is named by `status` and `check`, with what to do', async () => {
+    const { fake, holder } = keeping()
+
+    expect(await say(fake)).toMatch(
+      new RegExp(`/data/paused on ${holder.name}\\. It destroys them as soon as you activate.*run rollback`, 's'),
+    )
+    expect(await say(cluster(older).fake)).toMatch(/when it next starts something in their role.*node drain/s)
+  })
+
+  test('is no finding if it was only just being created', async () => {
+    const { fake } = cluster()
+    vi.mocked(readLiveSchedulerZnodes).mockResolvedValueOnce(readZnodes(older))
+
+    expect(await say(fake)).toBe('')
+  })
+
+  test('that is lost leaves instances waiting, also where it was the last one', async () => {
+    const { fake } = cluster(without('orders', 'ledger', 'toplevel'))
+    for (const agent of fake.agents) agent.reserved = []
+
+    expect(await say(fake)).toMatch(
+      /Instances of \/data\/paused, \/data\/queue wait.*\/v2\/apps\/data\/paused\/tasks\/data_paused.*_app\.1\?wipe=true.*\/v2\/pods\/data\/queue::instances\/data_queue\.instance-[0-9a-f-]{36}\?wipe=true/s,
+    )
+  })
+})
