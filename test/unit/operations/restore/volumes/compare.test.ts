@@ -7,7 +7,7 @@ import { findVolumesAtRisk } from '../../../../../src/cluster/dcos/volumes.ts'
 import { fetchVolumes } from '../../../../../src/cluster/discovery/volumes.ts'
 import { type RestoredZnodes, volumesKeptCheckSchema } from '../../../../../src/plan/volumes.ts'
 import { type FakeContext, fakeContext } from '../../../../utils/fake-world.ts'
-import { fc } from '../../../../utils/fast-check.ts'
+import fc from '../../../../utils/fast-check.ts'
 import {
   defined,
   earlierTree,
