@@ -47,7 +47,7 @@ jobs:
       - run: npm pack --pack-destination release
       - run: sha256sum -- *.tar.gz *.tgz >SHA256SUMS
         working-directory: release
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: dcosctl-${{ github.ref_name }}
           path: release/

@@ -22,7 +22,7 @@ import {
   ZookeeperUnaskableError,
 } from '../cluster/discovery/zookeeper-server.ts'
 import { ZookeeperHangsUpError } from '../cluster/discovery/zookeeper-socket.ts'
-import { WrongMachineError } from '../cluster/host/wrong-machine.ts'
+import { UnidentifiedMachineError, WrongMachineError } from '../cluster/host/wrong-machine.ts'
 import { StoreError } from '../store/store.ts'
 import type { QueryFailure, QueryResult } from './cluster-status.ts'
 
@@ -86,6 +86,7 @@ async function refresh<T>(cachedFact: CachedFact<T>, fetchFact: () => Promise<T>
 const pending = { trouble: 'no answer yet', isPending: true } as const
 
 const loginErrors = [
+  UnidentifiedMachineError,
   NodeUnreachableError,
   HostKeyChangedError,
   HostKeyUnknownError,

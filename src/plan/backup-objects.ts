@@ -9,6 +9,9 @@ const from = z.string()
 /** The znode with the most data. Missing in older backups. */
 const largestZnode = z.object({ path: z.string(), bytes: count }).exactOptional()
 
+/** The number of the applications' znodes directly below the root, without ephemeral ones. Missing before 0.9. */
+const topLevelZnodes = count.exactOptional()
+
 /** Set if ZooKeeper's members had different data, and no majority agreed with this copy. */
 const noMajority = z.literal(true).exactOptional()
 
@@ -62,6 +65,7 @@ export const backupObjectKinds = [
     /** A sentence that says whether the last change was committed. */
     committed: z.string().exactOptional(),
     largestZnode,
+    topLevelZnodes,
     noMajority,
     oddMembers,
   }),
@@ -71,6 +75,7 @@ export const backupObjectKinds = [
     znodes: count,
     claim: z.enum(['exact', 'except', 'fuzzy']),
     largestZnode,
+    topLevelZnodes,
     noMajority,
     oddMembers,
   }),

@@ -34,6 +34,17 @@ export function onSignalOutsideRun(callback: (reason: string) => void): () => vo
   return off
 }
 
+/** Waits that long, or until a signal comes. Returns the signal's reason. */
+export async function pauseUntilSignal(delayMs: number): Promise<string | undefined> {
+  const { promise, resolve } = Promise.withResolvers<string | undefined>()
+  const timer = setTimeout(() => resolve(undefined), delayMs)
+  const stopListening = onSignalOutsideRun(resolve)
+  return promise.finally(() => {
+    clearTimeout(timer)
+    stopListening()
+  })
+}
+
 export interface InterruptListener extends InterruptSignals {
   off(): void
 }

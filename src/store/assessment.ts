@@ -31,7 +31,13 @@ export interface ManifestWithIntegrityInfo {
   readonly written?: Date
   readonly dating?: BackupDateWithClockVerdict
   /** For a backup of an empty tree: the last earlier one that has znodes. */
-  readonly lastWithZnodes?: string | undefined
+  readonly lastWithZnodes?: BackupInStore | undefined
+}
+
+/** `store` is the name of the store that has the backup, if that is not the one at hand. */
+export interface BackupInStore {
+  readonly backup: string
+  readonly store?: string
 }
 
 export interface RunningAndBackupDcosVersions {
@@ -141,7 +147,14 @@ function findProblem(evidence: ManifestWithIntegrityInfo, losses: readonly Damag
   }
   if (!manifest.levels.stored && Object.keys(verification?.reached ?? {}).length === 0)
     return { kind: 'never-verified', brief: 'never verified', why: 'it was never read back from the store' }
-  if (lastWithZnodes) return { kind: 'empty', brief: 'empty', why: `it ${emptyTreeText}, unlike ${lastWithZnodes}` }
+  if (lastWithZnodes) {
+    const { backup, store } = lastWithZnodes
+    return {
+      kind: 'empty',
+      brief: 'empty',
+      why: `it ${emptyTreeText}, unlike ${backup}${store ? ` in store ${store}` : ''}`,
+    }
+  }
   return undefined
 }
 

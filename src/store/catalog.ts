@@ -1,7 +1,12 @@
 // The backups in a store, assessed and sorted. The store is listed once, and everything else is read on demand.
 import { errorMessage } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
-import { assessBackup, type BackupAssessment, type ManifestWithIntegrityInfo } from './assessment.ts'
+import {
+  assessBackup,
+  type BackupAssessment,
+  type BackupInStore,
+  type ManifestWithIntegrityInfo,
+} from './assessment.ts'
 import { type BackupFolder, type FinishedBackupFolder, isFinishedBackupFolder, listBackupFolders } from './folders.ts'
 import { type Manifest, manifestFileName, maxManifestBytes, signatureFileName } from './manifest.ts'
 import {
@@ -14,7 +19,7 @@ import {
   pairMisdatedBackupsWithReferences,
 } from './order.ts'
 import { type ClusterNameAndId, maxConcurrentStoreRequests, readManifest } from './read-manifest.ts'
-import { isBackupOfEmptyTree } from './restorable.ts'
+import { isBackupOfEmptyTree, isBackupWithZnodes } from './restorable.ts'
 import { readLastRestoreTime } from './restored.ts'
 import { checkBackupSignature, type SignatureStatus, type TrustedSigner } from './signed.ts'
 import { isFaultOfOneObject, isObjectArchivedError, type Store } from './store.ts'
@@ -74,6 +79,8 @@ export interface BackupCatalog {
   /** Yields this cluster's backups, newest first. Each backup is read only when it is reached. */
   newestFirst(): AsyncGenerator<CatalogEntryOfThisCluster>
   all(): Promise<BackupListing>
+  /** Returns the backups of a tree that was not empty, oldest first. */
+  listWithZnodes(): Promise<readonly BackupInStore[]>
 }
 
 /** A cache of backups' manifests and valid signatures. They never change, so they are kept while a command runs. */
@@ -90,6 +97,8 @@ export interface CatalogOptions {
   readonly cache?: BackupMetadataCache | undefined
   /** Returns the backups that this host has completed there, and that no prune has begun to delete. */
   listWrittenHere?(): Promise<readonly (string | undefined)[]>
+  /** Returns the backups with znodes in the cluster's other stores. Only asked about the backup of an empty tree. */
+  listWithZnodesElsewhere?(): Promise<readonly BackupInStore[]>
   /** Lists a backup that can't be read as damaged, for a caller that reads it again and reports the cause. */
   readonly goesOnIfUnreadable?: true
 }
@@ -134,29 +143,40 @@ export async function openCatalog(
     return evidencePromise
   }
 
-  let backupsWithZnodes: Promise<readonly string[]> | undefined
-  const listBackupsWithZnodes = (): Promise<readonly string[]> => {
-    backupsWithZnodes ??= mapParallel(finishedFolders, maxConcurrentStoreRequests, read).then(all =>
-      all.flatMap(other => (other.kind === 'whole' && !isBackupOfEmptyTree(other.manifest) ? other.backup : [])),
+  let withZnodesHere: Promise<readonly BackupInStore[]> | undefined
+  let withZnodesElsewhere: Promise<readonly BackupInStore[]> | undefined
+  const listWithZnodes = (): Promise<readonly BackupInStore[]> => {
+    withZnodesHere ??= mapParallel(finishedFolders, maxConcurrentStoreRequests, read).then(all =>
+      all.flatMap(other =>
+        other.kind === 'whole' && isBackupWithZnodes(other.manifest) ? { backup: other.backup } : [],
+      ),
     )
-    return backupsWithZnodes
+    return withZnodesHere
+  }
+
+  async function findLastWithZnodes(backupName: string): Promise<BackupInStore | undefined> {
+    const isEarlier = ({ backup }: BackupInStore) => backup < backupName
+    const lastHere = (await listWithZnodes()).findLast(isEarlier)
+    if (lastHere) return lastHere
+    withZnodesElsewhere ??= catalogOptions.listWithZnodesElsewhere?.()
+    return (await withZnodesElsewhere)?.findLast(isEarlier)
   }
 
   async function entryOf(folder: FinishedBackupFolder): Promise<CatalogEntry> {
     const referenceFolder = dateReferenceByBackup.get(folder.backup)
     const [evidence, referenceBackup] = await Promise.all([read(folder), referenceFolder && read(referenceFolder)])
     if (evidence.kind !== 'whole') return { ...evidence, ...dateBackupByName(folder.backup) }
-    const earlier = isBackupOfEmptyTree(evidence.manifest) ? await listBackupsWithZnodes() : []
     const trustsRef = referenceBackup?.kind === 'whole' && referenceBackup.signed.by === 'trusted'
     return assessBackup({
       ...evidence,
-      lastWithZnodes: earlier.findLast(name => name < folder.backup),
+      lastWithZnodes: isBackupOfEmptyTree(evidence.manifest) ? await findLastWithZnodes(folder.backup) : undefined,
       dating: determineBackupDate(evidence, trustsRef ? referenceBackup : undefined, futureDated.has(evidence.backup)),
     })
   }
 
   return {
     leftovers: foldersWithoutManifest,
+    listWithZnodes,
 
     async get(backupName) {
       const folder = finishedFolders.find(finishedFolder => finishedFolder.backup === backupName)

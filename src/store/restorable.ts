@@ -78,11 +78,26 @@ export function parseBackupConnectionString(manifest: Manifest): ConnectionStrin
 /** Returns the chroot that the backup's paths are below. Empty if there is none. */
 export const getBackupChroot = (manifest: Manifest): string => parseBackupConnectionString(manifest)?.chroot ?? ''
 
-/**
- * True if a backup by connection string has only its chroot, or the znodes of a new server. That is what a night's
- * backup finds after a loss.
- */
-export function isBackupOfEmptyTree(manifest: Manifest): boolean {
+/** True if the tree had no lasting znode of an application. That is what a scheduled backup finds after a loss. */
+export const isBackupOfEmptyTree = (manifest: Manifest): boolean =>
+  hasNoZnodeToRestore(manifest) || findZookeeperContent(manifest)?.topLevelZnodes === 0
+
+/** More than ZooKeeper and dcosctl's lock have together. */
+const maxOwnZnodes = 20
+
+/** True if the tree is known to have had znodes of an application. Before 0.9, a manifest has only the total. */
+export function isBackupWithZnodes(manifest: Manifest): boolean {
+  const content = findZookeeperContent(manifest)
+  if (content?.topLevelZnodes !== undefined || getBackupConnectionString(manifest))
+    return !isBackupOfEmptyTree(manifest)
+  return (content?.znodes ?? (content?.kind === 'zookeeper-files' ? content.znodesInSnapshot : 0)) > maxOwnZnodes
+}
+
+const findZookeeperContent = ({ objects }: Manifest) =>
+  objects.find(object => hasObjectKind(object, 'zookeeper-files') || hasObjectKind(object, 'zookeeper-znodes'))?.content
+
+/** True if a backup by connection string has only its chroot, or the znodes of a new server. */
+export function hasNoZnodeToRestore(manifest: Manifest): boolean {
   const znodesContent = manifest.objects.find(candidate => hasObjectKind(candidate, 'zookeeper-znodes'))?.content
   const chroot = parseBackupConnectionString(manifest)?.chroot
   if (!znodesContent || chroot === undefined) return false
@@ -112,7 +127,7 @@ export function checkRestorableIfIntact(
 ): RestoreVerdict {
   if (getObjectsForRestore(backup, kind).length === 0) return { can: 'absent' }
   if (kind === 'marathon' || kind === 'metronome') return { can: 'yes' }
-  if (isBackupOfEmptyTree(backup)) return { can: 'no', why: emptyTreeText }
+  if (hasNoZnodeToRestore(backup)) return { can: 'no', why: emptyTreeText }
   if (isDatabase(kind)) return checkDcosVersionAllowsRestore(liveDcosVersions, backupDcosVersions)
   const dataVerdict = kind === 'replicated-log' ? checkReplicatedLogsRestorable(backup) : restorableZookeeper(backup)
   if (dataVerdict.can === 'no' || kind === 'path') return dataVerdict

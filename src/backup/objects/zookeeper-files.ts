@@ -171,6 +171,7 @@ function decodeCopy(
       transactions: copySummary.transactionCount,
       notes: notes.map(formatZookeeperDamageNote),
       largestZnode: largestZnodeToManifestField(copySummary.largestZnode),
+      topLevelZnodes: copySummary.topLevelZnodes,
       ...disagreementFields,
     }
   })

@@ -30,6 +30,7 @@ export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, plannedObj
       dataBytes,
       ephemerals,
       largestZnode: largestZnodeToManifestField(largest),
+      topLevelZnodes: dump.topLevelZnodes,
       method,
       ...consistencyFields(consistency),
       ...disagreementFields,

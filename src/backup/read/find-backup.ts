@@ -10,7 +10,7 @@ import { type AssessedBackup, type BackupCatalog, findNewestCatalogEntry } from 
 import { findVersionedBucketUndeleteHint, type VersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { type ClusterNameAndId, readManifest } from '../../store/read-manifest.ts'
-import { emptyTreeText, isBackupOfEmptyTree } from '../../store/restorable.ts'
+import { emptyTreeText, isBackupOfEmptyTree, isBackupWithZnodes } from '../../store/restorable.ts'
 import type { Store } from '../../store/store.ts'
 
 /**
@@ -35,8 +35,10 @@ export async function passOverEmptyBackups(ctx: BackupStoreContext, backupName: 
   let newestBackupName: string | undefined
   for await (const catalogEntry of (await getBackupCatalog(ctx)).newestFirst()) {
     newestBackupName ??= catalogEntry.backup
-    if (catalogEntry.kind === 'whole' && isBackupOfEmptyTree(catalogEntry.manifest)) continue
-    if (catalogEntry.backup !== newestBackupName)
+    const isNewest = catalogEntry.backup === newestBackupName
+    const manifest = catalogEntry.kind === 'whole' ? catalogEntry.manifest : undefined
+    if (manifest && (isNewest ? isBackupOfEmptyTree(manifest) : !isBackupWithZnodes(manifest))) continue
+    if (!isNewest)
       writeStderr(
         `${wrapReportLine(`Using ${catalogEntry.backup}: the newest backup, ${newestBackupName}, ${emptyTreeText}.`).join('\n')}\n`,
       )

@@ -2,7 +2,12 @@
 
 import { DcosctlError, type ErrorDetails, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { MachineLacksRoleOrClusterIdError, NodeTimeoutError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
+import {
+  formatScriptFailureReason,
+  MachineLacksRoleOrClusterIdError,
+  NodeTimeoutError,
+  NodeUnreachableError,
+} from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import {
@@ -19,7 +24,7 @@ import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
 import { buildNodeLogsCommand, suggestUnitRestart } from '../dcos/units.ts'
 import { describeNonDcosZnodes } from '../dcos/znodes.ts'
 import { dcosServiceLayout } from '../host/service-layout.ts'
-import { WrongMachineError } from '../host/wrong-machine.ts'
+import { UnidentifiedMachineError, WrongMachineError } from '../host/wrong-machine.ts'
 import { createTunnelledClientPort } from './client-port.ts'
 import { type ClusterNode, getSshTarget, listMasterNames } from './cluster-context.ts'
 import type { ClusterKindAdapter } from './cluster-kind.ts'
@@ -100,7 +105,7 @@ export async function verifyNodeIdentity(
   mayBeEmpty: boolean,
   temporaryClusterIds?: ReadonlySet<string>,
 ): Promise<NodeStatus | undefined> {
-  const { stdout, exit } = await host.run(nodeStatusScript, {
+  const { stdout, stderr, exit } = await host.run(nodeStatusScript, {
     purpose: 'identifying the node',
     runAs: ssh.sudoPassword ? 'login' : 'root',
     timeoutMs: scriptTimeoutMs,
@@ -120,6 +125,19 @@ export async function verifyNodeIdentity(
         : suggest`log in to ${node.name}, and make that script print only ${node.address}:  sh -x ${detectIpFile}`,
     ],
   }
+  const hasNoAddress = nodeStatus.detectIp === undefined && nodeStatus.addresses.length === 0
+  const otherProblems = findIdentityProblems(
+    { ...nodeStatus, detectIp: node.address },
+    { ...expectedNode, mayBeEmpty: true },
+  )
+  if (otherProblems.length === 0 && hasNoAddress)
+    throw new UnidentifiedMachineError(node.name, {
+      ...details,
+      what: `The machine that answers as ${node.name} can't say its address: ${formatScriptFailureReason({ exit, stderr })}`,
+      next: [suggest`log in to ${node.name}, and look for errors of its disks:  dmesg`],
+    })
+  if (otherProblems.length === 0 && isDetectIpWrong(nodeStatus, node.address))
+    throw new UnidentifiedMachineError(node.name, details)
   if (findIdentityProblems(nodeStatus, { ...expectedNode, clusterId, mayBeEmpty: true }).length > 0)
     throw new WrongMachineError('REFUSED', details)
   if (clusterId !== expectedNode.clusterId)

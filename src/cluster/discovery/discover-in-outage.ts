@@ -1,8 +1,9 @@
 // Collects the facts for a backup while masters, leaders or the bootstrap host are down: waits, or does without them.
-import { DcosctlError, errorMessage } from '../../base/errors.ts'
+import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { UnexpectedResponseError } from '../../clients/http/service.ts'
+import { HostKeyChangedError, HostKeyUnknownError, NodeOperationCancelledError } from '../../clients/ssh/errors.ts'
 import type {
   ClusterFactsWithoutAgents,
   MasterFacts,
@@ -12,6 +13,8 @@ import type {
 } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
+import { OtherClusterIdError } from '../context/dcos-kind.ts'
+import { WrongMachineError } from '../host/wrong-machine.ts'
 import { discoverComponentsToBackUp } from './components.ts'
 import { discoverCluster } from './discover.ts'
 import { listServicesLedByMaster } from './leaders.ts'
@@ -65,39 +68,50 @@ export async function catchTransientOutage<T>(
 }
 
 /**
- * Returns a context without the masters that are down, and the list of those masters.
+ * Returns a context without the masters that can't be used, and the list of those masters.
  * @param neededServices `zookeeper` keeps masters on which only Mesos is down
- * @throws errors that are not an outage: a refused login, a changed host key, a host of another cluster
+ * @throws the error of a doubtful host key or a wrong machine; a master's lasting trouble if no master is left
  */
 export async function excludeUnavailableMasters(ctx: ClusterContext, neededServices: 'both' | 'zookeeper' = 'both') {
-  const outages = await Promise.all(listMasterNames(ctx).map(async name => findMasterOutage(ctx, name, neededServices)))
-  const unavailableMasters = outages.filter(outage => outage !== undefined)
-  const upMasters = ctx.file.masters.filter(({ name }) => !unavailableMasters.some(outage => outage.name === name))
-  return { ctx: { ...ctx, file: { ...ctx.file, masters: upMasters } }, unavailable: unavailableMasters }
+  const troubles = await Promise.all(listMasterNames(ctx).map(name => findMasterTrouble(ctx, name, neededServices)))
+  const unavailable = troubles.flatMap(trouble => trouble?.master ?? [])
+  const upMasters = ctx.file.masters.filter(({ name }) => !unavailable.some(master => master.name === name))
+  const lastingError = troubles.flatMap(trouble => trouble?.errors ?? []).find(error => !isTransientOutage(error))
+  if (upMasters.length === 0 && lastingError) throw lastingError
+  return { ctx: { ...ctx, file: { ...ctx.file, masters: upMasters } }, unavailable }
 }
 
 /** Returns why the master is unavailable, or undefined if it is healthy. */
-async function findMasterOutage(
-  ctx: ClusterContext,
-  name: NodeName,
-  neededServices: 'both' | 'zookeeper',
-): Promise<UnavailableMaster | undefined> {
-  const hostOutageReason = await describeOutage(fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs))
-  if (hostOutageReason) return { name, reason: hostOutageReason, isReached: false, isInQuorum: false }
-  const pendingZookeeperState = fetchZookeeperState(ctx, name)
-  const [zkOutageReason, mesosOutageReason, isCutOff] = await Promise.all([
-    describeOutage(pendingZookeeperState),
-    neededServices === 'both' ? describeOutage(getMasterHealth(ctx, name)) : undefined,
-    pendingZookeeperState.then(() => false, isConnectionFailure),
+async function findMasterTrouble(ctx: ClusterContext, name: NodeName, neededServices: 'both' | 'zookeeper') {
+  const toTrouble = (errors: readonly unknown[], state: Pick<UnavailableMaster, 'isReached' | 'isInQuorum'>) => ({
+    errors,
+    master: { name, reason: errors.map(errorMessage).join('; '), ...state } satisfies UnavailableMaster,
+  })
+  const hostErrors = await listErrors(fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs), isTroubleOfOneMaster)
+  if (hostErrors.length > 0) return toTrouble(hostErrors, { isReached: false, isInQuorum: false })
+  const [zookeeperErrors, mesosErrors] = await Promise.all([
+    listErrors(fetchZookeeperState(ctx, name), isTroubleOfOneMaster),
+    neededServices === 'both' ? listErrors(getMasterHealth(ctx, name), isTransientOutage) : [],
   ])
-  const why = [zkOutageReason, mesosOutageReason].filter(reason => reason !== undefined).join('; ')
-  return why === '' ? undefined : { name, reason: why, isReached: !isCutOff, isInQuorum: zkOutageReason === undefined }
+  const errors = [...zookeeperErrors, ...mesosErrors]
+  const state = { isReached: !zookeeperErrors.some(isConnectionFailure), isInQuorum: zookeeperErrors.length === 0 }
+  return errors.length === 0 ? undefined : toTrouble(errors, state)
 }
 
-async function describeOutage(clusterQueryPromise: Promise<unknown>): Promise<string | undefined> {
-  const valueOrOutage = await catchTransientOutage(clusterQueryPromise)
-  return 'outageError' in valueOrOutage ? errorMessage(valueOrOutage.outageError) : undefined
-}
+/** Returns the error of the query, if it has one. @throws an error that is not tolerated */
+const listErrors = (query: Promise<unknown>, isTolerated: (error: unknown) => boolean): Promise<readonly unknown[]> =>
+  query.then(
+    () => [],
+    (error: unknown) => (isTolerated(error) ? [error] : Promise.reject(error)),
+  )
+
+/** These cast doubt on the cluster file or the way to the cluster, and so on the other masters too. */
+const refusals = [HostKeyUnknownError, HostKeyChangedError, WrongMachineError, OtherClusterIdError]
+
+const isTroubleOfOneMaster = (error: unknown): boolean =>
+  isTransientOutage(error) ||
+  ((error instanceof DcosctlError || error instanceof OperationError) &&
+    ![...refusals, NodeOperationCancelledError].some(Refusal => error instanceof Refusal))
 
 const isLoginRequiredError = (error: unknown): boolean =>
   error instanceof NoLeaderError

@@ -2,10 +2,12 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
+import type { BackupInStore } from '../../store/assessment.ts'
 import { type AssessedBackup, type BackupCatalog, type CatalogOptions, openCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
 import { type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
 import type { BackupStoreContext, ClusterContext } from '../context/cluster-context.ts'
+import { getContextForStore, getStoreName, listStoreNames, withStoreTimeLimit } from '../context/stores.ts'
 import { isLongerResponseCachingEnabled } from './request-cache.ts'
 import { readWrittenBackupsStateFile } from './written-backups.ts'
 
@@ -24,11 +26,27 @@ export function getBackupCatalog(
     const record = (await readWrittenBackupsStateFile(ctx).catch(() => undefined))?.stores[(await store()).where]
     return [record?.newest, record?.lost]
   }
+  const listWithZnodesElsewhere = () => listBackupsWithZnodesInOtherStores(ctx)
   const open = async () =>
-    openCatalog(await store(), file.cluster, { ...options, listWrittenHere, signers: await signing.trusted() })
+    openCatalog(await store(), file.cluster, {
+      ...options,
+      listWrittenHere,
+      listWithZnodesElsewhere,
+      signers: await signing.trusted(),
+    })
   if (options || !cache || !isLongerResponseCachingEnabled({ cache })) return open()
   const pendingListings = getPendingListings({ cache })
   return getOrCreate(pendingListings, store, () => open().finally(() => pendingListings.delete(store)))
+}
+
+/** Leaves out a store that does not answer: a backup reports that by itself. */
+async function listBackupsWithZnodesInOtherStores(ctx: BackupStoreContext): Promise<readonly BackupInStore[]> {
+  const listIn = async (store: string) => {
+    const catalog = await openCatalog(await getContextForStore(ctx, store).store(), ctx.file.cluster, { signers: [] })
+    return (await catalog.listWithZnodes()).map(({ backup }) => ({ backup, store }))
+  }
+  const otherStores = listStoreNames(ctx).filter(name => name !== getStoreName(ctx))
+  return (await Promise.all(otherStores.map(name => withStoreTimeLimit(listIn(name)).catch(() => [])))).flat()
 }
 
 /**

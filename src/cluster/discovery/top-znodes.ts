@@ -3,7 +3,7 @@
 import { ignoreMissing } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { NodeExistsError } from '../../clients/zookeeper/session/errors.ts'
-import { listAncestors } from '../../formats/zookeeper/znode-path.ts'
+import { isTopLevelApplicationPath, listAncestors } from '../../formats/zookeeper/znode-path.ts'
 import { getChroot } from '../config/connect.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { withZookeeperSession } from './zookeeper-session.ts'
@@ -14,8 +14,8 @@ export async function listTopLevelZnodes(ctx: ClusterContext): Promise<readonly 
     await session.sync()
     return (await session.exists('/')) && session.children('/')
   })
-  const systemNames = getChroot(ctx.file) === '' ? ['dcosctl', 'zookeeper'] : ['dcosctl']
-  return rootChildNames?.flatMap(childName => (systemNames.includes(childName) ? [] : [`/${childName}`])).toSorted()
+  const paths = rootChildNames?.map(childName => `/${childName}`)
+  return paths?.filter(path => isTopLevelApplicationPath(path, getChroot(ctx.file))).toSorted()
 }
 
 const withSessionAtRoot: typeof withZookeeperSession = (ctx, work) => withZookeeperSession(ctx, work, { chroot: '' })

@@ -8,6 +8,7 @@ import { DECOMPRESS_CHUNK_BYTES } from './read-chunks.ts'
 import { decompressSnappyStream } from './snappy.ts'
 import { decodeSnapshot, type SnapshotTrailer } from './snapshot.ts'
 import { MaxZxidTracker } from './snapshot-znode.ts'
+import { TopLevelZnodeTracker } from './top-level-znodes.ts'
 import { LargestZnodeTracker } from './znode-sizes.ts'
 
 export interface VerifiedSnapshot {
@@ -17,6 +18,7 @@ export interface VerifiedSnapshot {
   /** The latest modification time of any znode, in ms by the leaders' clocks. */
   readonly latestMtimeMs: number
   readonly largestZnodes: LargestZnodeTracker
+  readonly topLevelZnodes: TopLevelZnodeTracker
 }
 
 /** Verifies a snapshot and summarizes it. @throws DamagedFileError if anything is wrong */
@@ -24,13 +26,16 @@ export async function checkSnapshot(snapshotStream: AsyncIterable<Uint8Array>): 
   const zxidTracker = new MaxZxidTracker()
   let latestMtimeMs = 0
   const largestZnodes = new LargestZnodeTracker()
+  const topLevelZnodes = new TopLevelZnodeTracker()
   for await (const part of decodeSnapshot(snapshotStream)) {
-    if (part.kind === 'sealed') return { seal: part.seal, maxStatZxid: zxidTracker.zxid, latestMtimeMs, largestZnodes }
+    if (part.kind === 'sealed')
+      return { seal: part.seal, maxStatZxid: zxidTracker.zxid, latestMtimeMs, largestZnodes, topLevelZnodes }
     if (part.kind !== 'znodes') continue
     for (const znode of part.znodes) {
       const { mtime } = znode
       if (mtime > latestMtimeMs) latestMtimeMs = mtime
       largestZnodes.add(znode)
+      topLevelZnodes.add(znode)
       zxidTracker.see(znode)
     }
   }

@@ -8,6 +8,7 @@ import { DigestTracker, type DigestVerdict, getEmptyTreeDigest } from './digest-
 import { LogChainReader } from './follow-logs.ts'
 import { estimateSnapshotEndTime } from './inspect.ts'
 import { applyTransaction } from './replay.ts'
+import type { TopLevelZnodeTracker } from './top-level-znodes.ts'
 import type { TxnBody } from './transaction.ts'
 import { createInitialZookeeperTree, type ZnodeTree } from './tree.ts'
 import { type LargestZnode, LargestZnodeTracker } from './znode-sizes.ts'
@@ -23,6 +24,8 @@ export interface ZookeeperArchiveSummary {
   /** Like `znodesInLogs`, but counted at `fuzzEnd`. */
   readonly znodesAtFuzzEnd: number | undefined
   readonly largestZnode: LargestZnode
+  /** The number of the applications' lasting znodes directly below the root. */
+  readonly topLevelZnodes: number
   /** The first transaction after the snapshot. `lastZxid` is the last one that is reached without a gap. */
   readonly firstZxid: bigint | undefined
   readonly lastZxid: bigint
@@ -57,6 +60,7 @@ export async function decodeZookeeperArchive(
   let digestTracker: DigestTracker | undefined
   let treeFromLogs: ZnodeTree | undefined
   let znodeCountAtFuzzEnd: number | undefined
+  let topLevelZnodes: TopLevelZnodeTracker | undefined
   for await (const entry of readTarEntries(tarStream)) {
     const file = entry.header.name
     const entryChunks = drainedAtTheEnd(entry)
@@ -74,6 +78,7 @@ export async function decodeZookeeperArchive(
         const snapshotEndTimeMs = estimateSnapshotEndTime(entry.header.mtime?.getTime(), verifiedSnapshot)
         const tree = snapshotFile.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
         treeFromLogs = tree
+        topLevelZnodes = verifiedSnapshot.topLevelZnodes
         const snapshotDigest = seal.treeDigest === undefined ? undefined : { zxid: digestZxid, digest: seal.treeDigest }
         digestTracker = new DigestTracker(
           snapshotDigest ?? (maxStatZxid === 0n ? getEmptyTreeDigest(snapshotFile.zxid) : undefined),
@@ -84,6 +89,7 @@ export async function decodeZookeeperArchive(
           onRecord: transaction => digestTracker?.see(transaction),
           onTransaction(transaction) {
             largestZnodes.apply(transaction.change)
+            topLevelZnodes?.apply(transaction.change)
             if (tree) applyTransaction(tree, transaction, '3.4', withoutData(transaction.change))
             if (fuzzEnd !== 'at rest' && transaction.zxid <= fuzzEnd) znodeCountAtFuzzEnd = tree?.znodes.size
           },
@@ -123,6 +129,7 @@ export async function decodeZookeeperArchive(
     znodesInLogs: treeFromLogs?.znodes.size,
     znodesAtFuzzEnd: znodeCountAtFuzzEnd,
     largestZnode: largestZnodeTracker.largest,
+    topLevelZnodes: topLevelZnodes?.count ?? 0,
     firstZxid: logsResult?.firstZxid,
     lastZxid,
     transactionCount: logsResult?.recordCount ?? 0,

@@ -4,6 +4,13 @@ import type { ByteString } from './jute.ts'
 /** dcosctl's own subtree. It holds the cluster lock, so it must never be restored. */
 export const dcosctlZnodePath = '/dcosctl'
 
+/** True for a path directly below `/` that belongs to neither dcosctl nor, without a chroot, ZooKeeper. */
+export const isTopLevelApplicationPath = (path: ByteString, chroot: string): boolean =>
+  path.length > 1 &&
+  path.lastIndexOf('/') === 0 &&
+  path !== dcosctlZnodePath &&
+  (chroot !== '' || path !== '/zookeeper')
+
 /** The root counts as its own parent. */
 export const getParentZnodePath = (path: ByteString): ByteString => path.slice(0, path.lastIndexOf('/')) || '/'
 export const pathToByteString = (path: string): ByteString => Buffer.from(path, 'utf8').toString('latin1')

@@ -14,6 +14,7 @@ import { WrongIdentityError } from '../../store/open-object.ts'
 import {
   emptyTreeText,
   getObjectsForRestore,
+  hasNoZnodeToRestore,
   isBackupOfEmptyTree,
   lacksZookeeperMajority,
 } from '../../store/restorable.ts'
@@ -60,9 +61,8 @@ export async function checkBackupRestorable(
   restoreAttempt: RestoreAttempt,
   manifest: Manifest,
 ): Promise<readonly string[]> {
-  const isEmptyBackup = isBackupOfEmptyTree(manifest)
   const emptyTreeWarning = `${manifest.backup} ${emptyTreeText}. It may have been taken after the loss.`
-  if (isEmptyBackup && restoreAttempt.kind === 'zookeeper')
+  if (hasNoZnodeToRestore(manifest) && restoreAttempt.kind === 'zookeeper')
     throw await withRestoreAlternatives(ctx, restoreAttempt, refusedError(emptyTreeWarning), manifest.backup)
   const isDeniedError = (error: unknown) => error instanceof StoreError && error.kind === 'denied'
   const backupCatalog = await ignoreMissing(getBackupCatalog(ctx), isDeniedError)
@@ -81,7 +81,7 @@ export async function checkBackupRestorable(
     error => error instanceof StoreError,
   )
   return omitFalse(
-    isEmptyBackup && emptyTreeWarning,
+    isBackupOfEmptyTree(manifest) && emptyTreeWarning,
     ...(shrinkages ?? []).map(shrinkage => toStoredSuggestion(formatShrinkWarning(manifest.backup, shrinkage))),
     catalogEntry.problem?.kind === 'damaged' && `The backup is damaged: ${catalogEntry.problem.why}.`,
     catalogEntry.misdated !== undefined && 'The time in the name of the backup is wrong. See:  dcosctl backup list',

@@ -1,7 +1,6 @@
 // Implements `dcosctl backup`, for cron or a user. `backUp` shows what happens in which order.
 
 import { dirname } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
 import type { BackupMethodFlags } from '../../backup/create/backup-method.ts'
 import { planBackup } from '../../backup/create/plan.ts'
 import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
@@ -35,6 +34,7 @@ import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
 import { abandonCrashedBackups } from '../abandon-crashed-backups.ts'
 import type { RunDisplayFlags, RunResult } from '../drive.ts'
+import { pauseUntilSignal } from '../interruption.ts'
 import { askFirstChecks, formatPlanReadiness } from '../readiness.ts'
 import { buildRunReport, type RunOutcomeJson } from '../report.ts'
 import { startRun } from '../start.ts'
@@ -134,10 +134,17 @@ async function backUp(
   const { file, environment } = notifyOptions
   const busyPolicy = parseBusyPolicy(flags)
   const startDelayMs = getStartDelaySeconds(flags, file.cluster.id) * 1000
-  await trackWait({ subject: 'the delay of', target: '--start-within' }, pause(startDelayMs))
+  const stopReason = await trackWait(
+    { subject: 'the delay of', target: '--start-within' },
+    pauseUntilSignal(startDelayMs),
+  )
   const notifier = await openBackupNotifier(notifyOptions)
   let lostAttempt: RunResult | undefined
   try {
+    if (stopReason)
+      throw new DcosctlError('INTERRUPTED', {
+        what: `${stopReason} while it waited for --start-within, and took no backup.`,
+      })
     assertValidRecipients(file)
     if (flags.unattended) {
       // A notification that can't be sent is only a warning.

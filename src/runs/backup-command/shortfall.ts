@@ -14,7 +14,7 @@ import { DcosctlError } from '../../base/errors.ts'
 import { type Suggestion, suggest, toStoredSuggestion, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { getContextForStore } from '../../cluster/context/stores.ts'
+import { getContextForStore, suggestInStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { recordPendingCopyToMainStore } from '../../cluster/discovery/written-backups.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
@@ -97,7 +97,7 @@ export async function copyBackupAndReportGaps(
       'The backup was taken, but the store no longer answers. Whether it lacks something is unknown, and it is in no other store.'
     return incompleteBackupError(clusterFile, [noAnswerMessage], [suggest`look at it:  dcosctl backup list`])
   }
-  const { manifest, problem } = newBackup
+  const { manifest, problem, lastWithZnodes } = newBackup
   const missingDataSentences = [
     ...describeBackupGaps(manifest),
     ...(lacksZookeeperMajority(manifest)
@@ -128,9 +128,12 @@ export async function copyBackupAndReportGaps(
     ...(missingDataSentences.length > (problem?.kind === 'untrusted' || problem?.kind === 'empty' ? 1 : 0)
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
       : []),
-    ...(problem?.kind === 'empty'
+    ...(problem?.kind === 'empty' && lastWithZnodes
       ? [
-          suggest`see what is missing:  dcosctl backup diff ${newBackup.lastWithZnodes ?? 'BACKUP'}`,
+          suggestInStore(
+            lastWithZnodes.store ?? stores.used,
+            suggest`see what is missing:  dcosctl backup diff ${lastWithZnodes.backup}`,
+          ),
           suggest`if it is meant to be empty, delete the backups that have znodes:  dcosctl backup remove NAME --reason '…'`,
         ]
       : []),

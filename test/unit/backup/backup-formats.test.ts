@@ -91,6 +91,7 @@ test('the files of a young ZooKeeper, which has only logs so far, can be restore
     znodesInSnapshot: 3,
     znodes: 411,
     transactions: 1072,
+    topLevelZnodes: 9,
     largestZnode: { path: '/cosmos/package/cache', bytes: 4096 },
   })
 })

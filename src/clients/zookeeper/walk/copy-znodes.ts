@@ -19,6 +19,8 @@ export interface ZnodeApiDump extends ZnodeTotals {
   /** The number of znodes that were deleted so soon after the zxid that their ACL could not be checked again. */
   readonly uncheckedCount: number
   readonly largest: LargestZnode
+  /** The number of the applications' lasting znodes directly below the root. */
+  readonly topLevelZnodes: number
   /** Streams the copy. It can be called only once. */
   bytes(): AsyncGenerator<Uint8Array>
 }
@@ -58,7 +60,11 @@ export async function dumpAllZnodesThroughApi(
       const claim = toCopyConsistency(result, znodeCopy.removeOrphans(), client.zxid)
       const { totals, largest } = znodeCopy.summarize()
       const facts = { claim, method: mayWatch ? 'watch' : 'reread', uncheckedCount: result.unchecked, largest } as const
-      return toDump({ ...facts, ...totals }, client.chroot, znodeCopy.takeLines())
+      return toDump(
+        { ...facts, ...totals, topLevelZnodes: znodeCopy.countTopLevel(client.chroot) },
+        client.chroot,
+        znodeCopy.takeLines(),
+      )
     } catch (error) {
       znodeCopy.discard()
       throw error

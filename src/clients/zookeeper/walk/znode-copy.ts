@@ -6,7 +6,11 @@ import type { Suggestion } from '../../../base/text/suggestion.ts'
 import { ByteSpan } from '../../../formats/zookeeper/byte-range.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { type ZnodeTotals, znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
-import { dcosctlZnodePath, getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'
+import {
+  dcosctlZnodePath,
+  getParentZnodePath,
+  isTopLevelApplicationPath,
+} from '../../../formats/zookeeper/znode-path.ts'
 import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'
 import { type Znode, type ZnodeHandle, ZnodeTable } from '../../../formats/zookeeper/znode-table.ts'
 import type { BatchClient } from '../batch/client.ts'
@@ -144,6 +148,15 @@ export class ZnodeCopy {
       if (dataBytes > largestZnode.dataBytes) largestZnode = { key: this.#znodeTable.key(znodeHandle), dataBytes }
     }
     return { totals, largest: largestZnode }
+  }
+
+  /** Counts the applications' znodes directly below the root, without the ephemeral ones. */
+  countTopLevel(chroot: string): number {
+    const table = this.#znodeTable
+    let count = 0
+    for (const handle of table.handles())
+      if (table.ephemeralOwner(handle) === 0n && isTopLevelApplicationPath(table.key(handle), chroot)) count++
+    return count
   }
 
   /** Streams one line for each znode, once. The stream does not keep the table in memory. */

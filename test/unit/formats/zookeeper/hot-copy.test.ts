@@ -47,6 +47,9 @@ test.each(['3.4.14-hot-partial-snapshot', '3.4.14-hot', '3.4.14-stopped', '3.4.1
       exactAt: zxid,
       lastZxid: zxid,
       transactionCount: wanted.summary.txnsReplayed,
+      topLevelZnodes: wanted.znodes
+        .map(line => JSON.parse(line))
+        .filter(({ path, stat }) => /^\/(?!zookeeper$)[^/]+$/.test(path) && stat.ephemeralOwner === '0x0').length,
       hasGap: false,
     })
     const file = join(scratch(), 'files.tar')

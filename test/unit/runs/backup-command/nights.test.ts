@@ -78,6 +78,7 @@ describe('a night', unless(ensembleUnavailable), () => {
       metric,
       night: (...more: readonly string[]) => start(...cronArgs, ...more),
       countBackups: () => globSync('store/zk/*/manifest.json', { cwd: folder }).length,
+      addEphemeral: () => create(zookeeper, `${chroot}/owner`, null, 1),
       async empty() {
         for (const znode of znodes) await zookeeper.call(opCodes.delete, znode, to => to.string(znode).int(-1))
       },
@@ -121,6 +122,15 @@ describe('a night', unless(ensembleUnavailable), () => {
           .night()
           .then(site.empty)
           .then(() => site.night()),
+      exit: 3,
+      says: /does not count: it holds no znode/,
+    },
+    {
+      broken: 'the data, of which only a new ephemeral znode is left',
+      async breakIt(site) {
+        await site.night().then(site.empty)
+        await site.addEphemeral()
+      },
       exit: 3,
       says: /does not count: it holds no znode/,
     },
@@ -208,6 +218,21 @@ describe('a night', unless(ensembleUnavailable), () => {
     expect((await site.start('check', 'znodes-lost')).stdout).toContain("can't tell")
   })
 
+  test('of an emptied tree fails also if the earlier backups are in another store', async () => {
+    const site = await openSite()
+    const [store, old] = [site.file.store, { directory: scratch() }]
+    site.file.store = old
+    await site.night().then(site.empty)
+    Object.assign(site.file, { store, copies: { old } })
+
+    const { exit, stderr } = await site.night()
+
+    expect(exit).toBe(3)
+    expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(
+      /no znode of an application, unlike \S+ in store old.*diff --store old/,
+    )
+  })
+
   test('with an unusable key does not report that there is no good backup', async () => {
     const site = await openSite()
     await site.night()
@@ -234,6 +259,20 @@ describe('a night', unless(ensembleUnavailable), () => {
     expect(await night).toMatchObject({ exit: 130, stderr: expect.stringContaining('SIGTERM') })
     expect(site.heard.map(({ url }) => url).toSorted()).toEqual(['/hook', '/ping/fail', '/ping/start'])
     expect(site.metric('last_failed')).toBe(1)
+  })
+
+  test('that is stopped while it waits for --start-within is reported as a failure', async () => {
+    const site = await openSite()
+
+    const night = site.night('--start-within', '20h')
+    // Node catches SIGHUP, the lowest bit, only once it has a listener.
+    const isWaiting = () => /^SigCgt:.*[13579bdf]$/m.test(readFileSync(`/proc/${night.child.pid}/status`, 'utf8'))
+    await vi.waitUntil(isWaiting, hangLimitMs)
+    night.child.kill('SIGTERM')
+
+    expect(await night).toMatchObject({ exit: 130, stderr: expect.stringContaining('--start-within') })
+    expect(site.heard.map(({ url }) => url).toSorted()).toEqual(['/hook', '/ping/fail'])
+    expect([site.metric('last_failed'), site.countBackups()]).toEqual([1, 0])
   })
 
   test('answers Ctrl-C in mid-copy at once, and keeps the backup', async () => {

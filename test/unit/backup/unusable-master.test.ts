@@ -1,12 +1,19 @@
-// A master whose disk was replaced counts as one that is down. A machine of another cluster does not.
+// A master that is empty, refuses us or has a dying disk counts as one that is down. A machine of another cluster does not.
 
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { planBackupByMethod } from '../../../src/backup/create/backup-method.ts'
+import {
+  HostKeyChangedError,
+  HostKeyUnknownError,
+  LoginRefusedError,
+  SudoRefusedError,
+} from '../../../src/clients/ssh/errors.ts'
 import type { Host } from '../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { verifyNodeIdentity } from '../../../src/cluster/context/dcos-kind.ts'
 import { nodeStatusScript } from '../../../src/cluster/dcos/node.ts'
 import { provesServiceDown } from '../../../src/cluster/discovery/outage.ts'
+import { WrongMachineError } from '../../../src/cluster/host/wrong-machine.ts'
 import type { FakeNode } from '../../utils/fake-node.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { formatVerbosePlan } from '../plan/plan-text.ts'
@@ -59,6 +66,57 @@ test.each<[string, Partial<FakeNode>]>([
   const refusal = { code: 'REFUSED', message: expect.stringContaining(why) }
 
   await expect(clusterWith(m2).plan()).rejects.toMatchObject(refusal)
+})
+
+const failsWith = (stderr: string, stdout = '') => ({ run: async () => ({ exit: 126, stdout, stderr }) })
+const throws = (error: Error) => ({ run: () => Promise.reject(error) })
+const loginRefused = new LoginRefusedError('m2', { what: 'm2 refuses the login' })
+
+/** Plans a backup of a cluster in which these masters have the trouble, from the check after the login on. */
+function planWith(trouble: Partial<Host>, names = ['m2']) {
+  const fake = fakeContext({ file })
+  fake.leaders({ mesos: 'm1', marathon: 'm1', zookeeper: 'm3' })
+  async function host(name: string): Promise<Host> {
+    const node = fake.node(name)
+    if (!names.includes(name)) return node.host
+    await verifyNodeIdentity({ ...node.host, ...trouble }, fake.ctx.file, node, false)
+    return { ...node.host, ...trouble }
+  }
+  const ctx = { ...fake.ctx, hosts: { ...fake.ctx.hosts, host } }
+  return planBackupByMethod(ctx, { store: '/backups', encryption: 'none', mayLack: true }, {}, 'ana')
+}
+
+describe.each(['m1', 'm2', 'm3'])('trouble of %s alone', name => {
+  test.each<[string, Partial<Host>]>([
+    ['refuses the login', throws(loginRefused)],
+    ['sudo needs a password', throws(new SudoRefusedError(name, { what: 'sudo needs a password' }))],
+    ['Input/output error', failsWith('sh: Input/output error')],
+    ['detect_ip prints', failsWith('', 'detect_ip=10.9.9.9\naddresses=127.0.0.11 127.0.0.12 127.0.0.13\n')],
+  ])('is a named gap: %s', async (why, trouble) => {
+    const text = formatVerbosePlan(await planWith(trouble, [name])).replaceAll(/\s+/g, ' ')
+
+    expect(text).toMatch(new RegExp(`not included: files of ${name}: .*${why}`))
+    expect(text).toContain('zookeeper/')
+    expect(text).not.toMatch(new RegExp(`from ${name}`))
+  })
+})
+
+test.each([
+  new HostKeyUnknownError('m2', 'SHA256:x', { what: 'the host key is unknown' }),
+  new HostKeyChangedError('m2', { what: 'the host key has changed' }),
+])('there is no backup if %s', async error => {
+  await expect(planWith(throws(error))).rejects.toBe(error)
+})
+
+test.each([
+  ['another address', 'addresses=10.9.9.9\n'],
+  ['no address, and another cluster', 'cluster_id=other\n'],
+])('there is no backup beside a machine whose script fails after it has named %s', async (_, stdout) => {
+  await expect(planWith(failsWith('', stdout))).rejects.toBeInstanceOf(WrongMachineError)
+})
+
+test('if every master refuses, that is the error', async () => {
+  await expect(planWith(throws(loginRefused), ['m1', 'm2', 'm3'])).rejects.toBe(loginRefused)
 })
 
 test('no service is stopped for a backup while a master is empty', async () => {

@@ -1,0 +1,58 @@
+// Which backups are of an emptied tree: by the copied files, and beside the manifests of older releases.
+import { expect, test } from 'vitest'
+import { decodeZookeeperArchive } from '../../../src/formats/zookeeper/decode-archive.ts'
+import { CONTAINER_OWNER } from '../../../src/formats/zookeeper/tree.ts'
+import { getRestoreVerdict } from '../../../src/store/assessment.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
+import { openCatalog } from '../../../src/store/catalog.ts'
+import { trusted } from '../../utils/signing.ts'
+import { logFile, snapshotFile, string } from '../formats/zookeeper/write-files.ts'
+import { contentOf } from './content-of.ts'
+import { circumstances, cluster, freshStore, tarOf, writerTo } from './sample-backup.ts'
+
+const stat = { czxid: 1n, mzxid: 1n, pzxid: 1n, ctime: 0, mtime: 0, version: 0, cversion: 0, aversion: 0 }
+const own = ['', '/zookeeper', '/zookeeper/quota', '/zookeeper/quota/app', '/dcosctl', '/dcosctl/token']
+const deleteType = 2
+
+test.each<[string, Record<string, bigint>, string[], number]>([
+  ['only a quota and the lock', {}, [], 0],
+  ['an application', { '/app': 0n, '/app/a': 0n }, ['/app/a'], 1],
+  ['an application that the logs delete', { '/app': 0n, '/app/a': 0n }, ['/app/a', '/app'], 0],
+  ['an ephemeral znode', { '/controller': 7n }, [], 0],
+  ['a container', { '/locks': CONTAINER_OWNER }, [], 1],
+])('files with %s', async (_, ownerByPath, deleted, topLevelZnodes) => {
+  const owners = [...own.map(path => [path, 0n] as const), ...Object.entries(ownerByPath)]
+  const znodes = owners.map(([path, ephemeralOwner]) => ({ ...stat, path, ephemeralOwner, data: null, aclId: -1n }))
+  const records = ['/dcosctl/token', ...deleted].map((path, index) => ({
+    session: 7n,
+    zxid: 2n + BigInt(index),
+    time: 0,
+    type: deleteType,
+    body: string(path),
+  }))
+  const files = { 'snapshot.1': snapshotFile({ sessions: [], acls: [], znodes }), 'log.2': logFile(records, 64) }
+
+  expect(await decodeZookeeperArchive(tarOf(files), { fuzzEnd: 1n })).toMatchObject({ topLevelZnodes, notes: [] })
+})
+
+test.each([
+  ['one with znodes', { znodes: 9, topLevelZnodes: 1 }, 'empty'],
+  ['an empty one with many quotas', { znodes: 90, topLevelZnodes: 0 }, undefined],
+  ['one of 0.8 with znodes', { znodes: 90 }, 'empty'],
+  ['one of 0.8 that may hold only the lock', { znodes: 9 }, undefined],
+])('the files of an empty tree, after %s, can be restored', async (_, earlier, problem) => {
+  const store = freshStore()
+  const names = ['2026-11-20T020000Z-7f3a', '2026-11-21T020000Z-7f3a'] as const
+  for (const [index, backup] of names.entries()) {
+    const writer = writerTo(store, { backup, readBack: true })
+    const content = contentOf('zookeeper-files', index === 0 ? earlier : { znodes: 9, topLevelZnodes: 0 })
+    await writer.object('zookeeper/files.tar', bytesToStream(Buffer.from('x')), () => content)
+    await writer.commit(circumstances)
+  }
+
+  const entry = await (await openCatalog(store, cluster, { signers: trusted })).get(names[1])
+
+  if (entry?.kind !== 'whole') throw new Error('the backup is not there')
+  expect(entry.problem?.kind).toBe(problem)
+  expect(getRestoreVerdict(entry, 'path')).toEqual({ what: 'path', can: 'yes' })
+})
