@@ -8,6 +8,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findChangedSettings, formatChangedSettings } from '../../cluster/discovery/changed-settings.ts'
 import type { WaitingCallback } from '../../cluster/discovery/discover-in-outage.ts'
 import { refuseWhileRecoveryIsUnfinished } from '../../cluster/discovery/held-masters.ts'
+import { describePlainMesos } from '../../cluster/discovery/plain-mesos.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type BackupMethodFlags, planBackupByMethod } from './backup-method.ts'
 import { addSigningKeyNoteToPlan } from './signature-notes.ts'
@@ -35,5 +36,8 @@ export async function planBackup(
   // Also in a scheduled backup: it is good, but a restore would be refused.
   const changedSettings = findChangedSettings(ctx)
   if (changedSettings) warn(formatChangedSettings(changedSettings), { next: changedSettings.suggestions })
-  return addSigningKeyNoteToPlan(ctx, backupPlan)
+  return addSigningKeyNoteToPlan(ctx, {
+    ...backupPlan,
+    notes: [...backupPlan.notes, ...describePlainMesos(ctx.setupAtLogin)],
+  })
 }

@@ -31,6 +31,8 @@ import { runsAsBeforeEdit } from './running-server.ts'
 export type InspectionUser = 'root' | 'login'
 
 export interface ZookeeperSetup {
+  /** Set if the server's host also runs a Mesos master. */
+  readonly hasMesosMaster?: true
   readonly config: string
   readonly dynamicConfig: string | undefined
   readonly settings: ZooSettings
@@ -250,7 +252,7 @@ export async function inspectServerOnHost(
   member: EnsembleMember,
   inspectionUser: InspectionUser,
 ): Promise<InspectedMemberHost> {
-  const { addresses, processes } = await listZookeeperProcesses(host, inspectionUser)
+  const { processes, containedProcesses: _, ...hostFacts } = await listZookeeperProcesses(host, inspectionUser)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
   const clusterFilePaths = { dataDir, dataLogDir, dynamicConfigFile: undefined }
   const resolvePath: Source['resolvePath'] = (settingName, pathInZooCfg) =>
@@ -259,15 +261,16 @@ export async function inspectServerOnHost(
   for (const process of processes.filter(candidate => candidate.user === user)) {
     const setup = await readSetupOfProcess(host, inspectionUser, process).catch(keepUnreadable)
     if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) otherProcesses.push({ process, setup })
-    else return { ...((await followEdit(host, inspectionUser, member, process, setup)) ?? setup), addresses, process }
+    else
+      return { ...((await followEdit(host, inspectionUser, member, process, setup)) ?? setup), ...hostFacts, process }
   }
   for (const { process, setup } of otherProcesses) {
     const runningSetup = await followEdit(host, inspectionUser, member, process, setup)
-    if (runningSetup) return { ...runningSetup, addresses, process }
+    if (runningSetup) return { ...runningSetup, ...hostFacts, process }
   }
   const unexpectedUser = processes.find(candidate => candidate.user !== user && candidate.config === config)?.user
   const diskSetup = await readInstallation(host, inspectionUser, { user, config, unit: member.unit, resolvePath })
-  return { ...diskSetup, addresses, process: undefined, otherUser: unexpectedUser }
+  return { ...diskSetup, ...hostFacts, process: undefined, otherUser: unexpectedUser }
 }
 
 /** Returns the setup of a process that runs as this member, although its settings on the disk say otherwise. */

@@ -40,6 +40,7 @@ export interface ZookeeperProcess extends JvmStart {
 
 export interface ZookeeperProcessesOnHost {
   readonly addresses: readonly string[]
+  readonly hasMesosMaster?: true
   /** Those that are in no container. */
   readonly processes: readonly ZookeeperProcess[]
   readonly containedProcesses: readonly ZookeeperProcess[]
@@ -53,6 +54,7 @@ export function parseZookeeperProcesses(processListing: string): ZookeeperProces
   const allProcesses = processLines.flatMap(parseProcess)
   return {
     addresses: hostAddressesLine.split(' ').filter(Boolean),
+    ...(processLines.includes('mesos-master') && { hasMesosMaster: true }),
     processes: allProcesses.filter(({ containerId }) => !containerId),
     containedProcesses: allProcesses.filter(({ containerId }) => containerId),
   }

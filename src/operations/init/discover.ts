@@ -3,6 +3,7 @@
 import { isIPv4 } from 'node:net'
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchRegisteredAgents } from '../../clients/mesos/agents.ts'
 import { fetchMesosClusterName, fetchReportedLeader } from '../../clients/mesos/master.ts'
 import { SudoRefusedError } from '../../clients/ssh/errors.ts'
@@ -194,7 +195,11 @@ async function identifyMaster(
     (await host.run(nodeStatusScript, { purpose: 'identifying the node', runAs, timeoutMs })).stdout,
   )
   if (!roles.includes('master'))
-    throw initRefusal(`${host.name} is not a DC/OS master: its role is ${roles.join(' and ') || 'none'}.`)
+    throw initRefusal(
+      `${host.name} is not a DC/OS master: its role is ${roles.join(' and ') || 'none'}.`,
+      suggest`name a master of DC/OS:  dcosctl init --master HOST`,
+      suggest`or, without DC/OS, a host on which ZooKeeper runs:  dcosctl init --zookeeper HOST`,
+    )
   if (!clusterId) throw initRefusal(`${host.name} can't be identified: /${clusterIdFile} is missing.`)
   if (detectIpHangs) throw new DcosctlError('REFUSED', describeHangingDetectIp(host.name))
   if (!detectIp || !isIPv4(detectIp)) throw wrongAddressError(host.name, describeBadDetectIpOutput(detectIp))

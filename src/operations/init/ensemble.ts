@@ -7,6 +7,7 @@ import { readScript } from '../../base/shell/script.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { type EnsembleMember, ensembleMemberSchema } from '../../cluster/config/schema.ts'
+import { describePlainMesos } from '../../cluster/discovery/plain-mesos.ts'
 import { toContainerReference } from '../../cluster/ensemble/container/facts.ts'
 import { withUnpublishedPorts } from '../../cluster/ensemble/container/inspect.ts'
 import { findStartingUnit } from '../../cluster/ensemble/container/starting-unit.ts'
@@ -120,6 +121,7 @@ export async function discoverEnsemble(
   )
   const isWithoutSudo = as === 'login' && (await ownsAllServers(allServers))
   if (isWithoutSudo) log('The login user runs ZooKeeper, so checks and backups work without sudo. A restore needs it.')
+  for (const note of describePlainMesos(allServers.map(server => [server.hostname, server]))) log(note)
   return { members, access: hostPool.access, isWithoutSudo }
 }
 

@@ -38,11 +38,11 @@ function isWanted(setup: ZookeeperSetup, server: string | undefined): boolean {
 }
 
 export async function listServersOnHost(host: ScriptHost, as: InspectionUser) {
-  const { addresses, processes, containedProcesses } = await listZookeeperProcesses(host, as)
+  const { addresses, processes, containedProcesses, ...hostFacts } = await listZookeeperProcesses(host, as)
   const setupResults = await Promise.allSettled(
     [...processes, ...containedProcesses].map(async process => {
       const readSetup = process.containerId ? readSetupOfContainedProcess : readSetupOfProcess
-      return { ...(await readSetup(host, as, process)), process, host }
+      return { ...(await readSetup(host, as, process)), ...hostFacts, process, host }
     }),
   )
   return {

@@ -8,6 +8,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { assertSudoIsOn } from '../../cluster/context/ensemble-kind.ts'
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
+import { describePlainMesos } from '../../cluster/discovery/plain-mesos.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { planEnsembleBackupParts } from '../members/backup-parts.ts'
 import { describeRoles, sortMembersByRole } from '../members/order.ts'
@@ -43,6 +44,7 @@ export async function planMemberMaintenance(
     backup: hasDueMembers ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
     notes: [
       ...(hasDueMembers ? [describeRoles(sortedMembers)] : []),
+      ...describePlainMesos(ctx.setupAtLogin),
       ...(await describeLeftOutTrials(ctx, memberNames)),
       ...(command?.notes ?? []),
     ],

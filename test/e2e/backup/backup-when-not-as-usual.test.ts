@@ -10,7 +10,7 @@ import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { repository } from '../../lab/paths.ts'
 import { unless } from '../../utils/needs.ts'
-import { mastersOf, onNode } from '../helpers/lab-cluster.ts'
+import { leadersOf, mastersOf, onNode } from '../helpers/lab-cluster.ts'
 import { clusterFileOf, type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
 
 const why = labUnavailable({ s3: false })
@@ -132,6 +132,23 @@ describe(title, unless(why), () => {
     })
     expect(manifest.objects.map(({ name }) => name)).not.toContain(`nodes/${down}.tar.zst`)
     expect(verified).toMatchObject({ exit: 0 })
+  })
+
+  test.each([
+    ['refuses the login', '/etc/ssh/authorized_keys/core', /login/],
+    ['refuses sudo', '/etc/sudoers.d/lab', /sudo/],
+  ])('while the leader of Mesos %s, the backup is taken of the others', async (_, file, why) => {
+    const { mesos: leader = '' } = await leadersOf(lab)
+    await onNode(lab, leader, `mv ${file} /root/set-aside`)
+
+    const taken = await operator.dcosctl(['backup', '--quiet', '--unattended'])
+    const manifest = await newest()
+    await onNode(lab, leader, `mv /root/set-aside ${file}`)
+
+    expect(taken).toMatchObject({ exit: 3, stderr: expect.stringContaining(`files of ${leader}`) })
+    expect(zookeeperOf(manifest)).toMatchObject({ committed: 'yes' })
+    expect(manifest.absent).toContainEqual({ what: `files of ${leader}`, why: expect.stringMatching(why) })
+    expect(await operator.dcosctl(['backup', 'verify', '--open'])).toMatchObject({ exit: 0 })
   })
 
   test('without a quorum the disk that reaches furthest is copied, and the manifest says whether that was committed', async () => {

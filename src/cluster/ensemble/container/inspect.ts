@@ -161,20 +161,20 @@ export async function inspectServerInContainer(
   inspectionUser: InspectionUser,
   serverUser: RunAs,
 ): Promise<InspectedMemberHost> {
-  const [{ addresses, containedProcesses }, container] = await Promise.all([
+  const [{ processes: _, containedProcesses, ...hostFacts }, container] = await Promise.all([
     listZookeeperProcesses(host, inspectionUser),
     fetchContainer(host, inspectionUser, reference),
   ])
   const withoutSettings = async (reason: string) => ({
     ...(await assumeSetup(host, member, inspectionUser === 'root' ? serverUser : 'login', reason)),
-    ...{ addresses, process: undefined },
+    ...{ ...hostFacts, process: undefined },
   })
   if ('reason' in container) return { ...(await withoutSettings(container.reason)), isContainerGone: container.isGone }
   const listedProcess = containedProcesses.find(({ containerId }) => containerId === container.id)
   const process = listedProcess && { ...listedProcess, image: { runtime: reference.runtime, id: container.imageId } }
   try {
     const ownSetup = await readOwnSetup(host, inspectionUser, container, process?.config ?? member.config, process)
-    const setup = { ...toHostView(container, ownSetup), addresses, process }
+    const setup = { ...toHostView(container, ownSetup), ...hostFacts, process }
     return reference.published === false ? withUnpublishedPorts(setup) : setup
   } catch (error) {
     if (process || !(error instanceof UnreadableZookeeperSettingsError)) throw error

@@ -1,5 +1,6 @@
-# Prints the host's addresses, then a line per server. Each field is base64, because any user can start a process that
-# looks like a server. $optionVariables is a pattern for the names of the variables that hold JVM options.
+# Prints the host's addresses, whether a Mesos master runs, then a line per server. Each field is base64, because any
+# user can start a process that looks like a server.
+# $optionVariables is a pattern for the names of the variables that hold JVM options.
 # Every login runs this, so it starts few processes.
 : "${optionVariables?}"
 . ../../../base/shell/common.sh
@@ -17,6 +18,7 @@ printTraits() {
 }
 # shellcheck disable=SC2005,SC2046 # Makes exactly one line of it.
 echo $(listIpAddresses)
+! grep -qsxE '(lt-)?mesos-master' /proc/[0-9]*/comm || echo mesos-master
 for pid in $(listAllServers | head -n 20); do
   proc=/proc/$pid parent='' uid='' gid='' container=''
   [ "$proc/root" -ef / ] || container=$(printContainerId "$pid")
