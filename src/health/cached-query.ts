@@ -86,7 +86,6 @@ async function refresh<T>(cachedFact: CachedFact<T>, fetchFact: () => Promise<T>
 const pending = { trouble: 'no answer yet', isPending: true } as const
 
 const loginErrors = [
-  UnidentifiedMachineError,
   NodeUnreachableError,
   HostKeyChangedError,
   HostKeyUnknownError,
@@ -116,7 +115,7 @@ export async function captureQueryResultOrError<T>(
         isSilent: true,
       }),
       ...(error instanceof NodeError && loginErrors.some(kind => error instanceof kind) && { noLogin: error.next }),
-      ...(error instanceof WrongMachineError && { noLogin: error.next }),
+      ...((error instanceof WrongMachineError || error instanceof UnidentifiedMachineError) && { noLogin: error.next }),
       ...(replacedMachineErrors.some(errorClass => error instanceof errorClass) && { isReplaced: true }),
     }
   }

@@ -1,8 +1,10 @@
 // Finds persistent volumes that no scheduler knows, and instances that wait for a lost one.
 
+import { setTimeout as pause } from 'node:timers/promises'
 import { formatShortList } from '../base/text/format.ts'
 import { type ShellCommand, type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
 import { marathonPort } from '../clients/marathon/marathon.ts'
+import { getGateTimeouts } from '../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { compareVolumes, type UnknownVolume, type WaitingInstance } from '../cluster/dcos/volumes.ts'
 import { fetchSummaryFromLeader } from '../cluster/discovery/frameworks.ts'
@@ -24,6 +26,8 @@ export interface VolumeProblems {
   readonly volumeCount: number
   readonly causes: readonly VolumeCause[]
   readonly waitingServices: readonly string[]
+  /** True if a scheduler would destroy a volume. */
+  readonly hasUnknown?: boolean
 }
 
 async function lookOnce(ctx: ClusterContext) {
@@ -45,6 +49,8 @@ export async function findVolumeProblems(ctx: ClusterContext): Promise<VolumePro
   const { volumeCount, ...first } = await lookOnce(ctx)
   if (first.unknown.length + first.waiting.length === 0) return { volumeCount, causes: [], waitingServices: [] }
   // A volume that was just being created or destroyed looks different the second time.
+  if (first.unknown.some(({ root, isDeactivated }) => root && !isDeactivated))
+    await pause(getGateTimeouts(ctx.file).cluster.every * 1000)
   const [second, summary] = await Promise.all([lookOnce(ctx), fetchSummaryFromLeader(ctx)])
   const waiting = second.waiting.filter(({ task }) => first.waiting.some(other => other.task === task))
   // A Marathon may keep its state at a path of its own.
@@ -60,7 +66,12 @@ export async function findVolumeProblems(ctx: ClusterContext): Promise<VolumePro
       next: waiting.slice(0, 3).map(instance => suggestEmptyStart(instance, ctx)),
     },
   )
-  return { volumeCount, causes, waitingServices: waiting.map(({ service }) => service) }
+  return {
+    volumeCount,
+    causes,
+    waitingServices: waiting.map(({ service }) => service),
+    hasUnknown: unknown.some(({ root }) => root),
+  }
 }
 
 const getSituation = ({ root, isNotLoaded, isDeactivated }: UnknownVolume) =>
@@ -87,10 +98,10 @@ function describeUnknown(
   ]
   return {
     kept: {
-      says: `The scheduler does not know the ${subject}. ${onActivation}`,
+      says: `The scheduler does not know the ${subject}, after a restore or a deletion. ${onActivation}`,
       next: [
         ...waysToKeep,
-        suggest`or lose the data:  dcosctl node activate ${nodes} --accept ${loseVolumesRisk} --reason '…'`,
+        suggest`or, if you don't need the data:  dcosctl node activate ${nodes} --accept ${loseVolumesRisk} --reason '…'`,
       ],
     },
     offered: {

@@ -131,13 +131,13 @@ export async function verifyNodeIdentity(
     { ...expectedNode, mayBeEmpty: true },
   )
   if (otherProblems.length === 0 && hasNoAddress)
-    throw new UnidentifiedMachineError(node.name, {
+    throw new UnidentifiedMachineError('REFUSED', {
       ...details,
       what: `The machine that answers as ${node.name} can't say its address: ${formatScriptFailureReason({ exit, stderr })}`,
       next: [suggest`log in to ${node.name}, and look for errors of its disks:  dmesg`],
     })
   if (otherProblems.length === 0 && isDetectIpWrong(nodeStatus, node.address))
-    throw new UnidentifiedMachineError(node.name, details)
+    throw new UnidentifiedMachineError('REFUSED', details)
   if (findIdentityProblems(nodeStatus, { ...expectedNode, clusterId, mayBeEmpty: true }).length > 0)
     throw new WrongMachineError('REFUSED', details)
   if (clusterId !== expectedNode.clusterId)

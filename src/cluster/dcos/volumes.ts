@@ -12,8 +12,8 @@ export interface Volume {
   readonly id: string
   readonly node: NodeName
   readonly agentId: string
-  /** Mesos offers nothing of a deactivated agent, so no scheduler can destroy a volume there. */
-  readonly isDeactivated: boolean
+  /** Mesos offers nothing of a deactivated agent, so no scheduler can destroy a volume there. Only a leader knows. */
+  readonly isDeactivated: boolean | undefined
   /** Absolute, or relative to the agent's `work_dir`. */
   readonly folder: string
   readonly role: string
@@ -159,7 +159,9 @@ export function compareVolumes(
   const unknown = sorted.flatMap((volume): readonly UnknownVolume[] => {
     const takers = schedulers.filter(({ takes }) => takes(volume))
     if (takers.some(({ wantedKeys }) => wantedKeys.has(volume.key))) return []
-    const isReleased = takers.some(({ releasedKeys }) => releasedKeys.has(volume.key))
+    // Marathon marks an instance whose app a restore has removed just like one that the operator has deleted.
+    // Only on an active agent does that mark settle the volume's fate anyway.
+    const isReleased = volume.isDeactivated === false && takers.some(({ releasedKeys }) => releasedKeys.has(volume.key))
     const service = volume.app ?? takers[0]?.service ?? `the role ${volume.role}`
     return [{ ...volume, service, root: takers[0]?.root, isReleased }]
   })

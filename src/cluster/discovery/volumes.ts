@@ -111,7 +111,7 @@ export async function askAgentsForVolumes(
       return fetchReservationsOfAgent(createNodeServiceHttpClient(ctx, node, 'agent')).then(
         ({ id, resources }) => ({
           id,
-          volumes: toVolumes(resources, { node, agentId: id, isDeactivated: false }),
+          volumes: toVolumes(resources, { node, agentId: id, isDeactivated: undefined }),
           silent: [],
         }),
         () => silence,

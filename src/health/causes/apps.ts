@@ -11,11 +11,13 @@ import { findSymptoms } from './symptoms.ts'
 
 const appsLostRule: DiagnosisRule = {
   id: 'apps-lost',
-  find({ masters, apps: appsQuery, backup: backupStatusQuery }) {
+  find({ masters, apps: appsQuery, backup: backupStatusQuery, volumes }) {
     const liveAppCount = getQueryValueIfAnswered(appsQuery)?.all
     const backedUpApps = getQueryValueIfAnswered(backupStatusQuery)?.apps
     if (!backedUpApps || liveAppCount === undefined || liveAppCount >= backedUpApps.count) return []
     const says = `Marathon has ${liveAppCount} of the ${backedUpApps.count} apps that it had in backup ${backedUpApps.backup}.`
+    if (volumes?.hasUnknown)
+      return [{ says, next: ['see to the persistent volumes first: an app that you create again gets empty ones'] }]
     const restore = shell`dcosctl restore ${backedUpApps.backup}`
     const { cannotRestore: refusedRestoreWays = [] } = backedUpApps
     if (liveAppCount > 0 || refusedRestoreWays.includes('path')) {

@@ -135,7 +135,7 @@ describe(title, unless(why), () => {
   })
 
   test.each([
-    ['refuses the login', '/etc/ssh/authorized_keys/core', /login/],
+    ['refuses the login', '/etc/ssh/authorized_keys/core', /accepts none of your keys/],
     ['refuses sudo', '/etc/sudoers.d/lab', /sudo/],
   ])('while the leader of Mesos %s, the backup is taken of the others', async (_, file, why) => {
     const { mesos: leader = '' } = await leadersOf(lab)

@@ -91,7 +91,7 @@ function describeInstances({ backup: backupZnodes, live: liveZnodes }: RestoredI
   return omitFalse<Note>(
     started.length > 0 &&
       lossNote(
-        `${started.length} instances were started since then. Marathon will not know them and will kill their tasks.`,
+        `${formatCount(started.length, 'instance')} ${started.length === 1 ? 'was' : 'were'} started since then. Marathon will not know them and will kill their tasks.`,
         [{ what: 'the end of instances that were started since the backup', count: started.length }],
       ),
     restarted.length > 0 &&
@@ -101,7 +101,8 @@ function describeInstances({ backup: backupZnodes, live: liveZnodes }: RestoredI
       ),
     emptiedApps.length > 0 &&
       stopNote(`These apps lose all their instances at once: ${formatNamesForNote(emptiedApps.toSorted())}.`),
-    endedCount > 0 && `${endedCount} instances have ended since then. Marathon will start them again.`,
+    endedCount > 0 &&
+      `${formatCount(endedCount, 'instance')} ${endedCount === 1 ? 'has' : 'have'} ended since then. Marathon will start them again.`,
   )
 }
 

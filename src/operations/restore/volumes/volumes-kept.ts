@@ -1,7 +1,6 @@
 // Asks again, right before a scheduler gets the restored data, what the plan has asked.
 
 import { formatShortList } from '../../../base/text/format.ts'
-import { suggest } from '../../../base/text/suggestion.ts'
 import { replacesAll } from '../../../cluster/dcos/volumes.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { assessVolumes } from './survey.ts'
@@ -10,7 +9,7 @@ export const volumesKeptCheck: GateCheck<'volumes-kept'> = async ({ restored, ac
   const wanted = 'no volume that the restored data does not know, except on deactivated agents'
   const { destroyed, unasked } = await assessVolumes(ctx, restored, replacesAll(restored) ? [] : undefined)
   const lost = destroyed.filter(({ id, isDeactivated }) => !isDeactivated && !accepted.includes(id))
-  const remedy = suggest`make a new plan, after:  dcosctl run abandon --reason '…'`
+  const remedy = 'bring the cluster back to what the plan has seen, or give up this run and make a new plan'
   if (lost.length > 0) {
     const saw = `it would destroy the volume of ${formatShortList(lost.map(({ service, node }) => `${service} on ${node}`))}`
     return { well: false, isFinal: true, saw, wanted, remedy }

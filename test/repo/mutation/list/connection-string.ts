@@ -32,7 +32,7 @@ export const connectionStringMutations: readonly Mutation[] = [
     name: 'connection/empty-backup',
     rule: 'A backup of an empty tree is not restored as everything.',
     file: 'src/operations/restore/bad-backup.ts',
-    find: "isEmptyBackup && restoreAttempt.kind === 'zookeeper'",
+    find: "hasNoZnodeToRestore(manifest) && restoreAttempt.kind === 'zookeeper'",
     replace: 'false',
     tests: ['test/unit/cli/connection-string-trouble.test.ts'],
     testTitle: 'a backup after the loss',

@@ -19,6 +19,14 @@ const of = (name: string, rule: string, file: string, find: string, replace: str
 
 export const volumeMutations: readonly Mutation[] = [
   of(
+    'marked',
+    "Marathon's mark for deletion gives up no volume on a deactivated agent.",
+    comparison,
+    'volume.isDeactivated === false &&',
+    '',
+    compare,
+  ),
+  of(
     'app',
     'A volume whose app the root group lacks is destroyed.',
     comparison,

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { getVolumeFolder } from '../../../../../src/clients/mesos/reservations.ts'
 import { mayLeadToSchedulerZnode, readSchedulerZnode } from '../../../../../src/cluster/dcos/scheduler-znodes.ts'
-import { findVolumesAtRisk } from '../../../../../src/cluster/dcos/volumes.ts'
+import { compareVolumes, findVolumesAtRisk } from '../../../../../src/cluster/dcos/volumes.ts'
 import { fetchVolumes } from '../../../../../src/cluster/discovery/volumes.ts'
 import { type RestoredZnodes, volumesKeptCheckSchema } from '../../../../../src/plan/volumes.ts'
 import { type FakeContext, fakeContext } from '../../../../utils/fake-world.ts'
@@ -89,6 +89,18 @@ describe('Marathon', () => {
     expect((await compare(cluster(), earlierTree, { ...recordedTree, [path]: deleted })).lost).toEqual(
       newer.slice(0, 2),
     )
+  })
+
+  test('is asked about it on a deactivated agent, since Marathon marks an instance without an app alike', async () => {
+    const path = Object.keys(recordedTree).find(each => each.includes('toplevel.instance')) ?? ''
+    const marked = Buffer.from(String(recordedTree[path]).replace('"goal":"Running"', '"goal":"Decommissioned"'))
+    const seen = await fetchVolumes(cluster().ctx)
+
+    for (const isDeactivated of [true, undefined]) {
+      const volumes = seen.volumes.map(volume => ({ ...volume, isDeactivated }))
+      const { destroyed } = compareVolumes({ ...seen, volumes }, readZnodes({ ...recordedTree, [path]: marked }))
+      expect(destroyed).toMatchObject([{ service: '/toplevel', isReleased: false }])
+    }
   })
 
   test('waits for a volume that is gone, but may still find one on an agent that is away', async () => {
