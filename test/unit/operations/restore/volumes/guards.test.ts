@@ -196,7 +196,10 @@ describe('a kept volume', () => {
     const { fake, holder } = keeping()
 
     expect(await say(fake)).toMatch(
-      new RegExp(`/data/paused on ${holder.name}\\. It destroys them as soon as you activate.*run rollback`, 's'),
+      new RegExp(
+        `/data/paused on ${holder.name}, after a restore or a deletion\\. It destroys them as soon as you activate.*run rollback`,
+        's',
+      ),
     )
     expect(await say(cluster(older).fake)).toMatch(/when it next starts something in their role.*node drain/s)
   })
