@@ -51,6 +51,7 @@ ${formatExitCodeHelp({
       description: 'with --unattended --plan: also write and delete a test object in each store',
       dependsOn: ['plan', 'unattended'],
     }),
+    'next-start': Flags.integer({ hidden: true, dependsOn: ['probe-stores'] }),
     'skip-if-busy': Flags.boolean({
       description: 'skip the backup if an upgrade or restore is running',
       exclusive: ['wait-if-busy'],

@@ -82,7 +82,7 @@ const listServices = (items: readonly WaitingInstance[]): string =>
 
 function deleteInMarathon({ file }: ClusterContext, path: string): ShellCommand {
   const { name = '', address = '' } = file.masters[0] ?? {}
-  return shell`dcosctl node exec ${name} -- curl -sS -X DELETE ${`${address}:${marathonPort}${path}`}`
+  return shell`dcosctl node exec ${name} -- curl -sS -X DELETE ${`${address}:${marathonPort}${path}`} --noproxy ${address}`
 }
 
 function describeUnknown(

@@ -18,6 +18,7 @@ import type { PlannedStop } from '../plan/types.ts'
 import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
 import { confirmPlan } from './confirm.ts'
 import type { RunDisplayFlags } from './drive.ts'
+import { diagnoseExpiredCertificate, warnOfCertificateEndInRun } from './login-certificates.ts'
 import { notifyOfRun } from './notify/run-notice.ts'
 import { askFirstChecks, describePlanReadiness, refuseIfStepsCannotWork } from './readiness.ts'
 import { planOrRefuseOnce } from './refuse-once.ts'
@@ -79,7 +80,7 @@ export async function showOrRunPlan(
     return { ...toPlanJson(plan), obstacles: answers?.blockers ?? [] }
   }
   await refuseIfStepsCannotWork(plan, ctx)
-  await confirmPlan(plan, flags.confirm)
+  await confirmPlan(plan, flags.confirm, warnOfCertificateEndInRun(ctx, plan))
   await beforeRun?.()
   const result = await startRun(ctx, plan, { ...flags, until: plan.until })
   return reportRun(command, ctx, await offerRepairAndResume(ctx, result, flags))
@@ -96,7 +97,9 @@ export async function reportRun(
     outcome.run === 'paused' &&
     ['gate', 'step', 'budget', 'claim-lost', 'in-doubt'].includes(outcome.stop.why) &&
     !getCheckTraits(findGate(result.state.plan, outcome.stop.part)?.check).explainsOutage
-  const diagnosis = needsDiagnosis ? await command.diagnosePause?.(ctx) : undefined
+  const diagnosis = needsDiagnosis
+    ? (diagnoseExpiredCertificate(ctx) ?? (await command.diagnosePause?.(ctx)))
+    : undefined
   const runReport = buildRunReport({ ...result, diagnosis })
   const jsonOutput = command.report(runReport)
   await notifyOfRun(ctx.file, { run: result.run, plan: result.state.plan, status: outcome.run, error: runReport.error })

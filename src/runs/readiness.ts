@@ -17,6 +17,7 @@ import { offersOverride } from '../plan/override.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import { type CheckVerdict, type Gate, listTopLevelParts } from '../plan/types.ts'
 import { gateChecks } from './checks.ts'
+import { warnOfCertificateEndInRun } from './login-certificates.ts'
 
 export interface Blocker {
   readonly id: string
@@ -98,7 +99,11 @@ export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRu
   const window = lateness === undefined ? [] : [{ id: 'window', says: `The window is too short: ${lateness}.`, remedy }]
   const warnings = answers.flatMap(({ well, warning }) => (well && warning) || [])
   const choices = [...getOpenRisks(ctx).values()].flat()
-  return { blockers: [...blockers, ...openRisks, ...window], warnings: [...new Set(warnings)], choices }
+  return {
+    blockers: [...blockers, ...openRisks, ...window],
+    warnings: [...new Set(warnings), ...warnOfCertificateEndInRun(ctx, plan)],
+    choices,
+  }
 }
 
 /** @param subject such as `the upgrade` */

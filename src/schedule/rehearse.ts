@@ -7,6 +7,7 @@ import { suggest } from '../base/text/suggestion.ts'
 import type { UserAccount } from './account.ts'
 import { buildScheduledArgv, quoteShellCommand } from './command-line.ts'
 import type { Schedule } from './files.ts'
+import { getNextStarts } from './start-times.ts'
 
 const timeoutMs = 300_000
 
@@ -16,10 +17,11 @@ const timeoutMs = 300_000
  * @throws DcosctlError REFUSED with the output of the command
  */
 export async function dryRunScheduledCommand(
-  { command, environment }: Schedule,
+  { command, environment, facts }: Schedule,
   account: UserAccount,
 ): Promise<string> {
-  const shellCommand = `${quoteShellCommand(buildScheduledArgv(command))} --probe-stores --plan`
+  const nextStartMs = getNextStarts(facts, 1, new Date())[0]?.getTime() ?? 0
+  const shellCommand = `${quoteShellCommand(buildScheduledArgv(command))} --next-start ${nextStartMs} --probe-stores --plan`
   const { exit, said: stderrText } = await runShellAsAccount(account, shellCommand, environment, timeoutMs)
   if (exit === 0) return stderrText.trimEnd()
   const told = stderrText.trimEnd() || 'It printed nothing.'

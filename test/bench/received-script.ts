@@ -34,7 +34,7 @@ function splitVariables(
 /** Undoes `buildScriptPayload`. */
 export function parseScriptBody(body: string): ReceivedScript {
   const [, words = '', sent = ''] = new RegExp(`^set -- ((?:${quotedWord} ?)*)\n(.*)\n$`, 's').exec(body) ?? []
-  const { script, variables } = splitVariables(sent)
+  const { script, variables } = splitVariables(sent.replace(/^exec <\/dev\/null; /, ''))
   return {
     name: names.get(script),
     script,

@@ -9,8 +9,8 @@ const requestIdentities = 11
 const identitiesAnswer = 12
 const maxAnswerBytes = 256 * 1024
 
-/** Takes and returns public keys in SSH wire format, base64. */
-type ChooseKeys = (base64AgentKeys: readonly string[]) => readonly string[]
+/** Takes keys and certificates in SSH wire format, base64. */
+type ChooseKeys = (base64AgentKeys: readonly string[]) => ParsedKey[]
 
 export class SelectiveSshAgent extends ssh2.OpenSSHAgent {
   readonly #socketPath: string
@@ -23,12 +23,8 @@ export class SelectiveSshAgent extends ssh2.OpenSSHAgent {
   }
 
   override getIdentities(onIdentities: IdentityCallback<ParsedKey>): void {
-    const parseWireKey = (base64Key: string): readonly ParsedKey[] => {
-      const parsedKey = ssh2.utils.parseKey(Buffer.from(base64Key, 'base64'))
-      return parsedKey instanceof Error ? [] : [parsedKey]
-    }
     listAgentKeys(this.#socketPath)
-      .then(allAgentKeys => this.#chooseKeys(allAgentKeys).flatMap(parseWireKey))
+      .then(this.#chooseKeys)
       .then(chosenKeys => onIdentities(null, chosenKeys), onIdentities)
   }
 }

@@ -58,17 +58,25 @@ export async function dialSsh(
   target: SshTarget,
   timeouts: LoginTimeoutAndKeepalive,
   jump?: SshConnection,
+  authenticator = new SshLogin(target),
 ): Promise<SshConnection> {
   const { host, port, proxyCommand, addressFamily: family = 0 } = target
-  if (proxyCommand) return logIn(target, timeouts, new ProxyProcess(proxyCommand), undefined)
+  if (proxyCommand) return logIn(target, timeouts, new ProxyProcess(proxyCommand), undefined, authenticator)
   // Without noDelay, two packets of the handshake in a row would wait 40 ms for a delayed acknowledgement.
-  if (!jump) return logIn(target, timeouts, coalesceWrites(connect({ host, port, family, noDelay: true })), undefined)
+  if (!jump)
+    return logIn(
+      target,
+      timeouts,
+      coalesceWrites(connect({ host, port, family, noDelay: true })),
+      undefined,
+      authenticator,
+    )
   const tunnel = await jump.forward(host, port, { timeoutMs: timeouts.connectTimeoutMs }).catch((error: unknown) => {
     throw tunnelError(target, jump.node, error)
   })
   // ssh2's ChaCha20 has one nonce buffer for all connections. The jump host's packet must not be encrypted in the
   // middle of the node's, so the writes are put off.
-  const connection = await logIn(target, timeouts, coalesceWrites(tunnel), jump)
+  const connection = await logIn(target, timeouts, coalesceWrites(tunnel), jump, authenticator)
   connection.onDrop(jump.onDrop(({ message }) => connection.close(message)))
   return connection
 }
@@ -124,10 +132,10 @@ function logIn(
   timeouts: LoginTimeoutAndKeepalive,
   socket: Duplex,
   jumpConn: SshConnection | undefined,
+  authenticator: SshLogin,
 ): Promise<SshConnection> {
   const client = new ssh2.Client()
   const { promise, resolve, reject } = Promise.withResolvers<SshConnection>()
-  const authenticator = new SshLogin(target)
   let hostKeyError: NodeError | undefined
   let isLoginSettled = false
   const failLogin = (error: NodeError) => {

@@ -8,6 +8,8 @@ import { shellQuote } from '../../base/text/shell-quote.ts'
  * the exit mark follows its `exit`. It must contain no single quotes and no `!`, because the login shell, maybe csh or
  * fish, reads it first.
  *
+ * It outlives the script until we close the channel: a sudo that logs output drops what it still holds when its command ends.
+ *
  * If the header has the length of all input, it then waits for another script. Such a script gets pipes of its own, and
  * the exit mark on stderr follows only when they are closed. So nothing that it leaves behind, perhaps as another user,
  * can read the next script or answer for it.
@@ -20,7 +22,7 @@ const bootstrapScript = [
   'while :; do while IFS= read -r line || exit 97; do case $line in "$1 "*) break;; esac; done',
   'set -- $line',
   '[ "$3" = "$1" ] || ready "$3"',
-  '[ $# = 4 ] || { run "$@"; end "$@"; exit; }',
+  '[ $# = 4 ] || { run "$@"; end "$@"; end "$@" >&2; read -r line; exit; }',
   'head -c "$4" | { { run "$@" 2>&1 >&3 3>&-; end "$@" >&3; cat >/dev/null; } | cat >&2; } 3>&1 | cat',
   'end "$@" >&2; done',
 ].join('; ')

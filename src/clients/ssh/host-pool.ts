@@ -8,7 +8,8 @@ import type { SshConnection } from './connection.ts'
 import { dialSsh } from './dial.ts'
 import { convertTimeoutToUnreachableError, LoginRefusedError, UnsupportedSshSettingError } from './errors.ts'
 import type { LoginTimeoutAndKeepalive } from './heartbeat.ts'
-import type { Host, HostPool } from './host.ts'
+import type { Host, HostPool, LoginHistory } from './host.ts'
+import { SshLogin } from './login.ts'
 import { TcpRelayPool } from './relays.ts'
 import { type NodeSshAddress, resolveSshRoute, type SshSettings } from './route.ts'
 import { openSshSessionsInAdvance } from './spare-sessions.ts'
@@ -24,6 +25,8 @@ export interface HostPoolOptions {
   /** Returns the sudo password. It is read only after `afterLogin`, so that it is never sent to the wrong machine. */
   readonly sudoPassword?: () => Promise<Secret>
   readonly isSudoOff?: boolean
+  /** Is kept up to date. Several pools may share it. */
+  readonly logins?: LoginHistory | undefined
   /**
    * Runs before the host is used, without the sudo password. If it throws, the connection is
    * closed.
@@ -143,11 +146,18 @@ class SharedHosts implements HostPool {
     for (const { concern, text } of configNotes) if (concern === 'always') warnOnce(text)
     const jumpOrProxyLabel = jumpConnection?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.fileAndLine}`)
     const loginLabel = `${user}@${hostName}:${port}${jumpOrProxyLabel ? ` via ${jumpOrProxyLabel}` : ''}`
-    return this.#watched(
-      await runAndLogOperation({ kind: 'login', node: name, purpose: loginLabel }, () =>
-        dialSsh(target, this.#options.pulse, jumpConnection),
-      ),
-    )
+    const { pulse, logins } = this.#options
+    const login = new SshLogin(target)
+    const connection = await runAndLogOperation({ kind: 'login', node: name, purpose: loginLabel }, () =>
+      dialSsh(target, pulse, jumpConnection, login),
+    ).catch((error: unknown) => {
+      if (error instanceof LoginRefusedError) logins?.refusedBy.add(name)
+      throw error
+    })
+    const { certificate } = login.record
+    logins?.refusedBy.delete(name)
+    if (certificate) logins?.certificates.set(certificate.place, certificate)
+    return this.#watched(connection)
   }
 
   /** Tracks the connection and closes it when idle. A jump host is not idle while it carries a connection to a node. */

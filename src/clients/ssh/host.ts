@@ -20,6 +20,8 @@ export interface ScriptResult {
   readonly stderr: string
 }
 
+import type { LoginCertificate } from './certificates.ts'
+
 export interface RunScriptOptions {
   /** A description for the debug log, such as `reading its version`. It must not contain secrets. */
   readonly purpose: string
@@ -112,8 +114,16 @@ export interface Host {
 
 export type ScriptHost = Pick<Host, 'name' | 'run'>
 
+export interface LoginHistory {
+  /** By their place, the certificates that last got us in. */
+  readonly certificates: Map<string, LoginCertificate>
+  /** The hosts whose last answer to a login was no. */
+  readonly refusedBy: Set<string>
+}
+
 /** A pool with one shared connection per node. After a connection drops, the next call reconnects. */
 export interface HostPool {
+  readonly logins?: LoginHistory
   /**
    * Returns the connected node. Errors from connecting or from `afterLogin` are thrown, and the next call tries again.
    * @param rootScriptCount the number of root scripts that the caller will run next; if this call logs in, their shells

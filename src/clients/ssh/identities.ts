@@ -1,12 +1,12 @@
 // Finds the SSH keys to log in with.
 import { createPrivateKey } from 'node:crypto'
-import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import ssh2, { type ParsedKey } from 'ssh2'
 import { hasErrorCode, ignoreMissing } from '../../base/errors.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { certificateSuffix } from '../../formats/ssh-certificate.ts'
 import { findPublicKeyInPrivateKeyFile } from '../../formats/ssh-key.ts'
 import { getSshKeyType } from './known-hosts.ts'
 
@@ -18,8 +18,8 @@ export interface SshIdentity {
   readonly isEncrypted?: true
   /** The public key in SSH wire format, base64. Usually also known for an encrypted key. */
   readonly publicKey?: string | undefined
-  /** The certificate that ssh would offer with this key. */
-  readonly certificateFile?: string | undefined
+  /** As in `ssh -i KEY -i CERTIFICATE`. */
+  readonly isCertificate?: true
 }
 
 /** The key files that ssh also tries by default. Those of security keys are read only to explain a refused login. */
@@ -27,7 +27,6 @@ export const defaultIdentityFiles: readonly string[] = ['ed25519', 'ecdsa', 'rsa
   keyType => `~/.ssh/id_${keyType}`,
 )
 
-export const isCertificateType = (keyType: string): boolean => keyType.endsWith('-cert-v01@openssh.com')
 export const isSecurityKeyType = (keyType: string): boolean => keyType.startsWith('sk-')
 
 export function expandTilde(path: string): string {
@@ -37,8 +36,7 @@ export function expandTilde(path: string): string {
 /** Reads an SSH key file. Does not throw for an encrypted or missing key, since the agent may have it. */
 export async function readSshIdentity(keyFile: string): Promise<SshIdentity> {
   const keyFilePath = expandTilde(keyFile)
-  const certificateFile = existsSync(`${keyFilePath}-cert.pub`) ? `${keyFile}-cert.pub` : undefined
-  const commonFields = { file: keyFile, certificateFile, publicKey: await readPublicKey(`${keyFilePath}.pub`) }
+  const commonFields = { file: keyFile, publicKey: await readPublicKey(`${keyFilePath}.pub`) }
   let keyFileBytes: Buffer
   try {
     keyFileBytes = await readFile(keyFilePath)
@@ -46,8 +44,8 @@ export async function readSshIdentity(keyFile: string): Promise<SshIdentity> {
     return { ...commonFields, unusable: `${keyFile} cannot be read (${codeOf(error)})` }
   }
   const keyFileText = keyFileBytes.toString()
-  if (isCertificateType(keyFileText.split(' ', 1)[0] ?? ''))
-    return { file: keyFile, certificateFile: keyFile, unusable: `${keyFile} is not a key` }
+  if (keyFileText.split(' ', 1)[0]?.endsWith(certificateSuffix))
+    return { file: keyFile, isCertificate: true, unusable: `${keyFile} is a certificate, and needs its key` }
   const key: ParsedKey | Error = ssh2.utils.parseKey(convertPkcs8(keyFileText) ?? keyFileBytes)
   if (!(key instanceof Error)) {
     const publicKey = key.getPublicSSH().toString('base64')
@@ -75,7 +73,7 @@ function convertPkcs8(keyText: string): string | undefined {
   }
 }
 
-async function readPublicKey(pubPath: string): Promise<string | undefined> {
+export async function readPublicKey(pubPath: string): Promise<string | undefined> {
   const publicKeyLine = await ignoreMissing(readFile(pubPath, 'utf8'), error => hasErrorCode(error, 'ENOENT', 'EACCES'))
   return publicKeyLine?.split(/\s+/)[1]
 }

@@ -1,6 +1,7 @@
 // Explains why a server has refused a login, and names a way that works.
 
 import { prefixSuggestion, type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
+import { explainRefusedCertificate, hasExpired, renewCertificateAdvice } from './certificates.ts'
 import { LoginRefusedError } from './errors.ts'
 import { getSshKeyType } from './known-hosts.ts'
 import type { LoginRecord } from './login.ts'
@@ -47,34 +48,32 @@ function explainOtherMethod(target: SshTarget, { isKeyAccepted, nextMethods }: L
 }
 
 function explainRefusedKeys(target: SshTarget, loginRecord: LoginRecord, hasServerHungUp: boolean): Explanation {
-  const { name, user } = target
-  const certFileOrAgent = findCertificate(target, loginRecord)
+  const { name, user, certificates } = target
+  const offered = [...loginRecord.offeredCertificates]
+  const notOffered = certificates.filter(({ base64 }) => !offered.some(other => other.base64 === base64))
   const attemptsText = [
+    ...new Set(offered.map(certificate => explainRefusedCertificate(certificate, user))),
     ...loginRecord.attemptDescriptions,
-    ...(certFileOrAgent ? [`dcosctl does not support SSH certificates, such as the one in ${certFileOrAgent}`] : []),
+    ...(hasServerHungUp ? [] : notOffered.map(({ place }) => `there is no usable key for the certificate in ${place}`)),
   ].join('; ')
   const sshTestHint = suggest`find a user and key that work, then set ssh.user and ssh.identities:  ${buildSshTestCommand(target)}`
-  // Adding the bare key to authorized_keys would bypass the site's certificate authority.
-  const certUserHints = [
-    `ask whoever runs ${name} to allow a plain key for dcosctl, and name it in ssh.identities`,
-    ...suggestSharedSsh(target),
-  ]
+  const certificateHints = offered.map(certificate =>
+    hasExpired(certificate)
+      ? renewCertificateAdvice
+      : `get a certificate that ${name} accepts for ${user}; the log of its sshd says why it refuses this one`,
+  )
   if (hasServerHungUp)
     return {
       reason: `hung up after ${loginRecord.refusedKeyCount + 1} keys for ${user} (its MaxAuthTries): ${attemptsText}`,
-      next: [prefixSuggestion('offer the right key first: ', sshTestHint), ...(certFileOrAgent ? certUserHints : [])],
+      next: [prefixSuggestion('offer the right key first: ', sshTestHint), ...new Set(certificateHints)],
     }
-  const keySuggestions = certFileOrAgent ? certUserHints : suggestAuthorizedKey(target)
+  // Adding the bare key to authorized_keys would bypass the site's certificate authority.
+  const keySuggestions =
+    offered.length + certificates.length > 0 ? [...new Set(certificateHints)] : suggestAuthorizedKey(target)
   return {
     reason: `accepts none of your keys for ${user}: ${attemptsText || 'there was no key to offer'}`,
     next: [...keySuggestions, keySuggestions.length > 0 ? prefixSuggestion('or ', sshTestHint) : sshTestHint],
   }
-}
-
-/** Returns where a certificate is that ssh would have offered. */
-function findCertificate({ identities, certificateFile }: SshTarget, loginRecord: LoginRecord): string | undefined {
-  const certificatePath = identities.find(identity => identity.certificateFile)?.certificateFile
-  return certificateFile ?? certificatePath ?? (loginRecord.hasAgentCertificate ? 'the agent' : undefined)
 }
 
 /** On a jump host, dcosctl needs only tunnels. A connection of the real ssh can carry them, however that logged in. */

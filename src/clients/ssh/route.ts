@@ -1,11 +1,12 @@
 // Decides how to connect to a node: cluster file first, then ~/.ssh/config, then ssh's defaults.
 import { errorMessage } from '../../base/errors.ts'
+import { readCertificates } from './certificates.ts'
 import type { SshDestination } from './config/applicable-lines.ts'
 import { SshConfigLineError } from './config/config-file.ts'
 import { resolveSshHostSettings, type SshHostSettings } from './config/host-settings.ts'
 import { parseJumpHost } from './config/jump-host.ts'
 import { UnsupportedSshSettingError } from './errors.ts'
-import { defaultIdentityFiles, expandTilde, type SshIdentity } from './identities.ts'
+import { defaultIdentityFiles, expandTilde, readSshIdentity, type SshIdentity } from './identities.ts'
 import { findKnownHostKeys } from './known-hosts.ts'
 import { createSshFileCache, type SshFileCache } from './ssh-files.ts'
 import type { SshTarget } from './target.ts'
@@ -101,6 +102,15 @@ async function createTarget(
     ...keepRealFiles(hostSettings.userKnownHostsFiles, ['~/.ssh/known_hosts', '~/.ssh/known_hosts2']),
     ...keepRealFiles(hostSettings.globalKnownHostsFiles, ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2']),
   ]
+  const readIdentities = async (read: SshFileCache['readIdentity']) => [
+    ...(await Promise.all(identityPaths.map(read))),
+    ...(await Promise.all(defaultKeyFiles.map(read))).filter(isOnDisk),
+  ]
+  const cachedIdentities = await readIdentities(files.readIdentity)
+  const certificates = await readCertificates([
+    ...hostSettings.certificateFiles,
+    ...cachedIdentities.map(({ file, isCertificate }) => (isCertificate ? file : `${file}-cert.pub`)),
+  ])
   const knownAs = hostKeyAlias === undefined ? { host, port } : { host: hostKeyAlias, port: 22 }
   return {
     name: node ?? hostAlias,
@@ -111,12 +121,10 @@ async function createTarget(
     user,
     addressFamily: hostSettings.addressFamily,
     proxyCommand: hostSettings.proxyCommand,
-    identities: [
-      ...(await Promise.all(identityPaths.map(files.readIdentity))),
-      ...(await Promise.all(defaultKeyFiles.map(files.readIdentity))).filter(isOnDisk),
-    ],
+    // A renewal may replace the key too.
+    identities: certificates.length > 0 ? await readIdentities(readSshIdentity) : cachedIdentities,
     identitiesOnly: hostSettings.identitiesOnly,
-    certificateFile: hostSettings.certificateFile,
+    certificates,
     agent: resolveAgentSocket(hostSettings.identityAgent ?? 'SSH_AUTH_SOCK', ssh.agent) || undefined,
     knownAs,
     known: findKnownHostKeys((await Promise.all(hostKeyFiles.map(files.knownKeys))).flat(), knownAs.host, knownAs.port),

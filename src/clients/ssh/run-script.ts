@@ -62,7 +62,7 @@ export async function startRemoteScript(
   const keepsSession = request.idleTimeoutMs === undefined
   const { stdin = new Uint8Array() } = request
   const stdoutParser = createScriptOutputParser(token, !(stdin instanceof Readable))
-  const stderrParser = createScriptOutputParser(token, keepsSession)
+  const stderrParser = createScriptOutputParser(token, !(stdin instanceof Readable))
   let loginStderr = Buffer.alloc(0)
   let stderrTail: Buffer = Buffer.alloc(0)
   let isFinished = false
@@ -103,7 +103,7 @@ export async function startRemoteScript(
     isFinished = true
     clearIdleDeadline()
     removeDropListener()
-    if (failure || stderrParser.exit === undefined) {
+    if (failure || !keepsSession || stderrParser.exit === undefined) {
       channel.close()
       release()
     } else {
@@ -139,12 +139,13 @@ export async function startRemoteScript(
       stdin.pipe(channel)
       return
     }
-    channel.write(
-      buildScriptPayload(session.token, script, request.args, token, keepsSession ? stdin.length : undefined),
-    )
-    void sendThrottledStdin(connection, channel, stdin, sentByteCount => reportStdinProgress(sentByteCount)).then(
-      () => keepsSession || !channel.writable || channel.end(),
-    )
+    if (!keepsSession) {
+      // The channel's input stays open, since the shell waits for its end.
+      channel.write(buildScriptPayload(session.token, `exec </dev/null; ${script}`, request.args, token))
+      return
+    }
+    channel.write(buildScriptPayload(session.token, script, request.args, token, stdin.length))
+    void sendThrottledStdin(connection, channel, stdin, sentByteCount => reportStdinProgress(sentByteCount))
   }
   const finishIfEnded = () => {
     if (stdoutParser.exit === undefined || isFinished) return

@@ -1,6 +1,7 @@
 // The settings for one SSH server, and how messages refer to it.
 
 import { type ShellCommand, shell } from '../../base/text/suggestion.ts'
+import type { LoginCertificate } from './certificates.ts'
 import type { SshConfigNote } from './config/applicable-lines.ts'
 import type { SshConcern } from './config/keywords.ts'
 import type { ProxyCommand } from './config/proxy-command.ts'
@@ -23,8 +24,8 @@ export interface SshTarget {
   readonly identities: readonly SshIdentity[]
   /** Whether the agent may only offer keys that `identities` name. */
   readonly identitiesOnly: boolean
-  /** Only named in messages: certificates are not supported. */
-  readonly certificateFile: string | undefined
+  /** Those in files. */
+  readonly certificates: readonly LoginCertificate[]
   /** Path of the agent's socket. */
   readonly agent: string | undefined
   /** The server's name in known_hosts: its host and port, or its HostKeyAlias. */

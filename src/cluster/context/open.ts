@@ -5,7 +5,7 @@ import { refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { shellRequiredError } from '../../cli/cluster-kinds.ts'
-import type { HostPool } from '../../clients/ssh/host.ts'
+import type { HostPool, LoginHistory } from '../../clients/ssh/host.ts'
 import { createHostPool, defaultLoginTimeoutAndKeepalive, type HostPoolOptions } from '../../clients/ssh/host-pool.ts'
 import type { NodeSshAddress } from '../../clients/ssh/route.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
@@ -29,6 +29,7 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
   const temporaryClusterIds = new Set<string>()
   const changingMembers = new Map<NodeName, EnsembleMember>()
   const pinnedMembers = new Map<NodeName, EnsembleMember>()
+  const logins: LoginHistory = { certificates: new Map(), refusedBy: new Set() }
   const addNodes = (nodesToAdd: readonly ClusterNode[]) => {
     for (const { name, address } of nodesToAdd) refuseDuplicateName(name, address, byName.get(name)?.address ?? address)
     const newNodes = nodesToAdd.filter(({ name }) => !byName.has(name))
@@ -44,14 +45,14 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
     }
     const loginOptions = getClusterKindAdapter({ file: clusterFile }).getLogins(clusterFile, newNodes, loginRecords)
     if (!loginOptions) return
-    const newNodesHostPool = createHostPool({ ...loginOptions, ...getLoginOptions(clusterFile, environment) })
+    const newNodesHostPool = createHostPool({ ...loginOptions, ...getLoginOptions(clusterFile, environment), logins })
     for (const { name } of newNodes) poolsByNode.set(name, newNodesHostPool)
   }
   addNodes(clusterFile.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
   if (clusterFile.bootstrap) {
     const { host, port, user, jump } = clusterFile.bootstrap
     const bootstrapSshAddress = { name: bootstrapHostName, address: host, host, port, user, jumpHosts: jump }
-    poolsByNode.set(bootstrapHostName, openOtherHost(clusterFile, bootstrapSshAddress, environment))
+    poolsByNode.set(bootstrapHostName, openOtherHost(clusterFile, bootstrapSshAddress, environment, logins))
   }
   for (const via of Object.values(clusterFile.via ?? {})) {
     const { host, port, user, jump } = via
@@ -60,6 +61,7 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
       clusterFile,
       { name: host, address: host, host, port, user, jumpHosts: jump },
       environment,
+      logins,
     )
     poolsByNode.set(getViaHostName(via), { host: () => pool.host(host), close: () => pool.close() })
   }
@@ -81,6 +83,7 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
     plannedNames: new Map(),
     cache: new Map(),
     hosts: {
+      logins,
       host(nodeName, rootScriptCount) {
         const hostPool = poolsByNode.get(nodeName)
         if (hostPool) return withWaitIndicator('the login to', nodeName, hostPool.host(nodeName, rootScriptCount))
@@ -128,10 +131,16 @@ function getLoginOptions(
  * Creates the SSH connection pool for a host that is no node, such as the bootstrap host. It has no role or cluster id
  * to check: only its host key identifies it.
  */
-export function openOtherHost(file: ClusterFile, sshAddress: NodeSshAddress, environment: NodeJS.ProcessEnv): HostPool {
+export function openOtherHost(
+  file: ClusterFile,
+  sshAddress: NodeSshAddress,
+  environment: NodeJS.ProcessEnv,
+  logins?: LoginHistory,
+): HostPool {
   return createHostPool({
     nodes: [sshAddress],
     ...getLoginOptions(file, environment),
+    logins,
     afterLogin: async () => {},
   })
 }

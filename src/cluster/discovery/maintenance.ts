@@ -23,10 +23,11 @@ export function buildPostToMesosCommand(
   path: string,
   body: string,
 ): ShellCommand {
-  const url = `http://${ctx.nodes.get(leader)?.address}:${mesosMasterPort}${path}`
+  const address = ctx.nodes.get(leader)?.address
+  const url = `http://${address}:${mesosMasterPort}${path}`
   // `node exec` passes its words to a shell on the node.
   const quotedBody = `"${body.replaceAll(/[\\"$`]/g, '\\$&')}"`
-  return shell`dcosctl node exec ${leader} -- ${`curl -sS ${url} -d ${quotedBody}`}`
+  return shell`dcosctl node exec ${leader} -- ${`curl -sS ${url} -d ${quotedBody} --noproxy ${address}`}`
 }
 
 export async function findAgentsInMaintenance(ctx: ClusterContext): Promise<readonly AgentInMaintenance[]> {

@@ -41,7 +41,7 @@ export async function trustNodeHostKey(
     throw refusedError(
       `The new key of ${node} has to be compared first.`,
       prefixSuggestion('to see its fingerprints, run ', instructions),
-      suggest`then add:  --fingerprint SHA256:…`,
+      suggest`then add the one that ends with (${formatKeyType(untrustedOfferedKey.key)}):  --fingerprint SHA256:…`,
     )
   const pastedFingerprintText =
     givenFingerprints ??
@@ -54,7 +54,8 @@ export async function trustNodeHostKey(
   if (!pastedFingerprintText?.split(/\s+/).includes(sshKeyFingerprint(untrustedOfferedKey.key)))
     throw refusedError(
       `That is not the ${formatKeyType(untrustedOfferedKey.key)} key of the machine that answers as ${node}.`,
-      `if you copied it right, find out which machine has the address ${untrustedOfferedKey.host}`,
+      `give the fingerprint that ends with (${formatKeyType(untrustedOfferedKey.key)})`,
+      `if you did, and copied it right, find out which machine has the address ${untrustedOfferedKey.host}`,
     )
   await replaceHostKey(untrustedOfferedKey)
   return { node, saved: { fingerprint: sshKeyFingerprint(untrustedOfferedKey.key), file: untrustedOfferedKey.file } }

@@ -52,6 +52,8 @@ interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunDispla
   readonly plan: boolean
   /** With `plan`: writes a test object to each store, which only `backup schedule` asks for. */
   readonly 'probe-stores'?: boolean | undefined
+  /** With it: when the schedule starts next, in milliseconds since 1970. */
+  readonly 'next-start'?: number | undefined
   readonly store?: string | undefined
 }
 
@@ -237,7 +239,7 @@ async function planOnly(
 ): Promise<{ readonly plan: DcosPlan; readonly readiness: string }> {
   // Validate the flags now, so that a schedule with bad ones fails when it is tried out, not at night.
   parseBusyPolicy(flags)
-  getStartDelaySeconds(flags, file.cluster.id)
+  const nextBackupMs = (flags['next-start'] ?? 0) + getStartDelaySeconds(flags, file.cluster.id) * 1000
   assertValidRecipients(file)
   const storeNames = flags.store === undefined ? listStoreNames({ file }) : [flags.store]
   if (flags.unattended)
@@ -246,7 +248,7 @@ async function planOnly(
     const plan = await planBackup(getContextForStore(ctx, flags.store), flags)
     const answers = await askFirstChecks(plan, ctx)
     if (flags.unattended)
-      await tryTheNight(ctx, plan, answers, { storeNames, writes: flags['probe-stores'] === true, print })
+      await tryTheNight(ctx, plan, answers, { storeNames, writes: flags['probe-stores'] === true, nextBackupMs, print })
     const readiness = formatPlanReadiness(plan, answers)
     if (flags.store !== undefined) return { plan, readiness }
     const copyNotes = listCopyStoreNames(ctx).map(copyStore => `Afterwards it is copied to ${copyStore}.`)

@@ -15,6 +15,7 @@ import { getRunsFolder } from '../../engine/runs.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listTopLevelSteps } from '../../plan/types.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
+import { warnOfCertificateEnd } from '../login-certificates.ts'
 import type { FirstAnswers } from '../readiness.ts'
 import { cannotRunUnattendedError, type Problem } from './unattended.ts'
 
@@ -53,6 +54,7 @@ async function findFolderProblem(path: string, ifMissing?: 'is made' | 'is ignor
 interface TrialOptions {
   readonly storeNames: readonly string[]
   readonly writes: boolean
+  readonly nextBackupMs: number
   readonly print: (text: string) => void
 }
 
@@ -64,7 +66,7 @@ export async function tryTheNight(
   ctx: ClusterContext,
   plan: DcosPlan,
   { blockers }: FirstAnswers,
-  { storeNames, writes, print }: TrialOptions,
+  { storeNames, writes, nextBackupMs, print }: TrialOptions,
 ): Promise<void> {
   const checkSuggestion = suggest`find out more:  dcosctl check`
   const problems = blockers.flatMap(({ id, says, remedy }): Problem | [] =>
@@ -77,6 +79,8 @@ export async function tryTheNight(
       problems.push({ message: errorMessage(error), suggestion: findErrorSuggestion(error) ?? checkSuggestion })
   }
   if (problems.length > 0) throw cannotRunUnattendedError(problems)
+  const consequence = 'before the next backup. That fails unless the file is renewed by then'
+  for (const warning of warnOfCertificateEnd(ctx, nextBackupMs, consequence)) print(formatWarningLines(warning))
   const absent = listTopLevelSteps(plan).flatMap(({ action }) => (action.do === 'take-backup' ? action.absent : []))
   for (const gap of describeBackupGaps({ backup: 'A backup now exits with 3, because it', absent }))
     print(formatWarningLines(gap))

@@ -24,7 +24,7 @@ runLimited 5 "$dcosShell" getent ahosts "$etcdHost" >/dev/null 2>&1
 case $? in 2 | 124)
   seconds=10 advice="$etcdHost does not resolve, see why:  $dnsLogsCommand" ;;
 esac
-export TMPDIR="$staging"
+export TMPDIR="$staging" no_proxy='*' NO_PROXY='*'
 # shellcheck disable=SC2086 # A command with arguments.
 runLimited "$seconds" $exportCommand "$staging/etcd.tar.gz" >&2
 case $? in

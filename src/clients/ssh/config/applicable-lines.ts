@@ -38,6 +38,7 @@ export class ApplicableLines {
   /** The line that counts for each keyword. ProxyJump and ProxyCommand exclude each other. */
   readonly first = new Map<string, SshConfigLine>()
   readonly identityFiles = new Set<SshConfigLine>()
+  readonly certificateFiles = new Set<SshConfigLine>()
   readonly notes: SshConfigNote[] = []
   /** The first file with a say about this host that somebody else could have written. */
   untrustedFile: UntrustedSshFile | undefined
@@ -158,6 +159,7 @@ export class ApplicableLines {
     } else if (this.#isUsable(line) && !this.#isSettled(keyword)) {
       if (blockApplies !== true) this.#skipUndecided({ ...line, keyword }, blockApplies)
       else if (keyword === 'identityfile') this.identityFiles.add(line)
+      else if (keyword === 'certificatefile') this.certificateFiles.add(line)
       else this.first.set(keyword, line)
     } else if (keyword === 'proxycommand') this.#noteVersionDifference()
   }
@@ -181,7 +183,8 @@ export class ApplicableLines {
     const message = `dcosctl does not evaluate ${block.condition}, on which ${line.name} in ${line.location} depends`
     const unsupported = unsupportedKeywords.get(line.keyword)
     if (line.keyword === 'tag') this.#isTagUndecided = true
-    else if (line.keyword === 'identityfile' && this.identityFiles.size > 0) this.note(block, message, 'login')
+    else if (line.keyword === 'certificatefile' || (line.keyword === 'identityfile' && this.identityFiles.size > 0))
+      this.note(block, message, 'login')
     else if (decisiveKeywords.has(line.keyword)) {
       const suggestion = `limit that block to other hosts, or set ${line.name} for ${this.#destination.host} above it`
       throw new SshConfigLineError(block, message, suggestion)
@@ -204,7 +207,7 @@ function normalizeHost(host: string, family: string | undefined): string {
   return (looksLikeIpv4 && URL.parse(`http://${host}`)?.hostname) || host.toLowerCase()
 }
 
-const takesOneValue = /^(hostname|user|port|identityfile|identityagent|identitiesonly|hostkeyalias)$/
+const takesOneValue = /^(hostname|user|port|identityfile|certificatefile|identityagent|identitiesonly|hostkeyalias)$/
 
 const validValues: ReadonlyMap<string, RegExp> = new Map([
   ['addressfamily', /^(any|inet6?)$/i],

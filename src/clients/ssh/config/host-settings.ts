@@ -16,7 +16,7 @@ export interface SshHostSettings extends SshTokenValues {
   readonly identityFiles: readonly string[] | undefined
   readonly identitiesOnly: boolean
   readonly identityAgent: string | undefined
-  readonly certificateFile: string | undefined
+  readonly certificateFiles: readonly string[]
   /** The jump hosts, nearest first. Empty for `none`, also for `ProxyCommand none`. */
   readonly proxyJump: { readonly jumpHosts: readonly string[]; readonly location: string } | undefined
   readonly proxyCommand: ProxyCommand | undefined
@@ -66,7 +66,7 @@ export async function resolveSshHostSettings(
     identityFiles: identityPaths.length > 0 ? [...new Set(identityPaths.filter(file => !isNone([file])))] : undefined,
     identitiesOnly: /^(yes|true)$/i.test(lines.valueOf('identitiesonly') ?? ''),
     identityAgent: identityAgentLine && expandPaths(identityAgentLine)[0],
-    certificateFile: lines.valueOf('certificatefile'),
+    certificateFiles: [...new Set([...lines.certificateFiles].flatMap(expandPaths))],
     proxyJump,
     proxyCommand: proxyCommandLine && buildProxyCommand(proxyCommandLine, allTokens, lines.untrustedFile),
     userKnownHostsFiles: userKnownHostsLine && expandPaths(userKnownHostsLine),

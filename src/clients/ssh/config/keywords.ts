@@ -11,7 +11,7 @@ export const decisiveKeywords: ReadonlySet<string> = new Set(
 /** The keywords whose values are used, or checked, in `host-settings.ts`. */
 export const followedKeywords: ReadonlySet<string> = new Set([
   ...decisiveKeywords,
-  ...words('addressfamily globalknownhostsfile ignoreunknown tag'),
+  ...words('addressfamily certificatefile globalknownhostsfile ignoreunknown tag'),
 ])
 
 /**
@@ -37,7 +37,7 @@ export const unsupportedKeywords: ReadonlyMap<string, UnsupportedKeyword> = new 
   ...unsupported('pubkeyauthentication', 'always', /^(yes|true|unbound|host-bound)$/i),
   // ssh may get in where dcosctl can't.
   ...unsupported('ciphers kexalgorithms macs', 'route'),
-  ...unsupported('certificatefile controlpath pkcs11provider securitykeyprovider smartcarddevice', 'login', offValue),
+  ...unsupported('controlpath pkcs11provider securitykeyprovider smartcarddevice', 'login', offValue),
   ...unsupported('gssapiauthentication gssapikeyexchange hostbasedauthentication', 'login', offValue),
   ...unsupported('preferredauthentications', 'login', /^publickey$/),
   ...unsupported('pubkeyacceptedalgorithms pubkeyacceptedkeytypes', 'login'),

@@ -9,7 +9,7 @@ sayScheduledReboot
 for folder in / /var/lib/dcos /var/lib/dcos/exhibitor/zookeeper/transactions /opt/mesosphere /var/log /var/lib/mesos /var/lib/docker   $([ ! -e /etc/mesosphere/roles/master ] && mesosFolder agent || mesosFolder master); do
   [ -d "$folder" ] && say "disk $folder" "$(timeout 5 df -Pk "$folder" 2>/dev/null | awk 'NR == 2 { print $2, $4, $6 }')"
 done
-[ -d /var/lib/dcos/cockroach ] && say iam "$(curl -fskLm 5 http://127.0.0.1:8090/_status/vars 2>/dev/null | summarizeIamMetrics)"
+[ -d /var/lib/dcos/cockroach ] && say iam "$(curl -q --noproxy '*' -fskLm 5 http://127.0.0.1:8090/_status/vars 2>/dev/null | summarizeIamMetrics)"
 say clock "$(timeout 5 timedatectl 2>/dev/null | sed -n 's/^.*synchronized: *//p')"
 . ./check-runner.sh
 findCheckRunner
@@ -62,7 +62,7 @@ say readable "$(find /var/lib/dcos/exhibitor/zookeeper -maxdepth 0 -perm -o+r -p
 for address in "$@"; do
   trip=$(ping -nqc 3 -i 0.2 -W 2 "$address" 2>/dev/null | awk -F / '/^(rtt|round-trip)/ { print $5 }')
   # Where ping is not let through: how long Mesos' port takes to accept a connection.
-  [ -n "$trip" ] || trip=$(curl -so /dev/null -m 2 -w '%{time_connect}' "http://$address:5050/version" | awk '$1 > 0 { print $1 * 1000 }')
+  [ -n "$trip" ] || trip=$(curl -q --noproxy '*' -so /dev/null -m 2 -w '%{time_connect}' "http://$address:5050/version" | awk '$1 > 0 { print $1 * 1000 }')
   say "trip $address" "$trip"
 done
 for unit in $watchedUnits; do

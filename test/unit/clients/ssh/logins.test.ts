@@ -1,5 +1,5 @@
 // Logins to the real sshd. Where ssh gets in and dcosctl can't, the error gives the real reason.
-// @module-tag slow
+// @module-tag heavy
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { copyFileSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -7,6 +7,7 @@ import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { LoginRefusedError } from '../../../../src/clients/ssh/errors.ts'
+import type { LoginHistory } from '../../../../src/clients/ssh/host.ts'
 import { readSshIdentity } from '../../../../src/clients/ssh/identities.ts'
 import { encodeSshString, encodeSshUint32 } from '../../../../src/formats/ssh-wire.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
@@ -63,9 +64,14 @@ async function setUp() {
     return { error, sshGetsIn: ssh.status === 0 }
   }
 
-  async function certifiedKey() {
-    const [authority, signed] = await Promise.all([key('authority'), key('signed')])
-    execFileSync('/usr/bin/ssh-keygen', ['-q', '-s', authority.file, '-I', 'test', '-n', user, `${signed.file}.pub`])
+  const authority = await key('authority')
+  /** Each call replaces the key and its certificate. */
+  async function certifiedKey(type = 'ed25519', options: readonly string[] = []) {
+    const signed = { ...good, file: join(folder, 'signed') }
+    const keygen = (...args: string[]) => execFileSync('/usr/bin/ssh-keygen', ['-q', ...args])
+    rmSync(signed.file, { force: true })
+    keygen('-t', type, ...(type === 'rsa' ? ['-b', '2048'] : []), '-N', '', '-f', signed.file)
+    keygen('-s', authority.file, '-I', 'test', '-n', user, ...options, `${signed.file}.pub`)
     return { signed, trustsAuthority: [`TrustedUserCAKeys ${authority.file}.pub`] }
   }
   return { folder, good, others, key, agentWith, logIn, certifiedKey }
@@ -116,19 +122,108 @@ describe('a login', unless(whyNoSshd ?? notInstalled(['ssh', 'ssh-agent'])), () 
     expect(error?.next.join()).toContain('ssh.identities')
   })
 
-  test.each(['beside the key', 'in the agent', 'in CertificateFile'])('names a certificate %s', async place => {
+  const places = ['beside the key', 'in the agent', 'alone in the agent', 'in CertificateFile', 'named like a key']
+  test.each([
+    ...['ed25519', 'ecdsa', 'rsa'].flatMap(type => places.map(place => [type, place])),
+    ['ecdsa', 'in CertificateFile, with the key in the agent'],
+  ])('works with a certificate for %s %s, through a jump host', async (type, place) => {
     const { folder, agentWith, logIn, certifiedKey } = await setUp()
+    const { signed, trustsAuthority } = await certifiedKey(type)
+    const elsewhere = `${folder}/elsewhere.pub`
+    if (/CertificateFile|named/.test(place)) renameSync(`${signed.file}-cert.pub`, elsewhere)
+    const agent = place.includes('agent') ? await agentWith(signed) : ''
+    if (agent) for (const end of ['', '-cert.pub']) rmSync(`${signed.file}${end}`, { force: true })
+    if (place.startsWith('alone'))
+      execFileSync('/usr/bin/ssh-add', ['-qdk', `${signed.file}.pub`], { env: { SSH_AUTH_SOCK: agent } })
+    const config = place.includes('CertificateFile')
+      ? 'CertificateFile %d/none.pub\nCertificateFile %d/elsewhere.pub'.replaceAll('%d', folder)
+      : ''
+    const identities = agent ? [] : [signed.file, ...(place.startsWith('named') ? [elsewhere] : [])]
+
+    expect(await logIn(trustsAuthority, identities, { agent, config, isJump: true })).toEqual(bothGetIn)
+  })
+
+  test.each(['a file', 'the agent'])('offers an RSA certificate from %s by its old name too', async place => {
+    const { agentWith, logIn, certifiedKey } = await setUp()
+    const { signed, trustsAuthority } = await certifiedKey('rsa')
+    const agent = place === 'the agent' ? await agentWith(signed) : ''
+    const asOnCentos7 = 'PubkeyAcceptedKeyTypes ssh-rsa-cert-v01@openssh.com,rsa-sha2-256'
+
+    const { error } = await logIn([...trustsAuthority, asOnCentos7], agent ? [] : files(signed), { agent })
+
+    expect(error).toBeUndefined()
+  })
+
+  test('with IdentitiesOnly, offers the agent’s certificate only if it is for a configured key', async () => {
+    const { others, agentWith, logIn, certifiedKey } = await setUp()
     const { signed, trustsAuthority } = await certifiedKey()
-    const agent = place === 'in the agent' ? await agentWith(signed) : ''
-    const config = place === 'in CertificateFile' ? `CertificateFile ${folder}/elsewhere.pub` : ''
-    if (config) renameSync(`${signed.file}-cert.pub`, `${folder}/elsewhere.pub`)
+    const how = { agent: await agentWith(signed), config: 'IdentitiesOnly yes' }
+    rmSync(`${signed.file}-cert.pub`)
 
-    const { error, sshGetsIn } = await logIn(trustsAuthority, agent ? [] : files(signed), { agent, config })
+    expect((await logIn(trustsAuthority, files(signed), how)).error).toBeUndefined()
+    expect((await logIn(trustsAuthority, files(...others), how)).error).toBeInstanceOf(LoginRefusedError)
+  })
 
-    expect(sshGetsIn).toBe(true)
-    expect(error?.message).toContain('dcosctl does not support SSH certificates')
-    expect(error?.next.join()).toContain('plain key')
-    expect(error?.next.join()).not.toContain('authorized_keys')
+  const lastYear = ['-V', '20200101Z:20200102Z']
+  describe.each(['a file', 'the agent'])('with a certificate from %s', place => {
+    test.each([
+      ['has expired', lastYear, /certificate in .* expired at 2020-01-02 00:00 UTC/, /^renew your SSH certificate/],
+      ['is not valid yet', ['-V', '20900101Z:20910101Z'], /is not valid before 2090-01-01/, /^get a certificate/],
+      ['is for others', ['-n', 'ann,bob'], /is not for this user, but for ann.* bob/, /^get a certificate/],
+      [
+        'is for another address',
+        ['-O', 'source-address=192.0.2.1'],
+        /certificate in [^;]* was not accepted/,
+        /log of its sshd/,
+      ],
+    ])('that %s, says so', async (_, options, reason, advice) => {
+      const { agentWith, logIn, certifiedKey } = await setUp()
+      const { signed, trustsAuthority } = await certifiedKey('ed25519', options)
+      const agent = place === 'the agent' ? await agentWith(signed) : ''
+
+      const { error, sshGetsIn } = await logIn(trustsAuthority, agent ? [] : files(signed), { agent })
+
+      expect(sshGetsIn).toBe(false)
+      expect(error?.message).toMatch(reason)
+      expect(error?.next.join()).toMatch(advice)
+      expect(error?.next.join()).not.toContain('authorized_keys')
+    })
+
+    test('that has expired, spends no try on it before a key that works', async () => {
+      const { good, agentWith, logIn, certifiedKey } = await setUp()
+      const { signed } = await certifiedKey('ed25519', lastYear)
+      const agent = place === 'the agent' ? await agentWith(signed, good) : ''
+
+      expect((await logIn(['MaxAuthTries 2'], agent ? [] : files(signed, good), { agent })).error).toBeUndefined()
+    })
+  })
+
+  test('says that a certificate lacks its key', async () => {
+    const { others, logIn, certifiedKey } = await setUp()
+    const { signed, trustsAuthority } = await certifiedKey()
+
+    const { error } = await logIn(trustsAuthority, files(...others), {
+      config: `CertificateFile ${signed.file}-cert.pub`,
+    })
+
+    expect(error?.message).toContain(`there is no usable key for the certificate in ${signed.file}-cert.pub`)
+  })
+
+  test('takes a renewed certificate, and its new key, without a restart', async () => {
+    const { folder, good, certifiedKey } = await setUp()
+    const { signed, trustsAuthority: settings } = await certifiedKey('ed25519', lastYear)
+    const sshd = await realSshd(folder, 'sshd', { hostKey: good, accepts: good, settings })
+    onTestFinished(() => sshd.stop())
+    const nodes = ['m1', 'm2'].map(name => ({ name, port: sshd.port, key: good }))
+    const logins: LoginHistory = { certificates: new Map(), refusedBy: new Set() }
+    const hosts = await reach({ folder, nodes, user, identities: files(signed), logins })
+    onTestFinished(() => hosts.close())
+    await expect(hosts.host('m1')).rejects.toThrow('expired')
+
+    await certifiedKey()
+
+    await hosts.host('m2')
+    expect([...logins.refusedBy, ...logins.certificates.keys()]).toEqual(['m1', `${signed.file}-cert.pub`])
   })
 
   test('passes over a certificate in the agent, to a plain key', async () => {

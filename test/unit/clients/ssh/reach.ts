@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Secret } from '../../../../src/base/secret.ts'
 import type { LoginTimeoutAndKeepalive } from '../../../../src/clients/ssh/heartbeat.ts'
-import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
+import type { Host, HostPool, LoginHistory } from '../../../../src/clients/ssh/host.ts'
 import { createHostPool } from '../../../../src/clients/ssh/host-pool.ts'
 import { formatKnownHostsName } from '../../../../src/clients/ssh/known-hosts.ts'
 import type { NodeSshAddress } from '../../../../src/clients/ssh/route.ts'
@@ -29,6 +29,7 @@ export interface Reach {
   readonly agent?: string
   readonly pulse?: Partial<LoginTimeoutAndKeepalive>
   readonly sudoPassword?: Secret
+  readonly logins?: LoginHistory
   readonly config?: string
   readonly closeIdleAfterMs?: number
   readonly afterLogin?: (host: Host) => Promise<void>
@@ -47,6 +48,7 @@ export async function reach(how: Reach): Promise<HostPool> {
     pulse: { ...patientPulse, ...how.pulse },
     ...(how.closeIdleAfterMs === undefined ? {} : { closeIdleAfterMs: how.closeIdleAfterMs }),
     ...(sudoPassword ? { sudoPassword: async () => sudoPassword } : {}),
+    logins: how.logins,
     afterLogin: how.afterLogin ?? (async () => {}),
   })
 }

@@ -34,7 +34,7 @@ function namedLine(message: string): string {
 
 /** The keywords whose values are compared, and those that say nothing about route, login or host key. */
 const accountedFor =
-  /^(host|hostname|user|port|identit.*|.*knownhostsfile|hostkeyalias|addressfamily|proxy.*|forwardagent|sendenv|updatehostkeys)$/
+  /^(host|hostname|user|port|identit.*|certificatefile|.*knownhostsfile|hostkeyalias|addressfamily|proxy.*|forwardagent|sendenv|updatehostkeys)$/
 
 function expectSameSettings(config: string, { destination }: GeneratedConfig, ours: SshHostSettings, dump: SshDump) {
   const defaults = dumpSshConfig('/dev/null', destination)
@@ -43,6 +43,7 @@ function expectSameSettings(config: string, { destination }: GeneratedConfig, ou
   const paths = (list: readonly (string | undefined)[] | undefined) => withTestHome(list?.join(' ') ?? '')
   expect({
     identityFiles: paths(ours.identityFiles),
+    certificateFiles: paths(ours.certificateFiles),
     identitiesOnly: ours.identitiesOnly,
     identityAgent: paths([ours.identityAgent]),
     userKnownHostsFiles: paths(ours.userKnownHostsFiles),
@@ -51,6 +52,7 @@ function expectSameSettings(config: string, { destination }: GeneratedConfig, ou
     addressFamily: ours.addressFamily,
   }).toEqual({
     identityFiles: paths([expandWithSsh(config, destination, 'paths', set('identityfile') ?? [])]),
+    certificateFiles: paths(set('certificatefile')),
     identitiesOnly: set('identitiesonly') !== undefined,
     identityAgent: paths(set('identityagent')),
     userKnownHostsFiles: paths(set('userknownhostsfile')),

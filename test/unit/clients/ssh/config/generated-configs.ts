@@ -74,7 +74,7 @@ const setting = weighted(
   [
     3,
     fixedLine(
-      'CertificateFile /keys/a-cert.pub | BindAddress 192.0.2.1 | BindInterface eth9 | RevokedHostKeys /keys/revoked | ' +
+      'CertificateFile /keys/a-cert.pub | CertificateFile /keys/b-cert.pub | BindAddress 192.0.2.1 | BindInterface eth9 | RevokedHostKeys /keys/revoked | ' +
         'PubkeyAuthentication no | StrictHostKeyChecking no | PKCS11Provider /lib/card.so | Ciphers aes256-ctr | ' +
         'HostKeyAlgorithms ssh-ed25519 | VerifyHostKeyDNS yes | PreferredAuthentications password | ' +
         'HostbasedAuthentication yes | NoHostAuthenticationForLocalhost yes | ControlPath /tmp/control',

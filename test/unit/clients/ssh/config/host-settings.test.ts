@@ -65,6 +65,7 @@ test.each([
   ['ProxyJump me@corp.example@bastion', { jumpHost: 'bastion' }],
   ['IdentityFile /tmp/my\\ keys/k', { identityFiles: ['/tmp/my keys/k'] }],
   ["IdentityFile '/tmp/my keys/k'", { identityFiles: ['/tmp/my keys/k'] }],
+  ['CertificateFile /a\nCertificateFile /%h\nCertificateFile /a', { certificateFiles: ['/a', '/m1'] }],
   ['IdentityFile none', { identityFiles: [] }],
   ['IdentitiesOnly true', { identitiesOnly: true }],
   ['CanonicalizeHostname false', { host: 'm1' }],
@@ -134,7 +135,6 @@ test.each([
   ['User core ops', 'always', 'User takes one value'],
   ['IdentityFile ~nobody/key', 'always', "can't expand ~nobody"],
   ['ProxyJump none\nProxyCommand nc %h %p', 'always', 'some versions of ssh'],
-  ['CertificateFile ~/.ssh/id-cert.pub', 'login', 'does not follow CertificateFile'],
   ['User me%target', 'login', 'no tokens in User'],
   ['StrictHostKeyChecking no', 'host key', 'does not follow StrictHostKeyChecking'],
 ])('%j does not stop dcosctl, and is named with its line (%s)', async (line, concern, text) => {
