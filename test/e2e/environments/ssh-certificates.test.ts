@@ -69,7 +69,8 @@ describe('nodes that accept only SSH certificates', unless(labUnavailable({ s3: 
     const late = await install(`0 ${(new Date().getHours() + 12) % 24} * * *`)
     const soon = await install('* * * * *')
 
-    expectEnding(late, { exit: 0, says: ['key-cert.pub', 'before the next backup'] })
+    expect(late.exit, late.stderr).toBe(0)
+    expect(late.stderr.replaceAll(/\s+/g, ' ')).toMatch(/key-cert.pub expires at .* UTC, before the next backup/)
     expect(soon.exit, soon.stderr).toBe(0)
     expect(soon.stderr).not.toContain('key-cert.pub')
     await until(
@@ -86,7 +87,7 @@ describe('nodes that accept only SSH certificates', unless(labUnavailable({ s3: 
   test('an upgrade warns, pauses when the certificate has expired, and goes on after its renewal', async () => {
     certify('-5m:+30d')
     expect((await operator.dcosctl(['upgrade', '--plan'])).stdout).not.toContain('certificate')
-    certify('-5m:+2m')
+    certify('-5m:+80s')
     expect((await operator.dcosctl(['upgrade', '--plan'])).stdout).toMatch(/Warning: The SSH certificate in/)
 
     const upgrade = operator.start(['upgrade', '--confirm', 'lab'])

@@ -11,6 +11,7 @@ import { databaseMutations } from './list/databases.ts'
 import { diagnosisMutations } from './list/diagnosis.ts'
 import { extractMutations } from './list/extract.ts'
 import { inputMutations } from './list/input.ts'
+import { loginMutations } from './list/logins.ts'
 import { lostVolumeMutations } from './list/lost-volumes.ts'
 import { maintenanceMutations } from './list/maintain.ts'
 import { memberMutations } from './list/members.ts'
@@ -48,6 +49,7 @@ export const mutations: readonly Mutation[] = [
   ...securedZookeeperMutations,
   ...connectionStringMutations,
   ...sshConfigMutations,
+  ...loginMutations,
   ...nodeMutations,
   ...lostVolumeMutations,
   ...volumeMutations,

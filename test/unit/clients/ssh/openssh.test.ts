@@ -7,7 +7,7 @@ import { access, mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promi
 import { createServer, type Server } from 'node:http'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { shellQuote } from '../../../../src/base/text/shell-quote.ts'
 import {
   HostKeyUnknownError,
@@ -148,6 +148,33 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     })
 
     await expect(stdout.toArray()).rejects.toMatchObject({ name: 'ScriptFailedError', exit: 4, stderr: 'no space\n' })
+  })
+
+  test('the shell of a stream outlives its script, so that a sudo that logs output drops none', async () => {
+    // Like that sudo, it passes the output on itself, and stops that when its command ends.
+    const logging = `mkfifo "$HOME/log"; exec 3>&1; { IFS= read -r a; IFS= read -r b; printf '%s\\n' "$a" "$b"; sleep 0.3; exec cat; } <"$HOME/log" >&3 2>&- &`
+    const sshd = await realSshd(folder.path, 'logging', {
+      hostKey,
+      accepts: userKey,
+      settings: [`ForceCommand ${logging} sh -c "$SSH_ORIGINAL_COMMAND" >"$HOME/log"; kill $!`],
+    })
+    onTestFinished(() => sshd.stop())
+    const nodes = [{ name: 'm1', port: sshd.port, key: hostKey }]
+    const pool = await reach({
+      folder: join(folder.path, 'logging'),
+      nodes,
+      user: sshd.user,
+      identities: [userKey.file],
+    })
+    onTestFinished(() => pool.close())
+
+    const stream = await (await pool.host('m1')).stream('cat; echo whole', {
+      purpose: 'a test',
+      runAs: 'login',
+      idleTimeoutMs: hangLimitMs,
+    })
+
+    expect(String(Buffer.concat(await stream.toArray()))).toBe('whole\n')
   })
 
   test('a script that leaves a child behind ends when the script does', async () => {

@@ -24,7 +24,7 @@ function reinstalled(...names: readonly string[]) {
     { host, port: 22, key: fresh, file, oldIn: [file] },
   )
   return {
-    trust: (given: string) =>
+    trust: (given?: string) =>
       trustNodeHostKey({ ...ctx, hosts: { ...ctx.hosts, host: () => Promise.reject(changed) } }, 'm1', given),
     verdict: (name: string, key: Buffer) =>
       verifyHostKey(findKnownHostKeys(parseKnownHosts(readFileSync(file, 'utf8'), file), name, 22), key).kind,
@@ -45,6 +45,14 @@ test.each([[host, '127.0.0.12'], [hashed, '127.0.0.12'], [`${host},127.0.0.12`],
     ])
   },
 )
+
+test.each([undefined, sshKeyFingerprint(old)])('the refusal of %s says which fingerprint is wanted', async given => {
+  const error = await reinstalled(host)
+    .trust(given)
+    .catch(error => error)
+
+  expect(error.next.join()).toContain('that ends with (ED25519)')
+})
 
 test.each(['yes', '', sshKeyFingerprint(old)])('the answer "%s" changes nothing', async given => {
   const { trust, verdict } = reinstalled(host)
