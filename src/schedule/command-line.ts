@@ -28,6 +28,7 @@ export const getScheduledBackupFlags = ({
   json: false,
   plan: false,
   'probe-stores': false,
+  'next-start': false,
   progress: false,
   verbose: false,
   // An operator chooses these flags for a single backup.

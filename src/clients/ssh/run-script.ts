@@ -103,7 +103,7 @@ export async function startRemoteScript(
     isFinished = true
     clearIdleDeadline()
     removeDropListener()
-    if (failure || !keepsSession || stderrParser.exit === undefined) {
+    if (!keepsSession || failure || stderrParser.exit === undefined) {
       channel.close()
       release()
     } else {

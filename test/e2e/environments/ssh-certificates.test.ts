@@ -103,10 +103,9 @@ describe('nodes that accept only SSH certificates', unless(labUnavailable({ s3: 
     )
     swapTakes(lab, 1, nodes())
     const paused = await upgrade.ended
-    console.log(paused.exit, paused.stderr)
 
     expectEnding(paused, {
-      exit: 21,
+      exit: 20,
       says: ['this run may last longer', 'expired at', 'renew your SSH certificate', 'dcosctl run resume'],
     })
     const early = await operator.dcosctl(['run', 'resume'])

@@ -3,6 +3,7 @@ import { afterEach, expect, test, vi } from 'vitest'
 import * as lock from '../../../src/cluster/lock/lock-holder.ts'
 import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
 import { listRollingParts } from '../../../src/plan/estimate.ts'
+import { tryTheNight } from '../../../src/runs/backup-command/trial.ts'
 import { diagnoseExpiredCertificate } from '../../../src/runs/login-certificates.ts'
 import { askFirstChecks } from '../../../src/runs/readiness.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
@@ -37,6 +38,24 @@ test.each([
   const { warnings } = await askFirstChecks({ ...plan, estimates, ...until }, ctx)
 
   expect(warnings.some(warning => warning.startsWith('The SSH certificate in the agent expires at'))).toBe(warns)
+})
+
+test.each([
+  [50, 1],
+  [70, 0],
+])('the trial of a schedule that starts in an hour, with %i minutes left, gives %i warnings', async (left, count) => {
+  const ctx = loggedInUntil(inMinutes(left))
+  const plan = await planNodeRestart(ctx, { names: ['a1'], reason: 'r', accept: ['task-loss'] })
+  const print = vi.fn()
+
+  await tryTheNight(
+    ctx,
+    plan,
+    { blockers: [], warnings: [] },
+    { storeNames: [], writes: false, nextBackupMs: inMinutes(60), print },
+  )
+
+  expect(print.mock.calls.flat()).toEqual(Array(count).fill(expect.stringMatching(/before\sthe\snext\sbackup/)))
 })
 
 test('a pause is put down to the certificate only if it has expired, and a login was refused', () => {

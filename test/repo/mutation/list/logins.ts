@@ -32,6 +32,14 @@ export const loginMutations: readonly Mutation[] = [
     tests: runs,
   },
   {
+    name: 'logins/schedule-warns',
+    rule: 'A schedule warns of a certificate that ends before its next backup.',
+    file: 'src/runs/backup-command/trial.ts',
+    find: 'warnOfCertificateEnd(ctx, nextBackupMs,',
+    replace: 'warnOfCertificateEnd(ctx, 0,',
+    tests: runs,
+  },
+  {
     name: 'logins/pause-cause',
     rule: 'A pause is put down to a certificate only after a refused login.',
     file: 'src/runs/login-certificates.ts',

@@ -57,7 +57,7 @@ export const runMutations: readonly Mutation[] = [
     name: 'confirm/asks',
     rule: 'A run that changes the cluster starts only after you confirmed it.',
     file: 'src/runs/plan-and-run.ts',
-    find: 'await confirmPlan(plan, flags.confirm)',
+    find: 'await confirmPlan(plan, flags.confirm, warnOfCertificateEndInRun(ctx, plan))',
     replace: '',
     tests: ['test/security/guards/confirmation.test.ts'],
   },
