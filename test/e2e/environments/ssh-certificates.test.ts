@@ -11,7 +11,6 @@ import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { type KeyPair, makeKey } from '../../unit/clients/ssh/keys.ts'
 import { unless } from '../../utils/needs.ts'
 import { cronHost, cronUnavailable } from '../helpers/cron-host.ts'
-import { expectEnding } from '../helpers/ending.ts'
 import { agentsOf, executionsOfAll, mastersOf, onNode, swapTakes, versionOn } from '../helpers/lab-cluster.ts'
 import { clusterFileOf, type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
 
@@ -104,12 +103,11 @@ describe('nodes that accept only SSH certificates', unless(labUnavailable({ s3: 
     swapTakes(lab, 1, nodes())
     const paused = await upgrade.ended
 
-    expectEnding(paused, {
-      exit: 20,
-      says: ['this run may last longer', 'expired at', 'renew your SSH certificate', 'dcosctl run resume'],
-    })
+    expect(paused.exit, paused.stderr).toBe(20)
+    expect(paused.stderr.replaceAll(/\s+/g, ' ')).toMatch(
+      /this run may last longer.*Stopped: The SSH certificate in \S+ expired at.*renew your SSH certificate \* then continue: dcosctl run resume/,
+    )
     const early = await operator.dcosctl(['run', 'resume'])
-    console.log(early.exit, early.stderr)
     expect(early.stderr).toContain('renew your SSH certificate')
     certify('-5m:+1h')
     const finished = await operator.dcosctl(['run', 'resume'], { timeout: 300 })
