@@ -184,6 +184,8 @@ export interface VolumesAtRisk extends VolumeComparison, Pick<AgentVolumes, 'act
   readonly restored: RestoredZnodes
   /** The operator has deleted their owners, so they would go without the restore too. */
   readonly released: readonly UnknownVolume[]
+  /** The restore gives them their instances back, which a Marathon that runs does not notice. */
+  readonly regained: readonly UnknownVolume[]
   /** The agents that may have more. */
   readonly unasked: readonly SilentAgent[]
 }
@@ -206,6 +208,9 @@ export function findVolumesAtRisk(
     activeCount: seen.activeCount,
     released,
     destroyed: after.destroyed.filter(isTouched).filter(isNoneOf(released)),
+    regained: replacesAll(restored)
+      ? []
+      : before.destroyed.filter(({ app }) => app).filter(isNoneOf([...after.destroyed, ...after.orphaned])),
     orphaned: after.orphaned.filter(isNoneOf(before.orphaned)),
     waiting: after.waiting.filter(isTouched),
     bound: after.bound,

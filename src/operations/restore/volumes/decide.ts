@@ -4,6 +4,7 @@ import { refusedError } from '../../../base/errors.ts'
 import { formatCount, formatFullList, formatShortList } from '../../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
 import type { ContextWithCache } from '../../../cluster/context/cache.ts'
+import { dcosUnits } from '../../../cluster/dcos/units.ts'
 import { formatVolume, type SilentAgent, type UnknownVolume } from '../../../cluster/dcos/volumes.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
@@ -126,7 +127,7 @@ function describeLoss(
 
 /** @throws DcosctlError REFUSED */
 export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, choice: VolumeChoice): VolumeDecision {
-  const { destroyed, released, waiting, orphaned, bound, keepObstacle, restored, activeCount } = atRisk
+  const { destroyed, released, regained, waiting, orphaned, bound, keepObstacle, restored, activeCount } = atRisk
   const keeps = choice.keeps === true && !keepObstacle
   const [kept, lost] = keeps ? [destroyed, []] : [[], destroyed]
   // Mesos also deactivates an agent that is away, if it knows its id.
@@ -145,6 +146,7 @@ export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, ch
     : held.length > 0 && ` These have a volume there, and stay down if their task ends: ${listServices(held)}.`
   const awayText = `The volumes on ${listNodes(away)} are unknown, for lack of an answer. A deactivation keeps them.`
   const waitingText = `In the restored data, instances of ${listServices(waiting)} have a volume that no longer exists. They wait for it, and do not start.`
+  const regainedText = `Until it is restarted, Marathon still destroys the volumes of ${listServices(regained)} when Mesos offers them. Before you activate ${listNodes(regained)}:  dcosctl node exec --masters --sudo -- systemctl restart ${dcosUnits.marathon}`
   // An instance without volumes would only make the plan larger.
   const znodes = restored.znodes.filter(znode => Object.keys(znode).length > 2)
   const accepted = [...lost, ...released].map(({ id }) => id)
@@ -162,6 +164,7 @@ export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, ch
       kept.length > 0 && changeNote(`${describeUnknown(kept)}. Deactivating ${listNodes(kept)} keeps them:`),
       ...listVolumes(kept).map(changeNote),
       away.length > 0 && changeNote(awayText),
+      regained.length > 0 && changeNote(regainedText),
       orphaned.length > 0 &&
         changeNote(
           `The restored data has no scheduler for the volumes of ${listServices(orphaned)}. They stay on ${listNodes(orphaned)}.`,
@@ -173,6 +176,7 @@ export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, ch
       kept.length > 0 &&
         `Only the deactivation of ${listNodes(kept)} keeps the volumes of ${listServices(kept)}. No task starts there.`,
       away.length > 0 && awayText,
+      regained.length > 0 && regainedText,
       waiting.length + keptOn.length > 0 && 'See what you can do about that:  dcosctl status',
     ),
   }

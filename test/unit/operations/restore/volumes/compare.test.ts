@@ -103,6 +103,13 @@ describe('Marathon', () => {
     }
   })
 
+  test('has to be restarted if a restore by path gives it an instance back', async () => {
+    const byPath = await compare(cluster(), recordedTree, earlierTree, { path: '/marathon', how: 'overwrite' })
+
+    expect(byPath.regained.map(({ service }) => service).toSorted()).toEqual(newer)
+    expect((await compare(cluster(), recordedTree, earlierTree)).regained).toEqual([])
+  })
+
   test('waits for a volume that is gone, but may still find one on an agent that is away', async () => {
     const fake = cluster()
     const onA1 = (await fetchVolumes(fake.ctx)).volumes.filter(({ node }) => node === 'a1').map(({ app }) => app)
