@@ -8,7 +8,7 @@ export default class BackupCopy extends BaseCommand {
     `\`dcosctl backup\` copies each new backup to the stores under \`copies\` in the cluster file. This command fills gaps, newest first. Without --from, it first gives the main store the backups that it missed. It needs neither the cluster nor your age key.
 Only trusted backups that your retention rules keep are copied. Every file is checked, and read back. No backup is overwritten or deleted.
 
-${formatExitCodeHelp({ FAILED: 'not everything was copied; run it again to continue' })}`
+${formatExitCodeHelp({ CHECK_FAILED: "the newest backup's key is not trusted", FAILED: 'not everything was copied; run it again to continue' })}`
   static override examples = [
     '<%= config.bin %> backup copy',
     {

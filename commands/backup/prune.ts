@@ -10,7 +10,7 @@ export default class BackupPrune extends BaseCommand {
     `The rules are under \`retention\` in the cluster file. The last way back is always kept, and read back before anything is deleted. Damaged and archived backups and those of other clusters are left alone. Leftovers of interrupted backups are deleted after a day.
 Pruning needs only the store, so it also works while the cluster is down. Without a terminal, as in cron, only warnings and failures are printed.
 
-${formatExitCodeHelp({ CHECK_FAILED: 'a backup failed its read-back; older ones were kept', FAILED: 'pruning did not finish; run it again to continue' })}`
+${formatExitCodeHelp({ CHECK_FAILED: "a backup failed its read-back, or the newest one's key is not trusted", FAILED: 'pruning did not finish; run it again to continue' })}`
   static override examples = [
     { description: 'Show which backups would be deleted, and why:', command: '<%= config.bin %> backup prune --plan' },
     '<%= config.bin %> backup prune',

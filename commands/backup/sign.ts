@@ -8,7 +8,7 @@ import { buildAgeIdentityFlag, buildStoreFlag, progressAndConfirmFlags } from '.
 export default class BackupSign extends BaseCommand {
   static override summary = 'Sign backups that you know are yours, after verifying them.'
   static override description =
-    `Backups are signed when they are taken. Sign one yourself if it is older than this feature, or if the key of the host that took it is lost.
+    `Backups are signed when they are taken. Sign one yourself if it is older than this feature, or if the key of the host that took it is lost. A good signature by another key stays beside yours.
 Only signed backups count for \`dcosctl backup prune\` and are restored without \`--accept\`.
 With --all it opens every unsigned backup, and shows how it differs from the next signed one or from the cluster. Then it asks once, and signs.`
   static override examples = [

@@ -10,7 +10,7 @@ import { getScheduleUnitName, type ScheduleFile } from './files.ts'
 import { findInstalledSchedules } from './installed.ts'
 import type { RenderedSchedule } from './make.ts'
 import { inspectManagedFile } from './managed-file.ts'
-import { dryRunScheduledCommand } from './rehearse.ts'
+import { assignments, dryRunScheduledCommand } from './rehearse.ts'
 import { isSystemdRunning, runSystemctl } from './systemctl.ts'
 import { enableTimer, type SystemdTimer, writeAndActivateSchedule } from './write-files.ts'
 
@@ -54,12 +54,12 @@ export async function installSchedule(
 }
 
 async function assertCanInstall({ schedule: { facts, environment: scheduleEnv } }: RenderedSchedule): Promise<void> {
-  const stateHomeAssignment = scheduleEnv.XDG_STATE_HOME ? [`XDG_STATE_HOME=${scheduleEnv.XDG_STATE_HOME}`] : []
+  const { HOME: _home, PATH: _path, ...droppedBySudo } = scheduleEnv
   if (process.getuid?.() !== 0)
     throw refusedError(
       `Only root can install a schedule.`,
       suggest`to see what would be installed, add:  --plan`,
-      suggest`to install it:  sudo ${stateHomeAssignment} ${facts.launcher} backup schedule --config ${facts.config} …`,
+      suggest`to install it:  sudo ${assignments(droppedBySudo)} ${facts.launcher} backup schedule --config ${facts.config} …`,
     )
   if (facts.system === 'cron' && !existsSync('/etc/cron.d'))
     throw refusedError('There is no /etc/cron.d on this host.', suggest`install cron, or use:  --system systemd`)

@@ -114,7 +114,7 @@ function buildPath(installFolder: string): string {
 }
 
 /** Variables for Node and the S3 client that contain no secrets. */
-const inheritedVariables = [
+export const inheritedVariables = [
   'HTTPS_PROXY',
   'https_proxy',
   'HTTP_PROXY',

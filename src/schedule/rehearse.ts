@@ -3,10 +3,12 @@
 import { spawn } from 'node:child_process'
 import { userInfo } from 'node:os'
 import { DcosctlError, exitCodes } from '../base/errors.ts'
+import { formatFullList } from '../base/text/format.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import type { UserAccount } from './account.ts'
 import { buildScheduledArgv, quoteShellCommand } from './command-line.ts'
 import type { Schedule } from './files.ts'
+import { inheritedVariables } from './make.ts'
 import { getNextStarts } from './start-times.ts'
 
 const timeoutMs = 300_000
@@ -25,11 +27,21 @@ export async function dryRunScheduledCommand(
   const { exit, said: stderrText } = await runShellAsAccount(account, shellCommand, environment, timeoutMs)
   if (exit === 0) return stderrText.trimEnd()
   const told = stderrText.trimEnd() || 'It printed nothing.'
+  const lacking = Object.keys(process.env).filter(name => name.startsWith('AWS_') && !inheritedVariables.includes(name))
+  const keptText = inheritedVariables.filter(name => !/proxy/i.test(name)).join(', ')
   throw new DcosctlError('REFUSED', {
     what: [`The backup command fails when cron runs it as ${account.name} (exit ${exit}):`, '', ...indented(told), ''],
-    state: 'Nothing was installed.',
+    state: [
+      `Nothing was installed. Of your variables, the schedule has only ${formatFullList(Object.keys(environment))}.`,
+      ...(lacking.length > 0 ? [`It never gets ${formatFullList(lacking)}.`] : []),
+    ],
     next: [
       'fix that, then try again',
+      ...(process.env.SUDO_USER
+        ? [
+            suggest`sudo drops variables. If you need ${keptText} or a proxy, pass it:  sudo NAME=VALUE dcosctl backup schedule …`,
+          ]
+        : []),
       suggest`or try it as ${account.name}:  env -i ${assignments(environment)} ${buildScheduledArgv(command)} --probe-stores --plan`,
     ],
   })
@@ -81,5 +93,5 @@ const buildSetprivArgs = ({ uid, gid }: UserAccount): readonly string[] => [
 
 const indented = (text: string): readonly string[] => text.split('\n').map(line => `    ${line}`.trimEnd())
 
-const assignments = (environment: Schedule['environment']): string[] =>
+export const assignments = (environment: Schedule['environment']): string[] =>
   Object.entries(environment).map(([variableName, variableValue]) => `${variableName}=${variableValue}`)

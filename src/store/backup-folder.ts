@@ -5,9 +5,12 @@ import { bytesToStream, measureStream } from './bytes.ts'
 import { getDeletionRecordKey, getVerificationRecordKey } from './folders.ts'
 import { manifestFileName } from './manifest.ts'
 import { type ClusterNameAndId, maxConcurrentStoreRequests } from './read-manifest.ts'
-import { isObjectNotFoundError, type ObjectLockStatus, type Store, StoreError } from './store.ts'
+import { isObjectArchivedError, isObjectNotFoundError, type ObjectLockStatus, type Store, StoreError } from './store.ts'
 
 export const getBackupFolder = (cluster: ClusterNameAndId, backup: string): string => `${cluster.name}/${backup}/`
+
+/** Stands for the digest of a manifest that can't be read until it is retrieved. */
+export const archivedManifestDigest = 'a'.repeat(64)
 
 /** SHA-256 of the manifest, damaged or not; undefined if there is none. @throws StoreError */
 export async function hashStoredManifestFile(
@@ -15,8 +18,13 @@ export async function hashStoredManifestFile(
   cluster: ClusterNameAndId,
   backupName: string,
 ): Promise<string | undefined> {
-  const manifestStreamPromise = store.get(getBackupFolder(cluster, backupName) + manifestFileName)
-  return (await ignoreMissing(manifestStreamPromise.then(measureStream), isObjectNotFoundError))?.sha256
+  try {
+    return (await measureStream(await store.get(getBackupFolder(cluster, backupName) + manifestFileName))).sha256
+  } catch (error) {
+    if (isObjectNotFoundError(error)) return undefined
+    if (isObjectArchivedError(error)) return archivedManifestDigest
+    throw error
+  }
 }
 
 /**

@@ -1,6 +1,7 @@
 // Copies a backup to another store, byte for byte. That needs neither the cluster nor a key.
 import { getBackupFolder } from './backup-folder.ts'
-import { bytesToStream, createMeasuredStream, measureStream, readStreamToBuffer } from './bytes.ts'
+import { bytesToStream, createMeasuredStream, measureStream } from './bytes.ts'
+import { getFurtherSignaturePrefix } from './folders.ts'
 import {
   checksumsFileName,
   formatChecksumsFile,
@@ -11,7 +12,7 @@ import {
   signatureFileName,
 } from './manifest.ts'
 import { type ClusterNameAndId, readManifest } from './read-manifest.ts'
-import { checkSignature, formatSignatureStatus, maxSignatureBytes, type TrustedSigner } from './signed.ts'
+import { formatSignatureStatus, readSignature, type TrustedSigner } from './signed.ts'
 import { type SizeAndDigest, type Store, StoreError } from './store.ts'
 
 export interface CopyBackupOptions {
@@ -28,25 +29,39 @@ export interface CopyBackupOptions {
  */
 export async function copyBackup({ from, to, cluster, signers }: CopyBackupOptions, manifest: Manifest): Promise<void> {
   const folder = getBackupFolder(cluster, manifest.backup)
-  if (await hasManifest(to, cluster, manifest)) return
-  const signatureBytes = await readStreamToBuffer(
-    await from.get(folder + signatureFileName, { from: 0, to: maxSignatureBytes }),
-    maxSignatureBytes,
-  )
-  const signatureStatus = checkSignature(serializeManifest(manifest), signatureBytes.toString('latin1'), signers)
-  if (signatureStatus.by !== 'trusted')
-    throw new StoreError('damaged', from.where, `${manifest.backup} is ${formatSignatureStatus(signatureStatus)}`)
-
-  const writeAndVerify = async (name: string, objectStream: AsyncIterable<Uint8Array>) => {
-    const sent = await to.put(folder + name, objectStream)
-    if ((await measureStream(await to.get(folder + name))).sha256 !== sent.sha256) throw notReadBack(to, folder + name)
+  const writeAndVerify = async (key: string, objectStream: AsyncIterable<Uint8Array>) => {
+    const sent = await to.put(key, objectStream)
+    if ((await measureStream(await to.get(key))).sha256 !== sent.sha256) throw notReadBack(to, key)
   }
+  const further = await Array.fromAsync(readFurtherSignatures({ from, to, cluster, signers }, manifest))
+  const copyFurther = async () => {
+    for (const { key, bytes } of further) await writeAndVerify(key, bytesToStream(bytes))
+  }
+  if (await hasManifest(to, cluster, manifest)) return copyFurther()
+  const { signed, bytes } = await readSignature(from, folder + signatureFileName, manifest, signers)
+  const isSignedAgain = signed.by === 'unknown-signer' && further.some(({ by }) => by === 'trusted')
+  if (!bytes || (signed.by !== 'trusted' && !isSignedAgain))
+    throw new StoreError('damaged', from.where, `${manifest.backup} is ${formatSignatureStatus(signed)}`)
+
   for (const backupObject of manifest.objects)
-    await writeAndVerify(backupObject.name, readVerifiedObject(from, folder + backupObject.name, backupObject))
-  await writeAndVerify(checksumsFileName, bytesToStream(Buffer.from(formatChecksumsFile(manifest.objects))))
-  await writeAndVerify(signatureFileName, bytesToStream(signatureBytes))
+    await writeAndVerify(folder + backupObject.name, readVerifiedObject(from, folder + backupObject.name, backupObject))
+  await writeAndVerify(folder + checksumsFileName, bytesToStream(Buffer.from(formatChecksumsFile(manifest.objects))))
+  await writeAndVerify(folder + signatureFileName, bytesToStream(bytes))
+  await copyFurther()
   await to.createExclusive(folder + manifestFileName, serializeManifest(manifest))
   if (!(await hasManifest(to, cluster, manifest))) throw notReadBack(to, folder + manifestFileName)
+}
+
+/** Anyone who can write to the store can add signatures. */
+const maxFurtherSignatures = 32
+
+/** Yields the further signatures that fit the manifest, also by unknown keys: their owners may read the copy. */
+async function* readFurtherSignatures({ from, cluster, signers }: CopyBackupOptions, manifest: Manifest) {
+  const listed = await Array.fromAsync(from.list(getFurtherSignaturePrefix(cluster.name, manifest.backup)))
+  for (const { key } of listed.slice(0, maxFurtherSignatures)) {
+    const { signed, bytes } = await readSignature(from, key, manifest, signers)
+    if (bytes && signed.by !== 'bad-signature') yield { key, bytes, by: signed.by }
+  }
 }
 
 /**

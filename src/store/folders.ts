@@ -44,6 +44,13 @@ export const getRestoreRecordKey = (clusterName: string, backupName: string): st
 export const getDeletionRecordKey = (clusterName: string, backupName: string): string =>
   `${getVerificationRecordKey(clusterName, backupName)}.deleting`
 
+/**
+ * Returns what the keys of a backup's further signatures begin with. They are deleted in the same way. In the backup's
+ * own folder, older versions would take them for damage.
+ */
+export const getFurtherSignaturePrefix = (clusterName: string, backupName: string): string =>
+  `${getVerificationRecordKey(clusterName, backupName)}.sig-`
+
 /** Returns the cluster's backup folders, sorted by name. @throws StoreError */
 export async function listBackupFolders(store: Store, cluster: string): Promise<readonly BackupFolder[]> {
   const folderByBackupName = new Map<

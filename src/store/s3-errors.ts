@@ -1,7 +1,7 @@
 // Explains errors of S3 servers and of the network.
 
 import { OperationError } from '../base/errors.ts'
-import { prefixSuggestion, type Suggestion, suggest } from '../base/text/suggestion.ts'
+import { prefixSuggestion, type Suggestion, shell, suggest, toFlags } from '../base/text/suggestion.ts'
 import { OutboundConnectionError } from '../clients/http/outbound.ts'
 import { isS3Answer, type ProxyInUse } from './s3-proxy.ts'
 import { StoreError } from './store.ts'
@@ -12,6 +12,9 @@ export interface S3ErrorContext {
   readonly configKey?: string | undefined
   readonly bucket: string
   readonly endpoint: string | undefined
+  readonly region?: string | undefined
+  /** The whole key of the object that was read. */
+  readonly key?: string | undefined
   readonly storageClass?: string | undefined
   readonly awsProfile?: string | undefined
   /** The access key id to show in messages. Undefined if no credentials were found. */
@@ -98,11 +101,19 @@ const unknownCaErrorCodes = new Set([
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ])
 
-function explainClass({ storageClass: configuredClass }: S3ErrorContext, errorName: string): Explained | undefined {
-  if (errorName === 'InvalidObjectState') {
-    const suggestion = suggest`retrieve every object of the backup first, which takes hours:  aws s3api restore-object`
-    return { trouble: 'archived', why: 'it is archived', remedy: suggestion }
-  }
+/** Retrieves all that is archived of the object's backup, with the signatures and records beside its folder. */
+function suggestRetrieval({ bucket, key = '', endpoint, region, awsProfile }: S3ErrorContext): Suggestion {
+  const [, prefix = key, backup = ''] = /^(.*?\/)(?:verified\/)?(\d{4}-\d\d-\d\dT\d{6}Z-\w{4})/.exec(key) ?? []
+  const where = toFlags({ bucket, region, 'endpoint-url': endpoint, profile: awsProfile })
+  const list = shell`aws s3api list-objects-v2 ${where} --prefix ${prefix} --query 'Contents[].[StorageClass,Key]' --output text`
+  const retrieve = shell`aws s3api restore-object ${where} --key "$key" --restore-request Days=7`
+  return suggest`retrieve the backup for 7 days, and try again when that is done, after some hours:  ${list} | grep -E ${`^(GLACIER|DEEP_ARCHIVE).*${backup}`} | while read -r class key; do ${retrieve}; done`
+}
+
+function explainClass(context: S3ErrorContext, errorName: string): Explained | undefined {
+  const { storageClass: configuredClass } = context
+  if (errorName === 'InvalidObjectState')
+    return { trouble: 'archived', why: 'it is archived', remedy: suggestRetrieval(context) }
   // Ceph reports an unknown storage class only as InvalidArgument.
   if (configuredClass === undefined || !['InvalidStorageClass', 'InvalidArgument'].includes(errorName)) return undefined
   const remedy = `if the server has no class ${configuredClass}, correct storageClass in the cluster file`
@@ -149,31 +160,34 @@ function mentionProxy({ proxy }: S3ErrorContext, explainedError: Explained): Exp
   }
 }
 
+/** Names a variable only if the key came from it, because a schedule keeps no variable with a key. */
+function suggestOtherCredentials(context: S3ErrorContext): Suggestion {
+  const { awsProfile = process.env.AWS_PROFILE, accessKeyId } = context
+  if (awsProfile)
+    return accessKeyId
+      ? `correct the profile ${awsProfile} in ~/.aws`
+      : `correct the profile ${awsProfile} in ~/.aws. A credential_process there needs its whole path, because cron's PATH is short`
+  if (accessKeyId && accessKeyId === process.env.AWS_ACCESS_KEY_ID)
+    return 'correct AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
+  return suggest`keep the right key in a profile in ~/.aws, and name that in the cluster file, under ${context.configKey ?? 'store'}.s3:  profile: NAME`
+}
+
 function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | undefined): Explained {
-  const { bucket, awsProfile, accessKeyId } = s3ErrorContext
+  const { bucket, accessKeyId } = s3ErrorContext
   const withKeyPhrase = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
-  const profileSuggestion = awsProfile && `correct the profile ${awsProfile} in ~/.aws`
-  const { AWS_ACCESS_KEY_ID: envAccessKeyId, AWS_PROFILE: envAwsProfile = 'default' } = process.env
-  const credentialEnvVarsText = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
-  const credentialsSuggestion =
-    profileSuggestion ??
-    (envAccessKeyId === accessKeyId
-      ? `correct ${credentialEnvVarsText}`
-      : `correct the profile ${envAwsProfile} in ~/.aws/credentials, or set ${credentialEnvVarsText}`)
+  const credentialsSuggestion = suggestOtherCredentials(s3ErrorContext)
   if (name === 'NoSuchBucket') {
     const createBucketSuggestion = `create the bucket or correct ${setting(s3ErrorContext, 'bucket')}: ${bucket}`
     return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy: createBucketSuggestion }
   }
   // With IRSA or an assumed role, STS has answered, and the bucket was never asked.
   if (accessKeyId === undefined && status !== undefined && status < 500) {
-    const remedy = 'check the role and its trust policy (AWS_ROLE_ARN, or role_arn in ~/.aws/config), and the token'
+    const remedy = `check the role (${process.env.AWS_ROLE_ARN ? 'AWS_ROLE_ARN' : 'role_arn in ~/.aws/config'}), its trust policy, and the token`
     return { trouble: 'denied', why: 'the request for credentials was refused', remedy }
   }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
-  if (name === 'CredentialsProviderError') {
-    const suggestion = profileSuggestion ?? 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws'
-    return { trouble: 'denied', why: 'no credentials were found', remedy: suggestion }
-  }
+  if (name === 'CredentialsProviderError')
+    return { trouble: 'denied', why: 'no credentials were found', remedy: credentialsSuggestion }
   if (name === 'InvalidAccessKeyId')
     return { trouble: 'denied', why: `the server refuses the login ${withKeyPhrase}`, remedy: credentialsSuggestion }
   if (name === 'SignatureDoesNotMatch')
@@ -182,7 +196,7 @@ function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | 
     return { trouble: 'denied', why: "this host's clock is wrong", remedy: setClock }
   }
   if (name === 'ExpiredToken') {
-    const renewSessionHint = 'get new credentials: AWS_SESSION_TOKEN, or aws sso login'
+    const renewSessionHint = `get new credentials: ${process.env.AWS_SESSION_TOKEN ? 'AWS_SESSION_TOKEN' : 'renew them in ~/.aws'}, or aws sso login`
     return { trouble: 'denied', why: `the session has expired ${withKeyPhrase}`, remedy: renewSessionHint }
   }
   if (name === 'PreconditionFailed') return { trouble: 'other', why: 'the object has been replaced' }
@@ -194,7 +208,7 @@ function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | 
     }
   }
   if (status === 401 || status === 403) {
-    const permissionsSuggestion = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold`
+    const permissionsSuggestion = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold. For another key, set ${setting(s3ErrorContext, 'profile')}. If a policy demands a certain KMS key, set ${setting(s3ErrorContext, 'serverSide.kmsKey')}`
     return { trouble: 'denied', why: `not allowed in bucket ${bucket} ${withKeyPhrase}`, remedy: permissionsSuggestion }
   }
   if (name === 'QuotaExceeded' || name === 'StorageFull' || status === 507) {
@@ -237,7 +251,7 @@ function explainNetwork(s3ErrorContext: S3ErrorContext, name: string): Explained
   if (unknownCaErrorCodes.has(name))
     return asUnreachable(
       `this host does not trust the certificate of ${serverLabel}`,
-      suggest`if its CA is your own, pass it to dcosctl:  export NODE_EXTRA_CA_CERTS=/path/to/ca.pem`,
+      suggest`if its CA is your own, export this variable. For a schedule, write it between \`sudo\` and \`dcosctl backup schedule\`:  NODE_EXTRA_CA_CERTS=/path/to/ca.pem`,
     )
   if (networkErrors.has(name)) return asUnreachable(`${serverLabel} does not answer`, suggest`see why:  curl -v ${url}`)
   return { trouble: 'other' }

@@ -1,10 +1,12 @@
 // A store in an S3 bucket, at Amazon or any compatible server.
 
 import { randomBytes } from 'node:crypto'
+import { suggest } from '../base/text/suggestion.ts'
 import { defaultProxyEnvironmentOptions, type ProxyEnvironmentOptions } from '../clients/http/outbound.ts'
 import { createMeasuredStream, readStreamToBuffer } from './bytes.ts'
 import { deleteS3Objects, getS3ObjectLock } from './s3-delete.ts'
-import { isS3AccessDenied, isS3NotImplemented, type S3ErrorContext, s3Error } from './s3-errors.ts'
+import { findDemandedEncryption } from './s3-encryption.ts'
+import { getS3ErrorInfo, isS3AccessDenied, isS3NotImplemented, type S3ErrorContext, s3Error } from './s3-errors.ts'
 import { createS3ObjectExclusively, supportsConditionalPut } from './s3-exclusive.ts'
 import { listMultipartUploads, listS3Objects } from './s3-list.ts'
 import {
@@ -53,18 +55,36 @@ export async function createS3Store(
       configKey: s3Options.configKey,
       bucket: Bucket,
       endpoint: s3Options.endpoint,
+      region: s3Options.region,
       awsProfile: s3Options.profile,
       storageClass: s3Options.storageClass,
       accessKeyId,
       proxy: findLastProxy(client, proxyOptions),
     }
   }
-  const withStoreErrors = async <T>(failedAction: string, s3Request: () => Promise<T>): Promise<T> => {
+  const withStoreErrors = async <T>(failedAction: string, s3Request: () => Promise<T>, key?: string): Promise<T> => {
     try {
       return await s3Request()
     } catch (error) {
-      throw s3Error(await buildErrorContext(), failedAction, error)
+      throw s3Error({ ...(await buildErrorContext()), key }, failedAction, error)
     }
+  }
+  /** A test object is written like a real one, since policies may demand encryption (logstash-output-s3#146), but without a lock. */
+  const buildProbe = () => {
+    const probeKey = `dcosctl-check-${randomBytes(6).toString('hex')}`
+    const createParams = buildS3CreateParams({ ...s3Options, objectLock: undefined }, getNow())
+    return { probeKey, probeParams: { ...toBucketAndKey(probeKey), ...createParams, Body: randomBytes(32) } }
+  }
+  const failWrite = async (failedAction: string, error: unknown): Promise<never> => {
+    const { probeKey, probeParams } = buildProbe()
+    const setting =
+      getS3ErrorInfo(error).name === 'AccessDenied' &&
+      (await findDemandedEncryption(sdk, client, probeParams, () => store.delete([probeKey])))
+    if (!setting) throw s3Error(await buildErrorContext(), failedAction, error)
+    throw new StoreError('denied', location, `${failedAction}: bucket ${Bucket} demands encryption by the server`, {
+      cause: error,
+      remedy: suggest`set this in the cluster file, under ${s3Options.configKey ?? 'store'}.s3:  ${setting}`,
+    })
   }
   const wrapListing = async function* <T>(failedAction: string, listedItems: AsyncIterable<T>): AsyncGenerator<T> {
     try {
@@ -115,14 +135,16 @@ export async function createS3Store(
         return getSizeAndDigest()
       } catch (error) {
         if (sourceStreamFailure !== undefined) throw sourceStreamFailure.bodyError
-        throw s3Error(await buildErrorContext(), `can't write ${key}`, error)
+        return await failWrite(`can't write ${key}`, error)
       }
     },
     async get(objectKey, range) {
       const bucketAndKey = toBucketAndKey(objectKey)
       const getObject = (rangeHeaders: { readonly Range?: string; readonly IfMatch?: string }) =>
         client.send(new sdk.GetObjectCommand({ ...bucketAndKey, ...rangeHeaders }))
-      return await openResumableS3Body(range, getObject, s3Call => withStoreErrors(`can't read ${objectKey}`, s3Call))
+      return await openResumableS3Body(range, getObject, s3Call =>
+        withStoreErrors(`can't read ${objectKey}`, s3Call, bucketAndKey.Key),
+      )
     },
     async *list(listPrefix) {
       const s3Objects = listS3Objects(sdk, client, { Bucket, Prefix: storeKeyPrefix + listPrefix })
@@ -147,7 +169,9 @@ export async function createS3Store(
       }
       const isOurs = () => objectHasBytes(key, objectBytes)
       const createOptions = { bucketAndKey, createParams, content: objectBytes, isThere: checkExists, isOurs }
-      return await withStoreErrors(`can't create ${key}`, () => createS3ObjectExclusively(sdk, client, createOptions))
+      return await createS3ObjectExclusively(sdk, client, createOptions).catch(error =>
+        failWrite(`can't create ${key}`, error),
+      )
     },
     async keptUntil(key) {
       const objectLockStatus = await withStoreErrors(`can't look at ${key}`, () =>
@@ -189,12 +213,8 @@ export async function createS3Store(
       }
     },
     async check() {
-      const probeKey = `dcosctl-check-${randomBytes(6).toString('hex')}`
-      // Write the probe like a real object, since policies may demand encryption (logstash-output-s3#146), but without
-      // a lock.
-      const createParams = buildS3CreateParams({ ...s3Options, objectLock: undefined }, getNow())
-      const probeParams = { ...toBucketAndKey(probeKey), ...createParams, Body: randomBytes(32) }
-      await withStoreErrors("can't write", () => client.send(new sdk.PutObjectCommand(probeParams)))
+      const { probeKey, probeParams } = buildProbe()
+      await client.send(new sdk.PutObjectCommand(probeParams)).catch(error => failWrite("can't write", error))
       const caveats: string[] = []
       try {
         if (!(await objectHasBytes(probeKey, probeParams.Body))) {

@@ -1,8 +1,10 @@
 // Checks who signed a backup, and whether you trust that key.
 import { OperationError } from '../base/errors.ts'
+import { getSuggestedArgs, type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { formatSshPublicKey, type PrivateSshKey, parseEd25519PublicKey, sshKeyFingerprint } from '../formats/ssh-key.ts'
 import { createSshSignature, verifySshSignature } from '../formats/ssh-signature.ts'
 import { readStreamToBuffer } from './bytes.ts'
+import { getFurtherSignaturePrefix } from './folders.ts'
 import { type Manifest, serializeManifest, signatureFileName } from './manifest.ts'
 import { isObjectNotFoundError, type Store } from './store.ts'
 
@@ -57,10 +59,18 @@ export function checkSignature(
   return { by: 'trusted', name: matchingSigner.name, fingerprint: sshKeyFingerprint(publicKey) }
 }
 
-export const maxSignatureBytes = 8 * 1024
+const maxSignatureBytes = 8 * 1024
+
+/** Returns the key of the backup's first signature, or of the further one by the signer with this fingerprint. */
+export const getSignatureKey = (clusterName: string, backupName: string, fingerprint?: string): string =>
+  fingerprint === undefined
+    ? `${clusterName}/${backupName}/${signatureFileName}`
+    : getFurtherSignaturePrefix(clusterName, backupName) +
+      Buffer.from(fingerprint.replace('SHA256:', ''), 'base64').toString('hex', 0, 8)
 
 /**
  * Checks a backup's signature. It covers the whole backup, because the manifest contains the digest of every object.
+ * If it is by an unknown key, a further one by a trusted key counts instead.
  * @throws StoreError
  */
 export async function checkBackupSignature(
@@ -69,16 +79,44 @@ export async function checkBackupSignature(
   manifest: Manifest,
   trustedSigners: readonly TrustedSigner[],
 ): Promise<SignatureStatus> {
-  const signatureObjectKey = `${clusterName}/${manifest.backup}/${signatureFileName}`
+  const check = async (fingerprint?: string) =>
+    (await readSignature(store, getSignatureKey(clusterName, manifest.backup, fingerprint), manifest, trustedSigners))
+      .signed
+  const first = await check()
+  for (const { publicKey } of first.by === 'unknown-signer' ? trustedSigners : []) {
+    const further = await check(sshKeyFingerprint(publicKey))
+    if (further.by === 'trusted') return further
+  }
+  return first
+}
+
+/** Reads and checks one signature of a manifest. @throws StoreError */
+export async function readSignature(
+  store: Store,
+  key: string,
+  manifest: Manifest,
+  trustedSigners: readonly TrustedSigner[],
+): Promise<{ readonly signed: SignatureStatus; readonly bytes?: Buffer }> {
   try {
-    const text = (await readStreamToBuffer(await store.get(signatureObjectKey), maxSignatureBytes)).toString('latin1')
-    return checkSignature(serializeManifest(manifest), text, trustedSigners)
+    const bytes = await readStreamToBuffer(await store.get(key), maxSignatureBytes)
+    return { signed: checkSignature(serializeManifest(manifest), bytes.toString('latin1'), trustedSigners), bytes }
   } catch (error) {
-    if (isObjectNotFoundError(error)) return { by: 'nobody' }
-    if (error instanceof RangeError) return { by: 'bad-signature', why: 'it is too long for a signature' }
+    if (isObjectNotFoundError(error)) return { signed: { by: 'nobody' } }
+    if (error instanceof RangeError) return { signed: { by: 'bad-signature', why: 'it is too long for a signature' } }
     throw error
   }
 }
+
+/** Returns the first advice for a good signature by an unknown key, and nothing for any other. */
+export const suggestTrustingSigner = (signed: SignatureStatus | undefined): readonly Suggestion[] =>
+  signed?.by === 'unknown-signer'
+    ? [
+        suggest`if another host or account of yours signs with this key, trust it. Compare ${signed.fingerprint} with the fingerprint that \`ssh-keygen -lf ~/.local/state/dcosctl/signing-key\` prints there. If they are the same, add to the list \`signers\` in the cluster file:  ${signed.key}`,
+      ]
+    : []
+
+export const suggestsTrustingSigner = (suggestion: Suggestion): boolean =>
+  getSuggestedArgs(suggestion)[0]?.startsWith("'ssh-ed25519 ") ?? false
 
 /** Describes the signature as a phrase to embed in a sentence. */
 export function formatSignatureStatus(signatureStatus: SignatureStatus): string {

@@ -25,6 +25,7 @@ import { copyRestoreRecord } from '../../store/restored.ts'
 import { StoreError } from '../../store/store.ts'
 import { getPruneRules } from '../prune/read-back.ts'
 import type { PruneRules } from '../prune/retention.ts'
+import { suggestTrustingSigners, unknownSignerError } from '../read/unknown-signer.ts'
 import { verifyBackupToRecordDamage } from '../verify/record-damage.ts'
 import {
   clearLostBackupRecord,
@@ -150,6 +151,7 @@ export async function copyMissingBackups(
     ...[...getProblemsByBackup(sourceListing)].flatMap(([unusableBackupName, skipReason]) =>
       wrapReportLine(`${unusableBackupName} is not copied: ${skipReason}.`),
     ),
+    ...suggestTrustingSigners(sourceListing).flatMap(wrapReportLine),
     ...(sourceListing.assessed.some(({ signed }) => signed.by === 'nobody')
       ? wrapReportLine(
           suggestInStore(from, suggest`If they are yours, sign them:  dcosctl backup sign --all --reason '…'`),
@@ -160,7 +162,9 @@ export async function copyMissingBackups(
   const retryHint = suggest`then try again:  dcosctl backup copy ${toFlags({ from: from !== mainStoreName && from })}`
   const error =
     what.length === 0
-      ? undefined
+      ? plan
+        ? undefined
+        : unknownSignerError(sourceListing, 'copied')
       : new DcosctlError('FAILED', { what, state: 'No backup was changed or deleted.', next: [...next, retryHint] })
   return { text: quiet ? '' : reportLines.join('\n'), json: { from, backups: copyResults }, error }
 }

@@ -18,7 +18,7 @@ import {
   readWrittenBackupsStateFile,
   updateWrittenBackupsStateFile,
 } from '../../cluster/discovery/written-backups.ts'
-import { getBackupFolder } from '../../store/backup-folder.ts'
+import { getBackupFolder, hasRemains } from '../../store/backup-folder.ts'
 import { findNewestCatalogEntry } from '../../store/catalog.ts'
 import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import { manifestFileName } from '../../store/manifest.ts'
@@ -67,9 +67,16 @@ export async function findLostBackup(ctx: BackupStoreContext, newBackupName?: st
  */
 export async function recordWrittenBackup(ctx: BackupStoreContext, backup: string): Promise<void> {
   if (ctx.stateFolder === undefined) return
-  const { where } = await ctx.store()
+  const store = await ctx.store()
+  const { where } = store
   const lostBackup = await findLostBackup(ctx, backup)
-  const writtenEntry = { newest: backup, ...(lostBackup && !lostBackup.isHiddenByMount && { lost: lostBackup.backup }) }
+  const lost = lostBackup?.isHiddenByMount ? undefined : lostBackup?.backup
+  const before = (await readWrittenBackupsStateFile(ctx)).stores[where]
+  const lostBefore: string[] = []
+  for (const name of [before?.lost, ...(before?.lostBefore ?? [])])
+    if (name && name !== lost && (await hasRemains(store, getBackupFolder(ctx.file.cluster, name))))
+      lostBefore.push(name)
+  const writtenEntry = { newest: backup, ...(lost && { lost }), ...(lostBefore.length > 0 && { lostBefore }) }
   await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [where]: writtenEntry } }))
 }
 
@@ -93,7 +100,9 @@ export async function clearLostBackupRecord(ctx: BackupStoreContext): Promise<vo
   const { where: storeLocation } = await ctx.store()
   const newest = (await findNewestCatalogEntry(await getBackupCatalog(ctx)))?.backup
   if (newest !== undefined)
-    await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [storeLocation]: { newest } } }))
+    await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({
+      stores: { ...stores, [storeLocation]: { newest, lostBefore: stores[storeLocation]?.lostBefore } },
+    }))
 }
 
 export interface StoreProblem {

@@ -12,8 +12,13 @@ import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { type RemovalImpact, removalImpacts } from '../../plan/actions/backup.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { mayBeRestorable } from '../../store/assessment.ts'
-import { getBackupFolder, hashStoredManifestFile, hasRemains } from '../../store/backup-folder.ts'
-import type { AssessedBackup } from '../../store/catalog.ts'
+import {
+  archivedManifestDigest,
+  getBackupFolder,
+  hashStoredManifestFile,
+  hasRemains,
+} from '../../store/backup-folder.ts'
+import type { BackupListing } from '../../store/catalog.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { allRestoreKinds } from '../../store/restorable.ts'
 import { backupShrinkCheckIdAndDefault } from '../../store/shrunk.ts'
@@ -35,16 +40,18 @@ export async function planRemoveBackup(
   const { cluster } = ctx.file
   const resolvedName = await resolveBackupName(ctx, backupName)
   const manifestHash = await digestOf(ctx, resolvedName)
-  const result = await readManifest(store, cluster.name, resolvedName)
-  if ('manifest' in result && result.manifest.cluster.id !== cluster.id) {
+  const result =
+    manifestHash === archivedManifestDigest ? undefined : await readManifest(store, cluster.name, resolvedName)
+  const damage = result && 'problem' in result ? result.problem : undefined
+  if (result && 'manifest' in result && result.manifest.cluster.id !== cluster.id) {
     throw new DcosctlError('REFUSED', {
       what: `${resolvedName} was taken from another cluster (${result.manifest.cluster.id}).`,
       state: 'Nothing was removed.',
     })
   }
-  const assessed = 'manifest' in result ? (await (await getBackupCatalog(ctx)).all()).assessed : []
-  const toRemove = assessed.find(candidate => candidate.backup === resolvedName)
-  const { impact, warnings: impactWarnings } = assessRemoval(ctx, resolvedName, assessed)
+  const listing = damage ? { assessed: [], archived: [] } : await (await getBackupCatalog(ctx)).all()
+  const toRemove = listing.assessed.find(candidate => candidate.backup === resolvedName)
+  const { impact, warnings: impactWarnings } = assessRemoval(ctx, resolvedName, listing)
   const plan = buildRemoveBackupPlan({
     store: store.where,
     cluster,
@@ -54,7 +61,10 @@ export async function planRemoveBackup(
     user: whoami().user,
     reason: operatorReason,
   })
-  if (!('manifest' in result)) return { plan, preview: `${resolvedName} is damaged: ${result.problem}\n`, warning: '' }
+  if (damage) return { plan, preview: `${resolvedName} is damaged: ${damage}\n`, warning: '' }
+  const unreadText = result
+    ? resolvedName
+    : `${resolvedName} is archived, so dcosctl can't tell what it holds,\nor whether another cluster with this name took it.`
   const warningLines =
     impactWarnings.length > 0
       ? [
@@ -66,7 +76,7 @@ export async function planRemoveBackup(
     .flatMap(wrapReportLine)
     .map(warningLine => `${warningLine}\n`)
     .join('')
-  return { plan, preview: `${toRemove ? formatBackupDetails(toRemove) : resolvedName}\n`, warning: removalWarningText }
+  return { plan, preview: `${toRemove ? formatBackupDetails(toRemove) : unreadText}\n`, warning: removalWarningText }
 }
 
 /** Matches no manifest, so that nothing is deleted if one appears before the step. */
@@ -90,23 +100,22 @@ export async function refuseIfImpactHasGrown(
   backup: string,
   planned: RemovalImpact,
 ): Promise<void> {
-  const { impact, warnings } = assessRemoval(ctx, backup, (await (await getBackupCatalog(ctx)).all()).assessed)
+  const { impact, warnings } = assessRemoval(ctx, backup, await (await getBackupCatalog(ctx)).all())
   if (removalImpacts.indexOf(impact) > removalImpacts.indexOf(planned))
     throw new OperationError(`the store has changed since you were asked: ${warnings.join(' ')}`)
 }
 
-/**
- * Returns warnings about removing the backup, or none if other backups can replace it.
- * @param backups all backups in the store, oldest first
- */
+/** Returns warnings about removing the backup, or none if other backups can replace it. */
 function assessRemoval(
   { file }: ClusterContext,
   targetName: string,
-  backups: readonly AssessedBackup[],
+  { assessed: backups, archived }: Pick<BackupListing, 'assessed' | 'archived'>,
 ): { readonly impact: RemovalImpact; readonly warnings: readonly string[] } {
   const target = backups.find(({ backup }) => backup === targetName)
-  if (!target) return { impact: 'none', warnings: [] }
   const goodBackups = backups.filter(listedBackup => !listedBackup.problem)
+  if (goodBackups.length === 0 && archived.some(({ backup }) => backup === targetName))
+    return { impact: 'only', warnings: [`${targetName} may be the ONLY good backup in this store.`] }
+  if (!target) return { impact: 'none', warnings: [] }
   const otherGoodBackups = goodBackups.filter(candidate => candidate !== target)
   if (!target.problem && otherGoodBackups.length === 0)
     return { impact: 'only', warnings: [`${targetName} is the ONLY good backup in this store.`] }

@@ -19,6 +19,7 @@ import { manifestFileName } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { maxConcurrentStoreRequests } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
+import { suggestTrustingSigners } from '../read/unknown-signer.ts'
 import { findUploadsOutsideIncompleteBackups } from './discard-uploads.ts'
 import { describeBackupsKeptInDoubt } from './kept-in-doubt.ts'
 import { getPruneMetadataCache, getPruneRules } from './read-back.ts'
@@ -28,6 +29,7 @@ export interface PrunePlan {
   readonly plan: DcosPlan
   /** A decision for each backup, oldest first. Backups under the store's own object lock count as kept. */
   readonly decisions: readonly RetentionDecision[]
+  readonly listing: BackupListing
   readonly takenAt: ReadonlyMap<string, Date>
   /** Backups to delete whose protection has expired by this host's clock, but perhaps not by the store's. */
   readonly clockDependentBackups: ReadonlySet<string>
@@ -93,7 +95,7 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
     ],
   })
   const takenAt = new Map(backupListing.assessed.map(assessedBackup => [assessedBackup.backup, assessedBackup.takenAt]))
-  return { plan, decisions, takenAt, clockDependentBackups: new Set(clockDependentNames) }
+  return { plan, decisions, listing: backupListing, takenAt, clockDependentBackups: new Set(clockDependentNames) }
 }
 
 /**
@@ -143,6 +145,7 @@ function notesOnKept(listing: BackupListing, now: Date): readonly string[] {
       ({ backup: backupName, kind: problemKind, why: whyIgnored }) =>
         `${backupName} is ${problemKind === 'damaged' ? 'damaged. It is ' : ''}kept, and the rules ignore it: ${whyIgnored}`,
     ),
+    ...suggestTrustingSigners(listing).map(toStoredSuggestion),
     backupProblems.some(({ kind }) => kind === 'untrusted') &&
       "If one of them is yours, sign it (--all signs all that have no signature):  dcosctl backup sign NAME --reason '…'",
     backupProblems.length > 0 &&

@@ -14,7 +14,7 @@ import { describeBackupGaps } from '../../store/gaps.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { getHighestVerifiedLevel, parseFailedObjectNames } from '../../store/merge-verification.ts'
 import { isAheadOfStoreClock } from '../../store/order.ts'
-import { formatSignatureStatus } from '../../store/signed.ts'
+import { formatSignatureStatus, suggestTrustingSigner } from '../../store/signed.ts'
 import {
   describeIncompleteReplicatedLogs,
   describeRestorability,
@@ -132,6 +132,8 @@ export function formatBackupTable(
     footnotes.push(...listObjectWarnings(manifest).map(warning => prefixSuggestion(`${backup}: `, warning)))
   footnotes.push(...limitLines(assessed), ...signerLines(assessed))
   for (const { backup } of archived) footnotes.push(`Archived: ${backup}, can't be read until you retrieve it`)
+  if (archived.length > 0 || assessed.some(({ hasArchivedObjects }) => hasArchivedObjects))
+    footnotes.push(suggest`To see how an archived backup is retrieved:  dcosctl backup verify NAME`)
   for (const { backup, why } of damaged)
     footnotes.push(`${why === closedFolderReason ? 'Unreadable' : 'Damaged'}: ${backup}: ${why}`)
   footnotes.push(...assessed.flatMap(formatProblems), ...formatStoreClockWarning(assessed.at(-1)))
@@ -158,9 +160,9 @@ function signerLines(allBackups: readonly AssessedBackup[]): readonly Suggestion
     const namesText = isTrusted ? formatCount(group.length, 'backup') : group.map(({ backup }) => backup).join(', ')
     const hasUnsignedBackup = group.some(({ signed }) => signed.by === 'nobody')
     const signingHints = hasUnsignedBackup
-      ? [prefixSuggestion('  ', suggest`if they are yours, sign them:  dcosctl backup sign --all --reason '…'`)]
-      : []
-    return [`${capitalize(signatureText)}: ${namesText}`, ...signingHints]
+      ? [suggest`if they are yours, sign them:  dcosctl backup sign --all --reason '…'`]
+      : suggestTrustingSigner(group[0]?.signed)
+    return [`${capitalize(signatureText)}: ${namesText}`, ...signingHints.map(hint => prefixSuggestion('  ', hint))]
   })
 }
 
@@ -189,6 +191,7 @@ export function formatBackupDetails(assessedBackup: AssessedBackup): string {
     ...verifiedLines(assessedBackup),
     ...formatProblems(assessedBackup),
     ...describeRestorability(assessedBackup),
+    ...suggestTrustingSigner(signed).map(advice => prefixSuggestion('Note: ', advice)),
     ...describeIncompleteReplicatedLogs(manifest),
   ]
   return [

@@ -43,7 +43,9 @@ export async function planSignBackup(
   if (signatureStatus.by === 'trusted') return undefined
   await ensureSigningKey(ctx, printNotice)
   const line = createProgressLine(process.stderr)
-  const options = { level: 'decoded', identity, drillNode: undefined, zookeeperHome: undefined, record: true } as const
+  // The first signer would not trust our record, and lose its own.
+  const record = signatureStatus.by !== 'unknown-signer'
+  const options = { level: 'decoded', identity, drillNode: undefined, zookeeperHome: undefined, record } as const
   const verification = await verifyAndRecordBackup(ctx, store, backup, options, line.show).finally(() => line.close())
   const error = backupDamageError(store.where, [verification])
   if (error) throw error

@@ -3,12 +3,12 @@
 import { OperationError } from '../../base/errors.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { backupReplacedSincePlanningError, openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
+import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import { getBackupFolder } from '../../store/backup-folder.ts'
 import { bytesToStream } from '../../store/bytes.ts'
-import { manifestDigest, serializeManifest, signatureFileName } from '../../store/manifest.ts'
+import { manifestDigest, serializeManifest } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
-import { checkBackupSignature, createBackupSignature } from '../../store/signed.ts'
+import { checkBackupSignature, createBackupSignature, getSignatureKey } from '../../store/signed.ts'
 
 export const signBackupHandler: ActionHandler<'sign-backup'> = {
   async probe(action, ctx) {
@@ -21,7 +21,10 @@ export const signBackupHandler: ActionHandler<'sign-backup'> = {
     const { store, manifest } = await loadConfirmedManifest(action, ctx)
     const ownKey = await ctx.signing.ownOrNewKey()
     if (ownKey.kind === 'unusable') throw new OperationError(`${ownKey.path}: ${ownKey.reason}`)
-    const fileKey = getBackupFolder(ctx.file.cluster, action.backup) + signatureFileName
+    const { name } = ctx.file.cluster
+    // A good signature stays, because its owner trusts the backup by it.
+    const isSigned = (await checkBackupSignature(store, name, manifest, [])).by === 'unknown-signer'
+    const fileKey = getSignatureKey(name, action.backup, isSigned ? sshKeyFingerprint(ownKey.key.publicKey) : undefined)
     await store.put(fileKey, bytesToStream(Buffer.from(createBackupSignature(serializeManifest(manifest), ownKey.key))))
     const signedStatus = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
     if (signedStatus.by !== 'trusted') throw new OperationError(`${fileKey} does not read back as it was written`)

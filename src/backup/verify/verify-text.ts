@@ -3,12 +3,12 @@
 import { DcosctlError } from '../../base/errors.ts'
 import { formatBytes, formatCount } from '../../base/text/format.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
-import { suggest } from '../../base/text/suggestion.ts'
+import { suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { BackupAssessment } from '../../store/assessment.ts'
-import { formatSignatureStatus } from '../../store/signed.ts'
+import { formatSignatureStatus, suggestTrustingSigner } from '../../store/signed.ts'
 import type { EtcdDrillResult } from './drill-etcd.ts'
 import type { BackupVerificationResult } from './verify-one.ts'
 
@@ -110,10 +110,10 @@ function trustError(storeLocation: string, results: readonly BackupVerificationR
     what: untrustedBackups.map(({ backup, signed }) => `${backup} can't be trusted: ${formatSignatureStatus(signed)}.`),
     state: `Its files match its manifest, but anybody who can write to ${storeLocation} can change both.`,
     next: [
+      ...uniqueSuggestions(untrustedBackups.flatMap(({ signed }) => suggestTrustingSigner(signed))),
       untrustedBackups.filter(({ signed }) => signed.by === 'nobody').length > 1
         ? suggest`version 0.1 signed nothing; see what differs in its backups, and sign them:  dcosctl backup sign --all --reason '…'`
         : suggest`if you know that it is yours, sign it:  dcosctl backup sign ${firstUntrusted.backup} --reason '…'`,
-      'if another host of yours took it, add its key to `signers` in the cluster file',
     ],
   })
 }

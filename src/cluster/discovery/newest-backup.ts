@@ -24,7 +24,7 @@ export function getBackupCatalog(
   const { file, signing, store, cache } = ctx
   const listWrittenHere = async () => {
     const record = (await readWrittenBackupsStateFile(ctx).catch(() => undefined))?.stores[(await store()).where]
-    return [record?.newest, record?.lost]
+    return [record?.newest, record?.lost, ...(record?.lostBefore ?? [])]
   }
   const listWithZnodesElsewhere = () => listBackupsWithZnodesInOtherStores(ctx)
   const open = async () =>

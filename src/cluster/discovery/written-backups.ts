@@ -15,6 +15,8 @@ const storeEntrySchema = z.object({
   newest: backupNameSchema,
   /** An earlier backup that the store had already lost when `newest` was written. */
   lost: backupNameSchema.optional(),
+  /** The backups that were `lost` before, and have files left. */
+  lostBefore: z.array(backupNameSchema).optional(),
 })
 
 // The contents of written-backups.json. It is a separate file because released versions reject a last-backup.json with

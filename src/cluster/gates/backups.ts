@@ -5,6 +5,7 @@ import type { CheckVerdict } from '../../plan/types.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup, getReasonBackupIsNotGood } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst, dateBackupByName } from '../../store/order.ts'
+import { suggestTrustingSigner } from '../../store/signed.ts'
 import { StoreError } from '../../store/store.ts'
 import { formatDuration } from '../config/duration.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
@@ -39,7 +40,9 @@ async function checkNewestBackup(ctx: ClusterContext, maxAgeSeconds: number): Pr
     newestGood
   const [firstSkipped] = passedOver
   const noBackupText = firstSkipped ? `no backup that counts; ${firstSkipped.backup}: ${firstSkipped.why}` : 'no backup'
-  return checkBackupAge(newestAcceptedBackup ?? noBackupText, maxAgeSeconds, new Date())
+  const verdict = checkBackupAge(newestAcceptedBackup ?? noBackupText, maxAgeSeconds, new Date())
+  const [remedy] = suggestTrustingSigner(firstSkipped?.assessed?.signed)
+  return verdict.well || !remedy ? verdict : { ...verdict, remedy }
 }
 
 /**

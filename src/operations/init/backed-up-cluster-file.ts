@@ -10,7 +10,7 @@ import { isFinishedBackupFolder, listBackupFolders } from '../../store/folders.t
 import { type BackupObject, hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
 import { readManifest } from '../../store/read-manifest.ts'
-import { checkBackupSignature, parseSigner } from '../../store/signed.ts'
+import { getSignatureKey, parseSigner, readSignature } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
 
@@ -87,9 +87,12 @@ async function findSigned(
   for (const { backup: backupName } of backupFolders.toReversed()) {
     const manifestResult = await readManifest(store, clusterName, backupName)
     if (!('manifest' in manifestResult) || manifestResult.manifest.cluster.name !== clusterName) continue
-    const signatureCheck = await checkBackupSignature(store, clusterName, manifestResult.manifest, [])
-    if (signatureCheck.by === 'unknown-signer' && signatureCheck.fingerprint === signerFingerprint)
-      return { cluster: manifestResult.manifest.cluster, key: signatureCheck.key }
+    for (const furtherBy of [undefined, signerFingerprint]) {
+      const key = getSignatureKey(clusterName, backupName, furtherBy)
+      const { signed } = await readSignature(store, key, manifestResult.manifest, [])
+      if (signed.by === 'unknown-signer' && signed.fingerprint === signerFingerprint)
+        return { cluster: manifestResult.manifest.cluster, key: signed.key }
+    }
   }
   const failureMessage = `None of the ${backupFolders.length} backups of ${clusterName} in ${store.where} was signed by ${signerFingerprint}.`
   const signerSuggestion = suggest`name the fingerprint that init or the first backup printed:  --signer SHA256:…`

@@ -19,6 +19,7 @@ import {
   lacksZookeeperMajority,
 } from '../../store/restorable.ts'
 import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/shrink-warning.ts'
+import { suggestsTrustingSigner } from '../../store/signed.ts'
 import { StoreError } from '../../store/store.ts'
 import { type DamagedObject, findDamagedObjects } from '../../store/verify-backup.ts'
 import { findRestoreAlternatives, type RestoreAttempt } from './alternatives.ts'
@@ -113,7 +114,10 @@ export async function withRestoreAlternatives(
   damagedBackupName?: string,
 ): Promise<DcosctlError> {
   return error.withSuggestions([
+    ...error.next.filter(suggestsTrustingSigner),
     ...(await findRestoreAlternatives(ctx, restoreAttempt, damagedBackupName)),
-    ...error.next.map(suggestion => suggestInStore(restoreAttempt.store, suggestion)),
+    ...error.next
+      .filter(suggestion => !suggestsTrustingSigner(suggestion))
+      .map(suggestion => suggestInStore(restoreAttempt.store, suggestion)),
   ])
 }

@@ -9,7 +9,12 @@ import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { matchAcceptances, type Risk } from '../../plan/risks.ts'
 import { type Acceptance, type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { checkBackupSignature, formatSignatureStatus, type SignatureStatus } from '../../store/signed.ts'
+import {
+  checkBackupSignature,
+  formatSignatureStatus,
+  type SignatureStatus,
+  suggestTrustingSigner,
+} from '../../store/signed.ts'
 import { applicationRiskNames } from './applications/index.ts'
 import { otherClusterRisk } from './other-cluster.ts'
 import { unhealthyMasterAcceptFlagValue } from './zookeeper/plan-rebuild.ts'
@@ -70,6 +75,7 @@ export async function loadTrustedBackup(
     what: `${manifest.backup} can't be trusted: ${unacceptedRisks.map(({ description }) => description).join('; ')}.`,
     state: `Nothing was changed. Anybody who can write to ${store.where} can make or change backups there.`,
     next: [
+      ...suggestTrustingSigner(signatureStatus),
       ...(signatureStatus.by === 'trusted'
         ? []
         : [suggest`if you know that it is yours, sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]),

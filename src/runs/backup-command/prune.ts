@@ -2,6 +2,7 @@
 
 import { formatPruneTable, type PrunePlan, planPrune } from '../../backup/prune/plan.ts'
 import { getBackupsThatFailedReadBack } from '../../backup/prune/read-back.ts'
+import { unknownSignerError } from '../../backup/read/unknown-signer.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
@@ -37,9 +38,10 @@ async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<Comma
   const prunePlan = await planPrune(ctx, now)
   const { plan, decisions } = prunePlan
   const isQuiet = isQuietRun(flags)
+  const trustError = flags.plan ? undefined : unknownSignerError(prunePlan.listing, 'pruned')
   if (flags.plan || plan.stages.length === 0) {
     const pruneTableText = flags.plan || !isQuiet ? formatPruneTable(prunePlan, now) : ''
-    return { text: pruneTableText, json: { plan: toPlanJson(plan), decisions, fates: decisions }, error: undefined }
+    return { text: pruneTableText, json: { plan: toPlanJson(plan), decisions, fates: decisions }, error: trustError }
   }
   const doubt = findAmbiguousPeriod(ctx.file.retention?.keep.within)
   if (doubt !== undefined && flags.mayAsk && decisions.some(({ isKept }) => !isKept)) {
@@ -55,7 +57,8 @@ async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<Comma
   const { buildRunReport } = await import('../../runs/report.ts')
   const runReport = buildRunReport(await startRun(ctx, plan, { ...flags, quiet: isQuiet }))
   const resultJson = { ...runReport.json, decisions }
-  return { ...runReport, json: resultJson, error: runReport.error ?? readBackError(ctx), ...(isQuiet && { text: '' }) }
+  const error = runReport.error ?? readBackError(ctx) ?? trustError
+  return { ...runReport, json: resultJson, error, ...(isQuiet && { text: '' }) }
 }
 
 function readBackError(ctx: ClusterContext): DcosctlError | undefined {

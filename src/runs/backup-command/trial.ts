@@ -19,7 +19,7 @@ import { warnOfCertificateEnd } from '../login-certificates.ts'
 import type { FirstAnswers } from '../readiness.ts'
 import { cannotRunUnattendedError, type Problem } from './unattended.ts'
 
-/** Finds, without writing, the folders that this account may not write to, and a signing key that it can't use. */
+/** Finds, without writing, the folders that this account may not write to, and a signing key that it can't use or make. */
 export async function findLocalProblems(
   file: ClusterFile,
   storeNames: readonly string[],
@@ -28,15 +28,17 @@ export async function findLocalProblems(
   const stores = storeNames.map(name => (name === mainStoreName ? file.store : file.copies?.[name]))
   const directories = stores.flatMap(store => (store && 'directory' in store ? store.directory : []))
   const { textfile } = file.notify
+  const key = await openAccountSigningKeys(file, environment).ownKey()
   const folderProblems = await Promise.all([
     ...[...directories, ...(textfile === undefined ? [] : [dirname(textfile)])].map(path => findFolderProblem(path)),
     ...directories.map(path => findFolderProblem(join(path, file.cluster.name), 'is ignored')),
     findFolderProblem(getRunsFolder(environment, file.cluster.name), 'is made'),
+    key.kind === 'missing' ? findFolderProblem(dirname(key.path), 'is made') : undefined,
   ])
-  const key = await openAccountSigningKeys(file, environment).ownKey()
   const keyProblems =
     key.kind === 'unusable' ? [{ message: `${key.path} can't sign: ${key.reason}`, suggestion: 'repair that key' }] : []
-  return [...folderProblems.flatMap(problem => problem ?? []), ...keyProblems]
+  const problems = [...folderProblems.flatMap(problem => problem ?? []), ...keyProblems]
+  return [...new Map(problems.map(problem => [problem.message, problem])).values()]
 }
 
 async function findFolderProblem(path: string, ifMissing?: 'is made' | 'is ignored'): Promise<Problem | undefined> {
