@@ -36,7 +36,7 @@ export const topics = {
   recovery: ['e2e/recover/', 'lab/lost-masters'],
   restores: ['e2e/restore/', 'e2e/ensemble/containers-restore', 'unit/sweep/'],
   simulation: simulatedUpgrades,
-  stores: ['lab/store-', 'unit/store/', 'e2e/backup/second-store', 'simulation/backups/'],
+  stores: ['lab/store-', 'unit/store/', 'e2e/backup/second-store', 'e2e/backup/company-rules', 'simulation/backups/'],
 } as const satisfies Record<string, readonly string[]>
 
 type Topic = keyof typeof topics

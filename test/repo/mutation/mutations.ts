@@ -24,6 +24,7 @@ import { rolloutMutations } from './list/rollout.ts'
 import { runMutations } from './list/runs.ts'
 import { securedZookeeperMutations } from './list/secured.ts'
 import { sshConfigMutations } from './list/ssh-config.ts'
+import { storeMutations } from './list/stores.ts'
 import { trustMutations } from './list/trust.ts'
 import { undoMutations } from './list/undo.ts'
 import { volumeMutations } from './list/volumes.ts'
@@ -45,6 +46,7 @@ export const mutations: readonly Mutation[] = [
   ...rolloutMutations,
   ...nightMutations,
   ...approvedMutations,
+  ...storeMutations,
   ...trustMutations,
   ...securedZookeeperMutations,
   ...connectionStringMutations,

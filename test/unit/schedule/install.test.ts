@@ -17,10 +17,10 @@ beforeEach(() => {
   vi.spyOn(systemd, 'runSystemctl').mockResolvedValue()
   vi.spyOn(installed, 'findInstalledSchedules').mockResolvedValue([])
 })
-afterEach(() => void vi.restoreAllMocks())
+afterEach(() => void vi.restoreAllMocks().unstubAllEnvs())
 
 /** @param launcher stands in for dcosctl */
-function setUp(launcherPath: 'true' | 'false') {
+function setUp(launcherPath: 'true' | 'false', kept = {}) {
   const homeDir = scratch()
   const { username: user, uid, gid } = userInfo()
   const [path, configPath, cron] = [join(homeDir, 'lab.timer'), join(homeDir, 'lab.yaml'), '0 2 * * *']
@@ -38,7 +38,7 @@ function setUp(launcherPath: 'true' | 'false') {
     },
     cronExpression: parseCron(cron),
     command: { launcherPath, configPath, maxStartDelay: undefined, waitIfBusy: undefined },
-    environment: { HOME: homeDir, PATH: '/usr/bin:/bin' },
+    environment: { HOME: homeDir, PATH: '/usr/bin:/bin', ...kept },
     mailTo: undefined,
   }
   const made = { schedule, files: [{ path, text: 'our timer' }] }
@@ -69,4 +69,22 @@ test("somebody else's file is left alone", async () => {
 
   await expect(install('lab')).rejects.toThrow('dcosctl did not write it')
   expect(readFileSync(path, 'utf8')).toBe('their timer')
+})
+
+test('a failed trial says what its environment lacks, and how a variable gets past sudo', async () => {
+  vi.stubEnv('AWS_ACCESS_KEY_ID', 'key')
+  vi.stubEnv('SUDO_USER', 'ana')
+
+  await expect(setUp('false').install('lab')).rejects.toMatchObject({
+    state: expect.stringMatching(/has only HOME and PATH\.\nIt never gets .*AWS_ACCESS_KEY_ID/),
+    next: expect.arrayContaining([expect.stringMatching(/AWS_PROFILE.*: {2}sudo NAME=VALUE dcosctl backup schedule/)]),
+  })
+})
+
+test('the command for sudo passes on the variables that the schedule keeps', async () => {
+  vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(1000)
+
+  await expect(setUp('true', { AWS_PROFILE: 'backup' }).install('lab')).rejects.toMatchObject({
+    next: expect.arrayContaining([expect.stringContaining('sudo AWS_PROFILE=backup true backup schedule')]),
+  })
 })

@@ -1,5 +1,5 @@
 // What the operator reads when the way to an S3 server is broken: whose fault it is, and what to type next.
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { s3Error } from '../../../src/store/s3-errors.ts'
 
 const place = { where: 's3://b', bucket: 'b', endpoint: 'https://s3.example:9000', accessKeyId: 'a' }
@@ -16,4 +16,26 @@ test.for([
   expect(error.kind).toBe('unreachable')
   expect(error.message).toContain(why)
   expect(error.remedy).toContain(next)
+})
+
+test.for([
+  ['CredentialsProviderError', undefined, {}, 'under copies.far.s3:  profile: NAME'],
+  ['CredentialsProviderError', undefined, { AWS_PROFILE: 'p' }, 'credential_process there needs its whole path'],
+  ['InvalidAccessKeyId', 'a', {}, 'under copies.far.s3:  profile: NAME'],
+  ['InvalidAccessKeyId', 'a', { AWS_PROFILE: 'p' }, 'correct the profile p'],
+  ['InvalidAccessKeyId', 'a', { AWS_ACCESS_KEY_ID: 'a' }, 'correct AWS_ACCESS_KEY_ID'],
+  ['ExpiredToken', 'a', {}, 'renew them in ~/.aws'],
+  ['AccessDenied', 'a', {}, 'copies.far.s3.profile'],
+  ['AccessDenied', undefined, {}, 'role_arn in ~/.aws/config'],
+] as const)('%s with key %s and %j names no variable that is not set', ([name, accessKeyId, env, advice]) => {
+  onTestFinished(() => void vi.unstubAllEnvs())
+  for (const variable of Object.keys(process.env)) if (variable.startsWith('AWS_')) vi.stubEnv(variable, undefined)
+  for (const [variable, value] of Object.entries(env)) vi.stubEnv(variable, value)
+  const $metadata = name === 'CredentialsProviderError' ? {} : { httpStatusCode: 403 }
+  const error = Object.assign(new Error('no'), { name, $metadata })
+
+  const { remedy } = s3Error({ ...place, accessKeyId, configKey: 'copies.far' }, "can't list", error)
+
+  expect(remedy).toContain(advice)
+  expect(String(remedy).includes('AWS_')).toBe('AWS_ACCESS_KEY_ID' in env)
 })

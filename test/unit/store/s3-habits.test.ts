@@ -76,6 +76,49 @@ test('a backup in Glacier is listed as archived and kept, and reading it says wh
   })
 })
 
+test.for(['manifest.json', 'mesos/state.json.zst'])(
+  'the commands to retrieve a backup are complete: %s',
+  async name => {
+    const { double, store } = await threeBackups({}, { prefix: 'our team' })
+    double.archive(oldest)
+    const where = `--bucket backups --region us-east-1 --endpoint-url ${double.endpoint}`
+
+    await expect(store.get(`orchard/${oldest}/${name}`)).rejects.toMatchObject({
+      remedy: expect.stringContaining(
+        `:  aws s3api list-objects-v2 ${where} --prefix 'our team/orchard/' --query 'Contents[].[StorageClass,Key]' --output text | grep -E '^(GLACIER|DEEP_ARCHIVE).*${oldest}' | while read -r class key; do aws s3api restore-object ${where} --key "$key" --restore-request Days=7; done`,
+      ),
+    })
+  },
+)
+
+test('each kind of write finds out that the bucket demands encryption, and leaves nothing', async () => {
+  const { double } = await doubleStore({ habits: ['demands encryption'] })
+  const store = await openStore(addressWith(double, { configKey: 'copies.offsite' }))
+  const bytes = Buffer.from('x')
+
+  for (const write of [
+    store.check,
+    () => store.put('a', bytesToStream(bytes)),
+    () => store.createExclusive('a', bytes),
+  ])
+    await expect(write()).rejects.toMatchObject({
+      kind: 'denied',
+      remedy: expect.stringContaining('under copies.offsite.s3:  serverSide: AES256'),
+    })
+  expect(await Array.fromAsync(store.list(''))).toEqual([])
+})
+
+test('encryption is not blamed for another refusal', async () => {
+  const { double, store } = await doubleStore()
+  const put = () => store.put('secret/a', bytesToStream(Buffer.from('x')))
+  const listsPermissions = { kind: 'denied', remedy: expect.stringContaining('dcosctl needs s3:GetObject') }
+
+  double.inject({ fault: { name: 'access-denied' }, key: 'secret/' })
+  await expect(put()).rejects.toMatchObject(listsPermissions)
+  double.habits.add('read only')
+  await expect(put()).rejects.toMatchObject(listsPermissions)
+})
+
 test('a backup whose manifest was too small for Glacier is marked in the list', async () => {
   const { double, examine } = await threeBackups()
   double.archive(`${oldest}/mesos/`)

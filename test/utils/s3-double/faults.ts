@@ -8,6 +8,8 @@ export type Fault =
   | { readonly name: 'internal-error' }
   /** 400 ExpiredToken, nothing done. */
   | { readonly name: 'expired-credentials' }
+  /** 403 AccessDenied, nothing done. */
+  | { readonly name: 'access-denied' }
   /** 412 PreconditionFailed, nothing done. */
   | { readonly name: 'precondition-failed' }
   /** The line is reset before an answer, nothing done. */

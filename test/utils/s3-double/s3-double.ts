@@ -177,6 +177,8 @@ function refuseByFault(fault: Fault | undefined): void {
       throw new Refusal(500, 'InternalError', 'We encountered an internal error. Please try again.')
     case 'expired-credentials':
       throw new Refusal(400, 'ExpiredToken', 'The provided token has expired.')
+    case 'access-denied':
+      throw new Refusal(403, 'AccessDenied', 'Access Denied')
     case 'precondition-failed':
       throw new Refusal(412, 'PreconditionFailed', 'At least one of the pre-conditions you specified did not hold')
   }

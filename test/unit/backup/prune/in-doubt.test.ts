@@ -1,6 +1,7 @@
 // What a prune keeps in doubt, and that the operator can still delete it.
 import { afterEach, expect, test, vi } from 'vitest'
 import { buildBackupListReport } from '../../../../src/backup/copy/list.ts'
+import { recordWrittenBackup } from '../../../../src/backup/copy/lost-backups.ts'
 import { planRemoveOrForgetLostBackup } from '../../../../src/backup/copy/remove.ts'
 import { formatPruneTable, planPrune } from '../../../../src/backup/prune/plan.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
@@ -82,6 +83,39 @@ test.each(['verified', 'restored', 'written here'])('a backup that was %s outliv
   for (const text of await texts()) expect(text).toContain(`without a valid manifest: ${lost}`)
   await remove(lost)
   expect(keysOf(lost)).toEqual([`orchard/removed/${lost}.json`])
+})
+
+test('so does each of several that were the newest from this host', async () => {
+  const { take, store, ctx, pruneAll, keysOf, wait } = site({ last: 10 })
+  const lost: string[] = []
+  for (const isLost of [false, true, true, true, false, false]) {
+    const backup = take()
+    await recordWrittenBackup(ctx, backup)
+    if (!isLost) continue
+    lost.push(backup)
+    store.objects.delete(`orchard/${backup}/manifest.json`)
+  }
+  const before = lost.map(keysOf)
+  wait(2)
+
+  await pruneAll()
+
+  expect(lost.map(keysOf)).toEqual(before)
+})
+
+test('a backup whose manifest is archived is removed unread, with a warning if no good one is left', async () => {
+  const { take, store, ctx, keysOf, remove } = site({ last: 10 })
+  const [old = '', newest = ''] = [take(), take()]
+  for (const key of keysOf(old)) store.archived.add(key)
+  const removal = await planRemoveOrForgetLostBackup(ctx, old, 'test')
+  expect(removal).toMatchObject({ preview: expect.stringContaining("can't tell what it holds"), warning: '' })
+
+  await remove(newest)
+
+  await expect(carryOut(removal, ctx)).rejects.toThrow('may be the ONLY good backup')
+  expect((await planRemoveOrForgetLostBackup(ctx, old, 'test')).warning).toContain('may be the ONLY good backup')
+  await remove(old)
+  expect(keysOf(old)).toEqual([`orchard/removed/${old}.json`])
 })
 
 test.each([1, 2, 3])('a deletion that was cut off after %i requests is finished by the next prune', async count => {

@@ -33,7 +33,10 @@ test('any text is a time from 0 on, or none', () => {
 test.each([
   ['6m', ['is 6 minutes, and not 6 months as in restic: write `6 months` or `6 minutes`']],
   ['1m', ['is 1 minute, and not 1 month as in restic: write `1 month` or `1 minute`']],
+  ['36m', ['is 36 minutes, and not 36 months as in restic: write `36 months` or `36 minutes`']],
+  ['120m', ['is 120 minutes, and not 120 months as in restic: write `120 months` or `120 minutes`']],
   ['25m', []],
+  ['180m', []],
   ['6 minutes', []],
   ['6 months', []],
 ])('a cluster file with within: %s warns of %j', (within, warnings) => {
