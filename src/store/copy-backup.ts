@@ -29,15 +29,12 @@ export interface CopyBackupOptions {
  */
 export async function copyBackup({ from, to, cluster, signers }: CopyBackupOptions, manifest: Manifest): Promise<void> {
   const folder = getBackupFolder(cluster, manifest.backup)
+  if (await hasManifest(to, cluster, manifest)) return
   const writeAndVerify = async (key: string, objectStream: AsyncIterable<Uint8Array>) => {
     const sent = await to.put(key, objectStream)
     if ((await measureStream(await to.get(key))).sha256 !== sent.sha256) throw notReadBack(to, key)
   }
   const further = await Array.fromAsync(readFurtherSignatures({ from, to, cluster, signers }, manifest))
-  const copyFurther = async () => {
-    for (const { key, bytes } of further) await writeAndVerify(key, bytesToStream(bytes))
-  }
-  if (await hasManifest(to, cluster, manifest)) return copyFurther()
   const { signed, bytes } = await readSignature(from, folder + signatureFileName, manifest, signers)
   const isSignedAgain = signed.by === 'unknown-signer' && further.some(({ by }) => by === 'trusted')
   if (!bytes || (signed.by !== 'trusted' && !isSignedAgain))
@@ -47,7 +44,7 @@ export async function copyBackup({ from, to, cluster, signers }: CopyBackupOptio
     await writeAndVerify(folder + backupObject.name, readVerifiedObject(from, folder + backupObject.name, backupObject))
   await writeAndVerify(folder + checksumsFileName, bytesToStream(Buffer.from(formatChecksumsFile(manifest.objects))))
   await writeAndVerify(folder + signatureFileName, bytesToStream(bytes))
-  await copyFurther()
+  for (const signature of further) await writeAndVerify(signature.key, bytesToStream(signature.bytes))
   await to.createExclusive(folder + manifestFileName, serializeManifest(manifest))
   if (!(await hasManifest(to, cluster, manifest))) throw notReadBack(to, folder + manifestFileName)
 }

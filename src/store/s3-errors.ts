@@ -163,10 +163,7 @@ function mentionProxy({ proxy }: S3ErrorContext, explainedError: Explained): Exp
 /** Names a variable only if the key came from it, because a schedule keeps no variable with a key. */
 function suggestOtherCredentials(context: S3ErrorContext): Suggestion {
   const { awsProfile = process.env.AWS_PROFILE, accessKeyId } = context
-  if (awsProfile)
-    return accessKeyId
-      ? `correct the profile ${awsProfile} in ~/.aws`
-      : `correct the profile ${awsProfile} in ~/.aws. A credential_process there needs its whole path, because cron's PATH is short`
+  if (awsProfile) return `correct the profile ${awsProfile} in ~/.aws`
   if (accessKeyId && accessKeyId === process.env.AWS_ACCESS_KEY_ID)
     return 'correct AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
   return suggest`keep the right key in a profile in ~/.aws, and name that in the cluster file, under ${context.configKey ?? 'store'}.s3:  profile: NAME`
@@ -186,8 +183,15 @@ function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | 
     return { trouble: 'denied', why: 'the request for credentials was refused', remedy }
   }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
-  if (name === 'CredentialsProviderError')
-    return { trouble: 'denied', why: 'no credentials were found', remedy: credentialsSuggestion }
+  if (name === 'CredentialsProviderError') {
+    const wholePath =
+      "if you use a credential_process, give it its whole path, because cron's PATH is short. Otherwise "
+    return {
+      trouble: 'denied',
+      why: 'no credentials were found',
+      remedy: prefixSuggestion(wholePath, credentialsSuggestion),
+    }
+  }
   if (name === 'InvalidAccessKeyId')
     return { trouble: 'denied', why: `the server refuses the login ${withKeyPhrase}`, remedy: credentialsSuggestion }
   if (name === 'SignatureDoesNotMatch')

@@ -1,5 +1,6 @@
 // Copies backups between stores: either one new backup, or every backup that a store lacks.
 
+import { isDeepStrictEqual } from 'node:util'
 import { DcosctlError, errorMessage, findErrorSuggestion, usageError } from '../../base/errors.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { type Suggestion, suggest, toFlags, uniqueSuggestions } from '../../base/text/suggestion.ts'
@@ -22,6 +23,7 @@ import type { Manifest } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { clearRemovalRecord, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 import { copyRestoreRecord } from '../../store/restored.ts'
+import { suggestTrustingSigner } from '../../store/signed.ts'
 import { StoreError } from '../../store/store.ts'
 import { getPruneRules } from '../prune/read-back.ts'
 import type { PruneRules } from '../prune/retention.ts'
@@ -201,12 +203,16 @@ async function copyMissingToStore(
   const failures = missingBackups
     .filter(({ backup }) => targetProblemByBackup.has(backup))
     .map(
-      ({ backup: backupName }): BackupCopyResult => ({
+      ({ backup: backupName, manifest }): BackupCopyResult => ({
         to,
         backup: backupName,
         status: 'failed',
         why: `the one that is there is ${targetProblemByBackup.get(backupName)}`,
-        remedy: suggest`replace it:  dcosctl backup remove ${backupName} --store ${to} --reason '…' && dcosctl backup copy --from ${from}`,
+        remedy:
+          suggestTrustingSigner(
+            target.assessed.find(there => isDeepStrictEqual(there.manifest, manifest))?.signed,
+          )[0] ??
+          suggest`replace it:  dcosctl backup remove ${backupName} --store ${to} --reason '…' && dcosctl backup copy --from ${from}`,
       }),
     )
   const toCopy = missingBackups.filter(({ backup }) => !targetProblemByBackup.has(backup))

@@ -195,7 +195,7 @@ const bucketRows: readonly Row<OnLoopback>[] = [
       const { stderr } = await operator.type(
         `PATH=${dirname(process.execPath)}:/usr/bin:/bin "$(command -v dcosctl)" backup list`,
       )
-      expect(stderr).toMatch(/credential_process\s+.*whole\s+path/s)
+      expect(stderr).toContain("credential_process, give it its whole path")
       operator.write('.aws/config', `[default]\ncredential_process=${program}\n`)
 
       await operator.insist(schedule)

@@ -20,7 +20,7 @@ test.for([
 
 test.for([
   ['CredentialsProviderError', undefined, {}, 'under copies.far.s3:  profile: NAME'],
-  ['CredentialsProviderError', undefined, { AWS_PROFILE: 'p' }, 'credential_process there needs its whole path'],
+  ['CredentialsProviderError', undefined, {}, 'credential_process, give it its whole path'],
   ['InvalidAccessKeyId', 'a', {}, 'under copies.far.s3:  profile: NAME'],
   ['InvalidAccessKeyId', 'a', { AWS_PROFILE: 'p' }, 'correct the profile p'],
   ['InvalidAccessKeyId', 'a', { AWS_ACCESS_KEY_ID: 'a' }, 'correct AWS_ACCESS_KEY_ID'],

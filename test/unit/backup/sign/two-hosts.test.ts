@@ -96,19 +96,15 @@ test(
   },
 )
 
-test.for(['first', 'second', 'first, and after the signing the second'])(
-  'a copy by the %s host has both signatures',
-  async who => {
-    const { first, second, filesOf, sign } = await twoHosts()
-    if (who.includes('after')) first.type('backup copy')
-    sign()
+test.for(['first', 'second'])('a copy by the %s host has both signatures', async who => {
+  const { first, second, filesOf, sign } = await twoHosts()
+  sign()
 
-    expect((who === 'first' ? first : second).type('backup copy').status).toBe(0)
+  expect((who === 'first' ? first : second).type('backup copy').status).toBe(0)
 
-    expect(filesOf(first.offsite)).toEqual(filesOf(first.main))
-    expect(second.type('backup verify --store offsite').status).toBe(0)
-  },
-)
+  expect(filesOf(first.offsite)).toEqual(filesOf(first.main))
+  expect(second.type('backup verify --store offsite').status).toBe(0)
+})
 
 test.for([`backup remove ${backup} --reason old --confirm lab`, 'backup prune'])(
   '%s deletes both signatures',
@@ -122,6 +118,17 @@ test.for([`backup remove ${backup} --reason old --confirm lab`, 'backup prune'])
     expect(filesOf(join(first.main, 'lab')).filter(name => !name.startsWith('removed/'))).toEqual([])
   },
 )
+
+test('a copy from before the signing leads to signers, and is not to be replaced', async () => {
+  const { first, second, sign } = await twoHosts()
+  first.type('backup copy')
+  sign()
+
+  const { status, stderr } = second.type('backup copy')
+
+  expect(status).toBe(4)
+  expect(suggestionsIn(stderr.split('\n'))[0]?.words).toContain('`signers`')
+})
 
 test('a further signature counts only if a trusted key made it for this manifest', async () => {
   const { first, second } = await twoHosts()
