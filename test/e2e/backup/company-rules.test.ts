@@ -8,7 +8,7 @@ import { createServer, type IncomingMessage, type RequestListener, request, type
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { dirname } from 'node:path'
-import { createClient } from 'node-zookeeper-client'
+import { ACL, createClient } from 'node-zookeeper-client'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { type Lab, labUnavailable } from '../../lab/lab.ts'
@@ -195,7 +195,7 @@ const bucketRows: readonly Row<OnLoopback>[] = [
       const { stderr } = await operator.type(
         `PATH=${dirname(process.execPath)}:/usr/bin:/bin "$(command -v dcosctl)" backup list`,
       )
-      expect(stderr).toContain("credential_process, give it its whole path")
+      expect(stderr).toContain('credential_process, give it its whole path')
       operator.write('.aws/config', `[default]\ncredential_process=${program}\n`)
 
       await operator.insist(schedule)
@@ -311,12 +311,13 @@ async function foundOnLoopback() {
   zookeeper ??= startOnLoopback({ members: 1, tickTime: 2000, maxSessionTimeoutMs: hangLimitMs, heapMb: 128 })
   const [{ port } = expect.unreachable()] = (await zookeeper).members
   const chroot = `/${randomBytes(4).toString('hex')}`
-  const client = createClient(`127.0.0.1:${port}`)
+  const client = createClient(`127.0.0.1:${port}`, { sessionTimeout: hangLimitMs, retries: 0 })
   client.connect()
   onTestFinished(() => client.close())
   const ask = <T>(call: (done: (error: unknown, value?: T) => void) => void) =>
     new Promise<T | undefined>((resolve, reject) => call((error, value) => (error ? reject(error) : resolve(value))))
-  const make = (path: string, data: Buffer) => ask(done => client.create(chroot + path, data, done))
+  const make = (path: string, data: Buffer) =>
+    ask(done => client.create(chroot + path, data, ACL.OPEN_ACL_UNSAFE, 0, done))
   for (const path of ['', '/load', valuable]) await make(path, Buffer.from(treasure))
   return {
     operator: new ObedientOperator(),
