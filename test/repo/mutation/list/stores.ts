@@ -6,10 +6,10 @@ export const storeMutations: readonly Mutation[] = [
     name: 'stores/prune-says-unknown-key',
     rule: "A prune that does not trust the newest backup's key exits with 3.",
     file: 'src/runs/backup-command/prune.ts',
-    find: 'decisions }, error: trustError }',
-    replace: 'decisions }, error: undefined }',
+    find: 'error: trustError',
+    replace: 'error: undefined',
     tests: ['test/unit/backup/sign/two-hosts.test.ts'],
-    testTitle: 'backup prune --quiet exits',
+    testTitle: 'and leads to signers first',
   },
   {
     name: 'stores/first-signature-stays',
