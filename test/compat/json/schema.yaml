@@ -1983,6 +1983,7 @@
   .objects[].content.recipients: array
   .objects[].content.recipients[]: string
   .objects[].content.serverVersion: string
+  .objects[].content.topLevelZnodes: number
   .objects[].content.version: string
   .objects[].content.withoutLock: string
   .objects[].content.written: object

@@ -252,6 +252,21 @@ const loginRows: readonly Row<OnLab>[] = [
     },
   },
   {
+    rule: 'the nodes accept only SSH certificates',
+    advice: [],
+    async play(company) {
+      const { operator, lab } = company
+      const { user } = lab.description.ssh
+      await operator.succeed(`ssh-keygen -qt ed25519 -N '' -f authority && ssh-keygen -qt ecdsa -N '' -f .ssh/id_ecdsa`)
+      await operator.succeed(`ssh-keygen -qs authority -I ops -n ${user} -V -5m:+2d .ssh/id_ecdsa.pub`)
+      operator.write('.ssh/config', `User ${user}\n`)
+      const settings = 'TrustedUserCAKeys /etc/ssh/authority.pub\nAuthorizedKeysFile none'
+      await lab.node('zk1').exec(`echo '${operator.read('authority.pub')}' >/etc/ssh/authority.pub
+        echo '${settings}' >/etc/ssh/sshd_config.d/00-company.conf && systemctl reload ssh`)
+      await backUpByHandAndAtNight(company)
+    },
+  },
+  {
     rule: 'sudo has requiretty',
     advice: [/!requiretty/],
     async play(company) {
