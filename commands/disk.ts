@@ -54,8 +54,18 @@ ${runExitCodesHelp}`
       if (!flags.prune) return this.#show(ctx.file.cluster, diskMeasurements)
       const { planFreeDisk } = await import('../src/operations/disk/plan-free-disk.ts')
       const { showOrRunPlan } = await import('../src/runs/plan-and-run.ts')
+      const { incompleteDiskReportError } = await import('../src/operations/disk/report-disks.ts')
       const prunePlan = planFreeDisk(ctx, diskMeasurements, flags.mount)
-      if (prunePlan) return showOrRunPlan(this, ctx, prunePlan, flags)
+      const failed = diskMeasurements.nodes.filter(measurement => 'error' in measurement)
+      const gap = incompleteDiskReportError({ failed })
+      // A node that was not named may be down for good, and must not fail every prune.
+      const error = argv.length > 0 || failed.length === diskMeasurements.nodes.length ? gap : undefined
+      if (prunePlan) {
+        const json = await showOrRunPlan(this, ctx, prunePlan, flags)
+        return error && !process.exitCode ? this.report({ text: '', json, error }) : json
+      }
+      if (error) throw error
+      if (gap) this.printResult(gap.message)
       this.printResult(
         suggest`Nothing can be deleted. The limits are under \`disk\` in the cluster file.\nSee what fills the disks:  dcosctl disk`,
       )

@@ -53,6 +53,8 @@ export interface DeployAppsOptions {
   readonly getSource: (appId: string) => AppDefinitionSource
   /** True if Marathon should roll back a deployment that takes too long. */
   readonly rollsBackOnTimeout?: boolean
+  /** The apps that need no change, but whose deployment the plan waits for. */
+  readonly deployingIds?: readonly string[]
   /** The blue-green settings, by app id, for apps whose new version first runs beside the old one. */
   readonly blueGreenById?: ReadonlyMap<string, BlueGreenOptions> | undefined
   readonly mode: RestoreMode
@@ -69,7 +71,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
   const { before = [], after = [], removed: removedGroups = [] } = options.groups ?? {}
   // Sort against all apps, because a dependency can lead through an app that doesn't change.
   const appsToDeploy = sortByDependencies(
-    comparedApps.filter(app => shouldDeploy(app, mode)),
+    comparedApps.filter(app => shouldDeploy(app, mode) || options.deployingIds?.includes(app.id)),
     comparedApps,
   )
   const appsToRemove = sortByDependencies(comparedApps.filter(app => shouldRemove(app, mode))).toReversed()
@@ -82,6 +84,12 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
   )
   const { within } = timeouts.agent
   const hasWork = appsToDeploy.length + appsToRemove.length > 0
+  // Marathon locks only the apps that a deployment changes, so those of others are no obstacle.
+  const idleGate = (apps: readonly ComparedApp[]) =>
+    apps.length === 0
+      ? []
+      : [noDeploymentsGate(timeouts.cluster, [...new Set(apps.flatMap(({ id, dependsOn }) => [id, ...dependsOn]))])]
+  const changedApps = [...appsToDeploy, ...appsToRemove].filter(({ status }) => status !== 'same')
   return {
     ...resumablePlanFields(runbook, cluster),
     title,
@@ -90,11 +98,14 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
         !hasWork && before.length + after.length + removedGroups.length === 0 && changeNote('There is nothing to do.'),
       ),
       ...describeChanges(comparedApps, mode, sourceLabel),
+      ...(options.deployingIds ?? []).map(id =>
+        changeNote(`Will wait for a deployment of ${id} that has begun earlier.`),
+      ),
       ...options.remarks,
     ]),
     accepted: options.risks,
     stages: nonEmptyStages(
-      stage('preflight', 'Check that Marathon is idle', hasWork ? [noDeploymentsGate(timeouts.cluster)] : []),
+      stage('preflight', 'Check that Marathon is idle', idleGate(changedApps)),
       stage(
         'groups',
         'Prepare groups',
@@ -109,15 +120,19 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
           if (blueGreenOptions && version !== null)
             return buildBlueGreenSteps({ ...app, version }, getSource(id), blueGreenOptions, timeouts.agent)
           return [
-            step(toPartId(id), `${status === 'missing' ? 'Create' : 'Update'} ${id}`, {
-              do: 'put-app',
-              kind: appOrPod,
-              id,
-              source: getSource(id),
-              was: status === 'missing' ? null : version,
-              within,
-              ...rollBackOnTimeoutField,
-            }),
+            step(
+              toPartId(id),
+              `${status === 'missing' ? 'Create' : status === 'same' ? 'Wait for the deployment of' : 'Update'} ${id}`,
+              {
+                do: 'put-app',
+                kind: appOrPod,
+                id,
+                source: getSource(id),
+                was: status === 'missing' ? null : version,
+                within,
+                ...(status !== 'same' && rollBackOnTimeoutField),
+              },
+            ),
           ]
         }),
       ),
@@ -141,7 +156,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       stage(
         'afterwards',
         'Check that everything runs',
-        hasWork ? [noDeploymentsGate(timeouts.cluster), appsRunningGate] : [],
+        hasWork ? [...idleGate([...appsToDeploy, ...appsToRemove]), appsRunningGate] : [],
       ),
     ),
   }
@@ -222,10 +237,13 @@ function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode
 function describeUpdate(app: ComparedApp): string {
   const isOnlyScaled = app.fields.every(changedField => changedField === 'instances' || changedField === 'scaling')
   const taskFateText = isOnlyScaled
-    ? 'running tasks are kept'
+    ? describeScaling(app.instancesNow - app.instancesThen)
     : `${app.instancesNow === 1 ? 'its task is' : `its ${app.instancesNow} tasks are`} replaced`
   return `Will update: ${app.id}: ${formatChangedFields(app)}; ${taskFateText}.`
 }
+
+const describeScaling = (endingCount: number): string =>
+  endingCount > 0 ? `${formatCount(endingCount, 'instance')} will end` : 'running tasks are kept'
 
 const formatChangedFields = ({ fields, instancesNow, instancesThen: newCount }: ComparedApp): string =>
   fields

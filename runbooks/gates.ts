@@ -72,8 +72,14 @@ export const mastersCanLeadGate = (masters: Masters, timing: GateTiming, stoppin
 export const marathonConnectedGate = (gateTitle: string, masterNames: Masters, timing: GateTiming): CheckGate =>
   gate('marathon-connected', gateTitle, { ask: 'marathon-connected', masters: masterNames }, timing)
 
-export const noDeploymentsGate = (timing: GateTiming): CheckGate =>
-  gate('no-deployments', 'Marathon: no deployment is running', { ask: 'no-deployments' }, timing)
+/** @param of the apps, pods and groups whose deployments count; by default all */
+export const noDeploymentsGate = (timing: GateTiming, of?: readonly string[]): CheckGate =>
+  gate(
+    'no-deployments',
+    `Marathon: no deployment is running${of ? ' for these apps' : ''}`,
+    { ask: 'no-deployments', ...(of && { of }) },
+    timing,
+  )
 
 export type AgentNameAddressAndId = Pick<AgentFacts, 'name' | 'address' | 'id'>
 

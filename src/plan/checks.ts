@@ -84,7 +84,7 @@ export const checkSchema = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('zookeeper-quorum'), masters: names, unreached: names.exactOptional() }),
   /** There is no quorum, but at least one of these masters' disks can be read. */
   z.strictObject({ ask: z.literal('zookeeper-at-rest'), masters: names }),
-  z.strictObject({ ask: z.literal('no-deployments') }),
+  z.strictObject({ ask: z.literal('no-deployments'), of: z.array(singleLineSchema).exactOptional() }),
   /** Marathon answers on these masters, and its leader is connected to Mesos. */
   z.strictObject({ ask: z.literal('marathon-connected'), masters: names, except }),
   /** DC/OS' own checks pass on these masters, but for what the absence of `except` explains. */

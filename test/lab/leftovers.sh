@@ -12,8 +12,8 @@ add images/sha256:used '133000000 1 shop/web:42'
 add images/sha256:unused '1900000000 1 shop/web:41 shop/web:before'
 add images/sha256:after-task '710000000 1 shop/report:7'
 add images/sha256:loaded '88000000 0 only-here:1'
-add containers/c1 'mesos-1 sha256:used running 0001-01-01T00:00:00Z'
-add containers/c2 "mesos-2 sha256:after-task exited $month_ago"
+add containers/c1 'mesos-6f1c9a52-3b0e-4d7a-9c41-0e5d2b8a7f01 sha256:used running 0001-01-01T00:00:00Z'
+add containers/c2 "mesos-6f1c9a52-3b0e-4d7a-9c41-0e5d2b8a7f02 sha256:after-task exited $month_ago"
 add containers/c3 "bootstrap sha256:used exited $month_ago"
 ln -sf "$(dirname "$(readlink -f "$0")")/simulated-docker.sh" "$root/usr/bin/docker"
 

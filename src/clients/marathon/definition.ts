@@ -1,5 +1,6 @@
 // Compares definitions of apps and pods the way Marathon interprets them.
 import { isObject } from '../../base/same-json.ts'
+import { withoutHaproxyStartedAtLabel } from './blue-green-labels.ts'
 import { DefinitionValueWithPath } from './definition-node.ts'
 import type { AppDefinition } from './groups.ts'
 import { toAbsoluteAppId } from './ids.ts'
@@ -37,18 +38,6 @@ export function normalizeDefinition(
   })
   if (!marathonSettings && !definition.role) delete normalizedDefinition.role
   return { ...normalizedDefinition, id: toAbsoluteAppId(definition.id) }
-}
-
-/**
- * The label from which Marathon-LB learns which of two versions is newer. Only deployments write it, so comparisons
- * ignore it (mesosphere/marathon-lb Longhelp.md).
- */
-export const haproxyDeploymentStartedAtLabel = 'HAPROXY_DEPLOYMENT_STARTED_AT'
-
-export function withoutHaproxyStartedAtLabel(definition: AppDefinition): AppDefinition {
-  if (!isObject(definition.labels)) return definition
-  const { [haproxyDeploymentStartedAtLabel]: _, ...otherLabels } = definition.labels
-  return { ...definition, labels: otherLabels }
 }
 
 /**

@@ -1,6 +1,7 @@
 // Removes default values from a definition, so that it is easy to read in a file.
 import { isObject, type Json } from '../../base/same-json.ts'
-import { normalizeDefinition, toSubmittableDefinition, withoutHaproxyStartedAtLabel } from './definition.ts'
+import { withoutHaproxyStartedAtLabel } from './blue-green-labels.ts'
+import { normalizeDefinition, toSubmittableDefinition } from './definition.ts'
 import type { AppDefinition } from './groups.ts'
 import { toCanonicalJson } from './rules/draft.ts'
 import type { MarathonSettings } from './rules/settings.ts'

@@ -20,6 +20,8 @@ export interface MesosTask {
   readonly agent: string
   /** True if the task has ended. Mesos lists it until its framework has acknowledged that. */
   readonly hasEnded: boolean
+  /** Set while it is staging or starting, or is being killed. */
+  readonly isNotRunning?: true
   readonly framework: { readonly id: string; readonly name: string; readonly connected: boolean }
 }
 
@@ -31,6 +33,7 @@ export async function fetchMesosTasks(master: HttpService): Promise<readonly Mes
       id,
       agent: agentId,
       hasEnded: getTaskOutcome({ state }) !== 'running',
+      ...(state !== 'TASK_RUNNING' && { isNotRunning: true as const }),
       framework,
     })),
   )

@@ -175,7 +175,9 @@ async function discoverAvailableComponents(
     },
     absent: [
       ...absent,
-      ...(overlay !== undefined && !hasMesosLeader ? [{ what: 'overlay state', why: 'no Mesos master leads' }] : []),
+      ...(overlay !== undefined && !hasMesosLeader
+        ? [{ what: 'overlay state', why: 'no leading Mesos master answers' }]
+        : []),
     ],
   }
   return { holds: componentSources, hasMetronome: metronomeNode === undefined || metronomeLeader !== undefined }

@@ -2,6 +2,7 @@
 
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { fetchDeployments } from '../../clients/marathon/marathon.ts'
 import { findWaitingDeployments, formatDeploymentWaitReasons } from '../../clients/marathon/waiting-deployments.ts'
 import { createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
@@ -10,9 +11,9 @@ import { queryNodesUntilOneAnswers } from '../discovery/first-that-answers.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import type { GateCheck } from './checker.ts'
 
-export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ctx) => {
+export const noDeploymentsCheck: GateCheck<'no-deployments'> = async ({ of }, ctx) => {
   const expectedText = 'no deployment'
-  const { deployments, marathon } = await queryNodesUntilOneAnswers(listMasterNames(ctx), async masterName => {
+  const { deployments: all, marathon } = await queryNodesUntilOneAnswers(listMasterNames(ctx), async masterName => {
     const marathonClient = createNodeServiceHttpClient(ctx, masterName, 'marathon')
     return { marathon: marathonClient, deployments: await fetchDeployments(marathonClient) }
   }).catch((error: unknown) => {
@@ -20,10 +21,12 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ct
       ? Object.assign(error, { remedy: marathonLogsSuggestion })
       : error
   })
+  const listIds = ({ affectedApps, affectedPods }: (typeof all)[number]) => [...affectedApps, ...affectedPods]
+  const deployments = all.filter(each => !of || listIds(each).some(id => of.some(group => isWithinGroup(id, group))))
   if (deployments.length === 0) return { well: true, saw: 'none', wanted: expectedText }
   const waitingDeployments = await findWaitingDeployments(marathon, deployments)
   const reasonsText = formatDeploymentWaitReasons(waitingDeployments)
-  const apps = [...new Set(deployments.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
+  const apps = [...new Set(deployments.flatMap(listIds))]
   return {
     well: false,
     saw: `${deployments.length} running${reasonsText || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,

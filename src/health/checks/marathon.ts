@@ -2,8 +2,8 @@
 
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { blueGreenReplacedVersionLabel } from '../../clients/marathon/blue-green-labels.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
-import { blueGreenReplacedVersionLabel } from '../../operations/apps/deploy/side-by-side.ts'
 import { isUnpinnedImage } from '../../operations/apps/lint/rules/images.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { stuckDeploymentLimit } from '../stuck-deployments.ts'

@@ -9,19 +9,17 @@ import {
 import { refusedError, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { type AppOrPod, addOwnAndInheritedDependencies } from '../../clients/marathon/apps-in-groups.ts'
+import { isTemporaryApp } from '../../clients/marathon/blue-green-labels.ts'
 import { isWithinGroup, toAbsoluteAppId } from '../../clients/marathon/ids.ts'
 import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addReportNote } from '../../plan/notes.ts'
 import { describeEmptyFiles, fetchLiveMarathonState, readAppFiles } from './app-sources.ts'
 import { compareApps, planGroupChanges, predictMarathonRejections } from './deploy/compare.ts'
-import {
-  blueGreenReplacedVersionLabel,
-  findBlueGreenObstacle,
-  findMarathonLbApps,
-  getAppLabel,
-} from './deploy/side-by-side.ts'
+import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/side-by-side.ts'
+import { inspectUnchangedApps } from './deploy/unchanged-apps.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
 
 export interface AppsApplyFlags {
@@ -69,6 +67,7 @@ export async function planAppsApply(
   const mode = group === undefined ? 'overwrite' : 'mirror'
   const rejections = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparedApps, mode), liveApps, settings)
   const replacedApps = strategy === 'rolling' ? [] : comparedApps.filter(isReplaced)
+  const { deployingIds, warning } = await inspectUnchangedApps(ctx, comparedApps)
   const { cluster: clusterIdentity } = ctx.file
   const plan = buildDeployAppsPlan(comparedApps, {
     cluster: clusterIdentity,
@@ -84,6 +83,7 @@ export async function planAppsApply(
     mode,
     groups: groupChanges,
     rollsBackOnTimeout: true,
+    deployingIds,
     risks: [],
     timeouts: getGateTimeouts(ctx.file),
     remarks: [
@@ -93,7 +93,7 @@ export async function planAppsApply(
       "If a deployment doesn't end in time, Marathon rolls it back.",
     ],
   })
-  return withVolumesOfDeletedApps(ctx, plan, liveApps)
+  return withVolumesOfDeletedApps(ctx, warning ? addReportNote(plan, warning) : plan, liveApps)
 }
 
 /**
@@ -109,10 +109,7 @@ const isReplaced = ({ status, fields, instancesNow }: ComparedApp): boolean =>
  */
 function assertNoUnfinishedDeployment(affectedApps: readonly AppOrPod[], liveApps: readonly AppOrPod[]): void {
   const unfinishedApp = affectedApps.find(({ id }) =>
-    liveApps.some(
-      ({ id: liveAppId, definition }) =>
-        liveAppId === getNextVersionAppId(id) && getAppLabel(definition, blueGreenReplacedVersionLabel) !== undefined,
-    ),
+    liveApps.some(app => app.id === getNextVersionAppId(id) && isTemporaryApp(app)),
   )
   if (!unfinishedApp) return
   const { id } = unfinishedApp

@@ -6,6 +6,7 @@ import { usageError } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { resolvesOutsideFolder } from '../../base/files/resolves-outside.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { isTemporaryApp } from '../../clients/marathon/blue-green-labels.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import type { MarathonAppsGroupsAndSettings } from '../../clients/marathon/live-settings.ts'
 import { stripDefinitionDefaults } from '../../clients/marathon/without-defaults.ts'
@@ -21,7 +22,7 @@ export const buildAppExportFiles = (
   groupId: string,
 ): readonly { path: string; text: string }[] =>
   apps
-    .filter(({ id }) => isWithinGroup(id, groupId))
+    .filter(app => isWithinGroup(app.id, groupId) && !isTemporaryApp(app))
     .map(({ kind, id, definition }) => ({
       path: `${id.slice(1)}.json`,
       text: `${JSON.stringify(stripDefinitionDefaults(kind, definition, settings), null, 2)}\n`,

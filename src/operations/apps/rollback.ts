@@ -8,13 +8,14 @@ import {
   fetchDefinitionAtVersion,
   findDeploymentsAffecting,
 } from '../../clients/marathon/apps.ts'
+import { blueGreenReplacedVersionLabel } from '../../clients/marathon/blue-green-labels.ts'
 import { getInstanceCount } from '../../clients/marathon/definition.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveApps } from './app-sources.ts'
-import { blueGreenReplacedVersionLabel, findMarathonLbApps, getAppLabel } from './deploy/side-by-side.ts'
+import { findMarathonLbApps, getAppLabel } from './deploy/side-by-side.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
 
 /**

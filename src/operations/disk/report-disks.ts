@@ -32,7 +32,10 @@ export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: rea
 }
 
 /** Returns an error if nodes didn't answer or the agents couldn't be listed. */
-export function incompleteDiskReportError({ failed, noAgents: agentListError }: DiskReport): DcosctlError | undefined {
+export function incompleteDiskReportError({
+  failed,
+  noAgents: agentListError,
+}: Pick<DiskReport, 'failed' | 'noAgents'>): DcosctlError | undefined {
   const failureTexts = failed.map(({ node, error }) => `${node}: ${error}`)
   const missingDataSentences = omitFalse(
     agentListError !== undefined && `The agents can't be listed: ${agentListError}.`,

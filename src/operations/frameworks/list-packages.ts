@@ -84,11 +84,15 @@ export async function listInstalledPackages(ctx: ClusterContext, dcosVersion?: s
     problem: errorMessage(error),
     remedy: findErrorSuggestion(error) ?? null,
   })
-  const packages = await mapParallel(packagesFromLabels, maxConcurrentCosmosRequests, async installedPackage => ({
-    ...installedPackage,
-    ...getPackageUpgradeNeedForDcos(installedPackage.name, installedPackage.version, targetDcosVersion),
-    ...(await fetchPackageUpgrades(ctx, installedPackage).catch(toUnknownUpgrades)),
-  }))
+  const packages = await mapParallel(packagesFromLabels, maxConcurrentCosmosRequests, async installed => {
+    const upgrades = await fetchPackageUpgrades(ctx, installed).catch(toUnknownUpgrades)
+    const unclear = upgrades.upgradesTo ? upgrades.unclear : []
+    return {
+      ...installed,
+      ...getPackageUpgradeNeedForDcos(installed.name, installed.version, targetDcosVersion, unclear),
+      ...upgrades,
+    }
+  })
   return { dcos: targetDcosVersion, packages: packages.toSorted((a, b) => a.app.localeCompare(b.app)) }
 }
 

@@ -98,10 +98,15 @@ export function getPackageUpgradeNeedForDcos(
   packageName: string,
   packageVersion: string,
   dcos: string | null,
+  unclearVersions: PackageUpgradeCandidates['unclear'] = [],
 ): PackageUpgradeNeedForDcos {
   const minPackageVersion = oldestTested.get(packageName)
   const unprefixed = /^v?(\d.*)/.exec(packageVersion)?.[1]
   if (!minPackageVersion || !unprefixed || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
-  if (!isOlderVersion(unprefixed, minPackageVersion)) return { needsUpgrade: 'no' }
+  // If a sufficient version came later with a lower number, the package may have changed its numbering.
+  const isInDoubt = unclearVersions.some(
+    other => isOlderVersion(other, unprefixed) && !isOlderVersion(other, minPackageVersion),
+  )
+  if (!isOlderVersion(unprefixed, minPackageVersion)) return { needsUpgrade: isInDoubt ? 'unknown' : 'no' }
   return isOlderVersion(dcos, '2.2') ? { needsUpgrade: 'unknown' } : { needsUpgrade: 'yes', atLeast: minPackageVersion }
 }

@@ -6,7 +6,7 @@ import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { minDrainMesosVersion } from '../../clients/mesos/drain.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
-import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
+import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
 import { parseDurationFlag } from '../../cluster/config/duration-flag.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import {
@@ -69,8 +69,12 @@ export async function discoverDrainOptions(
   const withVolume = new Set(
     frameworkTasks.flatMap(({ id, framework, holds }) => (holds === 'volume' ? `${framework.id}/${id}` : [])),
   )
+  // Mesos lists the tasks of a dead agent as running, until it gives the agent up.
+  const connectedIds = new Set(otherAgents.flatMap(({ id, standing }) => (standing === 'not active' ? [] : id)))
+  const counts = ({ agent, isNotRunning }: MesosTask) =>
+    chosenAgents.some(({ id }) => id === agent) || (connectedIds.has(agent) && !isNotRunning)
   const impactsPerApp = assessDrainImpact(chosenAgents, {
-    tasks: mesosTasks,
+    tasks: mesosTasks.filter(counts),
     apps: appsAndPods,
     marathon: frameworkId,
     withVolume,

@@ -5,6 +5,7 @@ import { pinBackupObjectByName } from '../../backup/read/pinned-object.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { type AppOrPod, type AppsAndGroups, flattenGroupTree } from '../../clients/marathon/apps-in-groups.ts'
+import { isTemporaryApp } from '../../clients/marathon/blue-green-labels.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -22,7 +23,8 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
   const groupsJsonObject = pinBackupObjectByName(storeLocation, manifest, 'marathon/groups.json', options)
   const backedUpState = flattenGroupTree(await readBackedUpRootGroup(ctx, groupsJsonObject))
   const liveState = await fetchLiveMarathonState(ctx)
-  const wanted = appsInGroup(backedUpState, groupId)
+  const backedUpApps = appsInGroup(backedUpState, groupId)
+  const wanted = backedUpApps.filter(app => !isTemporaryApp(app))
   if (wanted.length === 0) throw emptyGroupError(manifest.backup, backedUpState, groupId)
   const { cluster } = ctx.file
   const groupChanges = planGroupChanges({ ...backedUpState, apps: wanted }, liveState, options.how, groupId)
@@ -41,6 +43,12 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
     getSource: () => groupsJsonObject,
     groups: groupChanges,
     remarks: [
+      ...backedUpApps
+        .filter(isTemporaryApp)
+        .map(
+          ({ id }) =>
+            `Not restored: ${id}, the temporary app of a blue-green or canary deployment. The app that it was to replace may have too few instances.`,
+        ),
       ...predictMarathonRejections(toDeploy, liveState.apps, liveSettings),
       ...toDeploy
         .filter(({ id, definition }) => hasSdkPlans(definition) && liveState.apps.some(app => app.id === id))

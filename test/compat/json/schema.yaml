@@ -1182,6 +1182,8 @@
 <check no-deployments>:
   .: object
   .ask: '"no-deployments"'
+  .of: array
+  .of[]: string
 <check no-running-step>:
   .: object
   .ask: '"no-running-step"'

@@ -100,7 +100,7 @@ describe('tasks in Docker', unless(labUnavailable({ s3: false }) ?? realMesosMis
       mkdir -p ${sandbox(1)} ${sandbox(2)}; touch -d '31 days ago' ${sandbox(1)} ${sandbox(2)}
       docker run --name stopped --mount type=bind,src=${sandbox(1)},dst=/work ${image('stopped')} sh -c true
       docker create --name created ${image('created')} sh -c true
-      docker run --name mesos-ended ${image('ended')} sh -c true
+      docker run --name mesos-6f1c9a52-3b0e-4d7a-9c41-0e5d2b8a7f03 ${image('ended')} sh -c true
       sleep 2`,
       180,
     )

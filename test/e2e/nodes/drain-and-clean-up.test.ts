@@ -171,6 +171,14 @@ describe('on a small cluster', unless(labUnavailable({ s3: false })), () => {
       ls -d /opt/mesosphere/packages/*--before /opt/mesosphere/.dcosctl-* /var/lib/mesos/slave/.dcosctl-* 2>/dev/null || :`,
     )
 
+  test('on a node that was named, and does not answer, is a failure', async () => {
+    await lab.fault('refuse-ssh', 'a2')
+    const pruned = await operator.dcosctl(['disk', 'a2', '--prune', '--confirm', name()])
+    await lab.fault('refuse-ssh', 'a2', 'off')
+
+    expect(pruned).toMatchObject({ exit: 3, stdout: '', stderr: expect.stringContaining('No answer from a2') })
+  })
+
   test('on disks is deleted, also if dcosctl is killed on the way; what is in use stays', async () => {
     operator.writeFile({ disk: { packagesAfter: '0s' } })
     await lab.fault('leftovers', 'a1')

@@ -8,6 +8,7 @@ import { clusterMutations } from './list/cluster.ts'
 import { connectionStringMutations } from './list/connection-string.ts'
 import { containerMutations } from './list/containers.ts'
 import { databaseMutations } from './list/databases.ts'
+import { deploymentMutations } from './list/deployments.ts'
 import { diagnosisMutations } from './list/diagnosis.ts'
 import { extractMutations } from './list/extract.ts'
 import { inputMutations } from './list/input.ts'
@@ -55,6 +56,7 @@ export const mutations: readonly Mutation[] = [
   ...nodeMutations,
   ...lostVolumeMutations,
   ...volumeMutations,
+  ...deploymentMutations,
   ...nextStartMutations,
   ...memberMutations,
   ...maintenanceMutations,

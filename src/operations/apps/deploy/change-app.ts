@@ -10,13 +10,13 @@ import {
   setAppInstanceCount,
   switchAppToStoredVersion,
 } from '../../../clients/marathon/apps.ts'
+import { isTemporaryApp } from '../../../clients/marathon/blue-green-labels.ts'
 import { diffDefinitionFields, getInstanceCount } from '../../../clients/marathon/definition.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
 import { formatAppChangedSincePlanMessage, getDefinitionVersion } from './put-app.ts'
-import { blueGreenReplacedVersionLabel, getAppLabel } from './side-by-side.ts'
 
 export const scaleAppHandler: ActionHandler<'scale-app'> = {
   async probe({ id, instances, was: versionAtPlan }, ctx) {
@@ -85,9 +85,7 @@ export const removeAppHandler: ActionHandler<'remove-app'> = {
     const deploymentIds = await findDeploymentsAffecting(marathon, kind, id)
     if (!liveApp) return deploymentIds.length > 0 ? 'under-way' : 'in-place'
     const isUnchangedSincePlan =
-      was === null
-        ? getAppLabel(liveApp, blueGreenReplacedVersionLabel) !== undefined
-        : getDefinitionVersion(liveApp) === was
+      was === null ? isTemporaryApp({ definition: liveApp }) : getDefinitionVersion(liveApp) === was
     if (isUnchangedSincePlan) return 'absent'
     return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(liveApp)) }
   },

@@ -8,6 +8,7 @@ import {
   findDeploymentsAffecting,
   rollBackDeployment,
 } from '../../../clients/marathon/apps.ts'
+import { withStartedAtLabelOf } from '../../../clients/marathon/blue-green-labels.ts'
 import {
   diffDefinitionFields,
   getInstanceCount,
@@ -56,10 +57,12 @@ const isHalfDone = (liveApp: AppDefinition | undefined, differingFields: readonl
 /** Deploys the definition if it differs, and returns the state afterwards. */
 async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepContext): ReturnType<typeof readState> {
   const { marathon, settings, wanted, current, changedFields } = await readState(action, ctx)
-  let deploymentId: string | undefined
+  let deploymentId = stepContext.nameOf?.(stepContext.part)
   if (changedFields.length > 0) {
-    const definitionToSend = await buildDefinitionToSend(action, marathon, wanted)
+    const definitionToSend = await buildDefinitionToSend(action, marathon, wanted, current)
     deploymentId = await createOrReplaceAppOrPod(marathon, action.kind, definitionToSend, current, settings)
+    // So that a resumed run can roll it back.
+    if (action.rollBack) await stepContext.recordName?.(deploymentId)
   }
   if (deploymentId) stepContext.log(`deployment ${deploymentId}`)
   await waitForAppDeployments(ctx, action, stepContext).catch(error =>
@@ -72,11 +75,15 @@ async function buildDefinitionToSend(
   { after: olderAppId }: PutApp,
   marathonClient: HttpService,
   desiredApp: AppDefinition,
+  liveApp: AppDefinition | undefined,
 ): Promise<AppDefinition> {
   const definition = toSubmittableDefinition(desiredApp)
-  return olderAppId === undefined
-    ? definition
-    : labelAsNewerForMarathonLb(definition, await fetchCurrentDefinition(marathonClient, 'app', olderAppId), new Date())
+  if (olderAppId === undefined) return liveApp ? withStartedAtLabelOf(liveApp, definition) : definition
+  return labelAsNewerForMarathonLb(
+    definition,
+    await fetchCurrentDefinition(marathonClient, 'app', olderAppId),
+    new Date(),
+  )
 }
 
 const describeSource = ({ source }: PutApp): string =>

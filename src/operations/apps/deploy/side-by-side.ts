@@ -3,15 +3,12 @@
 import { isObject, type Json } from '../../../base/same-json.ts'
 import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
 import {
-  getInstanceCount,
+  blueGreenReplacedVersionLabel,
   haproxyDeploymentStartedAtLabel,
-  normalizeDefinition,
-} from '../../../clients/marathon/definition.ts'
+} from '../../../clients/marathon/blue-green-labels.ts'
+import { getInstanceCount, normalizeDefinition } from '../../../clients/marathon/definition.ts'
 import type { AppDefinition } from '../../../clients/marathon/groups.ts'
 import { getServicePorts } from '../../../clients/marathon/rules/networks.ts'
-
-/** The label on the temporary new-version app. Its value is the version of the old app that it replaces. */
-export const blueGreenReplacedVersionLabel = 'DCOSCTL_REPLACES'
 
 export function getAppLabel({ labels }: AppDefinition, labelKey: string): string | undefined {
   const labelValue = isObject(labels) ? labels[labelKey] : undefined

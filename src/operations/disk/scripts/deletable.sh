@@ -34,14 +34,16 @@ unused() {
 # A daemon that hangs must not hold us up.
 docker() { timeout 60 docker "$@" 2>/dev/null; }
 
-# Mesos names its containers mesos-ID and deletes them after a while. Others belong to somebody else.
+# Mesos names its containers mesos-UUID, before 1.4 mesos-AGENT.UUID, and deletes them after a while (apache/mesos
+# containerizer/docker.cpp). Others belong to somebody else.
 containers() {
   ended=$(docker ps -aq --no-trunc --filter status=exited --filter status=dead) || return 0
   [ -n "$ended" ] || return 0
   # shellcheck disable=SC2086 # A list of ids.
   docker inspect --type container -f '{{.State.FinishedAt}} {{.Id}} {{.Name}}' $ended |
-    while read -r finished id name; do
-      case $name in /mesos-*) printf '%s\t%s\t%s\n' "$(date -d "$finished" +%s)" "$finished" "$id" ;; esac
+    grep -E ' /mesos-([0-9a-f-]+-S[0-9]+\.)?[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.executor)?$' |
+    while read -r finished id _; do
+      printf '%s\t%s\t%s\n' "$(date -d "$finished" +%s)" "$finished" "$id"
     done | unused "$containersAfter"
 }
 

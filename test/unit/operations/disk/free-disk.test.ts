@@ -186,6 +186,19 @@ test('what is used again or has changed since the plan was made stays, and is na
   expect(onDisk(node).packages).toEqual(['java--before', 'mesos--1', 'mesos--2', 'mesos--before'])
 })
 
+test("only containers with Mesos' own names are deleted", async () => {
+  const node = usedNode()
+  const uuid = '0b0c7e51-8d1f-4c36-a1de-5a2f6c9b3e77'
+  const ofMesos = [`mesos-${uuid}.executor`, `mesos-${uuid}-S12.${uuid}`]
+  for (const [index, name] of [...ofMesos, 'mesos-exporter', `mesos-${uuid}-copy`].entries())
+    node.write(`var/lib/simulated-docker/containers/d${index}`, `${name} sha256:used exited 2020-01-01T00:00:00Z\n`)
+
+  const action = JSON.stringify((await planned(node)).actions.get('containers'))
+
+  for (const name of ofMesos) expect(action).toContain(name)
+  expect(action).not.toMatch(/exporter|copy/)
+})
+
 test('a sandbox is old when Mesos should have deleted it: after a week, or as the agent is set', async () => {
   const node = usedNode()
   const { agent, agentSettings } = node.places

@@ -57,3 +57,8 @@ test.each([
 ])('whether %s %s needs an upgrade for DC/OS %s: %s', (name, version, dcos, needsUpgrade) => {
   expect(getPackageUpgradeNeedForDcos(name, version, dcos)).toMatchObject({ needsUpgrade })
 })
+
+test('a high version is not called new enough if a sufficient lower one came later', () => {
+  expect(getPackageUpgradeNeedForDcos('kibana', '4.5.3', '2.2.1', ['2.7.0-6.8.1'])).toEqual({ needsUpgrade: 'unknown' })
+  expect(getPackageUpgradeNeedForDcos('marathon', '1.6.490', '2.2.1', ['1.4.12'])).toEqual({ needsUpgrade: 'no' })
+})

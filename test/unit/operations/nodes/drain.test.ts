@@ -40,6 +40,17 @@ function withTasks(...moreAppsOnA1: readonly string[]): FakeContext {
 }
 
 describe('the plan', () => {
+  test('counts on neither a task on a dead agent, nor one that is still starting', async () => {
+    const fake = withTasks()
+    fake.agent('a2').active = false
+    const onA3 = fake.frameworks.flatMap(({ tasks }) => tasks).filter(task => task.slave_id.endsWith('S2'))
+    for (const task of onA3) task.state = 'TASK_STAGING'
+
+    const plan = await planNodeDrain(fake.ctx, { names: ['a1'] })
+
+    expect(checkAndFormatPlan(plan)).toMatch(/\/web: its only instance. DOWN.*kafka: its only task. DOWN/s)
+  })
+
   test('first says what ends, the most dangerous on top, and how many keep running', async () => {
     const plan = await planNodeDrain(withTasks().ctx, { names: ['a1'], grace: '5m', reason: 'new disks' })
 

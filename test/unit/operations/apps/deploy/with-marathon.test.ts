@@ -11,6 +11,7 @@ import { removeAppHandler, scaleAppHandler } from '../../../../../src/operations
 import { putGroupHandler, removeGroupHandler } from '../../../../../src/operations/apps/deploy/change-group.ts'
 import { retryOnDeploymentLimit } from '../../../../../src/operations/apps/deploy/deployment-limit.ts'
 import { putAppHandler } from '../../../../../src/operations/apps/deploy/put-app.ts'
+import { exportApps } from '../../../../../src/operations/apps/export.ts'
 import { planMarathonRestore } from '../../../../../src/operations/restore/plan-marathon.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import type { RestoreMode } from '../../../../../src/plan/types.ts'
@@ -144,6 +145,85 @@ test('a stalled deployment says what it waits for, and is rolled back only by th
   await expect(run(planned, ctx, contextOf(), 0)).rejects.toThrow('It continues')
 
   expect(marathon.state.deployments).toHaveLength(1)
+})
+
+test('a stalled deployment is rolled back after a resume too', async () => {
+  const { marathon, ctx, plan } = cluster()
+  const planned = await plan(app('/web', { cpus: 900 }))
+  let journaled: string | undefined
+  const recordName = async (name: string) => {
+    journaled = name
+    throw new Error('killed')
+  }
+  await expect(run(planned, ctx, { ...contextOf(), recordName })).rejects.toThrow('killed')
+
+  await expect(run(planned, ctx, { ...contextOf(), nameOf: () => journaled }, 0)).rejects.toThrow('rolls it back')
+
+  await marathon.settle()
+  expect(marathon.state.app('/web')).toBeUndefined()
+})
+
+test('an unchanged app is waited for while an earlier deployment runs, which is not rolled back', async () => {
+  const { marathon, ctx, plan } = cluster()
+  const large = app('/web', { cpus: 900 })
+  await marathon.call('POST', '/v2/apps', large)
+
+  const planned = await plan(large)
+
+  expect(titlesOf(planned)).toEqual(['Wait for the deployment of /web'])
+  await expect(run(planned, ctx, contextOf(), 0)).rejects.toThrow(/waits for CPUs.*It continues/)
+})
+
+test('an unchanged app that does not serve is a warning', async () => {
+  const { marathon, plan, apply } = cluster()
+  await apply(app('/web'))
+  expect((await plan(app('/web'))).reportNotes).toBeUndefined()
+  const large = app('/big', { cpus: 900 })
+  await marathon.call('POST', '/v2/apps', large)
+  await marathon.call('DELETE', `/v2/deployments/${marathon.state.deployments[0]?.id}?force=true`)
+
+  const planned = await plan([app('/web'), large])
+
+  expect(planned.stages).toEqual([])
+  expect(planned.reportNotes).toEqual(['Warning: unchanged, but not healthy: /big runs 0 of 1.'])
+})
+
+test('a stuck deployment holds up only its own apps, and those that depend on them', async () => {
+  const { marathon, ctx, plan } = cluster()
+  await marathon.call('POST', '/v2/apps', app('/data/hungry', { cpus: 900 }))
+  async function passes(definition: object) {
+    const gates = (await plan(definition)).stages.flatMap(({ parts }) => parts.filter(part => part.kind === 'gate'))
+    const checks = gates.flatMap(({ check }) => (check.ask === 'no-deployments' ? check : []))
+    return Promise.all(checks.map(async check => (await noDeploymentsCheck(check, ctx, contextOf().signal)).well))
+  }
+
+  expect(await passes(app('/tools/wiki'))).toEqual([true, true])
+  expect(await passes(app('/data/hungry'))).toEqual([false, false])
+  expect(await passes(app('/tools/wiki', { dependencies: ['/data'] }))).toEqual([false, false])
+})
+
+test('scaling leaves the label of a blue-green deployment, so that the tasks stay', async () => {
+  const { marathon, plan, apply } = cluster()
+  const labels = { HAPROXY_DEPLOYMENT_STARTED_AT: '2026-11-20T02:00:00.000' }
+  await marathon.call('POST', '/v2/apps', app('/site', { instances: 2, labels }))
+  await marathon.settle()
+
+  await apply(app('/site', { instances: 3 }))
+
+  expect((await marathon.call('GET', '/v2/apps/site')).answer).toMatchObject({ app: { instances: 3, labels } })
+  expect((await plan(app('/site'))).notes).toContain('Will update: /site: instances 3 to 1; 2 instances will end.')
+})
+
+test('neither a restore nor an export takes a waiting canary for a wanted app', async () => {
+  const { marathon, ctx } = cluster()
+  await marathon.call('POST', '/v2/apps', app('/site'))
+  await marathon.call('POST', '/v2/apps', app('/site-next', { labels: { DCOSCTL_REPLACES: '2026-11-20T02:00:00Z' } }))
+
+  const planned = await (await restoring(marathon, new SimulatedMarathon(), 'merge')).plan()
+
+  expect(titlesOf(planned)).toEqual(['Create /site'])
+  expect(planned.notes).toContainEqual(expect.stringMatching(/^Not restored: \/site-next/))
+  expect(await exportApps(ctx, scratch(), '/')).toEqual([expect.stringMatching(/site.json$/)])
 })
 
 test('while 100 deployments wait, it names them, cancels none, and goes on when one has ended', async () => {
