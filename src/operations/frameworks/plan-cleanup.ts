@@ -8,7 +8,7 @@ import { formatCount } from '../../base/text/format.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { fetchCurrentDefinition } from '../../clients/marathon/apps.ts'
+import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { assertValidRecipients } from '../../cluster/config/age-recipient.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
@@ -94,10 +94,13 @@ export function findRemovableFramework({ frameworks, znodes }: DiscoveredFramewo
 const getAppId = ({ key }: Pick<FrameworkSummary, 'key'>): string => `/${key.replaceAll('__', '/')}`
 
 /** Refuses while the framework's app exists, because Marathon would start the scheduler again. */
-async function assertNotInMarathon(ctx: ClusterContext, framework: FrameworkSummary): Promise<void> {
+export async function assertNotInMarathon(ctx: ClusterContext, framework: FrameworkSummary): Promise<void> {
   const { marathon } = await findMarathonLeader(ctx)
-  const appId = getAppId(framework)
-  if (await fetchCurrentDefinition(marathon, 'app', appId))
+  const appId = (await fetchAppStatuses(marathon)).find(
+    ({ id, labels }) =>
+      id === getAppId(framework) || normalizeServiceName(labels?.DCOS_PACKAGE_FRAMEWORK_NAME ?? '') === framework.key,
+  )?.id
+  if (appId !== undefined)
     throw refusedError(
       `Marathon still has the app ${appId}, which may start the scheduler of ${framework.name} again.`,
       suggest`remove it first:  dcos marathon app remove ${appId}`,

@@ -5,10 +5,11 @@ import {
   destroyVolumesHandler,
   unreserveResourcesHandler,
 } from '../../../../src/operations/frameworks/free-reserved-resources.ts'
-import { findRemovableFramework } from '../../../../src/operations/frameworks/plan-cleanup.ts'
+import { assertNotInMarathon, findRemovableFramework } from '../../../../src/operations/frameworks/plan-cleanup.ts'
 import type { FrameworkSummary } from '../../../../src/operations/frameworks/summarize-frameworks.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
+import { SimulatedMarathon } from '../../clients/marathon/in-process.ts'
 import { reservedFor } from './reserved.ts'
 
 const kafka: FrameworkSummary = {
@@ -50,6 +51,19 @@ describe('frameworks cleanup', () => {
     ['nothing is left', { znodes: null }, 'left nothing behind'],
   ])('is refused if %s', (_why, now, message) => {
     expect(() => findRemovableFramework(seen({ ...kafka, ...now }), 'data/kafka')).toThrow(message)
+  })
+
+  test.each([
+    ['/data/kafka', {}, true],
+    ['/infra/scheduler', { DCOS_PACKAGE_FRAMEWORK_NAME: 'data/kafka' }, true],
+    ['/data/kafka-2', { DCOS_PACKAGE_FRAMEWORK_NAME: '/data/kafka-2' }, false],
+  ])('beside the suspended app %s with %j is refused: %s', async (id, labels, isRefused) => {
+    const marathon = new SimulatedMarathon()
+    await marathon.call('POST', '/v2/apps', { id, cmd: 'schedule', instances: 0, labels })
+
+    const refusal = await assertNotInMarathon(marathon.within(fakeContext().ctx), kafka).catch(String)
+
+    expect(refusal).toEqual(isRefused ? expect.stringContaining(`still has the app ${id},`) : undefined)
   })
 
   test("is not held up by the hidden znodes of a service whose name begins like this one's", () => {
