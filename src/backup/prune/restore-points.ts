@@ -5,7 +5,12 @@ import type { AssessedBackup } from '../../store/catalog.ts'
 import { getComponentsThatFailedToCopy, lacksMasterFiles } from '../../store/gaps.ts'
 import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst, getBackupZxid } from '../../store/order.ts'
-import { allRestoreKinds, getBackupDcosVersions } from '../../store/restorable.ts'
+import {
+  allRestoreKinds,
+  getBackupDcosVersions,
+  isBackupOfEmptyTree,
+  isBackupWithZnodes,
+} from '../../store/restorable.ts'
 import { type BackupCountKind, findBackupShrinkage, getBackupZnodeAndAppCounts } from '../../store/shrunk.ts'
 import { restoreTargetLabels } from '../read/restorable-text.ts'
 
@@ -70,8 +75,11 @@ function beforeLosses(
     const restorePoints = countKinds.flatMap(figure => {
       const last = backupsByCountKind[figure].slice(-1).map(({ manifest }) => manifest)
       const isLoss = findBackupShrinkage(currentBackup.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
-      const keepReason = `the last before ${currentBackup.backup}, which is much smaller`
-      return isLoss ? { reason: keepReason, candidates: backupsByCountKind[figure].toReversed() } : []
+      // In a small tree, ZooKeeper's own znodes can outnumber all that was lost.
+      const isEmptied =
+        figure === 'znodes' && isBackupOfEmptyTree(currentBackup.manifest) && last.some(isBackupWithZnodes)
+      const keepReason = `the last before ${currentBackup.backup}, which is ${isLoss ? 'much smaller' : 'empty'}`
+      return isLoss || isEmptied ? { reason: keepReason, candidates: backupsByCountKind[figure].toReversed() } : []
     })
     for (const figure of countKinds) backupsByCountKind[figure].push(currentBackup)
     return restorePoints

@@ -63,11 +63,12 @@ export const backupAssessmentToJson = ({
   ...(misdated && { misdated }),
 })
 
-/** Returns lines about damage and wrong clocks. Signatures are reported separately. */
+/** Returns lines about damage, an emptied tree and wrong clocks. Signatures are reported separately. */
 function formatProblems(entry: AssessedBackup): readonly string[] {
   const { backup: backupName, problem, misdated: isMisdated, finished: finishedAt } = entry
   const problemLines = [
     ...(problem?.kind === 'damaged' ? [`Damaged: ${backupName}: ${problem.why}`] : []),
+    ...(problem?.kind === 'empty' ? [`Does not count: ${backupName}: ${problem.why}`] : []),
     ...(isMisdated
       ? [`Wrongly dated: ${backupName}: a clock was wrong. The store received it at ${finishedAt.slice(0, 16)}Z`]
       : []),

@@ -95,7 +95,10 @@ export async function findRestoreAlternatives(
     .toSorted((a, b) => compareBackupsOldestFirst(b.backup, a.backup))
   const newestGood = backupCandidates.find(({ backup }) => !backup.problem)
   const newerFlawed = backupCandidates.find(
-    ({ backup }) => backup.problem && (!newestGood || compareBackupsOldestFirst(backup, newestGood.backup) > 0),
+    ({ backup }) =>
+      backup.problem &&
+      backup.problem.kind !== 'empty' &&
+      (!newestGood || compareBackupsOldestFirst(backup, newestGood.backup) > 0),
   )
   const suggestRestoring = (backupDescription: string, { store: alternativeStore, backup }: Candidate): Suggestion =>
     suggestInStore(alternativeStore, suggest`restore ${backupDescription}:  ${formatCommand(backup.backup)}`)

@@ -1,5 +1,7 @@
 // Which backups are of an emptied tree: by the copied files, and beside the manifests of older releases.
 import { expect, test } from 'vitest'
+import { findProtectedRestorePoints } from '../../../src/backup/prune/restore-points.ts'
+import { formatBackupTable } from '../../../src/backup/read/report.ts'
 import { decodeZookeeperArchive } from '../../../src/formats/zookeeper/decode-archive.ts'
 import { CONTAINER_OWNER } from '../../../src/formats/zookeeper/tree.ts'
 import { getRestoreVerdict } from '../../../src/store/assessment.ts'
@@ -40,19 +42,30 @@ test.each([
   ['an empty one with many quotas', { znodes: 90, topLevelZnodes: 0 }, undefined],
   ['one of 0.8 with znodes', { znodes: 90 }, 'empty'],
   ['one of 0.8 that may hold only the lock', { znodes: 9 }, undefined],
-])('the files of an empty tree, after %s, can be restored', async (_, earlier, problem) => {
-  const store = freshStore()
-  const names = ['2026-11-20T020000Z-7f3a', '2026-11-21T020000Z-7f3a'] as const
-  for (const [index, backup] of names.entries()) {
-    const writer = writerTo(store, { backup, readBack: true })
-    const content = contentOf('zookeeper-files', index === 0 ? earlier : { znodes: 9, topLevelZnodes: 0 })
-    await writer.object('zookeeper/files.tar', bytesToStream(Buffer.from('x')), () => content)
-    await writer.commit(circumstances)
-  }
+])(
+  'the files of an empty tree, after %s, can be restored, and a prune keeps the znodes',
+  async (_, earlier, problem) => {
+    const store = freshStore()
+    const names = ['2026-11-20T020000Z-7f3a', '2026-11-21T020000Z-7f3a'] as const
+    for (const [index, backup] of names.entries()) {
+      const writer = writerTo(store, { backup, readBack: true })
+      const content = contentOf('zookeeper-files', index === 0 ? earlier : { znodes: 9, topLevelZnodes: 0 })
+      await writer.object('zookeeper/files.tar', bytesToStream(Buffer.from('x')), () => content)
+      await writer.commit(circumstances)
+    }
 
-  const entry = await (await openCatalog(store, cluster, { signers: trusted })).get(names[1])
+    const catalog = await openCatalog(store, cluster, { signers: trusted })
+    const entry = await catalog.get(names[1])
 
-  if (entry?.kind !== 'whole') throw new Error('the backup is not there')
-  expect(entry.problem?.kind).toBe(problem)
-  expect(getRestoreVerdict(entry, 'path')).toEqual({ what: 'path', can: 'yes' })
-})
+    if (entry?.kind !== 'whole') throw new Error('the backup is not there')
+    expect(entry.problem?.kind).toBe(problem)
+    expect(getRestoreVerdict(entry, 'path')).toEqual({ what: 'path', can: 'yes' })
+    const listing = await catalog.all()
+    expect(formatBackupTable(listing, new Date()).includes('holds no znode')).toBe(problem === 'empty')
+    if (problem)
+      expect(findProtectedRestorePoints(listing.assessed, 95)).toContainEqual({
+        reason: `the last before ${names[1]}, which is empty`,
+        candidates: [listing.assessed[0]],
+      })
+  },
+)

@@ -37,6 +37,14 @@ export const nightMutations: readonly Mutation[] = [
     tests: ['test/unit/store/empty-tree.test.ts'],
   },
   {
+    name: 'nights/empty-prune',
+    rule: 'The last backup with znodes is kept, however small the tree was.',
+    file: 'src/backup/prune/restore-points.ts',
+    find: 'isLoss || isEmptied',
+    replace: 'isLoss',
+    tests: ['test/unit/store/empty-tree.test.ts'],
+  },
+  {
     name: 'nights/signal',
     rule: 'A signal before the run is reported.',
     file: 'src/runs/interruption.ts',

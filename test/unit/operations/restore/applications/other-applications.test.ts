@@ -46,7 +46,7 @@ test('a whole restore counts the instances that Marathon will kill and start', (
     live: [marathon('a', 'b', 'c')],
   })
 
-  expect(text).toMatch(/2 instances were started.*\n1 instances have ended/)
+  expect(text).toMatch(/2 instances were started.*\n1 instance has ended/)
   expect(keyNotes).toEqual([
     {
       topic: 'loss',
