@@ -1,7 +1,7 @@
 // `dcosctl apps apply`: deploys app definitions from files, with a plan first.
 import { Args, Flags } from '@oclif/core'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class AppsApply extends BaseCommand {
   static override needs = 'marathon' as const
@@ -40,12 +40,13 @@ ${runExitCodesHelp}`
       helpValue: 'COUNT|SHARE%',
     }),
     prune: Flags.string({ description: 'also delete apps of this group that no file has', helpValue: '/GROUP' }),
+    ...buildAcceptRiskFlags(['skipped-files', 'empty-group']),
   }
 
   async run() {
     const { argv, flags } = await this.parse(AppsApply)
     const { planAppsApply } = await import('../../src/operations/apps/apply.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planAppsApply(ctx, argv.map(String), flags))
+    return planAndRun(this, flags, (ctx, options) => planAppsApply(ctx, argv.map(String), options))
   }
 }

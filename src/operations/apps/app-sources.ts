@@ -1,7 +1,7 @@
 // Reads app definitions from files, from Marathon, or from a backup.
 
 import { existsSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { basename, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { loadBackupManifest } from '../../backup/read/find-backup.ts'
 import { findStoreThatHasBackup } from '../../backup/read/locate-backup.ts'
@@ -20,8 +20,9 @@ import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForStore } from '../../cluster/context/stores.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { isEmptyList } from './definitions.ts'
 import { parseAppsAndGroups, readBackedUpRootGroup } from './deploy/load-definition.ts'
-import { hashDefinitionFile, isEmptyDefinitionFile, readDefinitionFiles } from './files.ts'
+import { hashDefinitionFile, isEmptyDefinitionFile, lintExceptionsFileName, readDefinitionFiles } from './files.ts'
 
 interface AppInFile extends AppOrPod {
   /** The absolute path of the file. */
@@ -29,8 +30,10 @@ interface AppInFile extends AppOrPod {
   readonly sha256: string
 }
 
-interface AppFiles extends AppsAndGroups<AppInFile> {
+export interface AppFiles extends AppsAndGroups<AppInFile> {
   readonly emptyFiles: readonly string[]
+  /** Files that have something, but no app, pod, group or empty list. */
+  readonly otherFiles: readonly string[]
 }
 
 /**
@@ -42,8 +45,11 @@ export async function readAppFiles(definitionPaths: readonly string[]): Promise<
   const groupsById = new Map<string, GroupSettings>()
   const parsedFiles = await readDefinitionFiles(definitionPaths)
   const emptyFilePaths = parsedFiles.filter(isEmptyDefinitionFile).map(({ file }) => file)
+  const otherFiles: string[] = []
   for (const { file, text, encoding, value } of parsedFiles) {
     const appsAndGroups = parseAppsAndGroups(value, file)
+    const isUsed = appsAndGroups.apps.length + appsAndGroups.groups.length > 0 || isEmptyList(value)
+    if (!isUsed && !emptyFilePaths.includes(file) && basename(file) !== lintExceptionsFileName) otherFiles.push(file)
     const source = { file: resolve(file), sha256: hashDefinitionFile({ text, encoding }) }
     for (const app of appsAndGroups.apps) {
       const sameIdApp = appsById.get(app.id)
@@ -58,7 +64,7 @@ export async function readAppFiles(definitionPaths: readonly string[]): Promise<
     for (const group of appsAndGroups.groups) groupsById.set(group.id, { ...groupsById.get(group.id), ...group })
   }
   if (appsById.size + groupsById.size === 0) throw noAppDefinitionsError(definitionPaths, emptyFilePaths)
-  return { apps: [...appsById.values()], groups: [...groupsById.values()], emptyFiles: emptyFilePaths }
+  return { apps: [...appsById.values()], groups: [...groupsById.values()], emptyFiles: emptyFilePaths, otherFiles }
 }
 
 /** Returns one sentence that names the files, or none if there are none. */

@@ -8,6 +8,8 @@ import {
 } from '../../../runbooks/deploy-blue-green.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { requireAccepted } from '../../cli/require-accepted.ts'
+import { whoami } from '../../cli/whoami.ts'
 import { type AppOrPod, addOwnAndInheritedDependencies } from '../../clients/marathon/apps-in-groups.ts'
 import { isTemporaryApp } from '../../clients/marathon/blue-green-labels.ts'
 import { isWithinGroup, toAbsoluteAppId } from '../../clients/marathon/ids.ts'
@@ -21,6 +23,7 @@ import { compareApps, planGroupChanges, predictMarathonRejections } from './depl
 import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/side-by-side.ts'
 import { inspectUnchangedApps } from './deploy/unchanged-apps.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
+import { describeSkippedFiles, findPruneRisks } from './prune-risks.ts'
 
 export interface AppsApplyFlags {
   /** Apps in this group are deleted if no file has them. */
@@ -28,6 +31,8 @@ export interface AppsApplyFlags {
   readonly strategy?: 'rolling' | 'blue-green' | 'canary' | undefined
   /** The size of the canary: a count such as `2`, or a share such as `10%`. */
   readonly canary?: string | undefined
+  readonly accept?: readonly string[] | undefined
+  readonly reason?: string | undefined
 }
 
 /**
@@ -39,7 +44,8 @@ export async function planAppsApply(
   paths: readonly string[],
   flags: AppsApplyFlags,
 ): Promise<DcosPlan> {
-  const { prune: group, strategy = 'rolling' } = flags
+  const { prune: group, strategy = 'rolling', reason = '' } = flags
+  const accept = reason.trim() === '' ? [] : (flags.accept ?? [])
   if (flags.canary !== undefined && strategy !== 'canary') throw usageError('--canary needs --strategy canary.')
   // Not corrected, because an empty variable in `/shop/$TEAM` would then delete all of /shop.
   if (group !== undefined && group !== toAbsoluteAppId(group))
@@ -47,14 +53,17 @@ export async function planAppsApply(
   const canaryOf = strategy === 'canary' ? parseCanarySize(flags.canary ?? '1') : undefined
   const desiredState = await readAppFiles(paths)
   const emptyFileNotes = describeEmptyFiles(desiredState.emptyFiles)
-  if (emptyFileNotes.length > 0 && group !== undefined)
+  if (emptyFileNotes.length > 0 && group !== undefined && !accept.includes('skipped-files'))
     throw usageError(
       [...emptyFileNotes, '--prune would delete the apps that belong there.'],
       'write the definitions again',
       'or, to delete those apps, remove their files',
     )
-  if (desiredState.apps.length === 0 && group !== undefined)
-    throw usageError(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${group}.`)
+  if (desiredState.apps.length === 0 && group !== undefined && !accept.includes('empty-group'))
+    throw usageError(
+      `There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${group}.`,
+      suggest`if you accept that, add:  --accept empty-group --reason '…'`,
+    )
   const liveState = await fetchLiveMarathonState(ctx)
   const desiredApps = addOwnAndInheritedDependencies(desiredState.apps, [...liveState.groups, ...desiredState.groups])
   const liveApps = liveState.apps
@@ -65,6 +74,9 @@ export async function planAppsApply(
   assertNoUnfinishedDeployment(affectedApps, liveApps)
   const comparedApps = compareApps(desiredApps, affectedApps, settings)
   const mode = group === undefined ? 'overwrite' : 'mirror'
+  const deletedIds = comparedApps.flatMap(({ id, status }) => (status === 'surplus' ? id : []))
+  const acceptances = accept.map(what => ({ what, by: whoami().user, reason }))
+  const risks = group === undefined ? [] : requireAccepted(findPruneRisks(desiredState, group, deletedIds), acceptances)
   const rejections = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparedApps, mode), liveApps, settings)
   const replacedApps = strategy === 'rolling' ? [] : comparedApps.filter(isReplaced)
   const { deployingIds, warning } = await inspectUnchangedApps(ctx, comparedApps)
@@ -84,10 +96,10 @@ export async function planAppsApply(
     groups: groupChanges,
     rollsBackOnTimeout: true,
     deployingIds,
-    risks: [],
+    risks,
     timeouts: getGateTimeouts(ctx.file),
     remarks: [
-      ...emptyFileNotes,
+      ...describeSkippedFiles(desiredState),
       ...rejections,
       ...replacedApps.map(formatBlueGreenPlanNote),
       "If a deployment doesn't end in time, Marathon rolls it back.",

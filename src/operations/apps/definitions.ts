@@ -29,6 +29,13 @@ const lists = [
   ['groups', 'group'],
 ] as const
 
+/** True for `[]` and `{"apps": []}`, which say that there is nothing to deploy. Empty YAML documents don't count. */
+export function isEmptyList(value: unknown): boolean {
+  if (Array.isArray(value)) return value.every(item => item === null || isEmptyList(item))
+  const givenLists = isObject(value) ? lists.flatMap(([name]) => (Array.isArray(value[name]) ? [value[name]] : [])) : []
+  return givenLists.length > 0 && givenLists.every(list => list.length === 0)
+}
+
 export function findDefinitions(
   top: DefinitionValueWithPath,
   group?: string,

@@ -8,6 +8,7 @@ import { clusterMutations } from './list/cluster.ts'
 import { connectionStringMutations } from './list/connection-string.ts'
 import { containerMutations } from './list/containers.ts'
 import { databaseMutations } from './list/databases.ts'
+import { definitionMutations } from './list/definitions.ts'
 import { deploymentMutations } from './list/deployments.ts'
 import { diagnosisMutations } from './list/diagnosis.ts'
 import { extractMutations } from './list/extract.ts'
@@ -43,6 +44,7 @@ export const mutations: readonly Mutation[] = [
   ...undoMutations,
   ...containerMutations,
   ...databaseMutations,
+  ...definitionMutations,
   ...runMutations,
   ...rolloutMutations,
   ...nightMutations,

@@ -1,12 +1,12 @@
 // Enlarges each kind of risk after its approval, with the code that plans it.
 import { describe, expect, test } from 'vitest'
+import { requireAccepted } from '../../../src/cli/require-accepted.ts'
 import { parseRegistry } from '../../../src/clients/mesos/registry.ts'
 import { listIdentityRisks } from '../../../src/operations/recover/identify-masters.ts'
 import { judgeTasks } from '../../../src/operations/recover/judge-agents.ts'
 import { assessAddressChange } from '../../../src/operations/recover/new-addresses.ts'
 import { compareByName, describeNamedDifferences } from '../../../src/operations/restore/compare-by-name.ts'
 import { describeTaskLoss } from '../../../src/operations/restore/replicated-log/preview.ts'
-import { requireAccepted } from '../../../src/operations/restore/risks.ts'
 import { type DcosPlan, parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { listDeviations, listUnapproved } from '../../../src/plan/expected-plan.ts'
 import { listLargerLosses, toLoss, znodeDeletionLoss } from '../../../src/plan/losses.ts'

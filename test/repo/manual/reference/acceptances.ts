@@ -33,6 +33,7 @@ const meanings: Readonly<Record<string, string>> = {
   'cluster-id:ID': 'The masters were installed again and have this new cluster id. Their data is replaced.',
   'damaged-backup':
     "Parts of the backup are damaged, and the recovery goes on without them. This can concern etcd, the users, the list of tasks, or a master's files.",
+  'empty-group': 'No file defines an app in the group that `--prune` names, so all its apps are deleted.',
   'empty-machine': 'The machine has no role or cluster id, so only its host key and address identify it.',
   'end-newer-tasks': 'Schedulers may end the tasks that were started after the recovered data was written.',
   'known-bug': 'This release of ZooKeeper is known to lose data.',
@@ -64,6 +65,7 @@ const meanings: Readonly<Record<string, string>> = {
     'Topics get their old retention settings back, so the brokers may delete messages that they keep today.',
   'anonymous-volumes': 'Your command may give a container new, empty volumes. The run takes a backup first.',
   'single-master-outage': 'The cluster has no master while its only one is stopped.',
+  'skipped-files': 'Some files have no app, pod or group. If an app belongs there, `--prune` deletes it.',
   'task-loss': 'The tasks that the plan names, or those on the agents that it names, will end.',
   'uncompared-config': "dcosctl can't compare `config.yaml` with the running configuration.",
   'undocumented-path': 'The vendor does not document an upgrade between these two versions.',
