@@ -90,6 +90,23 @@ function misreadSpaces(yamlDocument: Document): readonly number[] {
   return misreadSpaceOffsets
 }
 
+/**
+ * Returns the offsets of values without quotes that have an unknown tag. The parser drops it, so `!secret` would be
+ * empty, and `! test` its opposite.
+ */
+function droppedTags(yamlDocument: Document): readonly number[] {
+  const offsets: number[] = []
+  visit(yamlDocument, {
+    Scalar(_, { type, tag, range }) {
+      if (type === 'PLAIN' && range && tag && !knownTag.test(tag)) offsets.push(range[0])
+    },
+  })
+  return offsets
+}
+
+const knownTag = /^tag:yaml\.org,2002:(str|int|float|bool|null|binary|timestamp|merge)$/
+const tagMessage = 'a value begins with !, which YAML takes for a tag; put the value in quotes'
+
 const ownWords: Readonly<Record<string, string>> = {
   MULTIPLE_DOCS: 'another document begins here; put it into a file of its own',
   RESOURCE_EXHAUSTION: nestedTooDeeplyMessage,
@@ -103,6 +120,7 @@ function mistakesIn(yamlDocument: Document, lineCounter: LineCounter): readonly 
       line: lineCounter.linePos(errorRange[0]).line,
       says: ownWords[code] ?? message,
     })),
+    ...droppedTags(yamlDocument).map(offset => ({ line: lineCounter.linePos(offset).line, says: tagMessage })),
     ...keysGivenTwice(yamlDocument).map(({ offset, name }) => ({
       line: lineCounter.linePos(offset).line,
       says: `${JSON.stringify(name)} is there twice`,

@@ -1,0 +1,31 @@
+// YAML loses no part of a value in silence, and its errors quote none.
+import { describe, expect, test } from 'vitest'
+import { parseYamlDocumentsWithLocations, parseYamlWithLocations } from '../../../src/formats/located-text.ts'
+
+describe.each([
+  ['a definition', parseYamlDocumentsWithLocations],
+  ['the cluster file', parseYamlWithLocations],
+])('in %s', (_, parse) => {
+  const parseValue = (value: string) => parse(`id: a\nkey: ${value}\n\nlast: b\n`)
+
+  test.each(['!Hunter2', '!!Hunter2', '!', '!Hunter2 two', '! test -f Hunter2', '[a, !Hunter2 ]', '!Hunter2 # why'])(
+    '%s is refused with its line, since the tag would be dropped',
+    value => {
+      expect(parseValue(value)).toEqual({
+        problems: [{ line: 2, says: 'a value begins with !, which YAML takes for a tag; put the value in quotes' }],
+      })
+    },
+  )
+
+  test.each([
+    ['"!Hunter2"', '!Hunter2'],
+    ['Hunter2!', 'Hunter2!'],
+    ['!!str 12', '12'],
+    ['!!str', ''],
+    ['!!int "12"', 12],
+    ["!!python/unicode 'a'", 'a'],
+    ['!unsafe "{{a}}"', '{{a}}'],
+  ])('%s keeps its meaning', (value, key) => {
+    expect(parseValue(value)).toMatchObject({ value: { key } })
+  })
+})
