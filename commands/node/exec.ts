@@ -19,7 +19,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
       command: "<%= config.bin %> node exec a1 a2 --sudo -- 'dmesg | tail -n 3'",
     },
   ]
-  static override usage = 'node exec [NODE... | --masters | --agents] [--sudo] [--timeout TIME] -- COMMAND'
+  static override usage = 'node exec [NODE... | --masters | --agents] [--sudo] [--stdin] [--timeout TIME] -- COMMAND'
   static override strict = false
   static override args = {
     node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }),
@@ -28,6 +28,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     masters: Flags.boolean({ description: 'on all masters; in an ensemble: --members', aliases: ['members'] }),
     agents: Flags.boolean({ description: 'on all agents that Mesos lists' }),
     sudo: Flags.boolean({ description: 'as root, not as the login user' }),
+    stdin: Flags.boolean({ description: 'send your input, up to 16 MiB, to the command on every node' }),
     timeout: Flags.string({
       description: 'stop the command on a node after this time',
       default: '1m',
@@ -44,13 +45,15 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { resolveNodeSelection } = await import('../../src/operations/nodes/choose-nodes.ts')
     const { execOnNodes, exitCodeForFailedNodes, hasExecFailed } = await import('../../src/operations/nodes/exec.ts')
+    const { readExecInput } = await import('../../src/operations/nodes/exec-input.ts')
     const { prefixLinesWithNode, formatExecFailures } = await import('../../src/operations/nodes/exec-text.ts')
     const { writeStderr } = await import('../../src/base/text/terminal.ts')
     if (commandWords.length === 0)
       throw usageError('There is no command to run.', suggest`put it after two dashes:  dcosctl node exec m1 -- uptime`)
     // Use at least 1 second, because the node treats a timeout of 0 as no limit.
     const timeoutSeconds = Math.max(1, parseDurationFlag('timeout', flags.timeout))
-    const execRequest = { command: commandWords, runAs: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
+    const stdin = await readExecInput(flags.stdin)
+    const execRequest = { command: commandWords, runAs: flags.sudo ? 'root' : 'login', timeoutSeconds, stdin } as const
     return withCluster(flags, async ctx => {
       const selectedNodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
       const nodeResults = await execOnNodes(ctx, selectedNodes, execRequest, nodeResult => {

@@ -13,6 +13,7 @@ export interface NodeExecRequest {
   readonly runAs: 'login' | 'root'
   /** The time after which the node itself kills the command. */
   readonly timeoutSeconds: number
+  readonly stdin?: Uint8Array | undefined
 }
 
 export type NodeExecResult = { readonly node: NodeName } & (
@@ -46,7 +47,7 @@ export async function execOnNodes(
 async function execOn(
   hostPool: HostPool,
   node: NodeName,
-  { command: commandWords, runAs, timeoutSeconds }: NodeExecRequest,
+  { command: commandWords, runAs, timeoutSeconds, stdin }: NodeExecRequest,
 ): Promise<NodeExecResult> {
   try {
     const host = await hostPool.host(node)
@@ -56,6 +57,7 @@ async function execOn(
       runAs,
       variables: { timeoutSeconds },
       args: commandWords,
+      ...(stdin && { stdin }),
       timeoutMs: timeoutSeconds * 1000 + graceMs,
     })
     const timedOut = timeoutExitCodes.includes(result.exit) && performance.now() - startedAtMs >= timeoutSeconds * 1000
