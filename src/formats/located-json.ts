@@ -103,11 +103,9 @@ class Scanner {
   }
 
   #expected(expectedText: string): never {
-    word.lastIndex = this.#offset
-    const foundText = word.exec(this.#text)?.[0].slice(0, 40)
-    return this.#fail(
-      foundText ? `expected ${expectedText} before ${foundText}` : `the file ends where ${expectedText} is missing`,
-    )
+    if (this.#offset >= this.#text.length) this.#fail(`the file ends where ${expectedText} is missing`)
+    // What stands there may be a secret.
+    return this.#fail(`expected ${expectedText} in column ${this.#offset - this.#text.lastIndexOf('\n', this.#offset)}`)
   }
 
   #scanValue(nestingDepth: number, nameStartOffset: number): void {
@@ -175,7 +173,6 @@ const plainText = /"[ !#-[\]-\uffff]*"/y
 const mayBeIgnored = /[\s\uFEFF/#]/
 /** Matches one run of whitespace or one comment. Matching millions of them at once would exhaust the stack. */
 const ignored = /[\s\uFEFF]+|\/\/[^\n]*|\/\*[\s\S]*?\*\/|#[^\n]*/y
-const word = /[^\s,:[\]{}"]+|[\s\S]?/y
 
 /** Returns the index of the closing quote, or -1 if there is none. */
 function closingQuote(text: string, openingQuoteOffset: number): number {

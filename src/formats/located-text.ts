@@ -29,16 +29,17 @@ export interface ParseProblem {
 
 export type ParsedDocument = DocumentWithSourcePositions | { readonly problems: readonly ParseProblem[] }
 
-const options = { prettyErrors: false, uniqueKeys: false }
+// The parser's own warnings quote values.
+const options = { prettyErrors: false, uniqueKeys: false, logLevel: 'error' } as const
 
 /** Parses a single document, without support for merge keys. */
 export const parseYamlWithLocations = (yamlText: string): ParsedDocument =>
   withLines(yamlText, lineCounter => {
     const yamlDocument = parseDocument(yamlText, { ...options, lineCounter })
     const parseProblems = mistakesIn(yamlDocument, lineCounter)
-    return parseProblems.length > 0
-      ? { problems: withUnicodeSpaceErrors(yamlText, parseProblems) }
-      : locate(yamlDocument, yamlDocument.toJS(), lineCounter)
+    if (parseProblems.length > 0) return { problems: withUnicodeSpaceErrors(yamlText, parseProblems) }
+    checkYamlExpansionLimits([yamlDocument.contents])
+    return locate(yamlDocument, yamlDocument.toJS(), lineCounter)
   })
 
 /** Parses YAML with support for merge keys. Several documents are returned as a list, and none as null. */
@@ -73,9 +74,7 @@ function withLines(yamlText: string, parse: (lineCounter: LineCounter) => Parsed
     if (error instanceof RangeError) return { problems: [{ line: 1, says: nestedTooDeeplyMessage }] }
     if (!(error instanceof ReferenceError)) throw error
     // With aliases of aliases, a few lines can expand to billions of values.
-    return {
-      problems: [{ line: 1, says: error.message.startsWith('Excessive') ? tooManyAliasesMessage : error.message }],
-    }
+    return { problems: [{ line: 1, says: tooManyAliasesMessage }] }
   }
 }
 
@@ -107,7 +106,11 @@ function droppedTags(yamlDocument: Document): readonly number[] {
 const knownTag = /^tag:yaml\.org,2002:(str|int|float|bool|null|binary|timestamp|merge)$/
 const tagMessage = 'a value begins with !, which YAML takes for a tag; put the value in quotes'
 
+/** Where the parser's words are unclear, or quote a value, which may be a secret. Others quote it after a colon. */
 const ownWords: Readonly<Record<string, string>> = {
+  BAD_DQ_ESCAPE: 'a text in double quotes has a wrong escape; use single quotes',
+  BAD_SCALAR_START: 'a value begins with a special character; put it in quotes',
+  TAG_RESOLVE_FAILED: tagMessage,
   MULTIPLE_DOCS: 'another document begins here; put it into a file of its own',
   RESOURCE_EXHAUSTION: nestedTooDeeplyMessage,
 }
@@ -118,7 +121,7 @@ function mistakesIn(yamlDocument: Document, lineCounter: LineCounter): readonly 
   return [
     ...(tabErrors.length > 0 ? tabErrors : yamlDocument.errors).map(({ pos: errorRange, code, message }) => ({
       line: lineCounter.linePos(errorRange[0]).line,
-      says: ownWords[code] ?? message,
+      says: ownWords[code] ?? message.replace(/(?<=\w): .*/s, ''),
     })),
     ...droppedTags(yamlDocument).map(offset => ({ line: lineCounter.linePos(offset).line, says: tagMessage })),
     ...keysGivenTwice(yamlDocument).map(({ offset, name }) => ({

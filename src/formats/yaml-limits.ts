@@ -42,7 +42,7 @@ export function checkYamlExpansionLimits(documentRoots: readonly unknown[]): voi
     if (isAlias(yamlNode)) {
       if (!viaAlias) targetByAlias.set(yamlNode, nodeByAnchor.get(yamlNode.source))
       if (!resolveAlias(yamlNode))
-        throw new InvalidYamlError(yamlNode, `there is no anchor &${yamlNode.source} above it in this document`)
+        throw new InvalidYamlError(yamlNode, 'an alias (*) has no anchor above it; if it is a value, put it in quotes')
       visitNode(resolveAlias(yamlNode), depth, true)
     } else if (yamlNode.anchor && !viaAlias) nodeByAnchor.set(yamlNode.anchor, yamlNode)
     for (const item of isCollection(yamlNode) ? yamlNode.items : []) {

@@ -1,5 +1,7 @@
 // Redacts anything that looks like a credential from logs, and counts the redactions.
 
+import { definitionPattern } from './cut-definitions.ts'
+
 export interface RedactedText {
   readonly text: string
   /** The number of redactions for each kind of secret. */
@@ -36,6 +38,8 @@ const rules: readonly Rule[] = [
   { kind: 'AWS key', pattern: /\b(?:AKIA|ASIA)[0-9A-Z]{16}\b/g },
   // Redacts app commands, which Marathon logs for each app that it deploys: `App(/web, cmd="…"…`
   { kind: 'command of an app', pattern: /((?:, |\()(?:cmd|args)=")(?!\*{3})(?:[^\n]{1,8000}(?=")|[^"]{1,8000})/g },
+  // In a log, `cutDefinitions` must come first, for the further lines.
+  { kind: 'definition of an app or job', pattern: definitionPattern },
   { kind: 'signature in an address', pattern: /([?&][\w-]{0,40}sig(?:nature)?=)(?!\*{3})[^\s&"'\\]{1,8000}/gi },
   { kind: 'login in an address', pattern: /(:\/\/)(?!\*{3}@)[^\s/"'\\]{1,500}(@)/g },
   {

@@ -1,6 +1,7 @@
 // Collects evidence from the masters and from agents that look suspicious.
 import { setTimeout as pause } from 'node:timers/promises'
 import { mapParallel } from '../../base/parallel.ts'
+import { cutDefinitions } from '../../base/text/cut-definitions.ts'
 import { redactSecrets } from '../../base/text/redact-secrets.ts'
 import { fetchLastTaskFailures, type TaskFailure } from '../../clients/marathon/failed-tasks.ts'
 import { listKnownSecrets } from '../../cluster/config/known-secrets.ts'
@@ -53,7 +54,7 @@ const getKnownSecrets = oncePerContext(({ file }: ClusterContext) =>
 /** Returns a function that removes secrets from a text. If those of the cluster file can't be read, it removes all. */
 export async function getRedactor(ctx: ClusterContext): Promise<(text: string) => string> {
   const knownSecrets = await getKnownSecrets(ctx)
-  return textToRedact => (knownSecrets ? redactSecrets(textToRedact, knownSecrets).text : '')
+  return textToRedact => (knownSecrets ? redactSecrets(cutDefinitions(textToRedact), knownSecrets).text : '')
 }
 
 /** Asks Marathon only if an app is unhealthy. */

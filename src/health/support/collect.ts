@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { release, type } from 'node:os'
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { readDebugLog } from '../../base/files/debug-log-file.ts'
+import { cutDefinitions } from '../../base/text/cut-definitions.ts'
 import { type RedactedText, redactSecrets } from '../../base/text/redact-secrets.ts'
 import { dcosctlVersion } from '../../base/version.ts'
 import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
@@ -144,7 +145,11 @@ const masterSources =
     const sinceAndUntilArgs = [since, until].map(periodBound => String(Math.floor(periodBound.getTime() / 1000)))
     const logs = [dcosUnits.zookeeper, dcosUnits.mesosMaster, dcosUnits.marathon, dcosUnits.metronome].map(unit => ({
       name: `${node}/${unit}.log`,
-      read: () => runRootScript(logScript, '-u', unit, ...sinceAndUntilArgs),
+      async read() {
+        const log = await runRootScript(logScript, '-u', unit, ...sinceAndUntilArgs)
+        const hasDefinitions = unit === dcosUnits.marathon || unit === dcosUnits.metronome
+        return cutDefinitions(log, hasDefinitions && Buffer.byteLength(log) >= maxLogBytes)
+      },
     }))
     return [
       { name: `${node}/host.txt`, read: () => runRootScript(hostScript) },

@@ -1,6 +1,7 @@
 // Logs that are passed on hold no credentials.
 
 import { expect, test } from 'vitest'
+import { cutDefinitions } from '../../../src/base/text/cut-definitions.ts'
 import { redactSecrets } from '../../../src/base/text/redact-secrets.ts'
 import { listKnownSecrets } from '../../../src/cluster/config/known-secrets.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
@@ -40,8 +41,21 @@ test.each([
 test('the commands of apps, which Marathon logs with each deployment, are removed whole', () => {
   const plan = (cmd: string) => `  * Start(App(/web, image="nginx", cmd="${cmd}"List())), instances=0)`
 
-  expect(clean(plan('mysql -uroot -phunter2 "shop"'))).toBe(plan('***'))
-  expect(clean(plan('curl -u bob:hunter2 x\ncurl -u bob:hunter2 y'))).toBe(plan('***'))
+  expect(clean(plan('mysql -uroot -phunter2 "shop"'))).toBe('  * Start(App(/web,***')
+  expect(clean(plan('curl -u bob:hunter2 x\ncurl -u bob:hunter2 y'))).toBe('  * Start(App(/web,***')
+})
+
+test('a definition is cut up to the next record of its process, and the lines of others stay', () => {
+  const from = (writer: string, text: string): string => `2026-11-20T04:00:00+0000 m1 ${writer}: ${text}`
+  const others = [from('systemd[1]', 'Reloading.'), from('java[7]', '[2026-11-20 04:00:01,000] WARN  Slow')]
+  const trace = from('java[7]', '\tat dcos.metronome.model.JobSpec.copy(JobSpec.scala:9)')
+  const job = from('java[7]', 'Loaded JobSpecs: List(JobSpec(a.b,')
+  const log = [`${job}Some(x`, '    y', others[0], from('java[7]', '2026-11-20 04:00:00 z))'), others[1], trace]
+
+  const { text, countByKind } = redactSecrets(cutDefinitions(log.join('\n')), [])
+
+  expect(text.split('\n')).toEqual([`${job}***`, ...others, trace])
+  expect([...countByKind]).toEqual([['definition of an app or job', 1]])
 })
 
 test('a private key is removed over many lines, also where its end is missing', () => {
@@ -85,6 +99,9 @@ test.each([
   ', cmd="',
   '(cmd="\n',
   '?sig=',
+  'App(',
+  'App(a',
+  'JobSpec(',
 ])('a log that repeats %s stops nobody', word => {
   // An expression that tries each repetition as a start takes hours for this.
   const log = word.repeat(4_000_000 / word.length)

@@ -1,5 +1,5 @@
 // YAML loses no part of a value in silence, and its errors quote none.
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { parseYamlDocumentsWithLocations, parseYamlWithLocations } from '../../../src/formats/located-text.ts'
 
 describe.each([
@@ -27,5 +27,32 @@ describe.each([
     ['!unsafe "{{a}}"', '{{a}}'],
   ])('%s keeps its meaning', (value, key) => {
     expect(parseValue(value)).toMatchObject({ value: { key } })
+  })
+
+  test.each([
+    '*Zq7',
+    '!a!Zq7',
+    '!Zq7!',
+    '!<Zq7',
+    '|Zq7',
+    '>Zq7',
+    '"\\UZq7aaaaa"',
+    '"a"Zq7',
+    '[a]Zq7',
+    '!!omap [Zq7: 1, Zq7: 2]',
+  ])('the error for %s names its line, and does not quote it', value => {
+    const result = parseValue(value)
+
+    expect(result).toMatchObject({ problems: expect.arrayContaining([{ line: 2, says: expect.any(String) }]) })
+    expect(JSON.stringify(result)).not.toContain('Zq7')
+  })
+
+  test('the parser prints no warning of its own, which would quote the value', () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+
+    parseValue('{{Zq7}}')
+
+    expect(warn.mock.calls).toEqual([])
+    warn.mockRestore()
   })
 })

@@ -9,13 +9,19 @@ const guardsIn =
     file: `src/${file}`,
     find,
     replace,
-    tests: [`test/unit/${test}.test.ts`],
+    tests: [`test/${test}.test.ts`],
   })
 
-const prune = guardsIn('operations/apps/prune-risks.ts', 'operations/apps/prune-guards')
-const yaml = guardsIn('formats/located-text.ts', 'formats/located-text')
-const exec = guardsIn('operations/nodes/exec.ts', 'operations/nodes/exec-input')
-const input = guardsIn('operations/nodes/exec-input.ts', 'operations/nodes/exec-input')
+const prune = guardsIn('operations/apps/prune-risks.ts', 'unit/operations/apps/prune-guards')
+const yaml = guardsIn('formats/located-text.ts', 'unit/formats/located-text')
+const exec = guardsIn('operations/nodes/exec.ts', 'unit/operations/nodes/exec-input')
+const input = guardsIn('operations/nodes/exec-input.ts', 'unit/operations/nodes/exec-input')
+const [cut, support, status, refusal] = [
+  guardsIn('base/text/cut-definitions.ts', 'security/definitions'),
+  guardsIn('health/support/collect.ts', 'security/definitions'),
+  guardsIn('health/causes/collect-evidence.ts', 'security/definitions'),
+  guardsIn('clients/http/refusal.ts', 'security/definitions'),
+]
 
 export const definitionMutations: readonly Mutation[] = [
   prune('skipped-file', 'A file without a definition stops --prune.', 'skipped.length > 0', 'false'),
@@ -26,4 +32,13 @@ export const definitionMutations: readonly Mutation[] = [
   input('input-unread', 'Without --stdin, no input is read.', 'return undefined', ''),
   input('input-folder', 'A folder is not sent as empty input.', 'input.isDirectory()', 'false'),
   input('input-limit', 'The input has a size limit.', 'maxInputMib * 1024 * 1024', 'Infinity'),
+  cut('further-lines', 'The further lines of a definition are cut.', 'isCutting = true', ''),
+  support('archive', 'The archive has no definitions.', 'return cutDefinitions(', 'return String('),
+  support('log-tail', 'A log may begin within a definition.', 'Buffer.byteLength(log) >= maxLogBytes', 'false'),
+  status('status', '`status` quotes no definition.', 'cutDefinitions(textToRedact)', 'textToRedact'),
+  refusal('refusal', 'A refusal quotes no definition.', 'cutDefinitions(reason)', 'reason'),
+  refusal('refusal-json', 'A refusal quotes no JSON.', "'***'", "'$&'"),
+  yaml('yaml-quote', 'A syntax error quotes no value.', 'message.replace(', 'String(message, '),
+  yaml('yaml-tag-quote', 'A syntax error quotes no tag.', 'TAG_RESOLVE_FAILED: tagMessage,', ''),
+  yaml('yaml-warning', 'The parser prints no values.', "logLevel: 'error'", "logLevel: 'warn'"),
 ]

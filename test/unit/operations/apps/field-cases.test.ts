@@ -87,7 +87,7 @@ test.each([
     ),
     'too many values',
   ],
-  ['an alias without an anchor', 'id: /a\n<<: *usual\n', 'no anchor &usual'],
+  ['an alias without an anchor', 'id: /a\n<<: *usual\n', 'an alias (*) has no anchor above it'],
   ['300 levels', `id: /a\ncmd: ${'['.repeat(300)}${']'.repeat(300)}`, 'nested too deeply'],
   ['5,000 levels', `id: /a\ncmd: ${'['.repeat(5000)}${']'.repeat(5000)}`, 'nested too deeply'],
   ['a group in itself', '&g\nid: /a\ngroups: [*g]\n', 'nested too deeply'],
