@@ -4,14 +4,21 @@ import { execFile } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { Readable } from 'node:stream'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import NodeExec from '../../../../commands/node/exec.ts'
+import { withCluster } from '../../../../src/cluster/open.ts'
 import { execOnNodes } from '../../../../src/operations/nodes/exec.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
+import { repository } from '../../../lab/paths.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { launcher } from '../../../utils/launcher.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeServer } from '../../clients/ssh/fake-server.ts'
 import { makeKey } from '../../clients/ssh/keys.ts'
 import { reach } from '../../clients/ssh/reach.ts'
+
+vi.mock('../../../../src/cluster/open.ts', { spy: true })
 
 const maxBytes = 16 * 1024 * 1024
 
@@ -41,6 +48,20 @@ test('a command that leaves its input unread has its own exit code, and the next
 
   expect(await exec('exit 3', randomBytes(1_000_000))).toMatchObject([{ exit: 3 }, { exit: 3 }])
   expect(await exec('cat')).toMatchObject([{ stdout: '' }, { stdout: '' }])
+})
+
+test('the command passes on what it has read', async () => {
+  const { ctx } = fakeContext()
+  const host = await ctx.hosts.host('a1')
+  const run = vi.spyOn(host, 'run').mockResolvedValue({ exit: 0, stdout: '', stderr: '' })
+  vi.spyOn(ctx.hosts, 'host').mockResolvedValue(host)
+  vi.mocked(withCluster).mockImplementation((_, use) => use(ctx))
+  vi.stubGlobal('process', Object.create(process, { stdin: { value: Readable.from([Buffer.from('new')]) } }))
+  onTestFinished(() => void vi.unstubAllGlobals())
+
+  await NodeExec.run(['a1', 'a2', '--stdin', '--', 'cat'], repository)
+
+  expect(run.mock.calls.map(([, { stdin }]) => String(stdin))).toEqual(['new', 'new'])
 })
 
 /** Runs a script in which `run` is the command. There is no cluster file, so it ends after it has seen to its input. */
