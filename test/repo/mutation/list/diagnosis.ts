@@ -8,7 +8,7 @@ export const diagnosisMutations: readonly Mutation[] = [
     name: 'diagnosis/quote-secrets',
     rule: 'Quoted lines of a log have no secrets.',
     file: 'src/health/causes/collect-evidence.ts',
-    find: "(knownSecrets ? redactSecrets(textToRedact, knownSecrets).text : '')",
+    find: "(knownSecrets ? redactSecrets(cutDefinitions(textToRedact), knownSecrets).text : '')",
     replace: 'textToRedact',
     tests: ['test/unit/cluster/host/node-diagnostics.test.ts'],
   },

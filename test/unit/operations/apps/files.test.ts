@@ -87,7 +87,7 @@ test('links in a folder lead to no file elsewhere, neither to read it nor to wri
 
   await expect(exportApps(ctx, folder, '/')).rejects.toThrow('leads out of')
   await expect(readAppFiles([folder])).rejects.toThrow("a.json can't be used, line 1: it is a link")
-  await expect(readAppFiles([join(folder, 'a.json')])).rejects.toThrow('my-token')
+  await expect(readAppFiles([join(folder, 'a.json')])).rejects.toThrow('line 1: expected a value in column 1.')
   expect(await readFile(join(elsewhere, 'web.json'), 'utf8')).toBe('my-token')
 })
 
