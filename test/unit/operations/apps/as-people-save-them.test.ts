@@ -69,7 +69,10 @@ test.each([
   const folder = folderWith({ 'web.json': web, 'queue.yaml': content })
   const file = join(folder, 'queue.yaml')
 
-  await expect(planAppsApply(cluster(), [folder], { prune: '/shop' })).rejects.toThrow(`${file} is empty.`)
+  await expect(planAppsApply(cluster(), [folder], { prune: '/shop' })).rejects.toMatchObject({
+    code: 'USAGE',
+    message: expect.stringContaining(`${file} is empty.`),
+  })
   expect(JSON.stringify(await planAppsApply(cluster(), [folder], {}))).toContain(`${file} is empty.`)
   expect((await lintAppFiles([folder])).findings[0]).toMatchObject({ rule: 'empty-file', severity: 'warning', file })
   await expect(lintAppFiles([file])).rejects.toMatchObject({ code: 'USAGE', message: expect.stringMatching(/empty/) })
