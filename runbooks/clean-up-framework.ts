@@ -16,6 +16,8 @@ export interface FrameworkToCleanUp {
     readonly id: string
     readonly roles: readonly string[]
     readonly volumes: readonly { readonly id: string; readonly mib: number }[]
+    /** Set if others share a role: the keys of the volumes, and of the reservations to free. */
+    readonly keys?: { readonly volumes: readonly string[]; readonly freed: readonly string[] }
   }[]
   /** The framework's znodes, or null if it has none. Without znodes no backup is needed. */
   readonly znodes: {
@@ -51,22 +53,31 @@ export function buildFrameworkCleanupPlan(
         'Destroy its volumes',
         agents
           .filter(({ volumes }) => volumes.length > 0)
-          .map(({ node, id: agentId, roles, volumes }) =>
+          .map(({ node, id: agentId, roles, volumes, keys }) =>
             step(node, `Destroy its volumes on ${node}`, {
               do: 'destroy-volumes',
               framework: frameworkKey,
               agent: agentId,
               roles,
               volumes,
+              ...(keys && { only: keys.volumes }),
             }),
           ),
       ),
       stage(
         'reservations',
         'Free its reserved resources',
-        agents.map(({ node, id, roles }) =>
-          step(node, `Free its resources on ${node}`, { do: 'unreserve', framework: frameworkKey, agent: id, roles }),
-        ),
+        agents
+          .filter(({ keys }) => keys?.freed.length !== 0)
+          .map(({ node, id, roles, keys }) =>
+            step(node, `Free its resources on ${node}`, {
+              do: 'unreserve',
+              framework: frameworkKey,
+              agent: id,
+              roles,
+              ...(keys && { only: keys.freed }),
+            }),
+          ),
       ),
       // Delete the znodes last: while they exist, an operator can still identify the framework.
       stage('znodes', 'Delete its znodes', znodes ? [deleteZnodesStep(frameworkKey, znodes)] : []),

@@ -27,6 +27,12 @@ ${runExitCodesHelp}`
     reason: Flags.string({
       description: 'why it never comes back; recorded in the plan and the journal. Required without --plan',
     }),
+    volume: Flags.string({
+      description: 'id of one of its volumes, if its role is shared and no label says whose they are; or `none`',
+      helpValue: 'ID',
+      multiple: true,
+      multipleNonGreedy: true,
+    }),
   }
 
   async run() {
@@ -40,6 +46,6 @@ ${runExitCodesHelp}`
         suggest`see what would be deleted:  dcosctl frameworks cleanup ${args.name} --plan`,
         suggest`say why it never comes back:  dcosctl frameworks cleanup ${args.name} --reason '…'`,
       )
-    return planAndRun(this, flags, ctx => planFrameworkCleanup(ctx, args.name, flags.reason))
+    return planAndRun(this, flags, ctx => planFrameworkCleanup(ctx, args.name, flags.reason, flags.volume))
   }
 }

@@ -22,7 +22,7 @@ Mesos forgets removed frameworks when its leader changes. What they left behind 
     const { formatFrameworkList } = await import('../../src/operations/frameworks/list-text.ts')
     const discoveredFrameworks = await withCluster(flags, discoverFrameworks)
     this.printResult(formatFrameworkList(discoveredFrameworks, this.hasColours()))
-    const { frameworks, agentsAway, znodes } = discoveredFrameworks
-    return { frameworks, agentsAway, unreadable: znodes.unreadable }
+    const { frameworks, unowned, agentsAway, znodes } = discoveredFrameworks
+    return { frameworks, unowned, agentsAway, unreadable: znodes.unreadable }
   }
 }

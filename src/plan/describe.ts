@@ -142,7 +142,7 @@ function listLines(action: Action): readonly Line[] {
     case 'destroy-volumes':
       return action.volumes.map(({ id, mib }) => `${id} (${mib} MiB)`)
     case 'unreserve':
-      return [`role ${action.roles.join(', ')}`]
+      return [`${action.only ? 'only its own, in the ' : ''}role ${action.roles.join(', ')}`]
     case 'free-disk':
       return action.nodes.map(describeItems)
     // Their titles say it all.

@@ -17,7 +17,11 @@ const resourceSchema = z.looseObject({
   reservation: z.looseObject({ labels: labelsSchema.optional() }).optional(),
   reservations: z.array(z.looseObject({ type: z.string().optional(), labels: labelsSchema.optional() })).default([]),
   disk: z
-    .looseObject({ persistence: z.looseObject({ id: z.string() }).optional(), source: sourceSchema.optional() })
+    .looseObject({
+      persistence: z.looseObject({ id: z.string() }).optional(),
+      volume: z.looseObject({ container_path: z.string().optional() }).optional(),
+      source: sourceSchema.optional(),
+    })
     .optional(),
 })
 export type MesosResource = z.output<typeof resourceSchema>
@@ -99,8 +103,21 @@ const isDynamic = ({ reservation: legacyReservation, reservations }: MesosResour
 
 export const getPersistentVolumeId = ({ disk }: MesosResource): string | undefined => disk?.persistence?.id
 
-export const getReservationLabel = ({ reservation, reservations }: MesosResource, name: string): string | undefined =>
-  (reservations.at(-1) ?? reservation)?.labels?.labels?.find(({ key }) => key === name)?.value
+const listLabels = ({ reservation, reservations }: MesosResource) =>
+  (reservations.at(-1) ?? reservation)?.labels?.labels ?? []
+
+export const getReservationLabel = (resource: MesosResource, name: string): string | undefined =>
+  listLabels(resource).find(({ key }) => key === name)?.value
+
+/** Identifies a reservation on its agent, with or without a volume on it. Reservations with the same labels get one key. */
+export const getReservationKey = ({ role, resource }: ReservedResource): string =>
+  JSON.stringify([
+    role,
+    resource.name,
+    ...listLabels(resource)
+      .map(({ key, value }) => `${key}=${value}`)
+      .sort(),
+  ])
 
 /** Returns an absolute path, or one below the agent's `work_dir` (apache/mesos getPersistentVolumePath). */
 export function getVolumeFolder({ role, resource }: ReservedResource): string {

@@ -49,27 +49,32 @@ function readInstance(data: Buffer): Content {
 /** The id of Marathon's volume is `APP#NAME#UUID`. */
 export const getAppOfVolume = (volumeId: string): string => toAppId(volumeId.split('#')[0] ?? '')
 
-function readTaskInfo(data: Buffer): Content {
-  const task = decode(data)
-  const getLabel = (message: ProtobufMessage | undefined, field: number, key: string) => {
-    const labels = message?.message(field, 'labels')?.messages(1, 'labels')
-    return getText(
-      labels?.find(label => label.text(1) === key),
-      2,
-    )
-  }
+function getLabel(message: ProtobufMessage | undefined, field: number, key: string): string {
+  const labels = message?.message(field, 'labels')?.messages(1, 'labels')
+  return getText(
+    labels?.find(label => label.text(1) === key),
+    2,
+  )
+}
+
+function listReserved(task: ProtobufMessage) {
   const resources = [...task.messages(4, 'resources'), ...(task.message(5, 'executor')?.messages(5, 'resources') ?? [])]
-  const reserved = resources.map(resource => {
+  return resources.map(resource => {
     const reservation = resource.messages(13, 'reservations').at(-1) ?? resource.message(8, 'reservation')
-    const isVolume = resource.message(7, 'disk')?.bytes(1) !== undefined
     return {
       role: getText(reservation, 3) || getText(resource, 6),
-      key: isVolume ? getLabel(reservation, 2, 'resource_id') : '',
+      resourceId: getLabel(reservation, 2, 'resource_id'),
+      isVolume: resource.message(7, 'disk')?.bytes(1) !== undefined,
     }
   })
+}
+
+function readTaskInfo(data: Buffer): Content {
+  const task = decode(data)
+  const reserved = listReserved(task)
   return {
     owner: getText(task, 1),
-    volumes: [...new Set(reserved.flatMap(({ key }) => key || []))],
+    volumes: [...new Set(reserved.flatMap(({ isVolume, resourceId }) => (isVolume && resourceId) || []))],
     agentId: getText(task.message(3, 'slave_id'), 1),
     roles: [...new Set(reserved.map(({ role }) => role))],
     ...(getLabel(task, 10, 'permanently-failed').toLowerCase() === 'true' && { isReleased: true }),
@@ -80,12 +85,15 @@ const marathonState = '^(/.+)/state'
 const sdkRoot = '^(/dcos-service-[^/]+)'
 const sdkTask = `${sdkRoot}(?:/Services/[^/]+)?/Tasks/[^/]+`
 
+const sdkFrameworkIdPattern = new RegExp(`${sdkRoot}/FrameworkID$`)
+const sdkTaskInfoPattern = new RegExp(`${sdkTask}/TaskInfo$`)
+
 const readers: readonly (readonly [RegExp, (data: Buffer) => Content])[] = [
   [new RegExp(`${marathonState}/framework-id/[0-9a-f]+/id$`), readFrameworkId],
   [new RegExp(`${marathonState}/group/[0-9a-f]+/root$`), readRootGroup],
   [new RegExp(`${marathonState}/instance/[0-9a-f]+/[^/]+$`), readInstance],
-  [new RegExp(`${sdkRoot}/FrameworkID$`), readFrameworkId],
-  [new RegExp(`${sdkTask}/TaskInfo$`), readTaskInfo],
+  [sdkFrameworkIdPattern, readFrameworkId],
+  [sdkTaskInfoPattern, readTaskInfo],
   [
     new RegExp(`${sdkTask}/Metadata/goal-state-override$`),
     data => (data.toString() === 'DECOMMISSIONED' ? { isReleased: true } : {}),
@@ -108,6 +116,23 @@ export function readSchedulerZnode(path: string, getData: () => Uint8Array | nul
     }
   }
   return undefined
+}
+
+/** What tells an SDK service's reservations from those of others. */
+export interface SdkServiceIds {
+  readonly frameworkId?: string
+  readonly resourceId?: string
+  readonly role?: string
+}
+
+export function readSdkServiceIds(path: string, data: Uint8Array | null): readonly SdkServiceIds[] {
+  try {
+    if (sdkFrameworkIdPattern.test(path)) return [readFrameworkId(Buffer.from(data ?? []))]
+    return sdkTaskInfoPattern.test(path) ? listReserved(decode(Buffer.from(data ?? []))) : []
+  } catch (error) {
+    if (error instanceof ReplicatedLogDamageError) return []
+    throw error
+  }
 }
 
 export async function readSchedulerZnodesOfTree(

@@ -7,11 +7,22 @@ import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/
 import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
 import { findLeadingMaster, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
-import { type FrameworkSummary, findFrameworksUsingRole, summarizeFrameworks } from './summarize-frameworks.ts'
+import {
+  assignOwners,
+  findRoleUsers,
+  type KnownFramework,
+  listKnownFrameworks,
+  type Reservation,
+} from './reservation-owners.ts'
+import { type FrameworkSummary, type ReservedOnAgent, sumByAgent, summarizeFrameworks } from './summarize-frameworks.ts'
 import { type ServiceZnodeScan, scanServiceZnodes } from './znodes.ts'
 
 export interface DiscoveredFrameworks {
   readonly frameworks: readonly FrameworkSummary[]
+  readonly known: readonly KnownFramework[]
+  readonly reservations: readonly Reservation[]
+  /** The reservations that are listed under no framework. */
+  readonly unowned: readonly ReservedOnAgent[]
   /** The number of agents that are not registered now, so their reservations are unknown. */
   readonly agentsAway: number
   readonly znodes: Pick<ServiceZnodeScan, 'unreadable' | 'lastZxid'>
@@ -24,15 +35,21 @@ export interface DiscoveredFrameworks {
 export async function discoverFrameworks(ctx: ClusterContext): Promise<DiscoveredFrameworks> {
   const mesosLeaderName = await findLeadingMaster(ctx)
   const mesosClient = createNodeServiceHttpClient(ctx, mesosLeaderName, 'mesos')
-  const [mesosFrameworks, reservations, { unreachable: unreachableAgentCount }, serviceZnodeScan] = await Promise.all([
+  const [mesosFrameworks, reserved, { unreachable: unreachableAgentCount }] = await Promise.all([
     fetchFrameworks(mesosClient),
     fetchReservations(mesosClient),
     getMasterHealth(ctx, mesosLeaderName),
-    scanServiceZnodes(ctx),
   ])
+  // Read them last: a scheduler stores a reservation's id before it reserves.
+  const serviceZnodeScan = await scanServiceZnodes(ctx)
+  const known = listKnownFrameworks(mesosFrameworks, serviceZnodeScan.idsByService)
+  const reservations = assignOwners(reserved, known)
   return {
-    frameworks: summarizeFrameworks(mesosFrameworks, reservations, serviceZnodeScan.summaryByService),
-    agentsAway: reservations.awaitedAgentCount + unreachableAgentCount,
+    frameworks: summarizeFrameworks(known, reservations, serviceZnodeScan.summaryByService),
+    known,
+    reservations,
+    unowned: sumByAgent(reservations.filter(({ owner }) => owner === undefined)),
+    agentsAway: reserved.awaitedAgentCount + unreachableAgentCount,
     znodes: serviceZnodeScan,
   }
 }
@@ -41,6 +58,8 @@ interface FrameworkResources {
   /** The framework's normalized name (its service key). */
   readonly framework: string
   readonly roles: readonly string[]
+  /** Set if the plan has chosen single reservations, so that others may use the roles. */
+  readonly only?: readonly string[]
 }
 
 /**
@@ -48,7 +67,7 @@ interface FrameworkResources {
  * missing framework may still come back.
  */
 function findUsageReason(
-  { framework: serviceKey, roles }: FrameworkResources,
+  { framework: serviceKey, roles, only }: FrameworkResources,
   frameworks: readonly MesosFramework[],
 ): string | undefined {
   const sameNameFrameworks = frameworks.filter(({ name }) => normalizeServiceName(name) === serviceKey)
@@ -56,8 +75,9 @@ function findUsageReason(
   if (connectedFramework) return `${connectedFramework.name} is connected to Mesos (${connectedFramework.id})`
   const taskCount = sameNameFrameworks.reduce((taskTotal, registration) => taskTotal + registration.tasks, 0)
   if (taskCount > 0) return `Mesos still has ${taskCount} of its tasks`
-  for (const role of roles) {
-    const otherRoleUsers = findFrameworksUsingRole(role, frameworks).filter(frameworkKey => frameworkKey !== serviceKey)
+  for (const role of only ? [] : roles) {
+    const users = findRoleUsers(role, listKnownFrameworks(frameworks, new Map()))
+    const otherRoleUsers = users.map(({ key }) => key).filter(key => key !== serviceKey)
     if (otherRoleUsers.length > 0) return `the role ${role} is also used by ${otherRoleUsers.join(', ')}`
   }
   return undefined

@@ -3,7 +3,12 @@
 import { OperationError } from '../../base/errors.ts'
 import type { HttpService } from '../../clients/http/service.ts'
 import { destroyVolumes, unreserveResources } from '../../clients/mesos/operator-call.ts'
-import { fetchReservations, getPersistentVolumeId, type MesosResource } from '../../clients/mesos/reservations.ts'
+import {
+  fetchReservations,
+  getPersistentVolumeId,
+  getReservationKey,
+  type MesosResource,
+} from '../../clients/mesos/reservations.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import type { StepProbeResult } from '../../engine/ports.ts'
@@ -25,7 +30,7 @@ export const unreserveResourcesHandler: ActionHandler<'unreserve'> = {
   probe: (action, ctx) => probeReserved(ctx, action, () => true),
   async perform(action, ctx) {
     await free(ctx, action, () => true, unreserveResources)
-    return `nothing is reserved for ${action.roles.join(', ')}`
+    return action.only ? 'its reservations are freed' : `nothing is reserved for ${action.roles.join(', ')}`
   },
 }
 
@@ -60,10 +65,15 @@ async function free(ctx: ClusterContext, action: FreeAction, isTargeted: Resourc
 }
 
 /** Returns the matching resources that Mesos lists now; undefined if the agent is not registered. */
-async function listReserved(mesosClient: HttpService, { agent, roles }: FreeAction, isResourceToFree: ResourceFilter) {
+async function listReserved(
+  mesosClient: HttpService,
+  { agent, roles, only }: FreeAction,
+  isResourceToFree: ResourceFilter,
+) {
   const { agents } = await fetchReservations(mesosClient)
   const agentReservations = agents.find(({ id }) => id === agent)
   return agentReservations?.resources
     .filter(({ role, resource }) => roles.includes(role) && isResourceToFree(resource))
+    .filter(reserved => only?.includes(getReservationKey(reserved)) ?? true)
     .map(({ resource }) => resource)
 }

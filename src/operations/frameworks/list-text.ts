@@ -4,17 +4,22 @@ import { formatBytes, formatCount, formatShortList } from '../../base/text/forma
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
+import { getPersistentVolumeId } from '../../clients/mesos/reservations.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DiscoveredFrameworks } from './discover-frameworks.ts'
-import type { FrameworkSummary, ReservedOnAgent } from './summarize-frameworks.ts'
+import type { Reservation } from './reservation-owners.ts'
+import { type FrameworkSummary, type ReservedOnAgent, sumByAgent } from './summarize-frameworks.ts'
 import type { ServiceZnodeSummary } from './znodes.ts'
 
+export const listSuggestion = suggest`see all frameworks:  dcosctl frameworks list`
+
 export function formatFrameworkList(
-  { frameworks, agentsAway, znodes: znodeScan }: DiscoveredFrameworks,
+  { frameworks, reservations, agentsAway, znodes: znodeScan }: DiscoveredFrameworks,
   useColours: boolean,
 ): string {
   const shown = frameworks.filter(framework => framework.state !== 'removed' || hasReservationsOrZnodes(framework))
   const hiddenRowCount = frameworks.length - shown.length
+  const unowned = reservations.filter(({ owner }) => owner === undefined)
   const tableRows = shown.map(framework => [
     framework.name,
     framework.state,
@@ -31,6 +36,7 @@ export function formatFrameworkList(
       'unknown: Mesos does not know the framework. It was removed, or its scheduler is down and may come back.',
     shown.some(framework => framework.state !== 'registered' && hasReservationsOrZnodes(framework)) &&
       suggest`Free what a removed framework left behind:  dcosctl frameworks cleanup NAME`,
+    unowned.length > 0 && suggest`Free a volume without a known owner:  dcosctl frameworks cleanup NAME --volume ID`,
   )
   const tableText =
     tableRows.length > 0
@@ -38,6 +44,9 @@ export function formatFrameworkList(
       : 'There are no frameworks.'
   return [
     tableText,
+    ...(unowned.length > 0 ? ['', ...describeDoubtful(unowned)] : []).flatMap(line =>
+      wrapText(line, defaultWrapColumns),
+    ),
     ...(footerNotes.length > 0 ? [''] : []),
     ...footerNotes.flatMap(footerNote => wrapText(String(footerNote), defaultWrapColumns)),
   ].join('\n')
@@ -46,7 +55,17 @@ export function formatFrameworkList(
 export const hasReservationsOrZnodes = ({ reservations, znodes: znodeSummary }: FrameworkSummary): boolean =>
   reservations.length > 0 || znodeSummary !== null
 
-function formatReserved(reservations: readonly ReservedOnAgent[]): string {
+/** Lists reservations whose owner is unclear, with the ids of their volumes. */
+export const describeDoubtful = (doubtful: readonly Reservation[]): readonly string[] =>
+  [...Map.groupBy(doubtful, ({ role }) => role)].flatMap(([role, reserved]) => [
+    `dcosctl can't tell who made these reservations in the role ${role}: ${formatReserved(sumByAgent(reserved))}.`,
+    ...reserved.flatMap(({ resource, hostname }) => {
+      const id = getPersistentVolumeId(resource)
+      return id === undefined ? [] : `  ${id} on ${hostname} (${resource.disk?.volume?.container_path ?? 'no path'})`
+    }),
+  ])
+
+export function formatReserved(reservations: readonly ReservedOnAgent[]): string {
   if (reservations.length === 0) return '-'
   const volumes = reservations.flatMap(agentReservations => agentReservations.volumes)
   const agentCountText = `on ${formatCount(reservations.length, 'agent')}`

@@ -9,6 +9,7 @@ import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
+import { getPersistentVolumeId, getReservationKey } from '../../clients/mesos/reservations.ts'
 import { assertValidRecipients } from '../../cluster/config/age-recipient.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
@@ -21,11 +22,13 @@ import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../../plan/facts/facts.ts'
 import { znodeDeletionLoss } from '../../plan/losses.ts'
-import { lossNote, type Note, wayBackNote } from '../../plan/notes.ts'
+import { addReportNote, lossNote, type Note, wayBackNote } from '../../plan/notes.ts'
 import { withExtent } from '../../plan/risks.ts'
+import { chooseReservations } from './choose-reservations.ts'
 import { type DiscoveredFrameworks, discoverFrameworks } from './discover-frameworks.ts'
-import { formatServiceZnodeSummary, formatVolumeCountAndSize, hasReservationsOrZnodes } from './list-text.ts'
-import type { FrameworkSummary } from './summarize-frameworks.ts'
+import { formatReserved, formatServiceZnodeSummary, formatVolumeCountAndSize, listSuggestion } from './list-text.ts'
+import type { Reservation } from './reservation-owners.ts'
+import { type FrameworkSummary, findOtherUsers, sumByAgent } from './summarize-frameworks.ts'
 
 /**
  * Returns the plan for `frameworks cleanup`, without changing anything.
@@ -35,37 +38,60 @@ export async function planFrameworkCleanup(
   ctx: ClusterContext,
   frameworkName: string,
   givenReason: string | undefined,
+  volumeIds: readonly string[] = [],
 ): Promise<DcosPlan> {
   const discoveredFrameworks = await discoverFrameworks(ctx)
-  const framework = findRemovableFramework(discoveredFrameworks, frameworkName)
+  const framework = findRemovableFramework(discoveredFrameworks, frameworkName, volumeIds.length > 0)
   await assertNotInMarathon(ctx, framework)
+  const { freed, doubtful } = chooseReservations(framework, discoveredFrameworks, volumeIds)
+  if (freed.length === 0 && !framework.znodes)
+    throw refusedError(
+      `${framework.name} left nothing behind${doubtful.length > 0 ? ' that is known to be its own' : ''}.`,
+      listSuggestion,
+    )
+  const agents = planAgents(ctx, framework, freed, discoveredFrameworks)
   const { cluster: clusterIdentity } = ctx.file
-  const cleanupPlan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, discoveredFrameworks), {
-    cluster: { name: clusterIdentity.name, id: clusterIdentity.id },
-    masters: listMasterNames(ctx),
-    notes: buildNotes(framework, discoveredFrameworks),
-    accepted:
-      givenReason === undefined
-        ? []
-        : [
-            withExtent(
-              { what: 'framework-removed', by: whoami().user, reason: givenReason },
-              { extent: [framework.name] },
-            ),
-          ],
-    timing: getGateTimeouts(ctx.file).cluster,
-  })
-  return framework.znodes ? addSigningKeyNoteToPlan(ctx, cleanupPlan) : cleanupPlan
+  const cleanupPlan = buildFrameworkCleanupPlan(
+    await buildCleanupTarget(ctx, framework, agents, discoveredFrameworks),
+    {
+      cluster: { name: clusterIdentity.name, id: clusterIdentity.id },
+      masters: listMasterNames(ctx),
+      notes: buildNotes(framework, freed, discoveredFrameworks),
+      accepted:
+        givenReason === undefined
+          ? []
+          : [
+              withExtent(
+                { what: 'framework-removed', by: whoami().user, reason: givenReason },
+                { extent: [framework.name] },
+              ),
+            ],
+      timing: getGateTimeouts(ctx.file).cluster,
+    },
+  )
+  const roles = [...new Set(doubtful.map(({ role }) => role))].join(', ')
+  const stayNote = `Reservations in the role ${roles} stay, since dcosctl can't tell who made them: ${formatReserved(sumByAgent(doubtful))}.`
+  const plan = doubtful.length > 0 ? addReportNote(cleanupPlan, stayNote) : cleanupPlan
+  return framework.znodes ? addSigningKeyNoteToPlan(ctx, plan) : plan
 }
 
-const listSuggestion = suggest`see all frameworks:  dcosctl frameworks list`
+type RemovableFramework = Pick<FrameworkSummary, 'name' | 'key' | 'state' | 'znodes'>
 
 /**
  * Returns the named framework, if there is no sign that it is still alive.
  * @throws DcosctlError REFUSED
  */
-export function findRemovableFramework({ frameworks, znodes }: DiscoveredFrameworks, name: string): FrameworkSummary {
-  const framework = frameworks.find(({ key }) => key === normalizeServiceName(name))
+export function findRemovableFramework(
+  { frameworks, reservations, znodes }: Omit<DiscoveredFrameworks, 'known'>,
+  name: string,
+  hasNamedVolumes = false,
+): RemovableFramework {
+  const key = normalizeServiceName(name)
+  const isNamedByReservation =
+    hasNamedVolumes || reservations.some(({ owner, role }) => owner === undefined && role === key)
+  const framework =
+    frameworks.find(each => each.key === key) ??
+    (isNamedByReservation && ({ name, key, state: 'unknown', isConnected: false, tasks: 0, znodes: null } as const))
   if (!framework) throw refusedError(`Neither Mesos nor ZooKeeper knows a framework ${name}.`, listSuggestion)
   if (framework.isConnected)
     throw refusedError(
@@ -76,10 +102,6 @@ export function findRemovableFramework({ frameworks, znodes }: DiscoveredFramewo
     )
   if (framework.tasks > 0)
     throw refusedError(`Mesos still has ${formatCount(framework.tasks, 'task')} of ${framework.name}.`, listSuggestion)
-  if (framework.sharedBy.length > 0)
-    throw refusedError(
-      `${framework.name} shares its role with ${framework.sharedBy.join(', ')}: dcosctl can't tell whose volumes these are.`,
-    )
   if (framework.znodes && framework.znodes.held > 0)
     throw refusedError(
       `A client is connected and holds znodes in ${framework.znodes.path}: the scheduler of ${framework.name} probably still runs.`,
@@ -87,14 +109,13 @@ export function findRemovableFramework({ frameworks, znodes }: DiscoveredFramewo
   const unreadablePath = znodes.unreadable.find(path => `${path}/`.startsWith(`${serviceZnodePrefix}${framework.key}/`))
   if (unreadablePath)
     throw refusedError(`${unreadablePath} can't be read.`, 'set zookeeper.auth in the cluster file to a user that may')
-  if (!hasReservationsOrZnodes(framework)) throw refusedError(`${framework.name} left nothing behind.`, listSuggestion)
   return framework
 }
 
 const getAppId = ({ key }: Pick<FrameworkSummary, 'key'>): string => `/${key.replaceAll('__', '/')}`
 
 /** Refuses while the framework's app exists, because Marathon would start the scheduler again. */
-export async function assertNotInMarathon(ctx: ClusterContext, framework: FrameworkSummary): Promise<void> {
+export async function assertNotInMarathon(ctx: ClusterContext, framework: RemovableFramework): Promise<void> {
   const { marathon } = await findMarathonLeader(ctx)
   const appId = (await fetchAppStatuses(marathon)).find(
     ({ id, labels }) =>
@@ -107,21 +128,46 @@ export async function assertNotInMarathon(ctx: ClusterContext, framework: Framew
     )
 }
 
+function planAgents(
+  ctx: ClusterContext,
+  { key }: RemovableFramework,
+  freed: readonly Reservation[],
+  { reservations, known }: DiscoveredFrameworks,
+): FrameworkToCleanUp['agents'] {
+  const roles = new Set(freed.map(({ role }) => role))
+  const freedSet = new Set(freed)
+  const others = reservations.filter(reservation => roles.has(reservation.role) && !freedSet.has(reservation))
+  const isShared = others.length > 0 || findOtherUsers(key, freed, known).length > 0
+  // Mesos adds up reservations with the same labels, so a part of that sum can't be found again after an interruption.
+  const locate = (reservation: Reservation) => `${reservation.agent} ${getReservationKey(reservation)}`
+  const takenPlaces = new Set(others.map(locate))
+  const isMixed = (reservation: Reservation) => takenPlaces.has(locate(reservation))
+  return sumByAgent(freed).map(({ agent: id, hostname, roles: reservedRoles, volumes }) => {
+    const here = freed.filter(({ agent }) => agent === id)
+    const keys = {
+      volumes: here.filter(({ resource }) => getPersistentVolumeId(resource) !== undefined).map(getReservationKey),
+      freed: here.filter(reservation => !isMixed(reservation)).map(getReservationKey),
+    }
+    return {
+      node: getAgentName(ctx, { id, address: hostname }),
+      id,
+      roles: reservedRoles,
+      volumes: volumes.map(({ id: volumeId, mib }) => ({ id: volumeId, mib })),
+      ...(isShared && { keys }),
+    }
+  })
+}
+
 async function buildCleanupTarget(
   ctx: ClusterContext,
-  framework: FrameworkSummary,
+  { name, key: frameworkKey, znodes: znodeSummary }: RemovableFramework,
+  agents: FrameworkToCleanUp['agents'],
   discoveredFrameworks: DiscoveredFrameworks,
 ): Promise<FrameworkToCleanUp> {
-  const { name, key: frameworkKey, reservations, znodes: znodeSummary } = framework
   return {
     name,
     frameworkKey,
-    agents: reservations.map(({ agent: agentId, hostname, roles: reservedRoles, volumes }) => ({
-      node: getAgentName(ctx, { id: agentId, address: hostname }),
-      id: agentId,
-      roles: reservedRoles,
-      volumes: volumes.map(({ id: volumeId, mib }) => ({ id: volumeId, mib })),
-    })),
+    agents,
     znodes: znodeSummary && {
       path: znodeSummary.path,
       upToZxid: formatHex(discoveredFrameworks.znodes.lastZxid),
@@ -140,10 +186,12 @@ export async function planBackupBeforeFrameworkChange(
 }
 
 function buildNotes(
-  { name, state, reservations, znodes }: FrameworkSummary,
+  { name, state, znodes }: RemovableFramework,
+  freed: readonly Reservation[],
   { agentsAway: awayAgentCount }: DiscoveredFrameworks,
 ): readonly Note[] {
-  const volumes = reservations.flatMap(reservation => reservation.volumes)
+  const volumes = sumByAgent(freed).flatMap(reservation => reservation.volumes)
+  const inferredRoles = [...new Set(freed.flatMap(({ role, isOwnerInferred }) => (isOwnerInferred ? role : [])))]
   return omitFalse<Note>(
     volumes.length > 0 &&
       lossNote(`The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`),
@@ -158,6 +206,8 @@ function buildNotes(
       lossNote(
         `Mesos can't tell whether ${name} was removed for good. If its scheduler comes back, it has lost everything.`,
       ),
+    inferredRoles.length > 0 &&
+      `No label says who made the reservations in the role ${inferredRoles.join(', ')}. ${name} is the only framework that is known there.`,
     awayAgentCount > 0 &&
       `${formatCount(awayAgentCount, 'agent')} can't be reached now. If ${name} has reserved resources there, they stay reserved.`,
   )

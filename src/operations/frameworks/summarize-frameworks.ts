@@ -1,12 +1,8 @@
 // Combines each framework's state, reservations and znodes from Mesos and ZooKeeper.
 
 import type { MesosFramework } from '../../clients/mesos/frameworks.ts'
-import {
-  type ClusterReservations,
-  getPersistentVolumeId,
-  type ReservedResource,
-} from '../../clients/mesos/reservations.ts'
-import { getServiceNameFromRole, normalizeServiceName } from '../../cluster/dcos/service-name.ts'
+import { getPersistentVolumeId } from '../../clients/mesos/reservations.ts'
+import { findRoleUsers, type KnownFramework, type Reservation } from './reservation-owners.ts'
 import type { ServiceZnodeSummary } from './znodes.ts'
 
 interface Volume {
@@ -40,7 +36,7 @@ export interface FrameworkSummary {
   readonly removedAt: string | null
   readonly tasks: number
   readonly reservations: readonly ReservedOnAgent[]
-  /** Other frameworks that use the same role. If there are any, the reservations' owner is unclear. */
+  /** Other frameworks that use a role of its reservations. */
   readonly sharedBy: readonly string[]
   readonly znodes: ServiceZnodeSummary | null
 }
@@ -49,57 +45,52 @@ const stateOrder = ['registered', 'inactive', 'removed'] as const
 
 /** Returns one summary per framework, sorted by name. */
 export function summarizeFrameworks(
-  frameworks: readonly MesosFramework[],
-  { agents }: ClusterReservations,
+  known: readonly KnownFramework[],
+  reservations: readonly Reservation[],
   znodesByKey: ReadonlyMap<string, ServiceZnodeSummary>,
 ): readonly FrameworkSummary[] {
-  const mesosEntriesByKey = Map.groupBy(frameworks, ({ name }) => normalizeServiceName(name))
-  const reservedByKey = Map.groupBy(
-    agents.flatMap(({ id, hostname, resources: onAgent }) => onAgent.map(item => ({ ...item, agent: id, hostname }))),
-    ({ role }) => findRoleOwner(role, frameworks, key => mesosEntriesByKey.has(key) || znodesByKey.has(key)),
+  const inMesos = new Map(
+    known.flatMap(({ key, registrations }) => (registrations.length > 0 ? [[key, registrations]] : [])),
   )
-  return [...new Set([...mesosEntriesByKey.keys(), ...reservedByKey.keys(), ...znodesByKey.keys()])].sort().map(key => {
-    const sameKeyFrameworks = (mesosEntriesByKey.get(key) ?? []).toSorted(
-      (a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state),
-    )
-    const [mostActiveFramework] = sameKeyFrameworks
-    const reserved = reservedByKey.get(key) ?? []
-    const users = reserved.flatMap(({ role }) => findFrameworksUsingRole(role, frameworks)).filter(user => user !== key)
-    return {
-      name: mostActiveFramework?.name ?? key,
-      key,
-      state: mostActiveFramework?.state ?? 'unknown',
-      removedAt: mostActiveFramework?.removedAt ?? null,
-      isConnected: sameKeyFrameworks.some(({ isConnected }) => isConnected),
-      tasks: sameKeyFrameworks.reduce((taskTotal, { tasks }) => taskTotal + tasks, 0),
-      reservations: [...Map.groupBy(reserved, ({ agent }) => agent).values()].map(sumReservations),
-      sharedBy: [...new Set(users)].sort(),
-      znodes: znodesByKey.get(key) ?? null,
-    }
-  })
+  const reservedByKey = Map.groupBy(reservations, ({ owner }) => owner)
+  const keys = new Set([...inMesos.keys(), ...reservedByKey.keys(), ...znodesByKey.keys()])
+  return [...keys]
+    .filter(key => key !== undefined)
+    .sort()
+    .map(key => {
+      const sameKeyFrameworks = (inMesos.get(key) ?? []).toSorted(
+        (a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state),
+      )
+      const [mostActiveFramework] = sameKeyFrameworks
+      const reserved = reservedByKey.get(key) ?? []
+      return {
+        name: mostActiveFramework?.name ?? key,
+        key,
+        state: mostActiveFramework?.state ?? 'unknown',
+        removedAt: mostActiveFramework?.removedAt ?? null,
+        isConnected: sameKeyFrameworks.some(({ isConnected }) => isConnected),
+        tasks: sameKeyFrameworks.reduce((taskTotal, { tasks }) => taskTotal + tasks, 0),
+        reservations: sumByAgent(reserved),
+        sharedBy: findOtherUsers(key, reserved, known),
+        znodes: znodesByKey.get(key) ?? null,
+      }
+    })
 }
 
-/** Returns the keys of the frameworks that use a role, including removed ones. */
-export const findFrameworksUsingRole = (role: string, frameworks: readonly MesosFramework[]): readonly string[] => [
-  ...new Set(frameworks.filter(({ roles }) => roles.includes(role)).map(({ name }) => normalizeServiceName(name))),
-]
-
-/**
- * Returns the owner of a role's reservations. Prefers the SDK service that the role is named after, because any
- * framework can register with that role, and its cleanup would delete the service's volumes. Falls back to the only
- * framework that uses the role, then to the role itself.
- */
-function findRoleOwner(role: string, frameworks: readonly MesosFramework[], isKnown: (key: string) => boolean): string {
-  const serviceName = getServiceNameFromRole(role)
-  if (serviceName !== undefined && isKnown(serviceName)) return serviceName
-  const [firstFrameworkKey, ...otherFrameworkKeys] = findFrameworksUsingRole(role, frameworks)
-  if (otherFrameworkKeys.length > 0) return role
-  return firstFrameworkKey ?? serviceName ?? role
+/** Returns the keys of the other frameworks that use a role of these reservations. */
+export function findOtherUsers(
+  key: string,
+  reserved: readonly Reservation[],
+  known: readonly KnownFramework[],
+): readonly string[] {
+  const users = [...new Set(reserved.map(({ role }) => role))].flatMap(role => findRoleUsers(role, known))
+  return [...new Set(users.map(user => user.key))].filter(user => user !== key).sort()
 }
 
-type Held = ReservedResource & { readonly agent: string; readonly hostname: string }
+export const sumByAgent = (reserved: readonly Reservation[]): readonly ReservedOnAgent[] =>
+  [...Map.groupBy(reserved, ({ agent }) => agent).values()].map(sumReservations)
 
-function sumReservations(resources: readonly Held[]): ReservedOnAgent {
+function sumReservations(resources: readonly Reservation[]): ReservedOnAgent {
   const sumResourceByName = (name: string) =>
     resources.reduce((total, { resource }) => total + (resource.name === name ? (resource.scalar?.value ?? 0) : 0), 0)
   const [{ agent: agentId, hostname } = { agent: '', hostname: '' }] = resources

@@ -3,6 +3,7 @@
 import { readCtime, readCzxid, readEphemeralOwner, readMtime } from '../../clients/zookeeper/batch/stat.ts'
 import { type WalkedZnode, walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { readSdkServiceIds, type SdkServiceIds } from '../../cluster/dcos/scheduler-znodes.ts'
 import { serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import { maxZxid } from '../../formats/zookeeper/choose-files.ts'
@@ -26,6 +27,8 @@ export interface ServiceZnodeSummary {
 export interface ServiceZnodeScan {
   /** Each service's znodes, keyed by the name after `/dcos-service-`. */
   readonly summaryByService: ReadonlyMap<string, ServiceZnodeSummary>
+  /** The ids in each service's znodes. It also has the services whose znodes can't be read. */
+  readonly idsByService: ReadonlyMap<string, readonly SdkServiceIds[]>
   /** Paths that the cluster file's ZooKeeper user may not read. */
   readonly unreadable: readonly string[]
   /** The zxid of the last transaction that the scan saw. */
@@ -34,22 +37,34 @@ export interface ServiceZnodeScan {
 
 export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZnodeScan> {
   const summaryByService = new Map<string, ServiceZnodeSummary>()
+  const idsByService = new Map<string, readonly SdkServiceIds[]>()
+  const addIds = (path: string, data: Uint8Array | null) => {
+    const key = getServiceKey(path)
+    if (path !== '/')
+      idsByService.set(key, [...(idsByService.get(key) ?? []), ...readSdkServiceIds(znodeKeyToPath(path), data)])
+  }
   const { unreadable, bounds: zxidBounds } = await withBatchClient(ctx, batchClient =>
     walkZnodes(batchClient, '/', {
       isWanted: candidatePath => candidatePath.startsWith(serviceZnodePrefix),
-      onZnode: znode => add(summaryByService, znode),
+      onZnode: znode => {
+        add(summaryByService, znode)
+        addIds(znode.path, znode.data)
+      },
     }),
   )
-  return { summaryByService, unreadable: unreadable.map(znodeKeyToPath), lastZxid: zxidBounds.last }
+  for (const path of unreadable) addIds(path, null)
+  return { summaryByService, idsByService, unreadable: unreadable.map(znodeKeyToPath), lastZxid: zxidBounds.last }
 }
+
+const getServiceKey = (path: string): string =>
+  znodeKeyToPath(path.split('/', 2).join('/')).slice(serviceZnodePrefix.length)
 
 function add(summaryByService: Map<string, ServiceZnodeSummary>, { path, data, stat }: WalkedZnode): void {
   if (path === '/') return
-  const serviceRootPath = znodeKeyToPath(path.split('/', 2).join('/'))
-  const serviceKey = serviceRootPath.slice(serviceZnodePrefix.length)
+  const serviceKey = getServiceKey(path)
   const znodeMtimeIso = new Date(readMtime(stat)).toISOString()
   const serviceSummary = summaryByService.get(serviceKey) ?? {
-    path: serviceRootPath,
+    path: serviceZnodePrefix + serviceKey,
     znodes: 0,
     bytes: 0,
     created: new Date(readCtime(stat)).toISOString(),

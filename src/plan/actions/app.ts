@@ -36,6 +36,8 @@ const reservedByFramework = {
   framework: singleLineSchema,
   agent: mesosIdSchema,
   roles: z.array(singleLineSchema).min(1),
+  /** The keys of the reservations to free, if others have or may make reservations in these roles. */
+  only: z.array(z.string()).exactOptional(),
 }
 
 const app = {

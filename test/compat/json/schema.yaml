@@ -91,6 +91,8 @@
   .agent: string
   .do: '"destroy-volumes"'
   .framework: string
+  .only: array
+  .only[]: string
   .roles: array
   .roles[]: string
   .volumes: array
@@ -802,6 +804,8 @@
   .agent: string
   .do: '"unreserve"'
   .framework: string
+  .only: array
+  .only[]: string
   .roles: array
   .roles[]: string
 <action upgrade-node>:
@@ -3418,6 +3422,20 @@ frameworks list:
   .frameworks[].znodes.newestCzxid: string
   .frameworks[].znodes.path: string
   .frameworks[].znodes.znodes: number
+  .unowned: array
+  .unowned[]: object
+  .unowned[].agent: string
+  .unowned[].cpus: number
+  .unowned[].disk: number
+  .unowned[].hostname: string
+  .unowned[].mem: number
+  .unowned[].roles: array
+  .unowned[].roles[]: string
+  .unowned[].volumes: array
+  .unowned[].volumes[]: object
+  .unowned[].volumes[].id: string
+  .unowned[].volumes[].mib: number
+  .unowned[].volumes[].role: string
   .unreadable: array
   .unreadable[]: string
 frameworks upgrade:

@@ -9,7 +9,8 @@ import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { userConfig } from '../../lab/services/genconf.ts'
 import { newSetting, upgradeScriptPath } from '../../lab/services/upgrade-script-path.ts'
-import { reservedFor } from '../../unit/operations/frameworks/reserved.ts'
+import { parentsFirst, reservedBySdk } from '../../unit/operations/frameworks/reserved.ts'
+import { type SdkService, sdkTree } from '../../unit/operations/restore/volumes/recorded.ts'
 import { unless } from '../../utils/needs.ts'
 import { appsOf, onNode } from '../helpers/lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
@@ -40,19 +41,21 @@ describe('on a small cluster', unless(labUnavailable({ s3: false })), () => {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  /** As the scheduler of Kafka would have: reservations, a volume and znodes. */
-  async function leaveBehind(): Promise<void> {
+  /** As the service's scheduler would have: reservations, a volume and znodes. */
+  async function leaveBehind(service: SdkService, volume: string): Promise<void> {
     const { address } = lab.node('m1')
     const ask = (path: string, more = '') => onNode(lab, 'm1', `curl -fsS http://${address}:5050${path} ${more}`)
     const { slaves } = agents.parse(JSON.parse(await ask('/slaves')))
     const a1 = slaves.find(({ hostname }) => hostname === lab.node('a1').address)
     const agent = { agent_id: { value: a1?.id } }
     const post = (call: object) => ask('/api/v1', `-d '${JSON.stringify(call)}'`)
-    const volumes = reservedFor('kafka-role', ['volume-1']).filter(({ disk }) => disk)
-    const resources = [...reservedFor('kafka-role'), ...volumes.map(({ disk: _, ...rest }) => rest)]
+    const volumes = reservedBySdk(service, volume).filter(({ disk }) => disk)
+    const resources = reservedBySdk(service, volume).map(({ disk: _, ...rest }) => rest)
     await post({ type: 'RESERVE_RESOURCES', reserve_resources: { ...agent, resources } })
     await post({ type: 'CREATE_VOLUMES', create_volumes: { ...agent, volumes } })
-    const changes = ['', '/Tasks', '/Tasks/broker-0'].map(path => `create /dcos-service-kafka${path} x`).join(' ')
+    const changes = parentsFirst(sdkTree(service, { 'broker-0': { volume } }))
+      .map(([path, data]) => `create ${path} hex:${data.toString('hex')}`)
+      .join(' ')
     const script = '/opt/lab/bin/node /opt/lab/repo/test/e2e/programs/change-znodes.ts'
     await onNode(lab, 'm1', `${script} ${address}:2181 ${changes}`, 30)
   }
@@ -147,7 +150,7 @@ describe('on a small cluster', unless(labUnavailable({ s3: false })), () => {
   })
 
   test('what a removed framework left is deleted; one that is connected is not', async () => {
-    await leaveBehind()
+    await leaveBehind({ name: 'kafka', role: 'kafka-role', frameworkId: 'F1', isLabelled: false }, '1')
     const before = await frameworks()
     expect(before.get('kafka')).toMatchObject({ state: 'unknown', reservations: [{ volumes: [{ id: 'volume-1' }] }] })
     const marathon = await operator.dcosctl(['frameworks', 'cleanup', 'marathon', '--reason', 'x'])
@@ -160,6 +163,25 @@ describe('on a small cluster', unless(labUnavailable({ s3: false })), () => {
     const after = await frameworks()
     expect(after.get('kafka')).toBeUndefined()
     expect(after.get('marathon')).toMatchObject({ state: 'registered' })
+  })
+
+  test("in a group's role, each cleanup takes only its own service's volume, by the SDK's old and new labels", async () => {
+    await leaveBehind({ name: 'data/old', role: 'data', frameworkId: 'F2', isLabelled: false }, 'old')
+    await leaveBehind({ name: 'data/new', role: 'data', frameworkId: 'F3', isLabelled: true }, 'new')
+    await leaveBehind({ name: 'data/stays', role: 'data', frameworkId: 'F4', isLabelled: false }, 'stays')
+    const reserved = async () => {
+      const slaves = await onNode(lab, 'm1', `curl -fsS http://${lab.node('m1').address}:5050/slaves`)
+      return [...new Set(slaves.match(/(?<=resource-(cpus-)?)(old|new|stays)/g))].sort()
+    }
+
+    for (const [service, left] of [
+      ['/data/old', ['new', 'stays']],
+      ['/data/new', ['stays']],
+    ] as const) {
+      const ended = await operator.dcosctl(['frameworks', 'cleanup', service, '--reason', 'x', '--confirm', name()])
+      expect([ended.exit, await reserved()], ended.stderr).toEqual([0, left])
+    }
+    expect((await frameworks()).get('data__stays')?.reservations).toMatchObject([{ volumes: [{ id: 'volume-stays' }] }])
   })
 
   const found = () =>

@@ -4,6 +4,7 @@ import { apiCopyMutations } from './list/api-copy.ts'
 import { applicationMutations } from './list/applications.ts'
 import { approvedMutations } from './list/approved.ts'
 import { backupMutations } from './list/backups.ts'
+import { cleanupMutations } from './list/cleanup.ts'
 import { clusterMutations } from './list/cluster.ts'
 import { connectionStringMutations } from './list/connection-string.ts'
 import { containerMutations } from './list/containers.ts'
@@ -58,6 +59,7 @@ export const mutations: readonly Mutation[] = [
   ...nodeMutations,
   ...lostVolumeMutations,
   ...volumeMutations,
+  ...cleanupMutations,
   ...deploymentMutations,
   ...nextStartMutations,
   ...memberMutations,

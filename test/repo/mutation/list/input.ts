@@ -175,8 +175,8 @@ export const inputMutations: readonly Mutation[] = [
   {
     name: 'input/role-owner',
     rule: 'A role belongs to the service that it is named after.',
-    file: 'src/operations/frameworks/summarize-frameworks.ts',
-    find: 'if (serviceName !== undefined && isKnown(serviceName)) return serviceName',
+    file: 'src/operations/frameworks/reservation-owners.ts',
+    find: ' || known.some(({ key }) => key === service)',
     replace: '',
     tests: ['test/unit/operations/frameworks/summarize-frameworks.test.ts'],
   },

@@ -34,6 +34,8 @@ const kafka: FrameworkSummary = {
 
 const seen = (framework: FrameworkSummary, unreadable: readonly string[] = []) => ({
   frameworks: [framework],
+  reservations: [],
+  unowned: [],
   agentsAway: 0,
   znodes: { unreadable, lastZxid: 1n },
 })
@@ -46,9 +48,7 @@ describe('frameworks cleanup', () => {
   test.each<[why: string, now: Partial<FrameworkSummary>, message: string]>([
     ['it is connected', { state: 'registered', isConnected: true }, 'is connected to Mesos'],
     ['it has tasks, though its scheduler is away', { state: 'inactive', tasks: 2 }, 'still has 2 tasks of /data/kafka'],
-    ['others use its role', { sharedBy: ['spark'] }, 'shares its role with spark'],
     ['a client holds its lock', { znodes: kafka.znodes && { ...kafka.znodes, held: 1 } }, 'probably still runs'],
-    ['nothing is left', { znodes: null }, 'left nothing behind'],
   ])('is refused if %s', (_why, now, message) => {
     expect(() => findRemovableFramework(seen({ ...kafka, ...now }), 'data/kafka')).toThrow(message)
   })
@@ -152,6 +152,13 @@ describe('the steps on an agent', () => {
     await expect(destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)).rejects.toThrow(message)
     await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow(message)
     expect(fake.agent('a1').reserved).toBe(before)
+  })
+
+  test('free no whole role that another framework has taken since the plan was made', async () => {
+    const fake = leftBehind()
+    fake.frameworks.push({ id: 'F9', name: 'spark', roles: ['kafka-role'], connected: true })
+
+    await expect(destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)).rejects.toThrow('also used by spark')
   })
 
   test('leave it to you where the agent is not registered', async () => {

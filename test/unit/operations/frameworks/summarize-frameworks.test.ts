@@ -4,6 +4,7 @@ import { fetchFrameworks } from '../../../../src/clients/mesos/frameworks.ts'
 import { fetchReservations } from '../../../../src/clients/mesos/reservations.ts'
 import { createNodeServiceHttpClient } from '../../../../src/cluster/context/cluster-context.ts'
 import { formatFrameworkList } from '../../../../src/operations/frameworks/list-text.ts'
+import { assignOwners, listKnownFrameworks } from '../../../../src/operations/frameworks/reservation-owners.ts'
 import { summarizeFrameworks } from '../../../../src/operations/frameworks/summarize-frameworks.ts'
 import type { ServiceZnodeSummary } from '../../../../src/operations/frameworks/znodes.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
@@ -25,7 +26,8 @@ const znodesOf = (key: string, more: Partial<ServiceZnodeSummary> = {}): readonl
 
 async function seen(fake: FakeContext, znodes: readonly (readonly [string, ServiceZnodeSummary])[] = []) {
   const mesos = createNodeServiceHttpClient(fake.ctx, 'm1', 'mesos')
-  return summarizeFrameworks(await fetchFrameworks(mesos), await fetchReservations(mesos), new Map(znodes))
+  const known = listKnownFrameworks(await fetchFrameworks(mesos), new Map(znodes.map(([key]) => [key, []])))
+  return summarizeFrameworks(known, assignOwners(await fetchReservations(mesos), known), new Map(znodes))
 }
 
 describe('what a framework left behind', () => {
@@ -85,9 +87,29 @@ describe('what a framework left behind', () => {
     )
     fake.agent('a1').reserved = reservedFor('dev')
 
-    const shared = (await seen(fake)).find(({ reservations }) => reservations.length > 0)
+    expect(await seen(fake)).toMatchObject([
+      { name: 'flink', reservations: [] },
+      { name: 'spark', reservations: [] },
+    ])
+  })
 
-    expect(shared).toMatchObject({ name: 'dev', sharedBy: ['flink', 'spark'] })
+  test("is not Marathon's if the SDK has made it", async () => {
+    const fake = fakeContext()
+    fake.frameworks.push({ id: 'F1', name: 'marathon', roles: ['dev'], connected: true })
+    fake.agent('a1').reserved = reservedFor('dev', [], name => ({ resource_id: name }))
+
+    expect(await seen(fake)).toMatchObject([{ name: 'marathon', reservations: [] }])
+  })
+
+  test.each([
+    ['es', []],
+    ['elastic-role', [{ cpus: 1 }]],
+  ])("with another framework's id in the role %s is listed as %j", async (role, reservations) => {
+    const fake = fakeContext()
+    fake.frameworks.push({ id: 'F1', name: 'elastic', roles: [role], connected: false, removed: true })
+    fake.agent('a1').reserved = reservedFor(role, [], () => ({ framework_id: 'F0' }))
+
+    expect(await seen(fake)).toMatchObject([{ name: 'elastic', reservations }])
   })
 
   test('does not include what the flags of an agent reserve', async () => {
@@ -110,7 +132,10 @@ test('the table fits 80 columns, leaves out what is clean, and says what to do',
   fake.agent('a1').reserved = reservedFor('es', ['volume-1', 'volume-2'])
   const frameworks = await seen(fake, [znodesOf('kafka')])
 
-  const text = formatFrameworkList({ frameworks, agentsAway: 1, znodes: { unreadable: [], lastZxid: 1n } }, false)
+  const text = formatFrameworkList(
+    { frameworks, known: [], reservations: [], unowned: [], agentsAway: 1, znodes: { unreadable: [], lastZxid: 1n } },
+    false,
+  )
 
   expect(text.split('\n').filter(line => line.length > 80)).toEqual([])
   expect(`\n${text}\n`).toMatchInlineSnapshot(`

@@ -1,0 +1,64 @@
+// Chooses the reservations that `frameworks cleanup` frees. Pure.
+
+import { refusedError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { getPersistentVolumeId } from '../../clients/mesos/reservations.ts'
+import type { DiscoveredFrameworks } from './discover-frameworks.ts'
+import { describeDoubtful, listSuggestion } from './list-text.ts'
+import { findRoleUsers, type Reservation } from './reservation-owners.ts'
+import type { FrameworkSummary } from './summarize-frameworks.ts'
+
+/** The value of `--volume` by which the operator says that the framework has no further volumes. */
+const noVolume = 'none'
+
+interface ChosenReservations {
+  readonly freed: readonly Reservation[]
+  /** They may be the framework's too, but neither a label nor the operator says so. */
+  readonly doubtful: readonly Reservation[]
+}
+
+const getVolumeId = ({ resource }: Reservation): string | undefined => getPersistentVolumeId(resource)
+
+/** @throws DcosctlError REFUSED if an owner is unclear and no volume is named, or if a named one is somebody else's */
+export function chooseReservations(
+  { key, name }: Pick<FrameworkSummary, 'key' | 'name'>,
+  { reservations, known, znodes }: Pick<DiscoveredFrameworks, 'reservations' | 'known' | 'znodes'>,
+  volumeIds: readonly string[],
+): ChosenReservations {
+  // Where nothing is left of a framework but its reservations, their role is the only name for it.
+  const isUnusedRole = findRoleUsers(key, known).length === 0
+  const isOwn = ({ owner, candidates, role }: Reservation) =>
+    owner === undefined ? isUnusedRole && role === key && candidates.length === 0 : candidates.length === 1
+  const available = reservations.filter(({ owner = key }) => owner === key)
+  const named = available.filter(reservation => volumeIds.some(id => id === getVolumeId(reservation)))
+  const isChosen = (reservation: Reservation) =>
+    isOwn(reservation) ||
+    named.some(volume => reservation === volume || goesWith(reservation, volume, znodes.unreadable.length === 0))
+  const freed = available.filter(isChosen)
+  const doubtful = available.filter(
+    reservation => (reservation.candidates.includes(key) || reservation.role === key) && !isChosen(reservation),
+  )
+  const wrongIds = volumeIds.filter(id => id !== noVolume && !named.some(volume => getVolumeId(volume) === id))
+  const describeWrong = (id: string) => {
+    const owner = reservations.find(reservation => getVolumeId(reservation) === id)?.owner
+    return owner === undefined ? `No registered agent has the volume ${id}.` : `The volume ${id} belongs to ${owner}.`
+  }
+  if (wrongIds.length > 0) throw refusedError(wrongIds.map(describeWrong), listSuggestion)
+  if (doubtful.length > 0 && volumeIds.length === 0)
+    throw refusedError(
+      describeDoubtful(doubtful),
+      suggest`name each of its volumes:  dcosctl frameworks cleanup ${name} --volume ID --plan`,
+      suggest`or, if it has none of them:  dcosctl frameworks cleanup ${name} --volume ${noVolume} --plan`,
+    )
+  return { freed, doubtful }
+}
+
+/**
+ * True for the CPUs, memory and ports that were reserved with a volume. Without a framework's id, it is true for those on
+ * its agent that the SDK has made, and that no service's znodes refer to.
+ */
+const goesWith = (other: Reservation, volume: Reservation, areAllZnodesRead: boolean): boolean =>
+  getVolumeId(other) === undefined &&
+  other.frameworkId === volume.frameworkId &&
+  (other.frameworkId !== undefined ||
+    (areAllZnodesRead && other.resourceId !== undefined && other.agent === volume.agent && other.role === volume.role))
