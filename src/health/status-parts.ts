@@ -1,7 +1,7 @@
 // Queries the cluster-wide sections of `dcosctl status`, each independently.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
+import { fetchAppStatuses, fetchDeployments, listAffectedIds } from '../clients/marathon/marathon.ts'
 import {
   type ClusterContext,
   createNodeServiceHttpClient,
@@ -70,7 +70,7 @@ export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> 
     stuck: await findStuckDeployments(ctx, runningDeployments),
     deploying: {
       deployments: runningDeployments.length,
-      apps: [...new Set(runningDeployments.flatMap(each => [...each.affectedApps, ...each.affectedPods]))].toSorted(),
+      apps: [...new Set(runningDeployments.flatMap(listAffectedIds))].toSorted(),
     },
   }
 }

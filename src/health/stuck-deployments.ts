@@ -1,5 +1,7 @@
 // Finds stuck deployments, why they are stuck, and the last backup before them.
+
 import type { MarathonDeployment } from '../clients/marathon/marathon.ts'
+import { listAffectedIds } from '../clients/marathon/marathon.ts'
 import { findWaitingDeployments } from '../clients/marathon/waiting-deployments.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../cluster/discovery/marathon.ts'
@@ -32,11 +34,11 @@ export async function findStuckDeployments(
     ),
     findLastBackupBefore(ctx, oldestStartIsoTime),
   ])
-  return overdueDeployments.map(({ id, version: startedAt = oldestStartIsoTime, affectedApps, affectedPods }) => ({
-    id,
-    since: startedAt,
-    apps: [...affectedApps, ...affectedPods],
-    why: waitingDeployments.find(waitingDeployment => waitingDeployment.id === id)?.waitReason,
+  return overdueDeployments.map(deployment => ({
+    id: deployment.id,
+    since: deployment.version ?? oldestStartIsoTime,
+    apps: listAffectedIds(deployment),
+    why: waitingDeployments.find(({ id }) => id === deployment.id)?.waitReason,
     lastGoodBackup: lastBackupBefore,
   }))
 }

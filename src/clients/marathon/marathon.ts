@@ -44,6 +44,11 @@ const deploymentSchema = z.object({
 })
 export type MarathonDeployment = z.output<typeof deploymentSchema>
 
+export const listAffectedIds = ({ affectedApps, affectedPods }: MarathonDeployment): readonly string[] => [
+  ...affectedApps,
+  ...affectedPods,
+]
+
 export const fetchDeployments = (marathon: HttpService): Promise<MarathonDeployment[]> =>
   fetchServiceJson(marathon, '/v2/deployments', z.array(deploymentSchema))
 

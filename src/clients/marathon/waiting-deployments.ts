@@ -1,7 +1,9 @@
 // Explains what Marathon's deployments are waiting for.
+
 import { formatShortList } from '../../base/text/format.ts'
 import type { HttpService } from '../http/service.ts'
 import type { MarathonDeployment } from './marathon.ts'
+import { listAffectedIds } from './marathon.ts'
 import { fetchLaunchQueue, type LaunchQueueEntry } from './queue.ts'
 
 /** Plain words for Marathon's reasons to decline an offer (mesosphere/mesos/NoOfferMatchReason.scala). */
@@ -31,9 +33,9 @@ export async function findWaitingDeployments(
   deployments: readonly MarathonDeployment[],
 ): Promise<readonly { readonly id: string; readonly waitReason: string }[]> {
   const queueEntryById = new Map((await fetchLaunchQueue(marathon).catch(() => [])).map(entry => [entry.appId, entry]))
-  return deployments.flatMap(({ id: deploymentId, affectedApps, affectedPods }) => {
-    const [queueEntry] = [...affectedApps, ...affectedPods].flatMap(affectedId => queueEntryById.get(affectedId) ?? [])
-    return queueEntry ? [{ id: deploymentId, waitReason: describeQueueEntry(queueEntry) }] : []
+  return deployments.flatMap(deployment => {
+    const [queueEntry] = listAffectedIds(deployment).flatMap(affectedId => queueEntryById.get(affectedId) ?? [])
+    return queueEntry ? [{ id: deployment.id, waitReason: describeQueueEntry(queueEntry) }] : []
   })
 }
 

@@ -3,7 +3,7 @@
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
-import { fetchDeployments } from '../../clients/marathon/marathon.ts'
+import { fetchDeployments, listAffectedIds } from '../../clients/marathon/marathon.ts'
 import { findWaitingDeployments, formatDeploymentWaitReasons } from '../../clients/marathon/waiting-deployments.ts'
 import { createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import { marathonLogsSuggestion } from '../dcos/units.ts'
@@ -21,12 +21,13 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async ({ of }, ct
       ? Object.assign(error, { remedy: marathonLogsSuggestion })
       : error
   })
-  const listIds = ({ affectedApps, affectedPods }: (typeof all)[number]) => [...affectedApps, ...affectedPods]
-  const deployments = all.filter(each => !of || listIds(each).some(id => of.some(group => isWithinGroup(id, group))))
+  const deployments = all.filter(
+    each => !of || listAffectedIds(each).some(id => of.some(group => isWithinGroup(id, group))),
+  )
   if (deployments.length === 0) return { well: true, saw: 'none', wanted: expectedText }
   const waitingDeployments = await findWaitingDeployments(marathon, deployments)
   const reasonsText = formatDeploymentWaitReasons(waitingDeployments)
-  const apps = [...new Set(deployments.flatMap(listIds))]
+  const apps = [...new Set(deployments.flatMap(listAffectedIds))]
   return {
     well: false,
     saw: `${deployments.length} running${reasonsText || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,

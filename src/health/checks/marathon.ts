@@ -3,6 +3,7 @@
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { blueGreenReplacedVersionLabel } from '../../clients/marathon/blue-green-labels.ts'
+import { listAffectedIds } from '../../clients/marathon/marathon.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import { isUnpinnedImage } from '../../operations/apps/lint/rules/images.ts'
 import type { HealthCheck } from '../health-check.ts'
@@ -19,9 +20,7 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     why: "Fix unhealthy apps before an upgrade. Afterwards, you can't tell whether the upgrade broke them.",
     source: apiDocsUrl,
     async ask({ fetchApps, getDeployments }) {
-      const deployingAppIds = new Set(
-        (await getDeployments()).flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]),
-      )
+      const deployingAppIds = new Set((await getDeployments()).flatMap(listAffectedIds))
       const allApps = await fetchApps()
       const appProblems = allApps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy }) => {
         if (deployingAppIds.has(id)) return []
@@ -43,10 +42,11 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     limit: { usual: stuckDeploymentLimit.usual, unit: 'min' },
     async ask({ getDeployments, now }, maxDeployMinutes) {
       const allDeployments = await getDeployments()
-      const stuckDeploymentTexts = allDeployments.flatMap(({ version, affectedApps, affectedPods }) => {
+      const stuckDeploymentTexts = allDeployments.flatMap(deployment => {
+        const { version } = deployment
         const deployAgeSeconds = version === undefined ? 0 : (now - Date.parse(version)) / 1000
         return deployAgeSeconds > maxDeployMinutes * 60
-          ? [`${formatShortList([...affectedApps, ...affectedPods])} for ${formatDuration(deployAgeSeconds)}`]
+          ? [`${formatShortList(listAffectedIds(deployment))} for ${formatDuration(deployAgeSeconds)}`]
           : []
       })
       const expectedText = `every deployment ends within ${maxDeployMinutes} min`

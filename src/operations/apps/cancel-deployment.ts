@@ -5,7 +5,7 @@ import { OperationError, refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { cancelDeploymentWithoutRollback, rollBackDeployment } from '../../clients/marathon/apps.ts'
 import { fetchIdsCreatedBy } from '../../clients/marathon/created-apps.ts'
-import { fetchDeployments, type MarathonDeployment } from '../../clients/marathon/marathon.ts'
+import { fetchDeployments, listAffectedIds, type MarathonDeployment } from '../../clients/marathon/marathon.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
@@ -18,7 +18,7 @@ import { withVolumesOfDeletedApps } from './lost-volumes.ts'
 async function findDeployment(ctx: ClusterContext, idOrPath: string): Promise<MarathonDeployment | undefined> {
   const deployments = await fetchDeployments((await findMarathonLeader(ctx)).marathon)
   const appId = idOrPath.replace(/^\/?/, '/')
-  return deployments.find(each => each.id === idOrPath || [...each.affectedApps, ...each.affectedPods].includes(appId))
+  return deployments.find(each => each.id === idOrPath || listAffectedIds(each).includes(appId))
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import type { ComparedApp } from '../../../../runbooks/deploy-apps.ts'
 import { formatShortList } from '../../../base/text/format.ts'
-import { fetchDeployments } from '../../../clients/marathon/marathon.ts'
+import { fetchDeployments, listAffectedIds } from '../../../clients/marathon/marathon.ts'
 import { describeUnhealthyApps } from '../../../clients/marathon/unhealthy-apps.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
@@ -16,7 +16,7 @@ export async function inspectUnchangedApps(
   if (unchanged.length === 0) return { deployingIds: [] }
   const { marathon } = await findMarathonLeader(ctx)
   const deployments = await fetchDeployments(marathon)
-  const busyIds = new Set(deployments.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))
+  const busyIds = new Set(deployments.flatMap(listAffectedIds))
   const listIdle = (kind: ComparedApp['kind']) =>
     unchanged.flatMap(app => (app.kind === kind && !busyIds.has(app.id) ? app.id : []))
   const problems = await describeUnhealthyApps(marathon, { apps: listIdle('app'), pods: listIdle('pod') })
