@@ -24,6 +24,8 @@ type VolumeCause = Pick<DiagnosedCause, 'says' | 'next'>
 
 export interface VolumeProblems {
   readonly volumeCount: number
+  /** The agents whose volumes can't be seen. */
+  readonly silentNodes: readonly string[]
   readonly causes: readonly VolumeCause[]
   readonly waitingServices: readonly string[]
   /** True if a scheduler would destroy a volume. */
@@ -42,12 +44,13 @@ async function lookOnce(ctx: ClusterContext) {
     bound,
   )
   const unknown = [...destroyed.filter(({ isReleased }) => !isReleased), ...notLoaded, ...orphaned]
-  return { volumeCount: seen.volumes.length, unknown, waiting }
+  return { volumeCount: seen.volumes.length, silentNodes: seen.silent.map(({ node }) => node), unknown, waiting }
 }
 
 export async function findVolumeProblems(ctx: ClusterContext): Promise<VolumeProblems> {
-  const { volumeCount, ...first } = await lookOnce(ctx)
-  if (first.unknown.length + first.waiting.length === 0) return { volumeCount, causes: [], waitingServices: [] }
+  const { volumeCount, silentNodes, ...first } = await lookOnce(ctx)
+  if (first.unknown.length + first.waiting.length === 0)
+    return { volumeCount, silentNodes, causes: [], waitingServices: [] }
   // A volume that was just being created or destroyed looks different the second time.
   if (first.unknown.some(({ root, isDeactivated }) => root && !isDeactivated))
     await pause(getGateTimeouts(ctx.file).cluster.every * 1000)
@@ -68,6 +71,7 @@ export async function findVolumeProblems(ctx: ClusterContext): Promise<VolumePro
   )
   return {
     volumeCount,
+    silentNodes,
     causes,
     waitingServices: waiting.map(({ service }) => service),
     hasUnknown: unknown.some(({ root }) => root),

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { stringify } from 'yaml'
-import type { ServiceResponse } from '../../src/clients/http/service.ts'
+import { z } from 'zod'
+import { fetchServiceJson, type ServiceResponse } from '../../src/clients/http/service.ts'
 import type { HttpRequest } from '../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../src/cluster/context/cluster-context.ts'
 import { executePlan } from '../../src/engine/engine.ts'
@@ -75,7 +76,7 @@ const toLog = (values: Planted): string =>
     .join('\n')
 const inJournal = (log: string): string => log.replaceAll(/^/gm, '2026-11-20T04:00:00+0000 m1 java[71]: ')
 
-async function collectWith(log: string): Promise<string> {
+async function collectWith(log: string, since = new Date(0)): Promise<string> {
   const { ctx } = fakeContext({ masters: 1, agents: 0, file: { zookeeper: { sessionTimeout: '0.2s' } } })
   const host = await ctx.hosts.host('m1')
   const { run } = host
@@ -83,7 +84,7 @@ async function collectWith(log: string): Promise<string> {
     /marathon|metronome/.test(options.args?.[1] ?? '') ? { exit: 0, stdout: log, stderr: '' } : run(script, options),
   )
   vi.spyOn(ctx.hosts, 'host').mockResolvedValue(host)
-  const files = await collectSupportFiles(ctx, { since: new Date(0), until: new Date() }, [])
+  const files = await collectSupportFiles(ctx, { since, until: new Date() }, [])
   return files.map(({ text }) => text).join('\n')
 }
 
@@ -102,6 +103,22 @@ test('a log whose beginning was cut off within a record has none of that record'
   const archive = await collectWith(rest.slice(-2 * 1024 * 1024))
 
   expect([archive.includes(mark), archive.includes('Next record')]).toEqual([false, true])
+})
+
+test('nor has a log whose period begins within a record', async () => {
+  const log = inJournal(`${mark}\n[info] Next record`)
+
+  const archive = await collectWith(`-- Logs begin long ago. --\n${log}`, new Date(log.split(' ')[0] ?? ''))
+
+  expect([archive.includes(mark), archive.includes('Next record')]).toEqual([false, true])
+})
+
+test('an answer that breaks off is not quoted', async () => {
+  const request = async () => ({ status: 200, headers: {}, body: Buffer.from(`{"app":{"cmd":"${mark}`) })
+
+  const answer = fetchServiceJson({ label: 'Marathon', request }, '/v2/apps/web', z.unknown())
+
+  await expect(answer).rejects.toThrow(/web with JSON that is cut off or damaged$/)
 })
 
 test('what `status` quotes from a log has none', async () => {

@@ -65,6 +65,8 @@ export function parseJsonResponse<T>(
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
     const text = response.body.toString('utf8', 0, 1000)
+    // The answer may hold definitions, and so secrets.
+    if (/^\s*[[{]/.test(text)) throw buildError('JSON that is cut off or damaged')
     throw buildError(/^\s*</.test(text) ? 'an HTML page, not JSON' : `something that is not JSON: ${firstWords(text)}`)
   }
   if (parseResult.success) return parseResult.data

@@ -1,6 +1,6 @@
 // The health check of persistent volumes.
 
-import { formatCount } from '../../base/text/format.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
 import { findVolumeProblems } from '../volumes.ts'
 
@@ -13,9 +13,10 @@ export const volumesKnownHealthCheck: HealthCheck = {
   why: 'Marathon and SDK services destroy a persistent volume that they do not know, as after a restore. An instance whose volume is gone never starts.',
   source: 'https://mesosphere.github.io/marathon/docs/persistent-volumes.html',
   async ask({ ctx }) {
-    const { volumeCount, causes } = await findVolumeProblems(ctx)
+    const { volumeCount, silentNodes, causes } = await findVolumeProblems(ctx)
     const wanted = 'a scheduler for each volume, and a volume for each instance that has had one'
-    if (causes.length === 0) return { well: true, saw: formatCount(volumeCount, 'persistent volume'), wanted }
+    const unseen = silentNodes.length > 0 ? `; not seen: those on ${formatShortList(silentNodes)}` : ''
+    if (causes.length === 0) return { well: true, saw: formatCount(volumeCount, 'persistent volume') + unseen, wanted }
     const saw = causes.map(({ says }) => says).join(' ')
     return { well: false, saw, wanted, ...suggestionsToRemedyFields(causes.flatMap(({ next }) => next)) }
   },

@@ -148,7 +148,8 @@ const masterSources =
       async read() {
         const log = await runRootScript(logScript, '-u', unit, ...sinceAndUntilArgs)
         const hasDefinitions = unit === dcosUnits.marathon || unit === dcosUnits.metronome
-        return cutDefinitions(log, hasDefinitions && Buffer.byteLength(log) >= maxLogBytes)
+        const beginsAtOnce = Date.parse(/^\d{4}-\S+/m.exec(log)?.[0] ?? '') <= since.getTime()
+        return cutDefinitions(log, hasDefinitions && (beginsAtOnce || Buffer.byteLength(log) >= maxLogBytes))
       },
     }))
     return [

@@ -35,6 +35,7 @@ export const definitionMutations: readonly Mutation[] = [
   cut('further-lines', 'The further lines of a definition are cut.', 'isCutting = true', ''),
   support('archive', 'The archive has no definitions.', 'return cutDefinitions(', 'return String('),
   support('log-tail', 'A log may begin within a definition.', 'Buffer.byteLength(log) >= maxLogBytes', 'false'),
+  support('log-period', 'A period may begin within a definition.', 'beginsAtOnce ||', ''),
   status('status', '`status` quotes no definition.', 'cutDefinitions(textToRedact)', 'textToRedact'),
   refusal('refusal', 'A refusal quotes no definition.', 'cutDefinitions(reason)', 'reason'),
   refusal('refusal-json', 'A refusal quotes no JSON.', "'***'", "'$&'"),

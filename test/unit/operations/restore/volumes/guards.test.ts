@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { fetchInstanceIds } from '../../../../../src/clients/marathon/instances.ts'
 import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../../../src/cluster/discovery/volumes.ts'
+import { volumesKnownHealthCheck } from '../../../../../src/health/checks/volumes.ts'
 import { findVolumeProblems } from '../../../../../src/health/volumes.ts'
 import { deactivateAgentHandler } from '../../../../../src/operations/nodes/drain-agent.ts'
 import { planNodeActivate } from '../../../../../src/operations/nodes/plan-drain.ts'
@@ -202,6 +203,16 @@ describe('a kept volume', () => {
       ),
     )
     expect(await say(cluster(older).fake)).toMatch(/when it next starts something in their role.*node drain/s)
+  })
+
+  test('on an agent that does not answer is named as not seen', async () => {
+    const { fake } = cluster()
+    fake.lost.push({ id: 'old-S7', since: '2026-11-01T00:00:00.000Z' })
+    fake.unreachableAgents = 1
+
+    const { saw } = await volumesKnownHealthCheck.ask({ ctx: fake.ctx }, 0)
+
+    expect(saw).toContain('; not seen: those on old-S7')
   })
 
   test('is no finding if it was only just being created', async () => {
