@@ -36,7 +36,7 @@ export function formatFrameworkList(
       'unknown: Mesos does not know the framework. It was removed, or its scheduler is down and may come back.',
     shown.some(framework => framework.state !== 'registered' && hasReservationsOrZnodes(framework)) &&
       suggest`Free what a removed framework left behind:  dcosctl frameworks cleanup NAME`,
-    unowned.length > 0 && suggest`Free a volume without a known owner:  dcosctl frameworks cleanup NAME --volume ID`,
+    unowned.length > 0 && suggest`Free one of these volumes:  dcosctl frameworks cleanup NAME --volume ID`,
   )
   const tableText =
     tableRows.length > 0
@@ -61,7 +61,9 @@ export const describeDoubtful = (doubtful: readonly Reservation[]): readonly str
     `dcosctl can't tell who made these reservations in the role ${role}: ${formatReserved(sumByAgent(reserved))}.`,
     ...reserved.flatMap(({ resource, hostname }) => {
       const id = getPersistentVolumeId(resource)
-      return id === undefined ? [] : `  ${id} on ${hostname} (${resource.disk?.volume?.container_path ?? 'no path'})`
+      return id === undefined
+        ? []
+        : `  ${id} on ${hostname}, mounted as ${resource.disk?.volume?.container_path ?? '?'}`
     }),
   ])
 

@@ -207,7 +207,7 @@ const answers: readonly (readonly [HttpFault, RegExp])[] = [
   ['html', /an HTML page, not JSON/],
   ['307', /with 307/],
   ['503', /503 "No leader elected"/],
-  ['garbage', /not JSON: "\{\\"slaves\\": \["/],
+  ['garbage', /JSON that is cut off or damaged/],
   ['closed', / is not running on m\d: nothing listens on port \d+/],
 ]
 

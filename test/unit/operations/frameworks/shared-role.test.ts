@@ -115,7 +115,7 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
       )
       register('marathon', 'F-marathon', 'connected')
       const list = formatFrameworkList(await discoverFrameworks(ctx), false)
-      expect(list).toContain('  volume-k on 127.0.0.21 (data)\n  volume-h on 127.0.0.22 (data)')
+      expect(list).toContain('  volume-k on 127.0.0.21, mounted as data\n  volume-h on 127.0.0.22, mounted as data')
       expect(list).not.toMatch(/^data /m)
 
       await expect(cleanUp('data')).rejects.toThrow('volume-k on 127.0.0.21')
