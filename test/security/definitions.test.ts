@@ -69,6 +69,10 @@ const toRecords = ({ cmd, variable, label }: Planted): readonly string[] => [
   `step 1:\n  * Start(App(/web, image="nginx", cmd="${cmd}"List(), role = *)), instances=0)`,
   `step 1:\n  * Stop(Pod(id="/pod", containers=[Container(name="cSome(, cmd="${cmd}")})"], role=*))`,
   `[MesosCommandHealthCheck(300 seconds,60 seconds,20 seconds,3,15 seconds,Command(${cmd}))]`,
+  `[MarathonHttpHealthCheck(0 seconds,2 seconds,1 second,1,Some(ByIndex(0)),None,Some(/h?k=${label}),HTTP,false)]`,
+  `Operations on value: "O207"\n:\ntype: LAUNCH\n  variables {\n    name: "A"\n    value: ${JSON.stringify(variable)}\n  }`,
+  `Validation failed: Failure(Set(containers with value "List(PodContainer(c,Some(MesosExec(ShellCommand(${cmd})))))"`,
+  `Unexpected character\n at [Source: (byte[])"{"id":"/web","env":{"A":"${variable}" x}}"; line: 1, column: 36]`,
 ]
 const toLog = (values: Planted): string =>
   toRecords(values)
@@ -94,7 +98,17 @@ test('the archive has the start and the id of each record, and the records after
   expect(archive.split('\n').filter(line => line.includes(mark))).toEqual([])
   for (const start of ['Got JobSpec(dump,***', 'Got AppDefinition(/web,***', 'Stop(Pod(id="/pod",***'])
     expect(archive).toContain(start)
-  expect(archive.match(/Next record/g)).toHaveLength(2 * 100 * 7)
+  expect(archive.match(/Next record/g)).toHaveLength(2 * 100 * 11)
+})
+
+test('a record in an unknown form keeps only its first line and its stack trace', async () => {
+  const trace = 'java.io.IOException: closed\n\tat mesosphere.Main.run(Main.scala:1)'
+  const log = `${inJournal(`[info] Launching\nvalue: "${mark}"\n${trace}`)}\n2026-11-20T04:00:01+0000 m1 systemd[1]: Stopped`
+
+  const archive = await collectWith(log)
+
+  expect(archive).not.toContain(mark)
+  for (const kept of ['Launching', 'IOException: closed', 'Main.scala:1', 'Stopped']) expect(archive).toContain(kept)
 })
 
 test('a log whose beginning was cut off within a record has none of that record', async () => {

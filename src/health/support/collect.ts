@@ -149,7 +149,8 @@ const masterSources =
         const log = await runRootScript(logScript, '-u', unit, ...sinceAndUntilArgs)
         const hasDefinitions = unit === dcosUnits.marathon || unit === dcosUnits.metronome
         const beginsAtOnce = Date.parse(/^\d{4}-\S+/m.exec(log)?.[0] ?? '') <= since.getTime()
-        return cutDefinitions(log, hasDefinitions && (beginsAtOnce || Buffer.byteLength(log) >= maxLogBytes))
+        const beginsInRecord = beginsAtOnce || Buffer.byteLength(log) >= maxLogBytes
+        return cutDefinitions(log, hasDefinitions ? { beginsInRecord } : undefined)
       },
     }))
     return [

@@ -33,6 +33,7 @@ export const definitionMutations: readonly Mutation[] = [
   input('input-folder', 'A folder is not sent as empty input.', 'input.isDirectory()', 'false'),
   input('input-limit', 'The input has a size limit.', 'maxInputMib * 1024 * 1024', 'Infinity'),
   cut('further-lines', 'The further lines of a definition are cut.', 'isCutting = true', ''),
+  cut('unknown-form', "A scheduler's record keeps only its first line.", 'beginsRecord && scheduler', 'false'),
   support('archive', 'The archive has no definitions.', 'return cutDefinitions(', 'return String('),
   support('log-tail', 'A log may begin within a definition.', 'Buffer.byteLength(log) >= maxLogBytes', 'false'),
   support('log-period', 'A period may begin within a definition.', 'beginsAtOnce ||', ''),
