@@ -83,13 +83,14 @@ export const setAppInstanceCount = (
 export const switchAppToStoredVersion = (marathon: HttpService, appId: string, appVersion: string): Promise<string> =>
   beginDeployment(marathon, 'PUT', pathOf('app', appId), { version: appVersion })
 
-/** Returns a stored version of an app. Marathon keeps the last 50 (`--zk_max_versions`). @throws UnexpectedResponseError */
+/** Returns a stored version of an app or pod. Marathon keeps the last 50 (`--zk_max_versions`). @throws UnexpectedResponseError */
 export async function fetchDefinitionAtVersion(
   marathon: HttpService,
   appId: string,
   appVersionTimestamp: string,
+  kind: AppOrPodKind = 'app',
 ): Promise<AppDefinition> {
-  const requestPath = `${pathOf('app', appId)}/versions/${encodeURIComponent(appVersionTimestamp)}`
+  const requestPath = `${pathOf(kind, appId)}${kind === 'app' ? '/' : '::'}versions/${encodeURIComponent(appVersionTimestamp)}`
   return parseJsonResponse(marathon, requestPath, await marathon.request({ path: requestPath }), appDefinitionSchema)
 }
 

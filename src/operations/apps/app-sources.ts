@@ -1,7 +1,7 @@
 // Reads app definitions from files, from Marathon, or from a backup.
 
 import { existsSync } from 'node:fs'
-import { basename, resolve } from 'node:path'
+import { basename, relative, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { loadBackupManifest } from '../../backup/read/find-backup.ts'
 import { findStoreThatHasBackup } from '../../backup/read/locate-backup.ts'
@@ -14,13 +14,14 @@ import {
   flattenGroupTree,
   listAppsAndPods,
 } from '../../clients/marathon/apps-in-groups.ts'
+import { DefinitionValueWithPath } from '../../clients/marathon/definition-node.ts'
 import { fetchRootGroup } from '../../clients/marathon/groups.ts'
 import { fetchAppsGroupsAndSettings, type MarathonAppsGroupsAndSettings } from '../../clients/marathon/live-settings.ts'
 import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForStore } from '../../cluster/context/stores.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
-import { isEmptyList } from './definitions.ts'
+import { findDefinitions, isEmptyList } from './definitions.ts'
 import { parseAppsAndGroups, readBackedUpRootGroup } from './deploy/load-definition.ts'
 import { hashDefinitionFile, isEmptyDefinitionFile, lintExceptionsFileName, readDefinitionFiles } from './files.ts'
 
@@ -32,7 +33,7 @@ interface AppInFile extends AppOrPod {
 
 export interface AppFiles extends AppsAndGroups<AppInFile> {
   readonly emptyFiles: readonly string[]
-  /** Files that have something, but no app, pod, group or empty list. */
+  /** Files, or parts of them, that have something, but no app, pod, group or empty list. */
   readonly otherFiles: readonly string[]
 }
 
@@ -46,10 +47,12 @@ export async function readAppFiles(definitionPaths: readonly string[]): Promise<
   const parsedFiles = await readDefinitionFiles(definitionPaths)
   const emptyFilePaths = parsedFiles.filter(isEmptyDefinitionFile).map(({ file }) => file)
   const otherFiles: string[] = []
+  const isOfAnotherTool = (file: string) =>
+    basename(file) === lintExceptionsFileName ||
+    definitionPaths.some(folder => /^(?!\.\.\/)(.*\/)?\./.test(relative(folder, file)))
   for (const { file, text, encoding, value } of parsedFiles) {
     const appsAndGroups = parseAppsAndGroups(value, file)
-    const isUsed = appsAndGroups.apps.length + appsAndGroups.groups.length > 0 || isEmptyList(value)
-    if (!isUsed && !emptyFilePaths.includes(file) && basename(file) !== lintExceptionsFileName) otherFiles.push(file)
+    if (!emptyFilePaths.includes(file) && !isOfAnotherTool(file)) otherFiles.push(...listUnusedParts(value, file))
     const source = { file: resolve(file), sha256: hashDefinitionFile({ text, encoding }) }
     for (const app of appsAndGroups.apps) {
       const sameIdApp = appsById.get(app.id)
@@ -65,6 +68,14 @@ export async function readAppFiles(definitionPaths: readonly string[]): Promise<
   }
   if (appsById.size + groupsById.size === 0) throw noAppDefinitionsError(definitionPaths, emptyFilePaths)
   return { apps: [...appsById.values()], groups: [...groupsById.values()], emptyFiles: emptyFilePaths, otherFiles }
+}
+
+function listUnusedParts(value: unknown, file: string): readonly string[] {
+  const isUnused = (part: unknown) =>
+    findDefinitions(new DefinitionValueWithPath(part)).length === 0 && !isEmptyList(part)
+  if (isUnused(value)) return [file]
+  const parts: readonly unknown[] = Array.isArray(value) ? value : []
+  return parts.flatMap((part, index) => (part !== null && isUnused(part) ? `part ${index + 1} of ${file}` : []))
 }
 
 /** Returns one sentence that names the files, or none if there are none. */

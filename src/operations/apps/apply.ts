@@ -16,6 +16,7 @@ import { isWithinGroup, toAbsoluteAppId } from '../../clients/marathon/ids.ts'
 import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { addReportNote } from '../../plan/notes.ts'
 import { describeEmptyFiles, fetchLiveMarathonState, readAppFiles } from './app-sources.ts'
@@ -99,14 +100,24 @@ export async function planAppsApply(
     risks,
     timeouts: getGateTimeouts(ctx.file),
     remarks: [
-      ...describeSkippedFiles(desiredState),
       ...rejections,
       ...replacedApps.map(formatBlueGreenPlanNote),
-      "If a deployment doesn't end in time, Marathon rolls it back.",
+      ...(selectAppsToDeploy(desiredApps, comparedApps, mode).length > 0 ? [rollbackNote] : []),
     ],
   })
-  return withVolumesOfDeletedApps(ctx, warning ? addReportNote(plan, warning) : plan, liveApps)
+  const isUnknownGroup =
+    group !== undefined &&
+    ![...desiredApps, ...liveApps, ...liveState.groups].some(({ id }) => isWithinGroup(id, group))
+  const warnings = omitFalse(
+    ...describeSkippedFiles(desiredState),
+    isUnknownGroup && `Warning: neither Marathon nor a file has the group ${group}, so --prune deletes nothing.`,
+    warning ?? false,
+  )
+  return withVolumesOfDeletedApps(ctx, warnings.reduce(addReportNote, plan), liveApps)
 }
+
+const rollbackNote =
+  "If a deployment of this run doesn't end in time, it is rolled back. That can restart the app's tasks."
 
 /**
  * True if the deployment replaces the app's tasks. A new, stopped or merely scaled app has no old version to take over

@@ -79,6 +79,11 @@ const reads: Readonly<Record<string, (facts: MarathonFacts, call: Call) => Json>
     const views = pods.map(pod => (part === 'status' ? podStatus(facts, pod) : definitionView(pod)))
     if (id === '/') return views
     if (!views[0]) throw new Refused(404, `{"message": "pod with ${id} does not exist"}`, { details: [] })
+    if (part?.startsWith('versions/')) {
+      const then = state.versionsOf(id).find(({ version }) => part === `versions/${version}`)
+      if (!then) throw new Refused(404, `{"message": "Pod '${id}' does not exist"}`)
+      return definitionView(then)
+    }
     return part === 'versions' ? state.versionsOf(id).map(({ version }) => version) : views[0]
   },
 

@@ -23,7 +23,9 @@ export class DeploymentStalledError extends OperationError {
   readonly deployments: readonly string[]
 
   constructor(progressMessage: string, deploymentIds: readonly string[]) {
-    super(`${progressMessage}. It continues, and \`dcosctl run resume\` waits for it`)
+    super(
+      `${progressMessage}. It continues, and \`dcosctl run resume\` waits for it. To end it, use \`dcosctl apps cancel\``,
+    )
     this.progressMessage = progressMessage
     this.deployments = deploymentIds
   }

@@ -5,6 +5,7 @@ import type { HttpService } from '../../../clients/http/service.ts'
 import {
   createOrReplaceAppOrPod,
   fetchCurrentDefinition,
+  fetchDefinitionAtVersion,
   findDeploymentsAffecting,
   rollBackDeployment,
 } from '../../../clients/marathon/apps.ts'
@@ -29,11 +30,14 @@ type PutApp = ActionOf<'put-app'>
 export const putAppHandler: ActionHandler<'put-app'> = {
   async probe(action, ctx) {
     const { kind, id, was, after: olderId } = action
-    const { current, changedFields, underWay: deploymentIds } = await readState(action, ctx)
+    const state = await readState(action, ctx)
+    const { current, changedFields, underWay: deploymentIds } = state
     if (changedFields.length === 0) return deploymentIds.length > 0 ? 'under-way' : 'in-place'
     if (isHalfDone(current, changedFields)) return deploymentIds.length > 0 ? 'under-way' : 'absent'
     const isUnedited =
-      olderId === undefined ? getDefinitionVersion(current) === was : current && getInstanceCount(kind, current) === 0
+      olderId === undefined
+        ? getDefinitionVersion(current) === was || (await isOnlyRolledBack(action, state))
+        : current && getInstanceCount(kind, current) === 0
     return isUnedited ? 'absent' : { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
   },
 
@@ -48,6 +52,20 @@ export const putAppHandler: ActionHandler<'put-app'> = {
       throw new OperationError(`${id} in Marathon differs from ${describeSource(action)}: ${changedFields.join(', ')}`)
     return `${id} matches ${describeSource(action)}, instances: ${getInstanceCount(kind, wanted)}`
   },
+}
+
+/**
+ * A rollback gives an app the time of Marathon's start as its version (mesosphere/marathon DeploymentPlanReverter).
+ * So the version goes backwards, or it is new although the definition is the one that the plan saw.
+ */
+async function isOnlyRolledBack(
+  { kind, id, was }: PutApp,
+  { marathon, settings, current }: Awaited<ReturnType<typeof readState>>,
+): Promise<boolean> {
+  if (!current || was === null) return false
+  if (Date.parse(getDefinitionVersion(current) ?? '') < Date.parse(was)) return true
+  const planned = await fetchDefinitionAtVersion(marathon, id, was, kind).catch(() => undefined)
+  return planned !== undefined && diffDefinitionFields(kind, planned, current, settings).length === 0
 }
 
 /** True if an update dropped `executorResources`, as some do. A second update sets them. */
@@ -106,7 +124,7 @@ export async function rollBackStalledDeploymentAndThrow(
     throw error
   const { marathon } = await findMarathonLeader(ctx)
   await rollBackDeployment(marathon, ownDeploymentId)
-  throw new OperationError(`${error.progressMessage}. Marathon rolls it back`)
+  throw new OperationError(`${error.progressMessage}. Marathon rolls it back, which can restart the app's tasks`)
 }
 
 async function readState({ kind, id, source }: PutApp, ctx: ClusterContext) {

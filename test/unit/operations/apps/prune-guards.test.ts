@@ -1,5 +1,5 @@
 // `apps apply --prune` deletes no app whose file may only have been passed over.
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { planAppsApply } from '../../../../src/operations/apps/apply.ts'
@@ -48,6 +48,25 @@ test.each(['[]', '[]\n---\n', '{"apps": []}', 'apps: []\npods:\n', '{"id": "/sho
   },
 )
 
+test.each([`${app('/shop/web')}\n---\ndata: ENC[AES256]`, `[${app('/shop/web')}, {"Id": "/shop/queue"}]`])(
+  'a part of a file is refused by its number: %j',
+  async text => {
+    await expect(prune({ 'both.yaml': text })).rejects.toThrow(/no app, pod or group in part 2 of \S+both\.yaml/)
+  },
+)
+
+test("hidden files are other tools', also if the folder itself is hidden", async () => {
+  const folder = join(scratch(), '.deploy')
+  mkdirSync(join(folder, '.github'), { recursive: true })
+  for (const name of ['.gitlab-ci.yml', '.github/test.yml']) writeFileSync(join(folder, name), 'stages: [deploy]')
+  writeFileSync(join(folder, 'web.json'), app('/shop/web'))
+  const ctx = withServices(fakeContext().ctx, { 8080: fakeMarathon([{ id: '/shop/queue', cmd: 'serve' }]) })
+
+  expect(deletedBy(await planAppsApply(ctx, [folder], { prune: '/shop' }))).toEqual(['/shop/queue'])
+  writeFileSync(join(folder, 'queue.yaml'), vault)
+  await expect(planAppsApply(ctx, [folder], { prune: '/shop' })).rejects.toThrow(/in \S+queue\.yaml\. /)
+})
+
 test('the exceptions of `apps lint` are no skipped file', async () => {
   expect(deletedBy(await prune({ ...web, 'apps-lint.yaml': 'exceptions: []' }))).toEqual(['/shop/queue'])
 })
@@ -64,10 +83,13 @@ test('a file that says that the group is empty counts', async () => {
   expect(deletedBy(await prune({ ...billing, 'shop.json': '{"id": "/shop", "apps": []}' }))).toEqual(['/shop/queue'])
 })
 
-test('if nothing would be deleted, the plan only names the skipped file', async () => {
+test('if nothing would be deleted, the plan and its result only name the skipped file and the unknown group', async () => {
   const plan = await prune({ ...billing, 'values.yaml': 'replicas: 2' }, [], '/new')
 
-  expect(plan.notes).toContainEqual(expect.stringMatching(/no app, pod or group in \S+values\.yaml/))
+  expect(plan.reportNotes).toEqual([
+    expect.stringMatching(/no app, pod or group in \S+values\.yaml/),
+    expect.stringContaining('neither Marathon nor a file has the group /new'),
+  ])
   expect(plan.accepted).toEqual([])
 })
 

@@ -163,6 +163,28 @@ test('a stalled deployment is rolled back after a resume too', async () => {
   expect(marathon.state.app('/web')).toBeUndefined()
 })
 
+test.each([
+  ['before', 60_000],
+  ['after', -60_000],
+])('a resume after the rollback tries again, for an app that was deployed %s Marathon started', async (_, offsetMs) => {
+  const { marathon, ctx, plan, apply } = cluster()
+  await apply(app('/web'))
+  Object.assign(marathon.state, { startedAt: new Date(Date.now() + offsetMs).toISOString() })
+  const planned = await plan(app('/web', { cpus: 900 }))
+  const action = stepsOf(planned)[0]?.action
+  if (action?.do !== 'put-app') throw new Error('The plan updates no app.')
+  await expect(run(planned, ctx, contextOf(), 0)).rejects.toThrow('rolls it back')
+  await marathon.settle()
+
+  expect(marathon.state.app('/web')?.version).not.toBe(action.was)
+  expect(await putAppHandler.probe(action, ctx, contextOf())).toBe('absent')
+
+  await apply(app('/web', { mem: 77 }))
+  expect(await putAppHandler.probe(action, ctx, contextOf())).toEqual({
+    unclear: expect.stringContaining('was changed'),
+  })
+})
+
 test('an unchanged app is waited for while an earlier deployment runs, which is not rolled back', async () => {
   const { marathon, ctx, plan } = cluster()
   const large = app('/web', { cpus: 900 })
