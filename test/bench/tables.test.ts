@@ -4,13 +4,13 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { page, root } from '../repo/manual/pages.ts'
 import { type Result, readResult, withBench } from './saved-result.ts'
-import { insertBlocks, renderBenchBlocks, renderSummary } from './tables.ts'
+import { insertBlocks, renderBenchBlocks, renderHeadlines } from './tables.ts'
 
 const result: Result = readResult()
 
 test.each([
   ['test/bench/README.md', renderBenchBlocks(result)],
-  ['README.md', { figures: renderSummary(result) }],
+  ['README.md', { figures: renderHeadlines(result) }],
 ])('%s shows the saved result', async (path, blocks) => {
   await expect(insertBlocks(page(path).text, blocks)).toMatchFileSnapshot(join(root, path))
 })

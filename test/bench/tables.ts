@@ -187,7 +187,7 @@ const layouts: Readonly<Record<string, readonly Layout[]>> = {
 
 /** Returns the method, and for each bench its figures and all of its targets. */
 export function renderBenchBlocks(result: Result): Blocks {
-  const blocks: Record<string, string> = { method: renderMethod(result) }
+  const blocks: Record<string, string> = { summary: renderSummary(result), method: renderMethod(result) }
   for (const bench of new Set([...Object.keys(layouts), ...result.lines.map(line => line.bench)])) {
     const figures = (layouts[bench] ?? []).map(layout => renderFigures(result, bench, layout))
     blocks[bench] = [...figures, renderTargets(result, bench)].join('\n\n')
@@ -195,8 +195,22 @@ export function renderBenchBlocks(result: Result): Blocks {
   return blocks
 }
 
-/** Returns the table of the main jobs, for the project's README. */
-export function renderSummary(result: Result): string {
+/** Returns the main jobs as ratios, for the project's README. */
+export function renderHeadlines(result: Result): string {
+  const times = (bench: string, ours: string, theirs: string): string =>
+    `${(findFigure(result, bench, ours).value / findFigure(result, bench, theirs).value).toFixed(1)}×`
+  const copy = (theirs: string) => times('backup', 'dcosctl, read back: wall', `ssh tar | ${theirs}: wall`)
+  const rollout = (bench: string) => times(bench, 'dcosctl: wall', 'ansible: wall')
+  return [
+    `- **Copying ${findFigure(result, 'backup', 'data set').text} to S3:** ${copy('zstd -3 | rclone')} tar with rclone, and ${copy('restic')} restic. Only dcosctl decodes ZooKeeper's files, and reads its copy back.`,
+    `- **A small backup:** ${times('ensemble', 'dcosctl: backup', 'tar: backup')} tar, and ${times('slow-link', 'backup: time', 'tar: backup: time')} over a slow line. dcosctl also checks the servers, takes a lock, and signs the backup.`,
+    `- **A restore, until all servers serve:** ${times('ensemble', 'dcosctl: restore', 'tar: restore')} tar. dcosctl first verifies the backup, and keeps the old data for a rollback.`,
+    `- **Rollouts:** ${rollout('upgrade')} Ansible for a simulated DC/OS, ${times('ensemble-upgrade', 'dcosctl: in all', 'Ansible: in all')} for ZooKeeper, and ${rollout('maintain')} for reboots. dcosctl also checks that each node would start again.`,
+  ].join('\n')
+}
+
+/** Returns the table of the main jobs. */
+function renderSummary(result: Result): string {
   const compare = (job: string, bench: string, ourName: string, tool: string, theirName: string): Row => {
     const ours = findFigure(result, bench, ourName)
     const theirs = findFigure(result, bench, theirName)
