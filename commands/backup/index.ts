@@ -6,7 +6,7 @@ import { buildAcceptRiskFlags, progressAndConfirmFlags } from '../../src/cli/run
 export default class Backup extends BaseCommand {
   static override summary = 'Back up ZooKeeper, the Mesos replicated logs and other cluster state.'
   static override description =
-    `The cluster keeps running, and nothing is stopped unless you pass \`--way stopped\`. Every file is checked while it is copied, then read back from the store. An interrupted backup is never listed.
+    `The cluster keeps running, and nothing is stopped unless you pass \`--way stopped\`. Every file is checked while it is copied, then read back from the store. A half-written backup is never listed.
 Without a terminal, as in cron, only warnings and failures are printed. The result is sent to everyone listed under \`notify\` in the cluster file.
 
 ${formatExitCodeHelp({

@@ -57,8 +57,8 @@ function drain(world: World, name: string): void {
 
 const findLeader = ({ simulation }: World) => simulation.cluster.masters.find(({ node }) => node.mesos === 'leading')
 
-export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
-  1: {
+export const attempts: Readonly<Record<string, Record<string, Attempt>>> = {
+  'other-masters': {
     etcd: duringPause(1, (_, master) => breakEtcd(master), /has no healthy etcd/),
     CockroachDB: duringPause(1, (_, { node }) => Object.assign(node, { hostSays: ['iam=no-majority'] }), /majority/),
     Marathon: duringPause(
@@ -100,7 +100,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     ),
   },
 
-  2: {
+  'own-health': {
     async 'a master'(world) {
       world.sicken('m3')
       assertPaused(await world.upgrade(), /m3 fails DC\/OS' checks/)
@@ -130,7 +130,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     },
   },
 
-  3: {
+  'absent-agents': {
     'before a master': duringPause(1, world => world.machine('a4').stopServices(), /a4 not active/),
     'an agent that has joined since': duringPause(
       1,
@@ -152,7 +152,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     }),
   },
 
-  4: {
+  canaries: {
     ...forEach({ 'early in the soak': 60, 'at its end': 299 }, seconds => async world => {
       world.whenBack('a1', () => after(seconds, () => world.sicken('a1')))
       assertPaused(await world.upgrade(), /a1 fails DC\/OS' checks/)
@@ -175,7 +175,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     'at the end': duringPause(8, world => world.sicken('a1'), /a1 fails DC\/OS' checks/),
   },
 
-  5: {
+  'missing-tasks': {
     ...forEach(
       Object.fromEntries(['TASK_FAILED', 'TASK_KILLED', 'TASK_FINISHED', 'forgotten'].map(state => [state, state])),
       state => async world => {
@@ -225,7 +225,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     },
   },
 
-  6: {
+  'vanished-apps': {
     ...forEach({ 'with the first master': 1, 'with the last one': 3 }, done => async world => {
       await world.upgradeOnly(done)
       loseAppsWithMarathon(world)
@@ -239,7 +239,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     },
   },
 
-  8: {
+  'failure-budget': {
     async 'a resume while the failed agent is checked again'(world) {
       world.limits.atMost = 2
       const { checks } = world.machine('a3').node
@@ -268,7 +268,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     },
   },
 
-  9: {
+  'no-answer': {
     CockroachDB: duringPause(
       1,
       (_, { node }) => Object.assign(node, { hostSays: ['iam=silent'] }),
@@ -278,7 +278,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     "DC/OS' checks": duringPause(4, (_, { node }) => Object.assign(node.checks, { cluster: '' }), /did not answer/),
   },
 
-  10: {
+  overrides: {
     async 'a known check of a master'(world) {
       world.sicken('m1', 'clock_sync')
       assertFinished(await world.override(await world.upgrade()))
@@ -337,7 +337,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     },
   },
 
-  11: {
+  'node-left-down': {
     ...forEach({ 'a master': 1, 'the first master': 0 }, done => async world => {
       if (done > 0) await world.upgradeOnly(done)
       const untouched = world.simulation.cluster.masters.filter(({ name }) => !world.stopped.includes(name))
@@ -359,7 +359,7 @@ export const attempts: Readonly<Record<number, Record<string, Attempt>>> = {
     },
   },
 
-  12: {
+  'ordinary-work': {
     async 'an app is scaled down, and another was broken'(world) {
       const [app] = world.fake.marathon.apps
       world.fake.marathon.apps.push({ ...(app ?? assert.fail('no app')), id: '/broken', tasksRunning: 0 })

@@ -1,4 +1,4 @@
-// `node test/simulation/guarantees/main.ts 5` plays the attempts on one guarantee. With a name, it prints all that happens in that one.
+// `node test/simulation/guarantees/main.ts canaries` plays one group of attempts. With a name, it prints all that happens in that one.
 import { mkdtempSync, rmSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,8 +12,8 @@ const { World } = await import('./world.ts')
 installVirtualMachine()
 installFakeBackup()
 
-const [number, wantedName] = process.argv.slice(2)
-for (const [name, attempt] of Object.entries(attempts[Number(number)] ?? {})) {
+const [group = '', wantedName] = process.argv.slice(2)
+for (const [name, attempt] of Object.entries(attempts[group] ?? {})) {
   if (wantedName !== undefined && name !== wantedName) continue
   const stateHome = mkdtempSync(join(tmpdir(), 'dcosctl-guarantees-'))
   process.env.XDG_STATE_HOME = stateHome
