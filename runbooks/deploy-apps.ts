@@ -90,6 +90,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       ? []
       : [noDeploymentsGate(timeouts.cluster, [...new Set(apps.flatMap(({ id, dependsOn }) => [id, ...dependsOn]))])]
   const changedApps = [...appsToDeploy, ...appsToRemove].filter(({ status }) => status !== 'same')
+  const reportNotes = describeKeptChanges(comparedApps, mode, sourceLabel)
   return {
     ...resumablePlanFields(runbook, cluster),
     title,
@@ -103,6 +104,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       ),
       ...options.remarks,
     ]),
+    ...(reportNotes.length > 0 && { reportNotes }),
     accepted: options.risks,
     stages: nonEmptyStages(
       stage('preflight', 'Check that Marathon is idle', idleGate(changedApps)),
@@ -194,6 +196,16 @@ const getIds = (apps: readonly ComparedApp[], wantedKind: ComparedApp['kind']): 
 /** Turns the app id `/shop/web` into the step id `shop/web`. The slash comes back when the stage's id is prefixed. */
 const toPartId = (appId: string): string => appId.slice(1)
 
+function describeKeptChanges(apps: readonly ComparedApp[], mode: RestoreMode, sourceName: string): readonly string[] {
+  const kept = apps.flatMap(app =>
+    mode === 'merge' && app.status === 'differs' ? `${app.id} (${formatChangedFields(app)})` : [],
+  )
+  return omitFalse(
+    kept.length > 0 &&
+      `Different from ${sourceName}, and kept (--how overwrite would undo that): ${formatShortList(kept)}.`,
+  )
+}
+
 function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode, sourceName: string): readonly Note[] {
   const getByStatus = (wantedStatus: ComparedApp['status']) => comparedApps.filter(app => app.status === wantedStatus)
   const missingApps = getByStatus('missing')
@@ -213,9 +225,7 @@ function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode
   return omitFalse<Note>(
     missingApps.length > 0 && changeNote(`Will create: ${formatIdsWithInstances(missingApps)}.`),
     ...(mode === 'merge' ? [] : changedApps.map(describeUpdate).map(changeNote)),
-    mode === 'merge' &&
-      changedApps.length > 0 &&
-      `Different from ${sourceName}, and kept (--how overwrite would undo that): ${formatShortList(changedApps.map(app => `${app.id} (${formatChangedFields(app)})`))}.`,
+    ...describeKeptChanges(comparedApps, mode, sourceName),
     appsToRemove.length > 0 &&
       lossNote(
         `Will delete, with all tasks: ${formatShortList(appsToRemove.map(app => `${app.id} (${formatCount(app.instancesNow, 'instance')})`))}.`,

@@ -28,7 +28,7 @@ ${runExitCodesHelp}`
       description: 'why it never comes back; recorded in the plan and the journal. Required without --plan',
     }),
     volume: Flags.string({
-      description: 'id of one of its volumes, if its role is shared and no label says whose they are; or `none`',
+      description: "also destroy this volume, whose owner dcosctl can't tell; or `none`",
       helpValue: 'ID',
       multiple: true,
       multipleNonGreedy: true,

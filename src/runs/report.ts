@@ -112,6 +112,8 @@ export interface RunOutcomeJson {
   readonly warnings?: readonly FailedOptionalStep[]
   /** What checks have passed with, such as a question that got no answer. */
   readonly checkWarnings?: readonly CheckWarning[]
+  /** What the plan has left out or warned of. */
+  readonly notes?: readonly string[]
 }
 
 interface CheckWarning {
@@ -198,6 +200,7 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
     json: {
       run: runName,
       status: outcome.run,
+      ...(state.plan.reportNotes && { notes: state.plan.reportNotes }),
       ...stopField,
       ...missedNodesField,
       ...(goneNodes.length > 0 && { dropped: goneNodes }),

@@ -7,7 +7,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { lossNote, type Note } from '../../plan/notes.ts'
+import { addReportNote, lossNote, type Note } from '../../plan/notes.ts'
 import { type DiskMeasurements, getDiskPruneLimits } from './measure-disks.ts'
 import { isDeletableKindOnMount, maxDeletableItemsPerKind, type NodeDisksAndDeletableItems } from './node-disks.ts'
 
@@ -40,7 +40,7 @@ export function planFreeDisk(
   const willDeleteKind = (wantedKind: string) => kindAndItemsPairs.some(([itemKind]) => itemKind === wantedKind)
   const failedNodeNames = measurements.flatMap(measurement => ('error' in measurement ? [measurement.node] : []))
   const { disk: diskConfig } = ctx.file
-  return buildFreeDiskPlan({
+  const plan = buildFreeDiskPlan({
     cluster: ctx.file.cluster,
     limits: getDiskPruneLimits(ctx),
     nodes: plannedNodes,
@@ -57,9 +57,11 @@ export function planFreeDisk(
         `The newest ${diskConfig.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
       (!includesAllItems || kindAndItemsPairs.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
         'There is more than one run can delete. Run it again for the rest.',
-      failedNodeNames.length > 0 && `Not included, because they can't be reached: ${formatShortList(failedNodeNames)}.`,
     ),
   })
+  return failedNodeNames.length === 0
+    ? plan
+    : addReportNote(plan, `Not included, because they can't be reached: ${formatShortList(failedNodeNames)}.`)
 }
 
 /**

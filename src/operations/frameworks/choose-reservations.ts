@@ -22,13 +22,16 @@ const getVolumeId = ({ resource }: Reservation): string | undefined => getPersis
 /** @throws DcosctlError REFUSED if an owner is unclear and no volume is named, or if a named one is somebody else's */
 export function chooseReservations(
   { key, name }: Pick<FrameworkSummary, 'key' | 'name'>,
-  { reservations, known, znodes }: Pick<DiscoveredFrameworks, 'reservations' | 'known' | 'znodes'>,
+  { frameworks, reservations, known, znodes }: DiscoveredFrameworks,
   volumeIds: readonly string[],
 ): ChosenReservations {
   // Where nothing is left of a framework but its reservations, their role is the only name for it.
   const isUnusedRole = findRoleUsers(key, known).length === 0
-  const isOwn = ({ owner, candidates, role }: Reservation) =>
-    owner === undefined ? isUnusedRole && role === key && candidates.length === 0 : candidates.length === 1
+  const idsInOtherRoles = new Set(reservations.flatMap(({ role, frameworkId }) => (role !== key && frameworkId) || []))
+  const isOwn = ({ owner, candidates, role, frameworkId = '' }: Reservation) =>
+    owner === undefined
+      ? isUnusedRole && role === key && candidates.length === 0 && !idsInOtherRoles.has(frameworkId)
+      : candidates.length === 1
   const available = reservations.filter(({ owner = key }) => owner === key)
   const named = available.filter(reservation => volumeIds.some(id => id === getVolumeId(reservation)))
   const isChosen = (reservation: Reservation) =>
@@ -41,14 +44,15 @@ export function chooseReservations(
   const wrongIds = volumeIds.filter(id => id !== noVolume && !named.some(volume => getVolumeId(volume) === id))
   const describeWrong = (id: string) => {
     const owner = reservations.find(reservation => getVolumeId(reservation) === id)?.owner
-    return owner === undefined ? `No registered agent has the volume ${id}.` : `The volume ${id} belongs to ${owner}.`
+    const ownerName = frameworks.find(framework => framework.key === owner)?.name
+    return ownerName ? `The volume ${id} belongs to ${ownerName}.` : `No registered agent has the volume ${id}.`
   }
   if (wrongIds.length > 0) throw refusedError(wrongIds.map(describeWrong), listSuggestion)
   if (doubtful.length > 0 && volumeIds.length === 0)
     throw refusedError(
       describeDoubtful(doubtful),
-      suggest`name each of its volumes:  dcosctl frameworks cleanup ${name} --volume ID --plan`,
-      suggest`or, if it has none of them:  dcosctl frameworks cleanup ${name} --volume ${noVolume} --plan`,
+      suggest`name those that are its own:  dcosctl frameworks cleanup ${name} --volume ID --plan`,
+      suggest`or, to free only what is labelled as its own:  dcosctl frameworks cleanup ${name} --volume ${noVolume} --plan`,
     )
   return { freed, doubtful }
 }

@@ -36,7 +36,7 @@ export function formatFrameworkList(
       'unknown: Mesos does not know the framework. It was removed, or its scheduler is down and may come back.',
     shown.some(framework => framework.state !== 'registered' && hasReservationsOrZnodes(framework)) &&
       suggest`Free what a removed framework left behind:  dcosctl frameworks cleanup NAME`,
-    unowned.length > 0 && suggest`Free one of these volumes:  dcosctl frameworks cleanup NAME --volume ID`,
+    unowned.length > 0 && suggest`Also free such a volume:  dcosctl frameworks cleanup NAME --volume ID`,
   )
   const tableText =
     tableRows.length > 0

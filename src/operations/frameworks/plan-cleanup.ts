@@ -8,6 +8,7 @@ import { formatCount } from '../../base/text/format.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'
+import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { getPersistentVolumeId, getReservationKey } from '../../clients/mesos/reservations.ts'
 import { assertValidRecipients } from '../../cluster/config/age-recipient.ts'
@@ -42,7 +43,8 @@ export async function planFrameworkCleanup(
 ): Promise<DcosPlan> {
   const discoveredFrameworks = await discoverFrameworks(ctx)
   const framework = findRemovableFramework(discoveredFrameworks, frameworkName, volumeIds.length > 0)
-  await assertNotInMarathon(ctx, framework)
+  const isRole = discoveredFrameworks.reservations.some(({ owner, role }) => !owner && role === framework.key)
+  await assertNotInMarathon(ctx, framework, isRole)
   const { freed, doubtful } = chooseReservations(framework, discoveredFrameworks, volumeIds)
   if (freed.length === 0 && !framework.znodes)
     throw refusedError(
@@ -114,16 +116,22 @@ export function findRemovableFramework(
 
 const getAppId = ({ key }: Pick<FrameworkSummary, 'key'>): string => `/${key.replaceAll('__', '/')}`
 
-/** Refuses while the framework's app exists, because Marathon would start the scheduler again. */
-export async function assertNotInMarathon(ctx: ClusterContext, framework: RemovableFramework): Promise<void> {
+/** Refuses while the framework's app exists, because Marathon would start the scheduler again. Any scheduler in a group may use the group's role. */
+export async function assertNotInMarathon(
+  ctx: ClusterContext,
+  framework: RemovableFramework,
+  isRole = false,
+): Promise<void> {
   const { marathon } = await findMarathonLeader(ctx)
   const appId = (await fetchAppStatuses(marathon)).find(
     ({ id, labels }) =>
-      id === getAppId(framework) || normalizeServiceName(labels?.DCOS_PACKAGE_FRAMEWORK_NAME ?? '') === framework.key,
+      id === getAppId(framework) ||
+      (isRole && isWithinGroup(id, getAppId(framework)) && labels?.DCOS_PACKAGE_FRAMEWORK_NAME !== undefined) ||
+      normalizeServiceName(labels?.DCOS_PACKAGE_FRAMEWORK_NAME ?? '') === framework.key,
   )?.id
   if (appId !== undefined)
     throw refusedError(
-      `Marathon still has the app ${appId}, which may start the scheduler of ${framework.name} again.`,
+      `Marathon still has the app ${appId}, which may start ${isRole ? 'a scheduler in the role' : 'the scheduler of'} ${framework.name} again.`,
       suggest`remove it first:  dcos marathon app remove ${appId}`,
     )
 }
@@ -207,7 +215,7 @@ function buildNotes(
         `Mesos can't tell whether ${name} was removed for good. If its scheduler comes back, it has lost everything.`,
       ),
     inferredRoles.length > 0 &&
-      `No label says who made the reservations in the role ${inferredRoles.join(', ')}. ${name} is the only framework that is known there.`,
+      `No label says that ${name} made all reservations in the role ${inferredRoles.join(', ')}. They are freed because no other framework is known there.`,
     awayAgentCount > 0 &&
       `${formatCount(awayAgentCount, 'agent')} can't be reached now. If ${name} has reserved resources there, they stay reserved.`,
   )

@@ -18,7 +18,7 @@ export interface Reservation extends ReservedResource {
   readonly resourceId: string | undefined
   /** The key of the framework that it is listed under. */
   readonly owner: string | undefined
-  /** True if the owner is only the last framework that is known in its role. */
+  /** True if only the role says who the owner is, and others may have used that role too. */
   readonly isOwnerInferred?: boolean
   /** The keys of all known frameworks that may have made it, including the owner. */
   readonly candidates: readonly string[]
@@ -91,12 +91,19 @@ function findByRole({ role, frameworkId, resourceId }: Labels, known: readonly K
   // Any framework can register with a service's role, so the service that the role is named after comes first.
   const service = getServiceNameFromRole(role)
   if (service !== undefined && (users.length === 0 || known.some(({ key }) => key === service)))
-    return { owner: service, candidates: [...new Set([service, ...candidates])] }
+    return {
+      owner: service,
+      candidates: [...new Set([service, ...candidates])],
+      isOwnerInferred: frameworkId !== undefined,
+    }
   const [onlyUser] = users.length === 1 ? users : []
-  // A group's role may have had other services. And an SDK scheduler that runs has the ids of its own reservations.
+  // A group's role may have had other services. And an SDK service knows the ids of its own reservations.
   const isOwner =
     onlyUser !== undefined &&
     !isRoleOfGroup(role, onlyUser.key) &&
-    !(resourceId !== undefined && onlyUser.registrations.some(({ isConnected }) => isConnected))
+    !(
+      resourceId !== undefined &&
+      (onlyUser.resourceIds.size > 0 || onlyUser.registrations.some(({ isConnected }) => isConnected))
+    )
   return isOwner ? { owner: onlyUser.key, isOwnerInferred: true, candidates } : { owner: undefined, candidates }
 }

@@ -2249,6 +2249,8 @@ agent forget:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -2291,6 +2293,8 @@ apps apply:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -2333,6 +2337,8 @@ apps cancel:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -2405,6 +2411,8 @@ apps rollback:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -2453,6 +2461,8 @@ backup:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -2680,6 +2690,8 @@ backup prune:
   .copies[].hosts[].node: string
   .copies[].hosts[].rebooted: boolean
   .copies[].name: string
+  .copies[].notes: array
+  .copies[].notes[]: string
   .copies[].plan: <plan>
   .copies[].run: string
   .copies[].running: object
@@ -2722,6 +2734,8 @@ backup prune:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .plan: <plan>
   .run: string
   .running: object
@@ -2765,6 +2779,8 @@ backup remove:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -2886,6 +2902,8 @@ backup sign:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -3310,6 +3328,8 @@ disk:
   .hosts[].node: string
   .hosts[].rebooted: boolean
   .noAgents: string
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -3365,6 +3385,8 @@ frameworks cleanup:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -3459,6 +3481,8 @@ frameworks upgrade:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .packages: array
   .packages[]: object
   .packages[].app: string
@@ -3707,6 +3731,8 @@ node activate:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -3749,6 +3775,8 @@ node add:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -3791,6 +3819,8 @@ node configure:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -3847,6 +3877,8 @@ node drain:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -3938,6 +3970,8 @@ node maintain:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -3980,6 +4014,8 @@ node reinstall:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -4022,6 +4058,8 @@ node remove:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -4064,6 +4102,8 @@ node replace:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -4106,6 +4146,8 @@ node restart:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -4154,6 +4196,8 @@ recover:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -4196,6 +4240,8 @@ restore:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -4238,6 +4284,8 @@ run abandon:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .reason: string
   .run: string
   .running: object
@@ -4287,6 +4335,8 @@ run adopt:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -4395,6 +4445,8 @@ run resume:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -4437,6 +4489,8 @@ run rollback:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -5293,6 +5347,8 @@ upgrade:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .problems: array
   .problems[]: object
   .problems[].node: null | string
@@ -5341,6 +5397,8 @@ upgrade finish:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array
@@ -5383,6 +5441,8 @@ upgrade prepare:
   .hosts[].changes: string
   .hosts[].node: string
   .hosts[].rebooted: boolean
+  .notes: array
+  .notes[]: string
   .run: string
   .running: object
   .running.steps: array

@@ -347,5 +347,10 @@ test('with a mount, only what lies on that disk is planned', () => {
 
   expect(plan('/var/lib/mesos/')?.stages[0]?.parts.map(({ id }) => id)).toEqual(['delete/sandboxes'])
   expect(plan('/')?.stages[0]?.parts.map(({ id }) => id)).toEqual(['delete/journal'])
+  const nodes = [
+    { node: 'm1', ...parseNodeDisks(lines.join('\n')) },
+    { node: 'a2', error: 'refused' },
+  ]
+  expect(planFreeDisk(fakeContext().ctx, { nodes })?.reportNotes).toEqual([expect.stringMatching(/reached: a2/)])
   expect(() => plan('/srv')).toThrow('only on /var/lib/mesos, /')
 })

@@ -66,6 +66,21 @@ describe('frameworks cleanup', () => {
     expect(refusal).toEqual(isRefused ? expect.stringContaining(`still has the app ${id},`) : undefined)
   })
 
+  test("of a role is refused beside a scheduler's app in the group of that name", async () => {
+    const marathon = new SimulatedMarathon()
+    await marathon.call('POST', '/v2/apps', {
+      id: '/store/db',
+      cmd: 'schedule',
+      instances: 0,
+      labels: { DCOS_PACKAGE_FRAMEWORK_NAME: '/store/db' },
+    })
+    const ctx = marathon.within(fakeContext().ctx)
+    const store = { ...kafka, name: 'store', key: 'store' }
+
+    await expect(assertNotInMarathon(ctx, store, true)).rejects.toThrow('still has the app /store/db')
+    await expect(assertNotInMarathon(ctx, store)).resolves.toBeUndefined()
+  })
+
   test("is not held up by the hidden znodes of a service whose name begins like this one's", () => {
     expect(findRemovableFramework(seen(kafka, ['/dcos-service-data__kafka-2/Tasks']), 'data/kafka')).toEqual(kafka)
   })

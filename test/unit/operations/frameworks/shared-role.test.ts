@@ -84,7 +84,7 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
       register('marathon', 'F-marathon', 'connected')
       if (neighbour === 'connected') register('/data/cassandra', 'F-cassandra', 'connected')
 
-      await expect(cleanUp('/data/kafka', 'volume-c')).rejects.toThrow('volume-c belongs to data__cassandra')
+      await expect(cleanUp('/data/kafka', 'volume-c')).rejects.toThrow(/volume-c belongs to .?data.+cassandra/)
       const plan = await cleanUp('/data/kafka')
 
       expect([left(), plan.reportNotes]).toEqual([neighbours, undefined])
@@ -147,6 +147,23 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
 
       expect([listSteps(plan).at(-1)?.action.do, left()]).toEqual(['delete-service-znodes', neighbours])
     })
+  })
+
+  test("a service's ids show that a further volume in its role may not be its own", async () => {
+    const kafka = { ...sdk('kafka', false), name: 'kafka', role: 'storage' }
+    const { cleanUp } = await cluster(stateOf(kafka, 'k'), [
+      ...reservedBySdk(kafka, 'k'),
+      ...reservedBySdk(kafka, 'other'),
+    ])
+
+    await expect(cleanUp('kafka')).rejects.toThrow('volume-other on')
+  })
+
+  test('a role is not freed by its name if its framework has reservations in another one too', async () => {
+    const inRole = (role: string) => reservedFor(role, [role], () => ({ marathon_framework_id: 'F-user' }))
+    const { cleanUp } = await cluster({}, inRole('dev'), inRole('user'))
+
+    await expect(cleanUp('dev')).rejects.toThrow("can't tell who made")
   })
 
   describe('without labels', () => {

@@ -248,6 +248,16 @@ test('neither a restore nor an export takes a waiting canary for a wanted app', 
   expect(await exportApps(ctx, scratch(), '/')).toEqual([expect.stringMatching(/site.json$/)])
 })
 
+test('the result of a merge names the changed apps that it has kept', async () => {
+  const [from, into] = [new SimulatedMarathon(), new SimulatedMarathon()]
+  await from.call('POST', '/v2/apps', app('/site'))
+  await into.call('POST', '/v2/apps', app('/site', { cmd: 'broken' }))
+
+  const planned = await (await restoring(from, into, 'merge')).plan()
+
+  expect(planned.reportNotes).toEqual([expect.stringMatching(/and kept.*\/site \(cmd\)/)])
+})
+
 test('while 100 deployments wait, it names them, cancels none, and goes on when one has ended', async () => {
   const { marathon, ctx, plan } = cluster()
   const planned = await plan(app('/web'))
