@@ -21,7 +21,7 @@ ${runExitCodesHelp}`
     },
     '<%= config.bin %> disk --prune',
   ]
-  static override usage = 'disk [NODE... | --masters | --agents] [--prune [--mount PATH] [--plan]]'
+  static override usage = 'disk [NODE... | --masters | --agents] [--prune] [FLAGS]'
   static override strict = false
   static override args = {
     node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }),

@@ -31,7 +31,7 @@ If the control host is lost, --from restores the cluster file and the known host
     'init --zookeeper HOST [--user USER] [--name NAME] [--from STORE]',
     'init --connect HOST:PORT,…[/CHROOT] [--name NAME] [--from STORE]',
     'init --master HOST --store STORE --new-age-key FILE',
-    'init --from STORE --signer FINGERPRINT [--age-identity FILE]',
+    'init --from STORE --signer FINGERPRINT [FLAGS]',
   ]
   static override flags = {
     store: Flags.string({

@@ -58,7 +58,7 @@ ${runExitCodesHelp}`
     }),
   }
   static override usage = [
-    'restore BACKUP --only WHAT [--how HOW] [--plan [--out FILE]]',
+    'restore BACKUP --only WHAT [--how HOW] [FLAGS]',
     'restore --only zookeeper|replicated-log --node MASTER',
     'restore PLANFILE [--confirm CLUSTER]',
   ]

@@ -19,7 +19,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
       command: "<%= config.bin %> node exec a1 a2 --sudo -- 'dmesg | tail -n 3'",
     },
   ]
-  static override usage = 'node exec [NODE... | --masters | --agents] [--sudo] [--stdin] [--timeout TIME] -- COMMAND'
+  static override usage = 'node exec [NODE... | --masters | --agents] [FLAGS] -- COMMAND'
   static override strict = false
   static override args = {
     node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }),

@@ -15,7 +15,7 @@ export default class NodeLogs extends BaseCommand {
       command: '<%= config.bin %> node logs a1 --unit mesos-slave --since 1h --follow',
     },
   ]
-  static override usage = 'node logs [NODE... | --masters | --agents] [--unit UNIT] [--since TIME] [--follow]'
+  static override usage = 'node logs [NODE... | --masters | --agents] [FLAGS]'
   static override strict = false
   static override args = {
     node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }),

@@ -44,10 +44,10 @@ ${runExitCodesHelp}`
     planfile: stringArgumentWithoutStdin({ description: 'plan file saved with --out (default: make a new plan)' }),
   }
   static override usage = [
-    'upgrade [--to VERSION | --script-url URL] [--plan [--out FILE]]',
-    'upgrade --rehearse [--to VERSION | --script-url URL] [--plan]',
-    'upgrade --to VERSION --archive URL|FILE --sha512 HEX [--plan]',
-    'upgrade --to VERSION --install-command COMMAND [--plan]',
+    'upgrade [--to VERSION | --script-url URL] [FLAGS]',
+    'upgrade --rehearse [--to VERSION | --script-url URL]',
+    'upgrade --to VERSION --archive URL|FILE --sha512 HEX',
+    'upgrade --to VERSION --install-command COMMAND',
     'upgrade PLANFILE [--confirm CLUSTER]',
   ]
   static override flags = {

@@ -44,15 +44,31 @@ export default class DcosctlHelp extends Help {
 
   protected override formatCommand(command: Command.Loadable): string {
     const clusterKindsText = `For ${formatClusterKindsWithFeature(command.needs as ClusterFeature | undefined)}.`
-    return `${super.formatCommand(command).replace(/^ {2}\$ .*(?:\n {4}.*)*/m, usageText => this.#fit(usageText))}\n\n${clusterKindsText}`
+    const flags = Object.fromEntries(
+      Object.entries(command.flags).map(([name, flag]) => [name, withListedValues(flag)]),
+    )
+    return `${super.formatCommand({ ...command, flags, usage: command.usage ?? formatUsage(command) })}\n\n${clusterKindsText}`
   }
+}
 
-  /** Rewraps the usage line. oclif wraps it before inserting the command's name, so a long name overflows. */
-  #fit(usageText: string): string {
-    const [firstUsageLine = '', ...otherUsageLines] = usageText.split('\n')
-    if (firstUsageLine.length <= this.opts.maxWidth) return usageText
-    const wrapIndex = firstUsageLine.lastIndexOf(' [', this.opts.maxWidth)
-    const overflowText = [firstUsageLine.slice(wrapIndex), ...otherUsageLines].map(line => line.trim()).join(' ')
-    return `${firstUsageLine.slice(0, wrapIndex)}\n${this.indent(this.wrap(overflowText, 4), 4)}`
-  }
+/** oclif's own line nests the flags that depend on each other, and so shows rules that don't hold. */
+function formatUsage({ args, flags, strict }: Command.Loadable): string {
+  const argumentTexts = Object.values(args).map(({ name, required, multiple }, index, all) => {
+    const text = name.toUpperCase() + (multiple || (strict === false && index === all.length - 1) ? '...' : '')
+    return required ? text : `[${text}]`
+  })
+  const requiredFlagTexts = Object.values(flags).flatMap(flag =>
+    flag.required && flag.type === 'option'
+      ? `--${flag.name} ${flag.helpValue ?? flag.options?.join('|') ?? 'TEXT'}`
+      : [],
+  )
+  return [...argumentTexts, ...requiredFlagTexts, '[FLAGS]'].join(' ')
+}
+
+/** oclif joins the values into one word, which it then breaks anywhere. */
+function withListedValues(flag: Command.Flag.Cached): Command.Flag.Cached {
+  if (flag.type !== 'option' || flag.helpValue) return flag
+  const { options, ...rest } = flag
+  if (!options) return { ...rest, helpValue: 'TEXT' }
+  return { ...rest, helpValue: 'VALUE', description: `${flag.description}\nvalues: ${options.join(', ')}` }
 }

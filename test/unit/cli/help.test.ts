@@ -29,6 +29,13 @@ describe('help', async () => {
     expect(broken).toEqual([])
   })
 
+  test('breaks no value of a flag', () => {
+    const upgrade = texts.find(({ name }) => name === 'dcosctl upgrade')?.text
+
+    expect(upgrade?.replaceAll(/\s+/g, ' ')).toContain('known-bug, single-master-outage, outage, task-loss,')
+    expect(wholeHelp(texts)).not.toContain('<options:')
+  })
+
   test.each(texts.slice(1))('$name shows an example', ({ text }) => {
     expect(text).toContain('EXAMPLES')
   })
