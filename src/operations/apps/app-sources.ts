@@ -1,7 +1,7 @@
 // Reads app definitions from files, from Marathon, or from a backup.
 
 import { existsSync } from 'node:fs'
-import { basename, relative, resolve } from 'node:path'
+import { basename, dirname, relative, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { loadBackupManifest } from '../../backup/read/find-backup.ts'
 import { findStoreThatHasBackup } from '../../backup/read/locate-backup.ts'
@@ -46,13 +46,8 @@ export async function readAppFiles(definitionPaths: readonly string[]): Promise<
   const groupsById = new Map<string, GroupSettings>()
   const parsedFiles = await readDefinitionFiles(definitionPaths)
   const emptyFilePaths = parsedFiles.filter(isEmptyDefinitionFile).map(({ file }) => file)
-  const otherFiles: string[] = []
-  const isOfAnotherTool = (file: string) =>
-    basename(file) === lintExceptionsFileName ||
-    definitionPaths.some(folder => /^(?!\.\.\/)(.*\/)?\./.test(relative(folder, file)))
   for (const { file, text, encoding, value } of parsedFiles) {
     const appsAndGroups = parseAppsAndGroups(value, file)
-    if (!emptyFilePaths.includes(file) && !isOfAnotherTool(file)) otherFiles.push(...listUnusedParts(value, file))
     const source = { file: resolve(file), sha256: hashDefinitionFile({ text, encoding }) }
     for (const app of appsAndGroups.apps) {
       const sameIdApp = appsById.get(app.id)
@@ -67,6 +62,14 @@ export async function readAppFiles(definitionPaths: readonly string[]): Promise<
     for (const group of appsAndGroups.groups) groupsById.set(group.id, { ...groupsById.get(group.id), ...group })
   }
   if (appsById.size + groupsById.size === 0) throw noAppDefinitionsError(definitionPaths, emptyFilePaths)
+  const appFolders = new Set([...appsById.values()].map(({ file }) => dirname(file)))
+  const isHidden = (file: string) => definitionPaths.some(folder => /^(?!\.\.\/)(.*\/)?\./.test(relative(folder, file)))
+  const isOfAnotherTool = (file: string) =>
+    basename(file) === lintExceptionsFileName ||
+    (isHidden(file) && (basename(file).startsWith('.') || !appFolders.has(dirname(resolve(file)))))
+  const otherFiles = parsedFiles.flatMap(({ file, value }) =>
+    emptyFilePaths.includes(file) || isOfAnotherTool(file) ? [] : listUnusedParts(value, file),
+  )
   return { apps: [...appsById.values()], groups: [...groupsById.values()], emptyFiles: emptyFilePaths, otherFiles }
 }
 

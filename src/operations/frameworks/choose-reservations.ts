@@ -28,15 +28,21 @@ export function chooseReservations(
   // Where nothing is left of a framework but its reservations, their role is the only name for it.
   const isUnusedRole = findRoleUsers(key, known).length === 0
   const idsInOtherRoles = new Set(reservations.flatMap(({ role, frameworkId }) => (role !== key && frameworkId) || []))
-  const isOwn = ({ owner, candidates, role, frameworkId = '' }: Reservation) =>
-    owner === undefined
+  // Once the operator names the volumes, nothing is inferred from a role.
+  const isOwn = ({ owner, candidates, role, frameworkId = '', isOwnerInferred }: Reservation) =>
+    !(volumeIds.length > 0 && (owner === undefined || isOwnerInferred)) &&
+    (owner === undefined
       ? isUnusedRole && role === key && candidates.length === 0 && !idsInOtherRoles.has(frameworkId)
-      : candidates.length === 1
+      : candidates.length === 1)
   const available = reservations.filter(({ owner = key }) => owner === key)
   const named = available.filter(reservation => volumeIds.some(id => id === getVolumeId(reservation)))
+  const unnamed = available.filter(each => getVolumeId(each) !== undefined && !named.includes(each) && !isOwn(each))
+  const goesWithAny = (reservation: Reservation, volumes: readonly Reservation[]) =>
+    volumes.some(volume => goesWith(reservation, volume, znodes.unreadable.length === 0))
   const isChosen = (reservation: Reservation) =>
     isOwn(reservation) ||
-    named.some(volume => reservation === volume || goesWith(reservation, volume, znodes.unreadable.length === 0))
+    named.includes(reservation) ||
+    (goesWithAny(reservation, named) && !goesWithAny(reservation, unnamed))
   const freed = available.filter(isChosen)
   const doubtful = available.filter(
     reservation => (reservation.candidates.includes(key) || reservation.role === key) && !isChosen(reservation),

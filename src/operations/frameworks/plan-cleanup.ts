@@ -58,7 +58,7 @@ export async function planFrameworkCleanup(
     {
       cluster: { name: clusterIdentity.name, id: clusterIdentity.id },
       masters: listMasterNames(ctx),
-      notes: buildNotes(framework, freed, discoveredFrameworks),
+      notes: buildNotes(framework, freed),
       accepted:
         givenReason === undefined
           ? []
@@ -72,8 +72,13 @@ export async function planFrameworkCleanup(
     },
   )
   const roles = [...new Set(doubtful.map(({ role }) => role))].join(', ')
-  const stayNote = `Reservations in the role ${roles} stay, since dcosctl can't tell who made them: ${formatReserved(sumByAgent(doubtful))}.`
-  const plan = doubtful.length > 0 ? addReportNote(cleanupPlan, stayNote) : cleanupPlan
+  const { agentsAway } = discoveredFrameworks
+  const plan = omitFalse(
+    doubtful.length > 0 &&
+      `Reservations in the role ${roles} stay, since dcosctl can't tell who made them: ${formatReserved(sumByAgent(doubtful))}.`,
+    agentsAway > 0 &&
+      `${formatCount(agentsAway, 'agent')} can't be reached now. If ${framework.name} has reserved resources there, they stay reserved.`,
+  ).reduce(addReportNote, cleanupPlan)
   return framework.znodes ? addSigningKeyNoteToPlan(ctx, plan) : plan
 }
 
@@ -193,11 +198,7 @@ export async function planBackupBeforeFrameworkChange(
   return planBackupBeforeChange(clusterFacts, { store: backupStore.where, encryption: ctx.file.encryption ?? 'none' })
 }
 
-function buildNotes(
-  { name, state, znodes }: RemovableFramework,
-  freed: readonly Reservation[],
-  { agentsAway: awayAgentCount }: DiscoveredFrameworks,
-): readonly Note[] {
+function buildNotes({ name, state, znodes }: RemovableFramework, freed: readonly Reservation[]): readonly Note[] {
   const volumes = sumByAgent(freed).flatMap(reservation => reservation.volumes)
   const inferredRoles = [...new Set(freed.flatMap(({ role, isOwnerInferred }) => (isOwnerInferred ? role : [])))]
   return omitFalse<Note>(
@@ -216,7 +217,5 @@ function buildNotes(
       ),
     inferredRoles.length > 0 &&
       `No label says that ${name} made all reservations in the role ${inferredRoles.join(', ')}. They are freed because no other framework is known there.`,
-    awayAgentCount > 0 &&
-      `${formatCount(awayAgentCount, 'agent')} can't be reached now. If ${name} has reserved resources there, they stay reserved.`,
   )
 }

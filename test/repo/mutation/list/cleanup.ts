@@ -50,6 +50,15 @@ export const cleanupMutations: readonly Mutation[] = [
     testTitle: 'only reservations are left',
   },
   {
+    name: 'cleanup/named-only',
+    rule: 'Once volumes are named, no other one is inferred from its role.',
+    file: 'src/operations/frameworks/choose-reservations.ts',
+    find: 'volumeIds.length > 0 && (owner',
+    replace: 'false && (owner',
+    tests: sharedRole,
+    testTitle: 'not shared is freed by',
+  },
+  {
     name: 'cleanup/sum',
     rule: "A reservation that Mesos adds to a neighbour's stays.",
     file: 'src/operations/frameworks/plan-cleanup.ts',

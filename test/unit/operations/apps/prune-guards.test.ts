@@ -64,6 +64,7 @@ test("hidden files are other tools', also if the folder itself is hidden", async
 
   expect(deletedBy(await planAppsApply(ctx, [folder], { prune: '/shop' }))).toEqual(['/shop/queue'])
   writeFileSync(join(folder, 'queue.yaml'), vault)
+  await expect(planAppsApply(ctx, [join(folder, '..')], { prune: '/shop' })).rejects.toThrow(/in \S+queue\.yaml\. /)
   await expect(planAppsApply(ctx, [folder], { prune: '/shop' })).rejects.toThrow(/in \S+queue\.yaml\. /)
 })
 

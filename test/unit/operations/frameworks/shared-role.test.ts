@@ -159,6 +159,15 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
     await expect(cleanUp('kafka')).rejects.toThrow('volume-other on')
   })
 
+  test('the CPUs beside a named volume stay if they may belong to another one', async () => {
+    const [a, b] = [reservedBySdk(sdk('a', false), 'a'), reservedBySdk(sdk('b', false), 'b')]
+    const { cleanUp, left } = await cluster({}, [...a, ...b])
+
+    await cleanUp('/data/a', 'volume-a')
+
+    expect(left()).toEqual([a[0], ...b])
+  })
+
   test('a role is not freed by its name if its framework has reservations in another one too', async () => {
     const inRole = (role: string) => reservedFor(role, [role], () => ({ marathon_framework_id: 'F-user' }))
     const { cleanUp } = await cluster({}, inRole('dev'), inRole('user'))
@@ -219,6 +228,7 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
       const { register, cleanUp, left } = await cluster({}, reservedFor('es', ['mine']), theirs)
       if (name === 'elastic') register(name, 'F1', 'removed', 'es')
 
+      await expect(cleanUp(name, 'none')).rejects.toThrow('left nothing behind that is known to be its own')
       await cleanUp(name)
 
       expect(left()).toEqual(theirs)
