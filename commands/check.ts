@@ -60,24 +60,14 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'at least one check failed' })}`
 
   async run() {
     const { args, flags, metadata } = await this.parse(Check)
-    const { checkUpgradeReadiness, runCheckCommand, readClusterKind } = await import('../src/health/check-cluster.ts')
-    if (flags.explain !== undefined) {
-      const { selectHealthChecks } = await import('../src/health/check.ts')
-      const { explainHealthCheck } = await import('../src/health/report.ts')
-      const [explainedCheck] = selectHealthChecks(flags.explain, true, false, await readClusterKind(flags))
-      if (explainedCheck) this.printResult(explainHealthCheck(explainedCheck))
-      return explainedCheck
-    }
-    const explicitFailOnSeverity = listExplicitFlags(flags, metadata).includes('fail-on') ? flags['fail-on'] : undefined
-    const { text, json, error } = await (flags.before ? checkUpgradeReadiness : runCheckCommand)({
-      scriptUrl: flags['script-url'],
+    const { runCheck } = await import('../src/entry/check.ts')
+    const failOn = listExplicitFlags(flags, metadata).includes('fail-on') ? flags['fail-on'] : undefined
+    return runCheck(this, {
       ...flags,
+      scriptUrl: flags['script-url'],
       name: args.check,
-      failOn: explicitFailOnSeverity,
+      failOn,
       colours: this.hasColours(),
     })
-    this.printResult(text)
-    if (error) this.showFailure(error)
-    return json
   }
 }

@@ -15,20 +15,7 @@ export default class Completion extends BaseCommand {
 
   async run() {
     const { args } = await this.parse(Completion)
-    const { buildCompletionScript } = await import('../src/cli/completion.ts')
-    const { getHealthChecksForClusterKind } = await import('../src/health/checks/index.ts')
-    const completionScript = buildCompletionScript(
-      args.shell,
-      this.config.commands.map(({ id, flags }) => ({ words: id.split(':'), flags: Object.keys(flags) })),
-      [
-        ...new Set(
-          (['dcos', 'zookeeper', 'connection-string'] as const)
-            .flatMap(getHealthChecksForClusterKind)
-            .map(({ id }) => id),
-        ),
-      ],
-    )
-    this.printResult(completionScript)
-    return { script: completionScript }
+    const { runCompletion } = await import('../src/entry/completion.ts')
+    return runCompletion(this, args.shell)
   }
 }

@@ -1,7 +1,6 @@
 // `dcosctl disk`: shows the disk usage of the nodes, and deletes unused files.
 
 import { Flags } from '@oclif/core'
-import { suggest } from '../src/base/text/suggestion.ts'
 import { BaseCommand, stringArgumentWithoutStdin } from '../src/cli/base-command.ts'
 import { planFlags, progressAndConfirmFlags, runExitCodesHelp } from '../src/cli/run-flags.ts'
 
@@ -47,46 +46,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { argv, flags } = await this.parse(Disk)
-    const { withCluster } = await import('../src/cluster/open.ts')
-    const { measureDisks } = await import('../src/operations/disk/measure-disks.ts')
-    return withCluster(flags, async ctx => {
-      const diskMeasurements = await measureDisks(ctx, { ...flags, names: argv.map(String) })
-      if (!flags.prune) return this.#show(ctx.file.cluster, diskMeasurements)
-      const { planFreeDisk } = await import('../src/operations/disk/plan-free-disk.ts')
-      const { showOrRunPlan } = await import('../src/runs/plan-and-run.ts')
-      const { incompleteDiskReportError } = await import('../src/operations/disk/report-disks.ts')
-      const prunePlan = planFreeDisk(ctx, diskMeasurements, flags.mount)
-      const failed = diskMeasurements.nodes.filter(measurement => 'error' in measurement)
-      const gap = incompleteDiskReportError({ failed })
-      // A node that was not named may be down for good, and must not fail every prune.
-      const error = argv.length > 0 || failed.length === diskMeasurements.nodes.length ? gap : undefined
-      if (prunePlan) {
-        const json = await showOrRunPlan(this, ctx, prunePlan, flags)
-        return error && !process.exitCode ? this.report({ text: '', json, error }) : json
-      }
-      if (error) throw error
-      if (gap) this.printResult(gap.message)
-      this.printResult(
-        suggest`Nothing can be deleted. The limits are under \`disk\` in the cluster file.\nSee what fills the disks:  dcosctl disk`,
-      )
-      return { stages: [] }
-    })
-  }
-
-  async #show(
-    clusterNameAndId: { readonly name: string; readonly id: string },
-    diskMeasurements: import('../src/operations/disk/measure-disks.ts').DiskMeasurements,
-  ) {
-    const { buildDiskReport, incompleteDiskReportError } = await import('../src/operations/disk/report-disks.ts')
-    const { formatDiskReport } = await import('../src/operations/disk/disk-text.ts')
-    const { freeSpaceHistoryFile } = await import('../src/operations/disk/growth.ts')
-    const { toErrorJson } = await import('../src/cli/failure.ts')
-    const now = new Date()
-    const freeSpaceHistory = await freeSpaceHistoryFile.read(process.env, clusterNameAndId.name)
-    const diskReport = buildDiskReport(diskMeasurements, freeSpaceHistory, now)
-    this.printResult(formatDiskReport(diskReport, this.hasColours()))
-    const error = incompleteDiskReportError(diskReport)
-    if (error) this.showFailure(error)
-    return { cluster: clusterNameAndId, ...diskReport, ...(error ? toErrorJson(error) : {}) }
+    const { runDisk } = await import('../src/entry/disk.ts')
+    return runDisk(this, { ...flags, names: argv.map(String) })
   }
 }

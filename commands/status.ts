@@ -29,36 +29,7 @@ export default class Status extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(Status)
-    const { withCluster } = await import('../src/cluster/open.ts')
-    if (flags.watch) {
-      const { formatStatusLayout } = await import('../src/health/status-page.ts')
-      const { watchStatus, parseWatchIntervalSeconds } = await import('../src/health/watch.ts')
-      const intervalSeconds = parseWatchIntervalSeconds(process.stdout, flags.every ?? '5s')
-      return withCluster(flags, async ctx => {
-        const lastStatus = await watchStatus(ctx, process.stdout, intervalSeconds)
-        if (lastStatus) this.printResult(formatStatusLayout(lastStatus.layOut(new Date())))
-        return lastStatus?.json
-      })
-    }
-    const { getHealthStrategyForClusterKind } = await import('../src/health/strategy.ts')
-    return withCluster(flags, async ctx => {
-      const { startLogins, loadStatusCollector } = getHealthStrategyForClusterKind(ctx)
-      startLogins(ctx)
-      const { collect, collectWithProgress } = await loadStatusCollector()
-      const { formatStatusLayout } = await import('../src/health/status-page.ts')
-      // Skip the progress display for JSON and HTML, which scripts and cron use.
-      const { json, layOut } = await (this.jsonEnabled() || flags.html !== undefined ? collect : collectWithProgress)(
-        ctx,
-      )
-      const now = new Date()
-      if (flags.html === undefined) this.printResult(formatStatusLayout(layOut(now)))
-      else {
-        const { renderStatusHtml } = await import('../src/health/status-html.ts')
-        const { writeHtmlFile } = await import('../src/base/files/html-file.ts')
-        await writeHtmlFile(flags.html, renderStatusHtml(layOut(now), now))
-        this.printResult(`Wrote the status of ${json.cluster.name} to ${flags.html}.`)
-      }
-      return json
-    })
+    const { runStatus } = await import('../src/entry/status.ts')
+    return runStatus(this, flags)
   }
 }

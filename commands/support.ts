@@ -33,14 +33,7 @@ export default class Support extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(Support)
-    const { withCluster } = await import('../src/cluster/open.ts')
-    const { writeSupportArchive } = await import('../src/health/support/write.ts')
-    const { parseLogPeriod } = await import('../src/health/support/period.ts')
-    const period = parseLogPeriod(flags, new Date())
-    const archive = await withCluster(flags, ctx => writeSupportArchive(ctx, period, flags.out ?? '.', flags.recipient))
-    this.printResult(
-      `Wrote ${archive.file}. Look through it before you pass it on: only what looks like a secret was removed.`,
-    )
-    return archive
+    const { runSupport } = await import('../src/entry/support.ts')
+    return runSupport(this, flags)
   }
 }

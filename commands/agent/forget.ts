@@ -26,8 +26,7 @@ It works beside a paused upgrade, which then goes on without that agent. It is r
 
   async run() {
     const { args, flags } = await this.parse(AgentForget)
-    const { planForgetAgent } = await import('../../src/operations/nodes/plan-forget.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, (ctx, flags) => planForgetAgent(ctx, args.id, withIdentity(flags)))
+    const { runAgentForget } = await import('../../src/entry/change-nodes.ts')
+    return runAgentForget(this, args.id, withIdentity(flags))
   }
 }

@@ -45,8 +45,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { argv, flags } = await this.parse(AppsApply)
-    const { planAppsApply } = await import('../../src/operations/apps/apply.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, (ctx, options) => planAppsApply(ctx, argv.map(String), options))
+    const { runAppsApply } = await import('../../src/entry/change-apps.ts')
+    return runAppsApply(this, argv.map(String), flags)
   }
 }

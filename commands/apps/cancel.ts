@@ -22,8 +22,7 @@ export default class AppsCancel extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(AppsCancel)
-    const { planCancelDeployment } = await import('../../src/operations/apps/cancel-deployment.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planCancelDeployment(ctx, args.deployment, flags.stop))
+    const { runAppsCancel } = await import('../../src/entry/change-apps.ts')
+    return runAppsCancel(this, args.deployment, flags)
   }
 }

@@ -26,11 +26,7 @@ export default class AppsDiff extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(AppsDiff)
-    const { diffAppSources, formatAppsDiff, isAppsDiffEmpty } = await import('../../src/operations/apps/diff.ts')
-    const { exitCodes } = await import('../../src/base/errors.ts')
-    const diff = await diffAppSources(args.before, args.after, withIdentity(flags))
-    this.printResult(formatAppsDiff(diff, [args.before, args.after], this.hasColours()))
-    if (flags['exit-code'] && !isAppsDiffEmpty(diff)) process.exitCode = exitCodes.CHECK_FAILED.exit
-    return diff
+    const { runAppsDiff } = await import('../../src/entry/read-apps.ts')
+    return runAppsDiff(this, args.before, args.after, withIdentity(flags))
   }
 }

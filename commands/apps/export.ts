@@ -18,10 +18,7 @@ export default class AppsExport extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(AppsExport)
-    const { exportApps } = await import('../../src/operations/apps/export.ts')
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const filePaths = await withCluster(flags, ctx => exportApps(ctx, args.folder, flags.group))
-    this.printResult(`${filePaths.length} ${filePaths.length === 1 ? 'file' : 'files'} written to ${args.folder}.`)
-    return { files: filePaths }
+    const { runAppsExport } = await import('../../src/entry/read-apps.ts')
+    return runAppsExport(this, args.folder, flags)
   }
 }

@@ -50,24 +50,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'there are findings at or above --fail-on' 
 
   async run() {
     const { argv, flags } = await this.parse(AppsLint)
-    const { explainLintRule, lintAppFiles, openClusterAndLint, lintFindingsError } = await import(
-      '../../src/operations/apps/lint/command.ts'
-    )
-    if (flags.explain !== undefined) {
-      const explainedRule = explainLintRule(flags.explain)
-      this.printResult(`${explainedRule.id} (${explainedRule.severity})\n${explainedRule.why}`)
-      return explainedRule
-    }
-    const definitionPaths = argv.map(String)
-    const { findings, workloads } = flags.live
-      ? await openClusterAndLint(flags, definitionPaths)
-      : await lintAppFiles(definitionPaths, flags)
-    const { formatLintReport, toSarifReport } = await import('../../src/operations/apps/lint/report.ts')
-    const { dcosctlVersion } = await import('../../src/base/version.ts')
-    if (flags.format === 'sarif') this.printResult(JSON.stringify(toSarifReport(findings, dcosctlVersion), null, 2))
-    else this.printResult(formatLintReport(findings, workloads, this.hasColours()))
-    const findingsError = lintFindingsError(findings, flags['fail-on'])
-    if (findingsError) this.showFailure(findingsError)
-    return { findings }
+    const { runAppsLint } = await import('../../src/entry/read-apps.ts')
+    return runAppsLint(this, argv.map(String), flags)
   }
 }

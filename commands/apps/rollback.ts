@@ -15,8 +15,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { args, flags } = await this.parse(AppsRollback)
-    const { planAppRollback } = await import('../../src/operations/apps/rollback.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planAppRollback(ctx, args.id))
+    const { runAppsRollback } = await import('../../src/entry/change-apps.ts')
+    return runAppsRollback(this, args.id, flags)
   }
 }

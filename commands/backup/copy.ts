@@ -27,10 +27,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: "the newest backup's key is not trusted", F
 
   async run() {
     const { flags } = await this.parse(BackupCopy)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { copyMissingBackups } = await import('../../src/backup/copy/copy.ts')
-    const copyReport = await withCluster(flags, ctx => copyMissingBackups(ctx, flags))
-    this.printResult(copyReport.text)
-    return this.report({ ...copyReport, text: '' })
+    const { runBackupCopy } = await import('../../src/entry/change-backups.ts')
+    return runBackupCopy(this, flags)
   }
 }

@@ -42,12 +42,11 @@ With --json, the first line describes both sides, and each further line is one d
 
   async run(): Promise<undefined> {
     const { args, flags } = await this.parse(BackupDiff)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { diffBackups } = await import('../../src/backup/diff/diff-backups.ts')
-    await withCluster(flags, async ctx => {
-      const diffOptions = { ...withIdentity(flags), exitCode: flags['exit-code'], json: this.jsonEnabled() }
-      const error = await diffBackups(ctx, [args.before, args.after], diffOptions, process.stdout)
-      if (error) this.showFailure(error)
+    const { runBackupDiff } = await import('../../src/entry/read-backups.ts')
+    await runBackupDiff(this, [args.before, args.after], {
+      ...withIdentity(flags),
+      exitCode: flags['exit-code'],
+      json: this.jsonEnabled(),
     })
   }
 }

@@ -46,21 +46,7 @@ ${formatExitCodeHelp({
 
   async run() {
     const { args, flags } = await this.parse(BackupExtract)
-    const { getUserName } = await import('../../src/base/user-name.ts')
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { withChosenStore } = await import('../../src/cluster/context/stores.ts')
-    const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')
-    const { extractBackup } = await import('../../src/backup/extract/extract-backup.ts')
-    const { loadTrustedBackup } = await import('../../src/operations/restore/trusted-backup.ts')
-    const { to, 'age-identity': ageKeyPath, accept = [], reason: riskReason = '' } = flags
-    const acceptances = accept.map(riskName => ({ what: riskName, by: getUserName(), reason: riskReason }))
-    return withCluster(flags, async mainStoreCtx => {
-      const { backup, store } = await findStoreThatHasBackup(mainStoreCtx, args.backup, flags.store)
-      return withChosenStore(mainStoreCtx, store, async ctx => {
-        const { manifest } = await loadTrustedBackup(ctx, backup, acceptances)
-        const extractOptions = { names: args.objects ?? [], to, identity: ageKeyPath, unpack: !flags['no-unpack'] }
-        return this.report(await extractBackup(await ctx.store(), ctx.file.cluster.name, manifest, extractOptions))
-      })
-    })
+    const { runBackupExtract } = await import('../../src/entry/read-backups.ts')
+    return runBackupExtract(this, args.backup, args.objects ?? [], flags)
   }
 }

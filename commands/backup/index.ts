@@ -77,11 +77,7 @@ ${formatExitCodeHelp({
   async run() {
     const { flags } = await this.parse(Backup)
     this.#isQuiet = flags.quiet
-    const { runBackupCommand } = await import('../../src/runs/backup-command/back-up.ts')
-    const backupReport = await runBackupCommand(flags, this.printNote, async ctx => {
-      const { getHealthStrategyForClusterKind } = await import('../../src/health/strategy.ts')
-      await getHealthStrategyForClusterKind(ctx).recordMetrics(ctx, process.env)
-    })
-    return this.report(backupReport)
+    const { runBackup } = await import('../../src/entry/backup.ts')
+    return runBackup(this, flags)
   }
 }

@@ -18,8 +18,7 @@ export default class BackupList extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(BackupList)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { buildBackupListReport } = await import('../../src/backup/copy/list.ts')
-    return this.report(await withCluster(flags, ctx => buildBackupListReport(ctx, flags.store)))
+    const { runBackupList } = await import('../../src/entry/read-backups.ts')
+    return runBackupList(this, flags)
   }
 }

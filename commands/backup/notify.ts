@@ -8,15 +8,7 @@ export default class BackupNotify extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(BackupNotify)
-    const { loadConfig } = await import('../../src/cluster/context/open-store.ts')
-    const { failedNotificationsError, testConfiguredNotifications } = await import(
-      '../../src/runs/backup-command/test-notifications.ts'
-    )
-    const deliveries = await testConfiguredNotifications(await loadConfig(flags), process.env)
-    this.printResult(deliveries.map(({ to, trouble }) => `${trouble ? 'FAILED' : 'sent  '}  ${to}`).join('\n'))
-    for (const { note } of deliveries) if (note) this.printNote(note)
-    const deliveryError = failedNotificationsError(deliveries)
-    if (deliveryError) this.showFailure(deliveryError)
-    return { deliveries }
+    const { runBackupNotify } = await import('../../src/entry/schedule.ts')
+    return runBackupNotify(this, flags)
   }
 }

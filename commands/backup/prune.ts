@@ -33,12 +33,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: "a backup failed its read-back, or the newe
 
   async run() {
     const { flags } = await this.parse(BackupPrune)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { pruneStores } = await import('../../src/runs/backup-command/prune.ts')
-    const { canPromptUser } = await import('../../src/cli/prompt-user.ts')
-    const mayAsk = canPromptUser() && !flags.json
-    const pruneReport = await withCluster(flags, ctx => pruneStores(ctx, { ...flags, mayAsk }))
-    this.printResult(pruneReport.text)
-    return this.report({ ...pruneReport, text: '' })
+    const { runBackupPrune } = await import('../../src/entry/change-backups.ts')
+    return runBackupPrune(this, flags)
   }
 }

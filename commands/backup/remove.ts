@@ -23,18 +23,7 @@ The store keeps a record of the removal, so that no host reports the backup as l
 
   async run() {
     const { args, flags } = await this.parse(BackupRemove)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { planRemoveOrForgetLostBackup } = await import('../../src/backup/copy/remove.ts')
-    const { confirmByTypingName } = await import('../../src/runs/confirm.ts')
-    const { startRun } = await import('../../src/runs/start.ts')
-    const { buildRunReport } = await import('../../src/runs/report.ts')
-    const { withChosenStore } = await import('../../src/cluster/context/stores.ts')
-    return withCluster(flags, mainStoreCtx =>
-      withChosenStore(mainStoreCtx, flags.store, async ctx => {
-        const { plan, preview, warning } = await planRemoveOrForgetLostBackup(ctx, args.backup, flags.reason)
-        await confirmByTypingName(plan.cluster.name, plan.title, flags.confirm, `${preview}\n`, warning)
-        return this.report(buildRunReport(await startRun(ctx, plan, flags)))
-      }),
-    )
+    const { runBackupRemove } = await import('../../src/entry/change-backups.ts')
+    return runBackupRemove(this, args.backup, flags)
   }
 }

@@ -16,13 +16,7 @@ export default class BackupShow extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(BackupShow)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { withChosenStore } = await import('../../src/cluster/context/stores.ts')
-    const { showBackup } = await import('../../src/backup/read/show.ts')
-    const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')
-    return withCluster(flags, async ctx => {
-      const { backup, store } = await findStoreThatHasBackup(ctx, args.backup, flags.store)
-      return this.report(await withChosenStore(ctx, store, storeCtx => showBackup(storeCtx, backup)))
-    })
+    const { runBackupShow } = await import('../../src/entry/read-backups.ts')
+    return runBackupShow(this, args.backup, flags)
   }
 }

@@ -1,9 +1,8 @@
 // `dcosctl backup sign`: signs backups that have no trusted signature.
 
 import { Flags } from '@oclif/core'
-import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { buildAgeIdentityFlag, buildStoreFlag, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
+import { buildAgeIdentityFlag, buildStoreFlag, progressAndConfirmFlags, withIdentity } from '../../src/cli/run-flags.ts'
 
 export default class BackupSign extends BaseCommand {
   static override summary = 'Sign backups that you know are yours, after verifying them.'
@@ -31,31 +30,7 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
 
   async run() {
     const { args, flags } = await this.parse(BackupSign)
-    const { usageError } = await import('../../src/base/errors.ts')
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { planSignAllBackups, planSignBackup } = await import('../../src/backup/sign/plan-sign.ts')
-    const signOptions = { reason: flags.reason, identity: flags['age-identity'] }
-    const { suggestInStore, withChosenStore } = await import('../../src/cluster/context/stores.ts')
-    const listSuggestion = suggestInStore(flags.store, suggest`see them all:  dcosctl backup list`)
-    if ((args.backup === undefined) !== Boolean(flags.all))
-      throw usageError('Name one backup, or use --all.', listSuggestion)
-    return withCluster(flags, mainStoreCtx =>
-      withChosenStore(mainStoreCtx, flags.store, async ctx => {
-        if (args.backup === undefined) {
-          const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
-          const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
-          const bulkPlan = await planSignAllBackups(ctx, signOptions, this.printNote)
-          if (bulkPlan) return showOrRunPlan(this, ctx, bulkPlan, flags, () => ensureSigningKey(ctx, this.printNote))
-          this.printResult('There is no intact backup without a signature.')
-          return { signed: 'before' }
-        }
-        const { startRun } = await import('../../src/runs/start.ts')
-        const { buildRunReport } = await import('../../src/runs/report.ts')
-        const singleBackupPlan = await planSignBackup(ctx, args.backup, signOptions, this.printNote)
-        if (singleBackupPlan) return this.report(buildRunReport(await startRun(ctx, singleBackupPlan, flags)))
-        this.printResult(`${args.backup} is already signed by a key that you trust.`)
-        return { backup: args.backup, signed: 'before' }
-      }),
-    )
+    const { runBackupSign } = await import('../../src/entry/change-backups.ts')
+    return runBackupSign(this, args.backup, withIdentity(flags))
   }
 }

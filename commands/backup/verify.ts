@@ -68,23 +68,11 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'it is damaged, did not reach the level tha
   protected override readonly isQuietWithoutTerminal = true
 
   async run() {
-    const { args, flags: parsedFlags, metadata } = await this.parse(BackupVerify)
-    const flags = { ...withIdentity(parsedFlags), isLevelGiven: !metadata.flags.level?.setFromDefault }
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { verifyBackupsInEveryStore } = await import('../../src/backup/verify/verify-backups.ts')
-    const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')
-    const { text, json, error } = await withCluster(flags, async ctx => {
-      const found = args.backup === undefined ? undefined : await findStoreThatHasBackup(ctx, args.backup, flags.store)
-      if (!found) return verifyBackupsInEveryStore(ctx, args.backup, flags)
-      const foundStoreReport = await verifyBackupsInEveryStore(ctx, found.backup, { ...flags, store: found.store })
-      if (!found.isMainDown) return foundStoreReport
-      // An unavailable main store is a failure, even if another store has the backup.
-      this.printResult(foundStoreReport.text)
-      if (foundStoreReport.error) this.showFailure(foundStoreReport.error)
-      return verifyBackupsInEveryStore(ctx, args.backup, { ...flags, store: 'main' })
+    const { args, flags, metadata } = await this.parse(BackupVerify)
+    const { runBackupVerify } = await import('../../src/entry/read-backups.ts')
+    return runBackupVerify(this, args.backup, {
+      ...withIdentity(flags),
+      isLevelGiven: !metadata.flags.level?.setFromDefault,
     })
-    this.printResult(text)
-    if (error) this.showFailure(error)
-    return json
   }
 }

@@ -1,7 +1,6 @@
 // `dcosctl frameworks cleanup`: frees what a removed framework left behind.
 
 import { Flags } from '@oclif/core'
-import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
@@ -37,15 +36,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { args, flags } = await this.parse(FrameworksCleanup)
-    const { usageError } = await import('../../src/base/errors.ts')
-    const { planFrameworkCleanup } = await import('../../src/operations/frameworks/plan-cleanup.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    if (!flags.plan && !flags.reason?.trim())
-      throw usageError(
-        `Only you know whether ${args.name} was removed for good.`,
-        suggest`see what would be deleted:  dcosctl frameworks cleanup ${args.name} --plan`,
-        suggest`say why it never comes back:  dcosctl frameworks cleanup ${args.name} --reason '…'`,
-      )
-    return planAndRun(this, flags, ctx => planFrameworkCleanup(ctx, args.name, flags.reason, flags.volume))
+    const { runFrameworksCleanup } = await import('../../src/entry/frameworks.ts')
+    return runFrameworksCleanup(this, args.name, flags)
   }
 }

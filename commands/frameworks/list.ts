@@ -17,12 +17,7 @@ Mesos forgets removed frameworks when its leader changes. What they left behind 
 
   async run() {
     const { flags } = await this.parse(FrameworksList)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { discoverFrameworks } = await import('../../src/operations/frameworks/discover-frameworks.ts')
-    const { formatFrameworkList } = await import('../../src/operations/frameworks/list-text.ts')
-    const discoveredFrameworks = await withCluster(flags, discoverFrameworks)
-    this.printResult(formatFrameworkList(discoveredFrameworks, this.hasColours()))
-    const { frameworks, unowned, agentsAway, znodes } = discoveredFrameworks
-    return { frameworks, unowned, agentsAway, unreadable: znodes.unreadable }
+    const { runFrameworksList } = await import('../../src/entry/frameworks.ts')
+    return runFrameworksList(this, flags)
   }
 }

@@ -1,7 +1,6 @@
 // `dcosctl frameworks upgrade`: lists packages, or upgrades one.
 
 import { Flags } from '@oclif/core'
-import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
@@ -39,30 +38,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { args, flags } = await this.parse(FrameworksUpgrade)
-    const { usageError } = await import('../../src/base/errors.ts')
-    const { app } = args
-    if (app !== undefined) {
-      if (flags.dcos !== undefined) throw usageError('--dcos only applies to the list. Leave it out, or the app.')
-      const { planPackageUpgrade } = await import('../../src/operations/frameworks/plan-upgrade.ts')
-      const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-      return planAndRun(this, flags, ctx => planPackageUpgrade(ctx, app, flags))
-    }
-    if (
-      flags.to ||
-      flags.options ||
-      flags.timeout ||
-      flags.accept ||
-      flags.confirm ||
-      flags.out ||
-      flags['expect-plan']
-    )
-      throw usageError('Say which app to upgrade.', suggest`see all packages:  dcosctl frameworks upgrade`)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { listInstalledPackages, formatPackageList } = await import(
-      '../../src/operations/frameworks/list-packages.ts'
-    )
-    const packageList = await withCluster(flags, ctx => listInstalledPackages(ctx, flags.dcos))
-    this.printResult(formatPackageList(packageList, this.hasColours()))
-    return packageList
+    const { runFrameworksUpgrade } = await import('../../src/entry/frameworks.ts')
+    return runFrameworksUpgrade(this, args.app, flags)
   }
 }

@@ -21,8 +21,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { argv, flags } = await this.parse(NodeActivate)
-    const { planNodeActivate } = await import('../../src/operations/nodes/plan-drain.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planNodeActivate(ctx, argv.map(String), flags))
+    const { runNodeActivate } = await import('../../src/entry/change-nodes.ts')
+    return runNodeActivate(this, argv.map(String), flags)
   }
 }

@@ -41,17 +41,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { argv, flags } = await this.parse(NodeConfigure)
-    const { whoami } = await import('../../src/cli/whoami.ts')
-    const { planConfigure } = await import('../../src/operations/members/configure/plan.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
-    return planAndRun(
-      this,
-      { ...flags, names: argv.map(String), masters: flags.members },
-      (ctx, options) => planConfigure(ctx, options, whoami().user),
-      async (ctx, { stages }) => {
-        if (stages.some(({ id }) => id === 'backup')) await ensureSigningKey(ctx, this.printNote)
-      },
-    )
+    const { runNodeConfigure } = await import('../../src/entry/change-nodes.ts')
+    return runNodeConfigure(this, { ...flags, names: argv.map(String), masters: flags.members })
   }
 }

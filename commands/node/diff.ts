@@ -20,8 +20,7 @@ export default class NodeDiff extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(NodeDiff)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { reportNodeChanges } = await import('../../src/operations/nodes/diff-node.ts')
-    return this.report(await withCluster(flags, ctx => reportNodeChanges(ctx, args.node, flags.peer)))
+    const { runNodeDiff } = await import('../../src/entry/read-nodes.ts')
+    return runNodeDiff(this, args.node, flags)
   }
 }

@@ -38,8 +38,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { argv, flags } = await this.parse(NodeDrain)
-    const { planNodeDrain } = await import('../../src/operations/nodes/plan-drain.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planNodeDrain(ctx, { ...flags, names: argv.map(String) }))
+    const { runNodeDrain } = await import('../../src/entry/change-nodes.ts')
+    return runNodeDrain(this, { ...flags, names: argv.map(String) })
   }
 }

@@ -1,7 +1,6 @@
 // `dcosctl node exec`: runs a command on many nodes in parallel.
 
 import { Flags } from '@oclif/core'
-import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class NodeExec extends BaseCommand {
@@ -40,32 +39,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     const dashIndex = this.argv.indexOf('--')
     const commandWords = dashIndex === -1 ? [] : this.argv.slice(dashIndex + 1)
     const { argv, flags } = await this.parse(NodeExec, dashIndex === -1 ? this.argv : this.argv.slice(0, dashIndex))
-    const { usageError } = await import('../../src/base/errors.ts')
-    const { parseDurationFlag } = await import('../../src/cluster/config/duration-flag.ts')
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { resolveNodeSelection } = await import('../../src/operations/nodes/choose-nodes.ts')
-    const { execOnNodes, exitCodeForFailedNodes, hasExecFailed } = await import('../../src/operations/nodes/exec.ts')
-    const { readExecInput } = await import('../../src/operations/nodes/exec-input.ts')
-    const { prefixLinesWithNode, formatExecFailures } = await import('../../src/operations/nodes/exec-text.ts')
-    const { writeStderr } = await import('../../src/base/text/terminal.ts')
-    if (commandWords.length === 0)
-      throw usageError('There is no command to run.', suggest`put it after two dashes:  dcosctl node exec m1 -- uptime`)
-    // Use at least 1 second, because the node treats a timeout of 0 as no limit.
-    const timeoutSeconds = Math.max(1, parseDurationFlag('timeout', flags.timeout))
-    const stdin = await readExecInput(flags.stdin)
-    const execRequest = { command: commandWords, runAs: flags.sudo ? 'root' : 'login', timeoutSeconds, stdin } as const
-    return withCluster(flags, async ctx => {
-      const selectedNodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
-      const nodeResults = await execOnNodes(ctx, selectedNodes, execRequest, nodeResult => {
-        if ('error' in nodeResult || this.jsonEnabled()) return
-        this.printResult(prefixLinesWithNode(nodeResult.node, nodeResult.stdout))
-        writeStderr(prefixLinesWithNode(nodeResult.node, nodeResult.stderr))
-      })
-      const failureText = formatExecFailures(nodeResults)
-      if (failureText) writeStderr(`${failureText}\n`)
-      const failedCount = nodeResults.filter(hasExecFailed).length
-      process.exitCode = exitCodeForFailedNodes(failedCount)
-      return { failed: failedCount, nodes: nodeResults }
-    })
+    const { runNodeExec } = await import('../../src/entry/read-nodes.ts')
+    return runNodeExec(this, commandWords, { ...flags, names: argv.map(String) })
   }
 }

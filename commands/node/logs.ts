@@ -34,49 +34,7 @@ export default class NodeLogs extends BaseCommand {
 
   async run() {
     const { argv, flags } = await this.parse(NodeLogs)
-    const { setTimeout: sleep } = await import('node:timers/promises')
-    const { usageError } = await import('../../src/base/errors.ts')
-    const { parseDurationFlag } = await import('../../src/cluster/config/duration-flag.ts')
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { resolveNodeSelection } = await import('../../src/operations/nodes/choose-nodes.ts')
-    const { exitCodeForFailedNodes } = await import('../../src/operations/nodes/exec.ts')
-    const { formatJournalEntry, createMergedJournalReader } = await import(
-      '../../src/operations/nodes/merged-journal-reader.ts'
-    )
-    const { watchForWriteFailure } = await import('../../src/cli/progress/stream-failure.ts')
-    if (flags.follow && flags.json)
-      throw usageError('--json needs an end, and --follow has none: pass only one of them.')
-    const lookBackSeconds = parseDurationFlag('since', flags.since)
-    return withCluster(flags, async ctx => {
-      const selectedNodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
-      const entriesForJson: import('../../src/operations/nodes/systemd-journal.ts').SystemdJournalEntry[] = []
-      let seenCount = 0
-      const journalReader = createMergedJournalReader(
-        ctx,
-        { nodes: selectedNodes, unit: flags.unit, since: lookBackSeconds },
-        {
-          entries: newEntries => {
-            seenCount += newEntries.length
-            // Print entries one by one: joined, they could exceed the maximum string length.
-            for (const journalEntry of newEntries) {
-              if (flags.json) entriesForJson.push(journalEntry)
-              else this.printResult(formatJournalEntry(journalEntry))
-            }
-          },
-          note: this.printNote,
-        },
-      )
-      const stdoutFailureSignal = watchForWriteFailure(process.stdout)
-      do await journalReader.read(flags.follow)
-      while (flags.follow && (await sleep(1000, true)) && !stdoutFailureSignal.aborted)
-      if (seenCount === 0)
-        this.printNote(
-          flags.unit === undefined
-            ? `No entries within ${flags.since}. Is --since long enough?`
-            : `No entries of ${flags.unit} within ${flags.since}. Is it the name of a unit, and is --since long enough?`,
-        )
-      process.exitCode = exitCodeForFailedNodes(journalReader.silent.length)
-      return { entries: entriesForJson, failed: journalReader.silent }
-    })
+    const { runNodeLogs } = await import('../../src/entry/read-nodes.ts')
+    return runNodeLogs(this, { ...flags, names: argv.map(String) })
   }
 }

@@ -43,17 +43,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { argv, flags } = await this.parse(NodeMaintain)
-    const { whoami } = await import('../../src/cli/whoami.ts')
-    const { getRolloutStrategy } = await import('../../src/runs/rollout-strategy.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
-    return planAndRun(
-      this,
-      { ...flags, names: argv.map(String), keepsTasks: flags['keep-tasks'] },
-      (ctx, options) => getRolloutStrategy(ctx).planMaintenance(ctx, options, whoami().user),
-      async (ctx, { stages }) => {
-        if (stages.some(({ id }) => id === 'backup')) await ensureSigningKey(ctx, this.printNote)
-      },
-    )
+    const { runNodeMaintain } = await import('../../src/entry/change-nodes.ts')
+    return runNodeMaintain(this, { ...flags, names: argv.map(String), keepsTasks: flags['keep-tasks'] })
   }
 }

@@ -46,9 +46,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { args, flags } = await this.parse(NodeReinstall)
-    const { whoami } = await import('../../src/cli/whoami.ts')
-    const { planNodeReinstall } = await import('../../src/operations/nodes/reinstall/plan.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, ctx => planNodeReinstall(ctx, args.node, withIdentity(flags), whoami().user))
+    const { runNodeReinstall } = await import('../../src/entry/change-nodes.ts')
+    return runNodeReinstall(this, args.node, withIdentity(flags))
   }
 }

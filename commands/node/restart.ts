@@ -59,14 +59,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { argv, flags } = await this.parse(NodeRestart)
-    const { whoami } = await import('../../src/cli/whoami.ts')
-    const { getRolloutStrategy } = await import('../../src/runs/rollout-strategy.ts')
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    const { assertClusterHasFeature } = await import('../../src/cli/cluster-kinds.ts')
-    const options = { ...flags, names: argv.map(String), installCommand: flags['install-command'] }
-    return planAndRun(this, options, (ctx, options) => {
-      if (options.installCommand !== undefined) assertClusterHasFeature(ctx.file, 'member-hosts', '--install-command')
-      return getRolloutStrategy(ctx).planRestart(ctx, options, whoami().user)
-    })
+    const { runNodeRestart } = await import('../../src/entry/change-nodes.ts')
+    return runNodeRestart(this, { ...flags, names: argv.map(String), installCommand: flags['install-command'] })
   }
 }

@@ -1,7 +1,6 @@
 // `dcosctl node trust`: replaces the host key of a node that was reinstalled.
 
 import { Flags } from '@oclif/core'
-import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class NodeTrust extends BaseCommand {
@@ -19,15 +18,7 @@ export default class NodeTrust extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(NodeTrust)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { trustNodeHostKey } = await import('../../src/operations/nodes/trust-node.ts')
-    const trustResult = await withCluster(flags, ctx => trustNodeHostKey(ctx, args.node, flags.fingerprint))
-    const { node: nodeName, saved: savedKey } = trustResult
-    this.printResult(
-      savedKey
-        ? suggest`The new key of ${nodeName} is in ${savedKey.file}.\nLook again:  dcosctl status`
-        : `The key of ${nodeName} has not changed.`,
-    )
-    return trustResult
+    const { runNodeTrust } = await import('../../src/entry/read-nodes.ts')
+    return runNodeTrust(this, args.node, flags)
   }
 }

@@ -26,24 +26,7 @@ export default class RunAbandon extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunAbandon)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { abandonRun, pickRunToContinue } = await import('../../src/runs/resume.ts')
-    const { releaseLockOfLostRun } = await import('../../src/cluster/lock/acquire.ts')
-    const { requireLostRunName } = await import('../../src/runs/find-run.ts')
-    const { findStepsOfLostRun } = await import('../../src/runs/aftermath.ts')
-    const { reportRun } = await import('../../src/runs/plan-and-run.ts')
-    const { formatLostRunLockReleased } = await import('../../src/runs/report.ts')
-    return withCluster(flags, async ctx => {
-      if (!flags.lost) {
-        const result = await abandonRun(ctx, await pickRunToContinue(ctx, args.run), flags.reason)
-        const { stoppedNodes = [] } = result
-        return { ...(await reportRun(this, ctx, result)), ...(stoppedNodes.length > 0 && { stoppedNodes }) }
-      }
-      const lostRunName = requireLostRunName(args.run)
-      await releaseLockOfLostRun(ctx, lostRunName)
-      const runningSteps = await findStepsOfLostRun(ctx)
-      this.printResult(formatLostRunLockReleased(lostRunName, runningSteps))
-      return { run: lostRunName, status: 'released' as const, reason: flags.reason, running: runningSteps }
-    })
+    const { runAbandon } = await import('../../src/entry/change-runs.ts')
+    return runAbandon(this, args.run, flags)
   }
 }

@@ -22,16 +22,7 @@ If the folder is lost, release the lock instead:  dcosctl run abandon RUN --lost
 
   async run() {
     const { args, flags } = await this.parse(RunAdopt)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { loadRun } = await import('../../src/runs/find-run.ts')
-    const { adoptRun } = await import('../../src/runs/resume.ts')
-    const { reportRun } = await import('../../src/runs/plan-and-run.ts')
-    const { confirmByTypingName } = await import('../../src/runs/confirm.ts')
-    return withCluster(flags, async ctx => {
-      const { name: clusterName } = ctx.file.cluster
-      const localRun = await loadRun(clusterName, args.run)
-      await confirmByTypingName(clusterName, `Adopting run ${args.run}`, flags.confirm)
-      return reportRun(this, ctx, await adoptRun(ctx, localRun, flags))
-    })
+    const { runAdopt } = await import('../../src/entry/change-runs.ts')
+    return runAdopt(this, args.run, flags)
   }
 }

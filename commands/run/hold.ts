@@ -1,7 +1,6 @@
 // `dcosctl run hold`: keeps one node out of a paused rollout until it is released.
 
 import { Flags } from '@oclif/core'
-import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunHold extends BaseCommand {
@@ -19,19 +18,7 @@ export default class RunHold extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunHold)
-    const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
-    const { journalOperatorDecision } = await import('../../src/runs/record-decision.ts')
-    const { createHoldNodeEvent } = await import('../../src/engine/operator-decisions.ts')
-    const localRun = await loadRunFromFlags(flags, args.run)
-    const holdEvent = await journalOperatorDecision(localRun, (runState, operator) =>
-      createHoldNodeEvent(runState, args.node, operator, flags.reason),
-    )
-    this.printResult(
-      [
-        suggest`${args.node} is on hold. Continue with the other nodes:  dcosctl run resume`,
-        suggest`When it is ready:  dcosctl run release ${args.node}`,
-      ].join('\n'),
-    )
-    return { run: localRun.run, ...holdEvent }
+    const { runHold } = await import('../../src/entry/change-runs.ts')
+    return runHold(this, args.run, args.node, flags)
   }
 }

@@ -15,13 +15,7 @@ export default class RunReport extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunReport)
-    const { loadConfig } = await import('../../src/cluster/context/open-store.ts')
-    const { findRunToReport, buildRunHtmlReport } = await import('../../src/runs/html-report.ts')
-    const { writeHtmlFile } = await import('../../src/base/files/html-file.ts')
-    const { cluster } = await loadConfig(flags)
-    const localRun = await findRunToReport(cluster.name, args.run)
-    await writeHtmlFile(flags.html, await buildRunHtmlReport(localRun))
-    this.printResult(`Wrote the report of run ${localRun.run} to ${flags.html}.`)
-    return { run: localRun.run, file: flags.html }
+    const { writeRunReport } = await import('../../src/entry/read-runs.ts')
+    return writeRunReport(this, args.run, flags)
   }
 }

@@ -2,7 +2,6 @@
 // itself.
 
 import { Flags } from '@oclif/core'
-import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 
 export default class RunResolve extends BaseCommand {
@@ -28,16 +27,7 @@ export default class RunResolve extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunResolve)
-    const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
-    const { journalOperatorDecision, createValidatedResolveStepEvent } = await import(
-      '../../src/runs/record-decision.ts'
-    )
-    const localRun = await loadRunFromFlags(flags, args.run)
-    const resolveEvent = await journalOperatorDecision(localRun, (runState, operator) =>
-      createValidatedResolveStepEvent(runState, args.part, flags.as, operator, flags.reason),
-    )
-    const outcomeText = { done: 'is done', 'not-done': 'is not done', repair: 'will be repaired' }[flags.as]
-    this.printResult(suggest`Recorded: ${args.part} ${outcomeText}. Continue with:  dcosctl run resume`)
-    return { run: localRun.run, ...resolveEvent }
+    const { runResolve } = await import('../../src/entry/change-runs.ts')
+    return runResolve(this, args.run, args.part, flags)
   }
 }

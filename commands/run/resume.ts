@@ -35,17 +35,7 @@ export default class RunResume extends DiagnosingCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunResume)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { loadRun } = await import('../../src/runs/find-run.ts')
-    const { pickRunToContinue, resumeRun } = await import('../../src/runs/resume.ts')
-    const { offerRepairAndResume } = await import('../../src/runs/repair-if-agreed.ts')
-    const { reportRun } = await import('../../src/runs/plan-and-run.ts')
-    const { createGateOverrideByCurrentUser } = await import('../../src/runs/record-decision.ts')
-    return withCluster(flags, async ctx => {
-      const localRun = await loadRun(ctx.file.cluster.name, await pickRunToContinue(ctx, args.run))
-      const { override: names = [], reason = '' } = flags
-      const events = names.map(name => createGateOverrideByCurrentUser(localRun.state, name, reason))
-      return reportRun(this, ctx, await offerRepairAndResume(ctx, await resumeRun(ctx, localRun, events, flags), flags))
-    })
+    const { runResume } = await import('../../src/entry/change-runs.ts')
+    return runResume(this, args.run, flags)
   }
 }

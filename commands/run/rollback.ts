@@ -29,8 +29,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { args, flags } = await this.parse(RunRollback)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { rollBack } = await import('../../src/runs/rollback.ts')
-    return withCluster(flags, ctx => rollBack(this, ctx, args.run, flags))
+    const { runRollback } = await import('../../src/runs/rollback.ts')
+    return runRollback(this, args.run, flags)
   }
 }

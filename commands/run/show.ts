@@ -11,12 +11,7 @@ export default class RunShow extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunShow)
-    const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
-    const { toRunJson, formatRunDetails } = await import('../../src/runs/report.ts')
-    const { describeLocalRunProgress } = await import('../../src/runs/local-progress.ts')
-    const localRun = await loadRunFromFlags(flags, args.run)
-    const progressText = await describeLocalRunProgress(localRun)
-    this.printResult(formatRunDetails(localRun, progressText))
-    return { ...toRunJson(localRun), ...(progressText === undefined ? {} : { progress: progressText }) }
+    const { printRun } = await import('../../src/entry/read-runs.ts')
+    return printRun(this, args.run, flags)
   }
 }

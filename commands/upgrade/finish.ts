@@ -12,8 +12,7 @@ export default class UpgradeFinish extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(UpgradeFinish)
-    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    const { planUpgradeFinish } = await import('../../src/operations/upgrade/bundle/plan-finish.ts')
-    return planAndRun(this, flags, planUpgradeFinish)
+    const { runUpgradeFinish } = await import('../../src/entry/upgrade-bundle.ts')
+    return runUpgradeFinish(this, flags)
   }
 }

@@ -91,41 +91,9 @@ ${runExitCodesHelp}`
 
   async run() {
     const { args, flags, metadata } = await this.parse(Upgrade)
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { getRolloutStrategy } = await import('../../src/runs/rollout-strategy.ts')
-    const { assertClusterHasFeature } = await import('../../src/cli/cluster-kinds.ts')
-    const { replanAndCompare, readSavedPlanForCommand } = await import('../../src/runs/saved-plan.ts')
-    const { runUpgradeRehearsal, showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
-    const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
-    const { whoami } = await import('../../src/cli/whoami.ts')
-    const { planOrRefuseOnce } = await import('../../src/runs/refuse-once.ts')
-    const { refuseWhileRunIsActiveOrPaused } = await import('../../src/cluster/lock/session.ts')
-    const { retryAfterReleasingStaleLock } = await import('../../src/runs/stale-locks.ts')
-    const { assertValidRecipients } = await import('../../src/cluster/config/age-recipient.ts')
-
-    const savedPlan =
-      args.planfile && (await readSavedPlanForCommand(args.planfile, 'upgrade', listExplicitFlags(flags, metadata)))
-    return withCluster(flags, async ctx => {
-      if (flags['script-url'] !== undefined) assertClusterHasFeature(ctx.file, 'dcos', '--script-url')
-      for (const flagName of ['archive', 'install-command'] as const)
-        if (flags[flagName] !== undefined) assertClusterHasFeature(ctx.file, 'member-hosts', `--${flagName}`)
-      assertValidRecipients(ctx.file)
-      if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
-      const planOptions = { ...flags, scriptUrl: flags['script-url'], installCommand: flags['install-command'] }
-      const rolloutStrategy = getRolloutStrategy(ctx)
-      if (flags.rehearse) {
-        const rehearsalPlan = await rolloutStrategy.planRehearsal(ctx, planOptions)
-        if (flags.plan) return showOrRunPlan(this, ctx, rehearsalPlan, flags)
-        const rehearsalReport = await runUpgradeRehearsal(ctx, rehearsalPlan, flags)
-        if (rehearsalReport.error) this.printResult(rehearsalReport.text)
-        return this.report(rehearsalReport)
-      }
-      const upgradePlan = savedPlan
-        ? await replanAndCompare(ctx, savedPlan, planOptions.installCommand)
-        : await planOrRefuseOnce(ctx.file.cluster.name, planOptions, attemptOptions =>
-            rolloutStrategy.planUpgrade(ctx, attemptOptions, whoami().user),
-          )
-      return showOrRunPlan(this, ctx, upgradePlan, flags, () => ensureSigningKey(ctx, this.printNote))
-    })
+    const { runUpgrade } = await import('../../src/entry/upgrade.ts')
+    const { 'script-url': scriptUrl, 'install-command': installCommand, ...others } = flags
+    const planFile = args.planfile && { path: args.planfile, typedFlags: listExplicitFlags(flags, metadata) }
+    return runUpgrade(this, { ...others, scriptUrl, installCommand, planFile: planFile || undefined })
   }
 }

@@ -1,7 +1,6 @@
 // `dcosctl upgrade prepare`: generates the install bundle on the bootstrap host.
 
 import { Flags } from '@oclif/core'
-import { suggest } from '../../src/base/text/suggestion.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags } from '../../src/cli/run-flags.ts'
 
@@ -31,24 +30,7 @@ Exits with 10 or 11 if it is refused, and with 4 if the installer fails.`
 
   async run() {
     const { flags } = await this.parse(UpgradePrepare)
-    const { whoami } = await import('../../src/cli/whoami.ts')
-    const { planOrRefuseOnce } = await import('../../src/runs/refuse-once.ts')
-    const { withCluster } = await import('../../src/cluster/open.ts')
-    const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
-    const { listPreparedBundles } = await import('../../src/operations/upgrade/bundle/bootstrap-host.ts')
-    const { planUpgradePrepare } = await import('../../src/operations/upgrade/bundle/plan-prepare.ts')
-    return withCluster(flags, async ctx => {
-      const plan = await planOrRefuseOnce(ctx.file.cluster.name, flags, flags =>
-        planUpgradePrepare(ctx, flags, whoami().user),
-      )
-      const planOrRunResult = await showOrRunPlan(this, ctx, plan, flags)
-      if (!('run' in planOrRunResult)) return planOrRunResult
-      const preparedBundles = planOrRunResult.status === 'finished' ? await listPreparedBundles(ctx) : []
-      const upgradeScriptUrl = preparedBundles.find(({ name }) => name === planOrRunResult.run)?.url ?? null
-      // The script of the cluster file would win, if it is for the same version.
-      const choice = ctx.file.upgrade.scriptUrl ? ['--script-url', upgradeScriptUrl ?? ''] : ['--to', flags.to]
-      if (upgradeScriptUrl) this.printResult(suggest`Next:  dcosctl upgrade --plan ${choice}`)
-      return { ...planOrRunResult, scriptUrl: upgradeScriptUrl }
-    })
+    const { runUpgradePrepare } = await import('../../src/entry/upgrade-bundle.ts')
+    return runUpgradePrepare(this, flags)
   }
 }

@@ -38,7 +38,7 @@ import {
 } from './report.ts'
 import { getHealthStrategyForClusterKind } from './strategy.ts'
 
-interface CheckFlags extends ConfigFlag {
+export interface CheckFlags extends ConfigFlag {
   readonly name: string | undefined
   readonly all: boolean
   readonly record: boolean

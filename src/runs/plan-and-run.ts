@@ -37,13 +37,15 @@ export interface PlanRunFlags extends RunDisplayFlags, PlanFlags {
   readonly endsRun?: string
 }
 
+export type PlanCommandFlags = PlanRunFlags & ConfigFlag
+
 /** A command that runs plans. If it takes services down, it can say why they did not come back. */
 export interface RunCommand extends BaseCommand {
   diagnosePause?(ctx: ClusterContext): Promise<PauseDiagnosis | undefined>
 }
 
 /** Makes the plan, then shows or runs it. Returns the output for `--json`. */
-export const planAndRun = <F extends PlanRunFlags & ConfigFlag>(
+export const planAndRun = <F extends PlanCommandFlags>(
   command: RunCommand,
   flags: F,
   makePlan: (ctx: ClusterContext, flags: F) => Promise<DcosPlan>,

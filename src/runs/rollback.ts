@@ -5,6 +5,7 @@ import { suggest } from '../base/text/suggestion.ts'
 import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
 import { whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { withCluster } from '../cluster/open.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
 import { planEnsembleRollback } from '../operations/members/plan-rollback.ts'
 import { type ApplicationFlags, toApplicationChoices } from '../operations/restore/applications/options.ts'
@@ -15,12 +16,18 @@ import { getRunbookTraits } from '../plan/runbooks.ts'
 import { type LoadedRun, loadRun } from './find-run.ts'
 import { cleanUpOrStop } from './interruption.ts'
 import { assertJournalIsPrivate } from './journal-owner.ts'
-import { type PlanRunFlags, type RunCommand, showOrRunPlan } from './plan-and-run.ts'
+import { type PlanCommandFlags, type RunCommand, showOrRunPlan } from './plan-and-run.ts'
 import { planOrRefuseOnce } from './refuse-once.ts'
 import { abandonRun } from './resume.ts'
 import { printLossesUnlessPlanIsShown } from './run-restore.ts'
 
-type RollbackFlags = PlanRunFlags & ApplicationFlags & Pick<RestoreFlags, 'accept' | 'reason'>
+type RollbackFlags = PlanCommandFlags & ApplicationFlags & Pick<RestoreFlags, 'accept' | 'reason'>
+
+export const runRollback = (
+  command: RunCommand,
+  run: string | undefined,
+  flags: RollbackFlags,
+): ReturnType<typeof rollBack> => withCluster(flags, ctx => rollBack(command, ctx, run, flags))
 
 export async function rollBack(
   command: RunCommand,

@@ -19,7 +19,7 @@ import { selectByClusterKind } from '../plan/facts/cluster-kind.ts'
 import type { NodeName } from '../plan/types.ts'
 import { chooseMasterByRank } from './choose-master.ts'
 
-type AnyUpgradeFlags = UpgradeFlags & EnsembleUpgradeFlags
+export type AnyUpgradeFlags = UpgradeFlags & EnsembleUpgradeFlags
 
 interface RolloutStrategy {
   planRestart(

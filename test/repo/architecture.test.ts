@@ -85,6 +85,7 @@ const modules = [
   'src/schedule/',
   'src/health/',
   'src/health/support/',
+  'src/entry/',
   'commands/',
 ]
 
@@ -213,6 +214,14 @@ test('a command file loads nothing but oclif and its flags until it runs', () =>
         .map(each => `${path}: ${each}`)
     })
   expect(astray).toEqual([])
+})
+
+test('a command calls one entry function', () => {
+  const count = (path: string) => readFileSync(join(root, path), 'utf8').match(/\bimport\(/g)?.length
+
+  expect(files.filter(({ path }) => path.startsWith('commands/') && count(path) !== 1).map(({ path }) => path)).toEqual(
+    [],
+  )
 })
 
 test('an exported name means one thing', () => {

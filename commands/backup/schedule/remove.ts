@@ -11,13 +11,7 @@ export default class BackupScheduleRemove extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(BackupScheduleRemove)
-    const { loadConfig } = await import('../../../src/cluster/context/open-store.ts')
-    const { removeSchedule } = await import('../../../src/schedule/remove.ts')
-    const { cluster } = await loadConfig(flags)
-    const paths = await removeSchedule(cluster.name, { confirm: flags.confirm, show: this.printNote })
-    this.printResult(
-      paths.length > 0 ? `Removed: ${paths.join(', ')}.` : `Nothing is scheduled for ${cluster.name} on this host.`,
-    )
-    return { removed: paths }
+    const { runScheduleRemove } = await import('../../../src/entry/schedule.ts')
+    return runScheduleRemove(this, flags)
   }
 }

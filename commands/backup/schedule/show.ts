@@ -17,19 +17,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: "nothing is scheduled, or you can't rely on
 
   async run() {
     const { flags } = await this.parse(BackupScheduleShow)
-    const { loadConfig } = await import('../../../src/cluster/context/open-store.ts')
-    const { scheduleProblemsError, getScheduleReport, formatScheduleReport } = await import(
-      '../../../src/schedule/show.ts'
-    )
-    const { warnOfInstalledKey } = await import('../../../src/schedule/state-home.ts')
-    const config = await loadConfig(flags)
-    const now = new Date()
-    const scheduleReport = await getScheduleReport(config, now)
-    this.printResult(formatScheduleReport(scheduleReport, now))
-    const signingKeyWarning = await warnOfInstalledKey(config, process.env)
-    if (signingKeyWarning) this.printNote(signingKeyWarning)
-    const scheduleError = scheduleProblemsError(scheduleReport)
-    if (scheduleError) this.showFailure(scheduleError)
-    return scheduleReport
+    const { runScheduleShow } = await import('../../../src/entry/schedule.ts')
+    return runScheduleShow(this, flags)
   }
 }

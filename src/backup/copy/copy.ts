@@ -108,7 +108,7 @@ export async function copyMissedBackupsToMainStore(
   return results
 }
 
-interface BackupCopyFlags {
+export interface BackupCopyFlags {
   /** The source store. By default, the main store first receives the backups it missed, and is then the source. */
   readonly from?: string | undefined
   readonly plan: boolean

@@ -67,7 +67,7 @@ interface Answer {
   readonly error: DcosctlError | undefined
 }
 
-interface TypedFlags extends Omit<VerifyFlags, 'drillNode' | 'zookeeperHome' | 'record'> {
+export interface TypedFlags extends Omit<VerifyFlags, 'drillNode' | 'zookeeperHome' | 'record'> {
   readonly 'drill-on'?: string | undefined
   readonly 'zookeeper-home'?: string | undefined
   readonly 'no-record': boolean

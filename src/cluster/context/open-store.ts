@@ -23,6 +23,10 @@ export interface ConfigFlag extends FlagsWithRequiredClusterFeature {
   readonly config?: string | undefined
 }
 
+export interface StoreFlags extends ConfigFlag {
+  readonly store?: string | undefined
+}
+
 /**
  * Loads the cluster file and prints its warnings to stderr.
  * @throws DcosctlError USAGE with all mistakes, or if the cluster lacks what the command needs

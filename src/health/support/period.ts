@@ -5,7 +5,7 @@ import { parseIsoTime } from '../../base/text/iso-time.ts'
 import { parseDuration } from '../../cluster/config/duration.ts'
 import type { LogPeriod } from './collect.ts'
 
-interface PeriodFlags {
+export interface PeriodFlags {
   readonly since: string
   readonly until?: string | undefined
 }

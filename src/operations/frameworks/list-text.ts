@@ -52,7 +52,7 @@ export function formatFrameworkList(
   ].join('\n')
 }
 
-export const hasReservationsOrZnodes = ({ reservations, znodes: znodeSummary }: FrameworkSummary): boolean =>
+const hasReservationsOrZnodes = ({ reservations, znodes: znodeSummary }: FrameworkSummary): boolean =>
   reservations.length > 0 || znodeSummary !== null
 
 /** Lists reservations whose owner is unclear, with the ids of their volumes. */

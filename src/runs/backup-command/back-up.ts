@@ -46,7 +46,7 @@ import { assessAndCopyBackup, type BackupOutcome } from './shortfall.ts'
 import { findLocalProblems, tryTheNight } from './trial.ts'
 import { assertCanRunUnattended, findUnreadableFailureAddresses } from './unattended.ts'
 
-interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunDisplayFlags, ConfigFlag {
+export interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunDisplayFlags, ConfigFlag {
   readonly unattended: boolean
   readonly json?: boolean | undefined
   readonly plan: boolean

@@ -14,7 +14,7 @@ import type { RunDisplayFlags } from '../../runs/drive.ts'
 import type { RunOutcomeJson } from '../../runs/report.ts'
 import { isQuietRun } from './options.ts'
 
-interface PruneFlags extends RunDisplayFlags {
+export interface PruneFlags extends RunDisplayFlags {
   readonly plan: boolean
   readonly store?: string | undefined
   /** True if a person is there to answer. */

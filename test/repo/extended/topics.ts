@@ -72,6 +72,7 @@ export const topicsByFolder: Readonly<Record<string, readonly Topic[]>> = {
   'src/cluster/host/': ['diagnosis', 'maintenance'],
   'src/cluster/lock/': ['interruptions', 'restores'],
   'src/engine/': ['interruptions', 'compatibility'],
+  'src/entry/': ['commands'],
   'src/formats/': ['backups', 'restores'],
   'src/health/': ['diagnosis'],
   'src/operations/': ['nodes'],

@@ -5,7 +5,7 @@ export const extractMutations: readonly Mutation[] = [
   {
     name: 'extract/trusted',
     rule: 'Only a trusted backup is extracted, unless the risk is accepted by name.',
-    file: 'commands/backup/extract.ts',
+    file: 'src/entry/read-backups.ts',
     find: 'accept = [], reason: riskReason',
     replace: "accept = ['unsigned-backup'], reason",
     tests: ['test/unit/backup/extract/extract.test.ts'],

@@ -263,7 +263,7 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'confirm/backup-remove',
     rule: '`backup remove` deletes only after you confirmed it.',
-    file: 'commands/backup/remove.ts',
+    file: 'src/entry/change-backups.ts',
     find: 'await confirmByTypingName(',
     replace: 'void Array.of(',
     tests: ['test/unit/backup/verify/sign-or-remove.test.ts'],
@@ -271,7 +271,7 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'confirm/run-adopt',
     rule: '`run adopt` takes a run over only after you confirmed it.',
-    file: 'commands/run/adopt.ts',
+    file: 'src/entry/change-runs.ts',
     find: 'await confirmByTypingName(',
     replace: 'void Array.of(',
     tests: ['test/security/guards/own-questions.test.ts'],
