@@ -203,7 +203,7 @@ export function renderHeadlines(result: Result): string {
   const rollout = (bench: string) => times(bench, 'dcosctl: wall', 'ansible: wall')
   return [
     `- **Copying ${findFigure(result, 'backup', 'data set').text} to S3:** ${copy('zstd -3 | rclone')} tar with rclone, and ${copy('restic')} restic. Only dcosctl decodes ZooKeeper's files, and reads its copy back.`,
-    `- **A small backup:** ${times('ensemble', 'dcosctl: backup', 'tar: backup')} tar, and ${times('slow-link', 'backup: time', 'tar: backup: time')} over a slow line. dcosctl also checks the servers, takes a lock, and signs the backup.`,
+    `- **A small backup:** ${times('ensemble', 'dcosctl: backup', 'tar: backup')} tar, and ${times('slow-link', 'backup: time', 'tar: backup: time')} tar over a slow line. dcosctl also checks the servers, takes a lock, and signs the backup.`,
     `- **A restore, until all servers serve:** ${times('ensemble', 'dcosctl: restore', 'tar: restore')} tar. dcosctl first verifies the backup, and keeps the old data for a rollback.`,
     `- **Rollouts:** ${rollout('upgrade')} Ansible for a simulated DC/OS, ${times('ensemble-upgrade', 'dcosctl: in all', 'Ansible: in all')} for ZooKeeper, and ${rollout('maintain')} for reboots. dcosctl also checks that each node would start again.`,
   ].join('\n')
