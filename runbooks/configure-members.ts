@@ -54,7 +54,7 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
       node,
       changes: changes.map(settingChange => ({ ...settingChange, from: settingChange.to })),
     })
-  // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
+  // Trials must not delay the start of a member that is down. So each other member is then tried just before it stops.
   const downMembers = memberNames.filter(node => downState?.downNodes.includes(node))
   const workPerMember = memberChanges.map(member => ({
     node: member.node,

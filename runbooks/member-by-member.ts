@@ -229,7 +229,7 @@ export function buildMemberRestartPlan(
   installCommand?: InstallCommand,
   backup: readonly PlanPart<Action, Check>[] = [],
 ): DcosPlan {
-  // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
+  // Trials must not delay the start of a member that is down. So each other member is then tried just before it stops.
   const downMemberNames = memberNames.filter(node => options.downState?.downNodes.includes(node))
   // Any version will do: the restart may be what puts other programs to use.
   const workPerMember = memberNames.map(node => ({

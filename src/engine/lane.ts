@@ -33,7 +33,7 @@ export async function runLane(
   const isTooLate = (): boolean =>
     (!hasLaneBegun(driver.state, lane) && findWindowStop(driver, rollingPart) !== undefined) ||
     isBlockedByFailures(driver.state, rollingPart, lane, activeLanes)
-  // Confirm the node's turn before each step, since gates, a pause or the step before may have taken hours.
+  // Before each step, confirm that this node may still go next, since gates, a pause or the step before may have taken hours.
   const confirmTurn = async (partId: PartId): Promise<RunStopReason | undefined> =>
     !turnCheckIds.includes(partId) || ((await isStillNodesTurn(driver, rollingPart, lane, activeLanes)) && !isTooLate())
       ? undefined

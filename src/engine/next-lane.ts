@@ -63,7 +63,7 @@ export async function isStillNodesTurn(
   activeLanes: ActiveLanes,
 ): Promise<boolean> {
   const { node } = lane
-  // While a failed node is half done, the waiting ones are not chosen, so they must not take the turn away either.
+  // While a failed node is half done, no waiting node is chosen. So a waiting node must not displace this one either.
   const retried = new Set([node, ...activeLanes.toRetry.map(retry => retry.node)])
   const isRanked =
     rollingPart.order === 'by-rank' &&

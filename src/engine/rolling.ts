@@ -88,7 +88,7 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     )
     const isNodeHalfDone = retryableNodes.some(node => hasLaneBegun(driver.state, getLane(node)))
     if (timeWindowStopReason && retryableNodes.length === 0) {
-      // A lane that is under way may yet ask for another turn.
+      // A lane that is under way may have to wait and be chosen again.
       if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
       else noNextLaneStopReason = getHalfDoneStop(rollingPart, driver.state) ?? timeWindowStopReason
       continue

@@ -1,4 +1,4 @@
-// Completes a diagnosis with the health checks that fail, and with the changes and recent errors of sick nodes.
+// Completes a diagnosis with the health checks that fail, and with the changes and recent errors of unhealthy nodes.
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { keepItemsSupportedByCluster } from '../plan/facts/cluster-kind.ts'
 import { mapQueryResult, type Query, shortMaxAgeMs } from './cached-query.ts'

@@ -34,6 +34,6 @@ export type MetricsReading = z.output<typeof readingSchema>
 
 /**
  * The file on this host that holds the metrics readings, one per line. With five masters a line is 2 KB, so the size
- * limit allows a thousand nights.
+ * limit allows a thousand daily readings.
  */
 export const metricsHistoryFile = new MeasurementHistoryFile('history.jsonl', readingSchema, 2 * 1024 * 1024)

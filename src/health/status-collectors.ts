@@ -57,7 +57,7 @@ export const ensembleStatusCollector: StatusCollector = {
 
 /**
  * Starts all queries of `dcosctl status`, each once. `fullStatus` waits for all answers. `soFar` returns those that
- * have arrived, without changes, since it may not know all sick nodes yet.
+ * have arrived, without changes, since it may not know all unhealthy nodes yet.
  */
 export function startStatusQuery(
   ctx: ClusterContext,

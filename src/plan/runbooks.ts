@@ -47,7 +47,7 @@ interface RunbookTraits {
   readonly isAlwaysNodeByNode?: true
   /** On DC/OS, it asks all the way whether the cluster is still healthy. */
   readonly hasRolloutGates?: true
-  /** It is a remedy for a sick node, and so demands no health of the node whose turn it is. */
+  /** The runbook may repair an unhealthy node, so that node need not be healthy first. */
   readonly repairsNodes?: true
   /** It goes node by node, but without the cluster file's limits, zones and hooks. */
   readonly ignoresRolloutSettings?: true

@@ -270,7 +270,7 @@ function describeNodeStates(runState: RunState): string {
   const upgradedBefore = new Set(plan.alreadyUpgraded)
   const rollingStateSentences = rollingParts.flatMap(({ id, title: rolloutTitle, lanes }) => {
     const begunNodes = new Set(lanes.filter(lane => hasLaneBegun(runState, lane)).map(({ node }) => node))
-    // A node whose turn ended at a gate before its first step is as it was.
+    // A node is unchanged if a gate stopped the run before the node's first step.
     const laneEntries = [...(rollingStates.get(id)?.lanes ?? [])].map(([node, { is }]) => ({
       node,
       is: (is === 'stopped' || is === 'under-way') && !begunNodes.has(node) ? 'waiting' : is,

@@ -36,7 +36,7 @@ const listNodesTakenDown = ({ plan, steps, rollings, dropped }: RunState): reado
       const step = steps.get(id)
       const action = step?.is !== 'not-started' && actionSchema.safeParse(storedAction).data
       if (!step || !action) return []
-      // It had the new version before its turn.
+      // It had the new version before the run reached it.
       if (action.do === 'upgrade-node') return step.is === 'finished' && step.found === 'in-place' ? [] : action.node
       // Until then, it has the installation that was to be replaced. The report says so.
       if (action.do === 'install-node') return step.is === 'finished' ? action.node : []

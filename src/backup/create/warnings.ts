@@ -26,7 +26,7 @@ export const readWarningRecord = (stateFolder: string): Promise<WarningRecord> =
 interface WarningTraits {
   /** The run's display has shown it. */
   readonly wasShown?: boolean
-  /** It is about this backup's data, so it is printed every night. */
+  /** It is about this backup's data, so every backup prints it. */
   readonly repeats?: true
   readonly next?: readonly Suggestion[]
 }

@@ -1,4 +1,4 @@
-// Runs DC/OS' own checks on nodes: before their turn, after it, and while a rollout goes on.
+// Runs DC/OS' own checks on nodes: before and after a rollout works on them, and while it goes on.
 
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'

@@ -1,4 +1,4 @@
-// Adds clues to causes: what has changed on the sick nodes, and their recent errors if a cause does not say why.
+// Adds clues to causes: what has changed on the unhealthy nodes, and their recent errors if a cause does not say why.
 import { formatCount, formatFullList, formatUtcMinute } from '../../base/text/format.ts'
 import { splitCommand, suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'

@@ -81,7 +81,7 @@ export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before
 
 type TaskCheck = Extract<Check, { ask: 'can-lose-tasks' }>
 
-/** Returns why the agent's turn can't be judged, or would not go as the plan has it. */
+/** Returns why the agent's maintenance can't be checked, or would differ from the plan. */
 async function findAgentObstacle(
   ctx: ClusterContext,
   check: TaskCheck,

@@ -66,7 +66,7 @@ export const maintenanceCheckSchemas = [
     /** The frameworks whose tasks on this agent must return. No two agents with one of them are down together. */
     mustReturn: z.array(z.string()).exactOptional(),
     staysDrained: z.literal(true).exactOptional(),
-    /** Its turn ends with its activation. */
+    /** The work on this agent ends with its activation. */
     isActivated: z.literal(true).exactOptional(),
     /** The command has run. No gate reads it. */
     isAfterCommand: z.literal(true).exactOptional(),

@@ -28,7 +28,7 @@ export interface LedgerRules {
   isAccepted(difference: string): boolean
   /** dcosctl has begun to work on the node. */
   isTouched(node: NodeName): boolean
-  /** It is touched, and its turn is not over. */
+  /** The run has begun to work on this node, and has not finished. */
   isOpen(node: NodeName): boolean
   /** Its missing tasks are the last to get a successor. */
   isExcused(node: NodeName): boolean
@@ -63,7 +63,7 @@ const getPlace = (task: Placed): string => `${task.holds === 'volume' ? task.nod
 const nameLoss = (name: string, acceptedLosses = 0): string =>
   acceptedLosses > 0 ? `${name} (loss ${acceptedLosses + 1})` : name
 
-/** A job is followed only through the turn that ends it. */
+/** A job is watched only while the run works on the agent that it ran on. */
 export const isJob = (
   { service, isApp, holds }: Pick<Placed, 'service' | 'isApp'> & { readonly holds?: string | undefined },
   { getSetting }: Pick<LedgerRules, 'getSetting'>,

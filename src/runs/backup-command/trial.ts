@@ -1,4 +1,4 @@
-// The trial of a schedule, `backup --plan --unattended`: it fails where the night would.
+// The trial of a schedule, `backup --plan --unattended`: it fails where a scheduled backup would.
 
 import { access, constants } from 'node:fs/promises'
 import { dirname, join } from 'node:path'

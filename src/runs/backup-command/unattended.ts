@@ -36,7 +36,7 @@ export async function assertCanRunUnattended(
   throw cannotRunUnattendedError(problems)
 }
 
-/** A good night does not use these, so nobody would learn that they are broken before a backup fails. */
+/** A successful backup does not use these addresses, so nobody would learn that they are broken before a backup fails. */
 export async function findUnreadableFailureAddresses(
   { notify }: ClusterFile,
   environment: NodeJS.ProcessEnv,

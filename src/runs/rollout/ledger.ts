@@ -27,7 +27,7 @@ interface Followed extends ReturnType<typeof followTasks> {
 export interface LedgerView extends Followed {
   /** The agents that get no tasks. */
   readonly drainedNodes: ReadonlySet<NodeName>
-  /** An agent in its turn, drained, on hold or marked gone excuses its own tasks. A failed one does not. */
+  /** A task may be missing while the run works on its agent, or while that is drained, on hold or gone. A failed agent is no excuse. */
   isExcused(node: NodeName): boolean
 }
 

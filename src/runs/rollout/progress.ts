@@ -16,11 +16,11 @@ export interface RolloutProgress {
   readonly hasOnlyTouchedMasters: boolean
   /** The touched nodes whose turn goes on. */
   readonly workingNodes: ReadonlySet<NodeName>
-  /** These need not be registered: they are in their turn, have failed, are on hold, or have left the run. */
+  /** Agents that need not be registered: the run is working on them, or they have failed, are on hold, or have left the run. */
   readonly excusedNodes: Pick<ReadonlySet<NodeName>, 'has'>
-  /** Their turn has begun, if only with a hook, and has not ended well. */
+  /** Nodes on which the run has begun to work, if only with a hook, and that have not passed yet. */
   readonly nodesOut: readonly NodeName[]
-  /** The canaries, and the agents of the last turn. */
+  /** The canaries, and the most recently finished agents. */
   readonly watchedAgents: readonly NodeName[]
 }
 

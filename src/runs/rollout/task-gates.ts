@@ -108,7 +108,7 @@ export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, si
   const wanted = 'every task that must return runs'
   const isLastGuard = !run.plan || !getRunbookTraits(run.plan).hasRolloutGates
   const view = await readLedger(ctx, run, {
-    // An older release has only counted the tasks of an open turn. A scheduler may take tasks on other agents with it.
+    // An older release has only counted the tasks of the agent that it was working on. A scheduler may take tasks on other agents with it.
     concerns: (task, { isExcused }) =>
       task.node === node || (!task.isApp && (task.node === '' || (isLastGuard && !isExcused(task.node)))),
     maxAgeMs: !isLastGuard && (await hasKeptAllTasks(ctx, run, node)) ? maxSharedAgeMs : 0,
@@ -126,7 +126,7 @@ export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, si
   return { ...verdict, ...(isIdle && { isIdle }), ...(verdict.well && differences.length > 0 && { differences }) }
 }
 
-/** An agent's own answer is small, so most turns can do without a new list of all tasks of the cluster. */
+/** An agent's own answer is small, so most agents need no new list of all tasks of the cluster. */
 async function hasKeptAllTasks(ctx: ClusterContext, { memory }: GateRunInfo, node: NodeName): Promise<boolean> {
   const watched = [...(memory?.tasks ?? [])].filter(([, task]) => task.node === node)
   if (watched.length === 0) return true
@@ -179,7 +179,7 @@ async function askKafka(
 }
 
 /**
- * The last gate before a turn ends tasks notes them. A service with a reservation loses none of them while it still
+ * The last gate before the run ends an agent's tasks records them. A service with a reservation loses no task while it still
  * lacks one elsewhere, whatever was accepted in the plan or excuses that agent.
  */
 async function checkBeforeTasksEnd(
@@ -231,7 +231,7 @@ async function askIncompleteApps(
 
 export const tasksSurviveAndNoteCheck: GateCheck<'tasks-survive'> = async (check, ctx, signal, _again, run = noRun) => {
   const { verdict, mayEnd } = await checkTasksSurvive(ctx, check)
-  // The ledger must see that a job has finished before the turn, or it takes that for the turn's doing.
+  // The ledger must see that a job has finished before the agent stops, or it blames the run for the job's end.
   const wasAwaited = (task: WatchedTask): boolean => task.node === check.node && task.endsAfter !== undefined
   if (check.isRehearsal || (mayEnd.length === 0 && !run.memory?.tasks.values().some(wasAwaited))) return verdict
   const names = new Set(mayEnd.map(task => identifyTask(task).name))
