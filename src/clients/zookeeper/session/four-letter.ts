@@ -17,6 +17,8 @@ export interface ZookeeperServerState {
   readonly zxid: bigint
   /** The server's version, such as `3.4.14`. */
   readonly version: string | undefined
+  /** The version with its commit and the time of its build. */
+  readonly build?: string
   readonly znodes?: number
   /** Set for a leader with leaderServes=no, which tells nothing about itself. */
   readonly takesNoClients?: true
@@ -103,11 +105,13 @@ export function parseSrvr(srvrResponse: string): ZookeeperServerState {
   const serverMode = modes.find(knownMode => knownMode === readSrvrField('Mode'))
   if (serverMode === undefined) throw buildMissingError('mode')
   const znodeCount = Number(readSrvrField('Node count'))
+  const build = readSrvrField('Zookeeper version')
   // Keep only the numbers of the version: Debian's 3.8.0 answers `3.8.0-${mvngit.commit.id}, built on …`.
   return {
     mode: serverMode,
     zxid: BigInt(zxidText),
-    version: /^\d+\.\d+\.\d+/.exec(readSrvrField('Zookeeper version') ?? '')?.[0],
+    version: /^\d+\.\d+\.\d+/.exec(build ?? '')?.[0],
+    ...(build && { build }),
     ...(znodeCount >= 0 && { znodes: znodeCount }),
   }
 }

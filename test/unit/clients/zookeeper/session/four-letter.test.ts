@@ -40,8 +40,14 @@ Mode: follower
 Node count: 9
 `
 
-test('srvr tells mode, zxid, version and the number of znodes', () => {
-  expect(parseSrvr(srvr)).toEqual({ mode: 'follower', zxid: 0x500000a1bn, version: '3.4.14', znodes: 9 })
+test('srvr tells mode, zxid, version, build and the number of znodes', () => {
+  expect(parseSrvr(srvr)).toEqual({
+    mode: 'follower',
+    zxid: 0x500000a1bn,
+    version: '3.4.14',
+    build: '3.4.14-4c25d480e66aadd371de8bd2fd8da255ac140bcf, built on 03/06/2019 16:18 GMT',
+    znodes: 9,
+  })
 })
 
 test("Debian's version text, with a variable left in it, is read", () => {
