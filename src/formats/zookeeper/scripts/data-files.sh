@@ -29,6 +29,12 @@ isComplete() {
   [ "$end" = 000000012f ]
 }
 
+newestComplete() {
+  for name in $(named "$snapshots" snapshot | cut -d' ' -f2 | tac); do
+    if isComplete "$snapshots/$name"; then echo "$name" && break; fi
+  done
+}
+
 # How many bytes of a log to ship: all that are not padding, and some padding, which shows that nothing was cut off.
 # Looked for from the end, in ever smaller blocks; a sparse file's holes cost no disk.
 data_end() {

@@ -62,16 +62,10 @@ like() {
   touch -r "$1" "$2"
 }
 
-newest_complete() {
-  for name in $(named "$snapshots" snapshot | cut -d' ' -f2 | tac); do
-    if isComplete "$snapshots/$name"; then echo "$name" && break; fi
-  done
-}
-
 # The first transaction is 1 on a single server, and 100000001 in an ensemble. After early elections it has a later
 # epoch, but so it seems if a log was lost: who sets anyEpoch has to tell them apart.
 link_snapshot() {
-  newest=$(newest_complete)
+  newest=$(newestComplete)
   empty=
   if [ -n "$newest" ]; then
     link "$snapshots/$newest" "$stage/zookeeper/snapshot/version-2/$newest"
@@ -134,7 +128,7 @@ until link_logs; do
 done
 
 # A follower that got a whole snapshot from its leader lacks the transactions before it in its logs.
-if [ -n "$empty" ] && [ -n "$(newest_complete)" ]; then
+if [ -n "$empty" ] && [ -n "$(newestComplete)" ]; then
   warn "ZooKeeper has just completed its first snapshot: copy it again"
   exit 3
 fi

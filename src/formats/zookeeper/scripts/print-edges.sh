@@ -17,10 +17,7 @@ last_records() {
   tail -c +$((low > edgeBytes ? low - edgeBytes : 1)) "$1" | head -c $((2 * edgeBytes))
 }
 
-newest=
-for name in $(named "$snapshots" snapshot | cut -d' ' -f2 | tac); do
-  if isComplete "$snapshots/$name"; then newest=$name && break; fi
-done
+newest=$(newestComplete)
 [ -n "$newest" ] || exit 0
 echo "$newest $(tail -c 64 "$snapshots/$newest" | base64 -w 0)"
 digits=${newest#*.}
