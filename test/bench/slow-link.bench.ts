@@ -67,7 +67,7 @@ async function onEnsemble(lab: Lab, measure: Measure): Promise<void> {
     2.5,
   )
   compare("restore, as a share of tar's bytes", restored.megabytes, untarred.megabytes, 2.25)
-  atMost(bench, 'node restart, MB', restart.megabytes, 95)
+  atMost(bench, 'node restart, MB', restart.megabytes, 3)
 }
 
 async function onDcos(_: Lab, measure: Measure): Promise<void> {

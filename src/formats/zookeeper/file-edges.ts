@@ -53,7 +53,7 @@ const DIGEST_SECTION_BYTES = 33
 /** The size of the section that follows the digest since 3.9: the last zxid, with its own checksum and end marker. */
 const ZXID_SECTION_BYTES = 21
 
-function parseSnapshotEnd(snapshotTail: Buffer = Buffer.alloc(0)): TreeDigestAtZxid | undefined {
+export function parseSnapshotEnd(snapshotTail: Buffer = Buffer.alloc(0)): TreeDigestAtZxid | undefined {
   for (const zxidSectionBytes of [0, ZXID_SECTION_BYTES]) {
     const offset = snapshotTail.length - zxidSectionBytes - DIGEST_SECTION_BYTES
     if (offset < SEAL_END.length || !snapshotTail.subarray(offset - SEAL_END.length, offset).equals(SEAL_END)) continue
@@ -65,7 +65,7 @@ function parseSnapshotEnd(snapshotTail: Buffer = Buffer.alloc(0)): TreeDigestAtZ
 }
 
 /** Returns the whole records in a piece of a log that may begin and end anywhere. */
-function findRecords(logPart: Buffer): readonly Transaction[] {
+export function findRecords(logPart: Buffer): readonly Transaction[] {
   const transactions: Transaction[] = []
   for (let offset = 0; offset + FRAME_BYTES < logPart.length; offset++) {
     const bodyStart = offset + FRAME_BYTES

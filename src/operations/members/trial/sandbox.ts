@@ -32,6 +32,8 @@ const scripts = {
   order: readScript(import.meta, 'scripts/order.sh'),
   relay: readScript(import.meta, 'scripts/relay.sh'),
   streamData: readScript(import.meta, 'scripts/stream-data.sh'),
+  printEdges: readScript(import.meta, 'scripts/print-edges.sh'),
+  removeSnapshots: readScript(import.meta, 'scripts/remove-snapshots.sh'),
   end: readScript(import.meta, 'scripts/end.sh'),
 }
 
@@ -255,6 +257,17 @@ export class Sandbox {
     }
     const cpuActivity = /^activity (\d+) (\d+)$/m.exec(waitScriptOutput)?.slice(1).map(Number)
     return { state: trialState, sockets: parseListeningSockets(waitScriptOutput), activity: cpuActivity }
+  }
+
+  /** Returns the ends of the newest snapshot, and the last records of the logs. All are empty if either is missing. */
+  async readEdges(): Promise<{ readonly snapshot: string } & Readonly<Record<'head' | 'tail' | 'records', Buffer>>> {
+    const { getValue } = parseKeyValues(await this.#run("reading a trial's tree digest", scripts.printEdges))
+    const read = (key: string) => Buffer.from(getValue(key) ?? '', 'base64')
+    return { snapshot: getValue('snapshot') ?? '', head: read('head'), tail: read('tail'), records: read('records') }
+  }
+
+  async removeSnapshotsBefore(kept: string): Promise<void> {
+    await this.#run("removing a trial's older snapshots", scripts.removeSnapshots, { kept })
   }
 
   /** Returns the copy of the data, as a tar. */

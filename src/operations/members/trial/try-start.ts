@@ -21,6 +21,7 @@ import type { NodeName } from '../../../plan/types.ts'
 import { isLoopback, isSameEndpoint, type ListeningSocket } from '../listening-sockets.ts'
 import { offersDigestMd5 } from '../server-traits.ts'
 import { inspectHostForTrial, type TrialPreconditions } from './inspect-host.ts'
+import { prepareDigestCheck } from './loaded-digest.ts'
 import { buildWriteTest, describeSizeLimits } from './next-start.ts'
 import { Sandbox, TrialCutShortError, TrialFailedError, TrialLeftOutError } from './sandbox.ts'
 import { compareServedTreeWithFiles } from './served-tree.ts'
@@ -47,9 +48,15 @@ export type TrialResult =
 
 class OtherTreeError extends TrialFailedError {}
 
+/** Only a comparison of every znode can tell. That needs a new copy, since the server has written to this one. */
+class NeedsComparisonError extends Error {}
+
 /** A failure counts if it repeats, since the files of a running server can be copied at a bad moment. */
 export async function tryStart(ctx: ClusterContext, trialOrder: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
-  const firstResult = await tryOnce(ctx, trialOrder, signal)
+  const liveBuild = trialOrder.hasOtherPrograms ? undefined : trialOrder.liveState?.build
+  const firstResult = await tryOnce(ctx, trialOrder, signal, liveBuild).catch((error: unknown) =>
+    error instanceof NeedsComparisonError ? tryOnce(ctx, trialOrder, signal) : Promise.reject(error),
+  )
   if (firstResult.kind === 'passed' || firstResult.kind === 'left-out') return firstResult
   const retryResult = await tryOnce(ctx, trialOrder, signal)
   return firstResult.kind === 'failed' && ['left-out', 'cut-short'].includes(retryResult.kind)
@@ -57,7 +64,13 @@ export async function tryStart(ctx: ClusterContext, trialOrder: TrialOrder, sign
     : retryResult
 }
 
-async function tryOnce(ctx: ClusterContext, trialOrder: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
+/** @param liveBuild if it is set, the data stays on the member where a digest can stand for it */
+async function tryOnce(
+  ctx: ClusterContext,
+  trialOrder: TrialOrder,
+  signal: AbortSignal,
+  liveBuild?: string,
+): Promise<TrialResult> {
   const inspection = await inspectHostForTrial(ctx, trialOrder.node, trialOrder.beforeBoot)
   if (inspection.failure !== undefined)
     return { kind: 'failed', reason: `can't be started: ${inspection.failure}`, losesData: false }
@@ -77,7 +90,7 @@ async function tryOnce(ctx: ClusterContext, trialOrder: TrialOrder, signal: Abor
       { ...inspection, start: { ...inspection.start, before } },
       await trialOrder.listChanges(host, sandbox.folder),
     )
-    return { kind: 'passed', untried: await runTrial(ctx, trialOrder, inspection, host, sandbox) }
+    return { kind: 'passed', untried: await runTrial(ctx, trialOrder, inspection, host, sandbox, liveBuild) }
   } catch (error) {
     if (error instanceof TrialCutShortError) return { kind: 'cut-short', reason: error.message }
     if (error instanceof TrialLeftOutError) return { kind: 'left-out', reason: error.message }
@@ -126,17 +139,17 @@ async function runTrial(
   inspection: TrialPreconditions,
   host: Host,
   sandbox: Sandbox,
+  liveBuild: string | undefined,
 ): Promise<readonly string[]> {
   const { setup, start, clientPort } = inspection
   const ownZooEntry = setup.servers.find(({ id }) => id === setup.myid)
   const isDaemon = start.kind === 'daemon'
 
+  const hasLeadersDigest = liveBuild === undefined ? undefined : await prepareDigestCheck(sandbox)
+  const fetchFiles = async () => spillZookeeperArchive(await sandbox.streamData(), maxCopyBytes)
   // A server that looks for a leader writes no data, so the files can be read meanwhile.
   const [filesOrError, electionPhaseSockets] = await Promise.all([
-    sandbox
-      .streamData()
-      .then(dataCopyTar => spillZookeeperArchive(dataCopyTar, maxCopyBytes))
-      .catch(errorMessage),
+    hasLeadersDigest ? undefined : fetchFiles().catch(errorMessage),
     ownZooEntry?.electionPort ? sandbox.start([clientPort, ownZooEntry.electionPort], isDaemon) : [],
   ])
   if (ownZooEntry && hasRetreatedToLoopback(ownZooEntry.electionPort, electionPhaseSockets, inspection.liveSockets))
@@ -159,6 +172,8 @@ async function runTrial(
     throw new OtherTreeError(
       `has files that end at zxid ${formatHex(trialSrvrState.zxid)}, and serves ${formatHex(liveState.zxid)} now`,
     )
+  if (hasLeadersDigest && (trialSrvrState.build !== liveBuild || !(await hasLeadersDigest())))
+    throw new NeedsComparisonError()
 
   const trialHasDigestMd5 = await offersDigestMd5(trialContext, node, setup)
   if (hasOtherPrograms && liveState && !trialHasDigestMd5 && (await offersDigestMd5(ctx, node, setup)))
@@ -190,14 +205,14 @@ function waitUntilServing(trialCtx: ClusterContext, node: NodeName, sandbox: San
 
 /**
  * Returns what could not be tried.
- * @param filesOrError a copy of the trial's files, or why there is none
+ * @param filesOrError a copy of the trial's files, or why there is none. Undefined if the tree needs no comparison.
  */
 export async function tryLoginAndTree(
   ctx: ClusterContext,
   trialContext: ClusterContext,
   node: NodeName,
   sandbox: Pick<Sandbox, 'fail'>,
-  filesOrError: ZookeeperDataFiles | string,
+  filesOrError: ZookeeperDataFiles | string | undefined,
 ): Promise<readonly string[]> {
   const clientOrError = await logIn(trialContext, node).catch(async (error: unknown) => {
     if (!(await acceptsLogin(ctx, node))) return errorMessage(error)
@@ -208,7 +223,7 @@ export async function tryLoginAndTree(
   if (typeof clientOrError === 'string') return [`its logins and its tree (${clientOrError})`]
   try {
     if (typeof filesOrError === 'string') return [`its tree (${filesOrError})`]
-    const difference = await compareServedTreeWithFiles(clientOrError, filesOrError)
+    const difference = filesOrError && (await compareServedTreeWithFiles(clientOrError, filesOrError))
     if (difference) throw new OtherTreeError(`serves another tree than its files hold: ${difference}`)
     return []
   } catch (error) {

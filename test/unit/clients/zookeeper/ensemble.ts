@@ -12,7 +12,7 @@ import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { notInstalled } from '../../../utils/needs.ts'
 
 const nettyJars = ['netty-codec', 'netty-resolver', 'netty-transport-native-unix-common']
-const jars = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'servlet-api', ...nettyJars].map(
+export const jars = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'servlet-api', ...nettyJars].map(
   name => `/usr/share/java/${name}.jar`,
 )
 
@@ -171,7 +171,7 @@ function member(name: string, port: number, dataDir: string, args: readonly stri
 }
 
 /** Small and quick to start: interpreter and first compiler only, little memory. */
-const jvm = [
+export const jvm = [
   '-Xms16m',
   '-Xss256k',
   '-Xshare:auto',
@@ -197,7 +197,7 @@ export function dialLoopback(port: number, within: number): Promise<Socket> {
   })
 }
 
-async function srvr(port: number): Promise<string> {
+export async function srvr(port: number): Promise<string> {
   const socket = await dialLoopback(port, 500)
   return new Promise((resolve, reject) => {
     let text = ''

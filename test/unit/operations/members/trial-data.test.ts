@@ -1,0 +1,66 @@
+// @module-tag heavy
+// When a trial leaves the data on the member, with Debian's server. trial-versions.test.ts has more damage and releases.
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, test } from 'vitest'
+import type { ZookeeperServerState } from '../../../../src/clients/zookeeper/session/four-letter.ts'
+import { unless } from '../../../utils/needs.ts'
+import { ensembleUnavailable, jars } from '../../clients/zookeeper/ensemble.ts'
+import { damages, writeHistory } from './damaged-files.ts'
+import { copyOf, runTrial, type TrialOptions } from './loopback-trial.ts'
+
+describe('a trial', unless(ensembleUnavailable), () => {
+  const options = { classPath: jars }
+  const history = mkdtempSync(join(tmpdir(), 'dcosctl-test-'))
+  afterAll(() => rmSync(history, { recursive: true }))
+  let written: Promise<ZookeeperServerState> | undefined
+  const getLiveState = () => (written ??= writeHistory(history, options))
+
+  async function tryWith(damage: keyof typeof damages, changes: Partial<TrialOptions> = {}) {
+    const liveState = await getLiveState()
+    const dataDir = copyOf(history)
+    await damages[damage](dataDir, options)
+    return runTrial(dataDir, { ...options, liveState, ...changes })
+  }
+  const passed = { kind: 'passed', untried: [] }
+
+  const harmless = ['no damage', 'an ACL after an idle snapshot', 'only the first snapshot'] as const
+
+  test.for(harmless)('of the same program leaves the data on the member, with %s', async name => {
+    expect(await tryWith(name)).toEqual({ result: passed, hasMovedData: false })
+  })
+
+  test('of another build of the same version compares every znode', async () => {
+    const liveState = await getLiveState()
+
+    expect(await tryWith('no damage', { liveState: { ...liveState, build: `${liveState.version}-patched` } })).toEqual({
+      result: passed,
+      hasMovedData: true,
+    })
+  })
+
+  test('of programs that the run brings compares every znode', async () => {
+    expect(await tryWith('no damage', { hasOtherPrograms: true })).toEqual({ result: passed, hasMovedData: true })
+  })
+
+  test("compares every znode if its digest is not the leader's", async () => {
+    expect(await tryWith('a missing log in the middle')).toMatchObject({ hasMovedData: true })
+  })
+
+  test('names a damaged snapshot, although the server would load an older one', async () => {
+    const { result } = await tryWith('a wrong byte in the newest snapshot')
+
+    expect(result).toEqual({ kind: 'passed', untried: ['its tree (its snapshot is damaged)'] })
+  })
+
+  test('compares every znode if an ACL may have come during the snapshot, since no digest covers that', async () => {
+    expect(await tryWith('ACLs that are newer than their table')).toMatchObject({ hasMovedData: true })
+  })
+
+  test('takes no snapshot of the live server for that of a copy which reads another folder', async () => {
+    const { result } = await tryWith('a snapshot of the whole tree', { readsElsewhere: true })
+
+    expect(result).toMatchObject({ kind: 'failed', reason: expect.stringContaining('is missing'), losesData: true })
+  })
+})
