@@ -1,5 +1,6 @@
 // A trial start: runs on a member what it will run next, and sees whether it comes back. README.md has the design.
 
+import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import { formatShortList } from '../../../base/text/format.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
@@ -132,6 +133,9 @@ export async function findIdAfterStart(
 /** On a busy host, the trial has a small share of the processor, so it may take long to answer. */
 const answerTimeoutMs = 60_000
 
+/** `zkServer.sh start` returns a second after it has started Java. Under the wrong `Type=`, that ends the server. */
+const minForegroundMs = 1500
+
 /** Returns what could not be tried. */
 async function runTrial(
   ctx: ClusterContext,
@@ -163,7 +167,8 @@ async function runTrial(
       'its logins and its tree (each start writes zoo.cfg again, so a copy never serves alone)',
     ]
   const trialContext = throughSandbox(ctx, host, sandbox, clientPort)
-  const trialSrvrState = await waitUntilServing(trialContext, node, sandbox)
+  const minRunTime = pause(start.kind === 'foreground' ? minForegroundMs : 0)
+  const [trialSrvrState] = await Promise.all([waitUntilServing(trialContext, node, sandbox), minRunTime])
   if (start.pidFile && (await sandbox.look(inspection)).lacksPidFile)
     throw new TrialFailedError(`writes no ${start.pidFile}, for which PIDFile= of its unit waits`)
   const takenPort = findTakenPort([...electionPhaseSockets, ...(await sandbox.listSockets())], inspection, liveState)

@@ -196,6 +196,15 @@ export const memberMutations: readonly Mutation[] = [
     testTitle: 'names a damaged snapshot',
   },
   {
+    name: 'rollout/trial-foreground',
+    rule: 'A trial start lasts until a start command that leaves the foreground has returned.',
+    file: 'src/operations/members/trial/try-start.ts',
+    find: 'const minForegroundMs = 1500',
+    replace: 'const minForegroundMs = 0',
+    tests: [`${folder}/trial-data.test.ts`],
+    testTitle: 'lasts long enough',
+  },
+  {
     name: 'rollout/same-server',
     rule: 'A server that has changed pauses an upgrade.',
     file: 'src/operations/members/same-server.ts',

@@ -89,32 +89,39 @@ export interface TrialOptions extends ServerOptions {
   readonly hasOtherPrograms?: boolean
   /** The start uses a folder that dcosctl does not know. */
   readonly readsElsewhere?: boolean
+  /** The start command returns after a second, as `zkServer.sh start` does, and the unit does not expect that. */
+  readonly hasWrongType?: boolean
 }
 
 /** The start among its peers is left out: it loads the same files, and writes none. */
 export async function runTrial(
   dataDir: string,
-  { liveState, hasOtherPrograms = false, readsElsewhere, ...serverOptions }: TrialOptions,
+  { liveState, hasOtherPrograms = false, readsElsewhere, hasWrongType, ...serverOptions }: TrialOptions,
 ): Promise<{ readonly result: TrialResult; readonly hasMovedData: boolean }> {
   const { ctx, logIn } = fakeEnsemble()
   await logIn()
   let [dir, hasMovedData] = ['', false]
   let server: Server | undefined
+  let endsAtMs = Number.POSITIVE_INFINITY
+  const unit = `Id=zookeeper.service\nLoadState=loaded\nType=${hasWrongType ? 'simple' : 'forking'}`
   const sh = (text: string, { variables }: Pick<RunScriptOptions, 'variables'> = {}) =>
     execFileSync('sh', ['-c', withVariables(text, { ...variables, dir })], { cwd: dir, maxBuffer: 1 << 28 })
   const answers: Readonly<Record<string, (options: RunScriptOptions) => Promise<unknown>>> = {
-    [script('inspect-host')]: async () => `sizes ${btoa('99999999 1 99999999 1 1')} \n`,
+    [script('inspect-host')]: async () =>
+      `sizes ${btoa('99999999 1 99999999 1 1')} \nunit ${btoa(unit)} zookeeper.service\n`,
     [script('make-folder')]: async () => '/var/tmp/dcosctl-trial.a',
     async [script('begin')]() {
-      ;[dir, server] = [scratch(), undefined]
+      ;[dir, server, endsAtMs] = [scratch(), undefined, Number.POSITIVE_INFINITY]
       sh(`touch lease\n${script('copy-data')}\ncopyData "$from" "$from"`, { variables: { from: dataDir } })
     },
     async [script('order')]({ variables }) {
       if (variables?.order === 'stop') await server?.stop()
       else if (variables?.order)
         server = await serve(join(dir, readsElsewhere ? 'elsewhere' : 'data/snapshots'), serverOptions)
+      if (server && hasWrongType) endsAtMs = performance.now() + 1000
     },
-    [script('wait')]: async () => (server && !server.state ? 'state ended 1' : 'state listening'),
+    [script('wait')]: async () =>
+      (server && !server.state) || performance.now() > endsAtMs ? 'state ended 1' : 'state listening',
     [script('print-edges')]: async options => sh(script('print-edges'), options),
     [script('remove-snapshots')]: async options => sh(script('remove-snapshots'), options),
     [script('look')]: async () => '',

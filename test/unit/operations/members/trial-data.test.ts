@@ -58,6 +58,10 @@ describe('a trial', unless(ensembleUnavailable), () => {
     expect(await tryWith('ACLs that are newer than their table')).toMatchObject({ hasMovedData: true })
   })
 
+  test('lasts long enough to see a start command return that must not', async () => {
+    expect(await tryWith('no damage', { hasWrongType: true })).toMatchObject({ result: { kind: 'failed' } })
+  })
+
   test('takes no snapshot of the live server for that of a copy which reads another folder', async () => {
     const { result } = await tryWith('a snapshot of the whole tree', { readsElsewhere: true })
 
