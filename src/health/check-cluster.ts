@@ -16,6 +16,7 @@ import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
 import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
 import { startAgentLoginsInBackground } from '../cluster/discovery/sample-agents.ts'
+import { reuseZookeeperSession } from '../cluster/discovery/zookeeper-session.ts'
 import { withCluster, withClusterFromFile } from '../cluster/open.ts'
 import { recordFreeSpace } from '../operations/disk/growth.ts'
 import type { reportWhetherUpgradeCanStart } from '../runs/before-upgrade.ts'
@@ -83,7 +84,7 @@ export async function runCheckCommand(
       all && format === 'prometheus' ? await strategy.withGauges(savedHistory) : { history: savedHistory, gauges: [] }
     const runnable = history.past.length > 0 || !all ? chosenChecks : chosenChecks.filter(({ overTime }) => !overTime)
     const executeChecks = (checks: readonly HealthCheck[]) =>
-      runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined)
+      reuseZookeeperSession(ctx, () => runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined))
     if (name === undefined && hasBasicChecks) startAgentLoginsInBackground(ctx)
     const shouldDiagnose = name === undefined && hasBasicChecks && format === 'text'
     const pendingLosses =

@@ -24,6 +24,7 @@ import { findMarathonLeader } from '../cluster/discovery/marathon.ts'
 import { isPortOpenWithoutLogin, readAdminRouterCertExpiry } from '../cluster/discovery/master-ports.ts'
 import { getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
+import { withSurvey } from '../cluster/discovery/request-cache.ts'
 import { maxSampledAgents, sampleAgents } from '../cluster/discovery/sample-agents.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { describeMovedData } from '../cluster/ensemble/container/location.ts'
@@ -75,11 +76,12 @@ export function createHealthCheckDataSource(
     const { agents: sampled, drained: _, ...skippedInfo } = await sampleAgents(ctx)
     return { active: sampled.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...skippedInfo }
   })
-  const querySrvr = buildMasterQuery(master => fetchZookeeperState(ctx, master))
+  const surveyCtx = withSurvey(ctx)
+  const querySrvr = buildMasterQuery(master => fetchZookeeperState(surveyCtx, master))
   /** Asks only the servers that serve, so that no check waits for a session. */
   async function readLock(): Promise<LockState> {
     if (!(await querySrvr()).some(serverAnswer => 'value' in serverAnswer)) throw new OperationError('no server serves')
-    return readLockFromFirstServingMember(ctx)
+    return readLockFromFirstServingMember(surveyCtx)
   }
   const loadBackupCatalog = memoize(() => getBackupCatalog(ctx))
   const runGateCheck = <A extends ClusterCheck['ask']>(gateCheck: Extract<ClusterCheck, { ask: A }>) =>
@@ -87,6 +89,7 @@ export function createHealthCheckDataSource(
   return {
     ctx,
     masters,
+    survey: surveyCtx.survey,
     /** The `srvr` output of each ZooKeeper server. */
     fetchSrvr: querySrvr,
     /** The run that holds the lock. */

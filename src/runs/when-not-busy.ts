@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { DcosctlError, OperationError } from '../base/errors.ts'
 import { trackWait } from '../base/text/pending-waits.ts'
 import { formatDuration } from '../cluster/config/duration.ts'
+import type { ContextCache } from '../cluster/context/cache.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { isTransientOutage } from '../cluster/discovery/outage.ts'
 import { findActiveRun } from '../cluster/lock/explain-outage.ts'
@@ -78,8 +79,12 @@ async function catchError(runCheck: () => Promise<void>): Promise<unknown> {
   }
 }
 
-export const createNoActiveRunAssertion = (ctx: ClusterContext) => (): Promise<void> =>
-  retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActive(ctx))
+/** @param survey gets the answers of the last check, for planning */
+export const createNoActiveRunAssertion = (ctx: ClusterContext, survey?: ContextCache) => (): Promise<void> =>
+  retryAfterReleasingStaleLock(ctx, () => {
+    survey?.clear()
+    return refuseWhileRunIsActive({ ...ctx, survey })
+  })
 
 function skippedError(busyError: ClusterBusyError, waitedSeconds: number): DcosctlError {
   const state = `No backup was taken${waitedSeconds > 0 ? ` after waiting for ${formatDuration(waitedSeconds)}` : ''}.`

@@ -10,12 +10,14 @@ import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import type { ProgressOutputFormat } from '../../cli/run-flags.ts'
 import { ZookeeperRefusedError } from '../../clients/zookeeper/session/errors.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import type { ContextCache } from '../../cluster/context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { discoverWhenHealthy, type WaitingCallback } from '../../cluster/discovery/discover-in-outage.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'
+import { withSurvey } from '../../cluster/discovery/request-cache.ts'
 import {
   isTlsRefused,
   probeQuorumAndReadOnlyMode,
@@ -47,6 +49,8 @@ export interface BackupMethodFlags {
   readonly waitsForQuorum?: false
   /** For a caller that needs the answer too. */
   readonly probeLock?: LockProbe
+  /** What the caller has just asked. Planning uses these answers up. */
+  readonly survey?: ContextCache | undefined
 }
 
 /**
@@ -71,12 +75,17 @@ export async function planBackupByMethod(
   await loginToAnyMaster(ctx, listMasterNames(ctx)) // Don't wait for a quorum if SSH fails everywhere.
   const timing = getGateTimeouts(ctx.file)
   const maxWaitSeconds = flags.waitsForQuorum === false ? 0 : Math.min(quorumTimeoutSeconds, timing.cluster.within)
+  const survey = new Map(flags.survey)
+  flags.survey?.clear()
   const { quorum } = await pollUntil(
     maxWaitSeconds,
-    () => probeQuorumAndReadOnlyMode(ctx),
+    () => probeQuorumAndReadOnlyMode(withSurvey(ctx, survey)),
     // A person can try again, so only an unattended backup waits for an outage to end.
     probe => probe.quorum === 'serves' || isTlsRefused(probe.quorum) || (probe.isReadOnly && !flags.unattended),
-    (_, secondsLeft) => onWaiting('a ZooKeeper quorum', secondsLeft),
+    (_, secondsLeft) => {
+      survey.clear()
+      onWaiting('a ZooKeeper quorum', secondsLeft)
+    },
   )
   if (flags.way === 'stopped') {
     if (quorum !== 'serves') throw quorumRequiredError('stopped', quorum)
@@ -95,7 +104,11 @@ export async function planBackupByMethod(
     // The run needs the masters' clocks first.
     getSkewCorrectedBackupTime(ctx).catch(() => {})
     const lockFallback = await chooseBackupLockFallback(ctx, method, flags.probeLock)
-    return strategy.planOnline(ctx, { ...options, method, lockFallback }, { timeoutSeconds: maxWaitSeconds, onWaiting })
+    return strategy.planOnline(
+      withSurvey(ctx, survey),
+      { ...options, method, lockFallback },
+      { timeoutSeconds: maxWaitSeconds, onWaiting },
+    )
   }
   if (strategy.defaultMethod === 'api' && quorum === 'none')
     throw refusedError(

@@ -54,9 +54,10 @@ const dcosBackups: BackupStrategy = {
     // If the leader just went down, the next one has to recover first.
     const attemptPlan = () =>
       catchTransientOutage(
-        planFromAvailableMasters(ctx, planOptions).catch((error: unknown) =>
-          isTransientOutage(error) ? Promise.reject(error) : planWithoutLeaders(ctx, planOptions, error),
-        ),
+        planFromAvailableMasters(ctx, planOptions).catch((error: unknown) => {
+          ctx.survey?.clear()
+          return isTransientOutage(error) ? Promise.reject(error) : planWithoutLeaders(ctx, planOptions, error)
+        }),
       )
     const polledPlanOrOutage = await pollUntil(
       leaderWaitSeconds,

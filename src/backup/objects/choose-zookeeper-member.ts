@@ -6,6 +6,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { compareMembersZnodeByZnode, compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { isKnownDiverged } from '../../cluster/discovery/diverged-members.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
+import type { ZnodeCountSample } from '../../plan/facts/compare-counts.ts'
 import {
   findDivergedMembers,
   formatDisagreement,
@@ -17,6 +18,8 @@ import type { NodeName } from '../../plan/types.ts'
 
 export interface ZookeeperMemberToCopyFrom {
   readonly from: NodeName
+  /** Its answer in the comparison, if that was the last thing to happen. */
+  readonly sample?: ZnodeCountSample | undefined
   /** Fields to add to the object's content in the manifest. */
   readonly marks: { readonly noMajority?: true; readonly oddMembers?: NodeName[]; readonly warnings?: string[] }
 }
@@ -47,7 +50,9 @@ export async function chooseZookeeperMemberToCopyFrom(
   const names = ctx.file.masters.flatMap(({ name }) => (membersToCompare.includes(name) ? [name] : []))
   const compared = await (badNames.size > 0 ? compareMembersZnodeByZnode : compareMemberZnodeCounts)(ctx, names, signal)
   const from = sortMembersByAgreement([planned, ...orElse], compared).find(name => !badNames.has(name)) ?? planned
-  if (!hasDivergedMembers(compared)) return { from, marks: isKnownDiverged(ctx, from) ? { noMajority: true } : {} }
+  const sample = badNames.size > 0 ? undefined : compared.liveMembers.find(({ name }) => name === from)
+  if (!hasDivergedMembers(compared))
+    return { from, sample, marks: isKnownDiverged(ctx, from) ? { noMajority: true } : {} }
   const isFromMajority = compared.hasMajority && compared.groups[0]?.includes(from)
   const oddMembers = [...findDivergedMembers(compared)]
   const disagreement = `ZooKeeper's members disagree: ${formatDisagreement(compared)}; `

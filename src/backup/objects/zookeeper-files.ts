@@ -34,9 +34,9 @@ import { largestZnodeToManifestField } from './zookeeper-znodes.ts'
 /** Copies ZooKeeper's files from a running server. */
 export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, plannedObject, signal) => {
   const chosenMember = await chooseZookeeperMemberToCopyFrom(ctx, plannedObject, signal)
-  const { from } = chosenMember
+  const { from, sample } = chosenMember
   // A server logs before it applies, and logs are copied last: the copy must reach this zxid.
-  const { zxid: zxidBefore, version, znodes: servedZnodeCount } = await fetchZookeeperState(ctx, from)
+  const { zxid: zxidBefore, version, znodes: servedZnodeCount } = sample ?? (await fetchZookeeperState(ctx, from))
   // Versions after 3.4 write a snapshot when they start.
   const isVersion34 = version?.startsWith('3.4.') === true
   const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal, isVersion34)

@@ -43,6 +43,8 @@ export interface ClusterContext {
   readonly file: ClusterFile
   readonly hosts: HostPool
   readonly cache: ContextCache
+  /** Set only for planning: the answers that it shares. See `../discovery/request-cache.ts`. */
+  readonly survey?: ContextCache | undefined
   /** The masters from the cluster file, plus agents that were discovered or named by a plan. */
   readonly nodes: ReadonlyMap<NodeName, ClusterNode>
   /** Adds agents that were discovered. */
@@ -79,7 +81,7 @@ export interface ClusterContext {
 }
 
 /** The part of the context that is needed to ask nodes, and to share their answers. */
-export type NodeQueryContext = Pick<ClusterContext, 'hosts' | 'cache'>
+export type NodeQueryContext = Pick<ClusterContext, 'hosts' | 'cache' | 'survey'>
 
 /** The part of the context that is needed to read backups. */
 export type BackupStoreContext = Pick<ClusterContext, 'file' | 'signing' | 'store' | 'copy' | 'stateFolder'>

@@ -25,7 +25,7 @@ import {
 export interface MemberComparisonResult extends MemberComparison {
   readonly leader: NodeName | undefined
   /** The members that answered and are serving requests. */
-  readonly liveMembers: readonly Pick<ZnodeCountSample, 'name' | 'version'>[]
+  readonly liveMembers: readonly ZnodeCountSample[]
 }
 
 export interface ZnodeByZnodeComparison extends MemberComparisonResult {
@@ -68,7 +68,11 @@ export async function compareMemberZnodeCounts(
 
 async function sampleCount(ctx: ZookeeperQueryContext, member: NodeName): Promise<ZnodeCountSample | UncomparedMember> {
   try {
-    const { mode, zxid, znodes, version, takesNoClients } = await fetchZookeeperState(ctx, member)
+    // The samples of a round must be of one moment, so none comes from a survey.
+    const { mode, zxid, znodes, version, takesNoClients } = await fetchZookeeperState(
+      { ...ctx, survey: undefined },
+      member,
+    )
     if (takesNoClients) return { name: member, reason: 'it leads with leaderServes=no, and so does not show its data' }
     if (znodes === undefined) return { name: member, reason: 'it does not report its number of znodes' }
     return { name: member, zxid, znodes, version, isLeader: isLeaderMode(mode) }

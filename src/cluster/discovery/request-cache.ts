@@ -1,9 +1,9 @@
-// Shares one response from Mesos or Marathon among callers that ask at about the same time.
+// Shares one response of a node among callers that ask at about the same time, or within one survey.
 import { OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import type { HttpService } from '../../clients/http/service.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
+import { type ContextCache, type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
 import { createNodeServiceHttpClient, type NodeQueryContext } from '../context/cluster-context.ts'
 
 interface CachedRequest<T> {
@@ -30,12 +30,31 @@ export function enableLongerResponseCaching(ctx: ContextWithCache): void {
 
 export const isLongerResponseCachingEnabled = (ctx: ContextWithCache): boolean => getCachePolicy(ctx).reusesLonger
 
+/**
+ * Returns a context whose users get one answer of each node to the same question. It is for planning: give it to no
+ * gate and no run. Clear the survey before asking again.
+ */
+export const withSurvey = <C extends NodeQueryContext>(ctx: C, survey: ContextCache = new Map()): C => ({
+  ...ctx,
+  survey,
+})
+
+/** A failure is not kept, and neither is an answer for longer than `maxSharedAgeMs`. */
+function shareInSurvey<C extends NodeQueryContext, T>(queryNode: (ctx: C, node: NodeName) => Promise<T>) {
+  const share = createSharedAnswers<T>()
+  return (ctx: C, node: NodeName): Promise<T> =>
+    ctx.survey ? share({ cache: ctx.survey }, node, maxSharedAgeMs, () => queryNode(ctx, node)) : queryNode(ctx, node)
+}
+
 /** Caches the answers of a service on the masters. */
 export const createCachedRequest = <T>(
   queryService: (httpClient: HttpService) => Promise<T>,
   maxAgeMs: number,
   serviceName: 'mesos' | 'marathon' = 'mesos',
-) => createNodeCache((ctx, node) => queryService(createNodeServiceHttpClient(ctx, node, serviceName)), maxAgeMs)
+) =>
+  shareInSurvey(
+    createNodeCache((ctx, node) => queryService(createNodeServiceHttpClient(ctx, node, serviceName)), maxAgeMs),
+  )
 
 /**
  * Wraps `queryNode` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.
@@ -71,21 +90,21 @@ export function createNodeCache<T>(queryNode: (ctx: NodeQueryContext, node: Node
 }
 
 /**
- * Lets `check` and `status` join a request to the same node that has not been answered yet. Answers are never kept, so
- * a caller that asks twice gets two samples.
+ * Lets `check` and `status` join a request to the same node that has not been answered yet. Only a survey keeps
+ * answers. Without one, a caller that asks twice gets two samples.
  */
 export function sharePendingRequest<C extends NodeQueryContext, T>(
   queryNode: (ctx: C, node: NodeName) => Promise<T>,
 ): (ctx: C, node: NodeName) => Promise<T> {
   const getPendingByNode = oncePerContext(() => new Map<NodeName, Promise<T>>())
-  return (ctx, node) => {
+  return shareInSurvey((ctx, node) => {
     if (!isLongerResponseCachingEnabled(ctx)) return queryNode(ctx, node)
     const pendingByNode = getPendingByNode(ctx)
     return getOrCreate(pendingByNode, node, () => queryNode(ctx, node).finally(() => pendingByNode.delete(node)))
-  }
+  })
 }
 
-/** How old an answer may be that the lanes of a rollout share. */
+/** How old an answer may be that a survey or the lanes of a rollout share. */
 export const maxSharedAgeMs = 10_000
 
 /**

@@ -24,7 +24,7 @@ import { getZookeeperProperty } from '../ensemble/installation.ts'
 import { sharePendingRequest } from './request-cache.ts'
 import { openZookeeperSocket } from './zookeeper-socket.ts'
 
-export type ZookeeperQueryContext = Pick<ClusterContext, 'hosts' | 'cache' | 'file' | 'setupAtLogin'>
+export type ZookeeperQueryContext = Pick<ClusterContext, 'hosts' | 'cache' | 'survey' | 'file' | 'setupAtLogin'>
 
 const timeoutMs = 10_000
 

@@ -16,6 +16,7 @@ import { getChroot } from '../config/connect.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import { loadZookeeperTlsContext } from '../config/zookeeper-tls.ts'
+import { oncePerContext } from '../context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getClusterKindAdapter, listZookeeperVoters } from '../context/kind.ts'
 import { isKnownDiverged } from './diverged-members.ts'
@@ -111,26 +112,78 @@ export async function openSessionOrReportTunnelFailure<T>(
   }
 }
 
-/** Runs `useSession` with a new session, and closes that afterwards. */
-export async function withZookeeperSession<T>(
-  ctx: ClusterContext,
-  useSession: (session: ZookeeperSession) => Promise<T>,
-  sessionOverrides: Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>> = {},
-): Promise<T> {
-  const session = await openNewSession(ctx, sessionOverrides)
+const getSpare = oncePerContext((): { isWanted?: boolean; session?: ZookeeperSession | undefined } => ({}))
+
+/** During `work`, a session that has served its purpose waits for the next user, who may be the lock. */
+export async function reuseZookeeperSession<T>(ctx: ClusterContext, work: () => Promise<T>): Promise<T> {
+  const spare = getSpare(ctx)
+  spare.isWanted = true
   try {
-    return await useSession(session)
+    return await work()
   } finally {
-    await session.close()
+    spare.isWanted = false
+    await takeSpareSession(ctx)?.close()
   }
 }
 
-export const openNewSession = (ctx: ClusterContext, extra: Partial<SessionOptions> = {}): Promise<ZookeeperSession> =>
-  withWaitIndicator(
-    'a session in',
-    'ZooKeeper',
-    openSessionOrReportTunnelFailure(ctx, baseOptions => openZookeeperSession({ ...baseOptions, ...extra })),
+function takeSpareSession(ctx: ClusterContext): ZookeeperSession | undefined {
+  const { session } = getSpare(ctx)
+  getSpare(ctx).session = undefined
+  return session
+}
+
+/** Reads don't extend the lease of a session, so a lock would begin with what is left of it. */
+const isAsGoodAsNew = (ctx: ClusterContext, { state, aliveUntil, timeoutMs }: ZookeeperSession): boolean =>
+  state.kind === 'connected' &&
+  !isKnownDiverged(ctx, state.serverName) &&
+  aliveUntil - bootTimeClock.monotonic() > timeoutMs * (2 / 3)
+
+type SessionOverrides = Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>>
+
+/** Runs `useSession` with a session that nobody else uses meanwhile. It must leave no ephemeral znode. */
+export async function withZookeeperSession<T>(
+  ctx: ClusterContext,
+  useSession: (session: ZookeeperSession) => Promise<T>,
+  overrides: SessionOverrides = {},
+  open: SessionOpener = openSessionOrReportTunnelFailure,
+): Promise<T> {
+  const session = await acquireSession(ctx, overrides, open)
+  const spare = getSpare(ctx)
+  let isKept = false
+  try {
+    const result = await useSession(session)
+    isKept = spare.isWanted === true && !spare.session && overrides.chroot === undefined
+    if (isKept) spare.session = session
+    return result
+  } finally {
+    if (!isKept) await session.close()
+  }
+}
+
+/** Like `withZookeeperSession`, but waits for no election, and does not look for the cause if no server answers. */
+export const withQuickSession = <T>(ctx: ClusterContext, use: (session: ZookeeperSession) => Promise<T>): Promise<T> =>
+  withZookeeperSession(ctx, use, { triesEachServerOnce: true }, async (_, open) =>
+    open(await buildZookeeperSessionOptions(ctx)),
   )
+
+type SessionOpener = typeof openSessionOrReportTunnelFailure<ZookeeperSession>
+
+/** Returns the spare session or a new one. The caller closes it. */
+export async function acquireSession(
+  ctx: ClusterContext,
+  overrides: SessionOverrides = {},
+  open: SessionOpener = openSessionOrReportTunnelFailure,
+): Promise<ZookeeperSession> {
+  refuseIfWriteEndsQuorum(ctx) // Also for the spare, since more members may be known by now.
+  const spareSession = overrides.chroot === undefined ? takeSpareSession(ctx) : undefined
+  if (spareSession && isAsGoodAsNew(ctx, spareSession)) return spareSession
+  const pendingSession = open(ctx, options => openZookeeperSession({ ...options, ...overrides }))
+  const [session] = await Promise.all([
+    withWaitIndicator('a session in', 'ZooKeeper', pendingSession),
+    spareSession?.close(),
+  ])
+  return session
+}
 
 async function probeZookeeperPort(
   ctx: ClusterContext,

@@ -3,7 +3,8 @@
 import { resolve } from 'node:path/posix'
 import { OperationError } from '../../base/errors.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
-import type { ScriptHost } from '../../clients/ssh/host.ts'
+import type { RunScriptOptions, ScriptHost } from '../../clients/ssh/host.ts'
+import { wrapScriptAsUser } from '../../clients/ssh/other-user.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { decodeJavaInteger, readJvmSystemProperties } from '../../formats/java/jvm-options.ts'
 import {
@@ -20,6 +21,7 @@ import type { EnsembleMember } from '../config/schema.ts'
 import type { Container } from './container/facts.ts'
 import { describePrivatePath, findPrivatePath } from './private-mounts.ts'
 import {
+  parseListedFiles,
   parseZookeeperProcesses,
   type ZookeeperProcess,
   type ZookeeperProcessesOnHost,
@@ -103,22 +105,25 @@ export class UnreadableDynamicConfigError extends UnreadableZookeeperSettingsErr
 
 const timeoutMs = 30_000
 
-export const listZookeeperProcesses = async (
-  host: ScriptHost,
-  inspectionUser: InspectionUser,
-): Promise<ZookeeperProcessesOnHost> =>
-  parseZookeeperProcesses(
-    await runScriptOrThrow(host, 'looking for ZooKeeper', zookeeperProcessesScript, {
-      runAs: inspectionUser === 'root' ? 'root-if-allowed' : inspectionUser,
-      timeoutMs,
-    }),
-  )
+const readFileScript = 'exec timeout 10 head -c 1048576 <"$1"'
+
+const lookForServers = (host: ScriptHost, as: InspectionUser, files?: Pick<RunScriptOptions, 'args' | 'variables'>) =>
+  runScriptOrThrow(host, 'looking for ZooKeeper', zookeeperProcessesScript, {
+    runAs: as === 'root' ? 'root-if-allowed' : as,
+    timeoutMs,
+    ...files,
+  })
+
+export const listZookeeperProcesses = (host: ScriptHost, as: InspectionUser): Promise<ZookeeperProcessesOnHost> =>
+  lookForServers(host, as).then(parseZookeeperProcesses)
 
 interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
   readonly process?: ZookeeperProcess | undefined
   readonly unit?: string | undefined
   /** For files that are not those of the host. */
   readonly readFile?: (path: string) => Promise<string>
+  /** The files that `user` has just read, by their paths. */
+  readonly knownFiles?: ReadonlyMap<string, string> | undefined
   /** Makes a path from the settings absolute. */
   resolvePath(settingName: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', pathInZooCfg: string): string
   /** Set if the process is known to run as this member, whatever its settings say now. */
@@ -132,7 +137,7 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
 export async function readInstallation(
   host: ScriptHost,
   inspectAs: InspectionUser,
-  { user, config: zooCfgPath, process, unit, resolvePath, knownMember, readFile }: Source,
+  { user, config: zooCfgPath, process, unit, resolvePath, knownMember, readFile, knownFiles }: Source,
 ): Promise<ZookeeperSetup> {
   const options = {
     purpose: "reading ZooKeeper's settings",
@@ -141,10 +146,9 @@ export async function readInstallation(
   }
   const readOnHost = async (filePath: string): Promise<string> => {
     if (readFile) return readFile(filePath)
-    const { exit, stdout, stderr } = await host.run('exec timeout 10 head -c 1048576 <"$1"', {
-      ...options,
-      args: [filePath],
-    })
+    const knownText = knownFiles?.get(filePath)
+    if (knownText !== undefined) return knownText
+    const { exit, stdout, stderr } = await host.run(readFileScript, { ...options, args: [filePath] })
     if (exit === 0) return stdout
     throw new UnreadableZookeeperSettingsError(
       `${filePath} can't be read (${formatOutputTail(stderr).replace(/^.*: /s, '')})`,
@@ -223,12 +227,12 @@ export const readSetupOfProcess = (
   host: ScriptHost,
   inspectionUser: InspectionUser,
   process: ZookeeperProcess,
-  knownMember?: EnsembleMember,
+  known?: Pick<Source, 'knownMember' | 'knownFiles'>,
 ): Promise<ZookeeperSetup> =>
   readInstallation(host, inspectionUser, {
     ...process,
     process,
-    knownMember,
+    ...known,
     resolvePath: (_, pathInZooCfg) => resolve(process.cwd, pathInZooCfg),
   })
 
@@ -252,14 +256,19 @@ export async function inspectServerOnHost(
   member: EnsembleMember,
   inspectionUser: InspectionUser,
 ): Promise<InspectedMemberHost> {
-  const { processes, containedProcesses: _, ...hostFacts } = await listZookeeperProcesses(host, inspectionUser)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
+  // The same script reads the files that the server most likely has, which saves a round trip for each.
+  const args = [config, `${dataDir}/myid`]
+  const readScript = inspectionUser === 'root' ? wrapScriptAsUser({ user }, readFileScript) : readFileScript
+  const listing = await lookForServers(host, inspectionUser, { args, variables: { readScript } })
+  const { processes, containedProcesses: _, ...hostFacts } = parseZookeeperProcesses(listing)
+  const knownFiles = parseListedFiles(listing, args)
   const clusterFilePaths = { dataDir, dataLogDir, dynamicConfigFile: undefined }
   const resolvePath: Source['resolvePath'] = (settingName, pathInZooCfg) =>
     (!pathInZooCfg.startsWith('/') && clusterFilePaths[settingName]) || resolve(config, '..', pathInZooCfg)
   const otherProcesses: { process: ZookeeperProcess; setup: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
   for (const process of processes.filter(candidate => candidate.user === user)) {
-    const setup = await readSetupOfProcess(host, inspectionUser, process).catch(keepUnreadable)
+    const setup = await readSetupOfProcess(host, inspectionUser, process, { knownFiles }).catch(keepUnreadable)
     if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) otherProcesses.push({ process, setup })
     else
       return { ...((await followEdit(host, inspectionUser, member, process, setup)) ?? setup), ...hostFacts, process }
@@ -269,7 +278,8 @@ export async function inspectServerOnHost(
     if (runningSetup) return { ...runningSetup, ...hostFacts, process }
   }
   const unexpectedUser = processes.find(candidate => candidate.user !== user && candidate.config === config)?.user
-  const diskSetup = await readInstallation(host, inspectionUser, { user, config, unit: member.unit, resolvePath })
+  const diskSource = { user, config, unit: member.unit, resolvePath, knownFiles }
+  const diskSetup = await readInstallation(host, inspectionUser, diskSource)
   return { ...diskSetup, ...hostFacts, process: undefined, otherUser: unexpectedUser }
 }
 
@@ -285,7 +295,7 @@ async function followEdit(
     setup instanceof Error ? setup.message : (await compareWithMember(host, inspectAs, member, setup)).join('; ')
   const diskSetup = setup instanceof Error ? { dynamicConfig: setup.path } : setup
   if (mismatchText === '' || !(await runsAsBeforeEdit(host, inspectAs, process, member, diskSetup))) return undefined
-  return { ...(await readSetupOfProcess(host, inspectAs, process, member)), pendingEdit: mismatchText }
+  return { ...(await readSetupOfProcess(host, inspectAs, process, { knownMember: member })), pendingEdit: mismatchText }
 }
 
 /** Returns how the id, folders and port differ from the cluster file. A link may lead to a folder, as after an upgrade. */

@@ -60,6 +60,16 @@ export function parseZookeeperProcesses(processListing: string): ZookeeperProces
   }
 }
 
+/** Returns those of the script's arguments that it could read. */
+export function parseListedFiles(processListing: string, paths: readonly string[]): ReadonlyMap<string, string> {
+  const texts = [...processListing.matchAll(/^file (.*)$/gm)].map(([, text = '']) =>
+    String(Buffer.from(text, 'base64')),
+  )
+  return new Map(
+    paths.flatMap((path, index) => (texts[index]?.endsWith('.') ? [[path, texts[index].slice(0, -1)]] : [])),
+  )
+}
+
 /** From 3.10 on, zkServer.sh passes the class path in the environment. */
 export function listClassPath({
   argv,

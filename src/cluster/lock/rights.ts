@@ -8,13 +8,14 @@ import {
   ZooKeeperError,
 } from '../../clients/zookeeper/session/errors.ts'
 import type { MultiOp } from '../../clients/zookeeper/session/library-conversions.ts'
-import { openZookeeperSession, type ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
+import type { ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import type { ContextWithClusterFile } from '../context/cluster-kind.ts'
 import { listMastersWithShell } from '../context/kind.ts'
-import { buildZookeeperSessionOptions } from '../discovery/zookeeper-session.ts'
+import { withQuickSession } from '../discovery/zookeeper-session.ts'
 import { lockZnodePaths } from './zookeeper/format.ts'
 import { readLockStateWithoutSync } from './zookeeper/lock-state.ts'
+import { listMissingLockZnodes } from './zookeeper/token.ts'
 
 /** Returns why this cluster has no disks that the account may lock, or undefined if it has. */
 export function findWhyDisksCannotBeLocked({ file }: ContextWithClusterFile): string | undefined {
@@ -30,16 +31,19 @@ export type LockProbe = typeof findZookeeperLockProblem
  * @throws DcosctlError if a secret or the lock can't be read; NodeError
  */
 export async function findZookeeperLockProblem(ctx: ClusterContext): Promise<Error | undefined> {
-  let session: ZookeeperSession | undefined
   try {
-    session = await openZookeeperSession({ ...(await buildZookeeperSessionOptions(ctx)), triesEachServerOnce: true })
-    await Promise.all([readLockStateWithoutSync(session), rehearseReadLock(session)])
+    await withQuickSession(ctx, async session => {
+      const [missingPaths] = await Promise.all([
+        listMissingLockZnodes(session),
+        readLockStateWithoutSync(session),
+        rehearseReadLock(session),
+      ])
+      if (missingPaths.length > 0) await rehearseReadLock(session, missingPaths)
+    })
     return undefined
   } catch (error) {
     if (error instanceof ZooKeeperError) return error
     throw error
-  } finally {
-    await session?.close()
   }
 }
 
@@ -47,18 +51,16 @@ export async function findZookeeperLockProblem(ctx: ClusterContext): Promise<Err
  * Takes and removes a read lock in one multi that must fail: its last step names a version that a new znode can't have.
  * The server checks each step's ACL before that, so it decides by its own rules, and changes nothing.
  */
-async function rehearseReadLock(session: ZookeeperSession): Promise<void> {
-  const { rootPath, token: tokenPath, reading: readLocksPath } = lockZnodePaths
-  const lockParents = [rootPath, tokenPath, readLocksPath]
-  const stats = await Promise.all(lockParents.map(parentPath => session.exists(parentPath)))
+async function rehearseReadLock(session: ZookeeperSession, missingPaths: readonly string[] = []): Promise<void> {
+  const { rootPath, reading: readLocksPath } = lockZnodePaths
   const [trialLockPath, data] = [`${readLocksPath}/${randomBytes(8).toString('hex')}`, Buffer.alloc(0)]
   const multiOperations: readonly MultiOp[] = [
-    ...lockParents.filter((_, index) => !stats[index]).map((create): MultiOp => ({ create, data, mode: 'persistent' })),
+    ...missingPaths.map((create): MultiOp => ({ create, data, mode: 'persistent' })),
     { create: trialLockPath, data, mode: 'ephemeral' },
     { remove: trialLockPath, version: 1 },
   ]
   await session.multi(multiOperations, undefined, `writing to ${rootPath}`).catch((error: unknown) => {
-    // NodeExistsError: another run has just created a parent. NoNodeError: the chroot is missing, which is no refusal.
+    // NodeExistsError: another run has just created a parent. NoNodeError: a parent or the chroot is missing, which is no refusal.
     if (![BadVersionError, NodeExistsError, NoNodeError].some(errorClass => error instanceof errorClass)) throw error
   })
 }

@@ -30,9 +30,9 @@ import { provesServiceDown } from '../discovery/outage.ts'
 import { probeQuorumAndReadOnlyMode } from '../discovery/zookeeper-on-disk.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
 import {
-  buildZookeeperSessionOptions,
-  openNewSession,
+  acquireSession,
   openSessionOrReportTunnelFailure,
+  withQuickSession,
   withZookeeperSession,
 } from '../discovery/zookeeper-session.ts'
 import { ZookeeperHangsUpError } from '../discovery/zookeeper-socket.ts'
@@ -49,7 +49,7 @@ import { type LockState, readLockStateWithoutSync } from './zookeeper/lock-state
  * @throws DcosctlError REFUSED if ZooKeeper has a different /cluster-id; NoZookeeperServerError if no server answers
  */
 export async function openLockSession(ctx: ClusterContext, runFolder: string | undefined): Promise<ZookeeperSession> {
-  const session = await openNewSession(ctx)
+  const session = await acquireSession(ctx)
   try {
     return await verifySessionCluster(ctx, session, runFolder)
   } catch (error) {
@@ -133,21 +133,12 @@ export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void>
  * @throws ClusterBusyError, ClusterLockedError
  */
 export async function refuseIfRunIsActiveInZookeeper(ctx: ClusterContext): Promise<void> {
-  let session: ZookeeperSession | undefined
-  try {
-    const openedSession = await openZookeeperSession({
-      ...(await buildZookeeperSessionOptions(ctx)),
-      triesEachServerOnce: true,
-    })
-    session = openedSession
+  const idlePromise = withQuickSession(ctx, async session => {
     // A sync is a write, and may be refused like the lock. The reads must succeed.
-    await ignoreMissing(openedSession.sync(), error => isZookeeperRefusal(error) && !isAccessDenied(error))
-    await assertNoActiveRun(() => readLockStateWithoutSync(openedSession))
-  } catch (error) {
-    if (!isAccessDenied(error)) ignoreDown(error)
-  } finally {
-    await session?.close()
-  }
+    await ignoreMissing(session.sync(), error => isZookeeperRefusal(error) && !isAccessDenied(error))
+    await assertNoActiveRun(() => readLockStateWithoutSync(session))
+  })
+  await ignoreMissing(idlePromise, isAccessDenied).catch(ignoreDown)
 }
 
 /**

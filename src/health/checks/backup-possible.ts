@@ -1,5 +1,5 @@
 // Checks that a backup can be taken, by planning one, and that no restore holds the lock.
-import { planBackupByMethod } from '../../backup/create/backup-method.ts'
+import { type BackupMethodFlags, planBackupByMethod } from '../../backup/create/backup-method.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { AuthFailedError } from '../../clients/zookeeper/session/errors.ts'
@@ -13,8 +13,8 @@ import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from 
 
 const wanted = 'a backup under a lock'
 
-const planBackup = (ctx: ClusterContext, probeLock: LockProbe, way?: 'api') =>
-  planBackupByMethod(ctx, { store: 'its store', encryption: 'none' }, { way, waitsForQuorum: false, probeLock }, '')
+const planBackup = (ctx: ClusterContext, flags: BackupMethodFlags) =>
+  planBackupByMethod(ctx, { store: 'its store', encryption: 'none' }, { ...flags, waitsForQuorum: false }, '')
 
 export const backupPossibleHealthCheck: HealthCheck = {
   id: 'backup-possible',
@@ -24,13 +24,13 @@ export const backupPossibleHealthCheck: HealthCheck = {
   isBasic: true,
   why: 'A healthy ensemble may still refuse a login or the lock. This plans a backup, and changes nothing. It does not look at the store.',
   source: 'https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html (access control)',
-  async ask({ ctx, getLockHolder }) {
+  async ask({ ctx, survey, getLockHolder }) {
     // A lock that can't be read shows in the plan too.
     const heldLock = await getLockHolder().catch(() => undefined)
     if (heldLock?.state === 'running' && !getRunbookTraits(heldLock).allowsBackup) return describeHeldLock(heldLock)
     let lockProblemPromise: ReturnType<LockProbe> | undefined
     const probeLock: LockProbe = () => (lockProblemPromise ??= findZookeeperLockProblem(ctx))
-    const backupPlanOrError = await planBackup(ctx, probeLock).catch((error: unknown) => {
+    const backupPlanOrError = await planBackup(ctx, { probeLock, survey }).catch((error: unknown) => {
       if (error instanceof DcosctlError) return error
       throw error
     })
@@ -65,7 +65,7 @@ async function describeRefusedBackup(
   probeLock: LockProbe,
   error: DcosctlError,
 ): Promise<HealthFinding> {
-  const canBackUpViaApi = await planBackup(ctx, probeLock, 'api').then(Boolean, () => false)
+  const canBackUpViaApi = await planBackup(ctx, { probeLock, way: 'api' }).then(Boolean, () => false)
   const suggestion = findErrorSuggestion(error)
   return {
     well: false,

@@ -16,6 +16,7 @@ import { ZooKeeperError } from '../../clients/zookeeper/session/errors.ts'
 import { assertValidRecipients } from '../../cluster/config/age-recipient.ts'
 import { listConfigLocations, loadClusterFile } from '../../cluster/config/load.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
+import type { ContextCache } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../../cluster/context/open-store.ts'
 import {
@@ -24,6 +25,7 @@ import {
   listCopyStoreNames,
   listStoreNames,
 } from '../../cluster/context/stores.ts'
+import { reuseZookeeperSession } from '../../cluster/discovery/zookeeper-session.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import { type DcosPlan, toPlanJson } from '../../plan/dcos-plan.ts'
@@ -159,13 +161,15 @@ async function backUp(
       const usesOneStore = flags.store !== undefined || listCopyStoreNames(ctx).length === 0
       if (!flags.unattended && usesOneStore) await requireCredentials(getContextForStore(ctx, flags.store))
       await abandonCrashedBackups(ctx)
+      const survey: ContextCache = new Map()
+      const backUpNow = () => {
+        notifier.sendStart()
+        return backUpToFirstWorkingStore(ctx, flags.store, storeCtx =>
+          planAndStartBackup(storeCtx, { ...flags, survey }, warn, startUnlessStopped),
+        )
+      }
       const attemptBackup = () =>
-        runWhenNotBusy(busyPolicy, createNoActiveRunAssertion(ctx), () => {
-          notifier.sendStart()
-          return backUpToFirstWorkingStore(ctx, flags.store, storeCtx =>
-            planAndStartBackup(storeCtx, flags, warn, startUnlessStopped),
-          )
-        })
+        reuseZookeeperSession(ctx, () => runWhenNotBusy(busyPolicy, createNoActiveRunAssertion(ctx, survey), backUpNow))
       const firstAttemptResult = await attemptBackup()
       if (!hasLostReadLock(firstAttemptResult)) return firstAttemptResult
       lostAttempt = firstAttemptResult

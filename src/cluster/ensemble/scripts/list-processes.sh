@@ -1,6 +1,7 @@
 # Prints the host's addresses, whether a Mesos master runs, then a line per server. Each field is base64, because any
 # user can start a process that looks like a server.
 # $optionVariables is a pattern for the names of the variables that hold JVM options.
+# For each argument that is a file, a line has what $readScript prints of it, and a last dot if that has succeeded.
 # Every login runs this, so it starts few processes.
 : "${optionVariables?}"
 . ../../../base/shell/common.sh
@@ -19,6 +20,8 @@ printTraits() {
 # shellcheck disable=SC2005,SC2046 # Makes exactly one line of it.
 echo $(listIpAddresses)
 ! grep -qsxE '(lt-)?mesos-master' /proc/[0-9]*/comm || echo mesos-master
+readFile() { [ -f "$1" ] && /bin/sh -c "${readScript?}" dcosctl "$1" && printf . || printf x; }
+for path; do printf file; field readFile "$path"; echo; done 2>/dev/null
 for pid in $(listAllServers | head -n 20); do
   proc=/proc/$pid parent='' uid='' gid='' container=''
   [ "$proc/root" -ef / ] || container=$(printContainerId "$pid")

@@ -19,18 +19,19 @@ export interface LockState {
 }
 
 /**
- * Returns who holds the lock in ZooKeeper. Syncs with the leader first, so the result is up to date.
+ * Returns who holds the lock in ZooKeeper. Syncs with the leader first, so the result is up to date. The requests leave
+ * together, since a server answers those of a session in their order.
  * @throws DcosctlError REFUSED if a znode can't be read
  */
 export async function readLockState(session: ZookeeperSession): Promise<LockState> {
-  await session.sync()
-  return readLockStateWithoutSync(session)
+  const [, lockState] = await Promise.all([session.sync(), readLockStateWithoutSync(session)])
+  return lockState
 }
 
 /** Reads the lock without waiting for a quorum, for `status`. The result may be slightly out of date. */
 export async function readLockStateWithoutSync(session: ZookeeperSession): Promise<LockState> {
-  const claimZnode = await ignoreNoNode(session.get(lockZnodePaths.claim))
-  const holderZnode = await ignoreNoNode(session.get(lockZnodePaths.holder))
+  const paths = [lockZnodePaths.claim, lockZnodePaths.holder]
+  const [claimZnode, holderZnode] = await Promise.all(paths.map(path => ignoreNoNode(session.get(path))))
   return {
     claim: claimZnode && { node: parseLockRecord(claimZnode.data), version: claimZnode.stat.version },
     holder: holderZnode && { node: parseLockHolderRecord(holderZnode.data), stat: holderZnode.stat },

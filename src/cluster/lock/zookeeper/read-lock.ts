@@ -29,13 +29,12 @@ interface ReadLock {
 export async function acquireReadLock(options: ZookeeperLockOptions & { readonly runbook: string }): Promise<ReadLock> {
   const { session, clock, run, runbook, who, now: getNow } = options
   const readLockZnodePath = `${lockZnodePaths.reading}/${run}`
-  await createLockZnodes(session)
+  const record = encodeLockRecord({ format: 1, run, runbook, who, since: getNow().toISOString() })
+  const create = () => session.create(readLockZnodePath, record, 'ephemeral')
   try {
-    await session.create(
-      readLockZnodePath,
-      encodeLockRecord({ format: 1, run, runbook, who, since: getNow().toISOString() }),
-      'ephemeral',
-    )
+    // Only the first lock has to wait for its parents.
+    const [, created] = await Promise.all([createLockZnodes(session), ignoreNoNode(create())])
+    if (created === undefined) await create()
   } catch (error) {
     if (!(error instanceof NodeExistsError)) throw error
     const existingReadLockZnode = await ignoreNoNode(session.get(readLockZnodePath))
@@ -44,8 +43,8 @@ export async function acquireReadLock(options: ZookeeperLockOptions & { readonly
   }
   const removeLockZnode = async () => void (await ignoreNoNode(session.delete(readLockZnodePath, anyVersion)))
   try {
-    await assertNoActiveRun(() => readLockState(session))
-    const { token } = await readFencingToken(session)
+    const pendingIdle = assertNoActiveRun(() => readLockState(session))
+    const [, { token }] = await Promise.all([pendingIdle, readFencingToken(session)])
     const { lockHandle, stopKeepAlive } = keepZookeeperLockAlive({
       session,
       clock,

@@ -1,4 +1,5 @@
 // The fencing token: a counter that lets nodes reject steps from a process that has lost the lock.
+import { ignoreMissing } from '../../../base/errors.ts'
 import { BadVersionError, NodeExistsError } from '../../../clients/zookeeper/session/errors.ts'
 import type { MultiOp } from '../../../clients/zookeeper/session/library-conversions.ts'
 import type { ZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
@@ -12,18 +13,17 @@ export interface FencingTokenCounter {
 
 /** Creates dcosctl's persistent znodes if they are missing. */
 export async function createLockZnodes(session: ZookeeperSession): Promise<void> {
-  for (const [lockZnodePath, initialZnodeData] of [
-    [lockZnodePaths.rootPath, Buffer.alloc(0)],
-    [lockZnodePaths.token, encodeFencingTokenCounter(0)],
-    [lockZnodePaths.reading, Buffer.alloc(0)],
-  ] as const) {
-    if (await session.exists(lockZnodePath)) continue
-    try {
-      await session.create(lockZnodePath, initialZnodeData, 'persistent')
-    } catch (error) {
-      if (!(error instanceof NodeExistsError)) throw error
-    }
+  for (const path of await listMissingLockZnodes(session)) {
+    const data = path === lockZnodePaths.token ? encodeFencingTokenCounter(0) : Buffer.alloc(0)
+    await ignoreMissing(session.create(path, data, 'persistent'), error => error instanceof NodeExistsError)
   }
+}
+
+/** Parents come first. */
+export async function listMissingLockZnodes(session: ZookeeperSession): Promise<readonly string[]> {
+  const paths = [lockZnodePaths.rootPath, lockZnodePaths.token, lockZnodePaths.reading]
+  const stats = await Promise.all(paths.map(path => session.exists(path)))
+  return paths.filter((_, index) => !stats[index])
 }
 
 /**

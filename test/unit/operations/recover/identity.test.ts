@@ -14,7 +14,7 @@ import { manifestOf } from '../../health/seen-cluster.ts'
 
 vi.mock('../../../../src/backup/create/backup-method.ts', () => ({ planBackupByMethod: async () => ({ notes: [] }) }))
 vi.mock('../../../../src/cluster/discovery/zookeeper-session.ts', () => ({
-  openNewSession: async () => ({ get: async () => ({ data: Buffer.from(newId) }), close() {} }),
+  acquireSession: async () => ({ get: async () => ({ data: Buffer.from(newId) }), close() {} }),
 }))
 const newId = 'bb22cc33-0000-4000-8000-00000000beef'
 
