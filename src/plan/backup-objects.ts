@@ -51,7 +51,7 @@ const defineObjectKind = <K extends string, S extends z.ZodRawShape>(kind: K, fi
 
 /**
  * Every kind of object that a backup can contain. Those that have a `place` (a fixed name and source service) are
- * copied in this order.
+ * planned in this order.
  */
 export const backupObjectKinds = [
   defineObjectKind('zookeeper-files', {

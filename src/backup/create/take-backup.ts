@@ -100,14 +100,19 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
 }
 
 /** These are small, and their time is spent waiting for a node. */
-const isFromEachNode = ({ what }: PlannedBackupObject): boolean => what === 'node-files' || what === 'node-facts'
+const smallKinds: readonly PlannedBackupObject['what'][] = [
+  ...(['node-files', 'node-facts', 'marathon-info', 'mesos-flags', 'mesos-roles', 'mesos-quota'] as const),
+  ...(['mesos-weights', 'mesos-maintenance-schedule', 'mesos-maintenance-status'] as const),
+]
 
-/** Copies the nodes' small objects beside all others. After an error, no copy is still writing. */
+/** Copies the small objects beside all others. After an error, no copy is still writing. */
 async function* copyInOrder<T>(
   objects: readonly PlannedBackupObject[],
   copy: (object: PlannedBackupObject) => Promise<T>,
 ): AsyncGenerator<T> {
-  const smallCopies = new Map(objects.filter(isFromEachNode).map(object => [object, copy(object)]))
+  const smallCopies = new Map(
+    objects.filter(({ what }) => smallKinds.includes(what)).map(object => [object, copy(object)]),
+  )
   const smallCopiesEnded = Promise.allSettled(smallCopies.values())
   try {
     for (const object of objects) yield await (smallCopies.get(object) ?? copy(object))

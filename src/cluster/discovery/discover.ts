@@ -40,10 +40,11 @@ export async function discoverCluster(ctx: ClusterContext): Promise<ClusterFacts
 }
 
 /** Like `discoverCluster`, but also logs in to every agent to read its version. */
-export const discoverClusterWithAgents = async (ctx: ClusterContext): Promise<ClusterFacts> => ({
-  ...(await discoverCluster(ctx)),
-  agents: await discoverAgentFacts(ctx),
-})
+export async function discoverClusterWithAgents(ctx: ClusterContext): Promise<ClusterFacts> {
+  const pendingAgents = discoverAgentFacts(ctx)
+  pendingAgents.catch(() => {}) // The masters' error says more.
+  return { ...(await discoverCluster(ctx)), agents: await pendingAgents }
+}
 
 const discoverMasters = (
   ctx: ClusterContext,

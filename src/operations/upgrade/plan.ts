@@ -17,6 +17,7 @@ import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-an
 import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { findNewestBackup } from '../../cluster/discovery/newest-backup.ts'
+import { withSurvey } from '../../cluster/discovery/request-cache.ts'
 import { discoverRolloutSettings } from '../../cluster/discovery/rollout-settings.ts'
 import type { PinnedUpgradeScript } from '../../plan/actions/upgrade.ts'
 import type { ClusterBaseline } from '../../plan/checks.ts'
@@ -42,7 +43,8 @@ export interface UpgradeFlags extends TaskLossFlags, ScriptFlags {
  * Returns the plan for `dcosctl upgrade`.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, operatorName: string): Promise<DcosPlan> {
+export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, operatorName: string): Promise<DcosPlan> {
+  const ctx = withSurvey(base)
   const { file: clusterFile } = ctx
   assertScriptIsNamed(ctx, flags)
   const facts = await discoverClusterWithAgents(ctx)

@@ -27,6 +27,7 @@ import { runMutations } from './list/runs.ts'
 import { securedZookeeperMutations } from './list/secured.ts'
 import { sshConfigMutations } from './list/ssh-config.ts'
 import { storeMutations } from './list/stores.ts'
+import { surveyMutations } from './list/surveys.ts'
 import { trustMutations } from './list/trust.ts'
 import { undoMutations } from './list/undo.ts'
 import { volumeMutations } from './list/volumes.ts'
@@ -52,6 +53,7 @@ export const mutations: readonly Mutation[] = [
   ...storeMutations,
   ...trustMutations,
   ...securedZookeeperMutations,
+  ...surveyMutations,
   ...connectionStringMutations,
   ...sshConfigMutations,
   ...loginMutations,

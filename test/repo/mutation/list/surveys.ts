@@ -1,0 +1,64 @@
+// Guards of the answers and the session that planning shares.
+import type { Mutation } from '../mutation.ts'
+
+const tests = ['test/unit/cluster/discovery/survey.test.ts']
+const sessions = 'src/cluster/discovery/zookeeper-session.ts'
+
+export const surveyMutations: readonly Mutation[] = [
+  {
+    name: 'survey/comparison',
+    rule: 'The comparison of members asks each of them again.',
+    file: 'src/cluster/discovery/compare-members.ts',
+    find: '{ ...ctx, survey: undefined }',
+    replace: 'ctx',
+    tests,
+  },
+  {
+    name: 'survey/one-plan',
+    rule: 'A second plan does not go by the answers for the first.',
+    file: 'src/backup/create/backup-method.ts',
+    find: 'flags.survey?.clear()',
+    replace: '',
+    tests,
+  },
+  {
+    name: 'survey/after-waiting',
+    rule: 'A backup that has waited for another run does not plan with answers from before.',
+    file: 'src/runs/when-not-busy.ts',
+    find: 'survey?.clear()',
+    replace: '',
+    tests,
+  },
+  {
+    name: 'survey/lease',
+    rule: 'A lock takes over no session whose lease is running out.',
+    file: sessions,
+    find: 'timeoutMs * (2 / 3)',
+    replace: '0',
+    tests,
+  },
+  {
+    name: 'survey/diverged',
+    rule: 'A lock takes over no session on a member with other data.',
+    file: sessions,
+    find: '!isKnownDiverged(ctx, state.serverName) &&',
+    replace: '',
+    tests,
+  },
+  {
+    name: 'survey/chroot',
+    rule: 'A lock takes over no session with another chroot.',
+    file: sessions,
+    find: ' && overrides.chroot === undefined',
+    replace: '',
+    tests,
+  },
+  {
+    name: 'survey/as-user',
+    rule: "The first script reads a member's settings as its server's user.",
+    file: 'src/cluster/ensemble/installation.ts',
+    find: 'wrapScriptAsUser({ user }, readFileScript)',
+    replace: 'readFileScript',
+    tests: ['test/unit/cluster/ensemble/first-script.test.ts'],
+  },
+]
