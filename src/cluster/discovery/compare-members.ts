@@ -68,11 +68,8 @@ export async function compareMemberZnodeCounts(
 
 async function sampleCount(ctx: ZookeeperQueryContext, member: NodeName): Promise<ZnodeCountSample | UncomparedMember> {
   try {
-    // The samples of a round must be of one moment, so none comes from a survey.
-    const { mode, zxid, znodes, version, takesNoClients } = await fetchZookeeperState(
-      { ...ctx, survey: undefined },
-      member,
-    )
+    const freshCtx = { ...ctx, survey: undefined } // The samples of a round must be of one moment.
+    const { mode, zxid, znodes, version, takesNoClients } = await fetchZookeeperState(freshCtx, member)
     if (takesNoClients) return { name: member, reason: 'it leads with leaderServes=no, and so does not show its data' }
     if (znodes === undefined) return { name: member, reason: 'it does not report its number of znodes' }
     return { name: member, zxid, znodes, version, isLeader: isLeaderMode(mode) }

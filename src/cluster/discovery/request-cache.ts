@@ -4,7 +4,7 @@ import { withTimeLimit } from '../../base/time-limit.ts'
 import type { HttpService } from '../../clients/http/service.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ContextCache, type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
-import { createNodeServiceHttpClient, type NodeQueryContext } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient, type NodeQueryContext } from '../context/cluster-context.ts'
 
 interface CachedRequest<T> {
   askedAt: number
@@ -34,10 +34,7 @@ export const isLongerResponseCachingEnabled = (ctx: ContextWithCache): boolean =
  * Returns a context whose users get one answer of each node to the same question. It is for planning: give it to no
  * gate and no run. Clear the survey before asking again.
  */
-export const withSurvey = <C extends NodeQueryContext>(ctx: C, survey: ContextCache = new Map()): C => ({
-  ...ctx,
-  survey,
-})
+export const withSurvey = (ctx: ClusterContext, survey: ContextCache = new Map()) => ({ ...ctx, survey })
 
 /** A failure is not kept, and neither is an answer for longer than `maxSharedAgeMs`. */
 function shareInSurvey<C extends NodeQueryContext, T>(queryNode: (ctx: C, node: NodeName) => Promise<T>) {

@@ -112,24 +112,47 @@ export async function openSessionOrReportTunnelFailure<T>(
   }
 }
 
-const getSpare = oncePerContext((): { isWanted?: boolean; session?: ZookeeperSession | undefined } => ({}))
-
-/** During `work`, a session that has served its purpose waits for the next user, who may be the lock. */
-export async function reuseZookeeperSession<T>(ctx: ClusterContext, work: () => Promise<T>): Promise<T> {
-  const spare = getSpare(ctx)
-  spare.isWanted = true
-  try {
-    return await work()
-  } finally {
-    spare.isWanted = false
-    await takeSpareSession(ctx)?.close()
-  }
+interface SessionOverrides extends Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>> {
+  /** Set to get NoZookeeperServerError even if it is the tunnels that fail. */
+  readonly skipsDiagnosis?: true
 }
 
-function takeSpareSession(ctx: ClusterContext): ZookeeperSession | undefined {
-  const { session } = getSpare(ctx)
-  getSpare(ctx).session = undefined
-  return session
+const getPool = oncePerContext((): { spares?: ZookeeperSession[] } => ({}))
+const getSpares = (ctx: ClusterContext, { chroot }: SessionOverrides) =>
+  (chroot === undefined ? getPool(ctx) : {}).spares
+
+/** During `work`, a session that has served its purpose waits for the next user, who may be the lock. */
+export function reuseZookeeperSession<T>(ctx: ClusterContext, work: () => Promise<T>): Promise<T> {
+  const spares: ZookeeperSession[] = []
+  getPool(ctx).spares = spares
+  return work().finally(() => {
+    delete getPool(ctx).spares
+    return Promise.all(spares.map(session => session.close()))
+  })
+}
+
+/** Runs `useSession` with a session that nobody else uses meanwhile. It must leave no ephemeral znode. */
+export async function withZookeeperSession<T>(
+  ctx: ClusterContext,
+  useSession: (session: ZookeeperSession) => Promise<T>,
+  overrides: SessionOverrides = {},
+): Promise<T> {
+  const session = await acquireSession(ctx, overrides)
+  const result = await useSession(session).catch((error: unknown) => session.close().then(() => Promise.reject(error)))
+  if (!getSpares(ctx, overrides)?.push(session)) await session.close()
+  return result
+}
+
+/** Returns a spare session or a new one. The caller closes it. */
+export async function acquireSession(ctx: ClusterContext, overrides: SessionOverrides = {}): Promise<ZookeeperSession> {
+  refuseIfWriteEndsQuorum(ctx) // Also for a spare, since more members may be known by now.
+  const spares = getSpares(ctx, overrides) ?? []
+  const spareIndex = spares.findIndex(session => isAsGoodAsNew(ctx, session))
+  const [spare] = spareIndex < 0 ? [] : spares.splice(spareIndex, 1)
+  if (spare) return spare
+  const open = (options: SessionOptions) => openZookeeperSession({ ...options, ...overrides })
+  if (overrides.skipsDiagnosis) return open(await buildZookeeperSessionOptions(ctx))
+  return withWaitIndicator('a session in', 'ZooKeeper', openSessionOrReportTunnelFailure(ctx, open))
 }
 
 /** Reads don't extend the lease of a session, so a lock would begin with what is left of it. */
@@ -138,52 +161,9 @@ const isAsGoodAsNew = (ctx: ClusterContext, { state, aliveUntil, timeoutMs }: Zo
   !isKnownDiverged(ctx, state.serverName) &&
   aliveUntil - bootTimeClock.monotonic() > timeoutMs * (2 / 3)
 
-type SessionOverrides = Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>>
-
-/** Runs `useSession` with a session that nobody else uses meanwhile. It must leave no ephemeral znode. */
-export async function withZookeeperSession<T>(
-  ctx: ClusterContext,
-  useSession: (session: ZookeeperSession) => Promise<T>,
-  overrides: SessionOverrides = {},
-  open: SessionOpener = openSessionOrReportTunnelFailure,
-): Promise<T> {
-  const session = await acquireSession(ctx, overrides, open)
-  const spare = getSpare(ctx)
-  let isKept = false
-  try {
-    const result = await useSession(session)
-    isKept = spare.isWanted === true && !spare.session && overrides.chroot === undefined
-    if (isKept) spare.session = session
-    return result
-  } finally {
-    if (!isKept) await session.close()
-  }
-}
-
-/** Like `withZookeeperSession`, but waits for no election, and does not look for the cause if no server answers. */
+/** Like `withZookeeperSession`, but gives up as soon as each server was tried. */
 export const withQuickSession = <T>(ctx: ClusterContext, use: (session: ZookeeperSession) => Promise<T>): Promise<T> =>
-  withZookeeperSession(ctx, use, { triesEachServerOnce: true }, async (_, open) =>
-    open(await buildZookeeperSessionOptions(ctx)),
-  )
-
-type SessionOpener = typeof openSessionOrReportTunnelFailure<ZookeeperSession>
-
-/** Returns the spare session or a new one. The caller closes it. */
-export async function acquireSession(
-  ctx: ClusterContext,
-  overrides: SessionOverrides = {},
-  open: SessionOpener = openSessionOrReportTunnelFailure,
-): Promise<ZookeeperSession> {
-  refuseIfWriteEndsQuorum(ctx) // Also for the spare, since more members may be known by now.
-  const spareSession = overrides.chroot === undefined ? takeSpareSession(ctx) : undefined
-  if (spareSession && isAsGoodAsNew(ctx, spareSession)) return spareSession
-  const pendingSession = open(ctx, options => openZookeeperSession({ ...options, ...overrides }))
-  const [session] = await Promise.all([
-    withWaitIndicator('a session in', 'ZooKeeper', pendingSession),
-    spareSession?.close(),
-  ])
-  return session
-}
+  withZookeeperSession(ctx, use, { triesEachServerOnce: true, skipsDiagnosis: true })
 
 async function probeZookeeperPort(
   ctx: ClusterContext,

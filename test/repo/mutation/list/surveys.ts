@@ -49,8 +49,8 @@ export const surveyMutations: readonly Mutation[] = [
     name: 'survey/chroot',
     rule: 'A lock takes over no session with another chroot.',
     file: sessions,
-    find: ' && overrides.chroot === undefined',
-    replace: '',
+    find: 'chroot === undefined ?',
+    replace: 'true ?',
     tests,
   },
   {

@@ -94,7 +94,6 @@ describe('a session that has served its purpose', () => {
       const ofLock = await openLockSession(ctx, undefined)
       expect(await use(ctx)).not.toBe(ofLock)
       await ofLock.close()
-      expect(used.state.kind).toBe('closed')
       return ofLock === used
     })
   }
