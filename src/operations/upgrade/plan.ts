@@ -47,15 +47,21 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, ope
   const ctx = withSurvey(base)
   const { file: clusterFile } = ctx
   assertScriptIsNamed(ctx, flags)
+  const [firstMaster = ''] = listMasterNames(ctx)
+  const pendingScript = findUpgradeScript(ctx, flags, url => fetchUpgradeScript(ctx, firstMaster, url))
+  pendingScript.catch(() => {}) // An error of the cluster says more.
   const facts = await discoverClusterWithAgents(ctx)
-  const store = await ctx.store()
-  const script = await findUpgradeScript(ctx, flags, url => fetchUpgradeScript(ctx, facts.masters[0]?.name ?? '', url))
+  const [store, script] = [await ctx.store(), await pendingScript]
   const acceptedScriptRisks = checkScript(facts, script, flags, operatorName)
   const isTargetVersion = (version: string | undefined): boolean => version === script.to && script.from !== script.to
   const agentsToStop = facts.agents.filter(({ version }) => !isTargetVersion(version))
   const taskLossPlan = await planTaskLoss(ctx, { stopped: agentsToStop, reinstalls: true }, flags, operatorName)
+  const [settings, skipped] = await Promise.all([
+    discoverRolloutSettings(ctx, facts.agents),
+    findAgentsInMaintenance(ctx),
+  ])
   const basePlan = buildUpgradePlan(facts, {
-    ...(await discoverRolloutSettings(ctx, facts.agents)),
+    ...settings,
     script,
     backup: planBackupBeforeChange(facts, { store: store.where, encryption: clusterFile.encryption ?? 'none' }),
     copies: listCopyStoreNames(ctx),
@@ -63,7 +69,7 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, ope
     timeouts: getGateTimeouts(clusterFile),
     accepted: [...acceptedScriptRisks, ...taskLossPlan.accepted],
     taskFacts: taskLossPlan.tasks,
-    skippedAgents: (await findAgentsInMaintenance(ctx)).map(({ node }) => node),
+    skippedAgents: skipped.map(({ node }) => node),
     unreachable: await findUnreachableIds(ctx),
     ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
   })
