@@ -75,9 +75,8 @@ const dcosBackups: BackupStrategy = {
 const ensembleBackups: BackupStrategy = {
   defaultMethod: 'files',
   async planOnline(ctx, planOptions) {
-    const backupSources = await discoverEnsembleFacts(ctx, planOptions.method)
-    const memberComparison = await compareAvailable(ctx, backupSources.unavailable)
-    return buildEnsembleBackupPlan(backupSources, { ...planOptions, comparison: memberComparison }, getGateTiming(ctx))
+    const [sources, comparison] = await discoverAndCompare(ctx, () => discoverEnsembleFacts(ctx, planOptions.method))
+    return buildEnsembleBackupPlan(sources, { ...planOptions, comparison }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
     const { from, orElse } = await discoverEnsembleFacts(ctx, 'files')
@@ -91,8 +90,7 @@ const ensembleBackups: BackupStrategy = {
 const connectionStringBackups: BackupStrategy = {
   defaultMethod: 'api',
   async planOnline(ctx, planOptions) {
-    const backupSources = await discoverConnectedServers(ctx)
-    const comparison = await compareAvailable(ctx, backupSources.unavailable)
+    const [backupSources, comparison] = await discoverAndCompare(ctx, () => discoverConnectedServers(ctx))
     return buildConnectionStringBackupPlan(backupSources, { ...planOptions, comparison }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
@@ -121,13 +119,15 @@ export const getBackupStrategyForClusterKind = ({ file }: ClusterContext): Backu
  * @throws NoLeaderError if no leader is among the reachable masters
  */
 async function planFromAvailableMasters(ctx: ClusterContext, options: OnlineBackupOptions): Promise<DcosPlan> {
-  const { ctx: servingCtx, unavailable } = await excludeUnavailableMasters(ctx)
+  const [{ ctx: servingCtx, unavailable }, comparison] = await discoverAndCompare(ctx, () =>
+    excludeUnavailableMasters(ctx),
+  )
   const checkSuggestion = suggest`find out more:  dcosctl check`
   try {
-    const [facts, dataComparison] = await Promise.all([discoverCluster(servingCtx), compareAvailable(ctx, unavailable)])
+    const facts = await discoverCluster(servingCtx)
     if (!zookeeperMayLead(facts.masters, unavailable))
       throw new NoLeaderError('No ZooKeeper server leads.', checkSuggestion)
-    return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison: dataComparison }, getGateTiming(ctx))
+    return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison }, getGateTiming(ctx))
   } catch (error) {
     if (!(error instanceof NoLeaderError) || unavailable.length === 0) throw error
     throw new NoLeaderError(
@@ -138,11 +138,19 @@ async function planFromAvailableMasters(ctx: ClusterContext, options: OnlineBack
   }
 }
 
-const compareAvailable = (ctx: ClusterContext, downMasters: readonly UnavailableMaster[]): Promise<MemberComparison> =>
-  compareMemberZnodeCounts(
-    ctx,
-    listMasterNames(ctx).filter(name => !downMasters.some(master => master.name === name && !master.isInQuorum)),
-  )
+/** Compares the members that are available. That asks them again, so if one has gone since the survey, it is repeated. */
+async function discoverAndCompare<T extends { readonly unavailable: readonly UnavailableMaster[] }>(
+  ctx: ClusterContext,
+  discover: () => Promise<T>,
+): Promise<readonly [T, MemberComparison]> {
+  const found = await discover()
+  const downNames = found.unavailable.flatMap(({ name, isInQuorum }) => (isInQuorum ? [] : name))
+  const names = listMasterNames(ctx).filter(name => !downNames.includes(name))
+  const comparison = await compareMemberZnodeCounts(ctx, names)
+  if (comparison.liveMembers.length === names.length) return [found, comparison]
+  ctx.survey?.clear()
+  return [await discover(), comparison]
+}
 
 /** True if ZooKeeper may have a leader, possibly on an unreachable master. Followers are enough for a backup. */
 const zookeeperMayLead = (masters: readonly MasterFacts[], downMasters: readonly UnavailableMaster[]): boolean =>
@@ -158,8 +166,7 @@ async function planWithoutLeaders(
   options: OnlineBackupOptions,
   error: unknown,
 ): Promise<DcosPlan> {
-  const { facts, unavailable } = await discoverDespiteMissingLeaders(ctx)
+  const [{ facts, unavailable }, comparison] = await discoverAndCompare(ctx, () => discoverDespiteMissingLeaders(ctx))
   if (!zookeeperMayLead(facts.masters, unavailable)) throw error
-  const memberDataComparison = await compareAvailable(ctx, unavailable)
-  return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison: memberDataComparison }, getGateTiming(ctx))
+  return buildOnlineBackupPlan(facts, { ...options, unavailable, comparison }, getGateTiming(ctx))
 }

@@ -127,8 +127,8 @@ test('a master that went away after it was looked at is left out, and the others
     return {
       ...real,
       connect: (...how: Parameters<typeof real.connect>) => {
-        // Asked for the quorum and the lock, then how it is; it is down when it is asked what it leads, and its count.
-        if (name === 'm2' && ++asked === 4) fake.node('m2').zookeeper = 'closed'
+        // Asked for the quorum and the lock; it is down when it is asked for its count, and then how it is.
+        if (name === 'm2' && ++asked === 3) fake.node('m2').zookeeper = 'closed'
         return real.connect(...how)
       },
     }
@@ -142,7 +142,7 @@ test('a master that went away after it was looked at is left out, and the others
   )
 
   expect(plan.notes.join('\n')).toContain('m2 is not used as a source: ZooKeeper is not running on m2')
-  expect(asked).toBe(6)
+  expect(asked).toBe(4)
 })
 
 test('servers that can not be asked are not taken for a lost quorum: the backup is refused, with what helps', async () => {

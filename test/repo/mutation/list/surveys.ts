@@ -14,6 +14,14 @@ export const surveyMutations: readonly Mutation[] = [
     tests,
   },
   {
+    name: 'survey/member-gone',
+    rule: 'A backup does not wait for a member that has stopped since the survey.',
+    file: 'src/backup/create/backup-strategy.ts',
+    find: 'comparison.liveMembers.length === names.length',
+    replace: 'true',
+    tests,
+  },
+  {
     name: 'survey/one-plan',
     rule: 'A second plan does not go by the answers for the first.',
     file: 'src/backup/create/backup-method.ts',

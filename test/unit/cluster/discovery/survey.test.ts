@@ -61,24 +61,27 @@ describe('a survey', () => {
     expect((await compareMemberZnodeCounts(surveyCtx, names)).groups).toEqual([['zk1', 'zk2'], ['zk3']])
   })
 
-  test('serves one plan, so that the plan for the next store sees a member that has stopped', async () => {
+  test('is repeated if a member has stopped by the time of the comparison', async () => {
     const { ctx, member } = fakeEnsemble()
     const survey: ContextCache = new Map()
     await askAll(withSurvey(ctx, survey))
-    await plan(ctx, survey)
     member(2).process = undefined
 
     expect((await plan(ctx, survey)).notes.join()).toContain('zk2 is not used as a source')
   })
 
-  test('begins anew with each search for an active run', async () => {
+  test.each<[string, (ctx: ClusterContext, survey: ContextCache) => Promise<unknown>]>([
+    ['serves one plan, and not that for the next store', plan],
+    ['begins anew with each search for an active run', (ctx, survey) => createNoActiveRunAssertion(ctx, survey)()],
+  ])('%s', async (_, use) => {
     const { ctx, member } = fakeEnsemble()
     const survey: ContextCache = new Map()
     await askAll(withSurvey(ctx, survey))
-    member(2).process = undefined
-    await createNoActiveRunAssertion(ctx, survey)()
+    member(1).mode = 'follower'
+    member(2).mode = 'leader'
+    await use(ctx, survey)
 
-    expect((await plan(ctx, survey)).notes.join()).toContain('zk2 is not used as a source')
+    expect(JSON.stringify(await plan(ctx, survey))).toContain('"from":"zk1","orElse":["zk3","zk2"]')
   })
 })
 
