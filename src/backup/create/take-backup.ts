@@ -44,6 +44,12 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
   },
 
   async perform({ way, objects, absent, encryption, mayLack = false, store: storeAddress }, ctx, { run, signal, log }) {
+    // Look for gzip while the members are compared. The copy reports a failed login itself.
+    for (const { from } of objects.filter(({ what }) => what === 'zookeeper-files'))
+      ctx.hosts
+        .host(from)
+        .then(host => host.shouldCompress?.('root'))
+        .catch(() => {})
     const store = await openStoreNamedInPlan(ctx, storeAddress)
     const { cluster } = ctx.file
     await deleteIncompleteBackup(store, getBackupFolder(cluster, run))

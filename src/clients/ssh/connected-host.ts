@@ -64,8 +64,7 @@ export class ConnectedHost implements Host {
   }
 
   async stream(script: string, options: StreamScriptOptions): Promise<Readable> {
-    if (!options.isLarge || !(await this.#shouldCompress(options.runAs)))
-      return this.#stream(script, options, undefined)
+    if (!options.isLarge || !(await this.shouldCompress(options.runAs))) return this.#stream(script, options, undefined)
     return expandOutput(this.name, await this.#stream(script, options, undefined, 'out'))
   }
 
@@ -73,7 +72,7 @@ export class ConnectedHost implements Host {
     return this.#connection.heartbeat.shortestRoundTripMs >= minFarRoundTripMs
   }
 
-  async #shouldCompress(scriptUser: RunAs): Promise<boolean> {
+  async shouldCompress(scriptUser: RunAs): Promise<boolean> {
     if (!this.isFar()) return false
     const runAs = scriptUser === 'login' ? scriptUser : 'root-if-allowed'
     this.#hasGzip ??= Promise.all([
@@ -188,7 +187,7 @@ export class ConnectedHost implements Host {
   async #collect(script: string, options: RunScriptOptions): Promise<ScriptResult> {
     const { purpose, runAs, args = [], stdin, timeoutMs, signal, maxOutputBytes = defaultMaxOutputBytes } = options
     const isLarge = stdin !== undefined && stdin.length >= minCompressedInputBytes
-    const compressed = isLarge && (await this.#shouldCompress(runAs)) ? await compressInput(stdin) : undefined
+    const compressed = isLarge && (await this.shouldCompress(runAs)) ? await compressInput(stdin) : undefined
     const scriptSpec = {
       purpose,
       script: withVariables(script, options.variables),

@@ -80,6 +80,8 @@ export interface Host {
   readonly address: string
   /** True if the line is so long that sparing it is worth work at both ends. */
   isFar?(): boolean
+  /** Whether a large stream will be compressed. Only the first call asks the node, so an early one saves a wait. */
+  shouldCompress?(scriptUser: RunAs): Promise<boolean>
   /** Runs a POSIX sh script, without a pty. `ps` does not show script, arguments or stdin. */
   run(script: string, runOptions: RunScriptOptions): Promise<ScriptResult>
   /**

@@ -113,17 +113,19 @@ export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise
  * @throws ClusterBusyError while a run changes the cluster, ClusterLockedError if its process has died
  */
 export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void> {
-  const [diskStates, { quorum, isReadOnly }] = await Promise.all([readDiskLocks(ctx), probeQuorumAndReadOnlyMode(ctx)])
+  const isDownForLong = probeQuorumAndReadOnlyMode(ctx).then(
+    ({ quorum, isReadOnly }) => isReadOnly || (quorum === 'none' && isZookeeperStoppedOnMajority(ctx)),
+  )
+  const diskStates = await readDiskLocks(ctx)
   const activeDiskLock = listConfirmedDiskLocks(diskStates).find(
     // A restore of a path may have a read lock here, see visible-on-disks.ts.
     claim => (claim.record.kind === 'changing' || isRestoreRunbook(claim.record.runbook)) && isDiskLockActive(claim),
   )
   if (activeDiskLock) throw new ClusterBusyError({ ...activeDiskLock.record, state: 'running' })
-  const isStopped = quorum === 'none' && (await isZookeeperStoppedOnMajority(ctx))
   // Ignore a ZooKeeper without a quorum, or one that refuses us: backups then use the lock that was checked above.
   const idlePromise = withZookeeperSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)), {
     // Without disks, whatever follows needs a quorum and waits for it, so the wait would be doubled.
-    ...((diskStates.masters === 0 || isReadOnly || isStopped) && { triesEachServerOnce: true }),
+    triesEachServerOnce: diskStates.masters === 0 || isDownForLong,
   })
   await ignoreMissing(idlePromise, isAccessDenied).catch(ignoreDown)
 }

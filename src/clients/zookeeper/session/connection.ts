@@ -40,8 +40,8 @@ export interface SessionOptions extends SocketClientOptions {
   /** The credentials for the digest scheme, as `user:password`. */
   readonly auth?: Secret
   readonly clock: SessionClock
-  /** Set to give up at once if no server opens the session, instead of waiting out an election. */
-  readonly triesEachServerOnce?: true
+  /** Set to give up at once if no server opens the session, instead of waiting out an election. A promise must not reject. */
+  readonly triesEachServerOnce?: true | Promise<boolean>
 }
 
 /** A request without an answer yet, even if nobody waits for it any more. */
@@ -69,7 +69,7 @@ export class SessionConnection {
   readonly #stateListeners = new Set<(state: SessionState) => void>()
   readonly #pendingRequests = new Set<PendingRequest>()
   readonly #ticker: NodeJS.Timeout
-  readonly #triesEachServerOnce: boolean
+  readonly #triesEachServerOnce: SessionOptions['triesEachServerOnce']
   #state: SessionState = { kind: 'suspended' }
   #lease: SessionLease
   #timeoutMs: number
@@ -96,7 +96,7 @@ export class SessionConnection {
     const nowMs = options.clock.monotonic()
     this.clock = options.clock
     this.#timeoutMs = options.timeoutMs
-    this.#triesEachServerOnce = options.triesEachServerOnce === true
+    this.#triesEachServerOnce = options.triesEachServerOnce
     this.#serverRotation = new ServerRotation(options.endpoints)
     this.#lease = renewLeaseOnHandshake(undefined, nowMs)
     this.#lastReceivedMs = nowMs
@@ -265,7 +265,7 @@ export class SessionConnection {
       if (connectError instanceof ZookeeperRefusedError) firstRefusalError ??= connectError
       if (!this.#serverRotation.haveAllFailed) continue
       // An open session goes on trying: the servers that let it in may come back.
-      if (!this.#lastServer && (firstRefusalError || this.#triesEachServerOnce))
+      if (!this.#lastServer && (firstRefusalError || (await this.#triesEachServerOnce)))
         this.end({ kind: 'closed' }, firstRefusalError ?? this.#noServerError())
       await this.#until(() => false, reconnectDelayMs)
     }
