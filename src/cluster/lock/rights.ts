@@ -33,11 +33,12 @@ export type LockProbe = typeof findZookeeperLockProblem
 export async function findZookeeperLockProblem(ctx: ClusterContext): Promise<Error | undefined> {
   try {
     await withQuickSession(ctx, async session => {
-      const [missingPaths] = await Promise.all([
-        listMissingLockZnodes(session),
-        readLockStateWithoutSync(session),
-        rehearseReadLock(session),
-      ])
+      const reads = Promise.all([listMissingLockZnodes(session), readLockStateWithoutSync(session)])
+      const rehearsal = rehearseReadLock(session)
+      // A server that wants a login hangs up, and may take its answer along. Only reads are repeated until they have it.
+      rehearsal.catch(() => {})
+      const [missingPaths] = await reads
+      await rehearsal
       if (missingPaths.length > 0) await rehearseReadLock(session, missingPaths)
     })
     return undefined
