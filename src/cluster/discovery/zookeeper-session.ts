@@ -16,6 +16,7 @@ import { getChroot } from '../config/connect.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import { loadZookeeperTlsContext } from '../config/zookeeper-tls.ts'
+import { oncePerContext } from '../context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getClusterKindAdapter, listZookeeperVoters } from '../context/kind.ts'
 import { isKnownDiverged } from './diverged-members.ts'
@@ -111,26 +112,58 @@ export async function openSessionOrReportTunnelFailure<T>(
   }
 }
 
-/** Runs `useSession` with a new session, and closes that afterwards. */
+interface SessionOverrides extends Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>> {
+  /** Set to get NoZookeeperServerError even if it is the tunnels that fail. */
+  readonly skipsDiagnosis?: true
+}
+
+const getPool = oncePerContext((): { spares?: ZookeeperSession[] } => ({}))
+const getSpares = (ctx: ClusterContext, { chroot }: SessionOverrides) =>
+  (chroot === undefined ? getPool(ctx) : {}).spares
+
+/** During `work`, a session that has served its purpose waits for the next user, who may be the lock. */
+export function reuseZookeeperSession<T>(ctx: ClusterContext, work: () => Promise<T>): Promise<T> {
+  const spares: ZookeeperSession[] = []
+  getPool(ctx).spares = spares
+  return work().finally(() => {
+    delete getPool(ctx).spares
+    return Promise.all(spares.map(session => session.close()))
+  })
+}
+
+/** Runs `useSession` with a session that nobody else uses meanwhile. It must leave no ephemeral znode. */
 export async function withZookeeperSession<T>(
   ctx: ClusterContext,
   useSession: (session: ZookeeperSession) => Promise<T>,
-  sessionOverrides: Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>> = {},
+  overrides: SessionOverrides = {},
 ): Promise<T> {
-  const session = await openNewSession(ctx, sessionOverrides)
-  try {
-    return await useSession(session)
-  } finally {
-    await session.close()
-  }
+  const session = await acquireSession(ctx, overrides)
+  const result = await useSession(session).catch((error: unknown) => session.close().then(() => Promise.reject(error)))
+  if (!getSpares(ctx, overrides)?.push(session)) await session.close()
+  return result
 }
 
-export const openNewSession = (ctx: ClusterContext, extra: Partial<SessionOptions> = {}): Promise<ZookeeperSession> =>
-  withWaitIndicator(
-    'a session in',
-    'ZooKeeper',
-    openSessionOrReportTunnelFailure(ctx, baseOptions => openZookeeperSession({ ...baseOptions, ...extra })),
-  )
+/** Returns a spare session or a new one. The caller closes it. */
+export async function acquireSession(ctx: ClusterContext, overrides: SessionOverrides = {}): Promise<ZookeeperSession> {
+  refuseIfWriteEndsQuorum(ctx) // Also for a spare, since more members may be known by now.
+  const spares = getSpares(ctx, overrides) ?? []
+  const spareIndex = spares.findIndex(session => isAsGoodAsNew(ctx, session))
+  const [spare] = spareIndex < 0 ? [] : spares.splice(spareIndex, 1)
+  if (spare) return spare
+  const open = (options: SessionOptions) => openZookeeperSession({ ...options, ...overrides })
+  if (overrides.skipsDiagnosis) return open(await buildZookeeperSessionOptions(ctx))
+  return withWaitIndicator('a session in', 'ZooKeeper', openSessionOrReportTunnelFailure(ctx, open))
+}
+
+/** Reads don't extend the lease of a session, so a lock would begin with what is left of it. */
+const isAsGoodAsNew = (ctx: ClusterContext, { state, aliveUntil, timeoutMs }: ZookeeperSession): boolean =>
+  state.kind === 'connected' &&
+  !isKnownDiverged(ctx, state.serverName) &&
+  aliveUntil - bootTimeClock.monotonic() > timeoutMs * (2 / 3)
+
+/** Like `withZookeeperSession`, but gives up as soon as each server was tried. */
+export const withQuickSession = <T>(ctx: ClusterContext, use: (session: ZookeeperSession) => Promise<T>): Promise<T> =>
+  withZookeeperSession(ctx, use, { triesEachServerOnce: true, skipsDiagnosis: true })
 
 async function probeZookeeperPort(
   ctx: ClusterContext,

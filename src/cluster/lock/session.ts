@@ -30,9 +30,9 @@ import { provesServiceDown } from '../discovery/outage.ts'
 import { probeQuorumAndReadOnlyMode } from '../discovery/zookeeper-on-disk.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
 import {
-  buildZookeeperSessionOptions,
-  openNewSession,
+  acquireSession,
   openSessionOrReportTunnelFailure,
+  withQuickSession,
   withZookeeperSession,
 } from '../discovery/zookeeper-session.ts'
 import { ZookeeperHangsUpError } from '../discovery/zookeeper-socket.ts'
@@ -49,7 +49,7 @@ import { type LockState, readLockStateWithoutSync } from './zookeeper/lock-state
  * @throws DcosctlError REFUSED if ZooKeeper has a different /cluster-id; NoZookeeperServerError if no server answers
  */
 export async function openLockSession(ctx: ClusterContext, runFolder: string | undefined): Promise<ZookeeperSession> {
-  const session = await openNewSession(ctx)
+  const session = await acquireSession(ctx)
   try {
     return await verifySessionCluster(ctx, session, runFolder)
   } catch (error) {
@@ -113,17 +113,19 @@ export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise
  * @throws ClusterBusyError while a run changes the cluster, ClusterLockedError if its process has died
  */
 export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void> {
-  const [diskStates, { quorum, isReadOnly }] = await Promise.all([readDiskLocks(ctx), probeQuorumAndReadOnlyMode(ctx)])
+  const isDownForLong = probeQuorumAndReadOnlyMode(ctx).then(
+    ({ quorum, isReadOnly }) => isReadOnly || (quorum === 'none' && isZookeeperStoppedOnMajority(ctx)),
+  )
+  const diskStates = await readDiskLocks(ctx)
   const activeDiskLock = listConfirmedDiskLocks(diskStates).find(
     // A restore of a path may have a read lock here, see visible-on-disks.ts.
     claim => (claim.record.kind === 'changing' || isRestoreRunbook(claim.record.runbook)) && isDiskLockActive(claim),
   )
   if (activeDiskLock) throw new ClusterBusyError({ ...activeDiskLock.record, state: 'running' })
-  const isStopped = quorum === 'none' && (await isZookeeperStoppedOnMajority(ctx))
   // Ignore a ZooKeeper without a quorum, or one that refuses us: backups then use the lock that was checked above.
   const idlePromise = withZookeeperSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)), {
     // Without disks, whatever follows needs a quorum and waits for it, so the wait would be doubled.
-    ...((diskStates.masters === 0 || isReadOnly || isStopped) && { triesEachServerOnce: true }),
+    triesEachServerOnce: diskStates.masters === 0 || isDownForLong,
   })
   await ignoreMissing(idlePromise, isAccessDenied).catch(ignoreDown)
 }
@@ -133,21 +135,12 @@ export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void>
  * @throws ClusterBusyError, ClusterLockedError
  */
 export async function refuseIfRunIsActiveInZookeeper(ctx: ClusterContext): Promise<void> {
-  let session: ZookeeperSession | undefined
-  try {
-    const openedSession = await openZookeeperSession({
-      ...(await buildZookeeperSessionOptions(ctx)),
-      triesEachServerOnce: true,
-    })
-    session = openedSession
+  const idlePromise = withQuickSession(ctx, async session => {
     // A sync is a write, and may be refused like the lock. The reads must succeed.
-    await ignoreMissing(openedSession.sync(), error => isZookeeperRefusal(error) && !isAccessDenied(error))
-    await assertNoActiveRun(() => readLockStateWithoutSync(openedSession))
-  } catch (error) {
-    if (!isAccessDenied(error)) ignoreDown(error)
-  } finally {
-    await session?.close()
-  }
+    await ignoreMissing(session.sync(), error => isZookeeperRefusal(error) && !isAccessDenied(error))
+    await assertNoActiveRun(() => readLockStateWithoutSync(session))
+  })
+  await ignoreMissing(idlePromise, isAccessDenied).catch(ignoreDown)
 }
 
 /**

@@ -17,6 +17,7 @@ import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-an
 import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { findNewestBackup } from '../../cluster/discovery/newest-backup.ts'
+import { withSurvey } from '../../cluster/discovery/request-cache.ts'
 import { discoverRolloutSettings } from '../../cluster/discovery/rollout-settings.ts'
 import type { PinnedUpgradeScript } from '../../plan/actions/upgrade.ts'
 import type { ClusterBaseline } from '../../plan/checks.ts'
@@ -42,18 +43,25 @@ export interface UpgradeFlags extends TaskLossFlags, ScriptFlags {
  * Returns the plan for `dcosctl upgrade`.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, operatorName: string): Promise<DcosPlan> {
+export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, operatorName: string): Promise<DcosPlan> {
+  const ctx = withSurvey(base)
   const { file: clusterFile } = ctx
   assertScriptIsNamed(ctx, flags)
+  const [firstMaster = ''] = listMasterNames(ctx)
+  const pendingScript = findUpgradeScript(ctx, flags, url => fetchUpgradeScript(ctx, firstMaster, url))
+  pendingScript.catch(() => {}) // An error of the cluster says more.
   const facts = await discoverClusterWithAgents(ctx)
-  const store = await ctx.store()
-  const script = await findUpgradeScript(ctx, flags, url => fetchUpgradeScript(ctx, facts.masters[0]?.name ?? '', url))
+  const [store, script] = [await ctx.store(), await pendingScript]
   const acceptedScriptRisks = checkScript(facts, script, flags, operatorName)
   const isTargetVersion = (version: string | undefined): boolean => version === script.to && script.from !== script.to
   const agentsToStop = facts.agents.filter(({ version }) => !isTargetVersion(version))
   const taskLossPlan = await planTaskLoss(ctx, { stopped: agentsToStop, reinstalls: true }, flags, operatorName)
+  const [settings, skipped] = await Promise.all([
+    discoverRolloutSettings(ctx, facts.agents),
+    findAgentsInMaintenance(ctx),
+  ])
   const basePlan = buildUpgradePlan(facts, {
-    ...(await discoverRolloutSettings(ctx, facts.agents)),
+    ...settings,
     script,
     backup: planBackupBeforeChange(facts, { store: store.where, encryption: clusterFile.encryption ?? 'none' }),
     copies: listCopyStoreNames(ctx),
@@ -61,7 +69,7 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, oper
     timeouts: getGateTimeouts(clusterFile),
     accepted: [...acceptedScriptRisks, ...taskLossPlan.accepted],
     taskFacts: taskLossPlan.tasks,
-    skippedAgents: (await findAgentsInMaintenance(ctx)).map(({ node }) => node),
+    skippedAgents: skipped.map(({ node }) => node),
     unreachable: await findUnreachableIds(ctx),
     ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
   })
