@@ -65,7 +65,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { args, flags } = await this.parse(Recover)
-    const { runRecovery } = await import('../src/runs/run-recovery.ts')
+    const { runRecovery } = await import('../src/entry/recover.ts')
     return runRecovery(this, args.backup, withIdentity(flags))
   }
 }

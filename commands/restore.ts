@@ -101,7 +101,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { args, flags, metadata } = await this.parse(Restore)
-    const { runRestore } = await import('../src/runs/run-restore.ts')
+    const { runRestore } = await import('../src/entry/restore.ts')
     return runRestore(this, args.backup, withIdentity(flags), listExplicitFlags(flags, metadata))
   }
 }

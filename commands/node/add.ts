@@ -30,7 +30,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { argv, flags } = await this.parse(NodeAdd)
-    const { changeMembership } = await import('../../src/runs/change-membership.ts')
+    const { changeMembership } = await import('../../src/entry/change-members.ts')
     return changeMembership(this, { ...flags, add: argv.map(String), remove: [] })
   }
 }

@@ -23,7 +23,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { argv, flags } = await this.parse(NodeRemove)
-    const { changeMembership } = await import('../../src/runs/change-membership.ts')
+    const { changeMembership } = await import('../../src/entry/change-members.ts')
     return changeMembership(this, { ...flags, add: [], remove: argv.map(String) })
   }
 }

@@ -25,7 +25,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { args, flags } = await this.parse(NodeReplace)
-    const { changeMembership } = await import('../../src/runs/change-membership.ts')
+    const { changeMembership } = await import('../../src/entry/change-members.ts')
     return changeMembership(this, { ...flags, add: [flags.with ?? args.node], remove: [args.node] })
   }
 }

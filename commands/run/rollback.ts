@@ -29,7 +29,7 @@ ${runExitCodesHelp}`
 
   async run() {
     const { args, flags } = await this.parse(RunRollback)
-    const { runRollback } = await import('../../src/runs/rollback.ts')
+    const { runRollback } = await import('../../src/entry/rollback.ts')
     return runRollback(this, args.run, flags)
   }
 }

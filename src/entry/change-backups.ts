@@ -15,7 +15,7 @@ import { type PruneFlags, pruneStores } from '../runs/backup-command/prune.ts'
 import { confirmByTypingName } from '../runs/confirm.ts'
 import type { RunDisplayFlags } from '../runs/drive.ts'
 import { type PlanRunFlags, type RunCommand, showOrRunPlan } from '../runs/plan-and-run.ts'
-import { buildRunReport } from '../runs/report.ts'
+import { buildRunReport } from '../runs/reports/format-run.ts'
 import { startRun } from '../runs/start.ts'
 
 export async function runBackupCopy(command: BaseCommand, flags: ConfigFlag & BackupCopyFlags) {

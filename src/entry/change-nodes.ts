@@ -14,7 +14,7 @@ import { planNodeReinstall, type ReinstallFlags } from '../operations/nodes/rein
 import type { RestoreFlags } from '../operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { type PlanCommandFlags, planAndRun, type RunCommand } from '../runs/plan-and-run.ts'
-import { getRolloutStrategy } from '../runs/rollout-strategy.ts'
+import { getRolloutStrategy } from '../runs/rollout/strategy.ts'
 
 export const runNodeRestart = (
   command: RunCommand,

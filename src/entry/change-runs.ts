@@ -6,7 +6,6 @@ import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { releaseLockOfLostRun } from '../cluster/lock/acquire.ts'
 import { withCluster } from '../cluster/open.ts'
 import { createHoldNodeEvent, createReleaseNodeHoldEvent, type StepResolution } from '../engine/operator-decisions.ts'
-import { findStepsOfLostRun } from '../runs/aftermath.ts'
 import { confirmByTypingName } from '../runs/confirm.ts'
 import type { RunDisplayFlags } from '../runs/drive.ts'
 import { loadRun, loadRunFromFlags, requireLostRunName } from '../runs/find-run.ts'
@@ -17,7 +16,8 @@ import {
   journalOperatorDecision,
 } from '../runs/record-decision.ts'
 import { offerRepairAndResume } from '../runs/repair-if-agreed.ts'
-import { formatLostRunLockReleased } from '../runs/report.ts'
+import { formatLostRunLockReleased } from '../runs/reports/format-run.ts'
+import { findStepsOfLostRun } from '../runs/reports/loose-ends.ts'
 import { abandonRun, adoptRun, pickRunToContinue, resumeRun } from '../runs/resume.ts'
 
 export const runResume = (

@@ -10,10 +10,10 @@ import { readJournal } from '../engine/journal-file.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
 import { toPlanJson } from '../plan/dcos-plan.ts'
 import { loadRunFromFlags } from '../runs/find-run.ts'
-import { buildRunHtmlReport, findRunToReport } from '../runs/html-report.ts'
-import { describeLocalRunProgress } from '../runs/local-progress.ts'
-import { formatRunDetails, formatRunTable, toRunJson, toRunTableRows } from '../runs/report.ts'
-import { describeLockForRunList } from '../runs/unlisted-lock.ts'
+import { formatRunDetails, formatRunTable, toRunJson, toRunTableRows } from '../runs/reports/format-run.ts'
+import { buildRunHtmlReport, findRunToReport } from '../runs/reports/html-report.ts'
+import { describeLocalRunProgress } from '../runs/reports/local-progress.ts'
+import { describeLockForRunList } from '../runs/reports/unlisted-lock.ts'
 
 export const printRunList = (command: BaseCommand, flags: ConfigFlag) =>
   withCluster(flags, async ctx => {

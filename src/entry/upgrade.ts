@@ -9,7 +9,7 @@ import { refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
 import { withCluster } from '../cluster/open.ts'
 import { type PlanCommandFlags, type RunCommand, runUpgradeRehearsal, showOrRunPlan } from '../runs/plan-and-run.ts'
 import { planOrRefuseOnce } from '../runs/refuse-once.ts'
-import { type AnyUpgradeFlags, getRolloutStrategy } from '../runs/rollout-strategy.ts'
+import { type AnyUpgradeFlags, getRolloutStrategy } from '../runs/rollout/strategy.ts'
 import { readSavedPlanForCommand, replanAndCompare } from '../runs/saved-plan.ts'
 import { retryAfterReleasingStaleLock } from '../runs/stale-locks.ts'
 

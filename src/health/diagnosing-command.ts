@@ -1,7 +1,7 @@
 // The base class of commands that take services down. If their run pauses, they say why.
 import { BaseCommand } from '../cli/base-command.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import type { PauseDiagnosis } from '../runs/aftermath.ts'
+import type { PauseDiagnosis } from '../runs/reports/loose-ends.ts'
 
 export abstract class DiagnosingCommand extends BaseCommand {
   async diagnosePause(ctx: ClusterContext): Promise<PauseDiagnosis | undefined> {

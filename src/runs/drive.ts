@@ -33,9 +33,9 @@ import type { Action } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
 import { actionHandlers } from './actions.ts'
 import { gateChecks } from './checks.ts'
-import { chooseNextNode } from './choose-node.ts'
 import type { InterruptListener } from './interruption.ts'
-import { mesosAgentMembershipProvider } from './membership.ts'
+import { chooseNextNode } from './rollout/choose-node.ts'
+import { mesosAgentMembershipProvider } from './rollout/compare-agents.ts'
 
 export interface RunDisplayFlags {
   readonly progress?: ProgressOutputFormat | undefined

@@ -4,7 +4,7 @@ import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { estimateRollingSeconds, listRollingParts } from '../plan/estimate.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
-import type { PauseDiagnosis } from './aftermath.ts'
+import type { PauseDiagnosis } from './reports/loose-ends.ts'
 
 /** For a plan without an estimate, such as a restore. */
 const guessedSeconds = 15 * 60

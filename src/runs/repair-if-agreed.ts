@@ -3,10 +3,10 @@ import { canPromptUser, promptUser } from '../cli/prompt-user.ts'
 import { formatUserAtHost } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findStep } from '../engine/plan-parts.ts'
-import type { RunResultWithDetails } from './aftermath.ts'
 import type { RunDisplayFlags } from './drive.ts'
 import { loadRun } from './find-run.ts'
 import { createValidatedResolveStepEvent } from './record-decision.ts'
+import type { RunResultWithDetails } from './reports/loose-ends.ts'
 import { resumeRun } from './resume.ts'
 
 /**

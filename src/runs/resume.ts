@@ -18,14 +18,13 @@ import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { runNameSchema } from '../plan/values.ts'
-import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import { executeRunAndReleaseLock, type RunDisplayFlags } from './drive.ts'
 import { type LoadedRun, loadRunAllowingDamage } from './find-run.ts'
 import { listenForInterrupts } from './interruption.ts'
 import { assertJournalIsPrivate } from './journal-owner.ts'
-
 import { addPlanNodesToContext, pinContainers } from './plan-nodes.ts'
 import { releaseAndClose, relock } from './relock.ts'
+import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './reports/loose-ends.ts'
 import { type StoppedNode, startNodesOfRun } from './stopped-nodes.ts'
 
 type Continuation =

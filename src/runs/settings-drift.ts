@@ -11,7 +11,7 @@ import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { listRollingParts, listRollouts } from '../plan/estimate.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import { type CheckData, listTopLevelSteps } from '../plan/types.ts'
-import { findUpgradeScriptInPlan } from './membership.ts'
+import { findUpgradeScriptInPlan } from './rollout/compare-agents.ts'
 
 type Setting = readonly [key: string, inRun: string | number, inFile: string | number]
 

@@ -24,10 +24,10 @@ import { createJournal } from '../engine/journal-file.ts'
 import { createRunName, getRunFolder, getRunsFolder } from '../engine/runs.ts'
 import { systemClock } from '../engine/system-clock.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
-import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import { executeRunAndReleaseLock, hasRunStarted, type RunDisplayFlags } from './drive.ts'
 import { listenForInterrupts } from './interruption.ts'
 import { pinContainers, withContainerLocations } from './plan-nodes.ts'
+import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './reports/loose-ends.ts'
 import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
 async function acquire(

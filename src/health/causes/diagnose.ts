@@ -3,7 +3,7 @@
 import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { pointsToOverview } from '../../runs/overview-hints.ts'
+import { pointsToOverview } from '../../runs/reports/overview-hints.ts'
 import {
   activeRunCauseId,
   type DiagnosedCause,

@@ -38,15 +38,15 @@ import { abandonCrashedBackups } from '../abandon-crashed-backups.ts'
 import type { RunDisplayFlags, RunResult } from '../drive.ts'
 import { pauseUntilSignal } from '../interruption.ts'
 import { askFirstChecks, formatPlanReadiness } from '../readiness.ts'
-import { buildRunReport, type RunOutcomeJson } from '../report.ts'
+import { buildRunReport, type RunOutcomeJson } from '../reports/format-run.ts'
 import { startRun } from '../start.ts'
-import { createNoActiveRunAssertion, runWhenNotBusy } from '../when-not-busy.ts'
 import { backUpToFirstWorkingStore } from './fail-over.ts'
 import { type BackupNotifyOptions, openBackupNotifier } from './notify-result.ts'
 import { getStartDelaySeconds, isQuietRun, parseBusyPolicy, type ScheduledBackupFlags } from './options.ts'
 import { assessAndCopyBackup, type BackupOutcome } from './shortfall.ts'
 import { findLocalProblems, tryTheNight } from './trial.ts'
 import { assertCanRunUnattended, findUnreadableFailureAddresses } from './unattended.ts'
+import { createNoActiveRunAssertion, runWhenNotBusy } from './when-not-busy.ts'
 
 export interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunDisplayFlags, ConfigFlag {
   readonly unattended: boolean

@@ -23,7 +23,7 @@ import type {
 } from '../notify/backup-notice.ts'
 import { defaultRetryPolicy } from '../notify/http-notification.ts'
 import { sendNotifications } from '../notify/notify.ts'
-import { runStoppedAfterBackupError } from '../outcome.ts'
+import { runStoppedAfterBackupError } from '../reports/explain-outcome.ts'
 import {
   describeNewestBackup,
   findNewestGoodBackupInAllStores,

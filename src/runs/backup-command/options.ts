@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 import { hostname } from 'node:os'
 import { parseDurationFlag } from '../../cluster/config/duration-flag.ts'
 import type { RunDisplayFlags } from '../../runs/drive.ts'
-import type { BusyPolicy } from '../../runs/when-not-busy.ts'
+import type { BusyPolicy } from './when-not-busy.ts'
 
 export interface ScheduledBackupFlags {
   readonly 'skip-if-busy'?: boolean | undefined

@@ -11,7 +11,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runInEveryStore } from '../../cluster/context/stores.ts'
 import { toPlanJson } from '../../plan/dcos-plan.ts'
 import type { RunDisplayFlags } from '../../runs/drive.ts'
-import type { RunOutcomeJson } from '../../runs/report.ts'
+import type { RunOutcomeJson } from '../reports/format-run.ts'
 import { isQuietRun } from './options.ts'
 
 export interface PruneFlags extends RunDisplayFlags {
@@ -54,7 +54,7 @@ async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<Comma
     )
   }
   const { startRun } = await import('../../runs/start.ts')
-  const { buildRunReport } = await import('../../runs/report.ts')
+  const { buildRunReport } = await import('../reports/format-run.ts')
   const runReport = buildRunReport(await startRun(ctx, plan, { ...flags, quiet: isQuiet }))
   const resultJson = { ...runReport.json, decisions }
   const error = runReport.error ?? readBackError(ctx) ?? trustError

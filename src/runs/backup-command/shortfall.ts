@@ -25,7 +25,7 @@ import type { Manifest } from '../../store/manifest.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
 import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/shrink-warning.ts'
 import type { BackupShrinkage } from '../../store/shrunk.ts'
-import { getRunError } from '../outcome.ts'
+import { getRunError } from '../reports/explain-outcome.ts'
 import type { BackupRunResult, StoreFailoverResult } from './fail-over.ts'
 
 export interface BackupOutcome {

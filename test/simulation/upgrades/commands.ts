@@ -15,9 +15,9 @@ import { planNodeReinstall } from '../../../src/operations/nodes/reinstall/plan.
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { loadRun } from '../../../src/runs/find-run.ts'
 import { createValidatedResolveStepEvent, journalOperatorDecision } from '../../../src/runs/record-decision.ts'
-import { buildRunReport } from '../../../src/runs/report.ts'
+import { buildRunReport } from '../../../src/runs/reports/format-run.ts'
 import { abandonRun, resumeRun } from '../../../src/runs/resume.ts'
-import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
+import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { startRun } from '../../../src/runs/start.ts'
 
 const options = {

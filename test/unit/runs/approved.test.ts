@@ -8,11 +8,11 @@ import { replayRunEvents } from '../../../src/engine/state.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { listRollouts } from '../../../src/plan/estimate.ts'
 import { listActions } from '../../../src/plan/types.ts'
-import { getRunError } from '../../../src/runs/outcome.ts'
+import { getRunError } from '../../../src/runs/reports/explain-outcome.ts'
 import { askCheckHook, runHookHandler } from '../../../src/runs/rollout/hooks.ts'
 import { addPlannedStops } from '../../../src/runs/rollout/planned-stops.ts'
+import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { applyWindow } from '../../../src/runs/rollout/window.ts'
-import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
 import {
   holdToExpectedPlan,
   readSavedPlanForCommand,

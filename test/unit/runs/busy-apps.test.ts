@@ -3,8 +3,8 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
 import { listUnapproved } from '../../../src/plan/expected-plan.ts'
-import { buildRunReport, formatRunDetails } from '../../../src/runs/report.ts'
-import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
+import { buildRunReport, formatRunDetails } from '../../../src/runs/reports/format-run.ts'
+import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { fakeRun } from '../../utils/fake-run.ts'
 import { type FakeTask, fakeContext } from '../../utils/fake-world.ts'
 

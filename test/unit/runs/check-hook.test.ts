@@ -7,7 +7,7 @@ import { createInitialRunState, createRunStateTracker } from '../../../src/engin
 import { listChecks } from '../../../src/plan/types.ts'
 import { describePlanReadiness } from '../../../src/runs/readiness.ts'
 import { stillHealthyCheck } from '../../../src/runs/rollout/still-healthy.ts'
-import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
+import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 

@@ -10,7 +10,7 @@ import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { listChecks } from '../../../src/plan/types.ts'
 import { gateChecks } from '../../../src/runs/checks.ts'
 import { askFirstChecks, describePlanReadiness, refuseIfStepsCannotWork } from '../../../src/runs/readiness.ts'
-import { getRolloutStrategy } from '../../../src/runs/rollout-strategy.ts'
+import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 
 beforeEach(() => void vi.spyOn(lock, 'findLockHolder').mockResolvedValue(undefined))

@@ -147,10 +147,10 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'masters/leader-last',
     rule: 'The leader goes last, whoever leads by then.',
-    file: 'src/runs/choose-master.ts',
+    file: 'src/runs/rollout/choose-master.ts',
     find: 'leads: leads.get(name) ?? []',
     replace: 'leads: []',
-    tests: ['test/unit/runs/choose-node.test.ts'],
+    tests: ['test/unit/runs/rollout/choose-node.test.ts'],
   },
   {
     name: 'masters/no-override',
@@ -172,15 +172,15 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'agents/down-before',
     rule: 'Agents that were down before count against the limit.',
-    file: 'src/runs/choose-node.ts',
+    file: 'src/runs/rollout/choose-node.ts',
     find: '[...down, ...busy]',
     replace: '[...busy]',
-    tests: ['test/unit/runs/choose-node.test.ts'],
+    tests: ['test/unit/runs/rollout/choose-node.test.ts'],
   },
   {
     name: 'agents/running-step',
     rule: 'An agent on which a step still runs counts as down.',
-    file: 'src/runs/choose-node.ts',
+    file: 'src/runs/rollout/choose-node.ts',
     find: '[...down, ...busy]',
     replace: '[...down]',
     tests: ['test/unit/runs/running-steps.test.ts'],
@@ -254,10 +254,10 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'agents/limit',
     rule: 'No more agents go down at once than you allow.',
-    file: 'src/runs/choose-node.ts',
+    file: 'src/runs/rollout/choose-node.ts',
     find: 'underWay.length + otherDownNodes.length >= atMost',
     replace: 'otherDownNodes.length >= atMost',
-    tests: ['test/unit/runs/choose-node.test.ts'],
+    tests: ['test/unit/runs/rollout/choose-node.test.ts'],
   },
   {
     name: 'ensemble/weights',

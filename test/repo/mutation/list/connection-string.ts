@@ -15,7 +15,7 @@ export const connectionStringMutations: readonly Mutation[] = [
   {
     name: 'connection/shows-servers',
     rule: 'A restore without a host to identify shows the servers, also with --confirm.',
-    file: 'src/runs/run-restore.ts',
+    file: 'src/entry/restore.ts',
     find: 'if (planWarningLines.length > 0 && !flags.plan',
     replace: 'if (plan.summary && flags.plan',
     tests: withServers,

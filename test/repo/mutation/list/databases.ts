@@ -149,7 +149,7 @@ export const databaseMutations: readonly Mutation[] = [
   {
     name: 'restore/other-store-is-only-read',
     rule: "Nothing is written to another cluster's store.",
-    file: 'src/runs/run-restore.ts',
+    file: 'src/entry/restore.ts',
     find: ' || madeFrom.otherCluster !== undefined',
     replace: '',
     tests: ['test/unit/cli/restore-from-other-cluster.test.ts'],

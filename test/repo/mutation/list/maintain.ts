@@ -117,7 +117,7 @@ export const maintenanceMutations: readonly Mutation[] = [
   {
     name: 'maintain/one-zone',
     rule: 'Agents of two zones are never down together.',
-    file: 'src/runs/choose-node.ts',
+    file: 'src/runs/rollout/choose-node.ts',
     find: 'nodesDownInOtherZones.length > 0',
     replace: 'false',
     tests: ['test/unit/operations/maintain/maintain.test.ts'],

@@ -32,7 +32,7 @@ export const surveyMutations: readonly Mutation[] = [
   {
     name: 'survey/after-waiting',
     rule: 'A backup that has waited for another run does not plan with answers from before.',
-    file: 'src/runs/when-not-busy.ts',
+    file: 'src/runs/backup-command/when-not-busy.ts',
     find: 'survey?.clear()',
     replace: '',
     tests,

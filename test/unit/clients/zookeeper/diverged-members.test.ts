@@ -23,7 +23,7 @@ import {
   previewZookeeperRestore,
 } from '../../../../src/operations/restore/zookeeper/preview.ts'
 import { getNoteText } from '../../../../src/plan/notes.ts'
-import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
+import { suggestForPausedRun } from '../../../../src/runs/reports/explain-outcome.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'

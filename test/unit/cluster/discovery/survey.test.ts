@@ -11,7 +11,7 @@ import { withSurvey } from '../../../../src/cluster/discovery/request-cache.ts'
 import { fetchZookeeperState } from '../../../../src/cluster/discovery/zookeeper-server.ts'
 import { reuseZookeeperSession, withZookeeperSession } from '../../../../src/cluster/discovery/zookeeper-session.ts'
 import { openLockSession } from '../../../../src/cluster/lock/session.ts'
-import { createNoActiveRunAssertion } from '../../../../src/runs/when-not-busy.ts'
+import { createNoActiveRunAssertion } from '../../../../src/runs/backup-command/when-not-busy.ts'
 import { fakeEnsemble } from '../ensemble/fake-ensemble.ts'
 
 const names = ['zk1', 'zk2', 'zk3']

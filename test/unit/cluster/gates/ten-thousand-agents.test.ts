@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { discoverAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
 import { rolling } from '../../../../src/plan/builders.ts'
-import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
+import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
 import { countWork } from '../../../utils/count-work.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'

@@ -6,9 +6,9 @@ import type { StepContext } from '../../../../src/engine/ports.ts'
 import { deactivateAgentHandler } from '../../../../src/operations/nodes/drain-agent.ts'
 import { offersOverride } from '../../../../src/plan/override.ts'
 import { listChecks } from '../../../../src/plan/types.ts'
-import { mesosAgentMembershipProvider } from '../../../../src/runs/membership.ts'
 import { askCheck } from '../../../../src/runs/readiness.ts'
-import { getRolloutStrategy } from '../../../../src/runs/rollout-strategy.ts'
+import { mesosAgentMembershipProvider } from '../../../../src/runs/rollout/compare-agents.ts'
+import { getRolloutStrategy } from '../../../../src/runs/rollout/strategy.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
 const volume = {

@@ -13,7 +13,7 @@ import { extractTlsFiles } from '../../../../src/operations/nodes/reinstall/exhi
 import { installNodeHandler } from '../../../../src/operations/nodes/reinstall/install-node.ts'
 import { planNodeReinstall, type ReinstallFlags } from '../../../../src/operations/nodes/reinstall/plan.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { buildRunReport } from '../../../../src/runs/report.ts'
+import { buildRunReport } from '../../../../src/runs/reports/format-run.ts'
 import { holdToExpectedPlan } from '../../../../src/runs/saved-plan.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'

@@ -12,7 +12,7 @@ import { collectApplicationZnodes } from '../../../../src/operations/restore/app
 import { ApplicationZnodeCollector } from '../../../../src/operations/restore/applications/znodes.ts'
 import { iamAnswersCheck } from '../../../../src/operations/restore/iam/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { suggestForPausedRun } from '../../../../src/runs/outcome.ts'
+import { suggestForPausedRun } from '../../../../src/runs/reports/explain-outcome.ts'
 import type { JsonObject } from '../../../lab/services/json.ts'
 import type { HttpFault } from '../../../utils/fake-node.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'

@@ -10,7 +10,7 @@ import { reportRehearsal } from '../../../../src/operations/upgrade/rehearsal/re
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
-import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
+import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'

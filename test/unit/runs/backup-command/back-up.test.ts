@@ -10,7 +10,7 @@ import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { runBackupCommand } from '../../../../src/runs/backup-command/back-up.ts'
 import type { BackupRunResult } from '../../../../src/runs/backup-command/fail-over.ts'
 import { getLastBackupRecordPath, readLastBackupRecord } from '../../../../src/runs/backup-command/record.ts'
-import { runWhenNotBusy } from '../../../../src/runs/when-not-busy.ts'
+import { runWhenNotBusy } from '../../../../src/runs/backup-command/when-not-busy.ts'
 import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { ownKey } from '../../../utils/signing.ts'
@@ -20,7 +20,7 @@ import { contentOf } from '../../store/content-of.ts'
 import { circumstances } from '../../store/sample-backup.ts'
 
 // Stands in for the run.
-vi.mock(import('../../../../src/runs/when-not-busy.ts'))
+vi.mock(import('../../../../src/runs/backup-command/when-not-busy.ts'))
 
 const run = nameOn(20)
 const stores = { used: 'main', failedStores: [], copyTargetStores: [] }

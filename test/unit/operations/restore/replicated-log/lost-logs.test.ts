@@ -4,7 +4,7 @@ import type { RunEvent } from '../../../../../src/engine/events.ts'
 import { createOverrideGateEvent } from '../../../../../src/engine/operator-decisions.ts'
 import { replayRunEvents } from '../../../../../src/engine/state.ts'
 import { planReplicatedLogRebuild } from '../../../../../src/operations/restore/replicated-log/plan-replicated-log.ts'
-import { getRunError } from '../../../../../src/runs/outcome.ts'
+import { getRunError } from '../../../../../src/runs/reports/explain-outcome.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 
 const run = '2026-11-20T020000Z-7f3a'

@@ -1,7 +1,7 @@
 // Reports the results of an upgrade's second backup, and of copying both backups.
-import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
-import type { RunState } from '../engine/state.ts'
-import { listTopLevelSteps, type PartId } from '../plan/types.ts'
+import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
+import type { RunState } from '../../engine/state.ts'
+import { listTopLevelSteps, type PartId } from '../../plan/types.ts'
 
 export interface FailedOptionalStep {
   readonly part: PartId

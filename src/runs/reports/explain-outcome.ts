@@ -1,7 +1,7 @@
 // Explains how a run ended: the state of the cluster, and what to do next.
 
-import { DcosctlError, type ErrorCode } from '../base/errors.ts'
-import { formatShortList } from '../base/text/format.ts'
+import { DcosctlError, type ErrorCode } from '../../base/errors.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import {
   abandonsRun,
   getSuggestedArgs,
@@ -10,26 +10,26 @@ import {
   shell,
   suggest,
   uniqueSuggestions,
-} from '../base/text/suggestion.ts'
-import type { RunOutcome, RunStopReason } from '../engine/events.ts'
-import { hasLaneBegun } from '../engine/lane-progress.ts'
-import { findGate, listStepsAfterGate } from '../engine/plan-parts.ts'
-import type { RunState } from '../engine/state.ts'
-import { suggestRollback } from '../operations/members/plan-rollback.ts'
-import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
-import { getCheckTraits } from '../plan/check-traits.ts'
-import { listRollingParts } from '../plan/estimate.ts'
-import { compareNamesNaturally } from '../plan/facts/ranks.ts'
-import { formatAcceptFlags } from '../plan/format-accepted.ts'
-import { buildGateOverrideCommand, offersOverride } from '../plan/override.ts'
-import { collapseNameRanges } from '../plan/ranges.ts'
-import { getFailureTexts, getRunbookTraits } from '../plan/runbooks.ts'
-import { listActions, listTopLevelSteps, type Plan } from '../plan/types.ts'
-import type { Aftermath, RunResultWithDetails } from './aftermath.ts'
+} from '../../base/text/suggestion.ts'
+import type { RunOutcome, RunStopReason } from '../../engine/events.ts'
+import { hasLaneBegun } from '../../engine/lane-progress.ts'
+import { findGate, listStepsAfterGate } from '../../engine/plan-parts.ts'
+import type { RunState } from '../../engine/state.ts'
+import { suggestRollback } from '../../operations/members/plan-rollback.ts'
+import { describeSwapOutcome } from '../../operations/restore/swap/outcome.ts'
+import { getCheckTraits } from '../../plan/check-traits.ts'
+import { listRollingParts } from '../../plan/estimate.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
+import { formatAcceptFlags } from '../../plan/format-accepted.ts'
+import { buildGateOverrideCommand, offersOverride } from '../../plan/override.ts'
+import { collapseNameRanges } from '../../plan/ranges.ts'
+import { getFailureTexts, getRunbookTraits } from '../../plan/runbooks.ts'
+import { listActions, listTopLevelSteps, type Plan } from '../../plan/types.ts'
+import { describePlannedStop } from '../rollout/planned-stop-advice.ts'
 import { chooseNextSteps, describeStop, maxNextSteps, suggestsRollback } from './brief-outcome.ts'
+import type { Aftermath, RunResultWithDetails } from './loose-ends.ts'
 import { buildMissingAgentHints, nodesJoinedDuringRunError } from './missing-agents.ts'
 import { pointsToCheck, pointsToOverview } from './overview-hints.ts'
-import { describePlannedStop } from './rollout/planned-stop-advice.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
 import { collectRunWarnings } from './upgrade-backups.ts'
 

@@ -1,9 +1,9 @@
 // Compares the agents of a plan with those that Mesos has now.
-import { errorMessage } from '../base/errors.ts'
-import { mapParallel, maxParallelNodes } from '../base/parallel.ts'
-import { fetchRegistry } from '../clients/mesos/registry.ts'
-import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { findAgentsInMaintenance } from '../cluster/discovery/maintenance.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { fetchRegistry } from '../../clients/mesos/registry.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import {
   discoverAgents,
   fetchAgents,
@@ -11,24 +11,24 @@ import {
   getMesosLeaderClient,
   type NamedAgent,
   type PlannedAgent,
-} from '../cluster/discovery/mesos-leader.ts'
-import { fetchNodeStatus } from '../cluster/discovery/node.ts'
-import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
+} from '../../cluster/discovery/mesos-leader.ts'
+import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
+import { invalidateRequestCache } from '../../cluster/discovery/request-cache.ts'
 import {
   findUndrainedUnreachableAgents,
   findUnreachableAgents,
   getLostAgentName,
-} from '../cluster/discovery/unreachable-agents.ts'
-import type { NodeMissedByRun } from '../engine/events.ts'
-import type { NodeMembershipProvider, PlannedNodeMissingFromCluster } from '../engine/ports.ts'
-import type { PinnedUpgradeScript } from '../plan/actions/upgrade.ts'
-import type { Action } from '../plan/actions.ts'
-import { listAgentsInPlan, listBaselines } from '../plan/baselines.ts'
-import type { Check, ClusterBaseline } from '../plan/checks.ts'
-import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { listRollingParts } from '../plan/estimate.ts'
-import { getRunbookTraits } from '../plan/runbooks.ts'
-import { listTopLevelParts } from '../plan/types.ts'
+} from '../../cluster/discovery/unreachable-agents.ts'
+import type { NodeMissedByRun } from '../../engine/events.ts'
+import type { NodeMembershipProvider, PlannedNodeMissingFromCluster } from '../../engine/ports.ts'
+import type { PinnedUpgradeScript } from '../../plan/actions/upgrade.ts'
+import type { Action } from '../../plan/actions.ts'
+import { listAgentsInPlan, listBaselines } from '../../plan/baselines.ts'
+import type { Check, ClusterBaseline } from '../../plan/checks.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { listRollingParts } from '../../plan/estimate.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
+import { listTopLevelParts } from '../../plan/types.ts'
 
 export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check, ClusterContext> = {
   async findMissing(plan, ctx, newIds) {

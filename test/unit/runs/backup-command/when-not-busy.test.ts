@@ -1,9 +1,9 @@
 // A backup beside a changing run: refused, skipped, or waiting for its end, on a simulated clock.
 import { expect, test } from 'vitest'
-import { PortClosedError } from '../../../src/clients/ssh/errors.ts'
-import { ClusterBusyError, ClusterLockedError } from '../../../src/cluster/lock/zookeeper/errors.ts'
-import type { LockRecord } from '../../../src/cluster/lock/zookeeper/format.ts'
-import { runWhenNotBusy, type WaitClock } from '../../../src/runs/when-not-busy.ts'
+import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
+import { ClusterBusyError, ClusterLockedError } from '../../../../src/cluster/lock/zookeeper/errors.ts'
+import type { LockRecord } from '../../../../src/cluster/lock/zookeeper/format.ts'
+import { runWhenNotBusy, type WaitClock } from '../../../../src/runs/backup-command/when-not-busy.ts'
 
 const claim: LockRecord = {
   format: 1,

@@ -5,8 +5,8 @@ import { whoami } from '../cli/whoami.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { type MembershipRequest, planMembershipChange } from '../operations/members/membership/plan.ts'
 import type { PlanJson } from '../plan/dcos-plan.ts'
-import { type PlanRunFlags, planAndRun, type RunCommand } from './plan-and-run.ts'
-import type { RunOutcomeJson } from './report.ts'
+import { type PlanRunFlags, planAndRun, type RunCommand } from '../runs/plan-and-run.ts'
+import type { RunOutcomeJson } from '../runs/reports/format-run.ts'
 
 export const changeMembership = (
   runContext: RunCommand,

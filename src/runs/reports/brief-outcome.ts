@@ -1,11 +1,11 @@
 // Shortens the end of a run for the screen. JSON, `--verbose` and `run show` have all of it.
 
-import { getSuggestedArgs, type Suggestion, shell, suggestsCommand } from '../base/text/suggestion.ts'
-import type { RunStopReason } from '../engine/events.ts'
-import { describeFinding } from '../engine/gate.ts'
-import { findGate } from '../engine/plan-parts.ts'
-import type { RunState } from '../engine/state.ts'
-import { offersOverride } from '../plan/override.ts'
+import { getSuggestedArgs, type Suggestion, shell, suggestsCommand } from '../../base/text/suggestion.ts'
+import type { RunStopReason } from '../../engine/events.ts'
+import { describeFinding } from '../../engine/gate.ts'
+import { findGate } from '../../engine/plan-parts.ts'
+import type { RunState } from '../../engine/state.ts'
+import { offersOverride } from '../../plan/override.ts'
 import { pointsToCheck } from './overview-hints.ts'
 
 export const maxNextSteps = 3

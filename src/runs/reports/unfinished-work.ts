@@ -1,17 +1,17 @@
 // Says what an unfinished reinstallation, upgrade or recovery leaves behind, and how to go on without its run.
 
-import { emptyMachineAcceptFlagValue } from '../../runbooks/reinstall.ts'
-import { type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
-import { oldInstallDir } from '../cluster/dcos/install-script.ts'
-import type { RunState } from '../engine/state.ts'
-import { loseNewerDataRisk } from '../operations/recover/acceptances.ts'
-import { describeHeldServices } from '../operations/recover/outcome.ts'
-import { listDeactivatedForVolumes } from '../operations/restore/outcome.ts'
-import { type Action, actionSchema } from '../plan/actions.ts'
-import { omitFalse } from '../plan/builders.ts'
-import { formatAcceptFlags } from '../plan/format-accepted.ts'
-import { isAccepted, listTopLevelSteps, type NodeName } from '../plan/types.ts'
-import { listNodesOutOfService } from './rollout/outcome.ts'
+import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
+import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
+import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
+import type { RunState } from '../../engine/state.ts'
+import { loseNewerDataRisk } from '../../operations/recover/acceptances.ts'
+import { describeHeldServices } from '../../operations/recover/outcome.ts'
+import { listDeactivatedForVolumes } from '../../operations/restore/outcome.ts'
+import { type Action, actionSchema } from '../../plan/actions.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import { formatAcceptFlags } from '../../plan/format-accepted.ts'
+import { isAccepted, listTopLevelSteps, type NodeName } from '../../plan/types.ts'
+import { listNodesOutOfService } from '../rollout/outcome.ts'
 
 export interface UnfinishedWork {
   readonly state: string

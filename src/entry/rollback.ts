@@ -13,13 +13,13 @@ import { type RestoreFlags, toAcceptances } from '../operations/restore/plan-res
 import { planUndoOfRestore } from '../operations/restore/zookeeper/plan-undo.ts'
 import { isOnlyShown } from '../plan/expected-plan.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
-import { type LoadedRun, loadRun } from './find-run.ts'
-import { cleanUpOrStop } from './interruption.ts'
-import { assertJournalIsPrivate } from './journal-owner.ts'
-import { type PlanCommandFlags, type RunCommand, showOrRunPlan } from './plan-and-run.ts'
-import { planOrRefuseOnce } from './refuse-once.ts'
-import { abandonRun } from './resume.ts'
-import { printLossesUnlessPlanIsShown } from './run-restore.ts'
+import { type LoadedRun, loadRun } from '../runs/find-run.ts'
+import { cleanUpOrStop } from '../runs/interruption.ts'
+import { assertJournalIsPrivate } from '../runs/journal-owner.ts'
+import { type PlanCommandFlags, type RunCommand, showOrRunPlan } from '../runs/plan-and-run.ts'
+import { planOrRefuseOnce } from '../runs/refuse-once.ts'
+import { abandonRun } from '../runs/resume.ts'
+import { printLossesUnlessPlanIsShown } from './restore.ts'
 
 type RollbackFlags = PlanCommandFlags & ApplicationFlags & Pick<RestoreFlags, 'accept' | 'reason'>
 

@@ -1,15 +1,15 @@
 // Waits for another active run, or skips the backup, if you asked for that.
 import { setTimeout as pause } from 'node:timers/promises'
-import { DcosctlError, OperationError } from '../base/errors.ts'
-import { trackWait } from '../base/text/pending-waits.ts'
-import { formatDuration } from '../cluster/config/duration.ts'
-import type { ContextCache } from '../cluster/context/cache.ts'
-import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { isTransientOutage } from '../cluster/discovery/outage.ts'
-import { findActiveRun } from '../cluster/lock/explain-outage.ts'
-import { refuseWhileRunIsActive } from '../cluster/lock/session.ts'
-import { ClusterBusyError, ClusterLockedError } from '../cluster/lock/zookeeper/errors.ts'
-import { retryAfterReleasingStaleLock } from './stale-locks.ts'
+import { DcosctlError, OperationError } from '../../base/errors.ts'
+import { trackWait } from '../../base/text/pending-waits.ts'
+import { formatDuration } from '../../cluster/config/duration.ts'
+import type { ContextCache } from '../../cluster/context/cache.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { isTransientOutage } from '../../cluster/discovery/outage.ts'
+import { findActiveRun } from '../../cluster/lock/explain-outage.ts'
+import { refuseWhileRunIsActive } from '../../cluster/lock/session.ts'
+import { ClusterBusyError, ClusterLockedError } from '../../cluster/lock/zookeeper/errors.ts'
+import { retryAfterReleasingStaleLock } from '../stale-locks.ts'
 
 /** The behaviour while another run is changing the cluster. */
 export type BusyPolicy =

@@ -1,27 +1,27 @@
 // Chooses the next node of a rolling upgrade or restart.
 
-import { formatShortList } from '../base/text/format.ts'
-import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
-import { findNodesRunningSteps } from '../cluster/discovery/busy-nodes.ts'
-import { fetchAgents, getAgentName } from '../cluster/discovery/mesos-leader.ts'
-import { formatRunningStep, runningStepsSuggestion } from '../cluster/discovery/running-steps.ts'
-import { findUndrainedUnreachableAgents } from '../cluster/discovery/unreachable-agents.ts'
-import { listAgentsAbsentTooLong, resetAgentUnreachableTimer } from '../cluster/gates/agent-absence.ts'
-import type { EnginePorts, GateRunInfo, LaneOverview, NextLaneChoice } from '../engine/ports.ts'
-import { createConflictFinder } from '../operations/maintain/checks.ts'
-import type { Action } from '../plan/actions.ts'
-import type { Check } from '../plan/checks.ts'
-import { isAgentDeactivated } from '../plan/facts/agent-status.ts'
-import { mapNodesToZones } from '../plan/facts/zones.ts'
-import type { NodeName, RollingPart } from '../plan/types.ts'
-import { readLedger } from './rollout/ledger.ts'
-import { noRun } from './rollout/progress.ts'
+import { formatShortList } from '../../base/text/format.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { findNodesRunningSteps } from '../../cluster/discovery/busy-nodes.ts'
+import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
+import { formatRunningStep, runningStepsSuggestion } from '../../cluster/discovery/running-steps.ts'
+import { findUndrainedUnreachableAgents } from '../../cluster/discovery/unreachable-agents.ts'
+import { listAgentsAbsentTooLong, resetAgentUnreachableTimer } from '../../cluster/gates/agent-absence.ts'
+import type { EnginePorts, GateRunInfo, LaneOverview, NextLaneChoice } from '../../engine/ports.ts'
+import { createConflictFinder } from '../../operations/maintain/checks.ts'
+import type { Action } from '../../plan/actions.ts'
+import type { Check } from '../../plan/checks.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import { mapNodesToZones } from '../../plan/facts/zones.ts'
+import type { NodeName, RollingPart } from '../../plan/types.ts'
+import { readLedger } from './ledger.ts'
+import { noRun } from './progress.ts'
 
 export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'] = async (rollingPart, lanes, ctx) => {
   switch (rollingPart.order) {
     case 'by-rank': {
       // A backup should not load the planning of upgrades.
-      const { getRolloutStrategy } = await import('./rollout-strategy.ts')
+      const { getRolloutStrategy } = await import('./strategy.ts')
       return await getRolloutStrategy(ctx).chooseByRank(lanes.candidates, ctx)
     }
     case 'as-listed':

@@ -16,12 +16,12 @@ import { parseOnlyFlag } from '../operations/restore/options.ts'
 import { planRestore, type RestoreFlags } from '../operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { formatPlanWarnings } from '../plan/summary.ts'
+import { willPromptForConfirmation } from '../runs/confirm.ts'
+import { type PlanRunFlags, showOrRunPlan } from '../runs/plan-and-run.ts'
+import { planOrRefuseOnce } from '../runs/refuse-once.ts'
+import { readSavedPlanForCommand, replanAndCompare } from '../runs/saved-plan.ts'
+import { retryAfterReleasingStaleLock } from '../runs/stale-locks.ts'
 import { daysKeptAfterRestore, recordBackupUsedForRestore } from '../store/restored.ts'
-import { willPromptForConfirmation } from './confirm.ts'
-import { type PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
-import { planOrRefuseOnce } from './refuse-once.ts'
-import { readSavedPlanForCommand, replanAndCompare } from './saved-plan.ts'
-import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
 /** Plans a restore, then shows or runs it. */
 export async function runRestore(

@@ -1,11 +1,11 @@
 // Reports the run that holds the lock, if the local list of runs does not include it.
 
-import { errorMessage } from '../base/errors.ts'
-import { defaultWrapColumns, formatBulletPoints, wrapText } from '../base/text/wrap.ts'
-import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { getWorkstationInfo, suggestForLock, suggestForOtherClusterLock } from '../cluster/lock/advice.ts'
-import { describeLockHolder, findLockHolder, type LockHolderInfo } from '../cluster/lock/lock-holder.ts'
-import type { ListedRun } from '../engine/runs.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { getWorkstationInfo, suggestForLock, suggestForOtherClusterLock } from '../../cluster/lock/advice.ts'
+import { describeLockHolder, findLockHolder, type LockHolderInfo } from '../../cluster/lock/lock-holder.ts'
+import type { ListedRun } from '../../engine/runs.ts'
 
 export interface LockNoteForRunList {
   /** Lines to print below the list. */

@@ -20,10 +20,10 @@ import { type ApplicationFlags, toApplicationChoices } from '../operations/resto
 import { isBackupTrustRisk, loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
 import { isOnlyShown } from '../plan/expected-plan.ts'
 import type { Acceptance } from '../plan/types.ts'
-import { willPromptForConfirmation } from './confirm.ts'
-import type { PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
-import { showOrRunRestorePlan } from './run-restore.ts'
-import { retryAfterReleasingStaleLock } from './stale-locks.ts'
+import { willPromptForConfirmation } from '../runs/confirm.ts'
+import type { PlanRunFlags, showOrRunPlan } from '../runs/plan-and-run.ts'
+import { retryAfterReleasingStaleLock } from '../runs/stale-locks.ts'
+import { showOrRunRestorePlan } from './restore.ts'
 
 export interface RecoverFlags extends PlanRunFlags, ConfigFlag, ApplicationFlags {
   readonly fingerprint?: readonly string[] | undefined

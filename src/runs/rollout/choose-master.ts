@@ -1,9 +1,9 @@
 // Chooses the next master of DC/OS to take down.
-import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { findLeadersByMaster } from '../cluster/discovery/leaders.ts'
-import type { NextLaneChoice } from '../engine/ports.ts'
-import { describeLeaderRoles, sortLeadersLast } from '../plan/facts/ranks.ts'
-import type { NodeName } from '../plan/types.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { findLeadersByMaster } from '../../cluster/discovery/leaders.ts'
+import type { NextLaneChoice } from '../../engine/ports.ts'
+import { describeLeaderRoles, sortLeadersLast } from '../../plan/facts/ranks.ts'
+import type { NodeName } from '../../plan/types.ts'
 
 export async function chooseMasterByRank(queue: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
   const [firstWaitingMaster, ...otherWaitingMasters] = queue

@@ -1,11 +1,11 @@
 // Finds the run to report on, and renders its HTML page.
 
-import { renderRunReportHtml } from '../cli/progress/run-page.ts'
-import { listDisplayedEvents } from '../engine/journal.ts'
-import { readJournal } from '../engine/journal-file.ts'
-import { getRunsFolder, listRuns } from '../engine/runs.ts'
-import { type LoadedRun, loadRun } from './find-run.ts'
-import { getRunStatusLabel } from './report.ts'
+import { renderRunReportHtml } from '../../cli/progress/run-page.ts'
+import { listDisplayedEvents } from '../../engine/journal.ts'
+import { readJournal } from '../../engine/journal-file.ts'
+import { getRunsFolder, listRuns } from '../../engine/runs.ts'
+import { type LoadedRun, loadRun } from '../find-run.ts'
+import { getRunStatusLabel } from './format-run.ts'
 
 /**
  * Returns the named run, or else the latest run that can pause, such as an upgrade or restore. Backups never pause.

@@ -1,12 +1,12 @@
 // Which node goes next: masters by rank whoever leads what, agents while enough of them are up.
 
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import type { NextLaneChoice } from '../../../src/engine/ports.ts'
-import { rolling } from '../../../src/plan/builders.ts'
-import { gateChecks } from '../../../src/runs/checks.ts'
-import { chooseNextNode } from '../../../src/runs/choose-node.ts'
-import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
-import fc from '../../utils/fast-check.ts'
+import type { NextLaneChoice } from '../../../../src/engine/ports.ts'
+import { rolling } from '../../../../src/plan/builders.ts'
+import { gateChecks } from '../../../../src/runs/checks.ts'
+import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
+import fc from '../../../utils/fast-check.ts'
 
 afterEach(() => void vi.useRealTimers())
 

@@ -1,10 +1,10 @@
 // Says how far a run is, if its journal is on this workstation.
 
-import { createProgressTracker } from '../cli/progress/progress-tracker.ts'
-import { listDisplayedEvents } from '../engine/journal.ts'
-import { readJournal } from '../engine/journal-file.ts'
-import type { ListedRun } from '../engine/runs.ts'
-import { listRollingParts } from '../plan/estimate.ts'
+import { createProgressTracker } from '../../cli/progress/progress-tracker.ts'
+import { listDisplayedEvents } from '../../engine/journal.ts'
+import { readJournal } from '../../engine/journal-file.ts'
+import type { ListedRun } from '../../engine/runs.ts'
+import { listRollingParts } from '../../plan/estimate.ts'
 
 /** Returns text like `Agents: 4 of 12 done, about 40 min left`, if the run's journal is here and it is working on nodes. */
 export async function describeLocalRunProgress(listedRun: ListedRun): Promise<string | undefined> {

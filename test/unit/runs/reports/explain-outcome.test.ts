@@ -1,17 +1,17 @@
 // How a run's end is told: the exit code of each reason, the state of the nodes, and what to type next.
 
 import { describe, expect, test } from 'vitest'
-import { buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
-import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
-import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
-import type { DcosctlError } from '../../../src/base/errors.ts'
-import { suggest } from '../../../src/base/text/suggestion.ts'
-import { formatErrorText } from '../../../src/cli/failure.ts'
-import type { RunEvent, RunOutcome, RunStopReason } from '../../../src/engine/events.ts'
-import { createInitialRunState, replayRunEvents } from '../../../src/engine/state.ts'
-import { getRunError } from '../../../src/runs/outcome.ts'
-import { buildRunReport } from '../../../src/runs/report.ts'
-import { factsOf, optionsFor } from '../runbooks/facts.ts'
+import { buildOnlineBackupPlan } from '../../../../runbooks/backup.ts'
+import { buildStopAndCopyBackupPlan } from '../../../../runbooks/backup-stopped.ts'
+import { buildUpgradePlan } from '../../../../runbooks/upgrade.ts'
+import type { DcosctlError } from '../../../../src/base/errors.ts'
+import { suggest } from '../../../../src/base/text/suggestion.ts'
+import { formatErrorText } from '../../../../src/cli/failure.ts'
+import type { RunEvent, RunOutcome, RunStopReason } from '../../../../src/engine/events.ts'
+import { createInitialRunState, replayRunEvents } from '../../../../src/engine/state.ts'
+import { getRunError } from '../../../../src/runs/reports/explain-outcome.ts'
+import { buildRunReport } from '../../../../src/runs/reports/format-run.ts'
+import { factsOf, optionsFor } from '../../runbooks/facts.ts'
 
 const facts = factsOf({ masters: 3, agents: 12 })
 const run = '2026-11-20T020000Z-7f3a'

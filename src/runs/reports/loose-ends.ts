@@ -1,29 +1,29 @@
 // Finds the loose ends that a paused or ended run leaves for its operator.
 
-import { errorMessage } from '../base/errors.ts'
-import type { Suggestion } from '../base/text/suggestion.ts'
-import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
-import { isEnsemble } from '../cluster/context/kind.ts'
-import { suggestForRunningStep } from '../cluster/context/step-advice.ts'
-import { discoverAgents, fetchAgents, getAgentName } from '../cluster/discovery/mesos-leader.ts'
-import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
+import { errorMessage } from '../../base/errors.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { isEnsemble } from '../../cluster/context/kind.ts'
+import { suggestForRunningStep } from '../../cluster/context/step-advice.ts'
+import { discoverAgents, fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
+import { invalidateRequestCache } from '../../cluster/discovery/request-cache.ts'
 import {
   findRunningSteps,
   formatRunningStep,
   listMembersThatRunSteps,
   type RunningStepSearchResult,
-} from '../cluster/discovery/running-steps.ts'
-import { findUnreachableAgents, getLostAgentName } from '../cluster/discovery/unreachable-agents.ts'
-import { updateAgentsNeedingAttention } from '../cluster/discovery/watched-agents.ts'
-import { findGate, visitPlan } from '../engine/plan-parts.ts'
-import type { RunState } from '../engine/state.ts'
-import { isAgentDeactivated } from '../plan/facts/agent-status.ts'
-import { getRunbookTraits } from '../plan/runbooks.ts'
-import { listSteps, type NodeName } from '../plan/types.ts'
-import type { RunResult } from './drive.ts'
-import { type BackupsOfApps, listLostApps } from './rollout/deleted-apps.ts'
-import { describeSettingsDrift } from './settings-drift.ts'
-import type { StoppedNode } from './stopped-nodes.ts'
+} from '../../cluster/discovery/running-steps.ts'
+import { findUnreachableAgents, getLostAgentName } from '../../cluster/discovery/unreachable-agents.ts'
+import { updateAgentsNeedingAttention } from '../../cluster/discovery/watched-agents.ts'
+import { findGate, visitPlan } from '../../engine/plan-parts.ts'
+import type { RunState } from '../../engine/state.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
+import { listSteps, type NodeName } from '../../plan/types.ts'
+import type { RunResult } from '../drive.ts'
+import { type BackupsOfApps, listLostApps } from '../rollout/deleted-apps.ts'
+import { describeSettingsDrift } from '../settings-drift.ts'
+import type { StoppedNode } from '../stopped-nodes.ts'
 
 export interface PauseDiagnosis {
   /** Says which service is down, if one is. */
@@ -74,7 +74,7 @@ export async function addSettingsDriftAndRunningSteps(
 async function findBackupsOfLostApps(ctx: ClusterContext, state: RunState): Promise<BackupsOfApps | undefined> {
   const appIds = listLostApps(state)
   if (appIds.length === 0) return undefined
-  const { findBackupsOfApps } = await import('../backup/diff/earlier-states.ts')
+  const { findBackupsOfApps } = await import('../../backup/diff/earlier-states.ts')
   return findBackupsOfApps(ctx, appIds, state.run).catch(() => undefined)
 }
 
