@@ -1,9 +1,14 @@
 // `dcosctl check`.
 
 import type { BaseCommand } from '../cli/base-command.ts'
-import { selectHealthChecks } from '../health/check.ts'
-import { type CheckFlags, checkUpgradeReadiness, readClusterKind, runCheckCommand } from '../health/check-cluster.ts'
-import { explainHealthCheck } from '../health/report.ts'
+import { explainHealthCheck } from '../health/checklist/format-results.ts'
+import {
+  type CheckFlags,
+  checkUpgradeReadiness,
+  readClusterKind,
+  runCheckCommand,
+} from '../health/checklist/run-checklist.ts'
+import { selectHealthChecks } from '../health/checklist/select-checks.ts'
 
 export async function runCheck(
   command: BaseCommand,

@@ -17,14 +17,14 @@ export async function runStatus(command: BaseCommand, flags: StatusFlags) {
     const { startLogins, loadStatusCollector } = getHealthStrategyForClusterKind(ctx)
     startLogins(ctx)
     const { collect, collectWithProgress } = await loadStatusCollector()
-    const { formatStatusLayout } = await import('../health/status-page.ts')
+    const { formatStatusLayout } = await import('../health/status/page.ts')
     // Skip the progress display for JSON and HTML, which scripts and cron use.
     const isForScript = command.jsonEnabled() || flags.html !== undefined
     const { json, layOut } = await (isForScript ? collect : collectWithProgress)(ctx)
     const now = new Date()
     if (flags.html === undefined) command.printResult(formatStatusLayout(layOut(now)))
     else {
-      const { renderStatusHtml } = await import('../health/status-html.ts')
+      const { renderStatusHtml } = await import('../health/status/html.ts')
       const { writeHtmlFile } = await import('../base/files/html-file.ts')
       await writeHtmlFile(flags.html, renderStatusHtml(layOut(now), now))
       command.printResult(`Wrote the status of ${json.cluster.name} to ${flags.html}.`)
@@ -34,8 +34,8 @@ export async function runStatus(command: BaseCommand, flags: StatusFlags) {
 }
 
 async function watch(command: BaseCommand, flags: StatusFlags) {
-  const { formatStatusLayout } = await import('../health/status-page.ts')
-  const { watchStatus, parseWatchIntervalSeconds } = await import('../health/watch.ts')
+  const { formatStatusLayout } = await import('../health/status/page.ts')
+  const { watchStatus, parseWatchIntervalSeconds } = await import('../health/status/watch.ts')
   const intervalSeconds = parseWatchIntervalSeconds(process.stdout, flags.every ?? '5s')
   return withCluster(flags, async ctx => {
     const lastStatus = await watchStatus(ctx, process.stdout, intervalSeconds)

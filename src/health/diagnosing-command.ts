@@ -5,7 +5,7 @@ import type { PauseDiagnosis } from '../runs/reports/loose-ends.ts'
 
 export abstract class DiagnosingCommand extends BaseCommand {
   async diagnosePause(ctx: ClusterContext): Promise<PauseDiagnosis | undefined> {
-    const { diagnosePausedRun } = await import('./diagnose-pause.ts')
+    const { diagnosePausedRun } = await import('./causes/diagnose-pause.ts')
     return diagnosePausedRun(ctx)
   }
 }

@@ -1,15 +1,15 @@
 // Builds the output of `check --json` and `status --json`, including the field names of 0.1.0 and 0.2.0. Programs read
 // it, so fields may be added but never renamed or removed.
 
-import { mapQueryFailure, mapQueryResult } from './cached-query.ts'
+import type { HealthCheckResult } from './checklist/health-check.ts'
+import { mapQueryFailure, mapQueryResult } from './status/cached-query.ts'
 import {
   type ClusterStatus,
   type DiagnosedCause,
   getQueryValueIfAnswered,
   type MesosMasterState,
   type QueryResult,
-} from './cluster-status.ts'
-import type { HealthCheckResult } from './health-check.ts'
+} from './status/cluster-status.ts'
 
 export const toCheckCommandJson = (
   clusterNameAndId: ClusterStatus['cluster'],

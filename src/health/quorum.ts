@@ -7,7 +7,7 @@ import {
   isStandaloneAmongOthers,
   type MesosMasterState,
   type QueryResult,
-} from './cluster-status.ts'
+} from './status/cluster-status.ts'
 
 export interface Quorum {
   readonly serving: number

@@ -6,9 +6,9 @@ import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
 import { startAgentLoginsInBackground } from '../cluster/discovery/sample-agents.ts'
 import { selectByClusterKind } from '../plan/facts/cluster-kind.ts'
-import type { addPrometheusGaugeCollection } from './gauges.ts'
-import type { CheckHistory, HealthCheckResult } from './health-check.ts'
-import type { StatusCollector } from './status-collectors.ts'
+import type { addPrometheusGaugeCollection } from './checklist/gauges.ts'
+import type { CheckHistory, HealthCheckResult } from './checklist/health-check.ts'
+import type { StatusCollector } from './status/collectors.ts'
 
 interface HealthStrategy {
   /** Starts the logins that `status` needs, so that nodes can work on them while its code is loaded. */
@@ -36,19 +36,19 @@ const dcosHealth: HealthStrategy = {
     startMasterLogins(ctx, 2)
     startAgentLoginsInBackground(ctx)
   },
-  loadStatusCollector: async () => (await import('./status-collectors.ts')).dcosStatusCollector,
+  loadStatusCollector: async () => (await import('./status/collectors.ts')).dcosStatusCollector,
   recordMetrics: async (ctx, environment) =>
-    (await import('./record-metrics.ts')).recordMetricsAndFreeSpace(ctx, environment),
-  withGauges: async checkHistory => (await import('./gauges.ts')).addPrometheusGaugeCollection(checkHistory),
+    (await import('./checklist/record-metrics.ts')).recordMetricsAndFreeSpace(ctx, environment),
+  withGauges: async checkHistory => (await import('./checklist/gauges.ts')).addPrometheusGaugeCollection(checkHistory),
   async explainFailures(ctx, checkResults) {
-    const { explainStrictModeFailures, suggestZookeeperRebuild } = await import('./explain-failures.ts')
+    const { explainStrictModeFailures, suggestZookeeperRebuild } = await import('./checklist/explain-failures.ts')
     return Promise.all([suggestZookeeperRebuild(ctx, checkResults), explainStrictModeFailures(ctx, checkResults)])
   },
 }
 
 const ensembleHealth: HealthStrategy = {
   startLogins: ctx => startMasterLogins(ctx, 0),
-  loadStatusCollector: async () => (await import('./status-collectors.ts')).ensembleStatusCollector,
+  loadStatusCollector: async () => (await import('./status/collectors.ts')).ensembleStatusCollector,
   recordMetrics: async () => {},
   withGauges: async checkHistory => ({ history: checkHistory, gauges: [] }),
   explainFailures: async () => [[], undefined],

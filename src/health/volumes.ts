@@ -16,7 +16,7 @@ import {
 } from '../cluster/discovery/volumes.ts'
 import { omitFalse } from '../plan/builders.ts'
 import { loseVolumesRisk } from '../plan/volumes.ts'
-import type { DiagnosedCause } from './cluster-status.ts'
+import type { DiagnosedCause } from './status/cluster-status.ts'
 
 export const volumesCauseId = 'volumes-unknown'
 

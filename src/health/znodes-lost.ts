@@ -7,8 +7,8 @@ import { type ClusterContext, listMasterNames } from '../cluster/context/cluster
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
 import { exceedsShrinkLimit } from '../store/shrunk.ts'
-import type { BackedUpZnodeTreeSize, ZnodeTreeSize } from './backup-status.ts'
 import type { CauseFoundByRule } from './causes/cause.ts'
+import type { BackedUpZnodeTreeSize, ZnodeTreeSize } from './status/backup-status.ts'
 
 export const znodesLostCauseId = 'znodes-lost'
 

@@ -9,7 +9,7 @@ import type { ClusterContext } from '../../src/cluster/context/cluster-context.t
 import { type NodeRecord, readNodeRecords } from '../../src/cluster/discovery/node-records.ts'
 import { readAgentsNeedingAttention } from '../../src/cluster/discovery/watched-agents.ts'
 import { readWrittenBackupsStateFile } from '../../src/cluster/discovery/written-backups.ts'
-import { metricsHistoryFile } from '../../src/health/history.ts'
+import { metricsHistoryFile } from '../../src/health/checklist/history.ts'
 import { freeSpaceHistoryFile } from '../../src/operations/disk/growth.ts'
 import { readLastBackupRecord } from '../../src/runs/backup-command/record.ts'
 import { hostOf, json, releasedSites } from './releases.ts'

@@ -7,10 +7,10 @@ import { colourize, escapeControlCharacters } from '../../src/base/text/terminal
 import { formatErrorText } from '../../src/cli/failure.ts'
 import { createLogRenderer } from '../../src/cli/progress/log-renderer.ts'
 import { createJsonRenderer } from '../../src/cli/progress/renderer.ts'
-import { formatLabeledParagraph } from '../../src/health/backup-status.ts'
-import { formatAgentsSummary } from '../../src/health/format-status.ts'
-import { formatChecksAsJunit } from '../../src/health/machine-formats.ts'
-import { formatCheckTable } from '../../src/health/report.ts'
+import { formatCheckTable } from '../../src/health/checklist/format-results.ts'
+import { formatChecksAsJunit } from '../../src/health/checklist/machine-formats.ts'
+import { formatLabeledParagraph } from '../../src/health/status/backup-status.ts'
+import { formatAgentsSummary } from '../../src/health/status/format-status.ts'
 
 const hostile = {
   'a colour that hides what follows': '\u001b[8m',

@@ -3,7 +3,7 @@
 import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
-import { getQueryValueIfAnswered } from '../cluster-status.ts'
+import { getQueryValueIfAnswered } from '../status/cluster-status.ts'
 import { volumesCauseId } from '../volumes.ts'
 import { describeZnodeLoss, znodesLostCauseId } from '../znodes-lost.ts'
 import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'

@@ -9,6 +9,7 @@ import type { RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts
 import type { NodeDiagnostics, SystemdUnitDiagnostics } from '../../cluster/host/node-diagnostics.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { LastBackupRecord } from '../../runs/backup-command/record.ts'
+import type { HealthCheckResult } from '../checklist/health-check.ts'
 import {
   type ClusterQueryResults,
   type DiagnosedCause,
@@ -17,9 +18,8 @@ import {
   type MasterStatusRow,
   type QueryResult,
   type Symptom,
-} from '../cluster-status.ts'
-import type { HealthCheckResult } from '../health-check.ts'
-import type { RunningStepsAndOutdatedAgents } from '../steps-and-outdated-agents.ts'
+} from '../status/cluster-status.ts'
+import type { RunningStepsAndOutdatedAgents } from '../status/steps-and-outdated-agents.ts'
 import type { VolumeProblems } from '../volumes.ts'
 
 /** Evidence from one node. `skewSeconds` is the least and the most by which its clock is ahead of ours. */

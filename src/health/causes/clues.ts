@@ -11,7 +11,12 @@ import { parseRecentErrors, type RecentError, recentErrorsScript } from '../../c
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type DiagnosedCause, startingCauseId, unexplainedCauseId, unitFailingCauseId } from '../cluster-status.ts'
+import {
+  type DiagnosedCause,
+  startingCauseId,
+  unexplainedCauseId,
+  unitFailingCauseId,
+} from '../status/cluster-status.ts'
 import { getRedactor } from './collect-evidence.ts'
 import { wrapChange } from './format-causes.ts'
 import { stepStillRunningRule } from './running-steps-and-outdated-agents.ts'

@@ -16,8 +16,8 @@ import { toQuote } from '../../cluster/host/unit-journal.ts'
 import { freeSpaceHistoryFile } from '../../operations/disk/growth.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { captureQueryResultOrError } from '../cached-query.ts'
-import type { AgentsSummary, AppsSummary, QueryResult } from '../cluster-status.ts'
+import { captureQueryResultOrError } from '../status/cached-query.ts'
+import type { AgentsSummary, AppsSummary, QueryResult } from '../status/cluster-status.ts'
 import type { NodeEvidenceWithClockOffset } from './cause.ts'
 
 /** How long to wait for the answers of services, before they are taken to need a diagnosis. */

@@ -11,7 +11,7 @@ import {
   type QueryResult,
   type Symptom,
   unexplainedCauseId,
-} from '../cluster-status.ts'
+} from '../status/cluster-status.ts'
 import { appCauseRules, backupShrunkRule, dataLossRules, znodesLostRule } from './apps.ts'
 import {
   type CauseFoundByRule,

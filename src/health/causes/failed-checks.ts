@@ -1,5 +1,5 @@
 // Relates failed health checks to causes, so that one that fails is reported once: as its cause, or else by itself.
-import { type DiagnosedCause, unitFailingCauseId } from '../cluster-status.ts'
+import { type DiagnosedCause, unitFailingCauseId } from '../status/cluster-status.ts'
 import { deploymentStuckRule } from './apps.ts'
 import type { CauseFoundByRule, FailedCheck } from './cause.ts'
 import { zookeeperMembersDisagreeRule } from './services.ts'

@@ -3,7 +3,7 @@ import { mergeNodeProblems } from '../../base/text/node-problems.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { pointsToCheck, pointsToOverview } from '../../runs/reports/overview-hints.ts'
-import { activeRunCauseId, type DiagnosedCause } from '../cluster-status.ts'
+import { activeRunCauseId, type DiagnosedCause } from '../status/cluster-status.ts'
 
 /** The most causes shown of each kind, so that fifty agents with one fault don't push the next cause off the screen. */
 const maxShownPerKind = 3

@@ -5,7 +5,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { describeDisconnectedMarathon, type RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
 import { sanitizeName } from '../../plan/values.ts'
-import { type AppsSummary, getQueryValueIfAnswered } from '../cluster-status.ts'
+import { type AppsSummary, getQueryValueIfAnswered } from '../status/cluster-status.ts'
 import type { CauseFoundByRule, DiagnosisRule } from './cause.ts'
 import { findSymptoms } from './symptoms.ts'
 

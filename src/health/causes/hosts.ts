@@ -7,7 +7,7 @@ import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { logShowsUnsyncedClock } from '../../cluster/host/log-patterns.ts'
 import type { FullDisk, NodeDiagnostics } from '../../cluster/host/node-diagnostics.ts'
-import type { Symptom } from '../cluster-status.ts'
+import type { Symptom } from '../status/cluster-status.ts'
 import {
   type CauseFoundByRule,
   type DiagnosisRule,

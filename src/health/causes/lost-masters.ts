@@ -9,7 +9,7 @@ import {
 } from '../../cluster/discovery/lost-logs.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { Symptom } from '../cluster-status.ts'
+import type { Symptom } from '../status/cluster-status.ts'
 import { type ClusterEvidence, type DiagnosisRule, listInspectedNodes } from './cause.ts'
 
 /** Without a majority of masters, nothing else works either. */

@@ -14,7 +14,7 @@ import {
 } from '../../plan/facts/member-comparison.ts'
 import { findOnlyMemberOutOfQuorum } from '../../plan/facts/zookeeper-members.ts'
 import { formatRepairLogsCommand } from '../../store/restorable.ts'
-import { getQueryValueIfAnswered, isStandaloneAmongOthers } from '../cluster-status.ts'
+import { getQueryValueIfAnswered, isStandaloneAmongOthers } from '../status/cluster-status.ts'
 import {
   type CauseFoundByRule,
   type ClusterEvidence,

@@ -6,7 +6,7 @@ import {
   isStandaloneAmongOthers,
   type QueryResult,
   type Symptom,
-} from '../cluster-status.ts'
+} from '../status/cluster-status.ts'
 import { type ClusterEvidence, type HostEvidence, hasZookeeperQuorum, listInspectedNodes } from './cause.ts'
 
 type Evidence = HostEvidence & Partial<Pick<ClusterEvidence, 'agents' | 'apps' | 'frameworks'>>

@@ -10,7 +10,7 @@ import { logShowsPermanentFault, logShowsPortInUse } from '../../cluster/host/lo
 import type { DiagnosedServiceName } from '../../cluster/host/service-layout.ts'
 import type { ProcessExit } from '../../cluster/host/unit-journal.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { startingCauseId, unitFailingCauseId } from '../cluster-status.ts'
+import { startingCauseId, unitFailingCauseId } from '../status/cluster-status.ts'
 import {
   type CauseFoundByRule,
   type DiagnosisRule,

@@ -4,9 +4,9 @@ import { formatUtcMinute } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { storeSetupSuggestions } from '../../cluster/context/open-store.ts'
 import { getPreviousCronRuns } from '../../formats/cron-expression.ts'
-import type { BackupScheduleStatus } from '../backup-status.ts'
-import { getQueryValueIfAnswered } from '../cluster-status.ts'
-import { listStoreProblems } from '../store-status.ts'
+import type { BackupScheduleStatus } from '../status/backup-status.ts'
+import { getQueryValueIfAnswered } from '../status/cluster-status.ts'
+import { listStoreProblems } from '../status/store-status.ts'
 import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
 
 export const mixedMasterVersionsRule: DiagnosisRule = {

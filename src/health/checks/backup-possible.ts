@@ -9,7 +9,7 @@ import { describeLockHolder, type LockHolderInfo } from '../../cluster/lock/lock
 import { findZookeeperLockProblem, type LockProbe } from '../../cluster/lock/rights.ts'
 import { isZookeeperRefusal } from '../../cluster/lock/session.ts'
 import { getRunbookTraits, isRestoreRunbook } from '../../plan/runbooks.ts'
-import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../health-check.ts'
+import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../checklist/health-check.ts'
 
 const wanted = 'a backup under a lock'
 

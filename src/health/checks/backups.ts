@@ -12,9 +12,9 @@ import {
   getMastersWithIncompleteLogs,
 } from '../../store/restorable.ts'
 import { backupShrinkCheckIdAndDefault, findBackupShrinkage } from '../../store/shrunk.ts'
-import { getSuccessfulAnswerValues } from '../answers.ts'
-import { getBackedUpZnodeTreeSize } from '../backup-status.ts'
-import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../health-check.ts'
+import { getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
+import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import { getBackedUpZnodeTreeSize } from '../status/backup-status.ts'
 import { describeZnodeLoss, getLargestZnodeTreeSize, znodesLostCauseId } from '../znodes-lost.ts'
 
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'

@@ -6,8 +6,8 @@ import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import { sampleAgents } from '../../cluster/discovery/sample-agents.ts'
 import type { ClusterCheck } from '../../cluster/gates/index.ts'
 import { compareNodeVersions } from '../../cluster/gates/installed-version.ts'
-import type { HealthCheck, HealthFinding } from '../health-check.ts'
-import type { HealthCheckDataSource } from '../health-check-data.ts'
+import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
+import type { HealthCheckDataSource } from '../checklist/health-check-data.ts'
 
 type GateBackedCheck = Omit<HealthCheck, 'isBasic' | 'ask' | 'severity'> & {
   gate(dataSource: HealthCheckDataSource): ClusterCheck

@@ -9,7 +9,7 @@ import {
   fetchIamMembership,
   findLivingMember,
 } from '../../cluster/discovery/iam-members.ts'
-import type { HealthCheck } from '../health-check.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
 
 export const withDeadIamMembers = (copiesCheck: HealthCheck): HealthCheck => ({
   ...copiesCheck,

@@ -8,9 +8,9 @@ import { listElectedServices } from '../../cluster/discovery/election-survey.ts'
 import { findFailingEtcd } from '../../cluster/gates/databases-healthy.ts'
 import { judgeElection } from '../../cluster/gates/masters-can-lead.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
-import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
-import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
-import { runLoginCheckSuggestion } from '../host-checks.ts'
+import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
+import { type HealthCheck, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import { runLoginCheckSuggestion } from '../checklist/host-checks.ts'
 
 const mastersCanLeadHealthCheck: HealthCheck = {
   id: 'masters-can-lead',

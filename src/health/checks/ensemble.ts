@@ -20,9 +20,9 @@ import { suggestMovingData } from '../../cluster/host/next-boot.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { countTolerableFailures, hasQuorumWithout, isPlainMajority } from '../../plan/facts/quorum.ts'
 import { findQuorumProblem } from '../../plan/facts/zookeeper-members.ts'
-import { combineNodeAnswers, evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
-import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
-import type { HealthCheckDataSource, PerNodeResult } from '../health-check-data.ts'
+import { combineNodeAnswers, evaluateRespondingNodes, getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
+import { type HealthCheck, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import type { HealthCheckDataSource, PerNodeResult } from '../checklist/health-check-data.ts'
 
 const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html'
 const checkDefaults = { category: 'zookeeper', severity: 'warning', isBasic: true, source: adminGuideUrl } as const

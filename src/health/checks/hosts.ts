@@ -7,9 +7,13 @@ import { findClockSyncProblem, findLowDiskSpaceProblem, freeDiskSpaceLimit } fro
 import { dcosDataDir, zookeeperTransactionsDir } from '../../cluster/dcos/service-data.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { evaluateRespondingNodes } from '../answers.ts'
-import type { HealthCheck } from '../health-check.ts'
-import { defineMasterAndAgentHostCheck, defineMasterHostCheck, runLoginCheckSuggestion } from '../host-checks.ts'
+import { evaluateRespondingNodes } from '../checklist/combine-answers.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
+import {
+  defineMasterAndAgentHostCheck,
+  defineMasterHostCheck,
+  runLoginCheckSuggestion,
+} from '../checklist/host-checks.ts'
 
 const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
 const bunChecksUrl = 'https://github.com/mesosphere/bun/blob/master/checks/search_checks.yaml'

@@ -6,8 +6,12 @@ import {
   markAllAsRequiringFeature,
   type WithRequiredClusterFeature,
 } from '../../plan/facts/cluster-kind.ts'
-import type { HealthCheck } from '../health-check.ts'
-import { canLogInToNodesHealthCheck, canRunStepsOnNodesHealthCheck, survivesRebootHealthCheck } from '../host-checks.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
+import {
+  canLogInToNodesHealthCheck,
+  canRunStepsOnNodesHealthCheck,
+  survivesRebootHealthCheck,
+} from '../checklist/host-checks.ts'
 import { backupPossibleHealthCheck, restoreFinishedHealthCheck } from './backup-possible.ts'
 import { backupHealthChecks } from './backups.ts'
 import { quickHealthChecks } from './default-checks.ts'

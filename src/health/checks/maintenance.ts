@@ -13,9 +13,9 @@ import {
 } from '../../cluster/dcos/host-problems.ts'
 import { interruptedInstallSuggestion } from '../../cluster/dcos/interrupted-swap.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
-import { getSuccessfulAnswerValues } from '../answers.ts'
-import type { HealthCheck } from '../health-check.ts'
-import { defineMasterAndAgentHostCheck, defineMasterHostCheck } from '../host-checks.ts'
+import { getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
+import { defineMasterAndAgentHostCheck, defineMasterHostCheck } from '../checklist/host-checks.ts'
 import { withDeadIamMembers } from './dead-iam-members.ts'
 
 const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'

@@ -6,8 +6,8 @@ import { blueGreenReplacedVersionLabel } from '../../clients/marathon/blue-green
 import { listAffectedIds } from '../../clients/marathon/marathon.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import { isUnpinnedImage } from '../../operations/apps/lint/rules/images.ts'
-import type { HealthCheck } from '../health-check.ts'
-import { stuckDeploymentLimit } from '../stuck-deployments.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
+import { stuckDeploymentLimit } from '../status/stuck-deployments.ts'
 
 const apiDocsUrl = 'https://mesosphere.github.io/marathon/docs/rest-api.html'
 

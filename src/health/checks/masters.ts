@@ -7,8 +7,8 @@ import { getOverlayLogRecoveredMetric, type MesosMetrics } from '../../clients/m
 import { buildNodeLogsCommand, marathonLogsSuggestion } from '../../cluster/dcos/units.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
-import type { HealthCheck } from '../health-check.ts'
+import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
 
 export const masterCountHealthCheck: HealthCheck = {
   id: 'number-of-masters',

@@ -4,9 +4,9 @@ import { notMeasuredWarning } from '../../base/findings.ts'
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
-import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../answers.ts'
-import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
-import { runLoginCheckSuggestion } from '../host-checks.ts'
+import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../checklist/combine-answers.ts'
+import { type HealthCheck, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import { runLoginCheckSuggestion } from '../checklist/host-checks.ts'
 
 const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'
 

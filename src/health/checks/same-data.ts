@@ -14,7 +14,7 @@ import {
   suggestDisagreementFix,
   treeComparisonCheckId,
 } from '../../plan/facts/member-comparison.ts'
-import type { HealthCheck, HealthFinding } from '../health-check.ts'
+import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 
 const checkDefaults = {
   category: 'zookeeper',

@@ -3,9 +3,9 @@
 import { notMeasuredWarning } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
-import { evaluateRespondingNodes } from '../answers.ts'
-import type { HealthCheck } from '../health-check.ts'
-import { defineMasterHostCheck, runLoginCheckSuggestion } from '../host-checks.ts'
+import { evaluateRespondingNodes } from '../checklist/combine-answers.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
+import { defineMasterHostCheck, runLoginCheckSuggestion } from '../checklist/host-checks.ts'
 
 const enterpriseDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/security/ent/'
 const dayMs = 24 * 3600 * 1000

@@ -4,15 +4,15 @@ import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
-import type { HealthCheck } from '../health-check.ts'
-import type { MetricsReading } from '../history.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
+import type { MetricsReading } from '../checklist/history.ts'
 import {
   countFailedTasks,
   countServiceRestarts,
   countTaskOrAgentEvents,
   getMinutesBetweenReadings,
   splitReadingsByPeriod,
-} from '../metrics-readings.ts'
+} from '../checklist/metrics-readings.ts'
 
 interface TrendResult {
   readonly saw: string

@@ -1,7 +1,7 @@
 // The health check of persistent volumes.
 
 import { formatCount, formatShortList } from '../../base/text/format.ts'
-import { type HealthCheck, suggestionsToRemedyFields } from '../health-check.ts'
+import { type HealthCheck, suggestionsToRemedyFields } from '../checklist/health-check.ts'
 import { findVolumeProblems } from '../volumes.ts'
 
 export const volumesKnownHealthCheck: HealthCheck = {

@@ -4,8 +4,8 @@ import { notMeasuredWarning } from '../../base/findings.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
 import { buildNodeLogsCommand, dcosUnits } from '../../cluster/dcos/units.ts'
-import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
-import type { HealthCheck } from '../health-check.ts'
+import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
 
 const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html#sc_zkCommands'
 

@@ -24,10 +24,10 @@ import { fetchZookeeperMntrCounters } from '../../cluster/discovery/zookeeper-se
 import { getJournalPath } from '../../engine/journal-file.ts'
 import { getRunsFolder, listRuns } from '../../engine/runs.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { runHealthChecks, selectHealthChecks } from '../check.ts'
-import { formatCheckTable } from '../report.ts'
-import { getClusterStatus } from '../status.ts'
-import { formatStatusPage } from '../status-page.ts'
+import { formatCheckTable } from '../checklist/format-results.ts'
+import { runHealthChecks, selectHealthChecks } from '../checklist/select-checks.ts'
+import { getClusterStatus } from '../status/dcos-status.ts'
+import { formatStatusPage } from '../status/page.ts'
 
 export interface SupportFile extends RedactedText {
   readonly name: string

@@ -4,7 +4,7 @@ import type { DiffJsonLine } from '../../../src/backup/diff/diff-backups.ts'
 import type { loggedChangeToJson } from '../../../src/backup/inspect/zookeeper-text.ts'
 import type { toErrorJson } from '../../../src/cli/failure.ts'
 import type { TimestampedRunEvent } from '../../../src/engine/events.ts'
-import type { EnsembleStatus } from '../../../src/health/ensemble-status.ts'
+import type { EnsembleStatus } from '../../../src/health/status/ensemble-status.ts'
 import type { LastBackupRecord } from '../../../src/runs/backup-command/record.ts'
 import type { buildTestMessage, buildWebhookMessage } from '../../../src/runs/notify/message.ts'
 

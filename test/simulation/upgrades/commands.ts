@@ -7,9 +7,9 @@ import {
   createOverrideGateEvent,
   createReleaseNodeHoldEvent,
 } from '../../../src/engine/operator-decisions.ts'
-import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
-import { runChecksWithDiagnosis } from '../../../src/health/check-causes.ts'
-import { getClusterStatus } from '../../../src/health/status.ts'
+import { runChecksWithDiagnosis } from '../../../src/health/checklist/name-causes.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/checklist/select-checks.ts'
+import { getClusterStatus } from '../../../src/health/status/dcos-status.ts'
 import { planForgetAgent } from '../../../src/operations/nodes/plan-forget.ts'
 import { planNodeReinstall } from '../../../src/operations/nodes/reinstall/plan.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'

@@ -10,7 +10,12 @@ import {
 } from '../../../src/health/causes/cause.ts'
 import { allDiagnosisRuleIds, diagnoseCluster, diagnoseEnsemble } from '../../../src/health/causes/diagnose.ts'
 import { formatCauseSentences, listSuggestedCommandsForCauses } from '../../../src/health/causes/format-causes.ts'
-import type { AgentsSummary, AppsSummary, MasterStatusRow, QueryResult } from '../../../src/health/cluster-status.ts'
+import type {
+  AgentsSummary,
+  AppsSummary,
+  MasterStatusRow,
+  QueryResult,
+} from '../../../src/health/status/cluster-status.ts'
 import fc from '../../utils/fast-check.ts'
 
 const backup = '2026-11-20T020000Z-7f3a'

@@ -2,8 +2,8 @@
 import { describe, expect, test, vi } from 'vitest'
 import { type HostFacts, parseHostFacts } from '../../../src/cluster/dcos/host-facts.ts'
 import { zookeeperTransactionsDir } from '../../../src/cluster/dcos/service-data.ts'
+import type { MetricsReading } from '../../../src/health/checklist/history.ts'
 import { getHealthChecksForClusterKind } from '../../../src/health/checks/index.ts'
-import type { MetricsReading } from '../../../src/health/history.ts'
 import { agent, ago, app, disk, healthy, inDays, manifestOf, object, observed, type Seen } from './seen-cluster.ts'
 
 const host = (more: Partial<HostFacts>): Partial<Seen> => ({ host: { ...healthy.host, ...more } })

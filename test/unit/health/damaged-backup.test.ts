@@ -1,7 +1,7 @@
 // `status` compares the cluster's apps with a backup that can bring them back.
 import { afterEach, expect, test, vi } from 'vitest'
-import { getBackupStatus } from '../../../src/health/backup-status.ts'
 import { dataLossRules } from '../../../src/health/causes/apps.ts'
+import { getBackupStatus } from '../../../src/health/status/backup-status.ts'
 import { nightlyStore } from '../../simulation/backups/nightly-store.ts'
 
 afterEach(() => void vi.useRealTimers())

@@ -1,13 +1,13 @@
 // `status` names a ZooKeeper member that has other data than the rest.
 import { beforeEach, expect, test, vi } from 'vitest'
-import { getEnsembleStatus } from '../../../src/health/ensemble-status.ts'
-import { getClusterStatus } from '../../../src/health/status.ts'
-import { getLockSummary } from '../../../src/health/status-parts.ts'
+import { getClusterStatus } from '../../../src/health/status/dcos-status.ts'
+import { getEnsembleStatus } from '../../../src/health/status/ensemble-status.ts'
+import { getLockSummary } from '../../../src/health/status/parts.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { fakeEnsemble } from '../cluster/ensemble/fake-ensemble.ts'
 
 // The fake servers open no session, in which the lock could be read.
-vi.mock(import('../../../src/health/status-parts.ts'), async original => ({
+vi.mock(import('../../../src/health/status/parts.ts'), async original => ({
   ...(await original()),
   getLockSummary: vi.fn(),
 }))

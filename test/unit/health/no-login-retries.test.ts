@@ -3,7 +3,7 @@
 import { expect, test, vi } from 'vitest'
 import { NodeUnreachableError } from '../../../src/clients/ssh/errors.ts'
 import { startAgentLoginsInBackground } from '../../../src/cluster/discovery/sample-agents.ts'
-import { withoutLoginRetries } from '../../../src/health/check-cluster.ts'
+import { withoutLoginRetries } from '../../../src/health/checklist/run-checklist.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 
 test('an unreachable node is dialled once, and every later question gets the same reason', async () => {

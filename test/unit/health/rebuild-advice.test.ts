@@ -1,7 +1,7 @@
 // When `dcosctl check` suggests to rebuild ZooKeeper on one master.
 import { expect, test } from 'vitest'
-import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
-import { suggestZookeeperRebuild } from '../../../src/health/explain-failures.ts'
+import { suggestZookeeperRebuild } from '../../../src/health/checklist/explain-failures.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/checklist/select-checks.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 
 const three = () => fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })

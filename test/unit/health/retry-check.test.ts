@@ -1,6 +1,6 @@
 // What may pass by itself is looked at again before it is an alarm.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/checklist/select-checks.ts'
 import { getHealthChecksForClusterKind } from '../../../src/health/checks/index.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 

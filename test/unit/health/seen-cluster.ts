@@ -5,7 +5,7 @@ import type { MesosAgentSummary } from '../../../src/clients/mesos/cluster-summa
 import { parseMntr } from '../../../src/clients/zookeeper/session/four-letter.ts'
 import type { HostFacts } from '../../../src/cluster/dcos/host-facts.ts'
 import { zookeeperTransactionsDir } from '../../../src/cluster/dcos/service-data.ts'
-import type { HealthCheckDataSource } from '../../../src/health/health-check-data.ts'
+import type { HealthCheckDataSource } from '../../../src/health/checklist/health-check-data.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { contentOf } from '../store/content-of.ts'

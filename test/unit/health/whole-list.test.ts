@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/checklist/select-checks.ts'
 import { getHealthChecksForClusterKind } from '../../../src/health/checks/index.ts'
 import { createBackupWriter } from '../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../src/store/bytes.ts'

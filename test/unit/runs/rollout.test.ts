@@ -19,8 +19,13 @@ import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 // Some health checks bypass SSH, and would go to the real network.
-vi.mock('../../../src/health/check.ts', () => ({ runHealthChecks: async () => [], selectHealthChecks: () => [] }))
-vi.mock('../../../src/health/status.ts', () => ({ getClusterStatus: () => Promise.reject(new Error('not asked')) }))
+vi.mock('../../../src/health/checklist/select-checks.ts', () => ({
+  runHealthChecks: async () => [],
+  selectHealthChecks: () => [],
+}))
+vi.mock('../../../src/health/status/dcos-status.ts', () => ({
+  getClusterStatus: () => Promise.reject(new Error('not asked')),
+}))
 
 const hooks = { beforeNode: 'balancer leave s3same', afterNode: 'KEY=s3same balancer join' }
 const upgrade = { agents: { zoneBy: 'fault-domain' } }

@@ -6,11 +6,11 @@ import { fetchNodeStatus } from '../../../src/cluster/discovery/node.ts'
 import { invalidateRequestCache } from '../../../src/cluster/discovery/request-cache.ts'
 import { updateAgentsNeedingAttention } from '../../../src/cluster/discovery/watched-agents.ts'
 import { StepStillRunningError } from '../../../src/engine/errors.ts'
-import { getEnsembleStatus } from '../../../src/health/ensemble-status.ts'
+import { getEnsembleStatus } from '../../../src/health/status/ensemble-status.ts'
 import {
   findRunningStepsAndOutdatedAgents,
   findRunningStepsOnMaster,
-} from '../../../src/health/steps-and-outdated-agents.ts'
+} from '../../../src/health/status/steps-and-outdated-agents.ts'
 import { rolling } from '../../../src/plan/builders.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import { reportWhetherUpgradeCanStart } from '../../../src/runs/before-upgrade.ts'

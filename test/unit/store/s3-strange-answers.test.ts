@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { openStore } from '../../../src/cluster/context/open-store.ts'
 import { getContextForStore } from '../../../src/cluster/context/stores.ts'
-import { assessBackupStoreSafety } from '../../../src/health/backup-location.ts'
+import { assessBackupStoreSafety } from '../../../src/health/checklist/backup-location.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 
 async function mockServer(answer: (url: URL) => string, { status = 200, more = {}, hasCopy = false } = {}) {

@@ -11,7 +11,7 @@ import {
 } from '../../../src/cluster/discovery/backup-time.ts'
 import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
 import { freshBackupCheck } from '../../../src/cluster/gates/backups.ts'
-import { formatBackupStatus, getBackupStatus } from '../../../src/health/backup-status.ts'
+import { formatBackupStatus, getBackupStatus } from '../../../src/health/status/backup-status.ts'
 import { dayMs, nightlyStore } from '../../simulation/backups/nightly-store.ts'
 
 afterEach(() => void vi.useRealTimers())

@@ -1,7 +1,7 @@
 // The pages of checks, lint rules and exit codes, from the program's own lists.
 import { exitCodes } from '../../../../src/base/errors.ts'
+import type { HealthCheck } from '../../../../src/health/checklist/health-check.ts'
 import { getHealthChecksForClusterKind } from '../../../../src/health/checks/index.ts'
-import type { HealthCheck } from '../../../../src/health/health-check.ts'
 import { allLintRules } from '../../../../src/operations/apps/lint/rules/index.ts'
 import { code, formatPage, formatTable } from './markdown.ts'
 

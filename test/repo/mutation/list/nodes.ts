@@ -71,7 +71,7 @@ export const nodeMutations: readonly Mutation[] = [
     file: 'src/cluster/dcos/host-facts.ts',
     find: "/^\\d{1,15}$/.test(text ?? '')",
     replace: "/^\\d+$/.test(text ?? '')",
-    tests: ['test/unit/health/history.test.ts'],
+    tests: ['test/unit/health/checklist/history.test.ts'],
     testTitle: 'what one master says',
   },
   {

@@ -13,7 +13,7 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'plan/check-only-reads',
     rule: '`check` writes nothing, not even to test a store.',
-    file: 'src/health/health-check-data.ts',
+    file: 'src/health/checklist/health-check-data.ts',
     find: 'async findOpenMasters(serviceName: keyof typeof readOnlyEndpoints) {',
     replace:
       'async findOpenMasters(serviceName: keyof typeof readOnlyEndpoints) {\n      await (await ctx.store()).check()',

@@ -4,9 +4,9 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { copyMissingBackups } from '../../../../src/backup/copy/copy.ts'
-import { getEnsembleStatus } from '../../../../src/health/ensemble-status.ts'
-import { buildEnsembleStatusLayout } from '../../../../src/health/status-layout.ts'
-import { formatStatusLayout } from '../../../../src/health/status-page.ts'
+import { getEnsembleStatus } from '../../../../src/health/status/ensemble-status.ts'
+import { buildEnsembleStatusLayout } from '../../../../src/health/status/layout.ts'
+import { formatStatusLayout } from '../../../../src/health/status/page.ts'
 import { nameOn, site, takeAway, unmount } from './nights.ts'
 
 const flat = (text: string) => text.replaceAll(/\s+/g, ' ')

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { copyMissingBackups } from '../../../../src/backup/copy/copy.ts'
 import { getStoreHealthStatuses } from '../../../../src/backup/copy/store-states.ts'
-import { assessBackupStoreSafety } from '../../../../src/health/backup-location.ts'
+import { assessBackupStoreSafety } from '../../../../src/health/checklist/backup-location.ts'
 import { type Store, StoreError } from '../../../../src/store/store.ts'
 import { nameOn, site, takeAway } from './nights.ts'
 

@@ -15,7 +15,7 @@ import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode
 import { findSignsOfDivergenceFromLeader } from '../../../../src/formats/zookeeper/file-edges.ts'
 import { loadTreeLikeServer } from '../../../../src/formats/zookeeper/loaded-tree.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
-import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
 import { readCurrentMemberZnodeTrees } from '../../../../src/operations/restore/zookeeper/current-tree.ts'
 import {

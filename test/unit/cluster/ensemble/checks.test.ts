@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { discoverEnsembleFacts } from '../../../../src/cluster/discovery/ensemble.ts'
 import { describeKnownDataLossBug } from '../../../../src/cluster/ensemble/releases.ts'
 import { otherMembersInSyncCheck } from '../../../../src/cluster/gates/other-masters-healthy.ts'
-import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { planZookeeperRebuild } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
 import { type FakeEnsemble, type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 

@@ -7,7 +7,7 @@ import { memberElectionScript } from '../../../../src/cluster/discovery/election
 import { withZookeeperSession } from '../../../../src/cluster/discovery/zookeeper-session.ts'
 import { parseContainer } from '../../../../src/cluster/ensemble/container/facts.ts'
 import { mastersCanLeadCheck } from '../../../../src/cluster/gates/masters-can-lead.ts'
-import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { quickHealthChecks } from '../../../../src/health/checks/default-checks.ts'
 import { membersServeCheck } from '../../../../src/operations/members/checks.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'

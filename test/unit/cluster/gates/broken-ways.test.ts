@@ -11,7 +11,7 @@ import { readAdminRouterCertExpiry } from '../../../../src/cluster/discovery/mas
 import { provesServiceDown } from '../../../../src/cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../../../src/cluster/discovery/zookeeper-server.ts'
 import { readZookeeperLock } from '../../../../src/cluster/lock/session.ts'
-import { getClusterStatus } from '../../../../src/health/status.ts'
+import { getClusterStatus } from '../../../../src/health/status/dcos-status.ts'
 import { listMasters } from '../../../../src/operations/nodes/list-masters.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import { everyPart } from '../../../security/every-part.ts'

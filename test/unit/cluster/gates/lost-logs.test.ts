@@ -1,7 +1,7 @@
 // Masters whose replicated logs can't recover are named, with the way to restore them.
 import { expect, test } from 'vitest'
-import { getClusterStatus } from '../../../../src/health/status.ts'
-import { formatStatusPage } from '../../../../src/health/status-page.ts'
+import { getClusterStatus } from '../../../../src/health/status/dcos-status.ts'
+import { formatStatusPage } from '../../../../src/health/status/page.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 

@@ -1,6 +1,6 @@
 // What keeps a running master from leading, and when that stops a run.
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 

@@ -18,7 +18,7 @@ import {
 } from '../../../../src/cluster/discovery/election-survey.ts'
 import { parseHostNetwork, toProbeArgument } from '../../../../src/cluster/host/port-probes.ts'
 import { findFolderProblem, inspectFoldersScript } from '../../../../src/cluster/host/writable-folders.ts'
-import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { fakeHost } from './fake-host.ts'
 

@@ -31,7 +31,7 @@ import {
 import { makeLockVisibleOnDisks } from '../../../../src/cluster/lock/visible-on-disks.ts'
 import { ClusterBusyError, ClusterLockedError } from '../../../../src/cluster/lock/zookeeper/errors.ts'
 import { lockZookeeperAndDisks, relockZookeeperAndDisks } from '../../../../src/cluster/lock/zookeeper-and-disks.ts'
-import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { applicationsStoppedCheck } from '../../../../src/operations/restore/applications/applications-stopped.ts'
 import { restoredDataServedCheck } from '../../../../src/operations/restore/swap/restored-data-serves.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'

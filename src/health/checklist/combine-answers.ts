@@ -1,0 +1,98 @@
+// Combines the answers of several nodes into one check result.
+
+import { compareWorstFirst, type NodeCheckProblem, type Severity } from '../../base/findings.ts'
+import { formatShortList } from '../../base/text/format.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
+import type { MesosMetrics } from '../../clients/mesos/master-metrics.ts'
+import type { NodeName } from '../../plan/types.ts'
+import type { HealthFinding } from './health-check.ts'
+import type { PerNodeResult } from './health-check-data.ts'
+
+interface FindingTexts {
+  /** The text to report if no node has a problem. */
+  readonly saw: string
+  readonly wanted: string
+  readonly remedy: Suggestion
+}
+
+interface NodeProblem {
+  readonly node: NodeName
+  readonly message: string
+  /** Undefined for the health check's own severity, which is the upper limit. */
+  readonly severity?: Severity | undefined
+  readonly isStateUnknown?: boolean
+}
+
+/**
+ * Combines the answers into one finding, grouping identical problems. A node that didn't answer counts as a problem,
+ * because its state is unknown.
+ */
+export function combineNodeAnswers<T>(
+  nodeAnswers: readonly PerNodeResult<T>[],
+  { saw: sawIfHealthy, wanted, remedy }: FindingTexts,
+  findNodeProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
+): HealthFinding {
+  const problems: NodeProblem[] = []
+  for (const answer of nodeAnswers) {
+    const { node } = answer
+    if ('value' in answer) {
+      const problem = findNodeProblem(answer.value, node)
+      if (typeof problem === 'string') problems.push({ node, message: problem })
+      else if (problem) problems.push({ node, ...problem })
+    } else problems.push({ node, message: stripNodeName(answer), isStateUnknown: !answer.isDown })
+  }
+  if (problems.length === 0) return { well: true, saw: sawIfHealthy, wanted }
+  const problemTexts = [...Map.groupBy(problems, ({ message }) => message)].map(
+    ([sharedMessage, sameMessageProblems]) => `${formatNodes(sameMessageProblems)}: ${sharedMessage}`,
+  )
+  const areAllStatesUnknown = problems.every(({ isStateUnknown }) => isStateUnknown)
+  const worstSeverity = findWorstSeverity(problems)
+  return {
+    well: false,
+    ...(areAllStatesUnknown && { unknown: areAllStatesUnknown }),
+    saw: formatShortList(problemTexts, '; '),
+    wanted,
+    remedy,
+    ...(worstSeverity && { severity: worstSeverity }),
+  }
+}
+
+const formatNodes = (itemsWithNode: readonly { readonly node: NodeName }[]): string =>
+  formatShortList(itemsWithNode.map(({ node }) => node))
+
+const stripNodeName = ({ node, trouble }: { readonly node: string; readonly trouble: string }): string =>
+  trouble.startsWith(`${node} `) ? trouble.slice(node.length + 1) : trouble
+
+function findWorstSeverity(problems: readonly NodeProblem[]): Severity | undefined {
+  const severities = problems.map(({ severity }) => severity)
+  return severities.every(severity => severity !== undefined) ? severities.toSorted(compareWorstFirst)[0] : undefined
+}
+
+/**
+ * Evaluates only the nodes that answered, so that not every check repeats that a node is down.
+ * @param noAnswerRemedy the suggestion to show if no node answers
+ */
+export function evaluateRespondingNodes<T>(
+  nodeAnswers: readonly PerNodeResult<T>[],
+  { saw, wanted, remedy }: FindingTexts,
+  noAnswerRemedy: Suggestion,
+  findProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
+): HealthFinding {
+  const successfulAnswers = nodeAnswers.filter(answer => 'value' in answer)
+  const failedAnswers = nodeAnswers.filter(answer => 'trouble' in answer)
+  const [firstFailedAnswer] = failedAnswers
+  if (firstFailedAnswer && successfulAnswers.length === 0) {
+    const isUnknown = failedAnswers.some(({ isDown }) => !isDown)
+    const noAnswerText = `no node answers; ${firstFailedAnswer.node}: ${stripNodeName(firstFailedAnswer)}`
+    return { well: false, ...(isUnknown && { unknown: isUnknown }), saw: noAnswerText, wanted, remedy: noAnswerRemedy }
+  }
+  const messageIfHealthy = firstFailedAnswer ? `${saw}; no answer from ${formatNodes(failedAnswers)}` : saw
+  return combineNodeAnswers(successfulAnswers, { saw: messageIfHealthy, wanted, remedy }, findProblem)
+}
+
+export const getSuccessfulAnswerValues = <T>(answers: readonly PerNodeResult<T>[]): readonly T[] =>
+  answers.flatMap(answer => ('value' in answer ? [answer.value] : []))
+
+/** Returns the metrics of the leading Mesos master. Those of the other masters are 0. */
+export const findMesosLeaderMetrics = (answers: readonly PerNodeResult<MesosMetrics>[]): MesosMetrics | undefined =>
+  getSuccessfulAnswerValues(answers).find(masterMetrics => masterMetrics['master/elected'] === 1)

@@ -1,0 +1,226 @@
+// Collects and formats the backup and schedule sections of `dcosctl status`.
+
+import { join } from 'node:path'
+import { readWarningRecord } from '../../backup/create/warnings.ts'
+import { describeWhatCannotBeRestored, listObjectWarnings } from '../../backup/read/restorable-text.ts'
+import { type Suggestion, toStoredSuggestion } from '../../base/text/suggestion.ts'
+import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
+import { formatAge } from '../../cluster/config/duration.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { lastBackupFileName } from '../../cluster/discovery/written-backups.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { readLastBackupRecord } from '../../runs/backup-command/record.ts'
+import { findInstalledSchedules, getScheduleMetadata } from '../../schedule/installed.ts'
+import { findScheduleProblems } from '../../schedule/show.ts'
+import { assessBackup, isFlawedButRestorable, mayBeRestorable } from '../../store/assessment.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
+import { findVersionedBucketUndeleteHint, type VersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
+import { findEarlierBackupsForShrinkCheck, findNewestGoodBackup } from '../../store/newest-good.ts'
+import { getBackupZxid } from '../../store/order.ts'
+import {
+  backupShrinkCheckIdAndDefault,
+  findBackupShrinkage,
+  getBackupZnodeAndAppCounts,
+  getBackupZnodeCount,
+} from '../../store/shrunk.ts'
+
+/** The two ways to restore lost apps: through Marathon, and as znodes (needed if all apps are gone). */
+const appRestores = ['marathon', 'path'] as const
+type AppRestore = (typeof appRestores)[number]
+
+export interface BackupStatus {
+  readonly newest: {
+    readonly backup: string
+    readonly finished: string
+    /** The host that took the backup. */
+    readonly host: string
+    /** The parts of the newest backup that can't be restored into the current cluster, one sentence each. */
+    readonly limits: readonly string[]
+    /**
+     * True if a new backup could restore the parts listed in `limits`. False during an upgrade, when a new backup would
+     * have more such limits.
+     */
+    readonly isOutdated: boolean
+    readonly znodes?: number | undefined
+    readonly zxid?: string | undefined
+  } | null
+  /** What the newest good backup has warned of, and the standing warnings of the last one on this host. */
+  readonly backupWarnings?: readonly string[]
+  /** Set if the newest backup contains far less than the one before it. */
+  readonly shrunk?: { readonly before: string; readonly says: string } | undefined
+  /** The number of apps in the newest backup, preferably a good one. */
+  readonly apps: {
+    readonly backup: string
+    readonly count: number
+    /** The ways to restore apps (through Marathon, or as znodes) that this backup doesn't allow, if there are any. */
+    readonly cannotRestore?: readonly AppRestore[]
+  } | null
+  /** The number of apps in the good backup before the newest good one. */
+  readonly appsBefore?: { readonly backup: string; readonly count: number } | null
+  /** A hint about deleted backups, set if a versioned bucket has no good backup. */
+  readonly deletedHint?: VersionedBucketUndeleteHint | undefined
+  /** The backups that are newer than the newest good one, each with the reason why it doesn't count as good. */
+  readonly passedOver: readonly {
+    readonly backup: string
+    readonly why: string
+    readonly details?: string
+    /** True if all of the backup's data is intact and trusted. */
+    readonly isRestorable?: true
+  }[]
+}
+
+/**
+ * Returns the backup status, reading only manifests and verification records.
+ * @param liveVersions the DC/OS versions on the masters
+ */
+export async function getBackupStatus(
+  ctx: ClusterContext,
+  liveVersions: Promise<readonly string[]>,
+): Promise<BackupStatus> {
+  const catalog = await getBackupCatalog(ctx)
+  const { newest, passedOver } = await findNewestGoodBackup(catalog)
+  const skippedBackups = passedOver.map(({ backup: backupName, brief, why: detailedReason, assessed }) => ({
+    backup: backupName,
+    why: brief,
+    details: detailedReason,
+    ...(assessed && isFlawedButRestorable(assessed) && ({ isRestorable: true } as const)),
+  }))
+  const readableBackups = passedOver.flatMap(({ assessed }) => assessed ?? [])
+  const backupForCount = newest ?? readableBackups.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
+  const backupAndAppCount = findAppCount(backupForCount ? [backupForCount] : [])
+  const { standing } = ctx.stateFolder === undefined ? { standing: [] } : await readWarningRecord(ctx.stateFolder)
+  const warnings = [
+    ...new Set([...(newest ? listObjectWarnings(newest.manifest) : []).map(toStoredSuggestion), ...standing]),
+    ...(await describeLocalTrouble(ctx)),
+  ]
+  const warningsField = warnings.length > 0 && { backupWarnings: warnings }
+  if (!newest)
+    return {
+      newest: null,
+      ...warningsField,
+      apps: backupAndAppCount,
+      passedOver: skippedBackups,
+      deletedHint: await findVersionedBucketUndeleteHint(await ctx.store()),
+    }
+  const { manifest } = newest
+  const [running, earlierBackups] = await Promise.all([liveVersions, findEarlierBackupsForShrinkCheck(catalog, newest)])
+  const manifests = earlierBackups.map(earlierBackup => earlierBackup.manifest)
+  const [shrinkage] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id])
+  const { restores } = assessBackup(newest, { running })
+  const restoreLimitations = describeWhatCannotBeRestored(
+    restores.filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)),
+  )
+  const isOutdated = restoreLimitations.length > 0 && running.length === 1
+  return {
+    newest: { ...getBackedUpZnodeTreeSize(newest), host: manifest.host, limits: restoreLimitations, isOutdated },
+    ...warningsField,
+    shrunk: shrinkage && { before: shrinkage.earlierBackup, says: shrinkage.says },
+    apps: backupAndAppCount,
+    appsBefore: findAppCount(earlierBackups),
+    passedOver: skippedBackups,
+  }
+}
+
+/** With a schedule, the row about that tells how the last backup ended. */
+async function describeLocalTrouble({
+  file: { cluster },
+  signing,
+  stateFolder,
+}: ClusterContext): Promise<readonly string[]> {
+  const key = await signing.ownKey()
+  if (key.kind === 'unusable')
+    return [`${key.path} can't be used, so this account's backups are not trusted: ${key.reason}`]
+  if (stateFolder === undefined) return []
+  const record = await readLastBackupRecord(join(stateFolder, lastBackupFileName), cluster.id).catch(() => undefined)
+  if (!record?.ended || ['DONE', 'SKIPPED'].includes(record.ended.code)) return []
+  if ((await findInstalledSchedules(cluster.name)).length > 0) return []
+  return [`The last backup from this host ended with exit ${record.ended.exit}: ${record.ended.what}`]
+}
+
+const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>
+  appRestores.filter(restoreMethod => !mayBeRestorable(backup, restoreMethod))
+
+/** Returns the app count of the first backup that contains Marathon's apps. */
+function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
+  for (const backup of backups) {
+    const appCount = getBackupZnodeAndAppCounts(backup.manifest).get('apps')
+    if (appCount === undefined) continue
+    const refusedWays = findRefused(backup)
+    return { backup: backup.backup, count: appCount, ...(refusedWays.length > 0 && { cannotRestore: refusedWays }) }
+  }
+  return null
+}
+
+export function formatBackupStatus(
+  { newest, passedOver, deletedHint, backupWarnings = [] }: BackupStatus,
+  now: Date,
+): readonly string[] {
+  const newestBackupLine = newest
+    ? `${newest.backup}, ${formatAge(newest.finished, now)} old`
+    : passedOver.length > 0
+      ? 'no good one'
+      : 'none'
+  const formatSkipReasonCounts = (groupLabel: string, skipped: BackupStatus['passedOver']) => {
+    const countTexts = [...Map.groupBy(skipped, ({ why }) => why)].map(([reason, group]) => `${group.length} ${reason}`)
+    return skipped.length > 0 ? [`${groupLabel}: ${countTexts.join(', ')}`] : []
+  }
+  const { restorable = [], other: unusable = [] } = Object.groupBy(passedOver, skippedBackup =>
+    skippedBackup.isRestorable ? 'restorable' : 'other',
+  )
+  return [
+    newestBackupLine,
+    ...(newest?.limits ?? []),
+    ...backupWarnings.map(warning => `Warning: ${warning}`),
+    ...(deletedHint ? [deletedHint.says] : []),
+    ...formatSkipReasonCounts(newest ? 'Newer, but not usable' : 'Not usable', unusable),
+    ...formatSkipReasonCounts(newest ? 'Newer and restorable, but not good' : 'Restorable, but not good', restorable),
+  ]
+}
+
+/** The backup schedule on this host and its problems, or null if there is none. */
+export type BackupScheduleStatus = {
+  readonly cron: string
+  readonly problems: readonly string[]
+  readonly next?: readonly Suggestion[]
+} | null
+
+export async function getLocalScheduleStatus(clusterName: string): Promise<BackupScheduleStatus> {
+  const schedules = await findInstalledSchedules(clusterName)
+  if (schedules.length === 0) return null
+  const problems = (await Promise.all(schedules.map(installed => findScheduleProblems(installed, new Date())))).flat()
+  const [firstCron = '?'] = schedules.flatMap(installedSchedule => getScheduleMetadata(installedSchedule)?.cron ?? [])
+  return { cron: firstCron, problems: problems.map(({ what }) => what), next: problems.map(({ next }) => next) }
+}
+
+export function formatScheduleStatus(scheduleStatus: BackupScheduleStatus): readonly string[] {
+  if (!scheduleStatus) return ['none scheduled on this host']
+  const { cron, problems } = scheduleStatus
+  if (problems.length === 0) return [`scheduled on this host: ${cron}`]
+  return [`scheduled on this host, but ${problems.join('; ')}`]
+}
+
+/** Formats a label with a wrapped, indented paragraph beside it. */
+export const formatLabeledParagraph = (label: string, rawLines: readonly string[]): readonly string[] =>
+  rawLines.flatMap((line, i) => wrapText((i === 0 ? label : '').padEnd(9) + line, defaultWrapColumns, ' '.repeat(9)))
+
+export interface ZnodeTreeSize {
+  readonly znodes?: number | undefined
+  /** The last zxid, in hexadecimal with `0x`. */
+  readonly zxid?: string | undefined
+}
+
+export interface BackedUpZnodeTreeSize extends ZnodeTreeSize {
+  readonly backup: string
+  readonly finished: string
+}
+
+export function getBackedUpZnodeTreeSize({ backup, finished, manifest }: AssessedBackup): BackedUpZnodeTreeSize {
+  const zxid = getBackupZxid(manifest)
+  return {
+    backup,
+    finished,
+    znodes: getBackupZnodeCount(manifest),
+    zxid: zxid === undefined ? undefined : formatHex(zxid),
+  }
+}

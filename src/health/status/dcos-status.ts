@@ -1,0 +1,179 @@
+// Collects what `dcosctl status` shows. If one part fails, the others still appear.
+
+import { hostname } from 'node:os'
+import { hasLostReplicatedLogQuorum, type MasterHealth } from '../../clients/mesos/master.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { findMasterWithUnhealthyEtcd } from '../../cluster/discovery/etcd-health.ts'
+import { fetchMarathonLeaderAddress, listServicesLedByMaster } from '../../cluster/discovery/leaders.ts'
+import { findMastersWithLostReplicatedLogs } from '../../cluster/discovery/lost-logs.ts'
+import { pingMarathonOnNode } from '../../cluster/discovery/marathon.ts'
+import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
+import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
+import { enableLongerResponseCaching } from '../../cluster/discovery/request-cache.ts'
+import { fetchZookeeperStateEvenIfReadOnly } from '../../cluster/discovery/zookeeper-server.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { getLastBackupRecordPath, readLastBackupRecord } from '../../runs/backup-command/record.ts'
+import type { ClusterEvidence } from '../causes/cause.ts'
+import { collectAgentEvidence, collectNodeEvidence, collectTaskFailures } from '../causes/collect-evidence.ts'
+import { fullDiagnosis, startChecksForDiagnosis } from '../causes/complete-diagnosis.ts'
+import { diagnoseCluster } from '../causes/diagnose.ts'
+import { listSuggestedCommandsForCauses } from '../causes/format-causes.ts'
+import { areMastersHealthy } from '../causes/symptoms.ts'
+import { findVolumeProblems } from '../volumes.ts'
+import { readLiveZnodeTreeSize } from '../znodes-lost.ts'
+import { longMaxAgeMs, mapQueryResult, type Query, QueryCache, shortMaxAgeMs } from './cached-query.ts'
+import {
+  type AgentsSummary,
+  type AppsSummary,
+  type ClusterStatus,
+  getQueryValueIfAnswered,
+  type MasterStatusRow,
+  type MesosMasterState,
+  type QueryResult,
+} from './cluster-status.ts'
+import { awaitFields, queryCommonFacts } from './facts.ts'
+import { getAgentsSummary, getAppsSummary, getFrameworksSummary } from './parts.ts'
+import { findRunningStepsAndOutdatedAgents, findRunningStepsOnMaster } from './steps-and-outdated-agents.ts'
+
+export async function getClusterStatus(
+  ctx: ClusterContext,
+  now = new Date(),
+  { query = new QueryCache().startRound(now), ...options } = fullDiagnosis,
+): Promise<ClusterStatus> {
+  enableLongerResponseCaching(ctx)
+  const { cluster: identity, schedule: scheduleConfig, store: storeConfig } = ctx.file
+  const marathonLead = query('leader of Marathon', () => fetchMarathonLeaderAddress(ctx)).then(getQueryValueIfAnswered)
+  const pendingMasterRows = Promise.all(ctx.file.masters.map(master => queryMaster(ctx, query, master, marathonLead)))
+  const pendingUniqueVersions = pendingMasterRows.then(masterRows =>
+    [...new Set(masterRows.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))]
+      .filter(isKnown)
+      .toSorted(),
+  )
+  // A page that stays open reuses its evidence, and would lack it when a service fails.
+  const pendingMastersHealthy = options.checkMode === 'all' && pendingMasterRows.then(areMastersHealthy)
+  const agentsPromise = query('agents', () => getAgentsSummary(ctx))
+  const appsPromise = query('apps', () => getAppsSummary(ctx))
+  const commonFactPromises = queryCommonFacts(ctx, query, pendingUniqueVersions)
+  const completeDiagnosis = startChecksForDiagnosis(ctx, query, diagnoseCluster, options)
+  const backupRecordPath = getLastBackupRecordPath(process.env, identity.name)
+  const collectedFacts = await awaitFields({
+    ...commonFactPromises,
+    frameworksSummary: query('frameworks', () => getFrameworksSummary(ctx, appsPromise)).then(getQueryValueIfAnswered),
+    unhealthyEtcd: query('etcd', () => findMasterWithUnhealthyEtcd(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
+    leftovers: queryLeftovers(ctx, query, commonFactPromises.lock),
+    tree: query('tree', () => readLiveZnodeTreeSize(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
+    lastTry: query('last try', () => readLastBackupRecord(backupRecordPath, identity.id)).then(getQueryValueIfAnswered),
+    volumes: query('volumes', () => findVolumeProblems(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
+    lostLogs: query('lost logs', () => findMastersWithLostReplicatedLogs(ctx)).then(getQueryValueIfAnswered),
+    evidence: queryEvidence(
+      ctx,
+      query,
+      agentsPromise.then(getQueryValueIfAnswered),
+      appsPromise.then(getQueryValueIfAnswered),
+      pendingMastersHealthy,
+    ),
+  })
+  const { frameworksSummary, lostLogs = [], backup, stores, nightly, lock, compared, unhealthyEtcd } = collectedFacts
+  const queryResults = {
+    cluster: identity,
+    masters: await pendingMasterRows,
+    lostLogs,
+    agents: await agentsPromise,
+    apps: frameworksSummary?.apps ?? (await appsPromise),
+    backup,
+    stores,
+    nightly,
+    lock: mapQueryResult(lock, lockSummary => lockSummary?.says ?? null),
+  }
+  const { run, activeRunName } = getQueryValueIfAnswered(lock) ?? {}
+  const diagnosis = await completeDiagnosis({
+    ...queryResults,
+    ...collectedFacts.evidence,
+    ...collectedFacts.leftovers,
+    ...collectedFacts.tree,
+    frameworks: frameworksSummary?.frameworks,
+    volumes: collectedFacts.volumes,
+    unhealthyEtcdNode: unhealthyEtcd,
+    memberComparison: compared,
+    lastTry: collectedFacts.lastTry?.ended,
+    run,
+    activeRunName,
+    localHost: { hostName: hostname(), backupCron: scheduleConfig.cron, hasBackupStore: storeConfig !== undefined },
+    now,
+  })
+  return { ...queryResults, ...diagnosis, next: listSuggestedCommandsForCauses(diagnosis.causes) }
+}
+
+/** Finds what runs have left on masters and agents. */
+async function queryLeftovers(
+  ctx: ClusterContext,
+  queryFact: Query,
+  lockPromise: Promise<QueryResult<{ readonly agents: readonly NodeName[] } | undefined>>,
+): Promise<Pick<ClusterEvidence, 'steps' | 'behind'>> {
+  const findAgentLeftovers = async () =>
+    findRunningStepsAndOutdatedAgents(ctx, getQueryValueIfAnswered(await lockPromise)?.agents ?? [])
+  const [agentFindingsResult, ...masterStepResults] = await Promise.all([
+    queryFact('leftovers', findAgentLeftovers, longMaxAgeMs),
+    ...listMasterNames(ctx).map(masterName =>
+      queryFact(`steps ${masterName}`, () => findRunningStepsOnMaster(ctx, masterName), shortMaxAgeMs),
+    ),
+  ])
+  const { steps: onAgents = [], behind } = getQueryValueIfAnswered(agentFindingsResult) ?? {}
+  return { steps: [...masterStepResults.flatMap(answer => getQueryValueIfAnswered(answer) ?? []), ...onAgents], behind }
+}
+
+/** Inspects the masters, and the agents that look suspicious. */
+async function queryEvidence(
+  ctx: ClusterContext,
+  queryFact: Query,
+  agentsPromise: Promise<AgentsSummary | undefined>,
+  apps: Promise<AppsSummary | undefined>,
+  pendingIsHealthy: Promise<boolean> | false,
+): Promise<Pick<ClusterEvidence, 'nodes' | 'taskFailures'>> {
+  const taskFailures = queryFact('task failures', async () => collectTaskFailures(ctx, await apps), shortMaxAgeMs).then(
+    getQueryValueIfAnswered,
+  )
+  const gatherAgentEvidence = async () => collectAgentEvidence(ctx, await agentsPromise, await apps, await taskFailures)
+  const queryMasterEvidence = (masterName: NodeName) =>
+    queryFact(`evidence ${masterName}`, () => collectNodeEvidence(ctx, masterName, pendingIsHealthy), shortMaxAgeMs)
+  const [agentEvidence = [], ...masterEvidence] = await Promise.all([
+    queryFact('agent evidence', gatherAgentEvidence, longMaxAgeMs).then(getQueryValueIfAnswered),
+    ...listMasterNames(ctx).map(async masterName => [masterName, await queryMasterEvidence(masterName)] as const),
+  ])
+  return { nodes: new Map([...masterEvidence, ...agentEvidence]), taskFailures: await taskFailures }
+}
+
+const unknownVersion = 'unknown'
+
+async function queryMaster(
+  ctx: ClusterContext,
+  query: Query,
+  { name, address }: Pick<MasterStatusRow, 'name' | 'address'>,
+  pendingMarathonLeader: Promise<string | undefined>,
+): Promise<MasterStatusRow> {
+  const [dcosVersionResult, zookeeperModeResult, mesosHealthResult, marathonPingResult] = await Promise.all([
+    query(`version ${name}`, async () => (await fetchNodeStatus(ctx, name)).version ?? unknownVersion, shortMaxAgeMs),
+    query(`zookeeper ${name}`, async () => (await fetchZookeeperStateEvenIfReadOnly(ctx, name)).mode),
+    query(`mesos ${name}`, () => getMasterHealth(ctx, name)),
+    query(`marathon ${name}`, () => pingMarathonOnNode(ctx, name)),
+  ])
+  const isMarathonLeader = (await pendingMarathonLeader) === address
+  const mesosState = getQueryValueIfAnswered(mesosHealthResult)?.standing
+  return {
+    name,
+    address,
+    version: dcosVersionResult,
+    leads: listServicesLedByMaster(getQueryValueIfAnswered(zookeeperModeResult), mesosState, isMarathonLeader),
+    zookeeper: zookeeperModeResult,
+    mesos: mapQueryResult(mesosHealthResult, mesosHealth => getMesosMasterState(mesosHealth, ctx.file.masters.length)),
+    marathon: mapQueryResult(marathonPingResult, () => (isMarathonLeader ? 'leading' : 'standby')),
+  }
+}
+
+const isKnown = (dcosVersion: string): boolean => dcosVersion !== unknownVersion
+
+function getMesosMasterState(masterHealth: MasterHealth, masterCount: number): MesosMasterState {
+  const { standing, recovered } = masterHealth
+  if (standing === 'leading' && hasLostReplicatedLogQuorum(masterHealth, masterCount)) return 'leading-without-quorum'
+  return recovered || standing === 'elected-not-recovered' ? standing : `${standing}-not-recovered`
+}

@@ -1,0 +1,119 @@
+// Describes the run that holds the lock, for `dcosctl status`.
+
+import { OperationError } from '../../base/errors.ts'
+import { formatUtcMinute } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
+import { describeNodeProgress } from '../../cli/progress/node-progress.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { findLastBackupBefore } from '../../cluster/discovery/newest-backup.ts'
+import { runningStepsSuggestion } from '../../cluster/discovery/running-steps.ts'
+import {
+  getWorkstationInfo,
+  isDestructiveRestore,
+  suggestForLock,
+  suggestForOtherClusterLock,
+} from '../../cluster/lock/advice.ts'
+import { describeLockHolder, describeLockPurpose, type LockHolderInfo } from '../../cluster/lock/lock-holder.ts'
+import type { RunStopReason } from '../../engine/events.ts'
+import { findGate } from '../../engine/plan-parts.ts'
+import { getRunsFolder, type ListedRun, readRun } from '../../engine/runs.ts'
+import type { RunState } from '../../engine/state.ts'
+import { describeHeldServices } from '../../operations/recover/outcome.ts'
+import { listAgentsInPlan } from '../../plan/baselines.ts'
+import { getCheckTraits } from '../../plan/check-traits.ts'
+import { checkSchema } from '../../plan/checks.ts'
+import { parsePlan } from '../../plan/dcos-plan.ts'
+import { fillInGateId } from '../../plan/override.ts'
+import type { CheckVerdict } from '../../plan/types.ts'
+import { describeStop } from '../../runs/reports/brief-outcome.ts'
+import { suggestForPausedRun } from '../../runs/reports/explain-outcome.ts'
+import { describeLocalRunProgress } from '../../runs/reports/local-progress.ts'
+import { listNodesThatRunMayHaveStopped } from '../../runs/reports/loose-ends.ts'
+import { describeSettingsDrift } from '../../runs/settings-drift.ts'
+import type { RunEvidence } from '../causes/cause.ts'
+
+/** Returns who holds the lock, plus the run's progress if it was started on this host. */
+export async function summarizeLockHolder(ctx: ClusterContext, lockHolder: LockHolderInfo) {
+  const localRun = await readRun(getRunsFolder(process.env, ctx.file.cluster.name), lockHolder.run)
+  const progressText = await describeLocalRunProgress(localRun)
+  const lanes = 'state' in localRun ? [...localRun.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
+  return {
+    says: [describeLockHolder(lockHolder), progressText ?? []].flat().join('. '),
+    /** The run's name, if a process is still executing it. */
+    activeRunName: lockHolder.driver && lockHolder.run,
+    run: await describeLockingRun(ctx, lockHolder, localRun),
+    /** The nodes that the run is working on, if its journal is on this host. */
+    agents: lanes.flatMap(([nodeName, { is }]) => (is === 'under-way' ? [nodeName] : [])),
+  }
+}
+
+const gateTimeoutMs = 10_000
+
+/** Asks the gate at which a run has paused once more. Returns undefined if it can't be asked, or not in time. */
+async function askGateAgain(
+  ctx: ClusterContext,
+  state: RunState,
+  { part, why }: RunStopReason,
+): Promise<CheckVerdict | undefined> {
+  const check = why === 'gate' ? checkSchema.safeParse(findGate(state.plan, part)?.check).data : undefined
+  if (!check || getCheckTraits(check).writes) return undefined
+  const ask = async (): Promise<CheckVerdict | undefined> => {
+    const { askCheck } = await import('../../runs/readiness.ts')
+    ctx.addAgents(listAgentsInPlan(parsePlan(state.plan)).map(({ node, address }) => ({ name: node, address })))
+    // Only a run executes the hook, and without it a pass says too little.
+    const { hooks, ...plan } = state.plan
+    const verdict = await askCheck(check, ctx, { ...state, plan })
+    return verdict.well && hooks?.check && check.ask === 'still-healthy' ? undefined : verdict
+  }
+  return withTimeLimit(gateTimeoutMs, ask(), () => new OperationError('no answer')).catch(() => undefined)
+}
+
+/** Returns the run as if it had paused just now, with what its gate finds and suggests today. */
+function withVerdict(state: RunState, { remedy: _, ...stop }: RunStopReason, verdict: CheckVerdict) {
+  return {
+    state: { ...state, gates: new Map(state.gates).set(stop.part, { is: 'unwell', verdict }) },
+    stop: { ...stop, ...(verdict.remedy && { remedy: fillInGateId(verdict.remedy, stop.part) }) },
+  }
+}
+
+/**
+ * Describes the run that holds the lock as a cause. A run that paused on this host gets its reason and advice.
+ */
+async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, listed: ListedRun): Promise<RunEvidence> {
+  const { who, since, driver, restores: restoreScope } = lock
+  const clusterName = ctx.file.cluster.name
+  const runSubject = `The ${describeLockPurpose(lock)} that ${who.user}@${who.host} began at ${formatUtcMinute(since)}`
+  if (driver)
+    return {
+      says: `${runSubject} is running.`,
+      next: [suggest`wait until it pauses or ends, then look again:  dcosctl status`],
+    }
+  if ('state' in listed && listed.state.status.is === 'paused') {
+    const pausedStop = listed.state.status.stop
+    const verdict = await askGateAgain(ctx, listed.state, pausedStop)
+    const { state, stop } = verdict ? withVerdict(listed.state, pausedStop, verdict) : { ...listed, stop: pausedStop }
+    const heading = `${runSubject} is paused since ${formatUtcMinute(listed.lastAt)}`
+    const heldServicesText = describeHeldServices(state)
+    const settingsDriftNotes = describeSettingsDrift(state, ctx.file)
+    const says = [
+      ...(verdict?.well ? [`${heading}. The check that stopped it passes now.`] : describeStop(heading, stop, state)),
+      ...(heldServicesText === undefined ? describeNodeProgress(state) : [heldServicesText]),
+      ...settingsDriftNotes,
+    ].join(' ')
+    const listSuggestions = (hasDiagnosedCause: boolean) =>
+      verdict?.well
+        ? [suggest`continue:  dcosctl run resume`]
+        : suggestForPausedRun(stop, state, settingsDriftNotes.length > 0, hasDiagnosedCause).filter(
+            suggestion => String(suggestion) !== String(runningStepsSuggestion),
+          )
+    const mayHaveStopped = listNodesThatRunMayHaveStopped(state)
+    return { says, next: listSuggestions(false), pausedRun: { mayHaveStopped, nextAfterCause: listSuggestions(true) } }
+  }
+  const says = `${runSubject} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
+  if (lock.cluster !== ctx.file.cluster.id) return { says, next: suggestForOtherClusterLock(lock) }
+  const backupId = isDestructiveRestore(restoreScope) ? await findLastBackupBefore(ctx, since) : undefined
+  const next = suggestForLock(lock, undefined, getWorkstationInfo(clusterName, lock.run), backupId)
+  const pausedRun = { mayHaveStopped: 'all', nextAfterCause: next } as const
+  return { says: backupId === undefined ? says : `${says} The last backup before it is ${backupId}.`, next, pausedRun }
+}

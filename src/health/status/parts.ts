@@ -1,0 +1,97 @@
+// Queries the cluster-wide sections of `dcosctl status`, each independently.
+
+import { setTimeout as pause } from 'node:timers/promises'
+import { fetchAppStatuses, fetchDeployments, listAffectedIds } from '../../clients/marathon/marathon.ts'
+import {
+  type ClusterContext,
+  createNodeServiceHttpClient,
+  listMasterNames,
+} from '../../cluster/context/cluster-context.ts'
+import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-answers.ts'
+import { findRegisteredFrameworks, type RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
+import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
+import { discoverAgents, fetchAgents } from '../../cluster/discovery/mesos-leader.ts'
+import { findRefusedAgents, listUnregisteredAgents } from '../../cluster/discovery/refused-agents.ts'
+import { findUnreachableAgents } from '../../cluster/discovery/unreachable-agents.ts'
+import { findLockHolder } from '../../cluster/lock/lock-holder.ts'
+import { readLockFromFirstServingMember } from '../../cluster/lock/session.ts'
+import { type AgentStatus, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
+import { countGhostTasks } from '../causes/frameworks.ts'
+import { type AgentsSummary, type AppsSummary, getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
+import { findStuckDeployments } from './stuck-deployments.ts'
+
+export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSummary> {
+  const agents = await discoverAgents(ctx)
+  const sortedAgents = agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
+  const listAgentsWithStatus = (wantedStatus: AgentStatus) =>
+    sortedAgents.flatMap(({ name, standing }) => (standing === wantedStatus ? [name] : []))
+  const mesosAgentListing = await fetchAgents(ctx)
+  const unreachableAgents = mesosAgentListing.unreachable > 0 ? await findUnreachableAgents(ctx) : []
+  const registeredAgentNames = agents.map(({ name }) => name)
+  const absentNames = listUnregisteredAgents(ctx, registeredAgentNames)
+  const maintenanceMachines = absentNames.length > 0 ? await findAgentsInMaintenance(ctx) : []
+  const maintenanceNames = absentNames.filter(absentName => maintenanceMachines.some(({ node }) => node === absentName))
+  const missingAgents = absentNames.filter(absentName => !maintenanceNames.includes(absentName))
+  const refusedAgents = await findRefusedAgents(ctx, [...listAgentsWithStatus('not active'), ...missingAgents])
+  // Skip inactive agents without a version: they are already reported as inactive.
+  const countedAgents = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
+  const agentsByMesosVersion = Map.groupBy(countedAgents, ({ version }) => version ?? 'unknown')
+  const activeAgentNames = new Set(listAgentsWithStatus('active'))
+  return {
+    active: listAgentsWithStatus('active').length,
+    inactive: listAgentsWithStatus('not active'),
+    missing: missingAgents.filter(name => !unreachableAgents.some(({ host }) => 'node' in host && host.node === name)),
+    twice: listAgentsWithStatus('not active').filter(inactiveAgentName => activeAgentNames.has(inactiveAgentName)),
+    inMaintenance: maintenanceNames,
+    unreachable: unreachableAgents,
+    refused: refusedAgents.map(({ why }) => why),
+    refusals: refusedAgents,
+    deactivated: sortedAgents
+      .filter(isAgentDeactivated)
+      .map(({ name, standing, drainedSince }) => ({ name, standing, ...(drainedSince && { since: drainedSince }) })),
+    mesos: Object.fromEntries([...agentsByMesosVersion].map(([mesosVersion, agents]) => [mesosVersion, agents.length])),
+    used: mesosAgentListing.used,
+  }
+}
+
+export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> {
+  const [appStatuses, runningDeployments] = await queryNodesUntilOneAnswers(listMasterNames(ctx), masterName => {
+    const marathonClient = createNodeServiceHttpClient(ctx, masterName, 'marathon')
+    return Promise.all([fetchAppStatuses(marathonClient), fetchDeployments(marathonClient)])
+  })
+  const unhealthyApps = appStatuses.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
+  const podCount = appStatuses.filter(({ isPod }) => isPod).length
+  return {
+    all: appStatuses.length - podCount,
+    pods: podCount,
+    unhealthy: unhealthyApps.map(({ id }) => id).toSorted(),
+    runningTasks: appStatuses.reduce((runningTaskTotal, { tasksRunning }) => runningTaskTotal + tasksRunning, 0),
+    stuck: await findStuckDeployments(ctx, runningDeployments),
+    deploying: {
+      deployments: runningDeployments.length,
+      apps: [...new Set(runningDeployments.flatMap(listAffectedIds))].toSorted(),
+    },
+  }
+}
+
+/** A task may have ended between Marathon's answer and that of Mesos. Marathon hears of it within this time. */
+const taskUpdateMs = 2000
+
+/** Asks a second time if Marathon counts more tasks than Mesos, and returns Marathon's count of that time too. */
+export async function getFrameworksSummary(
+  ctx: ClusterContext,
+  pendingAppsResult: Promise<QueryResult<AppsSummary>>,
+): Promise<{ readonly frameworks: RegisteredFrameworks; readonly apps?: QueryResult<AppsSummary> }> {
+  const frameworks = await findRegisteredFrameworks(ctx)
+  if (countGhostTasks(getQueryValueIfAnswered(await pendingAppsResult), frameworks) === 0) return { frameworks }
+  await pause(taskUpdateMs)
+  const [refetchedFrameworks, newAppsSummary] = await Promise.all([findRegisteredFrameworks(ctx), getAppsSummary(ctx)])
+  return { frameworks: refetchedFrameworks, apps: { value: newAppsSummary } }
+}
+
+/** Loads the code that describes runs only if there is one. */
+export async function getLockSummary(ctx: ClusterContext) {
+  const lockHolder = await findLockHolder(ctx, readLockFromFirstServingMember)
+  return lockHolder && (await import('./lock-summary.ts')).summarizeLockHolder(ctx, lockHolder)
+}
