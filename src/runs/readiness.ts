@@ -16,7 +16,7 @@ import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { offersOverride } from '../plan/override.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import { type CheckVerdict, type Gate, listTopLevelParts } from '../plan/types.ts'
-import { gateChecks } from './checks.ts'
+import { gateChecks } from './gates.ts'
 import { warnOfCertificateEndInRun } from './login-certificates.ts'
 
 export interface Blocker {

@@ -172,7 +172,7 @@ const ownMistakes = [
   'src/backup/diff/open-diff-source.ts',
   'src/operations/init/cluster-file.ts',
   'src/operations/init/logins.ts',
-  'src/operations/restore/etcd/etcd-restored.ts',
+  'src/operations/restore/etcd/etcd-restored-gate.ts',
   'src/operations/restore/iam/plan-iam.ts',
   'src/cli/progress/run-page.ts',
   'src/cli/progress/screen.ts',

@@ -35,7 +35,7 @@ import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { addSkippedAgentsNote } from '../upgrade/skipped-agents.ts'
 import { planTaskLoss } from '../upgrade/task-loss.ts'
 import { fetchWorkloads } from './fetch-workloads.ts'
-import { fetchAgentResources, noResources } from './new-id.ts'
+import { fetchAgentResources, noResources } from './new-id-gate.ts'
 import { checkMaintenanceRequest, type MaintainFlags } from './request.ts'
 import { countMissing, describeOutage, keepsServing, type Workload } from './workloads.ts'
 

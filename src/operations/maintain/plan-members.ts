@@ -13,9 +13,9 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { planEnsembleBackupParts } from '../members/backup-parts.ts'
 import { describeRoles, sortMembersByRole } from '../members/order.ts'
 import { assessInstallCommand, getRolloutOptions } from '../members/plan-restart.ts'
-import { describeLeftOutTrials } from '../members/trial/check.ts'
+import { describeLeftOutTrials } from '../members/trial/gates.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
-import { findKafkaRoots } from './kafka.ts'
+import { findKafkaRoots } from './kafka-gate.ts'
 import { checkMaintenanceRequest, type MaintainFlags } from './request.ts'
 
 /** @throws DcosctlError USAGE or REFUSED */

@@ -27,7 +27,7 @@ import { formatTimeLimit } from '../../plan/format-time-limit.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { getCommandVariables } from '../members/server-scripts.ts'
 import { sendCommandSecrets } from '../members/steps.ts'
-import { noteMachineState } from './same-machine.ts'
+import { noteMachineState } from './same-machine-gate.ts'
 
 const runCommandScript = readScript(import.meta, 'scripts/run-command.sh')
 const rebootScript = readScript(import.meta, 'scripts/reboot.sh')

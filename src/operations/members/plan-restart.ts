@@ -24,7 +24,7 @@ import { planEnsembleBackupParts } from './backup-parts.ts'
 import { assertEditsAreSafe, describeEditedSettings } from './edited-settings.ts'
 import { describeRoles, isDown, isMemberDown, isServing, sortMembersByRole } from './order.ts'
 import { readServerTraits } from './server-traits.ts'
-import { describeLeftOutTrials } from './trial/check.ts'
+import { describeLeftOutTrials } from './trial/gates.ts'
 import { type EnsembleUpgradeFlags, parseInstallCommand, readInstallSecrets } from './upgrade-request.ts'
 
 /**

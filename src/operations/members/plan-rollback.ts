@@ -22,7 +22,7 @@ import { findDataThatVersionCannotRead } from './old-version-reads.ts'
 import { isServing, type MemberWithRole, sortMembersByRole } from './order.ts'
 import { addMemberTimeEstimate, getRepairOptions } from './plan-restart.ts'
 import { buildCheckSwitchScript } from './program-scripts.ts'
-import { describeLeftOutTrials } from './trial/check.ts'
+import { describeLeftOutTrials } from './trial/gates.ts'
 import { describeRollbackLimit } from './version-steps.ts'
 
 const holdsVersionScript = readScript(import.meta, 'scripts/holds-version.sh')

@@ -27,7 +27,7 @@ import { planEnsembleBackupParts } from './backup-parts.ts'
 import { type InspectedServer, inspectServer } from './inspect-server.ts'
 import { describeRoles, sortMembersByRole } from './order.ts'
 import { addMemberTimeEstimate, assessInstallCommand, getRolloutOptions } from './plan-restart.ts'
-import { describeLeftOutTrials } from './trial/check.ts'
+import { describeLeftOutTrials } from './trial/gates.ts'
 import {
   type EnsembleUpgradeFlags,
   parseUpgradeRequest,

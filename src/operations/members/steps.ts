@@ -33,10 +33,10 @@ import { isDataFolderKey } from '../../plan/actions/member.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { loadArchive } from './archive.ts'
-import { listKeptPaths } from './checks.ts'
 import { readSettingsFile } from './configure/settings-on-disk.ts'
+import { listKeptPaths } from './gates.ts'
 import { buildSwitchAndRestartScript, buildUnpackScript } from './program-scripts.ts'
-import { noteServerTraits } from './same-server.ts'
+import { noteServerTraits } from './same-server-gate.ts'
 import {
   buildChangeSettingsScript,
   buildConfigureScript,

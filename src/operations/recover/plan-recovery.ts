@@ -24,7 +24,7 @@ import { askAndAssessApplications } from '../restore/applications/ask-servers.ts
 import { addApplicationNotes } from '../restore/applications/assess.ts'
 import { type ApplicationChoices, loadApplicationOptions } from '../restore/applications/options.ts'
 import { calicoForgetsAddressesNote } from '../restore/etcd/plan-etcd.ts'
-import { iamAnswersCheck } from '../restore/iam/checks.ts'
+import { iamAnswersCheck } from '../restore/iam/gates.ts'
 import { bothOrRefuseOnce } from '../restore/risks.ts'
 import { addVolumeNotes, decideVolumes } from '../restore/volumes/decide.ts'
 import type { AssessedVolumes } from '../restore/volumes/survey.ts'

@@ -8,7 +8,7 @@ import { formatRunningStep, runningStepsSuggestion } from '../../cluster/discove
 import { findUndrainedUnreachableAgents } from '../../cluster/discovery/unreachable-agents.ts'
 import { listAgentsAbsentTooLong, resetAgentUnreachableTimer } from '../../cluster/gates/agent-absence.ts'
 import type { EnginePorts, GateRunInfo, LaneOverview, NextLaneChoice } from '../../engine/ports.ts'
-import { createConflictFinder } from '../../operations/maintain/checks.ts'
+import { createConflictFinder } from '../../operations/maintain/gates.ts'
 import type { Action } from '../../plan/actions.ts'
 import type { Check } from '../../plan/checks.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'

@@ -1,7 +1,7 @@
 // Stands in for the backups of an upgrade. The second one fails now and then.
 import { OperationError } from '../../../src/base/errors.ts'
 import { actionHandlers } from '../../../src/runs/actions.ts'
-import { gateChecks } from '../../../src/runs/checks.ts'
+import { gateChecks } from '../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import type { Store } from '../../../src/store/store.ts'
 import { sleep } from './virtual-time.ts'

@@ -1,7 +1,7 @@
 // What is asked of an agent right before its turn.
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { hostsReadyForUpgradeCheck } from '../../../src/cluster/gates/hosts-ready.ts'
-import { healthyBeforeTurnCheck } from '../../../src/runs/rollout/still-healthy.ts'
+import { healthyBeforeTurnCheck } from '../../../src/runs/rollout/still-healthy-gates.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 
 const { signal } = new AbortController()

@@ -1,7 +1,7 @@
 // What one agent's turn takes from a framework is back before the framework loses more.
 
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import * as kafka from '../../../src/operations/maintain/kafka.ts'
+import * as kafka from '../../../src/operations/maintain/kafka-gate.ts'
 import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
 import { listChecks } from '../../../src/plan/types.ts'
 import { chooseNextNode } from '../../../src/runs/rollout/choose-node.ts'

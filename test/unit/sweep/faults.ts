@@ -12,7 +12,7 @@ import type { EnginePorts } from '../../../src/engine/ports.ts'
 import { replayRunEvents } from '../../../src/engine/state.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../src/runs/actions.ts'
-import { gateChecks } from '../../../src/runs/checks.ts'
+import { gateChecks } from '../../../src/runs/gates.ts'
 import { type Store, StoreError } from '../../../src/store/store.ts'
 
 /** `fails` before it has any effect. `is empty` and `is lost` have their effect, but no output, or no end. */

@@ -1,12 +1,12 @@
 // Marathon's rules for commands, images, downloads and resources.
 import type { DefinitionValueWithPath } from '../definition-node.ts'
-import { commandFieldShape, podHealthCheckFieldShapes } from './checks.ts'
 import {
   type DefinitionUnderValidation,
   formatScalaDouble,
   issueReportedAtDefinitionRoot,
   pluckFieldFromEachItem,
 } from './draft.ts'
+import { commandFieldShape, podHealthCheckFieldShapes } from './health-checks.ts'
 import { isValidJavaUri } from './java-syntax.ts'
 import { podEndpointsFieldShape, portMappingsFieldShape } from './networks.ts'
 import { podEnvironmentFieldShape, validateSecretReference } from './secrets.ts'

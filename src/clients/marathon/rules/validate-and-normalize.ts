@@ -1,11 +1,5 @@
 // Predicts how Marathon validates and normalizes an app or a pod.
 import { isObject, type Json } from '../../../base/same-json.ts'
-import {
-  appHealthCheckFieldShapes,
-  findHealthChecksWithoutPort,
-  validateAppChecks,
-  validatePodChecks,
-} from './checks.ts'
 import { validateAppConstraints, validatePodConstraints } from './constraints.ts'
 import {
   appContainerFieldShapes,
@@ -15,6 +9,12 @@ import {
 } from './containers.ts'
 import type { DefinitionIssue } from './definition-issue.ts'
 import { DefinitionUnderValidation, type DefinitionValidationContext, toCanonicalJson } from './draft.ts'
+import {
+  appHealthCheckFieldShapes,
+  findHealthChecksWithoutPort,
+  validateAppChecks,
+  validatePodChecks,
+} from './health-checks.ts'
 import { idFieldShape, makeAppDependenciesAbsolute, makeDefinitionIdAbsolute, validatePodId } from './names.ts'
 import { appNetworkFieldShapes, networksFieldShape, validateAppNetworks, validatePodNetworks } from './networks.ts'
 import { validateReservationsUnchanged } from './reservations.ts'

@@ -12,7 +12,7 @@ import { fetchZookeeperMntrCounters } from '../../../cluster/discovery/zookeeper
 import { stopNote } from '../../../plan/notes.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
-import { mastersReadyForDataSwapCheck } from '../swap/ready-for-swap.ts'
+import { mastersReadyForDataSwapCheck } from '../swap/ready-for-swap-gate.ts'
 import { formatRestoreVersionNote, getMastersDcosVersion, requireMatchingDcosVersion } from '../versions.ts'
 import type { ClusterKindRestoreStrategy, RestoreNotesAndPlanBuilder, TreeOrigin } from './target.ts'
 

@@ -32,7 +32,7 @@ export const databaseMutations: readonly Mutation[] = [
   {
     name: 'etcd/key-count',
     rule: 'The check after a restore counts the keys.',
-    file: 'src/operations/restore/etcd/etcd-restored.ts',
+    file: 'src/operations/restore/etcd/etcd-restored-gate.ts',
     find: 'then && then.keyCount !== staged.keys',
     replace: 'then && false',
     tests: ['test/unit/operations/restore/databases/etcd.test.ts'],

@@ -45,7 +45,7 @@ export const maintenanceMutations: readonly Mutation[] = [
   {
     name: 'maintain/new-id-volumes',
     rule: 'An agent with a new id must have its volumes.',
-    file: 'src/operations/maintain/new-id.ts',
+    file: 'src/operations/maintain/new-id-gate.ts',
     find: 'lost.length === 0',
     replace: 'true',
     tests: ['test/unit/operations/maintain/new-id.test.ts'],
@@ -53,7 +53,7 @@ export const maintenanceMutations: readonly Mutation[] = [
   {
     name: 'maintain/own-id',
     rule: 'An old id that Mesos still lists is not taken for the agent.',
-    file: 'src/operations/maintain/new-id.ts',
+    file: 'src/operations/maintain/new-id-gate.ts',
     find: 'own?.id !== id',
     replace: '!own',
     tests: ['test/unit/operations/maintain/new-id.test.ts'],
@@ -101,7 +101,7 @@ export const maintenanceMutations: readonly Mutation[] = [
   {
     name: 'maintain/sdk-plans',
     rule: 'An agent with a task of an SDK service waits for its recovery.',
-    file: 'src/operations/maintain/checks.ts',
+    file: 'src/operations/maintain/gates.ts',
     find: '!verdict.well',
     replace: 'false',
     tests: ['test/unit/operations/maintain/maintain.test.ts'],
@@ -109,7 +109,7 @@ export const maintenanceMutations: readonly Mutation[] = [
   {
     name: 'maintain/kafka-broker',
     rule: 'A replica whose broker is down is not in sync.',
-    file: 'src/operations/maintain/kafka.ts',
+    file: 'src/operations/maintain/kafka-gate.ts',
     find: '!state?.isr.includes(id) ||',
     replace: '!state?.isr.includes(id) &&',
     tests: ['test/unit/operations/maintain/maintain.test.ts'],
@@ -173,7 +173,7 @@ export const maintenanceMutations: readonly Mutation[] = [
   {
     name: 'maintain/same-machine',
     rule: 'A machine that has lost the mount of its data stops the run.',
-    file: 'src/operations/maintain/same-machine.ts',
+    file: 'src/operations/maintain/same-machine-gate.ts',
     find: 'affected.length === 0',
     replace: 'true',
     tests: ['test/unit/operations/maintain/maintain.test.ts'],
@@ -189,7 +189,7 @@ export const maintenanceMutations: readonly Mutation[] = [
   {
     name: 'maintain/newer-volumes',
     rule: 'Agents with volumes that are newer than the plan go down apart.',
-    file: 'src/operations/maintain/checks.ts',
+    file: 'src/operations/maintain/gates.ts',
     find: ', ...busyAgentIds.flatMap(listReturning)',
     replace: '',
     tests: ['test/unit/operations/maintain/maintain.test.ts'],
@@ -197,7 +197,7 @@ export const maintenanceMutations: readonly Mutation[] = [
   {
     name: 'maintain/changed-agent',
     rule: 'An agent that was drained or activated since the plan pauses the run.',
-    file: 'src/operations/maintain/checks.ts',
+    file: 'src/operations/maintain/gates.ts',
     find: 'isRetry ? undefined : await findAgentObstacle(ctx, check)',
     replace: 'undefined',
     tests: ['test/unit/operations/maintain/maintain.test.ts'],

@@ -15,7 +15,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/others-in-sync',
     rule: 'No member stops while another is down or behind.',
-    file: 'src/operations/members/checks.ts',
+    file: 'src/operations/members/gates.ts',
     find: 'findQuorumProblemWithout(node, memberStatuses)',
     replace: 'undefined',
     tests: [`${folder}/plans.test.ts`],
@@ -23,7 +23,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/setup-after-start',
     rule: 'The gates go by the settings that a member serves with, not by what a login found before its start.',
-    file: 'src/operations/members/checks.ts',
+    file: 'src/operations/members/gates.ts',
     find: 'await rereadOutdatedSetups(ctx, listServing(allMemberStatuses))',
     replace: '',
     tests: ['test/unit/cluster/ensemble/election.test.ts'],
@@ -39,7 +39,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/down-only',
     rule: 'Beside a member that is down, only one that does not serve may stop.',
-    file: 'src/operations/members/checks.ts',
+    file: 'src/operations/members/gates.ts',
     find: 'if (wasDown && isOut)',
     replace: 'if (ifDown)',
     tests: [`${folder}/plans.test.ts`],
@@ -47,7 +47,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/others-agree',
     rule: 'No member stops while the others disagree.',
-    file: 'src/operations/members/checks.ts',
+    file: 'src/operations/members/gates.ts',
     find: "checkMembersHaveSameData(ctx, node, peerNames, 'restart',",
     replace: "checkMembersHaveSameData(ctx, node, [], 'restart',",
     tests: [`${folder}/plans.test.ts`],
@@ -55,7 +55,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/quorum',
     rule: 'No member stops without which there is no quorum.',
-    file: 'src/operations/members/checks.ts',
+    file: 'src/operations/members/gates.ts',
     find: 'if (!isOutageAccepted)',
     replace: 'if (false)',
     tests: [`${folder}/plans.test.ts`],
@@ -71,7 +71,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/version',
     rule: 'A member is done only with the wanted version.',
-    file: 'src/operations/members/checks.ts',
+    file: 'src/operations/members/gates.ts',
     find: 'offVersionMembers.length > 0',
     replace: 'false',
     tests: [`${folder}/plans.test.ts`],
@@ -95,7 +95,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/trial',
     rule: 'A failed trial start pauses the run.',
-    file: 'src/operations/members/trial/check.ts',
+    file: 'src/operations/members/trial/gates.ts',
     find: 'if (failures.length > 0 ||',
     replace: 'if (',
     tests: [`${folder}/trial.test.ts`],
@@ -103,7 +103,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/trial-cut-short',
     rule: 'A trial start that ends for an unknown reason pauses the run.',
-    file: 'src/operations/members/trial/check.ts',
+    file: 'src/operations/members/trial/gates.ts',
     find: ' || cutShort.length > 0',
     replace: '',
     tests: [`${folder}/trial-end.test.ts`],
@@ -207,7 +207,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/same-server',
     rule: 'A server that has changed pauses an upgrade.',
-    file: 'src/operations/members/same-server.ts',
+    file: 'src/operations/members/same-server-gate.ts',
     find: 'if (onlyReports &&',
     replace: 'if (true &&',
     tests: [`${folder}/same-server.test.ts`],
@@ -419,7 +419,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/down-twice',
     rule: 'One missing answer does not make a member count as down.',
-    file: 'src/operations/members/checks.ts',
+    file: 'src/operations/members/gates.ts',
     find: 'if (wasDown && isOut)',
     replace: 'if (ifDown && isOut)',
     tests: ['test/unit/operations/members/plans.test.ts'],

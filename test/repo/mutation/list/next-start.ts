@@ -56,7 +56,7 @@ export const nextStartMutations: readonly Mutation[] = [
   {
     name: 'next-start/lost-tasks',
     rule: 'A run that has lost a task does not finish by itself.',
-    file: 'src/runs/rollout/tasks-kept.ts',
+    file: 'src/runs/rollout/tasks-kept-gate.ts',
     find: 'if (unacceptedLostTasks.length > 0)',
     replace: 'if (false)',
     tests: tasks,

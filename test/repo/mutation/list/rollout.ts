@@ -5,7 +5,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'rollout/masters',
     rule: 'No node stops while another master is unhealthy.',
-    file: 'src/runs/rollout/still-healthy.ts',
+    file: 'src/runs/rollout/still-healthy-gates.ts',
     find: 'gates.map(({ id, check })',
     replace: 'gates.slice(0, 4).map(({ id, check })',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
@@ -21,7 +21,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'rollout/before-turn',
     rule: 'An agent is healthy before its step.',
-    file: 'src/runs/rollout/still-healthy.ts',
+    file: 'src/runs/rollout/still-healthy-gates.ts',
     find: 'checkNodesPassDcosChecks(ctx, [node]),',
     replace: '',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
@@ -29,7 +29,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'rollout/agents',
     rule: 'No node stops while an agent has dropped out.',
-    file: 'src/runs/rollout/still-healthy.ts',
+    file: 'src/runs/rollout/still-healthy-gates.ts',
     find: "'all-known' : names }",
     replace: "'all-known' : [] }",
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
@@ -69,7 +69,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'rollout/hook',
     rule: 'No node stops while hooks.check fails.',
-    file: 'src/runs/rollout/still-healthy.ts',
+    file: 'src/runs/rollout/still-healthy-gates.ts',
     find: 'run.plan?.hooks?.check ?',
     replace: 'false ?',
     tests: ['test/unit/runs/check-hook.test.ts'],
@@ -85,7 +85,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'rollout/named-override',
     rule: 'An override accepts only what was named.',
-    file: 'src/runs/rollout/still-healthy.ts',
+    file: 'src/runs/rollout/still-healthy-gates.ts',
     find: 'every(name => run.accepted?.has(name))',
     replace: 'every(() => run.accepted?.size)',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
@@ -93,7 +93,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'rollout/finish-down-node',
     rule: 'A resume finishes a node that is down.',
-    file: 'src/runs/rollout/still-healthy.ts',
+    file: 'src/runs/rollout/still-healthy-gates.ts',
     find: "if (isRetry && outage === 'whole')",
     replace: 'if (false)',
     tests: ['test/simulation/guarantees/guarantees.test.ts'],

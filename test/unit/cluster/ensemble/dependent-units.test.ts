@@ -3,7 +3,7 @@
 
 import { expect, test } from 'vitest'
 import { withVariables } from '../../../../src/base/shell/script.ts'
-import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
+import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready-gate.ts'
 import { shellWith } from '../../operations/members/shell.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
 

@@ -9,7 +9,7 @@ import { parseContainer } from '../../../../src/cluster/ensemble/container/facts
 import { mastersCanLeadCheck } from '../../../../src/cluster/gates/masters-can-lead.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { quickHealthChecks } from '../../../../src/health/checks/default-checks.ts'
-import { membersServeCheck } from '../../../../src/operations/members/checks.ts'
+import { membersServeCheck } from '../../../../src/operations/members/gates.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
 import { restartMemberHandler } from '../../../../src/operations/members/steps.ts'
 import { type FakeEnsemble, fakeEnsemble, usualProcess } from './fake-ensemble.ts'

@@ -8,7 +8,7 @@ import { runsAsBeforeScript } from '../../../../src/cluster/ensemble/running-ser
 import { inspectMember } from '../../../../src/cluster/ensemble/server.ts'
 import { parseZooCfg, parseZooCfgServers } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
 import { matchesZooCfgServerLine } from '../../../../src/operations/init/ensemble.ts'
-import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
+import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready-gate.ts'
 import { type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 type Change = (zk2: FakeMember) => unknown

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import type { SubtreeRestore } from '../../../../src/plan/actions/restore.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
-import { gateChecks } from '../../../../src/runs/checks.ts'
+import { gateChecks } from '../../../../src/runs/gates.ts'
 import { sampleChecks } from '../../../security/every-part.ts'
 import type { HttpFault } from '../../../utils/fake-node.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'

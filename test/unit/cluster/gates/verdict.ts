@@ -2,7 +2,7 @@
 import { errorMessage } from '../../../../src/base/errors.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import type { CheckVerdict } from '../../../../src/plan/types.ts'
-import { gateChecks } from '../../../../src/runs/checks.ts'
+import { gateChecks } from '../../../../src/runs/gates.ts'
 import type { FakeContext } from '../../../utils/fake-world.ts'
 
 export async function verdictOf<A extends Check['ask']>(

@@ -11,7 +11,7 @@ import type { ClusterStatus } from '../../../../src/health/status/cluster-status
 import { startStatusQuery } from '../../../../src/health/status/collectors.ts'
 import { getClusterStatus } from '../../../../src/health/status/dcos-status.ts'
 import { formatStatusPage } from '../../../../src/health/status/page.ts'
-import { gateChecks } from '../../../../src/runs/checks.ts'
+import { gateChecks } from '../../../../src/runs/gates.ts'
 import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'

@@ -6,7 +6,7 @@ import { parseWantedSettings, warnOfUnknownKeys } from '../../../../src/operatio
 import { planEnsembleRollback, suggestRollback } from '../../../../src/operations/members/plan-rollback.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
-import { gateChecks } from '../../../../src/runs/checks.ts'
+import { gateChecks } from '../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'

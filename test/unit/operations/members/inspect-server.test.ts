@@ -9,7 +9,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { withVariables } from '../../../../src/base/shell/script.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
-import { membersCanUpgradeCheck } from '../../../../src/operations/members/checks.ts'
+import { membersCanUpgradeCheck } from '../../../../src/operations/members/gates.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 import { openFolder, writeFiles } from './shell.ts'
 

@@ -1,8 +1,8 @@
 // What counts as another server after a restart.
 
 import { expect, test } from 'vitest'
-import { sameAsModelCheck } from '../../../../src/operations/members/membership/same-as-model.ts'
-import { noteServerTraits, sameServerCheck } from '../../../../src/operations/members/same-server.ts'
+import { sameAsModelCheck } from '../../../../src/operations/members/membership/same-as-model-gate.ts'
+import { noteServerTraits, sameServerCheck } from '../../../../src/operations/members/same-server-gate.ts'
 import { listJvmOptions, listTraitDifferences } from '../../../../src/operations/members/server-traits.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 

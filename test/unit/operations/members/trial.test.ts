@@ -6,7 +6,7 @@ import { readScript, withVariables } from '../../../../src/base/shell/script.ts'
 import { parseShownUnits } from '../../../../src/formats/systemd/show.ts'
 import type { Znode } from '../../../../src/formats/zookeeper/tree.ts'
 import { isSameEndpoint, parseListeningSockets } from '../../../../src/operations/members/listening-sockets.ts'
-import { describeLeftOutTrials, judgeTrials } from '../../../../src/operations/members/trial/check.ts'
+import { describeLeftOutTrials, judgeTrials } from '../../../../src/operations/members/trial/gates.ts'
 import { measureSpace } from '../../../../src/operations/members/trial/inspect-host.ts'
 import {
   describeSizeLimits,

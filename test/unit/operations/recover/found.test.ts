@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs'
 import { expect, test, vi } from 'vitest'
 import { fetchTasksFromAgent } from '../../../../src/clients/mesos/task-records.ts'
+import { getInstanceUuid, summarizeZookeeperTree } from '../../../../src/operations/recover/describe-data.ts'
 import {
   agentsReturnedCheck,
   marathonKnowsTasksCheck,
   marathonRecoveredCheck,
-} from '../../../../src/operations/recover/checks.ts'
-import { getInstanceUuid, summarizeZookeeperTree } from '../../../../src/operations/recover/describe-data.ts'
+} from '../../../../src/operations/recover/gates.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
 const uuid = '11111111-2222-4333-8444-555555555555'

@@ -10,7 +10,7 @@ import { surveyAgents, surveyMasters } from '../../../../src/operations/recover/
 import { knownApplications } from '../../../../src/operations/restore/applications/index.ts'
 import { collectApplicationZnodes } from '../../../../src/operations/restore/applications/read-znodes.ts'
 import { ApplicationZnodeCollector } from '../../../../src/operations/restore/applications/znodes.ts'
-import { iamAnswersCheck } from '../../../../src/operations/restore/iam/checks.ts'
+import { iamAnswersCheck } from '../../../../src/operations/restore/iam/gates.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { suggestForPausedRun } from '../../../../src/runs/reports/explain-outcome.ts'
 import type { JsonObject } from '../../../lab/services/json.ts'
@@ -25,7 +25,7 @@ vi.mock('../../../../src/operations/recover/backup-data.ts')
 vi.mock('../../../../src/operations/recover/certificates.ts')
 vi.mock('../../../../src/operations/recover/old-masters.ts')
 vi.mock('../../../../src/operations/recover/survey.ts')
-vi.mock('../../../../src/operations/restore/iam/checks.ts')
+vi.mock('../../../../src/operations/restore/iam/gates.ts')
 vi.mock('../../../../src/operations/recover/install-script.ts', () => ({
   pinInstallScript: async (...[, , , , newList]: unknown[]) => ({
     url: 'http://bootstrap.example/dcos_install.sh',

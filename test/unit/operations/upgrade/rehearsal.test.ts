@@ -9,7 +9,7 @@ import { planUpgrade, planUpgradeRehearsal } from '../../../../src/operations/up
 import { reportRehearsal } from '../../../../src/operations/upgrade/rehearsal/report.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
-import { gateChecks } from '../../../../src/runs/checks.ts'
+import { gateChecks } from '../../../../src/runs/gates.ts'
 import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'

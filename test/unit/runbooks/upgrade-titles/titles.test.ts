@@ -1,7 +1,7 @@
 // @module-tag heavy
 // Each check of an upgrade asks all that its title says, and does not pass without an answer.
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { rolloutConditions } from '../../../../src/runs/rollout/still-healthy.ts'
+import { rolloutConditions } from '../../../../src/runs/rollout/still-healthy-gates.ts'
 import { type Row, rowsByCondition, rowsByGate } from './rows.ts'
 import { askAt, listMoments, now } from './scene.ts'
 

@@ -3,7 +3,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import type { NextLaneChoice } from '../../../../src/engine/ports.ts'
 import { rolling } from '../../../../src/plan/builders.ts'
-import { gateChecks } from '../../../../src/runs/checks.ts'
+import { gateChecks } from '../../../../src/runs/gates.ts'
 import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import fc from '../../../utils/fast-check.ts'

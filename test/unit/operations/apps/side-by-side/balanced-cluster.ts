@@ -11,7 +11,7 @@ import type { Action } from '../../../../../src/plan/actions.ts'
 import type { Check } from '../../../../../src/plan/checks.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../../src/runs/actions.ts'
-import { gateChecks } from '../../../../../src/runs/checks.ts'
+import { gateChecks } from '../../../../../src/runs/gates.ts'
 import {
   type Json,
   type JsonObject,

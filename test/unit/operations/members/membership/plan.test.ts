@@ -21,7 +21,7 @@ import { planEditedList } from '../../../../../src/operations/members/membership
 import { getOpenRisks } from '../../../../../src/operations/restore/risks.ts'
 import type { Check } from '../../../../../src/plan/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../../src/plan/dcos-plan.ts'
-import { gateChecks } from '../../../../../src/runs/checks.ts'
+import { gateChecks } from '../../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../../cluster/ensemble/fake-ensemble.ts'

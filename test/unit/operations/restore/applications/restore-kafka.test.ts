@@ -18,7 +18,7 @@ import * as lockZnodes from '../../../../../src/operations/restore/zookeeper/loc
 import { listPlanDifferences } from '../../../../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../../src/runs/actions.ts'
-import { gateChecks } from '../../../../../src/runs/checks.ts'
+import { gateChecks } from '../../../../../src/runs/gates.ts'
 import { readSavedPlanForCommand, replanAndCompare } from '../../../../../src/runs/saved-plan.ts'
 import { createBackupWriter } from '../../../../../src/store/backup-writer.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../../../src/store/bytes.ts'

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
-import { etcdRestoredCheck } from '../../../../../src/operations/restore/etcd/etcd-restored.ts'
+import { etcdRestoredCheck } from '../../../../../src/operations/restore/etcd/etcd-restored-gate.ts'
 import { getEtcdRequiredKib, planEtcdRestore } from '../../../../../src/operations/restore/etcd/plan-etcd.ts'
 import { stageEtcdDataHandler } from '../../../../../src/operations/restore/etcd/stage-etcd-data.ts'
 import { runOnEachMaster, runSwapScript } from '../../../../../src/operations/restore/swap/masters.ts'

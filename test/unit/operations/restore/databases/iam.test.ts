@@ -4,7 +4,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { StepContext } from '../../../../../src/engine/ports.ts'
-import { iamAnswersCheck, iamRestoredCheck } from '../../../../../src/operations/restore/iam/checks.ts'
+import { iamAnswersCheck, iamRestoredCheck } from '../../../../../src/operations/restore/iam/gates.ts'
 import { planIamRestore } from '../../../../../src/operations/restore/iam/plan-iam.ts'
 import {
   buildRestoreIamScript,

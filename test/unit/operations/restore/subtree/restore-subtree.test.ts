@@ -17,7 +17,7 @@ import { planSubtreeRestore } from '../../../../../src/operations/restore/subtre
 import type { SubtreeRestore } from '../../../../../src/plan/actions/restore.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../../src/runs/actions.ts'
-import { gateChecks } from '../../../../../src/runs/checks.ts'
+import { gateChecks } from '../../../../../src/runs/gates.ts'
 import { createBackupWriter } from '../../../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'

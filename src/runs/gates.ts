@@ -8,54 +8,54 @@ import {
   appGetsMarathonLbTrafficCheck,
   appsDeployedAndHealthyCheck,
   waitForCanaryApprovalCheck,
-} from '../operations/apps/deploy/checks.ts'
-import { sdkPlansCompleteCheck } from '../operations/frameworks/plans-complete.ts'
+} from '../operations/apps/deploy/gates.ts'
+import { sdkPlansCompleteCheck } from '../operations/frameworks/plans-complete-gate.ts'
 import {
   appsSpreadCheck,
   dockerSupportedCheck,
   hostChangesCheck,
   survivesRebootCheck,
-} from '../operations/maintain/checks.ts'
-import { kafkaInSyncCheck } from '../operations/maintain/kafka.ts'
-import { machineRegisteredCheck } from '../operations/maintain/new-id.ts'
-import { sameMachineCheck } from '../operations/maintain/same-machine.ts'
+} from '../operations/maintain/gates.ts'
+import { kafkaInSyncCheck } from '../operations/maintain/kafka-gate.ts'
+import { machineRegisteredCheck } from '../operations/maintain/new-id-gate.ts'
+import { sameMachineCheck } from '../operations/maintain/same-machine-gate.ts'
+import { memberHasSettingsCheck } from '../operations/members/configure/settings-on-disk.ts'
+import { serverKeptDataCheck } from '../operations/members/empty-server.ts'
 import {
   memberCanStopCheck,
   memberHasSnapshotCheck,
   membersCanUpgradeCheck,
   membersServeCheck,
   versionReadsDataCheck,
-} from '../operations/members/checks.ts'
-import { memberHasSettingsCheck } from '../operations/members/configure/settings-on-disk.ts'
-import { serverKeptDataCheck } from '../operations/members/empty-server.ts'
+} from '../operations/members/gates.ts'
 import {
   serverCanStopCheck,
   serverHasJoinedCheck,
   serversCanElectCheck,
   serversHaveListsCheck,
   serversInSyncCheck,
-} from '../operations/members/membership/checks.ts'
+} from '../operations/members/membership/gates.ts'
 import { serverIsDeadCheck } from '../operations/members/membership/leaving-server.ts'
 import { machineHasFilesCheck, machineIsEmptyCheck } from '../operations/members/membership/new-machine.ts'
-import { sameAsModelCheck } from '../operations/members/membership/same-as-model.ts'
-import { sameServerCheck } from '../operations/members/same-server.ts'
-import { membersCanStartCheck } from '../operations/members/trial/check.ts'
-import { agentsReturnedCheck, marathonKnowsTasksCheck, marathonRecoveredCheck } from '../operations/recover/checks.ts'
+import { sameAsModelCheck } from '../operations/members/membership/same-as-model-gate.ts'
+import { sameServerCheck } from '../operations/members/same-server-gate.ts'
+import { membersCanStartCheck } from '../operations/members/trial/gates.ts'
+import { agentsReturnedCheck, marathonKnowsTasksCheck, marathonRecoveredCheck } from '../operations/recover/gates.ts'
 import { oldMastersSilentCheck } from '../operations/recover/old-masters.ts'
-import { applicationsStoppedCheck } from '../operations/restore/applications/applications-stopped.ts'
+import { applicationsStoppedCheck } from '../operations/restore/applications/applications-stopped-gate.ts'
 import { calicoNetworkCheck } from '../operations/restore/etcd/calico.ts'
-import { etcdRestoredCheck } from '../operations/restore/etcd/etcd-restored.ts'
-import { iamAnswersCheck, iamRestoredCheck } from '../operations/restore/iam/checks.ts'
-import { subtreeMatchesBackupCheck } from '../operations/restore/subtree/subtree-matches-backup.ts'
-import { mastersReadyForDataSwapCheck } from '../operations/restore/swap/ready-for-swap.ts'
-import { restoredDataServedCheck } from '../operations/restore/swap/restored-data-serves.ts'
-import { volumesKeptCheck } from '../operations/restore/volumes/volumes-kept.ts'
-import { appsRestartedCheck } from '../operations/restore/zookeeper/apps-restarted.ts'
-import { rebuiltMemberSyncedCheck } from '../operations/restore/zookeeper/member-synced.ts'
-import { membersReadyForRestoreCheck } from '../operations/restore/zookeeper/members-ready.ts'
+import { etcdRestoredCheck } from '../operations/restore/etcd/etcd-restored-gate.ts'
+import { iamAnswersCheck, iamRestoredCheck } from '../operations/restore/iam/gates.ts'
+import { subtreeMatchesBackupCheck } from '../operations/restore/subtree/subtree-matches-backup-gate.ts'
+import { mastersReadyForDataSwapCheck } from '../operations/restore/swap/ready-for-swap-gate.ts'
+import { restoredDataServedCheck } from '../operations/restore/swap/restored-data-serves-gate.ts'
+import { volumesKeptCheck } from '../operations/restore/volumes/volumes-kept-gate.ts'
+import { appsRestartedCheck } from '../operations/restore/zookeeper/apps-restarted-gate.ts'
+import { rebuiltMemberSyncedCheck } from '../operations/restore/zookeeper/member-synced-gate.ts'
+import { membersReadyForRestoreCheck } from '../operations/restore/zookeeper/members-ready-gate.ts'
 import type { Check } from '../plan/checks.ts'
-import { agentsAndAppsMatchBaselineCheck } from './rollout/as-before.ts'
-import { healthyBeforeTurnCheck, hookPassesCheck, stillHealthyCheck } from './rollout/still-healthy.ts'
+import { agentsAndAppsMatchBaselineCheck } from './rollout/as-before-gate.ts'
+import { healthyBeforeTurnCheck, hookPassesCheck, stillHealthyCheck } from './rollout/still-healthy-gates.ts'
 import {
   appsNoWorseCheck,
   canDrainAndNoteTasksCheck,
@@ -63,7 +63,7 @@ import {
   tasksReturnCheck,
   tasksSurviveAndNoteCheck,
 } from './rollout/task-gates.ts'
-import { tasksKeptCheck } from './rollout/tasks-kept.ts'
+import { tasksKeptCheck } from './rollout/tasks-kept-gate.ts'
 
 export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   ...clusterGateChecks,

@@ -12,7 +12,7 @@ import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
-import { fetchKnownTaskIds } from '../restore/zookeeper/apps-restarted.ts'
+import { fetchKnownTaskIds } from '../restore/zookeeper/apps-restarted-gate.ts'
 
 export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents }, ctx) => {
   const allAgents = (await fetchAgents(ctx)).agents

@@ -28,9 +28,9 @@ import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { MissingTask } from '../../plan/facts/task-ledger.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { CheckVerdict, Lane, NodeName } from '../../plan/types.ts'
-import { sdkPlansCompleteCheck } from '../frameworks/plans-complete.ts'
+import { sdkPlansCompleteCheck } from '../frameworks/plans-complete-gate.ts'
 import { fetchWorkloads } from './fetch-workloads.ts'
-import { findMachineDifferences } from './same-machine.ts'
+import { findMachineDifferences } from './same-machine-gate.ts'
 import { listObstacles, type Obstacle } from './workloads.ts'
 
 export const survivesRebootCheck: GateCheck<'survives-reboot'> = async (check, ctx, _signal, _isRetry, run) => {

@@ -17,7 +17,7 @@ import { findQuorumProblem, type ZookeeperMemberStatus } from '../../../plan/fac
 import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import { describeServerRoles, formatServerList, haveSameRoles } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { explainProblem, membersServeCheck } from '../checks.ts'
+import { explainProblem, membersServeCheck } from '../gates.ts'
 import { fetchRolesAfterElection, isMemberDown, isServing, type MemberWithRole } from '../order.ts'
 
 interface MemberRole {
