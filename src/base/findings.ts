@@ -1,5 +1,7 @@
 // What a check has found on a node, and how severe it is. The levels are named as in SARIF.
 
+import type { Suggestion } from './text/suggestion.ts'
+
 const severities = ['note', 'warning', 'error'] as const
 export type Severity = (typeof severities)[number]
 
@@ -9,12 +11,17 @@ export const isSeverityAtLeast = (severity: Severity, minSeverity: Severity): bo
 /** A sort comparator that puts the highest severity first. */
 export const compareWorstFirst = (a: Severity, b: Severity): number => severities.indexOf(b) - severities.indexOf(a)
 
-interface DetailedProblem {
+/** What is wrong. Stored and released data has its own words for these fields, such as `saw`, `remedy` and `next`. */
+export interface Problem {
   readonly message: string
+  readonly suggestion?: Suggestion | undefined
+  /** True if it could not be found out, so there may be no problem at all. */
+  readonly isUnknown?: boolean
+}
+
+interface DetailedProblem extends Problem {
   /** Overrides the check's own severity with a milder one. */
   readonly severity: Severity
-  /** True if the value could not be measured, so there may be no problem at all. */
-  readonly isStateUnknown?: true
 }
 
 /** A description of the problem, or undefined if nothing is wrong. */
@@ -24,5 +31,5 @@ export type NodeCheckProblem = string | DetailedProblem | undefined
 export const notMeasuredWarning = (unmeasuredThing: string): DetailedProblem => ({
   message: `can't tell ${unmeasuredThing}`,
   severity: 'warning',
-  isStateUnknown: true,
+  isUnknown: true,
 })

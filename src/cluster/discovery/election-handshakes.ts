@@ -1,5 +1,6 @@
 // With TLS between the members, lets them shake hands as the next election would. Open connections outlive a certificate.
 
+import type { Problem } from '../../base/findings.ts'
 import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { mergeNodeProblems } from '../../base/text/node-problems.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
@@ -11,7 +12,7 @@ import { getEnsembleMember } from '../context/ensemble-kind.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
 import { listClassPath } from '../ensemble/processes.ts'
 import { parseQuorumTls, quorumTlsScript } from '../ensemble/quorum-tls.ts'
-import { type ElectionProblem, type ElectionScope, isRunning } from './election-problems.ts'
+import { type ElectionScope, isRunning } from './election-problems.ts'
 import type { ElectionCandidate, ElectionSurvey } from './election-survey.ts'
 import { inspectMemberHost } from './ensemble.ts'
 
@@ -31,7 +32,7 @@ interface MemberOutcome {
 }
 
 export interface Handshakes {
-  readonly problems: readonly ElectionProblem[]
+  readonly problems: readonly Problem[]
   readonly warnings: readonly string[]
   readonly gaps: readonly string[]
 }

@@ -1,6 +1,7 @@
 // Finds in a survey what would keep a running master from leading. A service that is down is left to other checks.
 
 import { isIP, isIPv4 } from 'node:net'
+import type { Problem } from '../../base/findings.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
@@ -22,11 +23,6 @@ import {
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
 const serviceNames = { zookeeper: 'ZooKeeper', mesos: 'Mesos', agent: 'Mesos agent' } as const
-
-export interface ElectionProblem {
-  readonly message: string
-  readonly suggestion: Suggestion
-}
 
 export interface ElectionScope {
   readonly masters: readonly NodeName[]
@@ -50,7 +46,7 @@ export async function findElectionProblems(
   ctx: ClusterContext,
   survey: ElectionSurvey,
   scope: ElectionScope,
-): Promise<readonly ElectionProblem[]> {
+): Promise<readonly Problem[]> {
   const listKept = (service: ElectedService) =>
     survey.masters.filter(({ name }) => name !== scope.restarting && listRunning(survey, scope, service).includes(name))
   const portProblems = await Promise.all(listKept('zookeeper').map(master => findListenerProblems(ctx, survey, master)))
@@ -96,7 +92,7 @@ const listRunning = (survey: ElectionSurvey, { masters, services }: ElectionScop
   masters.filter(node => services.includes(service) && isRunning(survey, node, service))
 
 /** A server looks up a name again only when it reconnects. */
-function findWrongNames(survey: ElectionSurvey, checkScope: ElectionScope): readonly ElectionProblem[] {
+function findWrongNames(survey: ElectionSurvey, checkScope: ElectionScope): readonly Problem[] {
   const running = listRunning(survey, checkScope, 'zookeeper')
   const misresolvedLinks = survey.connections.flatMap(connection => {
     const hostNameProblemText =
@@ -130,7 +126,7 @@ function describeWrongName({ reports }: ElectionSurvey, connection: NeededConnec
 }
 
 /** Makes one problem of all connections that fail in the same way. */
-function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): readonly ElectionProblem[] {
+function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): readonly Problem[] {
   const { masters, services, restarting: toRestart } = scope
   const nodes = new Set([...masters, ...survey.agents])
   const blockedLinks = survey.connections.flatMap(connection => {
@@ -178,7 +174,7 @@ async function findListenerProblems(
   ctx: ClusterContext,
   survey: ElectionSurvey,
   { name: nodeName, zookeeperPeers }: ElectionCandidate,
-): Promise<readonly ElectionProblem[]> {
+): Promise<readonly Problem[]> {
   const { electionPort, quorumPort } = zookeeperPeers.find(({ name }) => name === nodeName) ?? {}
   const report = survey.reports.get(nodeName)
   if (!electionPort || !report || zookeeperPeers.length === 1) return []
@@ -229,19 +225,21 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, run
     ),
   )
   const getUniqueNodes = (problemSubset: typeof folderProblems) => [...new Set(problemSubset.map(({ node }) => node))]
-  return groupBy(folderProblems, ({ message, fix }) => [message, fix]).map(({ first: { message, fix }, items }) => {
-    const affectedNodes = getUniqueNodes(items)
-    return {
-      message: `${serviceNames[service]} on ${formatShortList(affectedNodes)} ${message}`,
-      suggestion: fix
-        ? suggest`${fix[0]}:  ${buildSudoExecCommand(getUniqueNodes(folderProblems.filter(otherProblem => String(otherProblem.fix?.[1]) === String(fix[1]))), fix[1])}`
-        : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${affectedNodes}` : shell`node exec ${affectedNodes} -- df -h`}`,
-    }
-  })
+  return groupBy(folderProblems, ({ message, suggestion }) => [message, suggestion]).map(
+    ({ first: { message, suggestion }, items }) => {
+      const affectedNodes = getUniqueNodes(items)
+      return {
+        message: `${serviceNames[service]} on ${formatShortList(affectedNodes)} ${message}`,
+        suggestion: suggestion
+          ? suggest`${suggestion[0]}:  ${buildSudoExecCommand(getUniqueNodes(folderProblems.filter(otherProblem => String(otherProblem.suggestion?.[1]) === String(suggestion[1]))), suggestion[1])}`
+          : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${affectedNodes}` : shell`node exec ${affectedNodes} -- df -h`}`,
+      }
+    },
+  )
 }
 
 /** A standby uses its quorum only once it is elected, and looks up ZooKeeper's servers again for each new session. */
-function findFlagProblems({ masters, reports }: ElectionSurvey, master: ElectionCandidate): readonly ElectionProblem[] {
+function findFlagProblems({ masters, reports }: ElectionSurvey, master: ElectionCandidate): readonly Problem[] {
   const { name, flags } = master
   const buildProblem = (envVarName: string, problemPhrase: string) => ({
     message: `Mesos on ${name} ${problemPhrase}`,
@@ -254,7 +252,7 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
   const unresolvedZkHosts = zkServers
     .filter(each => !isIPv4(each.host) && reports.get(name)?.network.getOutcome(each) === 'unknown name or no route')
     .map(({ host }) => host)
-  const problems: ElectionProblem[] = []
+  const problems: Problem[] = []
   if (configuredQuorum > 0 && configuredQuorum !== expectedQuorum)
     problems.push(buildProblem('MESOS_QUORUM', `has a quorum of ${configuredQuorum}, not ${expectedQuorum}`))
   if (only && only.name !== name) problems.push(buildProblem('MESOS_ZK', `knows only the ZooKeeper of ${only.name}`))

@@ -25,8 +25,10 @@ import { probeRegistration } from './registration.ts'
 const wanted = 'nothing that keeps it from starting'
 
 /** A reinstallation replaces the programs and their settings, and leaves all other files. */
-const isInKeptFile = ({ fix }: UnitProblem): boolean =>
-  typeof fix === 'object' && 'fileToEdit' in fix && !fix.fileToEdit.startsWith(`${dcosInstallDir}/`)
+const isInKeptFile = ({ suggestion }: UnitProblem): boolean =>
+  typeof suggestion === 'object' &&
+  'fileToEdit' in suggestion &&
+  !suggestion.fileToEdit.startsWith(`${dcosInstallDir}/`)
 
 export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
   { node, version, reinstalls, onlyIdentity: checksOnlyIdentity },
@@ -60,8 +62,8 @@ export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
     const agent = { node, address, port: Number(start.running?.get('port') ?? agentPort), probes: start.probes }
     const { failure, wasTried } = await probeRegistration(ctx, agent, mesosLeaderName)
     if (!wasTried) warning = `new connections between ${node} and ${mesosLeaderName} could not be tried`
-    const fix = { words: "see the firewall's rules", command: shell`iptables-save` }
-    return failure !== undefined && { message: failure, fix }
+    const suggestion = { words: "see the firewall's rules", command: shell`iptables-save` }
+    return failure !== undefined && { message: failure, suggestion }
   }
   const startProblems = await findStartProblems(nextStartConfig, () =>
     collectProblems([

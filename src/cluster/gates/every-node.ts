@@ -1,6 +1,7 @@
 // Runs one check on several nodes at once, and combines the results into one verdict.
 
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import type { Problem } from '../../base/findings.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatCount } from '../../base/text/format.ts'
 import { formatNodeProblems } from '../../base/text/node-problems.ts'
@@ -8,11 +9,8 @@ import type { Suggestion } from '../../base/text/suggestion.ts'
 import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 
-export interface NamedProblem {
-  /** It stays the same while the problem lasts, so that an override can accept it. */
+export interface NamedProblem extends Problem {
   readonly name: string
-  readonly message: string
-  readonly isUnknown?: boolean
 }
 
 /** A short description of the problem, or a list of them. A healthy node has none. */

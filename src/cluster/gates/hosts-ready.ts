@@ -66,7 +66,7 @@ export async function checkHosts(
   const verdict = await checkEveryNode(nodes, verdictWording, async node => {
     const problems = await findHostProblems(ctx, node, asksSteps)
     const errors = problems.filter(({ isError }) => isError)
-    suggestionByNode.set(node, errors[0]?.remedy)
+    suggestionByNode.set(node, errors[0]?.suggestion)
     for (const { isError, message } of problems) if (!isError) warnings.push({ node, message: `${node} ${message}` })
     return errors
   })
@@ -76,7 +76,6 @@ export async function checkHosts(
 
 interface HostProblem extends NamedProblem {
   readonly isError: boolean
-  readonly remedy?: Suggestion
 }
 
 async function findHostProblems(
@@ -105,7 +104,7 @@ async function findHostProblems(
       name: 'reboot',
       isError: true,
       message: formatScheduledReboot(scheduledReboot),
-      remedy: suggest`cancel it:  ${formatCancelRebootCommand(node, scheduledReboot)}`,
+      suggestion: suggest`cancel it:  ${formatCancelRebootCommand(node, scheduledReboot)}`,
     }),
   )
   const stepProblems =

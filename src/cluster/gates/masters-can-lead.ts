@@ -76,9 +76,10 @@ export async function judgeElection(
   const otherProblems = await findElectionProblems(ctx, survey, electionScope)
   const tls = otherProblems.length === 0 ? await tryHandshakes(ctx, survey, electionScope) : undefined
   const problems = tls?.problems ?? otherProblems
-  const next = uniqueSuggestions(problems.map(({ suggestion }) => suggestion))
+  const next = uniqueSuggestions(problems.flatMap(({ suggestion }) => suggestion ?? []))
   const [remedy] = next
-  if (remedy) return { well: false, saw: problems.map(({ message }) => message).join('; '), wanted, remedy, next }
+  const problemText = problems.map(({ message }) => message).join('; ')
+  if (problems.length > 0) return { well: false, saw: problemText, wanted, ...(remedy && { remedy }), next }
   const answeringAgents = survey.agents.filter(agentName => survey.reports.has(agentName))
   const triedText = `tried on ${formatCount(answeringMasters.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(answeringAgents.length, 'agent')}` : ''}`
   const saw = [triedText, ...listSurveyGaps(survey, electionScope), ...(tls?.gaps ?? [])].join('; ')

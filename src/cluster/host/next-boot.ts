@@ -1,5 +1,6 @@
 // Judges whether a node would come back from a boot. systemd itself says what the boot would start (`systemd --test`).
 
+import type { Problem } from '../../base/findings.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
@@ -15,15 +16,9 @@ export const nextBootScript = withVariables(readScript(import.meta, 'scripts/nex
 export interface NextBoot {
   /** Why it would not be back. */
   readonly problem: string | undefined
-  readonly remedy: Suggestion | undefined
+  readonly suggestion: Suggestion | undefined
   /** What systemd does not know of, although the last boot brought it. */
   readonly warning: string | undefined
-}
-
-/** Without a remedy, it is a warning. */
-interface Finding {
-  readonly text: string
-  readonly remedy?: Suggestion
 }
 
 interface MountSource {
@@ -86,11 +81,11 @@ function parseBoot({ getValues }: KeyValues): Boot {
   }
 }
 
-const byItself = (name: string): Finding => ({
-  text: `${name} came with the last boot, but systemd does not say that it comes with the next`,
+const byItself = (name: string): Problem => ({
+  message: `${name} came with the last boot, but systemd does not say that it comes with the next`,
 })
 
-function judgeServices(lines: KeyValues, boot: Boot): readonly Finding[] {
+function judgeServices(lines: KeyValues, boot: Boot): readonly Problem[] {
   const isInCycle = (unit: string) => lines.getValues('cycle').includes(unit)
   const left = listNeededServices(lines).filter(units => !units.some(boot.starts) && !units.some(isInCycle))
   const nameOf = ([unit = '']: readonly string[]) => shortenUnitName(unit)
@@ -105,60 +100,75 @@ function judgeServices(lines: KeyValues, boot: Boot): readonly Finding[] {
         ? `systemctl add-wants ${dcosTarget} ${name}`
         : `systemctl enable ${dcosTarget}`
   const commands = new Set([...masked.map(name => `systemctl unmask ${name}`), ...disabled.map(toCommand)])
-  const text = `a boot would not start ${formatFullList(disabled)}`
+  const message = `a boot would not start ${formatFullList(disabled)}`
   return [
-    ...(disabled.length > 0 ? [{ text, remedy: `run \`${[...commands].join('; ')}\` there` }] : []),
+    ...(disabled.length > 0 ? [{ message, suggestion: `run \`${[...commands].join('; ')}\` there` }] : []),
     ...left.filter(units => units.some(boot.cameByItself)).map(units => byItself(nameOf(units))),
     ...lines.getValues('without-unit').map(line => {
       const [pid = '', name = ''] = line.split(/ (.*)/)
       if (boot.cameByItself(pid)) return byItself(name)
-      return { text: `${name} has no systemd unit`, remedy: 'give it a unit, and enable that' }
+      return { message: `${name} has no systemd unit`, suggestion: 'give it a unit, and enable that' }
     }),
     ...lines.getValues('unstarted').map(line => {
-      const [reason = '', remedy = ''] = line.split('|')
-      return { text: reason, remedy }
+      const [reason = '', suggestion = ''] = line.split('|')
+      return { message: reason, suggestion }
     }),
     ...lines.getValues('sshd').map(refusal => ({
-      text: `sshd would not start (${refusal.slice(0, 200)})`,
-      remedy: 'correct its settings until `sshd -t` accepts them',
+      message: `sshd would not start (${refusal.slice(0, 200)})`,
+      suggestion: 'correct its settings until `sshd -t` accepts them',
     })),
   ]
 }
 
 const correctFstab = 'correct that in /etc/fstab, or in its mount unit'
 
-function judgeFolder(folder: NeededFolder, boot: Boot, moveData: Suggestion): readonly Finding[] {
+function judgeFolder(folder: NeededFolder, boot: Boot, moveData: Suggestion): readonly Problem[] {
   const { path, holdsData, fileSystem, mountPoint, mountUnit } = folder
-  if (fileSystem === 'unknown') return [{ text: `the mount of ${path} can't be found`, remedy: 'see `findmnt` there' }]
+  if (fileSystem === 'unknown')
+    return [{ message: `the mount of ${path} can't be found`, suggestion: 'see `findmnt` there' }]
   if (/^(tmpfs|ramfs)$/.test(fileSystem))
-    return holdsData ? [{ text: `${path} is in memory (${fileSystem})`, remedy: moveData }] : []
+    return holdsData ? [{ message: `${path} is in memory (${fileSystem})`, suggestion: moveData }] : []
   if (holdsData && path.startsWith('/tmp/'))
-    return [{ text: `${path} is in /tmp, which a boot may empty`, remedy: moveData }]
+    return [{ message: `${path} is in /tmp, which a boot may empty`, suggestion: moveData }]
   // ZFS mounts its datasets by itself.
   if (mountUnit === rootMount || fileSystem === 'zfs') return []
   const source = boot.starts(mountUnit) ? boot.sources.get(mountUnit) : undefined
   if (!source) {
     if (boot.cameByItself(mountUnit)) return holdsData ? [byItself(mountPoint)] : []
     return [
-      { text: `${mountPoint} is mounted, but a boot would not mount it`, remedy: 'put that mount into /etc/fstab' },
+      {
+        message: `${mountPoint} is mounted, but a boot would not mount it`,
+        suggestion: 'put that mount into /etc/fstab',
+      },
     ]
   }
   if (source.state === 'other')
-    return [{ text: `a boot would mount ${source.path} on ${mountPoint}, not what is there now`, remedy: correctFstab }]
+    return [
+      {
+        message: `a boot would mount ${source.path} on ${mountPoint}, not what is there now`,
+        suggestion: correctFstab,
+      },
+    ]
   if (source.holderUnit === rootMount || boot.starts(source.holderUnit) || boot.cameByItself(source.holderUnit))
     return []
   return [
-    { text: `${mountPoint} is bound from ${source.path}, whose disk a boot would not mount`, remedy: correctFstab },
+    {
+      message: `${mountPoint} is bound from ${source.path}, whose disk a boot would not mount`,
+      suggestion: correctFstab,
+    },
   ]
 }
 
 /** Such a mount would hide the files of today. */
-const judgeNewMounts = (lines: KeyValues, boot: Boot): readonly Finding[] =>
+const judgeNewMounts = (lines: KeyValues, boot: Boot): readonly Problem[] =>
   lines.getValues('covers-data').flatMap(line => {
     const [unit = '', point] = line.split(' ')
     const source = boot.sources.get(unit)
     if (source?.state !== 'present' || !boot.starts(unit)) return []
-    return { text: `a boot would mount ${source.path} on ${point}, where nothing is mounted now`, remedy: correctFstab }
+    return {
+      message: `a boot would mount ${source.path} on ${point}, where nothing is mounted now`,
+      suggestion: correctFstab,
+    }
   })
 
 const listNeededUnits = (lines: KeyValues): readonly string[] => [
@@ -167,40 +177,41 @@ const listNeededUnits = (lines: KeyValues): readonly string[] => [
 ]
 
 /** A failed mount of local-fs.target ends the boot in emergency mode, without SSH. */
-function judgeSources(lines: KeyValues, boot: Boot): readonly Finding[] {
+function judgeSources(lines: KeyValues, boot: Boot): readonly Problem[] {
   return [...boot.listRequired(['local-fs.target', ...listNeededUnits(lines).filter(boot.starts)])].flatMap(unit => {
     const source = boot.sources.get(unit)
     if (source?.state !== 'missing' || unit === rootMount) return []
-    return { text: `its boot needs ${source.path} for ${unit}, and that does not exist`, remedy: correctFstab }
+    return { message: `its boot needs ${source.path} for ${unit}, and that does not exist`, suggestion: correctFstab }
   })
 }
 
 /** systemd breaks such a cycle by leaving out one of its units, and not the same one at each boot. */
-function judgeCycles(lines: KeyValues, boot: Boot): readonly Finding[] {
+function judgeCycles(lines: KeyValues, boot: Boot): readonly Problem[] {
   const inCycles = [...new Set(lines.getValues('cycle'))].sort()
   const atRisk = [...boot.listRequired(listNeededUnits(lines))].filter(
     unit => inCycles.includes(unit) && !unit.endsWith('.target'),
   )
   if (atRisk.length === 0) return []
-  const text = `a boot may leave out ${formatFullList(atRisk.map(shortenUnitName))}, because ${formatShortList(inCycles)} wait for each other`
+  const message = `a boot may leave out ${formatFullList(atRisk.map(shortenUnitName))}, because ${formatShortList(inCycles)} wait for each other`
   return [
     {
-      text,
-      remedy: 'correct After= and Before= in their units, until `systemd-analyze verify default.target` finds no cycle',
+      message,
+      suggestion:
+        'correct After= and Before= in their units, until `systemd-analyze verify default.target` finds no cycle',
     },
   ]
 }
 
-function judgeFirewall(lines: KeyValues, connections: readonly Packet[]): readonly Finding[] {
+function judgeFirewall(lines: KeyValues, connections: readonly Packet[]): readonly Problem[] {
   const isUnsaved = ({ port }: Packet) =>
     lines.getValues('unsaved-port').some(range => {
       const [, first, last = first] = /^(\d+)(?:-(\d+))?\/tcp$/.exec(range) ?? []
       return Number(first) <= port && port <= Number(last)
     })
-  const describe = (closed: readonly Packet[], firewall: string, remedy: string): readonly Finding[] => {
+  const describe = (closed: readonly Packet[], firewall: string, suggestion: string): readonly Problem[] => {
     const ports = [...new Set(closed.map(({ port }) => String(port)))]
     return ports.length > 0
-      ? [{ text: `after a boot, ${firewall} would close port ${formatFullList(ports)}`, remedy }]
+      ? [{ message: `after a boot, ${firewall} would close port ${formatFullList(ports)}`, suggestion }]
       : []
   }
   const file = lines.getValue('saved-rules')
@@ -211,11 +222,11 @@ function judgeFirewall(lines: KeyValues, connections: readonly Packet[]): readon
   ]
 }
 
-function judgeHostNames(lines: KeyValues): readonly Finding[] {
+function judgeHostNames(lines: KeyValues): readonly Problem[] {
   const names = lines.getValues('unsaved-name')
   if (names.length === 0) return []
-  const text = `a boot lets cloud-init write /etc/hosts without ${formatFullList(names)}, and DNS does not help`
-  return [{ text, remedy: 'add those lines to /etc/cloud/templates/hosts.*.tmpl too' }]
+  const message = `a boot lets cloud-init write /etc/hosts without ${formatFullList(names)}, and DNS does not help`
+  return [{ message, suggestion: 'add those lines to /etc/cloud/templates/hosts.*.tmpl too' }]
 }
 
 /**
@@ -233,12 +244,13 @@ export function judgeNextBoot(lines: KeyValues, moveData: Suggestion, connection
     ...judgeFirewall(lines, connections),
     ...judgeHostNames(lines),
   ]
-  const join = (some: readonly Finding[]) => [...new Set(some.map(({ text }) => text))].join(', and ') || undefined
-  const problems = findings.filter(({ remedy }) => remedy)
+  const join = (some: readonly Problem[]) =>
+    [...new Set(some.map(({ message }) => message))].join(', and ') || undefined
+  const problems = findings.filter(({ suggestion }) => suggestion)
   return {
     problem: join(problems),
-    remedy: problems[0]?.remedy,
-    warning: join(findings.filter(({ remedy }) => !remedy)),
+    suggestion: problems[0]?.suggestion,
+    warning: join(findings.filter(({ suggestion }) => !suggestion)),
   }
 }
 

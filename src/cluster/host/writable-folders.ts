@@ -11,7 +11,7 @@ export interface FolderProblem {
   /** Continues a sentence about the service: `can't write to …`. */
   readonly message: string
   /** What to do, and the command that root runs for it. A lack of room has none. */
-  readonly fix?: readonly [words: string, command: ShellCommand]
+  readonly suggestion?: readonly [words: string, command: ShellCommand]
 }
 
 const mebibyte = 1024 * 1024
@@ -37,11 +37,14 @@ export function findFolderProblem(
   ]
   const toFullPath = (relativePath = '.') => (relativePath === '.' ? path : `${path}/${relativePath}`)
   if (getValue(`${folderKey} closed`))
-    return { message: `can't open ${path} as ${user}`, fix: ['see what is missing or closed', shell`namei -l ${path}`] }
+    return {
+      message: `can't open ${path} as ${user}`,
+      suggestion: ['see what is missing or closed', shell`namei -l ${path}`],
+    }
   if (/^ro(,|$)/.test(getValue(`${folderKey} mount`) ?? ''))
     return {
       message: `can't write to ${path}: it is mounted read-only`,
-      fix: ['see the mount, and look for disk errors in dmesg', shell`findmnt -T ${path}`],
+      suggestion: ['see the mount, and look for disk errors in dmesg', shell`findmnt -T ${path}`],
     }
 
   const [, chattrFlag, fileWithChattrFlag] =
@@ -49,14 +52,14 @@ export function findFolderProblem(
   if (chattrFlag)
     return {
       message: `can't change ${toFullPath(fileWithChattrFlag || '.')}: it is ${chattrFlag === 'i' ? 'immutable' : 'append-only'}`,
-      fix: ['remove that attribute', shell`chattr -R -${chattrFlag} ${folderPaths}`],
+      suggestion: ['remove that attribute', shell`chattr -R -${chattrFlag} ${folderPaths}`],
     }
 
   const [deniedFileOwner, deniedFile] = getValues(`${folderKey} denied`)[0]?.split(' ') ?? []
   if (deniedFileOwner !== undefined)
     return {
       message: `can't ${deniedFile === '.' ? 'write to' : 'use'} ${toFullPath(deniedFile)} as ${user}`,
-      fix:
+      suggestion:
         deniedFileOwner === user
           ? ['correct the permissions', shell`chmod -R u+rwX ${folderPaths}`]
           : [`give it back to ${user}`, shell`chown -R ${`${user}:`} ${folderPaths}`],

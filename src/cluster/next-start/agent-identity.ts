@@ -72,7 +72,7 @@ export async function findAgentIdentityProblems(
     return await collectProblems([
       (changes.length > 0 ? changes : lostReservationIssues).map(({ flag, message }) => ({
         message,
-        fix: { fileToEdit: findFileToEdit(agentStart, flag) },
+        suggestion: { fileToEdit: findFileToEdit(agentStart, flag) },
       })),
       ...predictedResources.map(
         async ({ disk }) =>

@@ -119,7 +119,7 @@ async function findDockerProblem({ flags, probes, unit }: MesosStart): Promise<F
   )
   if (hasSucceeded) return undefined
   const dockerPsFailureText = `\`docker ps\` fails: ${output.split('\n')[0] || 'no answer within 20 s'}`
-  return { message: dockerPsFailureText, fix: { words: 'see why', command: shell`systemctl status docker` } }
+  return { message: dockerPsFailureText, suggestion: { words: 'see why', command: shell`systemctl status docker` } }
 }
 
 /** Mesos 1.11 knows only version 1 of control groups. It mounts a controller itself if nothing else has taken it. */
@@ -150,7 +150,7 @@ async function findRecoveryProblems(start: AgentStart, meta: string, id: string 
       .filter(({ isAlwaysFatal }) => isAlwaysFatal || isStrictRecovery)
       .map(({ path }) => ({
         message: `its checkpoint ${checkpointFolder}/${path} is damaged`,
-        fix: { words: 'look at it', command: shell`ls -l ${`${checkpointFolder}/${path}`}` },
+        suggestion: { words: 'look at it', command: shell`ls -l ${`${checkpointFolder}/${path}`}` },
       }))
   const damageProblems = [...toProblems(meta, damaged), ...toProblems(runtimeDir, findDamagedCheckpoints(runtimeFiles))]
   const providerDbDamageText = findLevelDbDamage(`${meta}/slaves/latest/resource_provider_registry`, providerRegistry)
@@ -161,6 +161,6 @@ async function findRecoveryProblems(start: AgentStart, meta: string, id: string 
     return blame('work_dir', `is no longer ${runningFlags.get('work_dir')}, ${consequenceText}`)
   return {
     message: `${meta}/slaves/latest does not hold its id ${id}, ${consequenceText}`,
-    fix: { words: 'see whether its disk is mounted', command: shell`ls -l ${`${meta}/slaves`}` },
+    suggestion: { words: 'see whether its disk is mounted', command: shell`ls -l ${`${meta}/slaves`}` },
   }
 }

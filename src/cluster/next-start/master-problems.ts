@@ -34,5 +34,5 @@ async function findLogProblem(
   const { files } = await probes.unpack('packFolder', replicatedLogFolder)
   if (files.size === 0) return isNewWorkDir && blame('work_dir', `is now ${workDir}, where there is no replicated log`)
   const damageMessage = findLevelDbDamage(replicatedLogFolder, files)
-  return damageMessage !== undefined && { message: damageMessage, fix: 'rebuild-log' }
+  return damageMessage !== undefined && { message: damageMessage, suggestion: 'rebuild-log' }
 }

@@ -179,10 +179,11 @@ function findTlsProblems({ unit, probes: prober }: MesosStart): Promise<FoundPro
     ['KEY', 'CERT', 'CA'].map(async fileKind => {
       const envVar = `LIBPROCESS_SSL_${fileKind}_FILE`
       const { value: pemPath, file: envFile } = unit.variables.get(envVar) ?? { ...sslEnabledSetting, value: undefined }
-      const fix = envFile === undefined ? undefined : { fileToEdit: envFile }
-      if (pemPath === undefined) return fileKind !== 'CA' && { message: `LIBPROCESS_SSL_ENABLED needs ${envVar}`, fix }
+      const suggestion = envFile === undefined ? undefined : { fileToEdit: envFile }
+      if (pemPath === undefined)
+        return fileKind !== 'CA' && { message: `LIBPROCESS_SSL_ENABLED needs ${envVar}`, suggestion }
       const hasPemHeader = (await prober.ask('fileMatches', pemPath, '-----BEGIN ')) !== undefined
-      return !hasPemHeader && { message: `${envVar} names ${pemPath}, which is missing or no PEM file`, fix }
+      return !hasPemHeader && { message: `${envVar} names ${pemPath}, which is missing or no PEM file`, suggestion }
     }),
   )
 }

@@ -61,7 +61,10 @@ export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes
     new Map(listFlags(runningEnv, runningProcess.argv).map(([name, { value }]) => [getCanonicalFlagName(name), value]))
   const blame = (flagName: string, problemMessage: string): StartProblem => {
     const { label: flagLabel = `MESOS_${flagName.toUpperCase()}`, file = undefined } = nextFlags.get(flagName) ?? {}
-    return { message: `${flagLabel} ${problemMessage}`, fix: file === undefined ? undefined : { fileToEdit: file } }
+    return {
+      message: `${flagLabel} ${problemMessage}`,
+      suggestion: file === undefined ? undefined : { fileToEdit: file },
+    }
   }
   const flags = new Map([...nextFlags].map(([flagName, { value }]) => [flagName, value]))
   const readFlagFile = async (flagName: string, flagValue: string): Promise<StartProblem | undefined> => {

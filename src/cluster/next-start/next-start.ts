@@ -86,12 +86,13 @@ export async function findStartProblems(
   return [...new Map(allProblems.map(problem => [`${problem.unitName} ${problem.message}`, problem])).values()]
 }
 
-export function suggestStartFix(node: NodeName, { unitName, fix }: UnitProblem): Suggestion {
-  if (fix === 'free-space') return suggest`see what fills the disk:  dcosctl disk ${node}`
-  if (fix === 'rebuild-log')
+export function suggestStartFix(node: NodeName, { unitName, suggestion }: UnitProblem): Suggestion {
+  if (suggestion === 'free-space') return suggest`see what fills the disk:  dcosctl disk ${node}`
+  if (suggestion === 'rebuild-log')
     return suggest`end this run, and rebuild it from the other masters:  ${formatRepairLogsCommand(node)}`
-  if (fix && 'fileToEdit' in fix) return suggest`on ${node}, correct it:  sudo vi ${fix.fileToEdit}`
-  const { words: advice, command } = fix ?? {
+  if (suggestion && 'fileToEdit' in suggestion)
+    return suggest`on ${node}, correct it:  sudo vi ${suggestion.fileToEdit}`
+  const { words: advice, command } = suggestion ?? {
     words: 'see how it is started',
     command: shell`systemctl cat ${unitName}`,
   }

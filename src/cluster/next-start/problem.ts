@@ -12,7 +12,7 @@ import type { UnitStart } from './units.ts'
 export interface StartProblem {
   readonly message: string
   /** What helps. Without it, the operator is shown the unit. */
-  readonly fix?:
+  readonly suggestion?:
     | { readonly fileToEdit: string }
     | { readonly words: string; readonly command: ShellCommand }
     | 'free-space'
@@ -59,8 +59,11 @@ export async function requireProgram(
 export async function requireWritableFolder(probes: HostProbes, user: string, folder: string): Promise<FoundProblems> {
   const problem = findFolderProblem(parseKeyValues((await probes.ask('inspectFolder', user, folder)) ?? ''), 'folder')
   if (problem === undefined || problem === 'unknown') return undefined
-  const [fixText, command] = problem.fix ?? []
-  return { message: `it ${problem.message}`, fix: fixText && command ? { words: fixText, command } : 'free-space' }
+  const [fixText, command] = problem.suggestion ?? []
+  return {
+    message: `it ${problem.message}`,
+    suggestion: fixText && command ? { words: fixText, command } : 'free-space',
+  }
 }
 
 /** Returns what is wrong with a LevelDB, which a running process does not read again. One without files is recreated. */

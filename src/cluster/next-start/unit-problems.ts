@@ -32,7 +32,7 @@ export async function findUnitProblems(
       willDaemonReload &&
         get('NeedDaemonReload') === 'yes' && {
           message: "its unit files have changed, and can't be checked until systemd has read them",
-          fix: { words: 'let systemd read them', command: shell`systemctl daemon-reload` },
+          suggestion: { words: 'let systemd read them', command: shell`systemctl daemon-reload` },
         },
       unit.missingFiles.map(missingPath => ({ message: `its environment file ${missingPath} is missing` })),
       /^\d+$/.test(get('LimitNOFILE')) &&
@@ -67,7 +67,10 @@ async function findFailedDependencies(hostProbes: HostProbes, { get }: UnitStart
     const state = dependency.get('LoadState') === 'loaded' ? dependency.get('ActiveState') : dependency.get('LoadState')
     if (state === 'active' || state === 'inactive') return []
     const command = shell`systemctl status ${dependency.get('Id')}`
-    return { message: `it requires ${dependency.get('Id')}, which is ${state}`, fix: { words: 'see why', command } }
+    return {
+      message: `it requires ${dependency.get('Id')}, which is ${state}`,
+      suggestion: { words: 'see why', command },
+    }
   })
 }
 
@@ -87,7 +90,10 @@ async function findCommandProblem(prober: HostProbes, unit: UnitStart, command: 
   const pendingTrialRun = isSafeToTry ? runLikeUnit(prober, { ...unit, user: 'root', variables }, line) : undefined
   const [programProblem, trialRunResult] = await Promise.all([pendingProgramProblem, pendingTrialRun])
   if (programProblem || trialRunResult?.hasSucceeded !== false) return programProblem
-  return { message: `it waits for \`${line}\`, which fails`, fix: { words: 'see why', command: splitCommand(line) } }
+  return {
+    message: `it waits for \`${line}\`, which fails`,
+    suggestion: { words: 'see why', command: splitCommand(line) },
+  }
 }
 
 /** A unit's command often only starts another program. Whatever runs in the unit now must be there to run again. */

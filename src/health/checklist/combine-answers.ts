@@ -1,5 +1,6 @@
 // Combines the answers of several nodes into one check result.
 
+import type { Problem } from '../../base/findings.ts'
 import { compareWorstFirst, type NodeCheckProblem, type Severity } from '../../base/findings.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import type { Suggestion } from '../../base/text/suggestion.ts'
@@ -15,12 +16,9 @@ interface FindingTexts {
   readonly remedy: Suggestion
 }
 
-interface NodeProblem {
+interface NodeProblem extends Problem {
   readonly node: NodeName
-  readonly message: string
-  /** Undefined for the health check's own severity, which is the upper limit. */
   readonly severity?: Severity | undefined
-  readonly isStateUnknown?: boolean
 }
 
 /**
@@ -39,13 +37,13 @@ export function combineNodeAnswers<T>(
       const problem = findNodeProblem(answer.value, node)
       if (typeof problem === 'string') problems.push({ node, message: problem })
       else if (problem) problems.push({ node, ...problem })
-    } else problems.push({ node, message: stripNodeName(answer), isStateUnknown: !answer.isDown })
+    } else problems.push({ node, message: stripNodeName(answer), isUnknown: !answer.isDown })
   }
   if (problems.length === 0) return { well: true, saw: sawIfHealthy, wanted }
   const problemTexts = [...Map.groupBy(problems, ({ message }) => message)].map(
     ([sharedMessage, sameMessageProblems]) => `${formatNodes(sameMessageProblems)}: ${sharedMessage}`,
   )
-  const areAllStatesUnknown = problems.every(({ isStateUnknown }) => isStateUnknown)
+  const areAllStatesUnknown = problems.every(({ isUnknown }) => isUnknown)
   const worstSeverity = findWorstSeverity(problems)
   return {
     well: false,

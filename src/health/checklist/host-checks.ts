@@ -93,7 +93,7 @@ export const survivesRebootHealthCheck: HealthCheck = {
   source: 'https://www.freedesktop.org/software/systemd/man/latest/bootup.html',
   async ask({ inspectBoots }) {
     const { hosts: bootAnswers, sampleNote } = await inspectBoots()
-    const { remedy = 'see what starts it, in cloud-init, rc.local or cron' } =
+    const { suggestion: remedy = 'see what starts it, in cloud-init, rc.local or cron' } =
       getSuccessfulAnswerValues(bootAnswers).find(({ problem }) => problem) ?? {}
     const wording = { wanted: survivesRebootWanted, saw: survivesRebootWanted, remedy }
     const overallFinding = evaluateRespondingNodes(

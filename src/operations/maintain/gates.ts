@@ -36,7 +36,7 @@ import { listObstacles, type Obstacle } from './workloads.ts'
 export const survivesRebootCheck: GateCheck<'survives-reboot'> = async (check, ctx, _signal, _isRetry, run) => {
   const undropped = check.nodes.filter(node => !run?.dropped.has(node))
   const bootByNode = new Map<NodeName, NextBoot>()
-  const remedy = (node: NodeName) => bootByNode.get(node)?.remedy ?? suggest`see why:  dcosctl status`
+  const remedy = (node: NodeName) => bootByNode.get(node)?.suggestion ?? suggest`see why:  dcosctl status`
   const texts = { wanted: survivesRebootWanted, passText: formatNOfNNodes(undropped, 'node'), remedy }
   const verdict = await checkEveryNode(undropped, texts, async node => {
     const boot = await fetchNextBoot(ctx, node)
@@ -114,23 +114,23 @@ export async function checkCapacity(
   const ofAgent = isRetry ? undefined : await findAgentObstacle(ctx, check)
   const [workloads, { id }] = await Promise.all([fetchWorkloads(ctx), fetchAgentStatus(ctx, check)])
   const letTasksEnd = suggest`let jobs finish, and give apps healthy instances on other agents; or let these tasks end:  ${gateOverrideCommandTemplate}`
-  const obstacles: (Obstacle & { readonly remedy: Suggestion | undefined })[] = [
-    ...(ofAgent ? [{ name: ofAgent.saw, description: ofAgent.saw, remedy: ofAgent.remedy }] : []),
-    ...listObstacles(workloads, id, [], check, lacking).map(obstacle => ({ ...obstacle, remedy: letTasksEnd })),
+  const obstacles: Obstacle[] = [
+    ...(ofAgent ? [{ name: ofAgent.saw, message: ofAgent.saw, suggestion: ofAgent.remedy }] : []),
+    ...listObstacles(workloads, id, [], check, lacking).map(obstacle => ({ ...obstacle, suggestion: letTasksEnd })),
   ]
   for (const { schedulerAppId: app, countByAgentId } of workloads) {
     if (app === undefined || !countByAgentId.has(id)) continue
     const verdict = await sdkPlansCompleteCheck({ ask: 'plans-complete', app }, ctx, signal)
-    if (!verdict.well) obstacles.push({ name: app, description: `in ${app}, ${verdict.saw}`, remedy: verdict.remedy })
+    if (!verdict.well) obstacles.push({ name: app, message: `in ${app}, ${verdict.saw}`, suggestion: verdict.remedy })
   }
   if (!obstacles[0])
     return { well: true, saw: check.accepted.length > 0 ? `${wanted}, or its outage is accepted` : wanted, wanted }
-  const { remedy } = obstacles[0]
+  const { suggestion: remedy } = obstacles[0]
   const saw = formatShortList(
-    obstacles.map(({ description }) => description),
+    obstacles.map(({ message }) => message),
     '; ',
   )
-  const differences = obstacles.flatMap(each => each.differences ?? `before ${check.node}: ${each.description}`)
+  const differences = obstacles.flatMap(each => each.differences ?? `before ${check.node}: ${each.message}`)
   const affected = obstacles.map(({ name }) => name)
   return { well: false, saw, wanted, affected, differences, ...(remedy && { remedy }) }
 }
@@ -200,6 +200,6 @@ export async function createConflictFinder(
     )
     return sharedServiceId
       ? `${sharedServiceId} has to recover first`
-      : listObstacles(workloads, getId(canLoseTasksCheck), busyAgentIds, canLoseTasksCheck, lacking)[0]?.description
+      : listObstacles(workloads, getId(canLoseTasksCheck), busyAgentIds, canLoseTasksCheck, lacking)[0]?.message
   }
 }

@@ -1,5 +1,6 @@
 // Decides whether the apps and frameworks of a cluster can do without the tasks on an agent. Pure.
 
+import type { Problem } from '../../base/findings.ts'
 import { formatCount } from '../../base/text/format.ts'
 import type { MissingTask } from '../../plan/facts/task-ledger.ts'
 
@@ -44,10 +45,9 @@ interface Tolerance {
   readonly mustServe?: readonly string[]
 }
 
-export interface Obstacle {
+export interface Obstacle extends Problem {
   readonly name: string
-  readonly description: string
-  /** What an override accepts, if not the description. */
+  /** What an override accepts, if not the message. */
   readonly differences?: readonly string[]
 }
 
@@ -69,14 +69,13 @@ export function listObstacles(
     const hasSpareInstances = minHealthyCount !== undefined && healthyCount > 0 && outageText === undefined
     if (isApp ? !hasSpareInstances || hasLocalVolume : schedulerAppId !== undefined) {
       // It loses the instances of one agent at a time.
-      if (countOn(workload, otherDownAgentIds) > 0)
-        return { name, description: `${name} is losing tasks on another agent` }
+      if (countOn(workload, otherDownAgentIds) > 0) return { name, message: `${name} is losing tasks on another agent` }
       const differences = lacking.flatMap(({ service, difference }) => (isApp && service === name ? difference : []))
-      const description = `${name} lacks ${differences.length} of ${formatCount(wantedCount, 'healthy instance')}`
-      if (differences.length > 0) return { name, description, differences }
+      const message = `${name} lacks ${differences.length} of ${formatCount(wantedCount, 'healthy instance')}`
+      if (differences.length > 0) return { name, message, differences }
     }
     const isOutageAccepted = accepted.includes(name) && (!mustServe.includes(name) || keepsServing(workload, agentId))
-    return isOutageAccepted || outageText === undefined ? [] : { name, description: outageText }
+    return isOutageAccepted || outageText === undefined ? [] : { name, message: outageText }
   }
   return workloads.filter(({ countByAgentId }) => countByAgentId.has(agentId)).flatMap(findObstacle)
 }

@@ -4,6 +4,7 @@ import { access, constants } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { formatWarningLines } from '../../backup/create/warnings.ts'
 import { errorMessage, findErrorSuggestion, hasErrorCode } from '../../base/errors.ts'
+import type { Problem } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -17,7 +18,7 @@ import { listTopLevelSteps } from '../../plan/types.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
 import { warnOfCertificateEnd } from '../login-certificates.ts'
 import type { FirstAnswers } from '../readiness.ts'
-import { cannotRunUnattendedError, type Problem } from './unattended.ts'
+import { cannotRunUnattendedError } from './unattended.ts'
 
 /** Finds, without writing, the folders that this account may not write to, and a signing key that it can't use or make. */
 export async function findLocalProblems(

@@ -2,7 +2,8 @@
 
 import { access, constants } from 'node:fs/promises'
 import { type DcosctlError, errorMessage, hasErrorCode, refusedError } from '../../base/errors.ts'
-import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
+import type { Problem } from '../../base/findings.ts'
+import { suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { resolveSshRoute } from '../../clients/ssh/route.ts'
 import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
 import type { SshTarget } from '../../clients/ssh/target.ts'
@@ -52,13 +53,8 @@ export async function findUnreadableFailureAddresses(
 export const cannotRunUnattendedError = (problems: readonly Problem[]): DcosctlError =>
   refusedError(
     ["This backup can't run unattended:", ...problems.map(({ message }) => `  ${message}`)],
-    ...uniqueSuggestions(problems.map(({ suggestion }) => suggestion)),
+    ...uniqueSuggestions(problems.flatMap(({ suggestion }) => suggestion ?? [])),
   )
-
-export interface Problem {
-  readonly message: string
-  readonly suggestion: Suggestion
-}
 
 /** Reports the masters and jump hosts for which there is no SSH key without a passphrase. */
 async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {

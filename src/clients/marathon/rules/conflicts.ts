@@ -29,9 +29,17 @@ const conflict = (
   appOrPodId: string,
   fieldPath: DefinitionIssue['path'],
   reason: string,
-  advice: string,
+  suggestion: string,
   message = `${reason}.`,
-): DefinitionConflict => ({ id: appOrPodId, kind: 'invalid', path: fieldPath, reportedAt: [], reason, advice, message })
+): DefinitionConflict => ({
+  id: appOrPodId,
+  kind: 'invalid',
+  path: fieldPath,
+  reportedAt: [],
+  reason,
+  suggestion,
+  message,
+})
 
 function* findIdConflicts(appsAndPods: readonly Member[]): Iterable<DefinitionConflict> {
   const kindById = new Map(appsAndPods.map(({ id, kind }) => [id, kind]))

@@ -17,7 +17,7 @@ export const podConstraintsFieldShape = set(
   ),
 )
 
-type Mistake = readonly [reason: string, advice: string, message?: string]
+type Mistake = readonly [reason: string, suggestion: string, message?: string]
 
 function mistakeIn(attribute: string | undefined, operator: string, operand: string | undefined): Mistake | undefined {
   if (attribute === '') return ['illegal constraint specification', 'begin with an attribute, or "hostname"']

@@ -54,7 +54,7 @@ export const appContainerFieldShapes: FieldShapes = {
   resourceLimits,
   executor: text({
     default: '',
-    pattern: { test: path => path === '//cmd' || !/\/(\/|$)/.test(path), advice: 'write a path, or remove it' },
+    pattern: { test: path => path === '//cmd' || !/\/(\/|$)/.test(path), suggestion: 'write a path, or remove it' },
   }),
   executorResources: object(executorResourceFields, { sinceMinor: 6 }),
   fetch: artifacts,

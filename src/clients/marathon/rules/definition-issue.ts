@@ -11,7 +11,7 @@ export interface DefinitionIssue {
   readonly path: DefinitionValueWithPath['path']
   /** The message for the user. It never quotes environment values, commands or addresses, which may hold secrets. */
   readonly message: string
-  readonly advice: string
+  readonly suggestion: string
   /** Marathon's own error text, which may quote any value. */
   readonly reason?: string
   /** The path that Marathon's response names, if it differs from the field to correct. */

@@ -62,13 +62,18 @@ export class DefinitionUnderValidation {
   }
 
   warn({ path }: DefinitionValueWithPath, message: string, suggestion: string): void {
-    this.issues.push({ kind: 'changed', path, message, advice: suggestion })
+    this.issues.push({ kind: 'changed', path, message, suggestion: suggestion })
   }
 
   /** Records a rejection. `reason` uses Marathon's exact wording, so that a web search finds it. */
-  refuse({ path }: DefinitionValueWithPath, reason: string, advice: string, more: Partial<DefinitionIssue> = {}): void {
+  refuse(
+    { path }: DefinitionValueWithPath,
+    reason: string,
+    suggestion: string,
+    more: Partial<DefinitionIssue> = {},
+  ): void {
     const message = `Marathon refuses ${path.length === 0 ? 'it' : formatFieldName(path)}: ${reason.replace(/\.$/, '')}.`
-    this.issues.push({ kind: 'invalid', path, reason, message, advice, ...more })
+    this.issues.push({ kind: 'invalid', path, reason, message, suggestion, ...more })
   }
 
   /** Rejects duplicate values. 0 may be repeated, because it stands for any port. */

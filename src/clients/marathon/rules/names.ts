@@ -11,7 +11,7 @@ const isPart = (segment: string): boolean =>
 
 export const appIdPattern: TextValidatorWithAdvice = {
   test: id => id.split('/').every(isPart),
-  advice: 'use lower-case letters, digits and hyphens, with a letter or digit at both ends',
+  suggestion: 'use lower-case letters, digits and hyphens, with a letter or digit at both ends',
 }
 
 export const idFieldShape = fieldShapeBuilders.requiredText({ pattern: appIdPattern })
@@ -60,7 +60,7 @@ export function makeAppDependenciesAbsolute(draft: DefinitionUnderValidation): v
     if (dependencyNode.text === undefined) return dependencyNode.value
     const id = toAbsoluteAppId(dependencyNode.text, draft.group)
     if (!appIdPattern.test(id))
-      draft.refuse(dependencyNode, `must fully match regular expression ${partRule}`, appIdPattern.advice, {
+      draft.refuse(dependencyNode, `must fully match regular expression ${partRule}`, appIdPattern.suggestion, {
         message: `${id} is no id.`,
       })
     rejectReservedIdSuffix(draft, dependencyNode)

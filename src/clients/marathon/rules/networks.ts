@@ -18,7 +18,7 @@ export const networksFieldShape = list(
     name: name({
       pattern: {
         test: networkName => /^[a-z0-9]([-a-z0-9_]*[a-z0-9])?$/.test(networkName),
-        advice: 'use lower-case letters, digits, hyphens and underscores',
+        suggestion: 'use lower-case letters, digits, hyphens and underscores',
       },
     }),
     labels: labels(),

@@ -13,7 +13,10 @@ const variable = either(({ value }) =>
 export const appEnvironmentFieldShape = map(variable)
 
 export const podEnvironmentFieldShape = map(variable, {
-  pattern: { test: name => /^[a-zA-Z_]\w{0,253}$/.test(name), advice: 'name it with letters, digits and underscores' },
+  pattern: {
+    test: name => /^[a-zA-Z_]\w{0,253}$/.test(name),
+    suggestion: 'name it with letters, digits and underscores',
+  },
 })
 
 export const secretsFieldShape = map(object({ source: requiredText() }))

@@ -24,7 +24,7 @@ interface Options {
 
 export interface TextValidatorWithAdvice {
   test(text: string): boolean
-  readonly advice: string
+  readonly suggestion: string
 }
 
 export type FieldShapes = Readonly<Record<string, FieldShape>>
@@ -47,7 +47,7 @@ const simple =
 
 const namePattern: TextValidatorWithAdvice = {
   test: candidateName => /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(candidateName),
-  advice: 'use lower-case letters, digits and hyphens, with a letter or digit at both ends',
+  suggestion: 'use lower-case letters, digits and hyphens, with a letter or digit at both ends',
 }
 
 export const fieldShapeBuilders = {
@@ -181,13 +181,13 @@ export class DefinitionFieldReader {
         kind: 'unknown',
         path,
         message: `Marathon does not know the field ${writtenFieldName}.`,
-        advice: removalAdvice,
+        suggestion: removalAdvice,
         known: knownFieldNames,
       })
     }
     if (!isObject(parentObj.value) && !Object.values(fieldShapes).some(({ required }) => required)) {
       const message = `${formatFieldName(parentObj.path)} is not an object, so Marathon takes its defaults instead.`
-      this.objections.push({ kind: 'changed', path: parentObj.path, message, advice: example(fieldShapes) })
+      this.objections.push({ kind: 'changed', path: parentObj.path, message, suggestion: example(fieldShapes) })
     }
     return normalizedFields
   }
@@ -219,7 +219,7 @@ export class DefinitionFieldReader {
 
   #match({ pattern }: Plain, field: DefinitionValueWithPath, textToMatch: string): void {
     if (pattern && !pattern.test(textToMatch))
-      this.#malformed(field, 'error.pattern', 'has a form that Marathon refuses', pattern.advice)
+      this.#malformed(field, 'error.pattern', 'has a form that Marathon refuses', pattern.suggestion)
   }
 
   #wrongType(field: DefinitionValueWithPath, typeName: keyof typeof types, code: string = types[typeName][0]): Json {
@@ -239,7 +239,7 @@ export class DefinitionFieldReader {
       path,
       reason: marathonErrorText,
       message: `${formatFieldName(path)} ${problemText}.`,
-      advice: suggestion,
+      suggestion: suggestion,
       ...issueOverrides,
     })
     return isJson(value) ? structuredClone(value) : String(value)

@@ -162,7 +162,7 @@ export function predictMarathonRejections(
     ),
   ]
   const harmfulIssue = rejections.find(({ kind }) => kind === 'breaks')
-  if (harmfulIssue) throw refusedError(`${harmfulIssue.id}: ${harmfulIssue.message}`, harmfulIssue.advice)
+  if (harmfulIssue) throw refusedError(`${harmfulIssue.id}: ${harmfulIssue.message}`, harmfulIssue.suggestion)
   const planNotes = rejections.slice(0, maxRejectionsShown).map(({ id, message }) => `Expect ${id} to fail. ${message}`)
   return rejections.length > maxRejectionsShown
     ? [...planNotes, `Expect ${formatCount(rejections.length - maxRejectionsShown, 'more refusal')}.`]

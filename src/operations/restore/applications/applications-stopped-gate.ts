@@ -1,9 +1,10 @@
 // Checks right before a restore writes that the applications are stopped, and have not run since the plan was made.
 
 import { errorMessage } from '../../../base/errors.ts'
+import type { Problem } from '../../../base/findings.ts'
 import { mapParallel } from '../../../base/parallel.ts'
 import { formatFullList, formatShortList } from '../../../base/text/format.ts'
-import { prefixSuggestion, type Suggestion, suggest } from '../../../base/text/suggestion.ts'
+import { prefixSuggestion, suggest } from '../../../base/text/suggestion.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { NoZookeeperServerError, ZookeeperRefusedError } from '../../../clients/zookeeper/session/errors.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
@@ -11,14 +12,11 @@ import { listMastersWithShell } from '../../../cluster/context/kind.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { StoppedApplication } from '../../../plan/checks.ts'
-import type { CheckVerdict } from '../../../plan/types.ts'
 import { readCurrentMemberZnodeTrees } from '../zookeeper/current-tree.ts'
 import type { Application } from './application.ts'
 import { knownApplications } from './index.ts'
 import { collectApplicationZnodes, readZnodesByPatterns } from './read-znodes.ts'
 import { ApplicationZnodeCollector, joinZnodePath, listServers, parseZnodeCounter } from './znodes.ts'
-
-type Problem = Pick<CheckVerdict, 'saw'> & { readonly remedy: Suggestion }
 
 const planAgain = suggest`make a new plan, after:  dcosctl run abandon --reason '…'`
 
@@ -28,7 +26,9 @@ export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async
   try {
     const trees = await readLiveTrees(ctx, applications, signal)
     const [problem] = trees.flatMap(tree => applications.flatMap(application => findProblem(tree, application) ?? []))
-    return problem ? { well: false, wanted, ...problem } : { well: true, wanted, saw: `no server of ${appNames} runs` }
+    return problem
+      ? { well: false, wanted, saw: problem.message, remedy: problem.suggestion ?? planAgain }
+      : { well: true, wanted, saw: `no server of ${appNames} runs` }
   } catch (error) {
     if (error instanceof ZookeeperRefusedError) {
       const suggestion = prefixSuggestion(`let dcosctl log in; or stop ${appNames}, then ZooKeeper, and `, planAgain)
@@ -88,13 +88,13 @@ const findApplication = (appId: string): Application | undefined => knownApplica
 function findProblem(liveTree: ApplicationZnodeCollector, stoppedApp: StoppedApplication): Problem | undefined {
   const { id, name, roots, startCounters } = stoppedApp
   const application = findApplication(id)
-  if (!application) return { saw: `this version of dcosctl does not know ${name}`, remedy: planAgain }
+  if (!application) return { message: `this version of dcosctl does not know ${name}`, suggestion: planAgain }
   const startCounterPath = application.mustBeStopped?.startCounter
   const runningServers = [...new Set(roots.flatMap(root => listServers(application, liveTree.get(application, root))))]
   if (runningServers.length > 0)
     return {
-      saw: `${name} runs: ${formatShortList(runningServers)}`,
-      remedy: startCounterPath
+      message: `${name} runs: ${formatShortList(runningServers)}`,
+      suggestion: startCounterPath
         ? prefixSuggestion(`stop ${name}, and `, planAgain)
         : suggest`stop ${name}, then:  dcosctl run resume`,
     }
@@ -102,7 +102,10 @@ function findProblem(liveTree: ApplicationZnodeCollector, stoppedApp: StoppedApp
     const startCount = parseZnodeCounter(liveTree.get(application, installationRoot).get(startCounterPath ?? '')?.text)
     const counter = startCounters.find(({ path }) => path === joinZnodePath(installationRoot, startCounterPath ?? ''))
     if (counter && startCount !== undefined && !counter.values.includes(startCount))
-      return { saw: `${name} has run since the plan was made: ${counter.path} is ${startCount} now`, remedy: planAgain }
+      return {
+        message: `${name} has run since the plan was made: ${counter.path} is ${startCount} now`,
+        suggestion: planAgain,
+      }
   }
   return undefined
 }

@@ -155,7 +155,7 @@ describe('the next boot', () => {
   })
 
   test('the advice unmasks a masked service, which systemd refuses to enable', () => {
-    expect(judge('needs=ssh.service', 'needs=zk.service', 'not-loaded=ssh.service').remedy).toBe(
+    expect(judge('needs=ssh.service', 'needs=zk.service', 'not-loaded=ssh.service').suggestion).toBe(
       'run `systemctl unmask ssh; systemctl enable ssh; systemctl enable zk` there',
     )
   })
@@ -164,7 +164,7 @@ describe('the next boot', () => {
     [[], 'systemctl enable dcos.target'],
     [['job=dcos.target'], 'systemctl add-wants dcos.target dcos-marathon'],
   ])('a unit of DC/OS with %j needs %s', (jobs, command) => {
-    expect(judge('needs=dcos-marathon.service', ...jobs).remedy).toBe(`run \`${command}\` there`)
+    expect(judge('needs=dcos-marathon.service', ...jobs).suggestion).toBe(`run \`${command}\` there`)
   })
 
   test.each([

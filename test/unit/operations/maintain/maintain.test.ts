@@ -103,8 +103,7 @@ describe('what keeps a1 from going down', () => {
   const single = { countByAgentId: new Map([['a1', 1]]), wantedCount: 1, healthyCount: 1 }
   const obstacle = (change: Partial<Workload>, busyIds: readonly string[] = [], tolerance = {}, lack = 0) => {
     const lacking = Array(lack).fill({ service: '/web', difference: 'an instance' })
-    return listObstacles([{ ...web, ...change }], 'a1', busyIds, { accepted: [], ...tolerance }, lacking)[0]
-      ?.description
+    return listObstacles([{ ...web, ...change }], 'a1', busyIds, { accepted: [], ...tolerance }, lacking)[0]?.message
   }
 
   test("at Marathon's default, an app loses the instances of one agent at a time", () => {

@@ -60,8 +60,8 @@ export function validationIssueToLintProblem(
   validationIssue: LocatedValidationIssue,
   liveCluster: LiveMarathonAndAgents | undefined,
 ): readonly [LintRuleInfo, LintProblem] | undefined {
-  const { kind, at, path, message, advice, setting, since = 0 } = validationIssue
-  const problem = { field: at, message, suggestion: advice }
+  const { kind, at, path, message, suggestion, setting, since = 0 } = validationIssue
+  const problem = { field: at, message, suggestion: suggestion }
   if (kind === 'unknown')
     return isHarmlessField(validationIssue)
       ? undefined
@@ -75,7 +75,11 @@ export function validationIssueToLintProblem(
   if (!liveCluster && setting)
     return [
       marathonValidationRules.cluster,
-      { field: at, message: `${message} That depends on ${setting}.`, suggestion: `let --live decide, or ${advice}` },
+      {
+        field: at,
+        message: `${message} That depends on ${setting}.`,
+        suggestion: `let --live decide, or ${suggestion}`,
+      },
     ]
   if (liveCluster && since > liveCluster.settings.minor)
     return [
