@@ -78,6 +78,13 @@ ${formatExitCodeHelp({
     const { flags } = await this.parse(Backup)
     this.#isQuiet = flags.quiet
     const { runBackup } = await import('../../src/entry/backup.ts')
-    return runBackup(this, flags)
+    return runBackup(this, {
+      ...flags,
+      skipIfBusy: flags['skip-if-busy'],
+      waitIfBusy: flags['wait-if-busy'],
+      startWithin: flags['start-within'],
+      probesStores: flags['probe-stores'],
+      nextStartMs: flags['next-start'],
+    })
   }
 }

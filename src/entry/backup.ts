@@ -1,12 +1,96 @@
-// `dcosctl backup`.
+// `dcosctl backup`, for cron or a user.
 
+import { dirname } from 'node:path'
+import { type BackupWarnings, collectBackupWarnings } from '../backup/create/warnings.ts'
+import { isVerbose } from '../base/debug-log.ts'
+import { DcosctlError, errorMessage } from '../base/errors.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import { type BackupFlags, runBackupCommand } from '../runs/backup-command/back-up.ts'
+import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
+import type { ClusterFile } from '../cluster/config/schema.ts'
+import { assertStoreExists } from '../cluster/context/stores.ts'
+import { withClusterFromFile } from '../cluster/open.ts'
+import { getRunsFolder } from '../engine/runs.ts'
+import { toPlanJson } from '../plan/dcos-plan.ts'
+import { formatPlan } from '../plan/text.ts'
+import { type BackupCommandOptions, backUp, previewBackup } from '../runs/backup-command/back-up.ts'
+import { isQuietRun } from '../runs/backup-command/options.ts'
+import { buildRunReport } from '../runs/reports/format-run.ts'
+import { hasObjectKind, type Manifest } from '../store/manifest.ts'
+import { lacksZookeeperMajority } from '../store/restorable.ts'
 
-export const runBackup = async (command: BaseCommand, flags: BackupFlags) =>
-  command.report(
-    await runBackupCommand(flags, command.printNote, async ctx => {
-      const { getHealthStrategyForClusterKind } = await import('../health/strategy.ts')
-      await getHealthStrategyForClusterKind(ctx).recordMetrics(ctx, process.env)
-    }),
+type Output = Pick<BaseCommand, 'printNote' | 'report' | 'jsonEnabled'>
+
+export async function runBackup(command: Output, options: BackupCommandOptions) {
+  const environment = process.env
+  const loaded = await loadClusterFile(listConfigLocations(options.config, environment, process.cwd()))
+  const { file, path: configPath } = loaded
+  // Every other command prints these warnings, so they need not trigger a mail from cron.
+  if (!options.unattended) loaded.warnings.forEach(command.printNote)
+  if (options.store !== undefined) assertStoreExists({ file }, options.store)
+  if (options.plan) return showPlan(command, file, options)
+
+  const quiet = isQuietRun(options)
+  // A script that reads the JSON must not use up the one mail about a warning.
+  const isMailed = options.unattended || (quiet && !command.jsonEnabled() && process.stderr.isTTY !== true)
+  const stateFolder = dirname(getRunsFolder(environment, file.cluster.name))
+  const warnings = collectBackupWarnings(stateFolder, isMailed, command.printNote)
+  const notifyOptions = { file, configPath, environment, skipIfPreviousRuns: options.unattended, warn: warnings.warn }
+  const outcome = await backUp(notifyOptions, { ...options, quiet }, warnings).catch(async (failure: unknown) => {
+    const isSkipped = failure instanceof DcosctlError && failure.code === 'SKIPPED'
+    await warnings.finish({ wasTaken: false, hasFailed: !isSkipped })
+    throw failure
+  })
+  if (options.unattended) await recordMetrics(file, warnings)
+  await warnings.finish({ wasTaken: outcome.backup !== undefined, hasFailed: outcome.error !== undefined })
+  return command.report(buildBackupReport(outcome, warnings, quiet))
+}
+
+async function showPlan(command: Output, file: ClusterFile, options: BackupCommandOptions) {
+  const { plan, readiness } = await previewBackup(file, options, process.env, command.printNote)
+  const text = `${readiness}\n\n${formatPlan(plan, { isVerbose: isVerbose() })}`
+  return command.report({ text, json: toPlanJson(plan), error: undefined })
+}
+
+/** The backup is stored and the notifications are sent, so a failure here loses only the measurements. */
+const recordMetrics = (file: ClusterFile, { warn }: BackupWarnings): Promise<void> =>
+  withClusterFromFile(file, async ctx => {
+    const { getHealthStrategyForClusterKind } = await import('../health/strategy.ts')
+    await getHealthStrategyForClusterKind(ctx).recordMetrics(ctx, process.env)
+  }).catch(error => warn(`The numbers for dcosctl check --since could not be saved: ${errorMessage(error)}.`))
+
+function buildBackupReport(
+  { result, backup, error }: Awaited<ReturnType<typeof backUp>>,
+  warnings: BackupWarnings,
+  isQuiet: boolean,
+) {
+  const { text, json } = buildRunReport(result)
+  const copiedLines = result.stores.copyTargetStores.map(storeName => `Copied to ${storeName}.`)
+  const disagreement = backup && findZookeeperDisagreementInManifest(backup.manifest)
+  return {
+    text: isQuiet ? '' : [text, ...copiedLines].join('\n'),
+    json: {
+      ...json,
+      store: result.stores.used,
+      backupWarnings: warnings.list(),
+      ...(disagreement && { disagreement }),
+    },
+    error,
+  }
+}
+
+interface ZookeeperDataDisagreement {
+  /** Whether the backup has the data of a majority. */
+  readonly hasMajority: boolean
+  /** The members whose data differs from the majority's. */
+  readonly oddMembers: readonly string[]
+}
+
+function findZookeeperDisagreementInManifest(manifest: Manifest): ZookeeperDataDisagreement | undefined {
+  const divergedMemberNames = manifest.objects.flatMap(backupObject =>
+    hasObjectKind(backupObject, 'zookeeper-files') || hasObjectKind(backupObject, 'zookeeper-znodes')
+      ? (backupObject.content.oddMembers ?? [])
+      : [],
   )
+  const hasMajority = !lacksZookeeperMajority(manifest)
+  return hasMajority && divergedMemberNames.length === 0 ? undefined : { hasMajority, oddMembers: divergedMemberNames }
+}

@@ -1,138 +1,56 @@
-// Implements `dcosctl backup`, for cron or a user. `backUp` shows what happens in which order.
+// Takes one backup, from the delay of its start to its notifications.
 
-import { dirname } from 'node:path'
 import type { BackupMethodFlags } from '../../backup/create/backup-method.ts'
 import { planBackup } from '../../backup/create/plan.ts'
 import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
-import { type BackupWarnings, collectBackupWarnings, type Warn } from '../../backup/create/warnings.ts'
-import { isVerbose } from '../../base/debug-log.ts'
+import type { BackupWarnings, Warn } from '../../backup/create/warnings.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { trackWait } from '../../base/text/pending-waits.ts'
 import { parseStoredSuggestion } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
-import type { CommandReport } from '../../cli/base-command.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import { ZooKeeperError } from '../../clients/zookeeper/session/errors.ts'
 import { assertValidRecipients } from '../../cluster/config/age-recipient.ts'
-import { listConfigLocations, loadClusterFile } from '../../cluster/config/load.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { ContextCache } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../../cluster/context/open-store.ts'
-import {
-  assertStoreExists,
-  getContextForStore,
-  listCopyStoreNames,
-  listStoreNames,
-} from '../../cluster/context/stores.ts'
+import { getContextForStore, listCopyStoreNames, listStoreNames } from '../../cluster/context/stores.ts'
 import { reuseZookeeperSession } from '../../cluster/discovery/zookeeper-session.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
-import { getRunsFolder } from '../../engine/runs.ts'
-import { type DcosPlan, toPlanJson } from '../../plan/dcos-plan.ts'
-import { formatPlan } from '../../plan/text.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listBackupFolders } from '../../store/folders.ts'
 import { gapWarningPrefix } from '../../store/gaps.ts'
-import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
-import { lacksZookeeperMajority } from '../../store/restorable.ts'
 import { abandonCrashedBackups } from '../abandon-crashed-backups.ts'
 import type { RunDisplayFlags, RunResult } from '../drive.ts'
 import { pauseUntilSignal } from '../interruption.ts'
 import { askFirstChecks, formatPlanReadiness } from '../readiness.ts'
-import { buildRunReport, type RunOutcomeJson } from '../reports/format-run.ts'
 import { startRun } from '../start.ts'
 import { backUpToFirstWorkingStore } from './fail-over.ts'
 import { type BackupNotifyOptions, openBackupNotifier } from './notify-result.ts'
-import { getStartDelaySeconds, isQuietRun, parseBusyPolicy, type ScheduledBackupFlags } from './options.ts'
+import { getStartDelaySeconds, parseBusyPolicy, type ScheduledBackupOptions } from './options.ts'
 import { assessAndCopyBackup, type BackupOutcome } from './shortfall.ts'
-import { findLocalProblems, tryTheNight } from './trial.ts'
+import { findLocalProblems, tryScheduledBackup } from './trial.ts'
 import { assertCanRunUnattended, findUnreadableFailureAddresses } from './unattended.ts'
 import { createNoActiveRunAssertion, runWhenNotBusy } from './when-not-busy.ts'
 
-export interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunDisplayFlags, ConfigFlag {
+export interface BackupCommandOptions extends BackupMethodFlags, ScheduledBackupOptions, RunDisplayFlags, ConfigFlag {
   readonly unattended: boolean
-  readonly json?: boolean | undefined
   readonly plan: boolean
   /** With `plan`: writes a test object to each store, which only `backup schedule` asks for. */
-  readonly 'probe-stores'?: boolean | undefined
+  readonly probesStores?: boolean | undefined
   /** With it: when the schedule starts next, in milliseconds since 1970. */
-  readonly 'next-start'?: number | undefined
+  readonly nextStartMs?: number | undefined
   readonly store?: string | undefined
-}
-
-interface BackupJson extends RunOutcomeJson {
-  readonly store: string
-  readonly backupWarnings: readonly string[]
-  /** Set only if ZooKeeper's members had different data. */
-  readonly disagreement?: ZookeeperDataDisagreement
-}
-
-/**
- * Prints the plan with `--plan`; otherwise takes the backup and reports it.
- * @param saveCheckMeasurements called after an unattended backup
- */
-export async function runBackupCommand(
-  flags: BackupFlags,
-  print: (text: string) => void,
-  saveCheckMeasurements: (ctx: ClusterContext) => Promise<void>,
-): Promise<CommandReport<BackupJson | ReturnType<typeof toPlanJson>>> {
-  const environment = process.env
-  const { file, path, warnings } = await loadClusterFile(listConfigLocations(flags.config, environment, process.cwd()))
-  // Every other command prints these warnings, so they need not trigger a mail from cron.
-  if (!flags.unattended) warnings.forEach(print)
-  if (flags.store !== undefined) assertStoreExists({ file }, flags.store)
-  if (flags.plan) {
-    const { plan, readiness } = await planOnly(file, flags, environment, print)
-    return {
-      text: `${readiness}\n\n${formatPlan(plan, { isVerbose: isVerbose() })}`,
-      json: toPlanJson(plan),
-      error: undefined,
-    }
-  }
-  const isQuiet = isQuietRun(flags)
-  // A script that reads the JSON must not use up the one mail about a warning.
-  const isUnattended = flags.unattended || (isQuiet && !flags.json && process.stderr.isTTY !== true)
-  const backupWarnings = collectBackupWarnings(
-    dirname(getRunsFolder(environment, file.cluster.name)),
-    isUnattended,
-    print,
-  )
-  const { warn } = backupWarnings
-  const notifyOptions = { file, configPath: path, environment, skipIfPreviousRuns: flags.unattended, warn }
-  const { result, backup, error } = await backUp(notifyOptions, { ...flags, quiet: isQuiet }, backupWarnings).catch(
-    async (failure: unknown) => {
-      const isSkipped = failure instanceof DcosctlError && failure.code === 'SKIPPED'
-      await backupWarnings.finish({ wasTaken: false, hasFailed: !isSkipped })
-      throw failure
-    },
-  )
-  // The backup is stored and the notifications are sent, so a failure here loses only the measurements.
-  if (flags.unattended)
-    await withClusterFromFile(file, saveCheckMeasurements).catch(error =>
-      warn(`The numbers for dcosctl check --since could not be saved: ${errorMessage(error)}.`),
-    )
-  await backupWarnings.finish({ wasTaken: backup !== undefined, hasFailed: error !== undefined })
-  const { text, json } = buildRunReport(result)
-  const copiedToStoreLines = result.stores.copyTargetStores.map(copyStoreName => `Copied to ${copyStoreName}.`)
-  const zookeeperDisagreement = backup && findZookeeperDisagreementInManifest(backup.manifest)
-  return {
-    text: isQuiet ? '' : [text, ...copiedToStoreLines].join('\n'),
-    json: {
-      ...json,
-      store: result.stores.used,
-      backupWarnings: backupWarnings.list(),
-      ...(zookeeperDisagreement && { disagreement: zookeeperDisagreement }),
-    },
-    error,
-  }
 }
 
 /**
  * Does everything that belongs to one backup, in order. `error` is undefined if a complete new backup is in every store.
  * @throws the error of a backup that never began
  */
-async function backUp(
+export async function backUp(
   notifyOptions: BackupNotifyOptions,
-  flags: BackupFlags,
+  flags: BackupCommandOptions,
   { warn, list: listWarnings }: BackupWarnings,
 ): Promise<BackupOutcome & { readonly error: DcosctlError | undefined }> {
   const { file, environment } = notifyOptions
@@ -235,15 +153,15 @@ const isStoreEmpty = async (ctx: ClusterContext): Promise<boolean> =>
   (await listBackupFolders(await ctx.store(), ctx.file.cluster.name).catch(() => [])).length === 0
 
 /** Builds the plan. With `--unattended`, it is the trial of a schedule. */
-async function planOnly(
+export async function previewBackup(
   file: ClusterFile,
-  flags: BackupFlags,
+  flags: BackupCommandOptions,
   environment: NodeJS.ProcessEnv,
   print: (text: string) => void,
 ): Promise<{ readonly plan: DcosPlan; readonly readiness: string }> {
-  // Validate the flags now, so that a schedule with bad ones fails when it is tried out, not at night.
+  // Validate the flags now, so that a schedule with bad ones fails when it is tried out, not later.
   parseBusyPolicy(flags)
-  const nextBackupMs = (flags['next-start'] ?? 0) + getStartDelaySeconds(flags, file.cluster.id) * 1000
+  const nextBackupMs = (flags.nextStartMs ?? 0) + getStartDelaySeconds(flags, file.cluster.id) * 1000
   assertValidRecipients(file)
   const storeNames = flags.store === undefined ? listStoreNames({ file }) : [flags.store]
   if (flags.unattended)
@@ -252,7 +170,12 @@ async function planOnly(
     const plan = await planBackup(getContextForStore(ctx, flags.store), flags)
     const answers = await askFirstChecks(plan, ctx)
     if (flags.unattended)
-      await tryTheNight(ctx, plan, answers, { storeNames, writes: flags['probe-stores'] === true, nextBackupMs, print })
+      await tryScheduledBackup(ctx, plan, answers, {
+        storeNames,
+        writes: flags.probesStores === true,
+        nextBackupMs,
+        print,
+      })
     const readiness = formatPlanReadiness(plan, answers)
     if (flags.store !== undefined) return { plan, readiness }
     const copyNotes = listCopyStoreNames(ctx).map(copyStore => `Afterwards it is copied to ${copyStore}.`)
@@ -269,21 +192,4 @@ async function requireCredentials(ctx: ClusterContext): Promise<void> {
     const next = [findErrorSuggestion(cause) ?? []].flat()
     throw new DcosctlError('FAILED', { what: `${errorMessage(cause)}.`, state: 'No backup was taken.', next, cause })
   })
-}
-
-interface ZookeeperDataDisagreement {
-  /** Whether the backup has the data of a majority. */
-  readonly hasMajority: boolean
-  /** The members whose data differs from the majority's. */
-  readonly oddMembers: readonly string[]
-}
-
-function findZookeeperDisagreementInManifest(manifest: Manifest): ZookeeperDataDisagreement | undefined {
-  const divergedMemberNames = manifest.objects.flatMap(backupObject =>
-    hasObjectKind(backupObject, 'zookeeper-files') || hasObjectKind(backupObject, 'zookeeper-znodes')
-      ? (backupObject.content.oddMembers ?? [])
-      : [],
-  )
-  const hasMajority = !lacksZookeeperMajority(manifest)
-  return hasMajority && divergedMemberNames.length === 0 ? undefined : { hasMajority, oddMembers: divergedMemberNames }
 }

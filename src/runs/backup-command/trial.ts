@@ -65,7 +65,7 @@ interface TrialOptions {
  * A busy lock is no fault, since it ends. A gap is only a warning, since such a backup is better than none.
  * @throws DcosctlError REFUSED; StoreError if a store can't be listed
  */
-export async function tryTheNight(
+export async function tryScheduledBackup(
   ctx: ClusterContext,
   plan: DcosPlan,
   { blockers }: FirstAnswers,

@@ -3,7 +3,7 @@ import { afterEach, expect, test, vi } from 'vitest'
 import * as lock from '../../../src/cluster/lock/lock-holder.ts'
 import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
 import { listRollingParts } from '../../../src/plan/estimate.ts'
-import { tryTheNight } from '../../../src/runs/backup-command/trial.ts'
+import { tryScheduledBackup } from '../../../src/runs/backup-command/trial.ts'
 import { diagnoseExpiredCertificate } from '../../../src/runs/login-certificates.ts'
 import { askFirstChecks } from '../../../src/runs/readiness.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
@@ -48,7 +48,7 @@ test.each([
   const plan = await planNodeRestart(ctx, { names: ['a1'], reason: 'r', accept: ['task-loss'] }, 'ann')
   const print = vi.fn()
 
-  await tryTheNight(
+  await tryScheduledBackup(
     ctx,
     plan,
     { blockers: [], warnings: [] },

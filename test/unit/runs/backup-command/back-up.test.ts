@@ -6,8 +6,8 @@ import { buildUpgradePlan } from '../../../../runbooks/upgrade.ts'
 import { refusedError } from '../../../../src/base/errors.ts'
 import type { RunStopReason } from '../../../../src/engine/events.ts'
 import { createInitialRunState, replayRunEvents } from '../../../../src/engine/state.ts'
+import { runBackup } from '../../../../src/entry/backup.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
-import { runBackupCommand } from '../../../../src/runs/backup-command/back-up.ts'
 import type { BackupRunResult } from '../../../../src/runs/backup-command/fail-over.ts'
 import { getLastBackupRecordPath, readLastBackupRecord } from '../../../../src/runs/backup-command/record.ts'
 import { runWhenNotBusy } from '../../../../src/runs/backup-command/when-not-busy.ts'
@@ -22,6 +22,7 @@ import { circumstances } from '../../store/sample-backup.ts'
 // Stands in for the run.
 vi.mock(import('../../../../src/runs/backup-command/when-not-busy.ts'))
 
+const output = { printNote: vi.fn(), jsonEnabled: () => false, report: <Json>({ json }: { json: Json }) => json }
 const run = nameOn(20)
 const stores = { used: 'main', failedStores: [], copyTargetStores: [] }
 
@@ -63,7 +64,7 @@ test.each([
   })
   vi.mocked(runWhenNotBusy).mockResolvedValue({ run, state, outcome: { run: 'finished' }, stores })
 
-  const { json } = await runBackupCommand(flags, vi.fn(), vi.fn())
+  const json = await runBackup(output, flags)
 
   const backupWarnings = ["The replicated logs can't be restored: not in the backup."]
   expect(json).toEqual({ run, status: 'finished', store: 'main', backupWarnings, disagreement })
@@ -99,7 +100,7 @@ test.each<[string, readonly [BackupRunResult, ...BackupRunResult[]], number, Bac
   let tries = 0
   vi.mocked(runWhenNotBusy).mockImplementation(async () => ends[Math.min(tries++, ends.length - 1)] ?? ends[0])
 
-  const { json } = await runBackupCommand(setUp().flags, vi.fn(), vi.fn())
+  const json = await runBackup(output, setUp().flags)
 
   expect(tries).toBe(attempts)
   expect(json).toMatchObject({ status: outcome })
@@ -110,7 +111,7 @@ test("a backup that lost its lock, and can't begin again, names the copy that wa
     .mockResolvedValueOnce(left(ofBackup, 'claim-lost'))
     .mockRejectedValue(refusedError('m1 is down.'))
 
-  await expect(runBackupCommand(setUp().flags, vi.fn(), vi.fn())).rejects.toMatchObject({
+  await expect(runBackup(output, setUp().flags)).rejects.toMatchObject({
     message: 'm1 is down.',
     state: expect.stringContaining(`The first, backup ${run}, was cut off: no quorum.`),
   })
@@ -122,7 +123,7 @@ test('a backup that never began is recorded as failed, and no longer listens for
   const listeners = process.listenerCount('uncaughtException')
   vi.mocked(runWhenNotBusy).mockRejectedValue(refusedError('m1 is down.'))
 
-  const backup = runBackupCommand(flags, vi.fn(), vi.fn())
+  const backup = runBackup(output, flags)
 
   await expect(backup).rejects.toMatchObject({ code: 'REFUSED', state: expect.stringContaining('Cluster file: ') })
   expect(await readLastBackupRecord(getLastBackupRecordPath(process.env, name), id)).toMatchObject({
