@@ -270,7 +270,12 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
   'volumes-unknown': [
     {
       ...apps({ unhealthy: ['/db'] }),
-      volumes: { volumeCount: 0, waitingServices: ['/db'], causes: [{ says: '/db waits.', next: ['start it empty'] }] },
+      volumes: {
+        silentNodes: [],
+        volumeCount: 0,
+        waitingServices: ['/db'],
+        causes: [{ says: '/db waits.', next: ['start it empty'] }],
+      },
     },
     '/db waits.',
     'start it empty',

@@ -222,7 +222,7 @@ export function observed(seen: Seen): HealthCheckDataSource {
     inspectNodes: async () => ({ hosts: hostsOf([...masters, ...agents.map(({ hostname }) => hostname)]) }),
     findStepProblems: async () => ({ problems: ofEach(seen.stepProblem) }),
     inspectBoots: async () => ({
-      hosts: ofEach({ problem: seen.bootProblem, remedy: 'enable it', warning: undefined }),
+      hosts: ofEach({ problem: seen.bootProblem, suggestion: 'enable it', warning: undefined }),
       sampleNote: undefined,
     }),
     getCertExpiries: async () => ofEach(certificate),

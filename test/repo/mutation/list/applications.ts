@@ -174,7 +174,7 @@ export const applicationMutations: readonly Mutation[] = [
   mutation(
     'has-run',
     'A plan is void once Kafka has run.',
-    'applications-stopped.ts',
+    'applications-stopped-gate.ts',
     '!counter.values.includes(startCount)',
     'false',
     'restore-kafka',

@@ -158,7 +158,7 @@ export const rolloutMutations: readonly Mutation[] = [
     name: 'rollout/kept-settings',
     rule: 'A reinstallation stops no node whose kept settings would prevent its start.',
     file: 'src/cluster/gates/can-start.ts',
-    find: "typeof fix === 'object' &&",
+    find: "typeof suggestion === 'object' &&",
     replace: 'false &&',
     tests: ['test/unit/cluster/gates/can-start.test.ts'],
   },

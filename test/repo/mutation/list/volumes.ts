@@ -94,7 +94,7 @@ export const volumeMutations: readonly Mutation[] = [
   of(
     'gate',
     'A volume that is newer than the plan pauses the run.',
-    `${restore}/volumes/volumes-kept.ts`,
+    `${restore}/volumes/volumes-kept-gate.ts`,
     'if (lost.length > 0)',
     'if (false)',
     guards,
@@ -102,7 +102,7 @@ export const volumeMutations: readonly Mutation[] = [
   of(
     'gate-silent',
     'The gate does not pass without an answer.',
-    `${restore}/volumes/volumes-kept.ts`,
+    `${restore}/volumes/volumes-kept-gate.ts`,
     'silentNodes.length === 0',
     'true',
     guards,
@@ -174,7 +174,7 @@ export const volumeMutations: readonly Mutation[] = [
   of(
     'apps',
     'A restore counts only the tasks that Marathon knows.',
-    `${restore}/zookeeper/apps-restarted.ts`,
+    `${restore}/zookeeper/apps-restarted-gate.ts`,
     'isServing && knownIds.has(id)',
     'isServing',
     plans,

@@ -118,7 +118,7 @@ describe('the next boot', () => {
     ['a missing disk with nofail', fstab('old.mount', 'missing', 'Wants')],
     ['a dataset of ZFS', ['data=zfs /srv srv.mount /srv/data']],
   ])('brings %s', (_, lines) => {
-    expect(judge(...lines)).toEqual({ problem: undefined, remedy: undefined, warning: undefined })
+    expect(judge(...lines)).toEqual({ problem: undefined, suggestion: undefined, warning: undefined })
   })
 
   test.each([
@@ -151,7 +151,7 @@ describe('the next boot', () => {
     ],
     [fstab('old.mount', 'missing'), 'its boot needs /dev/sdb for old.mount, and that does not exist'],
   ])('fails with %j', (lines, problem) => {
-    expect(judge(...lines)).toMatchObject({ problem, remedy: expect.anything() })
+    expect(judge(...lines)).toMatchObject({ problem, suggestion: expect.anything() })
   })
 
   test('the advice unmasks a masked service, which systemd refuses to enable', () => {

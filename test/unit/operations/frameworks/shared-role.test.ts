@@ -68,7 +68,7 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
       }
       return plan
     }
-    return { ctx, register, cleanUp, left: () => [...fake.agent('a1').reserved, ...fake.agent('a2').reserved] }
+    return { ctx, register, cleanUp, left: () => ['a1', 'a2'].flatMap(name => fake.agent(name).reserved ?? []) }
   }
 
   describe.each([

@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { fetchInstanceIds } from '../../../../../src/clients/marathon/instances.ts'
 import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../../../src/cluster/discovery/volumes.ts'
+import { createHealthCheckDataSource } from '../../../../../src/health/checklist/health-check-data.ts'
 import { volumesKnownHealthCheck } from '../../../../../src/health/checks/volumes.ts'
 import { findVolumeProblems } from '../../../../../src/health/volumes.ts'
 import { deactivateAgentHandler } from '../../../../../src/operations/nodes/drain-agent.ts'
@@ -210,7 +211,7 @@ describe('a kept volume', () => {
     fake.lost.push({ id: 'old-S7', since: '2026-11-01T00:00:00.000Z' })
     fake.unreachableAgents = 1
 
-    const { saw } = await volumesKnownHealthCheck.ask({ ctx: fake.ctx }, 0)
+    const { saw } = await volumesKnownHealthCheck.ask(createHealthCheckDataSource(fake.ctx, { past: [] }), 0)
 
     expect(saw).toContain('; not seen: those on old-S7')
   })
