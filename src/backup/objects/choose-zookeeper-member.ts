@@ -1,4 +1,4 @@
-// Chooses the member that ZooKeeper is copied from: one with the data of the majority.
+// Chooses the member that ZooKeeper is copied from: one with the data of the majority, which has caught up.
 
 import { prefixSuggestion, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
@@ -49,10 +49,17 @@ export async function chooseZookeeperMemberToCopyFrom(
   // Use the order of the cluster file, so that every attempt produces the same message.
   const names = ctx.file.masters.flatMap(({ name }) => (membersToCompare.includes(name) ? [name] : []))
   const compared = await (badNames.size > 0 ? compareMembersZnodeByZnode : compareMemberZnodeCounts)(ctx, names, signal)
-  const from = sortMembersByAgreement([planned, ...orElse], compared).find(name => !badNames.has(name)) ?? planned
+  const usable = sortMembersByAgreement([planned, ...orElse], compared).filter(name => !badNames.has(name))
+  const isCurrent = (name: NodeName) =>
+    compared.liveMembers.some(member => member.name === name) && !compared.laggingMembers?.includes(name)
+  const [best = planned] = usable
+  const isLagging = !hasDivergedMembers(compared) && compared.laggingMembers?.includes(best) === true
+  const from = (isLagging && usable.find(isCurrent)) || best
   const sample = badNames.size > 0 ? undefined : compared.liveMembers.find(({ name }) => name === from)
+  const lagMarks = isLagging &&
+    from === best && { warnings: [`${from} lags behind, so the newest writes may be missing`] }
   if (!hasDivergedMembers(compared))
-    return { from, sample, marks: isKnownDiverged(ctx, from) ? { noMajority: true } : {} }
+    return { from, sample, marks: { ...(isKnownDiverged(ctx, from) && { noMajority: true }), ...lagMarks } }
   const isFromMajority = compared.hasMajority && compared.groups[0]?.includes(from)
   const oddMembers = [...findDivergedMembers(compared)]
   const disagreement = `ZooKeeper's members disagree: ${formatDisagreement(compared)}; `

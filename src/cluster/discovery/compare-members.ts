@@ -9,7 +9,12 @@ import {
   printDataFileHeadsAndTailsScript,
 } from '../../formats/zookeeper/file-edges.ts'
 import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
-import { compareZnodeCounts, type ZnodeCountRound, type ZnodeCountSample } from '../../plan/facts/compare-counts.ts'
+import {
+  compareZnodeCounts,
+  findLaggingMembers,
+  type ZnodeCountRound,
+  type ZnodeCountSample,
+} from '../../plan/facts/compare-counts.ts'
 import { hasDivergedMembers, type MemberComparison, type UncomparedMember } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { getZookeeperServerSettings, listMastersWithShell, listZookeeperVoters } from '../context/kind.ts'
@@ -26,6 +31,8 @@ export interface MemberComparisonResult extends MemberComparison {
   readonly leader: NodeName | undefined
   /** The members that answered and are serving requests. */
   readonly liveMembers: readonly ZnodeCountSample[]
+  /** Those of them that still lack a write which another had when the comparison began. */
+  readonly laggingMembers?: readonly NodeName[]
 }
 
 export interface ZnodeByZnodeComparison extends MemberComparisonResult {
@@ -60,7 +67,15 @@ export async function compareMemberZnodeCounts(
       const notCompared = [...silentMembers, ...comparison.notCompared]
       const leader = roundSamples.find(({ isLeader }) => isLeader)?.name
       const noShell = listMastersWithShell(ctx).length === 0 && ({ isWithoutShell: true } as const)
-      return rememberDivergedMembers(ctx, { ...comparison, ...noShell, notCompared, leader, liveMembers: roundSamples })
+      const laggingMembers = findLaggingMembers(sampleRounds)
+      return rememberDivergedMembers(ctx, {
+        ...comparison,
+        ...noShell,
+        notCompared,
+        leader,
+        liveMembers: roundSamples,
+        laggingMembers,
+      })
     }
     if (hasAnyGap) await pause(suspiciousPauseMs)
   }

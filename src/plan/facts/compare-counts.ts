@@ -73,6 +73,12 @@ export function compareZnodeCounts(rounds: readonly ZnodeCountRound[], voters: r
   }
 }
 
+/** A follower that is cut off from its leader serves until `syncLimit` is over. A new leader's zxid is no write. */
+export function findLaggingMembers(rounds: readonly ZnodeCountRound[]): readonly NodeName[] {
+  const writes = (rounds[0] ?? []).flatMap(({ zxid }) => ((zxid & 0xffff_ffffn) === 0n ? [] : zxid))
+  return (rounds.at(-1) ?? []).flatMap(({ name, zxid }) => (writes.some(write => zxid < write) ? name : []))
+}
+
 /** Returns how many more znodes `memberA` had than `memberB`, in each round that found them in the same state. */
 function listGaps(countRounds: readonly ZnodeCountRound[], memberA: NodeName, memberB: NodeName): readonly number[] {
   return countRounds.flatMap((roundSamples, roundIndex) => {

@@ -69,4 +69,12 @@ export const surveyMutations: readonly Mutation[] = [
     replace: 'readFileScript',
     tests: ['test/unit/cluster/ensemble/first-script.test.ts'],
   },
+  {
+    name: 'survey/lagging-source',
+    rule: 'No backup is copied from a member that lacks acknowledged writes.',
+    file: 'src/backup/objects/choose-zookeeper-member.ts',
+    find: '(isLagging && usable.find(isCurrent)) || best',
+    replace: 'best',
+    tests: ['test/unit/backup/lagging-member.test.ts'],
+  },
 ]
