@@ -4,6 +4,7 @@ import { differingFields, readEachServedZnode } from '../../../backup/verify/tri
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import { formatCount } from '../../../base/text/format.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
 import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import { loadTreeLikeServer } from '../../../formats/zookeeper/loaded-tree.ts'
@@ -18,7 +19,7 @@ const maxZnodesBesideOthers = 50_000
 let roomForTree: Promise<void> = Promise.resolve()
 
 /**
- * Returns how the served tree differs from the one in the files, if it does.
+ * Returns what is wrong with the served tree, if anything. Before 3.9, a server starts although its logs have a gap.
  * @throws OperationError
  */
 export async function compareServedTreeWithFiles(
@@ -32,7 +33,10 @@ export async function compareServedTreeWithFiles(
     const loaded = await loadTreeLikeServer(files, endOfAllLogs).catch(error => ({ why: errorMessage(error) }))
     if ('why' in loaded) throw new OperationError(loaded.why)
     if (loaded.state.totals.znodes <= maxZnodesBesideOthers) makeRoom()
-    return await compareServedTree(client, loaded.state).finally(() => loaded.state.close())
+    const difference = await compareServedTree(client, loaded.state).finally(() => loaded.state.close())
+    if (loaded.firstLost !== undefined)
+      return `would lose data, since its logs lack transaction ${formatHex(loaded.firstLost)}`
+    return difference && `serves another tree than its files hold: ${difference}`
   } finally {
     files.close?.()
     makeRoom()

@@ -177,6 +177,12 @@ async function runTrial(
     throw new OtherTreeError(
       `has files that end at zxid ${formatHex(trialSrvrState.zxid)}, and serves ${formatHex(liveState.zxid)} now`,
     )
+  const isSameState =
+    liveState?.mode === 'standalone' &&
+    liveState.zxid === trialSrvrState.zxid &&
+    liveState.build === trialSrvrState.build
+  if (isSameState && (trialSrvrState.znodes ?? 0) < (liveState.znodes ?? 0))
+    throw new OtherTreeError(`has files with ${trialSrvrState.znodes} znodes, and serves ${liveState.znodes} now`)
   if (hasLeadersDigest && (trialSrvrState.build !== liveBuild || !(await hasLeadersDigest())))
     throw new NeedsComparisonError()
 
@@ -229,7 +235,7 @@ export async function tryLoginAndTree(
   try {
     if (typeof filesOrError === 'string') return [`its tree (${filesOrError})`]
     const difference = filesOrError && (await compareServedTreeWithFiles(clientOrError, filesOrError))
-    if (difference) throw new OtherTreeError(`serves another tree than its files hold: ${difference}`)
+    if (difference) throw new OtherTreeError(difference)
     return []
   } catch (error) {
     if (error instanceof TrialFailedError || !(error instanceof OperationError)) throw error

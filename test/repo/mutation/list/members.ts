@@ -448,4 +448,22 @@ export const memberMutations: readonly Mutation[] = [
     replace: 'if (true) return { well: true,',
     tests: ['test/unit/operations/members/membership/plan.test.ts'],
   },
+  {
+    name: 'trial/gap',
+    rule: 'A gap in the logs fails a trial.',
+    file: 'src/operations/members/trial/served-tree.ts',
+    find: 'loaded.firstLost !== undefined',
+    replace: 'false',
+    tests: ['test/unit/operations/members/trial-data.test.ts'],
+    testTitle: 'gap in the logs',
+  },
+  {
+    name: 'trial/fewer-znodes',
+    rule: 'A standalone server does not stop if its files have fewer znodes.',
+    file: 'src/operations/members/trial/try-start.ts',
+    find: 'if (isSameState &&',
+    replace: 'if (false &&',
+    tests: ['test/unit/operations/members/trial-data.test.ts'],
+    testTitle: 'fewer znodes',
+  },
 ]
