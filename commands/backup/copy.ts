@@ -27,7 +27,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: "the newest backup's key is not trusted", F
 
   async run() {
     const { flags } = await this.parse(BackupCopy)
-    const { runBackupCopy } = await import('../../src/entry/change-backups.ts')
+    const { runBackupCopy } = await import('../../src/entry/copy-and-prune.ts')
     return runBackupCopy(this, flags)
   }
 }

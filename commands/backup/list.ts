@@ -18,7 +18,7 @@ export default class BackupList extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(BackupList)
-    const { runBackupList } = await import('../../src/entry/read-backups.ts')
+    const { runBackupList } = await import('../../src/entry/list-backups.ts')
     return runBackupList(this, flags)
   }
 }

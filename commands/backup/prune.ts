@@ -33,7 +33,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: "a backup failed its read-back, or the newe
 
   async run() {
     const { flags } = await this.parse(BackupPrune)
-    const { runBackupPrune } = await import('../../src/entry/change-backups.ts')
+    const { runBackupPrune } = await import('../../src/entry/copy-and-prune.ts')
     return runBackupPrune(this, flags)
   }
 }

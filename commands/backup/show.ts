@@ -16,7 +16,7 @@ export default class BackupShow extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(BackupShow)
-    const { runBackupShow } = await import('../../src/entry/read-backups.ts')
+    const { runBackupShow } = await import('../../src/entry/list-backups.ts')
     return runBackupShow(this, args.backup, flags)
   }
 }

@@ -17,7 +17,7 @@ Mesos forgets removed frameworks when its leader changes. What they left behind 
 
   async run() {
     const { flags } = await this.parse(FrameworksList)
-    const { runFrameworksList } = await import('../../src/entry/frameworks.ts')
+    const { runFrameworksList } = await import('../../src/entry/list-frameworks.ts')
     return runFrameworksList(this, flags)
   }
 }

@@ -18,7 +18,7 @@ export default class RunHold extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunHold)
-    const { runHold } = await import('../../src/entry/change-runs.ts')
+    const { runHold } = await import('../../src/entry/record-decisions.ts')
     return runHold(this, args.run, args.node, flags)
   }
 }

@@ -12,7 +12,7 @@ export default class RunRelease extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunRelease)
-    const { runRelease } = await import('../../src/entry/change-runs.ts')
+    const { runRelease } = await import('../../src/entry/record-decisions.ts')
     return runRelease(this, args.run, args.node, flags)
   }
 }

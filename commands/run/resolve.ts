@@ -27,7 +27,7 @@ export default class RunResolve extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunResolve)
-    const { runResolve } = await import('../../src/entry/change-runs.ts')
+    const { runResolve } = await import('../../src/entry/record-decisions.ts')
     return runResolve(this, args.run, args.part, flags)
   }
 }

@@ -1,35 +1,19 @@
-// The commands that change a store: `backup copy`, `prune`, `sign` and `remove`.
+// `backup sign` and `backup remove`.
 
-import { type BackupCopyFlags, copyMissingBackups } from '../backup/copy/copy.ts'
 import { planRemoveOrForgetLostBackup } from '../backup/copy/remove.ts'
 import { ensureSigningKey } from '../backup/create/signature-notes.ts'
 import { planSignAllBackups, planSignBackup, type SignAllBackupsOptions } from '../backup/sign/plan-sign.ts'
 import { usageError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import { canPromptUser } from '../cli/prompt-user.ts'
-import type { ConfigFlag, StoreFlags } from '../cluster/context/open-store.ts'
+import type { StoreFlags } from '../cluster/context/open-store.ts'
 import { suggestInStore, withChosenStore } from '../cluster/context/stores.ts'
 import { withCluster } from '../cluster/open.ts'
-import { type PruneFlags, pruneStores } from '../runs/backup-command/prune.ts'
 import { confirmByTypingName } from '../runs/confirm.ts'
 import type { RunDisplayFlags } from '../runs/drive.ts'
 import { type PlanRunFlags, type RunCommand, showOrRunPlan } from '../runs/plan-and-run.ts'
 import { buildRunReport } from '../runs/reports/format-run.ts'
 import { startRun } from '../runs/start.ts'
-
-export async function runBackupCopy(command: BaseCommand, flags: ConfigFlag & BackupCopyFlags) {
-  const copyReport = await withCluster(flags, ctx => copyMissingBackups(ctx, flags))
-  command.printResult(copyReport.text)
-  return command.report({ ...copyReport, text: '' })
-}
-
-export async function runBackupPrune(command: BaseCommand, flags: ConfigFlag & PruneFlags) {
-  const mayAsk = canPromptUser() && !command.jsonEnabled()
-  const pruneReport = await withCluster(flags, ctx => pruneStores(ctx, { ...flags, mayAsk }))
-  command.printResult(pruneReport.text)
-  return command.report({ ...pruneReport, text: '' })
-}
 
 export async function runBackupSign(
   command: RunCommand,

@@ -1,20 +1,13 @@
-// The commands that decide about a paused run: `run resume`, `adopt`, `abandon`, `hold`, `release` and `resolve`.
+// The commands that continue or end a paused run: `run resume`, `adopt` and `abandon`.
 
-import { suggest } from '../base/text/suggestion.ts'
-import type { BaseCommand } from '../cli/base-command.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { releaseLockOfLostRun } from '../cluster/lock/acquire.ts'
 import { withCluster } from '../cluster/open.ts'
-import { createHoldNodeEvent, createReleaseNodeHoldEvent, type StepResolution } from '../engine/operator-decisions.ts'
 import { confirmByTypingName } from '../runs/confirm.ts'
 import type { RunDisplayFlags } from '../runs/drive.ts'
-import { loadRun, loadRunFromFlags, requireLostRunName } from '../runs/find-run.ts'
+import { loadRun, requireLostRunName } from '../runs/find-run.ts'
 import { type RunCommand, reportRun } from '../runs/plan-and-run.ts'
-import {
-  createGateOverrideByCurrentUser,
-  createValidatedResolveStepEvent,
-  journalOperatorDecision,
-} from '../runs/record-decision.ts'
+import { createGateOverrideByCurrentUser } from '../runs/record-decision.ts'
 import { offerRepairAndResume } from '../runs/repair-if-agreed.ts'
 import { formatLostRunLockReleased } from '../runs/reports/format-run.ts'
 import { findStepsOfLostRun } from '../runs/reports/loose-ends.ts'
@@ -49,14 +42,10 @@ export const runAdopt = (
     return reportRun(command, ctx, await adoptRun(ctx, localRun, flags))
   })
 
-interface DecisionFlags extends ConfigFlag {
-  readonly reason: string
-}
-
 export const runAbandon = (
   command: RunCommand,
   run: string | undefined,
-  flags: DecisionFlags & { readonly lost: boolean },
+  flags: ConfigFlag & { readonly reason: string; readonly lost: boolean },
 ) =>
   withCluster(flags, async ctx => {
     if (!flags.lost) {
@@ -70,41 +59,3 @@ export const runAbandon = (
     command.printResult(formatLostRunLockReleased(lostRunName, runningSteps))
     return { run: lostRunName, status: 'released' as const, reason: flags.reason, running: runningSteps }
   })
-
-export async function runHold(command: BaseCommand, run: string | undefined, node: string, flags: DecisionFlags) {
-  const localRun = await loadRunFromFlags(flags, run)
-  const holdEvent = await journalOperatorDecision(localRun, (runState, operator) =>
-    createHoldNodeEvent(runState, node, operator, flags.reason),
-  )
-  command.printResult(
-    [
-      suggest`${node} is on hold. Continue with the other nodes:  dcosctl run resume`,
-      suggest`When it is ready:  dcosctl run release ${node}`,
-    ].join('\n'),
-  )
-  return { run: localRun.run, ...holdEvent }
-}
-
-export async function runRelease(command: BaseCommand, run: string | undefined, node: string, flags: ConfigFlag) {
-  const localRun = await loadRunFromFlags(flags, run)
-  const releaseEvent = await journalOperatorDecision(localRun, (runState, operator) =>
-    createReleaseNodeHoldEvent(runState, node, operator),
-  )
-  command.printResult(suggest`${node} is no longer on hold. Continue with:  dcosctl run resume`)
-  return { run: localRun.run, ...releaseEvent }
-}
-
-export async function runResolve(
-  command: BaseCommand,
-  run: string | undefined,
-  part: string,
-  flags: DecisionFlags & { readonly as: StepResolution },
-) {
-  const localRun = await loadRunFromFlags(flags, run)
-  const resolveEvent = await journalOperatorDecision(localRun, (runState, operator) =>
-    createValidatedResolveStepEvent(runState, part, flags.as, operator, flags.reason),
-  )
-  const outcomeText = { done: 'is done', 'not-done': 'is not done', repair: 'will be repaired' }[flags.as]
-  command.printResult(suggest`Recorded: ${part} ${outcomeText}. Continue with:  dcosctl run resume`)
-  return { run: localRun.run, ...resolveEvent }
-}

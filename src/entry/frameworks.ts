@@ -1,23 +1,12 @@
-// `frameworks list`, `frameworks upgrade` and `frameworks cleanup`.
+// `frameworks upgrade` and `frameworks cleanup`.
 
 import { usageError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
-import type { BaseCommand } from '../cli/base-command.ts'
-import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { withCluster } from '../cluster/open.ts'
-import { discoverFrameworks } from '../operations/frameworks/discover-frameworks.ts'
 import { formatPackageList, listInstalledPackages } from '../operations/frameworks/list-packages.ts'
-import { formatFrameworkList } from '../operations/frameworks/list-text.ts'
 import { planFrameworkCleanup } from '../operations/frameworks/plan-cleanup.ts'
 import { type PackageUpgradeFlags, planPackageUpgrade } from '../operations/frameworks/plan-upgrade.ts'
 import { type PlanCommandFlags, planAndRun, type RunCommand } from '../runs/plan-and-run.ts'
-
-export async function runFrameworksList(command: BaseCommand, flags: ConfigFlag) {
-  const discoveredFrameworks = await withCluster(flags, discoverFrameworks)
-  command.printResult(formatFrameworkList(discoveredFrameworks, command.hasColours()))
-  const { frameworks, unowned, agentsAway, znodes } = discoveredFrameworks
-  return { frameworks, unowned, agentsAway, unreadable: znodes.unreadable }
-}
 
 export async function runFrameworksUpgrade(
   command: RunCommand,

@@ -1,10 +1,8 @@
-// The commands that read backups: `backup list`, `show`, `diff`, `verify` and `extract`.
+// The commands that open a backup: `backup diff`, `verify` and `extract`.
 
-import { buildBackupListReport } from '../backup/copy/list.ts'
 import { type DiffFlags, diffBackups } from '../backup/diff/diff-backups.ts'
 import { extractBackup } from '../backup/extract/extract-backup.ts'
 import { findStoreThatHasBackup } from '../backup/read/locate-backup.ts'
-import { showBackup } from '../backup/read/show.ts'
 import { type TypedFlags, verifyBackupsInEveryStore } from '../backup/verify/verify-backups.ts'
 import { getUserName } from '../base/user-name.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
@@ -13,16 +11,6 @@ import { withChosenStore } from '../cluster/context/stores.ts'
 import { withCluster } from '../cluster/open.ts'
 import { loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
 import type { AcceptRiskFlagValues } from '../operations/upgrade/risks.ts'
-
-export async function runBackupList(command: BaseCommand, flags: StoreFlags) {
-  return command.report(await withCluster(flags, ctx => buildBackupListReport(ctx, flags.store)))
-}
-
-export const runBackupShow = (command: BaseCommand, name: string | undefined, flags: StoreFlags) =>
-  withCluster(flags, async ctx => {
-    const { backup, store } = await findStoreThatHasBackup(ctx, name, flags.store)
-    return command.report(await withChosenStore(ctx, store, storeCtx => showBackup(storeCtx, backup)))
-  })
 
 export async function runBackupDiff(
   command: BaseCommand,

@@ -198,6 +198,7 @@ export function observed(seen: Seen): HealthCheckDataSource {
   return {
     ctx: fakeContext({ masters: 5 }).ctx,
     masters,
+    survey: new Map(),
     fetchSrvr: async () =>
       ofEach({ mode: 'follower', zxid: 1n, version: '3.4.14', znodes: Number(mntr.zk_znode_count) }),
     getLockHolder: async () => undefined,

@@ -211,7 +211,10 @@ describe('a kept volume', () => {
     fake.lost.push({ id: 'old-S7', since: '2026-11-01T00:00:00.000Z' })
     fake.unreachableAgents = 1
 
-    const { saw } = await volumesKnownHealthCheck.ask(createHealthCheckDataSource(fake.ctx, { past: [] }), 0)
+    const { saw } = await volumesKnownHealthCheck.ask(
+      createHealthCheckDataSource(fake.ctx, contextOf().signal, { past: [] }),
+      0,
+    )
 
     expect(saw).toContain('; not seen: those on old-S7')
   })

@@ -1,0 +1,14 @@
+// `frameworks list`.
+
+import type { BaseCommand } from '../cli/base-command.ts'
+import type { ConfigFlag } from '../cluster/context/open-store.ts'
+import { withCluster } from '../cluster/open.ts'
+import { discoverFrameworks } from '../operations/frameworks/discover-frameworks.ts'
+import { formatFrameworkList } from '../operations/frameworks/list-text.ts'
+
+export async function runFrameworksList(command: BaseCommand, flags: ConfigFlag) {
+  const discoveredFrameworks = await withCluster(flags, discoverFrameworks)
+  command.printResult(formatFrameworkList(discoveredFrameworks, command.hasColours()))
+  const { frameworks, unowned, agentsAway, znodes } = discoveredFrameworks
+  return { frameworks, unowned, agentsAway, unreadable: znodes.unreadable }
+}
