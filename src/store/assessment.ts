@@ -5,7 +5,7 @@ import type { ComponentAbsentFromBackup } from '../plan/facts/facts.ts'
 import { getComponentsThatFailedToCopy } from './gaps.ts'
 import type { Manifest } from './manifest.ts'
 import { parseFailedObjectNames } from './merge-verification.ts'
-import { type BackupDateWithClockVerdict, dateBackupByName } from './order.ts'
+import { type BackupDateWithClockVerdict, type DatedBackup, dateBackupByName } from './order.ts'
 import {
   checkRestorableIfIntact,
   emptyTreeText,
@@ -35,8 +35,7 @@ export interface ManifestWithIntegrityInfo {
 }
 
 /** `store` is the name of the store that has the backup, if that is not the one at hand. */
-export interface BackupInStore {
-  readonly backup: string
+export interface BackupInStore extends DatedBackup {
   readonly store?: string
 }
 

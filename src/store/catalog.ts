@@ -148,14 +148,17 @@ export async function openCatalog(
   const listWithZnodes = (): Promise<readonly BackupInStore[]> => {
     withZnodesHere ??= mapParallel(finishedFolders, maxConcurrentStoreRequests, read).then(all =>
       all.flatMap(other =>
-        other.kind === 'whole' && isBackupWithZnodes(other.manifest) ? { backup: other.backup } : [],
+        other.kind === 'whole' && isBackupWithZnodes(other.manifest)
+          ? { ...dateBackupByName(other.backup), manifest: other.manifest }
+          : [],
       ),
     )
     return withZnodesHere
   }
 
-  async function findLastWithZnodes(backupName: string): Promise<BackupInStore | undefined> {
-    const isEarlier = ({ backup }: BackupInStore) => backup < backupName
+  async function findLastWithZnodes(manifest: Manifest): Promise<BackupInStore | undefined> {
+    const isEarlier = (other: BackupInStore) =>
+      compareBackupsOldestFirst(other, { ...dateBackupByName(manifest.backup), manifest }) < 0
     const lastHere = (await listWithZnodes()).findLast(isEarlier)
     if (lastHere) return lastHere
     withZnodesElsewhere ??= catalogOptions.listWithZnodesElsewhere?.()
@@ -169,7 +172,7 @@ export async function openCatalog(
     const trustsRef = referenceBackup?.kind === 'whole' && referenceBackup.signed.by === 'trusted'
     return assessBackup({
       ...evidence,
-      lastWithZnodes: isBackupOfEmptyTree(evidence.manifest) ? await findLastWithZnodes(folder.backup) : undefined,
+      lastWithZnodes: isBackupOfEmptyTree(evidence.manifest) ? await findLastWithZnodes(evidence.manifest) : undefined,
       dating: determineBackupDate(evidence, trustsRef ? referenceBackup : undefined, futureDated.has(evidence.backup)),
     })
   }

@@ -43,7 +43,7 @@ export function getBackupCatalog(
 async function listBackupsWithZnodesInOtherStores(ctx: BackupStoreContext): Promise<readonly BackupInStore[]> {
   const listIn = async (store: string) => {
     const catalog = await openCatalog(await getContextForStore(ctx, store).store(), ctx.file.cluster, { signers: [] })
-    return (await catalog.listWithZnodes()).map(({ backup }) => ({ backup, store }))
+    return (await catalog.listWithZnodes()).map(found => ({ ...found, store }))
   }
   const otherStores = listStoreNames(ctx).filter(name => name !== getStoreName(ctx))
   return (await Promise.all(otherStores.map(name => withStoreTimeLimit(listIn(name)).catch(() => [])))).flat()
