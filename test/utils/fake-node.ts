@@ -746,6 +746,10 @@ function operatorCall(cluster: FakeCluster, node: FakeNode, body: string): Servi
   if (node.mesos !== 'leading') return { status: 307, headers: {}, body: Buffer.alloc(0) }
   const call = parseJson(body)
   const type = textAt(call, 'type')
+  if (type === 'GET_METRICS') {
+    const snapshot = JSON.parse(mesos(cluster, node, '/metrics/snapshot').body.toString())
+    return json({ type, get_metrics: { metrics: Object.entries(snapshot).map(([name, value]) => ({ name, value })) } })
+  }
   if (type === 'GET_TASKS' || type === 'GET_FRAMEWORKS')
     return json({ type, [type.toLowerCase()]: inVersion1(cluster) })
   if (isReserving(type)) return reserve(cluster, type, call)

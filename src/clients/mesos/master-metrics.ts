@@ -1,6 +1,6 @@
 // Reads the metrics and flags of a Mesos master.
 import { z } from 'zod'
-import { fetchServiceJson, type HttpService } from '../http/service.ts'
+import { fetchServiceJson, type HttpService, parseJsonResponse } from '../http/service.ts'
 
 const metricsSchema = z.record(z.string(), z.number())
 export type MesosMetrics = z.output<typeof metricsSchema>
@@ -8,6 +8,20 @@ export type MesosMetrics = z.output<typeof metricsSchema>
 /** Fetches a master's metrics. Every master reports its own, at most twice a second. */
 export const fetchMasterMetrics = (masterClient: HttpService): Promise<MesosMetrics> =>
   fetchServiceJson(masterClient, '/metrics/snapshot', metricsSchema)
+
+const metricsCallSchema = z.object({
+  get_metrics: z.object({ metrics: z.array(z.object({ name: z.string(), value: z.number() })) }),
+})
+
+/** Fetches the leader's metrics through the operator API, which has no rate limit. Asks as usual if that is refused. */
+export async function fetchLeaderMetrics(leader: HttpService): Promise<MesosMetrics> {
+  const path = '/api/v1'
+  const response = await leader.request({ method: 'POST', path, body: '{"type":"GET_METRICS","get_metrics":{}}' })
+  // A master that no longer leads answers 307 or 503.
+  if (response.status !== 200) return fetchMasterMetrics(leader)
+  const { metrics } = parseJsonResponse(leader, path, response, metricsCallSchema).get_metrics
+  return Object.fromEntries(metrics.map(({ name, value }) => [name, value]))
+}
 
 const flagsSchema = z.object({ flags: z.record(z.string(), z.string()) })
 

@@ -7,7 +7,7 @@ import {
   parseJsonResponse,
   type ServiceResponse,
 } from '../http/service.ts'
-import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from './master-metrics.ts'
+import { fetchLeaderMetrics, fetchMasterMetrics, getOverlayLogRecoveredMetric } from './master-metrics.ts'
 
 export const mesosMasterPort = 5050
 
@@ -42,8 +42,8 @@ export const hasLostReplicatedLogQuorum = (
  * Reads a master's role and health from its metrics. `registrar/registry_size_bytes` appears only once the elected
  * master has read its registry (seen on apache/mesos 1.12).
  */
-export async function fetchMasterLeadershipAndRecovery(master: HttpService): Promise<MasterHealth> {
-  const metrics = await fetchMasterMetrics(master)
+export async function fetchMasterLeadershipAndRecovery(master: HttpService, wasLeading = false): Promise<MasterHealth> {
+  const metrics = await (wasLeading ? fetchLeaderMetrics(master) : fetchMasterMetrics(master))
   const isElected = metrics['master/elected'] === 1
   const isLeading = isElected && (metrics['registrar/registry_size_bytes'] ?? 0) > 0
   return {

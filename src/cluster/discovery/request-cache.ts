@@ -37,7 +37,7 @@ export const isLongerResponseCachingEnabled = (ctx: ContextWithCache): boolean =
 export const withSurvey = (ctx: ClusterContext, survey: ContextCache = new Map()) => ({ ...ctx, survey })
 
 /** A failure is not kept, and neither is an answer for longer than `maxSharedAgeMs`. */
-function shareInSurvey<C extends NodeQueryContext, T>(queryNode: (ctx: C, node: NodeName) => Promise<T>) {
+export function shareInSurvey<C extends NodeQueryContext, T>(queryNode: (ctx: C, node: NodeName) => Promise<T>) {
   const share = createSharedAnswers<T>()
   return (ctx: C, node: NodeName): Promise<T> =>
     ctx.survey ? share({ cache: ctx.survey }, node, maxSharedAgeMs, () => queryNode(ctx, node)) : queryNode(ctx, node)

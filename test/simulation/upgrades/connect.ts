@@ -69,7 +69,7 @@ function hostOf(simulation: Simulation, machine: Machine, name: string): Host {
     http: request =>
       send(async () => {
         const response = await host.http(request)
-        if (request.method === 'POST')
+        if (request.method === 'POST' && !request.body?.includes('GET_METRICS'))
           simulation.cluster.applyDrains((agent, drain) => checkDrain(simulation, agent, drain))
         return response
       }),

@@ -10,6 +10,7 @@ import { findMarathonLeader } from '../../../../src/cluster/discovery/marathon.t
 import { getMasterHealth } from '../../../../src/cluster/discovery/master-health.ts'
 import { discoverAgents, fetchAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../../../../src/cluster/discovery/node.ts'
+import { invalidateRequestCache } from '../../../../src/cluster/discovery/request-cache.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
 afterEach(() => void vi.useRealTimers())
@@ -129,6 +130,25 @@ describe('who leads', () => {
     await expect(getMasterHealth(ctx, 'm2')).rejects.toThrow("m2 can't be reached")
     node('m2').reachable = true
     expect(await getMasterHealth(ctx, 'm2')).toMatchObject({ standing: 'standby', recovered: true })
+  })
+
+  test('a known leader is asked where no rate limit holds, and is found out when it has stepped down', async () => {
+    const fake = fakeContext()
+    const { ctx, heard } = overheard(fake)
+    const askAnew = () => {
+      invalidateRequestCache(ctx)
+      return getMasterHealth(ctx, 'm1')
+    }
+    fake.leaders({ mesos: 'm1' })
+
+    const first = await askAnew()
+    expect(first.standing).toBe('leading')
+    expect([await askAnew(), await askAnew()]).toEqual([first, first])
+    expect(heard.get('m1/metrics/snapshot')).toHaveLength(1)
+
+    fake.leaders({ mesos: 'm2' })
+    expect([await askAnew(), await askAnew()]).toMatchObject([{ standing: 'standby' }, { standing: 'standby' }])
+    expect(heard.get('m1/api/v1')).toHaveLength(3)
   })
 
   test('the state is that of the master that leads, wherever the others point', async () => {

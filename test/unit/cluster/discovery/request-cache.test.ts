@@ -119,7 +119,7 @@ test('status joins a request that is still open, and never gets an old answer; a
   expect(await Promise.all([ask(run, 'm1'), ask(run, 'm1')])).toEqual([4, 5])
 })
 
-test('the list of agents costs one of the rationed requests for metrics, however slowly it is answered', async () => {
+test('the list of agents costs one request for metrics, and no rationed one, however slowly it is answered', async () => {
   const fake = fakeContext()
   const leader = await findLeadingMaster(fake.ctx)
   let now = performance.now()
@@ -129,7 +129,8 @@ test('the list of agents costs one of the rationed requests for metrics, however
 
   await fetchAgents(fake.ctx)
 
-  expect(http.mock.calls.map(([{ path }]) => path).filter(path => path.includes('metrics'))).toHaveLength(1)
+  const forMetrics = http.mock.calls.filter(([{ path, body }]) => /metrics/.test(path + body))
+  expect(forMetrics.map(([{ path }]) => path)).toEqual(['/api/v1'])
 })
 
 test("an agent's status costs no request for metrics while the leader stays", async () => {
