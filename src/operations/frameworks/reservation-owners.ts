@@ -5,6 +5,7 @@
 import type { MesosFramework } from '../../clients/mesos/frameworks.ts'
 import {
   type ClusterReservations,
+  getPersistentVolumeId,
   getReservationLabel,
   type ReservedResource,
 } from '../../clients/mesos/reservations.ts'
@@ -66,7 +67,9 @@ export const assignOwners = (
       const getLabel = (name: string) => getReservationLabel(resource, name)
       const frameworkId = getLabel('framework_id') ?? getLabel('marathon_framework_id')
       const labels = { role, frameworkId, resourceId: getLabel('resource_id') }
-      return { ...labels, resource, agent, hostname, ...(findByLabel(labels, known) ?? findByRole(labels, known)) }
+      const hasVolume = getPersistentVolumeId(resource) !== undefined
+      const ownership = findByLabel(labels, known) ?? findByRole(labels, known, hasVolume)
+      return { ...labels, resource, agent, hostname, ...ownership }
     }),
   )
 
@@ -84,18 +87,26 @@ function findByLabel(
   return candidates.length > 0 ? { owner: candidates.length === 1 ? candidates[0] : undefined, candidates } : undefined
 }
 
-function findByRole({ role, frameworkId, resourceId }: Labels, known: readonly KnownFramework[]): Ownership {
+function findByRole(
+  { role, frameworkId, resourceId }: Labels,
+  known: readonly KnownFramework[],
+  hasVolume: boolean,
+): Ownership {
   // A label with an unknown id rules out each framework whose id is known.
-  const users = findRoleUsers(role, known).filter(({ ids }) => frameworkId === undefined || ids.size === 0)
+  const mayHaveMade = ({ ids }: KnownFramework) => frameworkId === undefined || ids.size === 0
+  const users = findRoleUsers(role, known).filter(mayHaveMade)
   const candidates = users.map(({ key }) => key)
   // Any framework can register with a service's role, so the service that the role is named after comes first.
   const service = getServiceNameFromRole(role)
-  if (service !== undefined && (users.length === 0 || known.some(({ key }) => key === service)))
+  if (service !== undefined && (users.length === 0 || known.some(({ key }) => key === service))) {
+    // The id may be that of an earlier installation. That guess is not enough to delete data.
+    const isInDoubt = hasVolume && known.some(framework => framework.key === service && !mayHaveMade(framework))
     return {
-      owner: service,
+      owner: isInDoubt ? undefined : service,
       candidates: [...new Set([service, ...candidates])],
       isOwnerInferred: frameworkId !== undefined,
     }
+  }
   const [onlyUser] = users.length === 1 ? users : []
   // A group's role may have had other services. And an SDK service knows the ids of its own reservations.
   const isOwner =

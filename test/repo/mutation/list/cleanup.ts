@@ -32,6 +32,15 @@ export const cleanupMutations: readonly Mutation[] = [
     testTitle: 'none is its own',
   },
   {
+    name: 'cleanup/other-id',
+    rule: "A volume with another framework's id is not deleted because of its role.",
+    file: 'src/operations/frameworks/reservation-owners.ts',
+    find: 'isInDoubt ? undefined : service',
+    replace: 'service',
+    tests: sharedRole,
+    testTitle: 'the label names another',
+  },
+  {
     name: 'cleanup/group',
     rule: "The only known service of a group does not own the group's role.",
     file: 'src/operations/frameworks/reservation-owners.ts',

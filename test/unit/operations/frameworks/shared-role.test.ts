@@ -221,6 +221,18 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
       expect(volumesIn(left())).toBeNull()
     })
 
+    test("a volume in a service's role is not its own if the label names another framework's id", async () => {
+      const labelled = (id: string) => reservedFor('kafka-role', [`of-${id}`], () => ({ framework_id: id }))
+      const { register, cleanUp, left } = await cluster({}, [...labelled('F1'), ...labelled('F2')])
+      register('kafka', 'F1', 'removed', 'kafka-role')
+
+      await expect(cleanUp('kafka')).rejects.toThrow('of-F2 on 127.0.0.21')
+      await cleanUp('kafka', 'none')
+      expect(left()).toEqual(labelled('F2'))
+      await cleanUp('kafka', 'of-F2')
+      expect(left()).toEqual([])
+    })
+
     test.each([
       ['its only framework', 'elastic'],
       ['its name, once Mesos has forgotten that framework', 'es'],
