@@ -40,16 +40,16 @@ const groups = [
   { name: 'inspect', test: /\/src\/backup\/inspect\/zookeeper\.ts/, priority: 1.3 },
   {
     name: 'cluster',
-    test: /\/src\/(cluster\/open\.ts|backup\/copy\/list\.ts|clients\/http\/|store\/directory\.ts)/,
+    test: /\/src\/(cluster\/open\.ts|entry\/list-backups\.ts|clients\/http\/|store\/directory\.ts)/,
     priority: 1.2,
   },
   // Without this group, `status` and `check` would load all runbooks.
   {
     name: 'health',
-    test: /\/src\/health\/(status-collectors|check-cluster|complete-diagnosis|checks\/)/,
+    test: /\/src\/health\/(status\/collectors|checklist\/run-checklist|causes\/complete-diagnosis|checks\/)/,
     priority: 1.15,
   },
-  { name: 'runs', test: /\/src\/runs\/(start|report)\.ts/, priority: 1.1 },
+  { name: 'runs', test: /\/src\/runs\/(start|reports\/format-run)\.ts/, priority: 1.1 },
 ]
 
 /** `import 'node:http'` also loads Node's WebSocket client, which takes 50 ms. `getBuiltinModule` does not. */
