@@ -109,9 +109,7 @@ export function buildMasterOrderNotes(
     isOnlyMaster && stopNote(singleMasterOutageText),
     !isOnlyMaster && leadingMasters.length > 0 && stopNote(`Expect fail-overs: ${failoverText}.`),
     // Marathon exits when its ZooKeeper server stops or elects, and systemd waits 15 s. Measured: 38 to 61 s.
-    !isOnlyMaster &&
-      order.length > 0 &&
-      stopNote("Marathon's API can be away for about a minute in each master's turn."),
+    !isOnlyMaster && order.length > 0 && stopNote("Marathon's API can be down for about a minute per master."),
   )
 }
 

@@ -27,7 +27,7 @@ export async function runLane(
 ): Promise<void> {
   const rollingId = rollingPart.id
   const lane = { node, parts }
-  const lostTurnStop: RunStopReason = { part: rollingId, why: 'gate', reason: `it is no longer the turn of ${node}` }
+  const lostTurnStop: RunStopReason = { part: rollingId, why: 'gate', reason: `${node} is no longer next` }
   const laneSteps = parts.filter(lanePart => lanePart.kind === 'step')
   const turnCheckIds = laneSteps.filter(({ isHook }, stepIndex) => stepIndex === 0 || !isHook).map(({ id }) => id)
   const isTooLate = (): boolean =>

@@ -67,7 +67,7 @@ async function runDuring(driver: RunDriver, block: DuringBlock): Promise<RunStop
     await runPendingDuringCleanup(driver, block)
     throw error
   }
-  if (!stopReason) return runAndRecordClose(driver, block, 'in its turn')
+  if (!stopReason) return runAndRecordClose(driver, block, 'as planned')
   const closeStop = await runPendingDuringCleanup(driver, block)
   return closeStop ? { ...closeStop, reason: `${closeStop.reason}. Before that: ${stopReason.reason}` } : stopReason
 }
@@ -81,13 +81,13 @@ export async function runPendingDuringCleanup(
   duringBlock: DuringBlock,
 ): Promise<RunStopReason | undefined> {
   if (getPartOrThrow(driver.state.blocks, duringBlock.id) !== 'open') return undefined
-  return runAndRecordClose(driver, duringBlock, 'before its turn')
+  return runAndRecordClose(driver, duringBlock, 'early')
 }
 
 async function runAndRecordClose(
   driver: RunDriver,
   duringBlock: DuringBlock,
-  cleanupTiming: 'in its turn' | 'before its turn',
+  cleanupTiming: 'as planned' | 'early',
 ): Promise<RunStopReason | undefined> {
   const { id: closeStepId, title } = duringBlock.close
   if (getPartOrThrow(driver.state.steps, closeStepId).is !== 'started')
@@ -102,7 +102,7 @@ async function runAndRecordClose(
     return { part: closeStepId, why: 'step', reason: closeFailureMessage }
   }
   const didRecordSucceed = await driver.tryToRecord(
-    cleanupTiming === 'in its turn'
+    cleanupTiming === 'as planned'
       ? { event: 'step-finished', part: closeStepId, found: 'absent', evidence: closeEvidenceText }
       : { event: 'brought-back', part: duringBlock.id, evidence: closeEvidenceText },
   )

@@ -27,13 +27,13 @@ export const isRolloutGateId = (partId: string): boolean => /(still-healthy|heal
 export const stillHealthyGate = (
   id: string,
   { within, every }: GateTiming,
-  turn: { readonly node?: NodeName; readonly isRepair?: true } = {},
+  nextStop: { readonly node?: NodeName; readonly isRepair?: true } = {},
 ) =>
   ({
     kind: 'gate',
     id,
     title: 'The cluster is still healthy',
-    check: { ask: 'still-healthy', ...turn },
+    check: { ask: 'still-healthy', ...nextStop },
     patience: { within, every, steady: 0 },
   }) as const
 
@@ -44,7 +44,7 @@ export const guardGate = (id: string, node: NodeName, timing: GateTiming, isRepa
 export const healthyBeforeTurnGate = (id: string, node: NodeName, timing: GateTiming) =>
   ({
     ...stillHealthyGate(id, timing),
-    title: `${node} is healthy before its turn`,
+    title: `${node} is healthy beforehand`,
     check: { ask: 'healthy-before-turn', node },
   }) as const
 

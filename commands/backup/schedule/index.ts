@@ -36,7 +36,7 @@ Without flags, the settings under \`schedule\` in the cluster file apply. Files 
       helpValue: 'NAME',
     }),
     jitter: Flags.string({
-      description: 'delay each start by up to this long, so that clusters sharing a store take turns',
+      description: 'delay each start by up to this long, so that clusters sharing a store start apart',
       helpValue: '10m',
     }),
     'wait-if-busy': Flags.string({

@@ -44,7 +44,9 @@ export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ mast
   const verdict =
     (zkDataMismatchVerdict && mergeFailures([hostsVerdict, zkDataMismatchVerdict], hostsVerdict.wanted)) ?? hostsVerdict
   if (!sampleNote) return verdict
-  const warning = [verdict.warning ?? [], `${sampleNote} yet; each is checked before its turn`].flat().join('; ')
+  const warning = [verdict.warning ?? [], `${sampleNote} yet; each is checked right before its upgrade`]
+    .flat()
+    .join('; ')
   return { ...verdict, saw: `${verdict.saw}; ${sampleNote}`, warning }
 }
 

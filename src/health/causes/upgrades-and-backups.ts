@@ -87,7 +87,7 @@ const backupMissing: DiagnosisRule = {
       suggest`take a backup:  dcosctl backup`,
       otherHostPrefix === '' && getQueryValueIfAnswered(nightly) === null
         ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${localSetup.backupCron ?? '0 4 * * *'}`
-        : suggest`then ${otherHostPrefix}see why none was taken at night:  dcosctl backup schedule show`,
+        : suggest`then ${otherHostPrefix}see why no scheduled backup was taken:  dcosctl backup schedule show`,
     ]
     return [
       { says: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },

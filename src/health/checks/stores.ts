@@ -63,7 +63,7 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     title: 'Backups: the schedule on this host starts them',
     category: 'backups',
     severity: 'warning',
-    why: 'A backup that does not start notifies nobody, and the last result stays that of the last good night.',
+    why: 'A backup that does not start notifies nobody, and the last result stays that of the last backup that ran.',
     source,
     async ask({ getSchedule }) {
       const schedule = await getSchedule()

@@ -80,4 +80,4 @@ export async function chooseNextMember(candidates: readonly NodeName[], ctx: Clu
 }
 
 export const describeRoles = (membersWithRoles: readonly MemberWithRole[]): string =>
-  `Now: ${membersWithRoles.map(({ node, role }) => `${node} ${role}`).join(', ')}. dcosctl asks again at each turn.`
+  `Now: ${membersWithRoles.map(({ node, role }) => `${node} ${role}`).join(', ')}. The order changes if the leader does.`

@@ -139,17 +139,17 @@ export function describeMissingTasks({ missing, snapshot }: Pick<LedgerView, 'mi
     return nodes && `${prefix} ${nodes}`
   }
   const getCause = ({ name }: MissingTask) =>
-    snapshot.cutOff.has(name) ? 'cutOff' : running.has(name) ? 'sick' : 'ended'
+    snapshot.cutOff.has(name) ? 'cutOff' : running.has(name) ? 'unhealthy' : 'ended'
   const texts = [...Map.groupBy(missing, getServiceKey).values()].flatMap(tasks =>
     tasks.slice(0, 1).map(({ service, isApp }) => {
       if (!isApp)
         return `${sanitizeName(service)} lacks ${formatCount(tasks.length, 'task')}${listNodes(tasks, ' that ran on')}`
-      const { ended = [], cutOff = [], sick } = Object.groupBy(tasks, getCause)
+      const { ended = [], cutOff = [], unhealthy } = Object.groupBy(tasks, getCause)
       // Marathon only counts the results of its own health checks, so their agents are not known.
       const causes = [
         listNodes(ended, 'ended on'),
         listNodes(cutOff, 'cut off on'),
-        sick && `${sick.length} not healthy`,
+        unhealthy && `${unhealthy.length} not healthy`,
       ]
       const instances = snapshot.instancesByApp.get(service) ?? 0
       const serving = new Set(servingByApp.get(service)?.map(({ name }) => name)).size

@@ -14,7 +14,7 @@ export interface RolloutProgress {
   /** A step other than a hook has begun there. */
   readonly touchedNodes: ReadonlySet<NodeName>
   readonly hasOnlyTouchedMasters: boolean
-  /** The touched nodes whose turn goes on. */
+  /** The touched nodes whose lane has not finished. */
   readonly workingNodes: ReadonlySet<NodeName>
   /** Agents that need not be registered: the run is working on them, or they have failed, are on hold, or have left the run. */
   readonly excusedNodes: Pick<ReadonlySet<NodeName>, 'has'>

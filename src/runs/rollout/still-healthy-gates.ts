@@ -174,7 +174,7 @@ export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async (
   const failure = mergeFailures(verdicts, wanted)
   if (failure)
     return (await findNodeOutage(ctx, node, isRetry === true)) === 'whole'
-      ? { well: true, saw: 'it is down already', wanted, warning: `${node} was down before its turn` }
+      ? { well: true, saw: 'it is down already', wanted, warning: `${node} was down before the run reached it` }
       : failure
   const warning = verdicts.flatMap(verdict => verdict.warning ?? []).join('; ')
   return { well: true, saw: 'its checks pass', wanted, ...(warning && { warning }) }

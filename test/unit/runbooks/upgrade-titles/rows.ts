@@ -461,7 +461,7 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
     ...hostIsHealthy('a3'),
     onlyWarns(
       'the agent on a3 is down',
-      'a3 was down before its turn',
+      'a3 was down before the run reached it',
       setChecks('a3', 'node-poststart', failedChecks),
       set('a3', { flags: undefined, units: [] }),
     ),
