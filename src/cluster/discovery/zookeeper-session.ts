@@ -115,6 +115,8 @@ export async function openSessionOrReportTunnelFailure<T>(
 interface SessionOverrides extends Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>> {
   /** Set to get NoZookeeperServerError even if it is the tunnels that fail. */
   readonly skipsDiagnosis?: true
+  /** The only master to connect to. */
+  readonly through?: NodeName | undefined
 }
 
 const getPool = oncePerContext((): { spares?: ZookeeperSession[] } => ({}))
@@ -150,7 +152,9 @@ export async function acquireSession(ctx: ClusterContext, overrides: SessionOver
   const spareIndex = spares.findIndex(session => isAsGoodAsNew(ctx, session))
   const [spare] = spareIndex < 0 ? [] : spares.splice(spareIndex, 1)
   if (spare) return spare
-  const open = (options: SessionOptions) => openZookeeperSession({ ...options, ...overrides })
+  const isWanted = ({ name }: { readonly name: string }) => name === (overrides.through ?? name)
+  const open = (options: SessionOptions) =>
+    openZookeeperSession({ ...options, ...overrides, endpoints: options.endpoints.filter(isWanted) })
   if (overrides.skipsDiagnosis) return open(await buildZookeeperSessionOptions(ctx))
   return withWaitIndicator('a session in', 'ZooKeeper', openSessionOrReportTunnelFailure(ctx, open))
 }

@@ -177,16 +177,15 @@ export const readZookeeperLock = (ctx: ClusterContext): Promise<LockState> =>
  * @throws OperationError if no server is serving
  */
 export async function readLockFromFirstServingMember(ctx: ClusterContext): Promise<LockState> {
-  const { masters } = ctx.file
-  const mastersToAsk = await Promise.any(
-    masters.map(master => fetchZookeeperState(ctx, master.name).then(() => [master])),
+  const through = await Promise.any(
+    ctx.file.masters.map(({ name }) => fetchZookeeperState(ctx, name).then(() => name)),
   ).catch(({ errors }: AggregateError) => {
     if (errors.every(provesServiceDown)) throw new OperationError('ZooKeeper has no quorum')
     // A session would wait in vain.
     if (errors.every(error => error instanceof ZookeeperHangsUpError)) throw errors[0]
-    return masters
+    return undefined
   })
-  return readZookeeperLock({ ...ctx, file: { ...ctx.file, masters: mastersToAsk } })
+  return withZookeeperSession(ctx, readLockStateWithoutSync, { through })
 }
 
 async function verifySessionCluster(

@@ -7,6 +7,7 @@ import { memberElectionScript } from '../../../../src/cluster/discovery/election
 import { withZookeeperSession } from '../../../../src/cluster/discovery/zookeeper-session.ts'
 import { parseContainer } from '../../../../src/cluster/ensemble/container/facts.ts'
 import { mastersCanLeadCheck } from '../../../../src/cluster/gates/masters-can-lead.ts'
+import { readLockFromFirstServingMember } from '../../../../src/cluster/lock/session.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { quickHealthChecks } from '../../../../src/health/checks/default-checks.ts'
 import { membersServeCheck } from '../../../../src/operations/members/gates.ts'
@@ -194,6 +195,7 @@ test('no session is opened if its write would end the quorum', async () => {
 
   expect(await openSessionAfterClosing(2)).toBe('open')
   await expect(openSessionAfterClosing(3)).rejects.toThrow("zk2, zk3 can't create its log")
+  await expect(readLockFromFirstServingMember(ensemble.ctx)).rejects.toThrow("zk2, zk3 can't create its log")
 })
 
 test('a restart asks directly before it asks whether the member can stop', async () => {
