@@ -102,11 +102,10 @@ const failing: UnitRule = (unit, evidence) => {
   const { label, state, exit, log, service, nodes } = unit
   if (isWaitingAtBoot(unit)) return false
   if (state !== 'restarting' && !exit && (log === undefined || isStarting(unit))) return false
-  const failureText = !exit
-    ? 'fails each time it starts'
-    : exit.exitCount > 1
-      ? `fails each time it starts (${exit.exitText}, ${exit.exitCount} restarts)`
-      : `ended ${formatRoughDuration(exit.secondsAgo)} ago (${exit.exitText}), and ${unit.container ? 'its policy' : 'systemd'} starts it again`
+  // It may have served between two ends: Marathon ends at each change of ZooKeeper's leader.
+  const failureText = exit
+    ? `ended ${exit.exitCount > 1 ? `${exit.exitCount} times, last ` : ''}${formatRoughDuration(exit.secondsAgo)} ago (${exit.exitText}), and ${unit.container ? 'its policy' : 'systemd'} starts it again`
+    : 'fails each time it starts'
   const noLeaderSuffix = service === 'mesosMaster' && hasNoMesosLeader(evidence) ? ' No Mesos master leads.' : ''
   return { says: `${label} ${failureText}${quote(log)}.${noLeaderSuffix}`, next: [suggestReadingLog(unit, nodes)] }
 }

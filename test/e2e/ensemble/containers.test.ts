@@ -94,7 +94,7 @@ describe('members in containers', unless(labUnavailable({ s3: false })), () => {
     )
     await expect
       .poll(async () => (await operator.dcosctl(['status'])).stdout.replaceAll(/\s+/g, ' '), { timeout: 120_000 })
-      .toMatch(/zk1 fails each time it starts.*dcosctl node logs zk1/)
+      .toMatch(/zk1 ended \d+ times, last .*dcosctl node logs zk1/)
 
     await onNode(site.lab, 'zk1', `docker rm -f zookeeper && docker-compose -f ${composeFile} up --no-start`)
     await expectExit(operator, 0, restart('zk1'))

@@ -553,7 +553,9 @@ test('a crash loop is never "wait a minute", even while the process runs', () =>
   const evidence = { ...agents({ inactive: ['a1'] }), ...nodes({ a1: host({}, { service: 'agent', ...exit(28) }) }) }
 
   expect(causes(evidence)).toMatchObject([
-    { says: 'The Mesos agent on a1 fails each time it starts (signal ABRT, 28 restarts): "Failed to fetch".' },
+    {
+      says: 'The Mesos agent on a1 ended 28 times, last 5 s ago (signal ABRT), and systemd starts it again: "Failed to fetch".',
+    },
   ])
   expect(next(evidence)).not.toContain('wait')
 })
@@ -569,7 +571,7 @@ test('masters that fail in turn are one cause, which says that none leads', () =
   expect(causes(evidence)).toMatchObject([
     {
       nodes: ['m1', 'm3'],
-      says: expect.stringMatching(/^The Mesos master on m1 and m3 fails .* No Mesos master leads\.$/),
+      says: expect.stringMatching(/^The Mesos master on m1 and m3 ended 2 times.* No Mesos master leads\.$/),
     },
   ])
 })
