@@ -49,7 +49,7 @@ export function combineNodeAnswers<T>(
     well: false,
     ...(areAllStatesUnknown && { unknown: areAllStatesUnknown }),
     saw: formatShortList(problemTexts, '; '),
-    wanted,
+    wanted: areAllStatesUnknown ? 'an answer' : wanted,
     remedy,
     ...(worstSeverity && { severity: worstSeverity }),
   }
@@ -82,7 +82,8 @@ export function evaluateRespondingNodes<T>(
   if (firstFailedAnswer && successfulAnswers.length === 0) {
     const isUnknown = failedAnswers.some(({ isDown }) => !isDown)
     const noAnswerText = `no node answers; ${firstFailedAnswer.node}: ${stripNodeName(firstFailedAnswer)}`
-    return { well: false, ...(isUnknown && { unknown: isUnknown }), saw: noAnswerText, wanted, remedy: noAnswerRemedy }
+    const unknownField = isUnknown && { unknown: isUnknown }
+    return { well: false, ...unknownField, saw: noAnswerText, wanted: 'an answer', remedy: noAnswerRemedy }
   }
   const messageIfHealthy = firstFailedAnswer ? `${saw}; no answer from ${formatNodes(failedAnswers)}` : saw
   return combineNodeAnswers(successfulAnswers, { saw: messageIfHealthy, wanted, remedy }, findProblem)

@@ -15,7 +15,7 @@ export const volumesKnownHealthCheck: HealthCheck = {
   async ask({ ctx }) {
     const { volumeCount, silentNodes, causes } = await findVolumeProblems(ctx)
     const wanted = 'a scheduler for each volume, and a volume for each instance that has had one'
-    const unseen = silentNodes.length > 0 ? `; not seen: those on ${formatShortList(silentNodes)}` : ''
+    const unseen = silentNodes.length > 0 ? `; no answer from ${formatShortList(silentNodes)}` : ''
     if (causes.length === 0) return { well: true, saw: formatCount(volumeCount, 'persistent volume') + unseen, wanted }
     const saw = causes.map(({ says }) => says).join(' ')
     return { well: false, saw, wanted, ...suggestionsToRemedyFields(causes.flatMap(({ next }) => next)) }

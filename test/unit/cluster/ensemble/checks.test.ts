@@ -113,6 +113,19 @@ test.each<[string, Partial<FakeMember>]>([
   expect(await findings(ensemble)).toEqual([expect.stringContaining(finding)])
 })
 
+test('without a quorum, the checks of what servers report want an answer, and no other value', async () => {
+  const ensemble = fakeEnsemble()
+  for (const id of [1, 2, 3]) ensemble.member(id).mode = 'looking'
+  const checks = ['zookeeper-znodes', 'zookeeper-release'].flatMap(id =>
+    selectHealthChecks(id, false, false, 'zookeeper'),
+  )
+
+  expect(await runHealthChecks(ensemble.ctx, checks)).toMatchObject([
+    { healthy: false, wanted: 'an answer' },
+    { healthy: false, wanted: 'an answer' },
+  ])
+})
+
 test('your own limits count for sizes', async () => {
   const ensemble = fakeEnsemble()
   ensemble.ctx.file.checks.limits = { 'zookeeper-znodes': 11, 'zookeeper-size': 0 }

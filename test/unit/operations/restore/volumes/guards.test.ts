@@ -206,17 +206,17 @@ describe('a kept volume', () => {
     expect(await say(cluster(older).fake)).toMatch(/when it next starts something in their role.*node drain/s)
   })
 
-  test('on an agent that does not answer is named as not seen', async () => {
+  test('on an agent that does not answer is named', async () => {
     const { fake } = cluster()
     fake.lost.push({ id: 'old-S7', since: '2026-11-01T00:00:00.000Z' })
     fake.unreachableAgents = 1
 
     const { saw } = await volumesKnownHealthCheck.ask(
-      createHealthCheckDataSource(fake.ctx, contextOf().signal, { past: [] }),
+      createHealthCheckDataSource(fake.ctx, contextOf().signal, { past: [], periodSeconds: 0 }),
       0,
     )
 
-    expect(saw).toContain('; not seen: those on old-S7')
+    expect(saw).toContain('; no answer from old-S7')
   })
 
   test('is no finding if it was only just being created', async () => {
