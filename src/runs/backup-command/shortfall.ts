@@ -95,7 +95,7 @@ export async function copyBackupAndReportGaps(
   if (!newBackup) {
     const noAnswerMessage =
       'The backup was taken, but the store no longer answers. Whether it lacks something is unknown, and it is in no other store.'
-    return incompleteBackupError(clusterFile, [noAnswerMessage], [suggest`look at it:  dcosctl backup list`])
+    return incompleteBackupError([noAnswerMessage], [suggest`look at it:  dcosctl backup list`])
   }
   const { manifest, problem, lastWithZnodes } = newBackup
   const missingDataSentences = [
@@ -121,7 +121,7 @@ export async function copyBackupAndReportGaps(
   ]
   const suggestions = uniqueSuggestions([...stores.failedStores.flatMap(({ remedy }) => remedy ?? []), ...failed.next])
   if (problemTexts.length === 0) return undefined
-  return incompleteBackupError(clusterFile, problemTexts, [
+  return incompleteBackupError(problemTexts, [
     ...(problem?.kind === 'untrusted'
       ? [suggest`repair the signing key, then sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]
       : []),
@@ -165,20 +165,6 @@ async function copyToOtherStores(
   return { results: [...copyResults, ...caughtUp], losses: await findAndDescribeLostBackups(ctx, [used, ...copiedTo]) }
 }
 
-/**
- * Creates the error for a backup that is kept but lacks a part or a copy. It warns about `&&` in cron, because the
- * manual of 0.3 and older chained backup and prune that way.
- */
-const incompleteBackupError = (
-  { retention }: ClusterFile,
-  problemTexts: readonly string[],
-  suggestions: readonly Suggestion[],
-): DcosctlError =>
-  new DcosctlError('CHECK_FAILED', {
-    what: problemTexts,
-    state: `The backup is kept.${retention ? ' If your cron line prunes after &&, nothing is pruned now.' : ''}`,
-    next: [
-      ...suggestions,
-      ...(retention ? [suggest`in cron, write:  dcosctl backup --quiet ; dcosctl backup prune --quiet`] : []),
-    ],
-  })
+/** Creates the error for a backup that is kept but lacks a part or a copy. */
+const incompleteBackupError = (what: readonly string[], next: readonly Suggestion[]): DcosctlError =>
+  new DcosctlError('CHECK_FAILED', { what, state: 'The backup is kept.', next })

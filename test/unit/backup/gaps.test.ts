@@ -37,7 +37,7 @@ test('what releases left out on purpose is no gap', () => {
   expect(getComponentsThatFailedToCopy({ absent })).toEqual([gap])
 })
 
-test('a gap ends the backup with 3, and prints a cron line that still prunes', async () => {
+test('a gap ends the backup with 3, and the backup is kept', async () => {
   const [whole, lacking] = nights((await writeSample(freshStore(), { readBack: true })).manifest, [
     [],
     ['marathon-groups'],
@@ -48,8 +48,7 @@ test('a gap ends the backup with 3, and prints a cron line that still prunes', a
   expect(await copyBackupAndReportGaps(file, {}, lacking && assessed(lacking), mainOnly)).toMatchObject({
     exitCode: 3,
     message: 'Backup 2026-11-11T020000Z-7f3a lacks marathon-groups: it is down.',
-    state: expect.stringContaining('nothing is pruned'),
-    next: expect.arrayContaining([expect.stringContaining('backup --quiet ; dcosctl backup prune')]),
+    state: 'The backup is kept.',
   })
 })
 
