@@ -44,7 +44,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     let typed = drive(operator, `${recover} --confirm lab`.split(' '))
     for (const { id } of plan.stages.slice(1)) {
       const isOfStage = ({ part }: { part: string }) => part.startsWith(`${id}/`)
-      const hasSteps = !['masters', 'agents', 'after'].includes(id)
+      const hasSteps = !['masters', 'agents', 'volumes', 'after'].includes(id)
       await (hasSteps
         ? untilTold(typed, 'step-started', isOfStage, 240)
         : untilTold(typed, 'gate-passed', isOfStage, 240))
