@@ -53,8 +53,9 @@ export function decideRetention(
       { backup: one.backup, isKept: true, because: `${findDoubt(one, rules.today)}` },
     ]),
   )
-  for (const decision of applyRetention(goodBackups, rules, isIncomplete))
-    decisionByBackup.set(decision.backup, decision)
+  // Backups of an emptied tree expire too, but must not push out the others. So those are judged again, by themselves.
+  for (const judged of [goodBackups, goodBackups.filter(({ problem }) => !problem)])
+    for (const decision of applyRetention(judged, rules, isIncomplete)) decisionByBackup.set(decision.backup, decision)
   const reliedOn = new Set<AssessedBackup>()
 
   /** Marks a backup as kept. Returns true if it was not kept before. */

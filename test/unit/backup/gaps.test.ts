@@ -75,3 +75,16 @@ test('whatever the nights lack, pruning keeps the newest of each part and nothin
     }),
   )
 })
+
+test.each([{ last: 3 }, { daily: 3 }])('backups of an emptied tree push out no good one, with %o', async keep => {
+  const { manifest } = await writeSample(freshStore(), { readBack: true })
+  const emptied = { kind: 'empty', brief: 'empty', why: 'it holds no znode' } as const
+  const all = nights(manifest, Array(8).fill([])).map((one, night) => ({
+    ...assessed(one),
+    ...(night >= 4 && { problem: emptied }),
+  }))
+
+  const { decisions } = decideRetention(all, { ...rules, keep: { ...rules.keep, last: 0, ...keep } }, new Date())
+
+  expect(decisions.map(({ isKept }) => isKept)).toEqual([false, true, true, true, false, true, true, true])
+})

@@ -96,6 +96,14 @@ export const nightMutations: readonly Mutation[] = [
     tests: ['test/unit/backup/prune/in-doubt.test.ts'],
   },
   {
+    name: 'nights/emptied-tree',
+    rule: 'Backups of an emptied tree push out no good backup.',
+    file: 'src/backup/prune/retention.ts',
+    find: ', goodBackups.filter(({ problem }) => !problem)]',
+    replace: ']',
+    tests: ['test/unit/backup/gaps.test.ts'],
+  },
+  {
     name: 'nights/lost-manifest',
     rule: 'A backup that has lost its manifest is no leftover.',
     file: 'src/store/catalog.ts',
