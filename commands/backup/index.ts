@@ -13,6 +13,7 @@ ${formatExitCodeHelp({
   CHECK_FAILED: 'it is kept, but incomplete, unsigned or empty; or a store lacks a backup',
   FAILED: 'there is no new backup; earlier ones are unchanged',
   SKIPPED: 'skipped because another run is active',
+  REFUSED: 'refused before it began; there is no new backup',
 })}`
   static override examples = [
     '<%= config.bin %> backup',

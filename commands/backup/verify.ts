@@ -1,19 +1,18 @@
-// `dcosctl backup verify`: checks that a backup is intact and can be restored.
+// `dcosctl backup verify`: checks that a backup is intact, and shows what it can restore.
 
 import { Flags } from '@oclif/core'
 import { BaseCommand, formatExitCodeHelp, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import { buildAgeIdentityFlag, buildStoreFlag, withIdentity } from '../../src/cli/run-flags.ts'
 
 export default class BackupVerify extends BaseCommand {
-  static override summary = 'Verify that a backup is intact and can be restored.'
+  static override summary = 'Verify that a backup is intact, and show what it can restore.'
   static override description = `There are four levels. Each includes the ones above it:
   stored   every byte is as it was written
   decoded  every file is valid, checksums included (default)
   opened   decrypted and loaded: ZooKeeper's state matches the manifest (--open)
-  drilled  a test restore (--drill): a scratch ZooKeeper serves every znode,
-           and a scratch etcd every key, where etcd is installed
+  drilled  a scratch ZooKeeper serves every znode (--drill)
 
-The result is saved in the store, and \`dcosctl backup list\` shows it.
+Where etcd is installed, a drill also loads its keys into a scratch etcd. The result is saved in the store, and \`dcosctl backup list\` shows it.
 
 ${formatExitCodeHelp({ CHECK_FAILED: 'it is damaged, did not reach the level that you asked for, or there is none' })}`
   static override examples = [

@@ -59,7 +59,7 @@ function formatUsage({ args, flags, strict }: Command.Loadable): string {
   })
   const requiredFlagTexts = Object.values(flags).flatMap(flag =>
     flag.required && flag.type === 'option'
-      ? `--${flag.name} ${flag.helpValue ?? flag.options?.join('|') ?? 'TEXT'}`
+      ? `--${flag.name}=${flag.helpValue ?? flag.options?.join('|') ?? 'TEXT'}`
       : [],
   )
   return [...argumentTexts, ...requiredFlagTexts, '[FLAGS]'].join(' ')
