@@ -26,7 +26,6 @@ import { destroyVolumesHandler, unreserveResourcesHandler } from '../operations/
 import { addSdkPlanStateToStallErrors } from '../operations/frameworks/plans-complete-gate.ts'
 import { rebootNodeHandler, runCommandHandler } from '../operations/maintain/steps.ts'
 import { editClusterFileHandler } from '../operations/members/cluster-file.ts'
-import { stopEmptyServerHandler } from '../operations/members/empty-server.ts'
 import { copyInstallationHandler, installZookeeperHandler } from '../operations/members/membership/install.ts'
 import { reconfigHandler } from '../operations/members/membership/reconfig.ts'
 import { retireServerHandler, setServerListHandler } from '../operations/members/membership/steps.ts'
@@ -38,6 +37,7 @@ import {
   restartMemberHandler,
   runInstallCommandHandler,
   stageArchiveHandler,
+  stopEmptyServerHandler,
   switchProgramsHandler,
 } from '../operations/members/steps.ts'
 import { activateAgentHandler, deactivateAgentHandler, drainAgentHandler } from '../operations/nodes/drain-agent.ts'

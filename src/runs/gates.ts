@@ -19,8 +19,7 @@ import {
 import { kafkaInSyncCheck } from '../operations/maintain/kafka-gate.ts'
 import { machineRegisteredCheck } from '../operations/maintain/new-id-gate.ts'
 import { sameMachineCheck } from '../operations/maintain/same-machine-gate.ts'
-import { memberHasSettingsCheck } from '../operations/members/configure/settings-on-disk.ts'
-import { serverKeptDataCheck } from '../operations/members/empty-server.ts'
+import { memberHasSettingsCheck } from '../operations/members/configure/gates.ts'
 import {
   memberCanStopCheck,
   memberHasSnapshotCheck,
@@ -35,15 +34,23 @@ import {
   serversHaveListsCheck,
   serversInSyncCheck,
 } from '../operations/members/membership/gates.ts'
-import { serverIsDeadCheck } from '../operations/members/membership/leaving-server.ts'
-import { machineHasFilesCheck, machineIsEmptyCheck } from '../operations/members/membership/new-machine.ts'
+import {
+  machineHasFilesCheck,
+  machineIsEmptyCheck,
+  serverIsDeadCheck,
+} from '../operations/members/membership/machine-gates.ts'
 import { sameAsModelCheck } from '../operations/members/membership/same-as-model-gate.ts'
 import { sameServerCheck } from '../operations/members/same-server-gate.ts'
+import { serverKeptDataCheck } from '../operations/members/server-kept-data-gate.ts'
 import { membersCanStartCheck } from '../operations/members/trial/gates.ts'
-import { agentsReturnedCheck, marathonKnowsTasksCheck, marathonRecoveredCheck } from '../operations/recover/gates.ts'
-import { oldMastersSilentCheck } from '../operations/recover/old-masters.ts'
+import {
+  agentsReturnedCheck,
+  marathonKnowsTasksCheck,
+  marathonRecoveredCheck,
+  oldMastersSilentCheck,
+} from '../operations/recover/gates.ts'
 import { applicationsStoppedCheck } from '../operations/restore/applications/applications-stopped-gate.ts'
-import { calicoNetworkCheck } from '../operations/restore/etcd/calico.ts'
+import { calicoNetworkCheck } from '../operations/restore/etcd/calico-network-gate.ts'
 import { etcdRestoredCheck } from '../operations/restore/etcd/etcd-restored-gate.ts'
 import { iamAnswersCheck, iamRestoredCheck } from '../operations/restore/iam/gates.ts'
 import { subtreeMatchesBackupCheck } from '../operations/restore/subtree/subtree-matches-backup-gate.ts'

@@ -203,7 +203,7 @@ async function runInstallCommand(
 }
 
 /** Stops the only server if it has come back with an older zxid. Returns what it has found. */
-export async function stopIfEmpty(
+async function stopIfEmpty(
   ctx: ClusterContext,
   { node, zxid }: Omit<ActionOf<'stop-empty-server'>, 'do'>,
   { log }: StepContext,
@@ -291,4 +291,10 @@ export const addSettingsHandler: ActionHandler<'add-settings'> = {
 export const removeSettingsHandler: ActionHandler<'remove-settings'> = {
   probe: async () => 'absent',
   perform: ({ node, lines }, ctx) => editSettings(ctx, node, 'remove', lines),
+}
+
+/** The gate after it pauses the run. */
+export const stopEmptyServerHandler: ActionHandler<'stop-empty-server'> = {
+  probe: async () => 'absent',
+  perform: (action, ctx, stepContext) => stopIfEmpty(ctx, action, stepContext),
 }

@@ -1,6 +1,4 @@
-// Checks that the agents and Marathon are back after a recovery.
-
-import { formatCount, formatShortList } from '../../base/text/format.ts'
+import { formatCount, formatFullList, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
@@ -13,6 +11,7 @@ import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { fetchKnownTaskIds } from '../restore/zookeeper/apps-restarted-gate.ts'
+import { listAnsweringMasters } from './old-masters.ts'
 
 export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents }, ctx) => {
   const allAgents = (await fetchAgents(ctx)).agents
@@ -71,4 +70,12 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
     wanted,
     remedy: suggest`see why:  ${buildNodeLogsCommand('marathon')}`,
   }
+}
+
+export const oldMastersSilentCheck: GateCheck<'old-masters-silent'> = async ({ addresses }, ctx) => {
+  const liveAddresses = await listAnsweringMasters(ctx, addresses)
+  const expectedText = `no master at ${formatFullList(addresses)}`
+  if (liveAddresses.length === 0) return { well: true, saw: 'none answers', wanted: expectedText }
+  const observedText = `a master answers at ${formatFullList(liveAddresses)}`
+  return { well: false, saw: observedText, wanted: expectedText, remedy: 'shut that machine down for good' }
 }

@@ -14,7 +14,6 @@ import type { InstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
 import type { MemberList } from '../../cluster/dcos/member-lists.ts'
 import { dcosZookeeperServerSettings } from '../../cluster/dcos/service-data.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
-import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { parseHostNetwork, probePortsScript, toProbeArgument } from '../../cluster/host/port-probes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
@@ -100,7 +99,10 @@ async function refuseAnsweringMasters(ctx: ClusterContext, formerAddresses: read
 const masterPorts = [dcosZookeeperServerSettings.port, mesosMasterPort, ...exhibitorEndpoint.ports]
 
 /** A login finds a master whose services are stopped. The ports find one that only the cluster's network reaches. */
-async function listAnsweringMasters(ctx: ClusterContext, addresses: readonly string[]): Promise<readonly string[]> {
+export async function listAnsweringMasters(
+  ctx: ClusterContext,
+  addresses: readonly string[],
+): Promise<readonly string[]> {
   if (addresses.length === 0) return []
   const targets = addresses.flatMap(formerAddress => masterPorts.map(port => ({ host: formerAddress, port })))
   const probeOn = async (prober: string) => {
@@ -124,12 +126,4 @@ async function listAnsweringMasters(ctx: ClusterContext, addresses: readonly str
   } finally {
     await oldMastersContext.close()
   }
-}
-
-export const oldMastersSilentCheck: GateCheck<'old-masters-silent'> = async ({ addresses }, ctx) => {
-  const liveAddresses = await listAnsweringMasters(ctx, addresses)
-  const expectedText = `no master at ${formatFullList(addresses)}`
-  if (liveAddresses.length === 0) return { well: true, saw: 'none answers', wanted: expectedText }
-  const observedText = `a master answers at ${formatFullList(liveAddresses)}`
-  return { well: false, saw: observedText, wanted: expectedText, remedy: 'shut that machine down for good' }
 }

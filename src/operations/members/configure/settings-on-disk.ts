@@ -6,7 +6,6 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { suggestRenewingMembers } from '../../../cluster/ensemble/identity.ts'
 import { inspectMember } from '../../../cluster/ensemble/server.ts'
-import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { parseZooCfg, type ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../../plan/actions/member.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -34,11 +33,3 @@ export const listForeignEdits = (diskSettings: ZooSettings, changes: readonly Se
   changes
     .filter(({ key, from, to }) => ![from, to].includes(diskSettings.get(key) ?? null))
     .map(({ key }) => `${key} is ${diskSettings.get(key) ?? 'not set'}`)
-
-export const memberHasSettingsCheck: GateCheck<'member-has-settings'> = async ({ node, changes }, ctx) => {
-  const expectedPhrase = 'the values of the plan'
-  const foreignEditTexts = listForeignEdits(await fetchSettings(ctx, node), changes)
-  if (foreignEditTexts.length === 0) return { well: true, saw: expectedPhrase, wanted: expectedPhrase }
-  const suggestion = `see what else writes zoo.cfg on ${node}, such as Ansible or its start script, and make the change there`
-  return { well: false, saw: foreignEditTexts.join(', '), wanted: expectedPhrase, remedy: suggestion }
-}

@@ -7,7 +7,6 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
-import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { parseHostNetwork, probePortsScript, toProbeArgument } from '../../../cluster/host/port-probes.ts'
 import { normalizeHost } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { IsDeadCheck, ListedServer } from '../../../plan/actions/membership.ts'
@@ -47,7 +46,10 @@ export const buildIsDeadCheck = (
 })
 
 /** Returns undefined if the probe has not run. */
-async function probeIsDead(ctx: ClusterContext, { from, hosts, port }: IsDeadCheck): Promise<boolean | undefined> {
+export async function probeIsDead(
+  ctx: ClusterContext,
+  { from, hosts, port }: IsDeadCheck,
+): Promise<boolean | undefined> {
   const targets = hosts.map(host => ({ host, port }))
   const options = { runAs: 'login', args: targets.map(toProbeArgument), timeoutMs: 30_000 } as const
   const output = await runScriptOrThrow(await ctx.hosts.host(from), 'trying its port', probePortsScript, options)
@@ -69,14 +71,4 @@ export async function assertServerIsDead(ctx: ClusterContext, check: IsDeadCheck
       `dcosctl can't log in to ${node}, but its ZooKeeper still answers ${from}.`,
       suggest`stop it yourself, or see why the login fails:  dcosctl node exec ${node} -- true`,
     )
-}
-
-export const serverIsDeadCheck: GateCheck<'server-is-dead'> = async (check, ctx) => {
-  const { from, hosts, port } = check
-  const wanted = `no answer on port ${port} of ${hosts.join(' or ')}`
-  const isDead = await probeIsDead(ctx, check)
-  if (isDead === undefined) return { well: false, unknown: true, saw: `${from} could not try that port`, wanted }
-  if (isDead) return { well: true, saw: wanted, wanted }
-  const remedy = `stop and disable ZooKeeper on ${hosts.at(-1)}, and rename its myid`
-  return { well: false, saw: `it is back, and answers ${from}`, wanted, remedy }
 }

@@ -14,7 +14,6 @@ import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { openOtherHost } from '../../../cluster/context/open.ts'
 import { type KeyValues, parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { listZookeeperProcesses } from '../../../cluster/ensemble/installation.ts'
-import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { assignNodeNames } from '../../../plan/facts/node-name.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -63,7 +62,7 @@ export async function identifyMachine(ctx: ClusterContext, host: string, donor: 
   }
 }
 
-async function inspectMachine(
+export async function inspectMachine(
   ctx: ClusterContext,
   node: NodeName,
   jarPath = '',
@@ -81,14 +80,14 @@ async function inspectMachine(
   )
 }
 
-const listSignsOfUse = ({ getValue }: KeyValues): readonly string[] =>
+export const listSignsOfUse = ({ getValue }: KeyValues): readonly string[] =>
   omitFalse(
     getValue('data') !== undefined && `it has ZooKeeper data in ${getValue('data')}, perhaps of another ensemble`,
     getValue('server') !== undefined && `ZooKeeper runs there as process ${getValue('server')}`,
     getValue('port') !== undefined && `a server listens on its port ${getValue('port')}`,
   )
 
-const emptyingSuggestion = 'if nobody needs it, stop ZooKeeper there, and rename its version-2 folders'
+export const emptyingSuggestion = 'if nobody needs it, stop ZooKeeper there, and rename its version-2 folders'
 
 /** @throws DcosctlError REFUSED with all that it lacks */
 export async function planNewMachine(
@@ -132,27 +131,7 @@ export async function planNewMachine(
   }
 }
 
-/** It also refuses what a failed start of ours has left, since nothing proves whose data that is after a pause. */
-export const machineIsEmptyCheck: GateCheck<'machine-is-empty'> = async ({ node }, ctx) => {
-  const wanted = 'no ZooKeeper data, and no server'
-  const saw = listSignsOfUse(await inspectMachine(ctx, node)).join('; ')
-  return saw === '' ? { well: true, saw: wanted, wanted } : { well: false, saw, wanted, remedy: emptyingSuggestion }
-}
-
-export const machineHasFilesCheck: GateCheck<'machine-has-files'> = async ({ node, paths }, ctx) => {
-  const { runAs: runAsUser } = getEnsembleMember(ctx, node)
-  const unreadablePaths = await listUnreadable(ctx, node, paths, { user: runAsUser })
-  const expectedPhrase = `files that ${runAsUser} can read`
-  if (unreadablePaths.length === 0) return { well: true, saw: expectedPhrase, wanted: expectedPhrase }
-  return {
-    well: false,
-    saw: `${runAsUser} can't read ${formatFullList(unreadablePaths)}`,
-    wanted: expectedPhrase,
-    remedy: `put them on ${node}`,
-  }
-}
-
-async function listUnreadable(
+export async function listUnreadable(
   ctx: ClusterContext,
   node: NodeName,
   paths: readonly string[],

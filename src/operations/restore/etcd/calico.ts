@@ -4,11 +4,9 @@ import { OperationError } from '../../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../../base/parallel.ts'
 import { readScript } from '../../../base/shell/script.ts'
 import { formatCount, formatShortList } from '../../../base/text/format.ts'
-import { suggest } from '../../../base/text/suggestion.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import { type ActionHandler, type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import {
-  calicoDockerPluginUnit,
   calicoEnabledFile,
   calicoNetworkCreatedZnode,
   calicoUnits,
@@ -16,7 +14,6 @@ import {
 } from '../../../cluster/dcos/calico.ts'
 import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
 import { withZookeeperSession } from '../../../cluster/discovery/zookeeper-session.ts'
-import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { parseEtcdV2Keys } from '../../../formats/etcd/v2-keys.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
@@ -26,7 +23,7 @@ const networksScript = readScript(import.meta, 'scripts/docker-networks.sh')
 const notFound = /^\{"errorCode":100,/
 
 /** @throws OperationError if etcd's answer does not tell */
-async function findDockerNetwork(
+export async function findDockerNetwork(
   ctx: ClusterContext,
   masterName: NodeName,
 ): Promise<'calico-is-off' | 'found' | 'missing'> {
@@ -76,19 +73,4 @@ export const restartCalicoHandler: ActionHandler<'restart-calico'> = {
     const summary = `on ${formatCount(allNodeNames.length - failedNodes.length, 'node')}`
     return failedNodes.length === 0 ? summary : `${summary}; NOT on ${formatShortList(failedNodes)}: restart it there`
   },
-}
-
-export const calicoNetworkCheck: GateCheck<'calico-network'> = async ({ node }, ctx) => {
-  const wantedText = "Docker's network calico in etcd"
-  const networkStatus = await findDockerNetwork(ctx, node)
-  if (networkStatus !== 'missing')
-    return { well: true, saw: networkStatus === 'found' ? 'it is in etcd' : 'Calico is turned off', wanted: wantedText }
-  const wasNetworkCreated = await withZookeeperSession(ctx, session => session.exists(calicoNetworkCreatedZnode))
-  if (!wasNetworkCreated) return { well: true, saw: 'it never had one', wanted: wantedText }
-  return {
-    well: false,
-    saw: 'no agent has created it yet',
-    wanted: wantedText,
-    remedy: suggest`see why:  dcosctl node logs --agents --unit ${calicoDockerPluginUnit}`,
-  }
 }

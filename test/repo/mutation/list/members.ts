@@ -79,7 +79,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/kept-data',
     rule: 'A standalone server that comes back empty is not done.',
-    file: 'src/operations/members/empty-server.ts',
+    file: 'src/operations/members/server-kept-data-gate.ts',
     find: 'state && state.zxid >= BigInt(zxid)',
     replace: 'state',
     tests: [`${folder}/plans.test.ts`],
@@ -443,7 +443,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'rollout/still-dead',
     rule: 'A dead server leaves the cluster file only while it is dead.',
-    file: 'src/operations/members/membership/leaving-server.ts',
+    file: 'src/operations/members/membership/machine-gates.ts',
     find: 'if (isDead) return { well: true,',
     replace: 'if (true) return { well: true,',
     tests: ['test/unit/operations/members/membership/plan.test.ts'],

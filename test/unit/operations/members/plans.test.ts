@@ -10,12 +10,15 @@ import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.
 import type { RunEvent } from '../../../../src/engine/events.ts'
 import { listRemainingParts } from '../../../../src/engine/resume-point.ts'
 import { createInitialRunState, replayRunEvents } from '../../../../src/engine/state.ts'
-import { stopEmptyServerHandler } from '../../../../src/operations/members/empty-server.ts'
 import { chooseNextMember } from '../../../../src/operations/members/order.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
 import { planEnsembleRollback } from '../../../../src/operations/members/plan-rollback.ts'
 import { planEnsembleRehearsal, planEnsembleUpgrade } from '../../../../src/operations/members/plan-upgrade.ts'
-import { restartMemberHandler, runInstallCommandHandler } from '../../../../src/operations/members/steps.ts'
+import {
+  restartMemberHandler,
+  runInstallCommandHandler,
+  stopEmptyServerHandler,
+} from '../../../../src/operations/members/steps.ts'
 import { type Check, checkSchema } from '../../../../src/plan/checks.ts'
 import { listPlanDifferences } from '../../../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'

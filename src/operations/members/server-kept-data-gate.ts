@@ -1,15 +1,13 @@
-// Notices that the only server has come back without its data, and stops it.
+// Notices that the only server has come back without its data.
 
 import { ignoreMissing } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { PortClosedError } from '../../clients/ssh/errors.ts'
-import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
-import { stopIfEmpty } from './steps.ts'
 
 export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
   const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
@@ -26,10 +24,4 @@ export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node,
     wanted,
     remedy: suggest`${putBack}, start it, and resume; or abandon this run, and then:  dcosctl restore latest --only zookeeper`,
   }
-}
-
-/** The gate after it pauses the run. */
-export const stopEmptyServerHandler: ActionHandler<'stop-empty-server'> = {
-  probe: async () => 'absent',
-  perform: (action, ctx, stepContext) => stopIfEmpty(ctx, action, stepContext),
 }

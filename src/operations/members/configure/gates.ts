@@ -1,0 +1,12 @@
+// The gate that notices when somebody else edits a member's zoo.cfg during a run.
+
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { fetchSettings, listForeignEdits } from './settings-on-disk.ts'
+
+export const memberHasSettingsCheck: GateCheck<'member-has-settings'> = async ({ node, changes }, ctx) => {
+  const expectedPhrase = 'the values of the plan'
+  const foreignEditTexts = listForeignEdits(await fetchSettings(ctx, node), changes)
+  if (foreignEditTexts.length === 0) return { well: true, saw: expectedPhrase, wanted: expectedPhrase }
+  const suggestion = `see what else writes zoo.cfg on ${node}, such as Ansible or its start script, and make the change there`
+  return { well: false, saw: foreignEditTexts.join(', '), wanted: expectedPhrase, remedy: suggestion }
+}
