@@ -371,6 +371,23 @@ test('an override of another gate does not let this one pass', async () => {
   expect(await new Workstation(cluster, disk).resume()).toMatchObject({ run: 'paused', stop: { part: 'm2/serves' } })
 })
 
+test('an override does not let another gate pass that has found the same', async () => {
+  const [cluster, disk] = [new FakeCluster(['m1']), [] as Disk]
+  const never = async () => ({ well: false, saw: 'no', wanted: 'yes' })
+  const drive = (failing: object) => {
+    const { ports } = new Workstation(cluster, disk)
+    return { ...ports, checkers: { ...ports.checkers, ...failing } }
+  }
+  const gates = plan(stage('only', gate('one', allServe), gate('other', { ask: 'serves', node: 'm1' })))
+  await executePlan(gates, 'r1', drive({ serves: never }))
+  disk.push({ event: 'overridden', part: 'other', by: 'ann', reason: 'known' })
+
+  const ports = drive({ serves: never, 'all-serve': never })
+  const outcome = await executeResumedRun(new Workstation(cluster, disk).state, ports)
+
+  expect(outcome).toMatchObject({ run: 'paused', stop: { part: 'one' } })
+})
+
 test('on resume, gates in front of what is finished are not asked, those after it are', async () => {
   const cluster = new FakeCluster(['m1'])
   const disk: Disk = []
