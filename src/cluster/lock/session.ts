@@ -39,6 +39,7 @@ import { ZookeeperHangsUpError } from '../discovery/zookeeper-socket.ts'
 import { readDiskLocks } from './disks/disk-access.ts'
 import { refuseIfLockedOnDisks } from './disks/disk-lock.ts'
 import { isDiskLockActive, listConfirmedDiskLocks } from './disks/majority.ts'
+import { isSameProcessAlive, readProcessStart } from './process-alive.ts'
 import { assertNoActiveRun } from './zookeeper/busy.ts'
 import { ClusterBusyError, ClusterLockedError } from './zookeeper/errors.ts'
 import { type LockState, readLockStateWithoutSync } from './zookeeper/lock-state.ts'
@@ -58,9 +59,12 @@ export async function openLockSession(ctx: ClusterContext, runFolder: string | u
   }
 }
 
-/** Continues the session of a run on this workstation, if it is still alive. */
+/** Continues the session that a dead process of this workstation has left, or else opens a new one. */
 export async function reopenLockSession(ctx: ClusterContext, runFolder: string): Promise<ZookeeperSession> {
   const savedCredentials = await readSavedCredentials(runFolder)
+  const owner = savedCredentials?.owner
+  // ZooKeeper moves a session to whoever connects with its password, so a running process would lose its lock.
+  if (owner && owner.pid !== process.pid && isSameProcessAlive(owner)) return openLockSession(ctx, undefined)
   const session = await openSessionOrReportTunnelFailure(ctx, options =>
     savedCredentials ? resumeOrOpenSession({ ...options, resume: savedCredentials }) : openZookeeperSession(options),
   )
@@ -208,7 +212,13 @@ async function verifySessionCluster(
   return session
 }
 
-const credentialsSchema = z.strictObject({ id: z.string(), password: z.string(), lastZxid: z.string() })
+const credentialsSchema = z.strictObject({
+  id: z.string(),
+  password: z.string(),
+  lastZxid: z.string(),
+  /** The process that uses the session. Releases before 0.9 did not save it. */
+  owner: z.object({ pid: z.int(), start: z.string().exactOptional() }).optional(),
+})
 const getSessionFile = (runFolder: string): string => join(runFolder, 'session.json')
 
 /**
@@ -216,7 +226,8 @@ const getSessionFile = (runFolder: string): string => join(runFolder, 'session.j
  * password could act as this run.
  */
 async function saveCredentials(runFolder: string, { credentials: sessionLogin }: ZookeeperSession): Promise<void> {
-  await writeFile(getSessionFile(runFolder), JSON.stringify(sessionLogin), { mode: 0o600 })
+  const owner = { pid: process.pid, start: readProcessStart(process.pid) }
+  await writeFile(getSessionFile(runFolder), JSON.stringify({ ...sessionLogin, owner }), { mode: 0o600 })
   await chmod(getSessionFile(runFolder), 0o600)
 }
 
@@ -224,7 +235,7 @@ async function saveCredentials(runFolder: string, { credentials: sessionLogin }:
  * Returns the saved credentials of the run's ZooKeeper session. If there are no usable ones, a resume waits until the
  * old session has expired.
  */
-async function readSavedCredentials(runFolder: string): Promise<ZookeeperSession['credentials'] | undefined> {
+async function readSavedCredentials(runFolder: string): Promise<z.output<typeof credentialsSchema> | undefined> {
   try {
     return credentialsSchema.parse(JSON.parse(await readFile(getSessionFile(runFolder), 'utf8')))
   } catch {

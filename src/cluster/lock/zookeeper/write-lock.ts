@@ -62,13 +62,14 @@ export async function resumeZookeeperLock(
       throw new ClusterLockedError(claim.node, holder?.node, 'It was started on another host.')
     }
     if (!holder) return claim.node
-    if (holder.stat.ephemeralOwner === session.id) {
-      const { pid } = holder.node.who
-      if (pid === who.pid || !isProcessAlive(pid)) return claim.node
-      // Detach instead of closing: the session belongs to a process that is still running.
-      session.detach()
+    const { pid } = holder.node.who
+    const isSameSession = holder.stat.ephemeralOwner === session.id
+    if (pid !== who.pid && isProcessAlive(pid)) {
+      // To close that process's session would end its lock.
+      if (isSameSession) session.detach()
       throw new ClusterLockedError(claim.node, holder.node, `Process ${pid} on this host is still working on it.`)
     }
+    if (isSameSession) return claim.node
     if (clock.monotonic() >= oldSessionDeadlineMs) throw new ClusterLockedError(claim.node, holder.node)
     return 'wait'
   })

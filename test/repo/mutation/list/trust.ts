@@ -241,6 +241,15 @@ export const trustMutations: readonly Mutation[] = [
     tests: ['test/security/guards/secrets.test.ts'],
   },
   {
+    name: 'lock/live-session',
+    rule: 'A resume does not take the session of a process that still runs.',
+    file: 'src/cluster/lock/session.ts',
+    find: 'isSameProcessAlive(owner)',
+    replace: 'false',
+    tests: ['test/unit/cluster/lock/release.test.ts'],
+    testTitle: 'only if its process is dead',
+  },
+  {
     name: 'secrets/session-mode',
     rule: "Only you can read the password of a run's session.",
     file: 'src/cluster/lock/session.ts',

@@ -1,13 +1,14 @@
 // A run that has ended leaves no lock, whatever became of its session. Real ZooKeeper, and the real scripts for the disks.
 // @module-tag slow
-import { chmodSync, statSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { chmodSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
 import { bootTimeClock } from '../../../../src/clients/zookeeper/session/clock.ts'
 import { openZookeeperSession, type ZookeeperSession } from '../../../../src/clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { readDiskLocks } from '../../../../src/cluster/lock/disks/disk-access.ts'
-import { openLockSession } from '../../../../src/cluster/lock/session.ts'
+import { openLockSession, reopenLockSession } from '../../../../src/cluster/lock/session.ts'
 import { encodeLockRecord, lockZnodePaths } from '../../../../src/cluster/lock/zookeeper/format.ts'
 import { readLockState } from '../../../../src/cluster/lock/zookeeper/lock-state.ts'
 import { acquireZookeeperLock } from '../../../../src/cluster/lock/zookeeper/write-lock.ts'
@@ -75,6 +76,24 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
     await (await openLockSession(await openContext(), folder)).close()
 
     expect(statSync(join(folder, 'session.json')).mode & 0o777).toBe(0o600)
+  })
+
+  test.each([
+    ['another process that lives', process.ppid, false],
+    ['a dead process', spawnSync('true').pid, true],
+  ])('is resumed in its saved session only if its process is dead: %s', async (_, pid, isTakenOver) => {
+    const [ctx, folder] = [await openContext(), scratch()]
+    const ownPid = vi.spyOn(process, 'pid', 'get').mockReturnValue(pid)
+    const first = await openLockSession(ctx, folder)
+    ownPid.mockRestore()
+    const saved = readFileSync(join(folder, 'session.json'), 'utf8')
+
+    const second = await reopenLockSession(ctx, folder)
+
+    // A server ends the connection of a session that is taken over, and answers its requests with SessionMoved.
+    expect(second.id === first.id).toBe(isTakenOver)
+    expect(readFileSync(join(folder, 'session.json'), 'utf8') !== saved).toBe(isTakenOver)
+    await Promise.all([first.close(), second.close()])
   })
 
   test('is not continued from a journal that others can write', async () => {

@@ -212,10 +212,11 @@ real('a second process on the same workstation can not take a run from one that 
   const driver = await open()
   const claim = await take(driver, 'r1', { ...ana, pid: process.ppid })
 
-  const second = await open({ resume: driver.credentials })
-  const refused = await thrownBy(ClusterLockedError, resume(second, 'r1', { ...ana, pid: process.pid }))
-  expect(refused.message).toContain(`Process ${process.ppid} on this host is still working on it`)
-  await second.close()
+  for (const second of [await open(), await open({ resume: driver.credentials })]) {
+    const refused = await thrownBy(ClusterLockedError, resume(second, 'r1', { ...ana, pid: process.pid }))
+    expect(refused.message).toContain(`Process ${process.ppid} on this host is still working on it`)
+    await second.close()
+  }
 
   await claim.hold.assertHeld()
   expect(claim.hold.lossSignal.aborted).toBe(false)
