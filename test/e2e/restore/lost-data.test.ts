@@ -37,6 +37,11 @@ test('a ZooKeeper that came back empty is reported', unless(labUnavailable({ s3:
   }
   expect((await operator.dcosctl(['check', 'znodes-lost', '--fail-on', 'warning'])).exit).toBe(3)
   expect((await operator.dcosctl(['backup', 'diff', full])).stdout).toContain('/app')
+  const empty = await operator.dcosctl(['backup', '--quiet'], { timeout: 240 })
+  expect(empty).toMatchObject({ exit: 3, stderr: expect.stringContaining('does not count') })
+
+  // An application that finds nothing creates its root again.
+  await writeTo(ensemble, create('/app'))
   const smaller = new RegExp(`far smaller than an earlier one: it has \\d+ znodes, 5\\d\\d in ${full}`)
   expect(await type('backup', '--quiet')).toEqual({ stdout: '', stderr: expect.stringMatching(smaller) })
   expect((await type('restore', 'latest', '--only', 'zookeeper', '--plan')).stdout).toMatch(smaller)
