@@ -156,7 +156,7 @@ async function withStopMessages(driver: RunDriver, executeRun: () => Promise<Run
     const stoppingMessage =
       runningSteps.length === 0
         ? 'Stopping now.'
-        : `Stopping as soon as this is done: ${runningSteps.join(', ')}. Press Ctrl-C again to leave now. Only a step on a node then goes on.`
+        : `Stopping as soon as this is done: ${runningSteps.join(', ')}. Press Ctrl-C again to leave now. A step that runs on a node still finishes there.`
     driver.emit({ event: 'stopping', text: stoppingMessage })
   }
   const announceDetaching = (): void =>

@@ -113,7 +113,7 @@ export function failedChecksError(
     what: [
       ...summarizeFailures(clusterName, failedChecks, checkResults.length),
       noLoginNodes.length > 0 && failedChecks.some(({ unknown }) => unknown)
-        ? `There is no login on ${formatShortList(noLoginNodes)}.`
+        ? `dcosctl can't log in to ${formatShortList(noLoginNodes)}.`
         : [],
       fullDiskNodes.length > 0 ? `A disk is full on ${formatShortList([...new Set(fullDiskNodes)])}.` : [],
       sharedFailureReason ?? [],

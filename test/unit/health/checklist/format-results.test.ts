@@ -59,7 +59,7 @@ describe('asking', () => {
     expect(failure?.next.join('\n')).toMatch(/dcosctl apps cancel d1$/m)
     const noLogin = { id: 'no-login', nodes: ['m2'], says: '', next: [], explains: [] }
     expect(failedChecksError('orchard', checks, 'error', [], undefined, [noLogin])?.message).toMatch(
-      /no login on m2\.$/,
+      /can.t log in to m2\.$/,
     )
   })
 
