@@ -53,6 +53,19 @@ describe(`with ${bestMesos()} Mesos, a restart`, unless(labUnavailable({ s3: fal
     expect(all(await operator.journalOf(), 'step-finished').map(({ part }) => part)).toEqual(['masters/m1/restart'])
   })
 
+  test('goes on to its end although it is resumed and abandoned in other terminals', async () => {
+    const typed = drive(operator, ['node', 'restart', '--masters', '--reason', 'a test', '--confirm', 'lab'])
+    await untilTold(typed, 'lane-started', () => true)
+
+    const commands = [['resume'], ['resume'], ['abandon', '--reason', 'a test']]
+    const others = await Promise.all(commands.map(args => operator.dcosctl(['run', ...args])))
+
+    for (const { exit, stderr } of others)
+      expect([exit, stderr.replaceAll(/\s+/g, ' ')]).toEqual([11, expect.stringContaining('is still working on it')])
+    await typed.ended
+    expect(all(await operator.journalOf(), 'run-finished'), typed.output).toHaveLength(1)
+  })
+
   test('does not take down an agent whose attributes were changed, until they are as before', async () => {
     const setAttributes = (attributes: string) =>
       lab.node('a1').exec(`echo 'MESOS_ATTRIBUTES=${attributes}' >/var/lib/dcos/mesos-slave-common`)
