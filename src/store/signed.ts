@@ -122,7 +122,8 @@ export const suggestsTrustingSigner = (suggestion: Suggestion): boolean =>
 export function formatSignatureStatus(signatureStatus: SignatureStatus): string {
   switch (signatureStatus.by) {
     case 'trusted':
-      return `signed by ${signatureStatus.name}, ${signatureStatus.fingerprint}`
+      // A key without a name goes by its fingerprint.
+      return `signed by ${[...new Set([signatureStatus.name, signatureStatus.fingerprint])].join(', ')}`
     case 'unknown-signer':
       return `signed by a key that is not trusted here, ${signatureStatus.fingerprint}`
     case 'nobody':

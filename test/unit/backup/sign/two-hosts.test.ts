@@ -9,7 +9,12 @@ import { formatPrivateKeyFile, formatSshPublicKey, sshKeyFingerprint } from '../
 import { copyBackup } from '../../../../src/store/copy-backup.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { readManifest } from '../../../../src/store/read-manifest.ts'
-import { checkBackupSignature, createBackupSignature, getSignatureKey } from '../../../../src/store/signed.ts'
+import {
+  checkBackupSignature,
+  createBackupSignature,
+  formatSignatureStatus,
+  getSignatureKey,
+} from '../../../../src/store/signed.ts'
 import { hostOf } from '../../../compat/releases.ts'
 import { suggestionsIn } from '../../../e2e/helpers/suggestions.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
@@ -163,4 +168,8 @@ test('init --from finds a backup by the fingerprint of its second signer', async
 
   const from = ['--from', join(home, 'backups'), '--signer', sshKeyFingerprint(strangersKey.publicKey)]
   expect(await dcosctl('init', ...from, '--age-identity', 'age.key')).toMatchObject({ exit: 0 })
+})
+
+test('a signer without a name is shown by its fingerprint, once', () => {
+  expect(formatSignatureStatus({ by: 'trusted', name: 'SHA256:x', fingerprint: 'SHA256:x' })).toBe('signed by SHA256:x')
 })
