@@ -14,7 +14,7 @@ export default class BackupVerify extends BaseCommand {
 
 Where etcd is installed, a drill also loads its keys into a scratch etcd. The result is saved in the store, and \`dcosctl backup list\` shows it.
 
-${formatExitCodeHelp({ CHECK_FAILED: 'it is damaged, did not reach the level that you asked for, or there is none' })}`
+${formatExitCodeHelp({ CHECK_FAILED: 'it is damaged, below the level that you asked for, or there is no backup' })}`
   static override examples = [
     '<%= config.bin %> backup verify',
     {

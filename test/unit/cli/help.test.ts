@@ -29,6 +29,12 @@ describe('help', async () => {
     expect(broken).toEqual([])
   })
 
+  test.each(texts)('$name has one line for each exit code', ({ text }) => {
+    const lines = /Exit codes:\n(.*?)\n\n/s.exec(text)?.[1]?.split('\n') ?? []
+
+    expect(lines.filter(line => !/^ +\d+ /.test(line))).toEqual([])
+  })
+
   test('breaks no value of a flag', () => {
     const upgrade = texts.find(({ name }) => name === 'dcosctl upgrade')?.text
 
