@@ -12,14 +12,11 @@ import { parseInstalledDcos } from '../../../../src/cluster/dcos/installed-dcos.
 import { configYamlFile, dcosVersionFile, expandedConfigFile } from '../../../../src/cluster/dcos/master-files.ts'
 import { hashPackageIds } from '../../../../src/cluster/dcos/upgrade-script.ts'
 import { hasCertificateFor, requireNewCertificates } from '../../../../src/operations/recover/certificates.ts'
+import { oldMastersSilentCheck } from '../../../../src/operations/recover/gates.ts'
 import { pinInstallScript } from '../../../../src/operations/recover/install-script.ts'
 import { writeMasterListHandler } from '../../../../src/operations/recover/master-list.ts'
 import { assessAddressChange } from '../../../../src/operations/recover/new-addresses.ts'
-import {
-  findAddressesOnAgents,
-  findFormerAddresses,
-  oldMastersSilentCheck,
-} from '../../../../src/operations/recover/old-masters.ts'
+import { findAddressesOnAgents, findFormerAddresses } from '../../../../src/operations/recover/old-masters.ts'
 import { makeCertificate, openssl } from '../../../utils/certificates.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
