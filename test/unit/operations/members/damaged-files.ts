@@ -1,4 +1,4 @@
-// The files of a real server with 800 znodes, and ways to damage them.
+// The files of a real server with over 800 znodes, and ways to damage them.
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import library from 'node-zookeeper-client'
@@ -26,6 +26,10 @@ export async function writeHistory(dataDir: string, options: ServerOptions): Pro
   const client = await openClient(server)
   const create = (path: string) => client.create(path, Buffer.from('data'), aclOf('127.0.0.1'))
   for (let group = 0; group < 80; group++) await Promise.all([...'abcdefghij'].map(name => create(`/${name}${group}`)))
+  // The server begins a log at random, but not within 50 records. So the newest log gets these writes and the failed one.
+  const fullLogs = listFiles(dataDir).logs.length
+  for (let count = 0; listFiles(dataDir).logs.length === fullLogs; count++) await create(`/k${count}`)
+  await Promise.all([...'abcdefghij'].map(name => create(`/${name}`)))
   await client.remove('/none').catch(() => {})
   const state = parseSrvr(await srvr(server.port))
   await server.stop()
