@@ -38,16 +38,25 @@ export const suggestsRollback = (suggestion: Suggestion): boolean =>
 const suggestsHold = (suggestion: Suggestion): boolean =>
   getSuggestedArgs(suggestion).slice(0, 3).join(' ') === 'dcosctl run hold'
 
+const suggestsLogs = (suggestion: Suggestion): boolean =>
+  getSuggestedArgs(suggestion).slice(0, 3).join(' ') === 'dcosctl node logs'
+
 /**
  * Chooses the likeliest steps for a paused run: the repairs, the resume, and then other ways on.
  * @param seeAllCommand takes the place of the resume if not all repairs fit before it
+ * @param gateAdvice what the gate advises, if a diagnosis has found the cause since
  */
-export function chooseNextSteps(suggestions: readonly Suggestion[], seeAllCommand: Suggestion): readonly Suggestion[] {
+export function chooseNextSteps(
+  suggestions: readonly Suggestion[],
+  seeAllCommand: Suggestion,
+  gateAdvice?: Suggestion,
+): readonly Suggestion[] {
   const resumeIndex = suggestions.findIndex(suggestion => suggestsCommand(suggestion, shell`dcosctl run resume`))
   const preResumeSteps = resumeIndex === -1 ? suggestions : suggestions.slice(0, resumeIndex)
   const candidates = preResumeSteps.length > 1 ? preResumeSteps.filter(step => !pointsToCheck(step)) : preResumeSteps
-  // A hold repairs nothing, so it must not take the place of the resume.
-  const repairSteps = candidates.length < maxNextSteps ? candidates : candidates.filter(step => !suggestsHold(step))
+  // A hold, or a search for a cause that is known, must not take the place of the resume.
+  const isRepair = (step: Suggestion) => !suggestsHold(step) && !(step === gateAdvice && suggestsLogs(step))
+  const repairSteps = candidates.length < maxNextSteps ? candidates : candidates.filter(isRepair)
   if (suggestions.length > maxNextSteps && repairSteps.length >= maxNextSteps)
     return [...repairSteps.slice(0, maxNextSteps - 1), seeAllCommand]
   const fromResumeOn = suggestions.slice(preResumeSteps.length)

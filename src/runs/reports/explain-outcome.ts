@@ -96,7 +96,9 @@ function pausedError(
   ])
   const seeAllSuggestion = suggest`see the other steps, and how to go on:  dcosctl ${hasCause ? 'status' : ['run', 'show']}`
   const isPlanned = stopReason.why === 'planned'
-  const shownSuggestions = isPlanned ? next : chooseNextSteps(next, seeAllSuggestion)
+  const shownSuggestions = isPlanned
+    ? next
+    : chooseNextSteps(next, seeAllSuggestion, hasCause ? stopReason.remedy : undefined)
   const hasHiddenSuggestions = shownSuggestions.length < next.length && !shownSuggestions.includes(seeAllSuggestion)
   const hiddenRollback = next.find(candidate => suggestsRollback(candidate) && !shownSuggestions.includes(candidate))
   const seeMoreSuggestion = hiddenRollback

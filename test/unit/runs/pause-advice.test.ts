@@ -92,6 +92,20 @@ test.each([
   expect(String(suggestForPausedRun(stop, stateOf(await maintain(fakeContext())))[0])).toContain(first)
 })
 
+test('beside a cause with two steps, a look at the logs does not take the place of the resume', async () => {
+  const remedy = suggest`see why:  dcosctl node logs m2 --unit dcos-marathon`
+  const outcome = { run: 'paused', stop: { part: 'after/still-healthy', why: 'gate', reason: '', remedy } } as const
+  const result = { run, state: stateOf(await maintain(fakeContext())), outcome }
+  const diagnosis = { lines: ['The port is taken.'], suggestions: ['see what has it', 'then end it'] }
+
+  expect(getRunError({ ...result, diagnosis })?.brief.next.map(String)).toEqual([
+    ...diagnosis.suggestions,
+    'then continue:  dcosctl run resume',
+  ])
+  expect(getRunError({ ...result, diagnosis })?.next).toContain(remedy)
+  expect(getRunError(result)?.brief.next[0]).toEqual(remedy)
+})
+
 async function saveRun({ ctx }: FakeContext, plan: DcosPlan, ...events: RunEvent[]): Promise<void> {
   vi.stubEnv('XDG_STATE_HOME', scratch())
   onTestFinished(() => void vi.unstubAllEnvs())
