@@ -12,7 +12,14 @@ import { optional, unless } from '../../utils/needs.ts'
 import { openSite, succeeds } from '../helpers/ensemble-site.ts'
 import { agentsOf, leadersOf, mastersOf, onNode, swapTakes, versionOn } from '../helpers/lab-cluster.ts'
 import { type Operator, operatorOf } from '../helpers/operator.ts'
-import { dormantOutages, laterOutages, maintenanceOfAgent, type Outage, outages } from '../helpers/outages.ts'
+import {
+  dormantOutages,
+  laterOutages,
+  maintenanceOfAgent,
+  type Outage,
+  outages,
+  waitForMarathonsPort,
+} from '../helpers/outages.ts'
 
 const noLab = labUnavailable({ s3: false })
 
@@ -129,7 +136,8 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
 
   test('faults that strike in an upgrade: each pause says its cause, the remedy, and then to resume', async () => {
     const [zookeeper, marathon, agent] = dormantOutages
-    await onEach(marathon.on, marathon.plant)
+    // Marathon also restarts when another master's ZooKeeper stops, so this one waits for its node's own upgrade.
+    await onEach(marathon.on, waitForMarathonsPort('/opt/mesosphere/install_progress'))
     await onEach(agent.on, agent.plant)
 
     /** Returns the override that `run show` offers, since the pause has no room for it. */

@@ -22,6 +22,14 @@ const dnsDropIns = '/etc/systemd/system/dcos-net.service.d'
 const oldExecutor =
   'for each in /var/lib/mesos/slave/meta/slaves/latest/frameworks/*; do old=$each/executors/old-job.1; done'
 
+/** Starts a program that takes the port as soon as it is free, once the path `after` exists. */
+export const waitForMarathonsPort = (after = '/') => `systemd-run -q --collect --unit log-shipper /opt/lab/bin/node -e '
+  const server = http.createServer((_, answer) => answer.writeHead(404).end())
+  const listen = () => server.listen(8080, "0.0.0.0")
+  const begin = () => (fs.existsSync("${after}") ? listen() : setTimeout(begin, 20))
+  server.on("error", () => setTimeout(listen, 20))
+  begin()'; sleep 2`
+
 /** These lie dormant until their service restarts, as it does in an upgrade. */
 export const dormantOutages: readonly [Outage, Outage, Outage] = [
   {
@@ -35,9 +43,7 @@ export const dormantOutages: readonly [Outage, Outage, Outage] = [
   {
     name: "another program waits for Marathon's port",
     on: ['m2'],
-    plant: `systemd-run -q --collect --unit log-shipper /opt/lab/bin/node -e '
-      const server = http.createServer((_, answer) => answer.writeHead(404).end())
-      server.on("error", () => setTimeout(() => server.listen(8080, "0.0.0.0"), 20)).listen(8080, "0.0.0.0")'; sleep 2`,
+    plant: waitForMarathonsPort(),
     unit: 'dcos-marathon',
     repair: 'systemctl stop log-shipper',
     says: /Marathon on m2 can't start: process \d+ .* has its port 8080/,
