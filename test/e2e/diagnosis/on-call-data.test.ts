@@ -1,7 +1,7 @@
 // @module-tag extended
 // @module-tag long
 // Nights on call in which a wrong suggestion would cost data. Backups are in S3. See `spendNight`.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -20,6 +20,13 @@ const count = async ({ lab }: Scene, path: string) =>
   (await onNode(lab, 'm1', `${program('znodes.ts')} ${lab.node('m1').address}:2181 ${path}`, 100)).trim().split('\n')
     .length
 const backUp = async ({ desk }: Scene) => (await desk.type('dcosctl backup --json 2>/dev/null | jq -r .run')).text[0]
+
+function setInClusterFile({ desk }: Scene, keys: readonly string[], value: unknown): void {
+  const path = join(desk.home, 'dcosctl.yaml')
+  const file = parseDocument(readFileSync(path, 'utf8'))
+  file.setIn(keys, value)
+  writeFileSync(path, String(file))
+}
 
 const reinstall = `
   systemctl stop dcos-mesos-slave
@@ -47,8 +54,13 @@ const incidents: readonly Incident[] = [
     happens: async ({ desk }) => giveKey(desk, { accessKey: 'OLDKEY', secretKey: 'old' }),
     asked: [
       {
-        words: /profile default in ~\/.aws\/credentials/,
-        does: async ({ lab, desk }) => lab.description.s3 && giveKey(desk, lab.description.s3),
+        words: /keep the right key in a profile in ~\/.aws, and name that in the cluster file, under store.s3/,
+        async does(scene) {
+          const { accessKey, secretKey } = scene.lab.description.s3 ?? expect.unreachable()
+          const profile = `[new]\naws_access_key_id = ${accessKey}\naws_secret_access_key = ${secretKey}\n`
+          appendFileSync(join(scene.desk.home, '.aws/credentials'), profile)
+          setInClusterFile(scene, ['store', 's3', 'profile'], 'new')
+        },
       },
     ],
     isOver: async ({ desk }) =>
@@ -89,10 +101,7 @@ const incidents: readonly Incident[] = [
     name: 'a release by hand never ends, and the newest backup has it',
     cause: /^The deployment of \/shop\/web has been stuck since.*waits\s+for\s+CPUs.*\n~ \/shop\/web +cpus/s,
     async happens(scene) {
-      const path = join(scene.desk.home, 'dcosctl.yaml')
-      const file = parseDocument(readFileSync(path, 'utf8'))
-      file.setIn(['checks', 'limits', 'deployments-end'], 0)
-      writeFileSync(path, String(file))
+      setInClusterFile(scene, ['checks', 'limits', 'deployments-end'], 0)
       await beginToDeploy(scene.lab, '/shop/web', { cpus: 900 })
       await backUp(scene)
     },
