@@ -148,7 +148,7 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
 
     const result = await operator.dcosctl(['backup'], { env: { AWS_EC2_METADATA_DISABLED: 'true' } })
 
-    expect(result).toMatchObject({ exit: 4, stderr: expect.stringContaining('set AWS_ACCESS_KEY_ID') })
+    expect(result).toMatchObject({ exit: 4, stderr: expect.stringContaining('in a profile in ~/.aws') })
     expect(operator.runs()).toEqual(runs)
   })
 
