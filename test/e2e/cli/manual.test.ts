@@ -197,6 +197,9 @@ describe('DC/OS', suiteOptions, () => {
   })
 
   test('a master without ZooKeeper', async () => {
+    // The standby that has waited longest leads next. On the page, that is m2.
+    await onNode(lab, 'm1', 'systemctl restart dcos-marathon', 60)
+    await untilHealthy()
     await onNode(lab, 'm1', 'systemctl stop dcos-exhibitor')
     // The Marathon of m3 uses that ZooKeeper. It exits, and systemd starts it again.
     await until(
