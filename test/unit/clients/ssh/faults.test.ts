@@ -256,11 +256,15 @@ test('a reader who rests is not taken for a silent script', async () => {
   const stdout = await m1.stream('head -c 20000000 /dev/zero', {
     purpose: 'a test',
     runAs: 'login',
-    idleTimeoutMs: 2_000,
+    idleTimeoutMs: 60_000,
   })
   while (stdout.readableLength < stdout.readableHighWaterMark) await nextTurn()
 
-  await vi.advanceTimersByTimeAsync(2_500)
+  await vi.advanceTimersByTimeAsync(60_500)
+  // A limit that has expired first asks whether the connection is alive.
+  await m1.run('true', { purpose: 'a test', runAs: 'login', timeoutMs: 60_000 })
+  // With a full window, ssh2's server can lose the exit mark on stderr. A timer then ends the stream.
+  vi.useRealTimers()
 
   let size = 0
   for await (const chunk of stdout) size += chunk.length
