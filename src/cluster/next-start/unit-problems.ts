@@ -96,21 +96,37 @@ async function findCommandProblem(prober: HostProbes, unit: UnitStart, command: 
   }
 }
 
+/** What runs from these folders was put there by the service, which may delete it again. */
+const temporaryFolders = /^\/(tmp|var\/tmp|run|var\/run|dev|proc|var\/lib\/dcos\/exec)\/|^\/memfd:/
+
 /** A unit's command often only starts another program. Whatever runs in the unit now must be there to run again. */
 async function findProcessProblems(
   probes: HostProbes,
   unit: UnitStart,
   runningProcess: RunningProcess,
 ): Promise<FoundProblems> {
-  const [program = '', ...programArgs] = runningProcess.argv
-  // Some programs overwrite their command line, and a relative path depends on a folder that is not known.
-  if (posix.basename(program).slice(0, 15) !== runningProcess.name || /^[^/]+\//.test(program)) return undefined
+  const { argv, name, environment, deletedProgram, userId } = runningProcess
+  const [program = '', ...programArgs] = argv
+  // A process of another user, such as a worker of nginx, must not choose what the unit's user runs.
+  if (userId !== unit.mainProcess?.userId || temporaryFolders.test(deletedProgram ?? program)) return undefined
   // A script may have added to the PATH that systemd gave it.
-  const pathEnvChanged = unit.variables.has('PATH') && unit.mainProcess?.environment.get('PATH') !== getSearchPath(unit)
-  const searchPath = (pathEnvChanged ? undefined : runningProcess.environment.get('PATH')) ?? getSearchPath(unit)
+  const mainSearchPath = unit.mainProcess.environment.get('PATH')
+  const isPathChanged = unit.variables.has('PATH') && !`:${mainSearchPath}:`.includes(`:${getSearchPath(unit)}:`)
+  const searchPath = (isPathChanged ? undefined : environment.get('PATH')) ?? getSearchPath(unit)
+  // The first word of a command line is whatever the parent or the program has made it. Only a full path that the
+  // kernel's name confirms, and DC/OS' bare `java`, say how the program is found.
+  const isStartedByName = posix.basename(program).slice(0, 15) === name && /^(\/|java$)/.test(program)
+  if (!isStartedByName) {
+    const [firstWord = ''] = program.split(/[ :]/)
+    if (deletedProgram === undefined || posix.basename(deletedProgram) !== posix.basename(firstWord)) return undefined
+    const [problemOfFile, problemOfName] = await Promise.all(
+      [deletedProgram, posix.basename(firstWord)].map(each => requireProgram(probes, unit.user, each, searchPath)),
+    )
+    return problemOfName && problemOfFile
+  }
   const runInUnit = (shellLine: string) => runLikeUnit(probes, unit, `PATH=${shellQuote(searchPath)} ${shellLine} 2>&1`)
-  const isJava = runningProcess.name === 'java'
-  const isMesos = mesosUnitNames.includes(unit.name) && runningProcess.argv.join() === unit.mainProcess?.argv.join()
+  const isJava = name === 'java'
+  const isMesos = mesosUnitNames.includes(unit.name) && argv.join() === unit.mainProcess.argv.join()
   const jarPaths = isJava ? programArgs.flatMap(arg => arg.split(':')).filter(path => /^\/[^*]+\.jar$/.test(path)) : []
   const [programProblem, javaVersionResult, lddResult, missingJarProblems] = await Promise.all([
     requireProgram(probes, unit.user, program, searchPath),

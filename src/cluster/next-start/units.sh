@@ -22,6 +22,7 @@ for pid in $({ values MainPID; printf '%s\n' "$members" | grep -v /"$agentUnit" 
   [ -e "/proc/$pid/environ" ] || continue
   set -- "/proc/$pid/fd"/*
   { printf '%s\0' $# "$(cat "/proc/$pid/comm")"; cat "/proc/$pid/cmdline"; } | emit process "$pid"
+  { sed -n 's/^Uid:[^0-9]*\([0-9]*\).*/\1/p' "/proc/$pid/status"; readlink "/proc/$pid/exe"; } | emit program "$pid"
   # shellcheck disable=SC2002 # A process that has just ended still gets its line.
   cat "/proc/$pid/environ" | emit environment "$pid"
 done 2>/dev/null

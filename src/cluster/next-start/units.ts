@@ -21,6 +21,9 @@ export interface RunningProcess {
   readonly argv: readonly string[]
   readonly environment: ReadonlyMap<string, string>
   readonly openFileCount: number
+  readonly userId: string
+  /** Where its program was, if that file has been deleted or replaced. */
+  readonly deletedProgram: string | undefined
 }
 
 export interface UnitStart extends ShownUnit {
@@ -65,7 +68,15 @@ export function parseUnitStarts(
     if (!programName || !processArgv[0]) return undefined
     const envAssignmentMatches = [...getSection(`environment ${processId}`).matchAll(/([^=\0]+)=([^\0]*)\0/g)]
     const environment = new Map(envAssignmentMatches.map(([, variableName = '', value = '']) => [variableName, value]))
-    return { name: programName, argv: processArgv, environment, openFileCount: Number(filesOpenNow) }
+    const [userId = '', programFile = ''] = getSection(`program ${processId}`).split('\n')
+    return {
+      name: programName,
+      argv: processArgv,
+      environment,
+      openFileCount: Number(filesOpenNow),
+      userId,
+      deletedProgram: /^(\/.*) \(deleted\)$/.exec(programFile)?.[1],
+    }
   }
   const runsPermanently = ({ get }: ShownUnit): boolean => get('Restart') === 'always' || get('LoadState') !== 'loaded'
   const runningUnitStarts = shownUnits

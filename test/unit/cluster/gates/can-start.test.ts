@@ -51,6 +51,11 @@ const runs =
       ['process', ['9', name, ...argv, ''].join('\0'), '7'],
     )
 
+const runsFrom =
+  (programFile: string, userId = ''): Change =>
+  ({ sections }) =>
+    sections.push(['program', `${userId}\n${programFile}\n`, '7'])
+
 const meta = '/var/lib/mesos/slave/meta'
 const own = `${meta}/slaves/68f22737-S0`
 const rest = 'disk:4096;ports:[31000-31999]'
@@ -295,6 +300,11 @@ describe('a master', () => {
       all(java, jar, answer('-version', 'Picked up _JAVA_OPTIONS: x\nError: no libjvm.so', 4)),
     ],
     ['/lib/zookeeper.jar is missing', java],
+    ['/opt/felix is missing', all(runs('felix', '/opt/felix'), answer("'/opt/felix'", 'is missing'))],
+    [
+      '/opt/nginx is missing',
+      all(runs('nginx', 'nginx: master process'), runsFrom('/opt/nginx (deleted)'), answer("nginx'", 'is missing')),
+    ],
     ['MESOS_QUORUM is 3, and must be 2 for this cluster', set('MESOS_QUORUM=3')],
     ['MESOS_PORT is 5055, and DC/OS needs 5050', set('MESOS_PORT=5055')],
     ['at least 10mins', set('MESOS_SLAVE_REREGISTER_TIMEOUT=5mins')],
@@ -314,6 +324,28 @@ describe('a master', () => {
 
     expect(await askMaster(all(java, jar))).toMatchObject({ well: true })
     expect(await askMaster(nginx)).toMatchObject({ well: true })
+  })
+
+  const lacks = (program: string) => answer(`findProgramFault 'root' '${program}`, 'is missing')
+
+  test.each<[string, Change]>([
+    [
+      "a helper that has a bare name, as Erlang's",
+      all(runs('erl_child_setup', 'erl_child_setup', '1024'), lacks('erl_')),
+    ],
+    [
+      'a program that has also changed its name in the kernel, as gunicorn does',
+      all(runs('gunicorn: maste', 'gunicorn: master [API]'), runsFrom('/opt/python3.6'), lacks('gunicorn')),
+    ],
+    [
+      'a program that an update has replaced',
+      all(runs('bash', 'bash'), runsFrom('/bin/bash (deleted)'), lacks('bash')),
+    ],
+    ['a program that an update has moved', all(runs('epmd', 'epmd'), runsFrom('/v1/epmd (deleted)'), lacks('/v1'))],
+    ['a temporary program', all(runs('probe', '/tmp/x/probe'), runsFrom('/tmp/x/probe (deleted)'), lacks('/tmp'))],
+    ['a process of another user', all(runs('java', '/home/java'), runsFrom('/home/java', '99'), lacks('/home'))],
+  ])('may restart with %s', async (_name, change) => {
+    expect(await askMaster(change)).toMatchObject({ well: true })
   })
 
   test('may restart with a sign before a number', async () => {
