@@ -60,11 +60,8 @@ export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'a
 
 /** These start as soon as all data is in place. */
 const dataServices: readonly HeldService[] = ['zookeeper', 'etcd', 'iamDatabase', 'mesosMaster']
-/**
- * These start last. Marathon would replace the tasks of agents that are not back yet, and the first person to log in to
- * an empty IAM becomes its administrator.
- */
-const frontServices: readonly HeldService[] = ['marathon', 'metronome', 'adminRouter']
+/** These would replace the tasks of agents that are not back yet. */
+const schedulers: readonly HeldService[] = ['marathon', 'metronome']
 
 const maxNodesAtOnce = 8
 /** For a step that only writes one small file. */
@@ -158,11 +155,6 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
         ...mesosRegistryWritableGates(masters, timeouts.master),
         ...(data.etcdAction ? [etcdRestoredGate(masters, timeouts.master)] : []),
       ]),
-      stage(
-        'iam',
-        'Restore the IAM database',
-        iam ? buildRestoreIamParts({ masters, node: firstMasterName, source: iam, timeouts }) : [],
-      ),
       buildNodeStage('cluster-id', 'Put the old cluster id back where an agent has lost it', options.idResets),
       stage('agents', 'Wait for the agents', [
         gate(
@@ -185,8 +177,16 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
       ]),
       // The deactivation is kept in the registry, which has only now been replaced.
       stage('volumes', 'Keep the persistent volumes', keepVolumesParts(options.volumes, timeouts.cluster)),
-      buildNodeStage('open', 'Start Marathon, Metronome and Admin Router', buildReleaseActions(frontServices)),
+      buildNodeStage('open', 'Start Marathon and Metronome', buildReleaseActions(schedulers)),
       ...(calico ? [buildCalicoStage(masters, calico.source, timeouts.master)] : []),
+      // Apps need no users, so they don't wait for a database that may fail to load.
+      stage(
+        'iam',
+        'Restore the IAM database',
+        iam ? buildRestoreIamParts({ masters, node: firstMasterName, source: iam, timeouts }) : [],
+      ),
+      // The first person to log in to an empty IAM becomes its administrator.
+      buildNodeStage('admin-router', 'Start Admin Router', buildReleaseActions(['adminRouter'])),
       stage('after', 'Check the recovered cluster', [
         gate('marathon', 'One Marathon runs, with its tasks', options.marathonCheck, timeouts.master),
         ...masters.map(node => {

@@ -1,8 +1,9 @@
 // Compares the agents and their tasks with the data that a recovery puts back. Pure.
 
 import { refusedError } from '../../base/errors.ts'
-import { formatCount, formatFullList, formatShortList } from '../../base/text/format.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import { isOlderMesosVersion } from '../../clients/mesos/master.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { type AgentOutOfService, isSameAgent } from '../../formats/replicated-log/out-of-service.ts'
@@ -120,12 +121,14 @@ export function judgeTasks(
   const keptTasks = tasks.filter(isTaskKnown)
   const unrecordedTasks = tasks.filter(task => !isTaskKnown(task))
   const unqueriedAgentNames = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
-  const frameworkNamesText = formatFullList([...new Set(unrecordedTasks.map(({ framework }) => framework.name))])
+  const nameService = (task: AgentTask) =>
+    (isOfMarathon(task) && parseMarathonTaskId(task.id)?.app) || task.framework.name
+  const servicesText = formatShortList([...new Set(unrecordedTasks.map(nameService))].toSorted())
   const newerTaskRisks = omitFalse<Risk>(
     unrecordedTasks.length > 0 && {
       name: endNewerTasksRisk,
       extent: unrecordedTasks.map(({ id }) => id),
-      description: `The recovered data does not know ${formatCount(unrecordedTasks.length, 'task')} of ${frameworkNamesText}: ${formatShortList(unrecordedTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
+      description: `The recovered data does not know ${formatCount(unrecordedTasks.length, 'task')} of ${servicesText}. Marathon ends such tasks, and other schedulers may.`,
     },
     unqueriedAgentNames.length > 0 &&
       !isOfSurvivor && {

@@ -1,8 +1,9 @@
 // Reads from the plan and state of a recovery what other commands need to know.
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { RunState } from '../../engine/state.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import type { NodeName } from '../../plan/types.ts'
+import { listTopLevelSteps, type NodeName, type PartId } from '../../plan/types.ts'
 
 /** Returns the agents that a recovery has steps for. There is no Mesos to discover them from when it is resumed. */
 export const listAgentsInRecovery = ({
@@ -29,9 +30,21 @@ export function describeHeldServices({ plan, rollings: rollingStates }: RunState
   if (!getRunbookTraits(plan).holdsServices) return undefined
   const listLanes = (rollingId: string) => [...(rollingStates.get(rollingId)?.lanes.values() ?? [])]
   const isRollingDone = (rollingId: string) => listLanes(rollingId).length > 0 && listLanes(rollingId).every(isLaneDone)
-  if (isRollingDone('open') || listLanes('stop').every(({ is }) => is === 'waiting')) return undefined
+  const lastRelease = rollingStates.has('admin-router') ? 'admin-router' : 'open'
+  if (isRollingDone(lastRelease) || listLanes('stop').every(({ is }) => is === 'waiting')) return undefined
+  if (isRollingDone('open'))
+    return 'Marathon runs your apps again. Admin Router stays stopped on the masters until the users are back.'
   const heldServicesText = isRollingDone('start')
     ? 'Marathon, Metronome and Admin Router'
     : 'ZooKeeper, Mesos, Marathon and the databases'
   return `${heldServicesText} stay stopped on the masters until a recovery has finished. Tasks keep running.`
 }
+
+/** Returns the way past users that a recovery can't load. Without one, it could never finish. */
+export const suggestGoingOnWithoutUsers = ({ plan }: RunState, failedPart: PartId): readonly Suggestion[] =>
+  getRunbookTraits(plan).holdsServices &&
+  listTopLevelSteps(plan).some(({ id, action }) => id === failedPart && action.do === 'restore-iam')
+    ? [
+        suggest`or go on without the users; the first to log in then becomes administrator:  dcosctl run resolve ${failedPart} --as done --reason '…'`,
+      ]
+    : []

@@ -16,6 +16,7 @@ import { hasLaneBegun } from '../../engine/lane-progress.ts'
 import { findGate, listStepsAfterGate } from '../../engine/plan-parts.ts'
 import type { RunState } from '../../engine/state.ts'
 import { suggestRollback } from '../../operations/members/plan-rollback.ts'
+import { suggestGoingOnWithoutUsers } from '../../operations/recover/outcome.ts'
 import { describeSwapOutcome } from '../../operations/restore/swap/outcome.ts'
 import { getCheckTraits } from '../../plan/check-traits.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
@@ -164,7 +165,11 @@ export function suggestForPausedRun(
   const runCheckSuggestions = hasDiagnosis || pointsToCheck(stop.remedy) ? [] : [suggest`find out more:  dcosctl check`]
   const hintsByReason: { readonly [W in typeof stop.why]: readonly Suggestion[] } = {
     gate: [...runCheckSuggestions, resumeSuggestion, ...suggestOverride(runState, stop)],
-    step: [...(stop.remedy === undefined ? runCheckSuggestions : []), resumeSuggestion],
+    step: [
+      ...(stop.remedy === undefined ? runCheckSuggestions : []),
+      resumeSuggestion,
+      ...suggestGoingOnWithoutUsers(runState, stop.part),
+    ],
     'in-doubt': stop.canRepair
       ? [suggest`let dcosctl repair it:  dcosctl run resolve ${stop.part} --as repair --reason '…'`, resumeSuggestion]
       : [

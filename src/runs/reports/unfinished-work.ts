@@ -4,7 +4,7 @@ import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
 import type { RunState } from '../../engine/state.ts'
-import { loseNewerDataRisk } from '../../operations/recover/acceptances.ts'
+import { endNewerTasksRisk, loseNewerDataRisk } from '../../operations/recover/acceptances.ts'
 import { describeHeldServices } from '../../operations/recover/outcome.ts'
 import { listDeactivatedForVolumes } from '../../operations/restore/outcome.ts'
 import { type Action, actionSchema } from '../../plan/actions.ts'
@@ -35,8 +35,9 @@ export const listUnfinishedWork = (
 
 function describeUnfinishedRecovery(runState: RunState): readonly UnfinishedWork[] {
   const heldServicesText = describeHeldServices(runState)
-  // Without it, a new recovery would take the data of a failed upgrade for a survivor's.
-  const acceptFlags = formatAcceptFlags(runState.plan.accepted.filter(({ what }) => what === loseNewerDataRisk))
+  // Without the first, a new recovery would take the data of a failed upgrade for a survivor's.
+  const repeatedRisks = [loseNewerDataRisk, endNewerTasksRisk]
+  const acceptFlags = formatAcceptFlags(runState.plan.accepted.filter(({ what }) => repeatedRisks.includes(what)))
   return heldServicesText === undefined
     ? []
     : [{ state: heldServicesText, suggestion: suggest`start a new recovery:  dcosctl recover BACKUP ${acceptFlags}` }]

@@ -4,7 +4,7 @@ import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import type { RunState } from '../../engine/state.ts'
 import { suggestRollback } from '../../operations/members/plan-rollback.ts'
-import { loseNewerDataRisk } from '../../operations/recover/acceptances.ts'
+import { endNewerTasksRisk, loseNewerDataRisk } from '../../operations/recover/acceptances.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { listRollouts } from '../../plan/estimate.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
@@ -45,10 +45,14 @@ function describeWayBack(runState: RunState): PlannedStopAdvice {
     }
   const hasOwnBackup = !masters.some(wasUpgradedBefore)
   const isEncrypted = listActions(plan).some(action => 'encryption' in action && action.encryption !== 'none')
-  const flags = omitFalse(isEncrypted && shell`--age-identity FILE`, shell`--accept ${loseNewerDataRisk} --reason '…'`)
+  // Tasks start all the time, so a command without these flags would be refused after the run was abandoned.
+  const flags = omitFalse(
+    isEncrypted && shell`--age-identity FILE`,
+    shell`--keep-volumes --accept ${loseNewerDataRisk} --accept ${endNewerTasksRisk} --reason '…'`,
+  )
   return {
     state: [
-      `The way back is open until an agent is upgraded. It loses all changes since ${hasOwnBackup ? 'this run began' : 'the backup that the earlier upgrade took first, which `dcosctl run list` shows as the name of that run'}.`,
+      `The way back is open until an agent is upgraded. It loses all changes since ${hasOwnBackup ? 'this run began' : 'the backup that the earlier upgrade took first, which `dcosctl run list` shows as the name of that run'}, and ends the tasks that have started since.`,
     ],
     next: [
       suggest`or go back, in two steps. First end this run:  dcosctl run abandon --reason '…'`,

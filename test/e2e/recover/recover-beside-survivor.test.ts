@@ -54,7 +54,8 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
         await lab.fault('reboot', 'm1')
         expect(await runningUnits('dcos-exhibitor', 'dcos-mesos-master', 'dcos-marathon', 'dcos-etcd')).toBe(0)
       }
-      if (id === 'iam') expect(await runningUnits('dcos-marathon', 'dcos-adminrouter')).toBe(0)
+      if (id === 'agents') expect(await runningUnits('dcos-marathon', 'dcos-adminrouter')).toBe(0)
+      if (id === 'iam') expect(await runningUnits('dcos-adminrouter')).toBe(0)
       typed = drive(operator, ['run', 'resume'])
     }
     const { exit, stderr } = await typed.ended

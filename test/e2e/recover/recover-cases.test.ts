@@ -44,7 +44,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     await putApp(lab, '/theirs', { ...app, instances: 0 })
     expect(await type(`${recover} --plan`, 10)).toContain('holds apps of another cluster: /theirs')
     await deleteApp(lab, '/theirs')
-    expect(await type(`${recover} --plan`, 10)).toContain('does not know 1 task of marathon')
+    expect(await type(`${recover} --plan`, 10)).toContain('does not know 1 task of /unknown')
     const accepted = `${recover} --accept end-newer-tasks`
     expect(await type(`${accepted} --plan`)).toContain('An empty Marathon has registered as framework')
 

@@ -18,7 +18,7 @@ describe(
       Promise.all([...mastersOf(site.lab), ...agentsOf(site.lab)].map(node => versionOn(site.lab, node)))
     const [old, fresh] = ['2.1.1', '2.2.1']
 
-    test('after the masters, the printed way back works', async () => {
+    test('after the masters, the printed way back works, although a task has started since', async () => {
       const tasks = await site.readTasks()
       const said = await site.type('upgrade --pause-after masters --confirm lab', 26)
       expect(await readVersions()).toEqual([fresh, fresh, fresh, old, old])
@@ -27,11 +27,12 @@ describe(
       )
       if (!abandon || !recover) expect.unreachable(`no way back in: ${said}`)
 
+      await site.expectWorkingCluster('/since')
       await site.type(abandon)
       await site.type(`${recover.replaceAll(' \\', '')} --confirm lab`)
 
       expect(await readVersions()).toEqual([old, old, old, old, old])
-      expect(await site.readTasks()).toEqual(tasks)
+      await expect.poll(site.readTasks, { timeout: 60_000, interval: 1000 }).toEqual(tasks)
       await site.expectWorkingCluster('/back')
     })
 

@@ -127,7 +127,10 @@ describe('a planned stop', () => {
   }
 
   test.each([
-    [[], /way back is open.*run resume.*run abandon.*recover r1 --accept lose-newer-data/s],
+    [
+      [],
+      /way back is open.*run resume.*run abandon.*recover r1 --keep-volumes --accept lose-newer-data --accept end-newer-tasks/s,
+    ],
     [['m1'], /way back is open.*earlier upgrade.*recover BACKUP/s],
     [['m1', 'm2', 'm3', 'a2'], /way back is closed, since the new version is on a2(?!.*recover)/s],
   ])('after %j were upgraded earlier tells the way back', async (upgradedBefore, advice) => {

@@ -1,7 +1,7 @@
 // What `dcosctl recover` plans and refuses, given what it found on the masters, on the agents and in the backup.
 
 import { expect, test, vi } from 'vitest'
-import { createInitialRunState, createRunStateTracker } from '../../../../src/engine/state.ts'
+import { createInitialRunState, createRunStateTracker, replayRunEvents } from '../../../../src/engine/state.ts'
 import { readBackedUpMasters, readBackupData } from '../../../../src/operations/recover/backup-data.ts'
 import { requireNewCertificates } from '../../../../src/operations/recover/certificates.ts'
 import { findAddressesOnAgents, findFormerAddresses } from '../../../../src/operations/recover/old-masters.ts'
@@ -12,7 +12,7 @@ import { collectApplicationZnodes } from '../../../../src/operations/restore/app
 import { ApplicationZnodeCollector } from '../../../../src/operations/restore/applications/znodes.ts'
 import { iamAnswersCheck } from '../../../../src/operations/restore/iam/gates.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { suggestForPausedRun } from '../../../../src/runs/reports/explain-outcome.ts'
+import { getRunError, suggestForPausedRun } from '../../../../src/runs/reports/explain-outcome.ts'
 import type { JsonObject } from '../../../lab/services/json.ts'
 import type { HttpFault } from '../../../utils/fake-node.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
@@ -202,9 +202,41 @@ test('nothing starts before every master is stopped, the survivor is saved and a
     'release-services',
   ])
   expect(ids.filter(id => id.endsWith('/switch')).at(-1)).toBe('data/zookeeper/switch')
-  const opensAt = actions.findIndex(action => action.do === 'release-services' && action.services.includes('marathon'))
-  expect(opensAt).toBeGreaterThan(actions.findIndex(action => action.do === 'restore-iam'))
   expect(ids.indexOf('open/m1/open')).toBeGreaterThan(ids.indexOf('agents/returned'))
+})
+
+test('apps start before the users are loaded, and nobody can log in until then', async () => {
+  const { actions } = await plan(allEmpty, ['empty-machine'])
+  const order = actions.flatMap(action => (action.do === 'release-services' ? action.services : [action.do]))
+
+  expect(order.lastIndexOf('marathon')).toBeLessThan(order.indexOf('save-iam'))
+  expect(order.lastIndexOf('metronome')).toBeLessThan(order.indexOf('save-iam'))
+  expect(order.indexOf('adminRouter')).toBeGreaterThan(order.lastIndexOf('reload-iam'))
+})
+
+test('if the users fail to load, the pause says that apps run, and offers a way on', async () => {
+  const made = await plan(allEmpty, ['empty-machine'])
+  const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
+  const lanes = ['stop', 'start', 'open'].flatMap(rolling =>
+    names.flatMap(node => [
+      { event: 'lane-started', rolling, node, because: '' } as const,
+      { event: 'lane-finished', rolling, node } as const,
+    ]),
+  )
+  const state = replayRunEvents([{ event: 'run-started', run: 'r1', plan: made, by }, ...lanes]) ?? expect.unreachable()
+  const stop = { part: 'iam/restore', why: 'step', reason: 'it failed' } as const
+
+  const error = getRunError({ run: 'r1', state, outcome: { run: 'paused', stop } })
+
+  expect(error?.state).toContain('Marathon runs your apps again. Admin Router stays stopped')
+  expect(error?.next.join('\n')).toMatch(/becomes administrator.*run resolve iam\/restore --as done/)
+})
+
+test('tasks that would end are named by their apps', async () => {
+  const tasks = [1, 2].map(n => ({ id: `shop_web.instance-${newer}._app.${n}`, framework: marathon }))
+  const agents = [agent({}, [...tasks, { id: 'kafka-1', framework: { id: 'k', name: 'kafka' } }])]
+
+  expect(await refusal(plan(allEmpty, ['empty-machine'], { agents }))).toContain('3 tasks of /shop/web, kafka.')
 })
 
 test("a survivor's newer data is used, and it keeps its programs and files", async () => {
