@@ -30,7 +30,7 @@ export function buildUpgradeNotes(
 ): readonly Note[] {
   const alreadyUpgraded = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
   const areMastersUpgraded = masters.every(({ version }) => version === script.to)
-  const restoreText = hasTwoVersions(masters) ? 'a restore of an earlier backup' : 'a restore'
+  const hasUpgradedAgent = agents.some(({ version }) => version === script.to)
   return omitFalse<Note>(
     ...buildRebootNotes(masters),
     alreadyUpgraded.length > 0 &&
@@ -39,7 +39,9 @@ export function buildUpgradeNotes(
     ...buildDeactivatedAgentNotes(agents, 'upgraded'),
     !areMastersUpgraded &&
       wayBackNote(
-        `Point of no return: the first Marathon leader on ${script.to} migrates Marathon's state. After that, only ${restoreText} takes you back to ${script.from}.`,
+        hasUpgradedAgent
+          ? `There is none: DC/OS has no downgrade, and an agent runs ${script.to} already.`
+          : `Point of no return: the first upgraded agent. Until then, a recovery can return the masters to ${script.from}, and loses all changes since its backup.`,
       ),
     !areMastersUpgraded &&
       masters.length > 1 &&

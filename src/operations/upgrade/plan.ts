@@ -73,9 +73,10 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, ope
     unreachable: await findUnreachableIds(ctx),
     ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
   })
-  const wayBackNotes = hasTwoVersions(facts.masters)
-    ? [buildEarlierBackupNote(script.from, await findBackupOfVersion(ctx, script.from))]
-    : []
+  const wayBackNotes =
+    hasTwoVersions(facts.masters) && facts.agents.every(({ version }) => version !== script.to)
+      ? [buildEarlierBackupNote(script.from, await findBackupOfVersion(ctx, script.from))]
+      : []
   const nodes = [...facts.masters, ...facts.agents]
   const alreadyUpgraded = nodes.filter(({ version }) => version !== script.from).map(({ name }) => name)
   const plan: DcosPlan = {
