@@ -367,6 +367,8 @@ const verdictFieldsSchema = z.object({
   mayFlap: z.literal(true).exactOptional(),
   /** Set if the gate only waits: when its time is up, it passes with a warning. */
   onlyWarns: z.literal(true).exactOptional(),
+  /** Set if it fails only for everyday work that has just begun, and that a gate simply waits for. */
+  isRoutine: z.literal(true).exactOptional(),
   /** Set if waiting can't help, so that the run pauses at once. */
   isFinal: z.literal(true).exactOptional(),
   /** Set if the lane's node takes no work, and so proves nothing as a canary. */

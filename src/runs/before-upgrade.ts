@@ -29,6 +29,7 @@ export async function reportWhetherUpgradeCanStart(
   const {
     blockers: obstacles,
     warnings,
+    waits = [],
     toAccept,
   } = await plan().then(
     async upgradePlan => ({
@@ -39,6 +40,7 @@ export async function reportWhetherUpgradeCanStart(
       if (![DcosctlError, OperationError, AggregateError].some(errorClass => error instanceof errorClass)) throw error
       return {
         warnings: [],
+        waits: [],
         blockers: [{ id: 'plan', says: errorMessage(error), remedy: findErrorSuggestion(error) ?? null }],
         toAccept: [],
       }
@@ -52,7 +54,7 @@ export async function reportWhetherUpgradeCanStart(
   const notReadyText = `${ctx.file.cluster.name} is not ready for an upgrade.`
   return {
     text: [
-      describeReadiness('the upgrade', { blockers: obstacles, warnings }),
+      describeReadiness('the upgrade', { blockers: obstacles, warnings, waits }),
       ...toAccept.map(riskName => suggest`You will have to accept a risk:  --accept ${riskName}`),
     ].join('\n'),
     json: { ready: isReady, obstacles, toAccept },

@@ -29,6 +29,8 @@ export interface FirstAnswers {
   readonly blockers: readonly Blocker[]
   /** Of the checks that pass. */
   readonly warnings: readonly string[]
+  /** The everyday work that a run would first wait for. */
+  readonly waits?: readonly string[]
   /** All ways past a risk that has several. */
   readonly choices?: readonly Suggestion[]
 }
@@ -85,10 +87,16 @@ export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRu
   const answers = await Promise.all(
     questions.map(async ([id, title, answer]) => ({ id, title, ...(await answer.catch(toFailure)) })),
   )
-  const blockers = answers.flatMap(({ id, title, well, saw, remedy }) =>
-    // An override only makes sense during a run.
-    well ? [] : { id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) },
-  )
+  const failures = answers.filter(({ well }) => !well)
+  const waits = failures.flatMap(({ title, saw, isRoutine }) => (isRoutine ? `"${title}" finds ${saw}` : []))
+  const blockers = failures
+    .filter(({ isRoutine }) => !isRoutine)
+    .map(({ id, title, saw, remedy }) => ({
+      id,
+      says: `"${title}" fails: ${saw}`,
+      // An override only makes sense during a run.
+      remedy: offersOverride(remedy) ? null : (remedy ?? null),
+    }))
   const openRisks = [...getOpenRisks(ctx)].map(([name, choices]) => ({
     id: 'risk',
     says: `The risk ${name} is not accepted.`,
@@ -103,16 +111,22 @@ export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRu
     blockers: [...blockers, ...openRisks, ...window],
     warnings: [...new Set(warnings), ...warnOfCertificateEndInRun(ctx, plan)],
     choices,
+    waits,
   }
 }
 
 /** @param subject such as `the upgrade` */
-export const describeReadiness = (subject: string, { blockers, warnings }: FirstAnswers): string =>
-  [
-    blockers.length === 0 ? `Yes, ${subject} can start: its first checks pass now.` : `No, ${subject} can't start now:`,
-    ...formatBulletPoints(blockers.map(({ says }) => says)),
+export function describeReadiness(subject: string, { blockers, warnings, waits = [] }: FirstAnswers): string {
+  const yes =
+    waits.length === 0
+      ? [`Yes, ${subject} can start: its first checks pass now.`]
+      : [`Yes, ${subject} can start. It first waits for what has just begun:`, ...formatBulletPoints(waits)]
+  const no = [`No, ${subject} can't start now:`, ...formatBulletPoints(blockers.map(({ says }) => says))]
+  return [
+    ...(blockers.length === 0 ? yes : no),
     ...warnings.flatMap(warning => wrapText(`Warning: ${warning.replace(/\.?$/, '.')}`, defaultWrapColumns)),
   ].join('\n')
+}
 
 /** Returns what stands at the top of a plan that is only shown. */
 export const describePlanReadiness = async (plan: DcosPlan, ctx: ClusterContext, endsRun?: string): Promise<string> =>

@@ -104,6 +104,7 @@ export interface FakeCluster {
       readonly id: string
       readonly affectedApps: readonly string[]
       readonly affectedPods?: readonly string[]
+      readonly version?: string
     }[]
   }
 }

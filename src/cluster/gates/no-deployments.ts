@@ -5,6 +5,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { fetchDeployments, listAffectedIds } from '../../clients/marathon/marathon.ts'
 import { findWaitingDeployments, formatDeploymentWaitReasons } from '../../clients/marathon/waiting-deployments.ts'
+import { getGateTimeouts } from '../config/time-limits.ts'
 import { createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import { marathonLogsSuggestion } from '../dcos/units.ts'
 import { queryNodesUntilOneAnswers } from '../discovery/first-that-answers.ts'
@@ -28,11 +29,17 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async ({ of }, ct
   const waitingDeployments = await findWaitingDeployments(marathon, deployments)
   const reasonsText = formatDeploymentWaitReasons(waitingDeployments)
   const apps = [...new Set(deployments.flatMap(listAffectedIds))]
+  const routineMs = getGateTimeouts(ctx.file).cluster.within * 1000
+  // A start that is missing, or far ahead of this host's clock, does not show that a deployment is new.
+  const slow = deployments.filter(({ version = '' }) => !(Math.abs(Date.now() - Date.parse(version)) < routineMs))
+  const toCancel = slow.find(({ id }) => waitingDeployments.some(waiting => waiting.id === id)) ?? slow[0]
   return {
     well: false,
     saw: `${deployments.length} running${reasonsText || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
     wanted: expectedText,
     affected: deployments.map(({ id }) => `deployment ${id}`),
-    remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waitingDeployments[0] ?? deployments[0])?.id ?? 'ID'}`,
+    ...(toCancel
+      ? { remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${toCancel.id}` }
+      : { remedy: 'wait for the deployment, which has only just begun', isRoutine: true }),
   }
 }

@@ -17,7 +17,10 @@ const defineBasicCheck = ({ gate: buildGate, ...checkFields }: GateBackedCheck):
   ...checkFields,
   severity: 'error',
   isBasic: true,
-  ask: async dataSource => dataSource.runGate(buildGate(dataSource)),
+  async ask(dataSource) {
+    const verdict = await dataSource.runGate(buildGate(dataSource))
+    return verdict.isRoutine ? { ...verdict, severity: 'warning' } : verdict
+  },
 })
 
 const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'

@@ -1,8 +1,12 @@
 // Making the plan of an upgrade: the script is read and judged before anything is planned.
+
 import { createHash } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { openObjectSource } from '../../../../src/backup/objects/open-and-decode.ts'
+import * as lock from '../../../../src/cluster/lock/lock-holder.ts'
+import { askHealthChecks } from '../../../../src/health/checklist/ask-in-parallel.ts'
+import { basicHealthChecks } from '../../../../src/health/checks/basic.ts'
 import { planUpgrade, type UpgradeFlags } from '../../../../src/operations/upgrade/plan.ts'
 import { reportWhetherUpgradeCanStart } from '../../../../src/runs/before-upgrade.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
@@ -187,11 +191,11 @@ test('with masters on two versions, the way back is the last backup that has onl
     (await planUpgrade(fake.ctx, { scriptUrl: url }, 'ann')).keyNotes?.flatMap(({ topic, text }) =>
       topic === 'way-back' ? text : [],
     )
-  expect(await readWayBack()).toEqual([expect.stringContaining('only a restore takes you back')])
+  expect(await readWayBack()).toEqual([expect.stringMatching(/first upgraded agent.*return the masters to 2\.1\.1/)])
 
   fake.node('m2').version = '2.2.1'
   expect(await readWayBack()).toEqual([
-    expect.stringContaining('only a restore of an earlier backup takes you back'),
+    expect.stringContaining('a recovery can return the masters'),
     expect.stringMatching(/use the backup of the earlier run.*dcosctl backup list$/),
   ])
 
@@ -201,6 +205,33 @@ test('with masters on two versions, the way back is the last backup that has onl
   expect((await readWayBack())?.[1]).toBe(
     `This run's first backup will hold two versions. To go back to 2.1.1, use backup ${earlier}.`,
   )
+
+  fake.node('a1').version = '2.2.1'
+  expect(await readWayBack()).toEqual([expect.stringContaining('There is none')])
+})
+
+test.each([
+  [5, true, /^Yes, the upgrade can start\. It first waits.*\/web/s],
+  [600, false, /^No, /],
+])('beside a deployment that began %i s ago, an upgrade can start: %s', async (seconds, ready, answer) => {
+  const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  fake.node('m1').script = scriptFor('2.1.1', '2.2.1')
+  vi.spyOn(lock, 'findLockHolder').mockResolvedValue(undefined)
+  vi.spyOn(gateChecks, 'script-reachable').mockResolvedValue({ well: true, saw: '', wanted: '' })
+  onTestFinished(() => void vi.restoreAllMocks())
+  const version = new Date(Date.now() - seconds * 1000).toISOString()
+  fake.marathon.deployments.push({ id: 'd1', affectedApps: ['/web'], version })
+
+  const { json, text } = await reportWhetherUpgradeCanStart(fake.ctx, url)
+  const [check] = await askHealthChecks(
+    fake.ctx,
+    basicHealthChecks.filter(({ id }) => id === 'no-deployments'),
+  )
+
+  expect(text).toMatch(answer)
+  expect(json.ready).toBe(ready)
+  expect(check).toMatchObject({ healthy: false, severity: ready ? 'warning' : 'error' })
+  expect(JSON.stringify([json, check]).includes('apps cancel d1')).toBe(!ready)
 })
 
 test('asked before an upgrade, the answer has the warnings of the checks that pass', async () => {
