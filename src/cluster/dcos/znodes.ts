@@ -3,10 +3,10 @@ import { toPrintableLine } from '../../base/text/one-line.ts'
 
 /**
  * Matches the znodes of ZooKeeper, DC/OS and dcosctl (dcos/dcos packages exhibitor, mesos, marathon, cosmos, cockroach,
- * etcd, calico). SDK services use /dcos-service-<name>.
+ * etcd, calico; dcos/dcos-net dcos_dns_key_mgr.erl). SDK services use /dcos-service-<name>.
  */
 const systemZnodePattern =
-  /^\/(zookeeper|mesos|marathon|metronome|cosmos|cluster|cluster-id|dcos|cockroach|etcd|dcosctl|dcos-service-.+)$/
+  /^\/(zookeeper|mesos|marathon|metronome|cosmos|cluster|cluster-id|dcos|cockroach|etcd|navstar_key|dcosctl|dcos-service-.+)$/
 
 /** Returns true if a top-level znode belongs to the cluster itself. */
 export const isDcosSystemZnode = (topLevelZnodePath: string): boolean => systemZnodePattern.test(topLevelZnodePath)
