@@ -14,7 +14,8 @@ const appSchema = z.looseObject({
   lastTaskFailure: z
     .object({
       taskId: z.string().default(''),
-      slaveId: z.string().optional(),
+      /** Null in Marathon 1.5 to 1.8 if it is not known (mesosphere/marathon api/v2/json/Formats.scala). */
+      slaveId: z.string().nullish(),
       host: z.string().default(''),
       timestamp: z.string().default(''),
       message: z.string().default(''),

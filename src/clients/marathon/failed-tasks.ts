@@ -16,7 +16,15 @@ export async function fetchLastTaskFailures(marathonClient: HttpService): Promis
   const apps = await fetchApps(marathonClient)
   return apps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy, lastTaskFailure: failure }) =>
     failure && (tasksRunning < instances || tasksUnhealthy > 0)
-      ? [{ appId: id, agentId: failure.slaveId, host: failure.host, time: failure.timestamp, message: failure.message }]
+      ? [
+          {
+            appId: id,
+            agentId: failure.slaveId ?? undefined,
+            host: failure.host,
+            time: failure.timestamp,
+            message: failure.message,
+          },
+        ]
       : [],
   )
 }
