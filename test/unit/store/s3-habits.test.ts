@@ -8,6 +8,7 @@ import { bytesToStream } from '../../../src/store/bytes.ts'
 import type { S3Options } from '../../../src/store/s3-options.ts'
 import { verifyBackupAgainstManifest } from '../../../src/store/verify-backup.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
+import { managedKey } from '../../utils/s3-double/creation.ts'
 import type { Habit } from '../../utils/s3-double/habits.ts'
 import { type S3Double, type S3DoubleOptions, startS3Double } from '../../utils/s3-double/s3-double.ts'
 import { keepsThePromisesOfAStore } from './conformance.ts'
@@ -106,6 +107,22 @@ test('each kind of write finds out that the bucket demands encryption, and leave
       remedy: expect.stringContaining('under copies.offsite.s3:  serverSide: AES256'),
     })
   expect(await Array.fromAsync(store.list(''))).toEqual([])
+})
+
+test.each([
+  ['demands KMS', 'own-key', 'says', 'own-key'],
+  ['demands encryption', 'own-key', 'says', 'own-key'],
+  ['demands KMS', 'own-key', 'hides', 'KEY'],
+  ['demands KMS', undefined, 'says', managedKey],
+] as const)('a bucket that %s, has the key %s and %s so gets the advice %s', async (habit, kmsKey, manner, advised) => {
+  const { double } = await doubleStore({ habits: [habit] })
+  for (const bucket of double.buckets.values()) Object.assign(bucket, { kmsKey })
+  if (manner === 'hides') double.inject({ fault: { name: 'access-denied' }, on: 'GetBucketEncryption' })
+  const store = await openStore(addressWith(double, {}))
+
+  await expect(store.put('a', bytesToStream(Buffer.from('x')))).rejects.toMatchObject({
+    remedy: expect.stringContaining(`serverSide: { kmsKey: ${advised} }`),
+  })
 })
 
 test('encryption is not blamed for another refusal', async () => {

@@ -15,6 +15,13 @@ export const bucketOperations: Operations = {
     return { status: 200, headers: { location: `/${request.bucket}` } }
   },
 
+  GetBucketEncryption(request, state) {
+    const { kmsKey } = bucketOf(request, state)
+    const byDefault = kmsKey ? { SSEAlgorithm: 'aws:kms', KMSMasterKeyID: kmsKey } : { SSEAlgorithm: 'AES256' }
+    const Rule = { ApplyServerSideEncryptionByDefault: byDefault }
+    return { status: 200, body: xml('ServerSideEncryptionConfiguration', { Rule }) }
+  },
+
   GetBucketVersioning(request, state) {
     const { hasVersions } = bucketOf(request, state)
     return { status: 200, body: xml('VersioningConfiguration', hasVersions ? { Status: 'Enabled' } : {}) }

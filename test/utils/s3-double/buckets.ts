@@ -39,6 +39,8 @@ export interface MultipartUpload {
 export interface Bucket {
   hasVersions: boolean
   readonly hasLock: boolean
+  /** The key of its default encryption. */
+  kmsKey?: string
   /** Newest last. */
   readonly objects: Map<string, Version[]>
   readonly uploads: Map<string, MultipartUpload>

@@ -9,6 +9,9 @@ export interface Created {
   readonly retention: Retention | undefined
 }
 
+/** Amazon uses its own key if a request names none, whatever the bucket's default is. */
+export const managedKey = 'aws-managed-key'
+
 const remembered = [
   'content-type',
   'x-amz-storage-class',
@@ -43,9 +46,12 @@ export function creationOf({ headers, payload, operation }: Request, bucket: Buc
       )
   }
   return {
-    headers: Object.fromEntries(
-      [...headers].filter(([name]) => remembered.includes(name) || name.startsWith('x-amz-meta-')),
-    ),
+    headers: {
+      ...(encryption === 'aws:kms' && { 'x-amz-server-side-encryption-aws-kms-key-id': managedKey }),
+      ...Object.fromEntries(
+        [...headers].filter(([name]) => remembered.includes(name) || name.startsWith('x-amz-meta-')),
+      ),
+    },
     retention: mode === undefined || until === undefined ? byDefault : { mode, until: new Date(until) },
   }
 }

@@ -37,6 +37,10 @@ const refusals = {
     isOneOf(operation, 'PutObject', 'CreateMultipartUpload') &&
     !headers.has('x-amz-server-side-encryption') &&
     denied(),
+  'demands KMS': ({ operation, headers }) =>
+    isOneOf(operation, 'PutObject', 'CreateMultipartUpload') &&
+    headers.get('x-amz-server-side-encryption') !== 'aws:kms' &&
+    denied(),
   'own storage classes': () => false,
   'no path style': ({ isPathStyle }) =>
     isPathStyle && new Refusal(403, 'SecondLevelDomainForbidden', 'Please use virtual hosted style to access.'),

@@ -3,6 +3,7 @@ import type { Signed } from './signature.ts'
 
 export type Operation =
   | 'CreateBucket'
+  | 'GetBucketEncryption'
   | 'GetBucketVersioning'
   | 'PutBucketVersioning'
   | 'ListObjects'
@@ -49,6 +50,7 @@ function operationOf(method: string, hasKey: boolean, query: URLSearchParams): O
     if (method === 'POST' && asks('delete')) return 'DeleteObjects'
     if (method !== 'GET') return 'unknown'
     if (asks('versioning')) return 'GetBucketVersioning'
+    if (asks('encryption')) return 'GetBucketEncryption'
     if (asks('uploads')) return 'ListMultipartUploads'
     return query.get('list-type') === '2'
       ? 'ListObjectsV2'
