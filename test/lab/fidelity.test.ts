@@ -551,6 +551,10 @@ describe('simulated services on loopback', unless(reason), () => {
       ]),
     )
     expect(await (await fetch(`http://${leader}/ping`)).text()).toBe('pong')
+    const standby = masterNames.map(name => `${cluster.address(name)}:8080`).find(each => each !== leader)
+    const forwarded = await fetch(`http://${standby}/ping`)
+    const looped = await fetch(`http://${standby}/ping`, { headers: { 'X-Marathon-Via': `1.1 ${standby}` } })
+    expect([forwarded.headers.get('x-marathon-leader'), looped.status]).toEqual([`http://${leader}`, 502])
     const leading = masterNames.find(name => `${cluster.address(name)}:8080` === leader) ?? 'm1'
     cluster.setFault(leading, 'deployment-running', true)
     const deployments = listAt(

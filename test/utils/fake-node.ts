@@ -422,12 +422,23 @@ async function http(cluster: FakeCluster, node: FakeNode, request: HttpRequest):
   if (service === 'mesos') return mesos(cluster, node, request.path)
   if (service === 'exhibitor' && cluster.exhibitor.hasPassword && !request.path.endsWith('/cluster/status'))
     return { status: 401, headers: { 'www-authenticate': 'basic realm="DCOS"' }, body: Buffer.from('<html>') }
+  const ofStandby = service === 'marathon' && (await answerAsMarathonStandby(cluster, node, request))
+  if (ofStandby) return ofStandby
   if (service === 'marathon' && request.path === '/ping') return { status: 200, headers: {}, body: Buffer.from('pong') }
-  if (service === 'marathon' && cluster.marathon.leader === undefined)
-    return { ...json({ message: 'Could not determine the current leader' }), status: 502 }
   const known = service === 'marathon' ? marathon(cluster) : exhibitor(cluster)
   const body = known[request.path.replace(/^\/v2\/apps\?embed=apps\.counts.*/, '/v2/apps')]
   return body === undefined ? { status: 404, headers: {}, body: Buffer.from('not found') } : json(body)
+}
+
+/** A standby forwards every path (mesosphere/marathon LeaderProxyFilter). Returns nothing if the leader answers well. */
+async function answerAsMarathonStandby(cluster: FakeCluster, node: FakeNode, request: HttpRequest) {
+  const refuse = (message: string): ServiceResponse => ({ ...json({ message }), status: 502 })
+  const { leader } = cluster.marathon
+  if (leader === undefined) return refuse('Could not determine the current leader')
+  if (leader === node.address) return undefined
+  if (request.headers?.['x-marathon-via'] === `1.1 ${node.address}:8080`) return refuse('Detected proxying loop.')
+  const fault = cluster.findNode(leader)?.faults.marathon
+  return fault === 'closed' ? refuse('Connection to leader refused.') : fault && failing(node, fault, request)
 }
 
 /** The agent has started at second 1000. */
@@ -685,7 +696,8 @@ function inVersion1(cluster: FakeCluster) {
   const unplaced = { id: cluster.marathon.frameworkId ?? '', name: 'marathon', tasks: listUnplacedTasks(cluster) }
   const frameworks = [...listed, unplaced]
   const tasks = frameworks.flatMap(framework =>
-    framework.tasks.map(({ id, slave_id: agentId, state, statuses, holds, hasHealthCheck }: FakeTask) => ({
+    framework.tasks.map(({ id, name = id, slave_id: agentId, state, statuses, holds, hasHealthCheck }: FakeTask) => ({
+      name,
       task_id: { value: id },
       framework_id: { value: framework.id },
       agent_id: { value: agentId },

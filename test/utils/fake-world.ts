@@ -25,6 +25,8 @@ interface FakeAgent {
 
 export interface FakeTask {
   readonly id: string
+  /** By default, its id. */
+  readonly name?: string
   readonly slave_id: string
   state: string
   statuses?: readonly {
@@ -72,6 +74,7 @@ interface FakeExhibitorRow {
 
 export interface FakeCluster {
   readonly id: string
+  findNode(address: string): FakeNode | undefined
   /** What Mesos lists; take one out and it is not registered any more. */
   readonly agents: FakeAgent[]
   unreachableAgents: number
@@ -136,6 +139,7 @@ export function fakeContext({ masters = 3, agents = 3, file = {}, store }: Size 
   const agentNodes = named('a', agents, 21, 'agent')
   const cluster: FakeCluster = {
     id,
+    findNode: address => [...nodes.values()].find(node => node.address === address),
     agents: agentNodes.map(({ name, address }, index) => ({
       name,
       address,

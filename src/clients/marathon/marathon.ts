@@ -1,4 +1,5 @@
 // Asks Marathon for its leader, apps and deployments. Read-only.
+import { setTimeout as pause } from 'node:timers/promises'
 import { z } from 'zod'
 import { fetchLargeServiceJson, fetchServiceJson, type HttpService, UnexpectedResponseError } from '../http/service.ts'
 import { fetchPodStatuses } from './pods.ts'
@@ -24,11 +25,30 @@ export async function fetchMarathonInfo(marathon: HttpService): Promise<Marathon
   return { version, leader: marathonInfo.leader ?? null, frameworkId: marathonInfo.frameworkId ?? null }
 }
 
-/** Checks that this Marathon instance answers, whether or not it is the leader. @throws if it does not */
-export async function pingMarathon(marathon: HttpService): Promise<true> {
-  const { status } = await marathon.request({ path: '/ping' })
-  if (status !== 200) throw new UnexpectedResponseError(marathon, '/ping', status, String(status))
-  return true
+/** A standby waits 10 s for a leader that hangs. */
+const forwardedPingMs = 1000
+
+/**
+ * Checks that this Marathon instance answers, whatever its leader does. A standby forwards every path, `/ping` too
+ * (mesosphere/marathon LeaderProxyFilter). But it refuses a request that has passed through it before, without asking
+ * the leader. It logs that as an error, so it gets such a request only if a plain one has not succeeded.
+ * @throws if it does not answer
+ */
+export async function pingMarathon(marathon: HttpService, address: string): Promise<true> {
+  const ping = async (headers?: Readonly<Record<string, string>>): Promise<true> => {
+    const { status, body } = await marathon.request({ path: '/ping', ...(headers && { headers }) })
+    // Only a standby answers 502. Up to 1.6, it answers 503 if it knows no leader.
+    if (status === 200 || status === 502 || (status === 503 && body.includes('determine the current leader')))
+      return true
+    throw new UnexpectedResponseError(marathon, '/ping', status, String(status))
+  }
+  const plain = ping()
+  const early = plain.catch((error: unknown) => {
+    if (error instanceof UnexpectedResponseError) return false
+    throw error
+  })
+  if (await Promise.race([early, pause(forwardedPingMs, false, { ref: false })])) return true
+  return Promise.any([plain, ping({ 'x-marathon-via': `1.1 ${address}:${marathonPort}` })]).catch(() => plain)
 }
 
 /** Returns the host part of `leader`, or undefined if there is no leader. */

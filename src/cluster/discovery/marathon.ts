@@ -8,10 +8,11 @@ import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { findLeader } from './find-leader.ts'
 import { sharePendingRequest } from './request-cache.ts'
 
-/** Pings this master's own Marathon: unlike other requests, a ping is not forwarded to the leader. */
-export const pingMarathonOnNode = sharePendingRequest((ctx: NodeQueryContext, masterName: NodeName) =>
-  pingMarathon(createNodeServiceHttpClient(ctx, masterName, 'marathon')),
-)
+/** Pings this master's own Marathon. A standby passes even if its leader hangs, or if there is none. */
+export const pingMarathonOnNode = sharePendingRequest(async (ctx: NodeQueryContext, masterName: NodeName) => {
+  const { address } = await ctx.hosts.host(masterName)
+  return pingMarathon(createNodeServiceHttpClient(ctx, masterName, 'marathon'), address)
+})
 
 export const fetchMarathonInfoFromNode = sharePendingRequest((ctx: NodeQueryContext, masterName: NodeName) =>
   fetchMarathonInfo(createNodeServiceHttpClient(ctx, masterName, 'marathon')),

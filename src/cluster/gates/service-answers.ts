@@ -2,10 +2,12 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { UnexpectedResponseError } from '../../clients/http/service.ts'
 import { NodeTimeoutError, PortClosedError } from '../../clients/ssh/errors.ts'
 import type { NodeService } from '../../plan/actions/node.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
+import { pingMarathonOnNode } from '../discovery/marathon.ts'
 import { AwaitingQuorumError, fetchZookeeperState, ZookeeperDownError } from '../discovery/zookeeper-server.ts'
 import type { GateCheck } from './checker.ts'
 
@@ -31,12 +33,11 @@ export async function explainNoAnswer(
   await ctx.hosts.host(node)
   try {
     if (serviceName === 'zookeeper') await fetchZookeeperState(ctx, node)
-    else
-      await createNodeServiceHttpClient(ctx, node, serviceName).request({
-        path: serviceName === 'marathon' ? '/ping' : '/metrics/snapshot',
-      })
+    else if (serviceName === 'marathon') await pingMarathonOnNode(ctx, node)
+    else await createNodeServiceHttpClient(ctx, node, serviceName).request({ path: '/metrics/snapshot' })
     return undefined
   } catch (error) {
+    if (error instanceof UnexpectedResponseError) return undefined
     if (error instanceof AwaitingQuorumError || (!countsHang && error instanceof NodeTimeoutError)) return undefined
     if ([PortClosedError, NodeTimeoutError, ZookeeperDownError].some(errorClass => error instanceof errorClass))
       return errorMessage(error)

@@ -118,16 +118,17 @@ let changing: Promise<unknown> = Promise.resolve()
 
 async function answer(request: Request): Promise<Answer> {
   if (faultIsOn(config.root, 'unauthorized')) return unauthorized
-  const { path } = request
   const { leader } = latch
-  if (path === '/ping') return plain(200, 'pong')
-  if (path === '/metrics') return json(metrics(facts()))
+  // A standby forwards every path (mesosphere/marathon LeaderProxyFilter).
   if (leader === self && state) return asLeader(request, state)
   if (leader === undefined || leader === self) return json({ message: 'Could not determine the current leader' }, 502)
+  if (request.headers['x-marathon-via'] === `1.1 ${self}`) return json({ message: 'Detected proxying loop.' }, 502)
   return passOn(request, leader, { 'X-Marathon-Leader': `http://${leader}` })
 }
 
-function asLeader(request: Request, leading: MarathonState): Promise<Answer> {
+async function asLeader(request: Request, leading: MarathonState): Promise<Answer> {
+  if (request.path === '/ping') return plain(200, 'pong')
+  if (request.path === '/metrics') return json(metrics(facts()))
   if (request.method === 'GET') return answerAsLeader(request, leading, facts())
   const done = changing.then(() => answerAsLeader(request, leading, facts()))
   changing = done.catch(() => undefined)
