@@ -24,6 +24,7 @@ const statusSchema = z.object({
 })
 
 const taskSchema = z.object({
+  name: z.string().default(''),
   task_id: idSchema,
   framework_id: idSchema,
   agent_id: idSchema,
@@ -32,6 +33,7 @@ const taskSchema = z.object({
   health_check: z.object({}).optional(),
   statuses: z.array(statusSchema).default([]),
 })
+type Task = z.output<typeof taskSchema>
 const tasksSchema = z.object({
   get_tasks: z.object({ tasks: z.array(taskSchema).default([]), completed_tasks: z.array(taskSchema).default([]) }),
 })
@@ -56,6 +58,24 @@ export interface TaskWithResources {
   readonly changedAt: number
 }
 
+/** A replica may have lost its health check in an update, and then never gets a result. */
+const firstHealthResultSeconds = 300
+
+/**
+ * Returns a function that tells whether a task without a health result is going to get one. Mesos lists a task's check
+ * only since 1.8 (apache/mesos include/mesos/v1/mesos.proto), so a young task is judged by the other replicas, such as
+ * `kafka-0-broker` by `kafka-1-broker`.
+ */
+function expectHealthResults(tasks: readonly Task[]): (task: Task) => boolean {
+  const getKind = ({ framework_id: framework, name }: Task) => `${framework.value} ${name.replaceAll(/\d+/g, '0')}`
+  const hasUnlistedCheck = (task: Task) =>
+    !task.health_check && task.statuses.some(({ healthy }) => healthy !== undefined)
+  const checkedKinds = new Set(tasks.filter(hasUnlistedCheck).map(getKind))
+  const isYoung = ({ statuses }: Task) =>
+    Date.now() / 1000 - (statuses.at(-1)?.timestamp ?? 0) < firstHealthResultSeconds
+  return task => task.health_check !== undefined || (isYoung(task) && checkedKinds.has(getKind(task)))
+}
+
 /** Returns the tasks that run, and those that have lately ended. @throws UnexpectedResponseError */
 export async function fetchTasksWithResources(master: HttpService): Promise<readonly TaskWithResources[]> {
   const [{ get_tasks: tasks }, { get_frameworks: frameworks }] = await Promise.all([
@@ -68,8 +88,11 @@ export async function fetchTasksWithResources(master: HttpService): Promise<read
       name,
     ]),
   )
-  const convert = (task: z.output<typeof taskSchema>, isCompleted: boolean): TaskWithResources => {
-    const { timestamp = 0, healthy = task.health_check === undefined, check_status: check } = task.statuses.at(-1) ?? {}
+  // Marathon counts its healthy tasks itself, and names that differ in a number are different apps.
+  const isOfOtherFramework = (task: Task) => nameById.get(task.framework_id.value) !== 'marathon'
+  const expectsResult = expectHealthResults([...tasks.tasks, ...tasks.completed_tasks].filter(isOfOtherFramework))
+  const convert = (task: Task, isCompleted: boolean): TaskWithResources => {
+    const { timestamp = 0, healthy = !expectsResult(task), check_status: check } = task.statuses.at(-1) ?? {}
     const isReady = check?.type !== 'COMMAND' || check.command?.exit_code === 0
     const hasVolume = task.resources.some(({ disk }) => disk?.persistence !== undefined)
     const hasReservation = task.resources.some(({ role, reservations }) => role !== '*' || reservations.length > 0)

@@ -34,6 +34,7 @@ function cluster(holds: FakeTask['holds'], { name = 'store', kind = '', checkpoi
   const strategy = getRolloutStrategy(fake.ctx)
   return {
     fake,
+    tasks: framework.tasks,
     start,
     end(node: string, state = 'TASK_KILLED') {
       const task = framework.tasks.findLast(({ slave_id: agentId }) => agentId === fake.agent(node).id)
@@ -93,6 +94,26 @@ describe('after its turn', () => {
     start('a1', { statuses: [{ state: 'TASK_RUNNING', timestamp: 3000, check_status: { type: 'COMMAND', command } }] })
     expect(await afterTurn('a1')).toMatchObject({ well })
   })
+
+  test.each([
+    ['store-0-node', 10, undefined, false],
+    ['store-0-node', 10, true, true],
+    ['store-0-node', 400, undefined, true],
+    ['store-0-repair', 10, undefined, true],
+  ])(
+    'where Mesos lists no health checks, %s is %i s old and healthy: %s; it is back: %s',
+    async (name, ageSeconds, healthy, well) => {
+      const { tasks, beforeTurn, afterTurn, end, start } = await maintenance('volume')
+      for (const [index, task] of tasks.entries())
+        Object.assign(task, { name: `store-${index}-node`, statuses: [{ ...task.statuses?.[0], healthy: true }] })
+      await beforeTurn('a1')
+      end('a1')
+      const timestamp = Date.now() / 1000 - ageSeconds
+      start('a1', { name, statuses: [{ state: 'TASK_RUNNING', timestamp, ...(healthy && { healthy }) }] })
+
+      expect(await afterTurn('a1')).toMatchObject({ well })
+    },
+  )
 
   test('a replica that was down before does not stand in for the one of this agent', async () => {
     const { beforeTurn, afterTurn, end, start } = await maintenance('volume')
