@@ -67,7 +67,7 @@ export const openStoppedReplicatedLogsSource: ObjectSourceOpener = async (ctx, {
 async function hotCopy(ctx: ClusterContext, node: NodeName, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
   const masterHost = await ctx.hosts.host(node)
   const mesosDataLocation = await findMesosMasterDataLocation(ctx, node)
-  const logCopyScript = buildLogCopyScript({ root: mesosDataLocation.root, timeoutSeconds: copyTimeoutSeconds })
+  const logCopyScript = buildLogCopyScript(mesosDataLocation, { timeoutSeconds: copyTimeoutSeconds })
   return masterHost.stream(logCopyScript, {
     isLarge: true,
     purpose: 'copying the replicated logs',

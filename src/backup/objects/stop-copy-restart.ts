@@ -112,17 +112,18 @@ const stopAndCopyScript = readScript(import.meta, 'scripts/stop-and-copy.sh')
 
 function buildCopyScript(
   serviceToStop: ServiceStoppedForBackup,
-  { unit, root, copyFolder }: ServiceUnitAndCopyFolder,
+  { unit, root, logDataFolder = root, copyFolder }: ServiceUnitAndCopyFolder,
 ): string {
   const innerCopyScript =
     serviceToStop === 'zookeeper'
       ? withVariables(zookeeperCopyScript, { root, keepIn: copyFolder })
-      : buildLogCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, localCopyFolder: copyFolder })
+      : buildLogCopyScript({ root, logDataFolder }, { timeoutSeconds: maxDowntimeSeconds, localCopyFolder: copyFolder })
   const earlierCopiesPrefix = `${root}/${stoppedCopyFolderPrefix}`
   return withVariables(stopAndCopyScript, {
     service: serviceToStop,
     unit,
     root,
+    logRoot: logDataFolder,
     folder: copyFolder,
     earlierCopies: earlierCopiesPrefix,
     copyScript: innerCopyScript,

@@ -45,7 +45,7 @@ async function getCopyScript(
     )
   if (kind === 'etcd') return asFolderWriter(etcdDataLocation, withVariables('cat "$file"', { file: etcdDatabaseFile }))
   const mesosLocation = await findMesosMasterDataLocation(ctx, node)
-  return asFolderWriter(mesosLocation, buildLogCopyScript({ root: mesosLocation.root, timeoutSeconds: 600 }))
+  return asFolderWriter(mesosLocation, buildLogCopyScript(mesosLocation, { timeoutSeconds: 600 }))
 }
 
 /** Streams a master's data: a tar of ZooKeeper's files or of the replicated logs, or etcd's database. */

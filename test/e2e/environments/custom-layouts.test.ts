@@ -2,7 +2,7 @@
 // A cluster that is not set up like the lab's others: work directories and role files of its own, an agent that somebody gave up, no check runner.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
@@ -13,6 +13,7 @@ import { leadersOf, mastersOf, onNode } from '../helpers/lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
 
 const masterFolder = '/data/mesos-master'
+const usualMasterFolder = '/var/lib/dcos/mesos/master'
 const agentFolder = '/data/mesos-agent'
 
 describe(`a cluster with ${bestMesos()} Mesos and settings of its own`, unless(labUnavailable({ s3: false })), () => {
@@ -25,8 +26,8 @@ describe(`a cluster with ${bestMesos()} Mesos and settings of its own`, unless(l
     lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 2, s3: false, mesos: bestMesos() })
     operator = operatorOf(lab)
     await untilWell(operator)
-    const move = (unit: string, from: string, to: string, file: string) =>
-      `systemctl stop ${unit}; mkdir -p /data ${file.replace(/\/[^/]*$/, '')}; mv ${from} ${to}; echo MESOS_WORK_DIR=${to} >>${file}`
+    const move = (unit: string, from: string, to: string, file: string, workDir = to) =>
+      `systemctl stop ${unit}; mkdir -p ${dirname(to)} ${file.replace(/\/[^/]*$/, '')}; mv ${from} ${to}; echo MESOS_WORK_DIR=${workDir} >>${file}`
     await onNode(
       lab,
       'a2',
@@ -36,7 +37,14 @@ describe(`a cluster with ${bestMesos()} Mesos and settings of its own`, unless(l
     const relink = 'ln -sfn "$(dirname "$0")/$(basename "$(readlink "$0")")" "$0"'
     await onNode(lab, 'a2', `find ${agentFolder} -name latest -type l -exec sh -c '${relink}' {} ';'`)
     const settings = '/etc/mesosphere/mesos/master.env'
-    const moveMaster = move('dcos-mesos-master', '/var/lib/dcos/mesos/master', masterFolder, settings)
+    // The overlay's log stays where it is (dcos/dcos gen/dcos-config.yaml).
+    const moveMaster = move(
+      'dcos-mesos-master',
+      `${usualMasterFolder}/replicated_log`,
+      `${masterFolder}/replicated_log`,
+      settings,
+      masterFolder,
+    )
     await Promise.all(mastersOf(lab).map(node => onNode(lab, node, moveMaster)))
     await Promise.all(mastersOf(lab).map(node => onNode(lab, node, 'systemctl start dcos-mesos-master || true')))
     await onNode(lab, 'a2', 'systemctl start dcos-mesos-slave || true')
@@ -59,7 +67,8 @@ describe(`a cluster with ${bestMesos()} Mesos and settings of its own`, unless(l
     expect(restored.exit, restored.stderr).toBe(0)
     for (const node of mastersOf(lab)) {
       expect(await onNode(lab, node, `ls -d ${masterFolder}/.dcosctl-restore-*/old/replicated_log`)).toContain('old')
-      expect(await onNode(lab, node, 'ls /var/lib/dcos/mesos/master 2>&1 || true')).toContain('No such file')
+      expect(await onNode(lab, node, `ls ${masterFolder}`)).not.toContain('overlay')
+      expect((await onNode(lab, node, `ls ${usualMasterFolder}`)).trim()).toBe('overlay_replicated_log')
     }
   })
 

@@ -35,8 +35,11 @@ function die(why: string): void {
   process.exit(1)
 }
 
-async function openLog(name: string, heldBack: () => boolean): Promise<ReplicatedLog> {
-  const folder = nodePath(config, `${process.env.MESOS_WORK_DIR ?? '/var/lib/dcos/mesos/master'}/${name}`)
+/** The overlay's log stays here, wherever the work directory is (dcos/dcos gen/dcos-config.yaml). */
+const usualDir = '/var/lib/dcos/mesos/master'
+
+async function openLog(parent: string, name: string, heldBack: () => boolean): Promise<ReplicatedLog> {
+  const folder = nodePath(config, `${parent}/${name}`)
   mkdirSync(folder, { recursive: true })
   const peers = config.masters.filter(master => master.address !== address)
   return new ReplicatedLog({ name, replica: await Replica.open(folder), peers, heldBack })
@@ -44,8 +47,8 @@ async function openLog(name: string, heldBack: () => boolean): Promise<Replicate
 
 const stuck = 'registrar-does-not-recover'
 if (faultIsOn(config.root, stuck)) console.log(`Replica stays RECOVERING: /${faultsFolder}/${stuck} exists`)
-const log = await openLog('replicated_log', () => faultIsOn(config.root, stuck))
-const overlayLog = await openLog('overlay_replicated_log', () => false)
+const log = await openLog(process.env.MESOS_WORK_DIR ?? usualDir, 'replicated_log', () => faultIsOn(config.root, stuck))
+const overlayLog = await openLog(usualDir, 'overlay_replicated_log', () => false)
 const logs = new Map(
   [log, overlayLog].map((found, index) => [logPath(index === 0 ? 'replicated_log' : 'overlay_replicated_log'), found]),
 )

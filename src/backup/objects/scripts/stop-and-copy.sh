@@ -2,10 +2,10 @@
 # throughout. Folders that begin with $earlierCopies are removed first, and a timer removes this one if nobody fetches
 # it.
 : "${service?}" "${unit?}" "${root?}" "${folder?}" "${earlierCopies?}" "${copyScript?}" "${maxDowntimeSeconds?}"
-: "${keepCopySeconds?}"
+: "${keepCopySeconds?}" "${logRoot?}"
 set -u +e # The service must start again whatever fails.
 . ../../../base/shell/switch-user.sh
-asOwner "$unit" "$root"
+asOwner "$unit" "$root" '' "$logRoot"
 # shellcheck disable=SC2016 # The service's user expands it.
 $as sh -c 'rm -rf -- "$1"*' forget "$earlierCopies"
 isDown() { case $(systemctl show -p ActiveState "$unit") in *=inactive | *=failed) ;; *) return 1 ;; esac; }

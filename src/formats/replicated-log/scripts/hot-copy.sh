@@ -7,7 +7,7 @@
 # - The newest log is copied first: once it exists, the older ones are complete.
 # - If the manifest did not grow meanwhile, everything it names is linked. If it grows in each of five tries, the last
 #   copy is sent, and the decoder sees whether a table is missing.
-: "${root?}" "${timeoutSeconds?}" "${keepIn?}"
+: "${root?}" "${overlayRoot?}" "${timeoutSeconds?}" "${keepIn?}"
 set -u +e # Files vanish while LevelDB compacts, and the copy is then tried again.
 umask 077
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
@@ -133,7 +133,7 @@ copy() {
 
 # Beside the log itself, wherever a symbolic link leads: hard links need the same file system.
 new_stage() {
-  from=$(cd -P -- "$root/$1" && pwd -P) || die 5 "$root/$1 cannot be entered"
+  from=$(cd -P -- "$1" && pwd -P) || die 5 "$1 cannot be entered"
   sweep "${from%/*}"
   stage=$(mktemp -d -- "${from%/*}/$prefix.$me.XXXXXX") || die 5 "no staging folder can be made in ${from%/*}"
 }
@@ -148,13 +148,13 @@ main() {
   me=$$.$(started $$) || die 5 "/proc/$$/stat cannot be read"
   set --
   if [ -f "$root/replicated_log/CURRENT" ]; then
-    new_stage replicated_log
+    new_stage "$root/replicated_log"
     registry_stage=$stage
     copy "$from" "$stage" replicated_log
     set -- "$@" -C "$stage" ./replicated_log
   fi
-  if [ -f "$root/overlay_replicated_log/CURRENT" ]; then
-    new_stage overlay_replicated_log
+  if [ -f "$overlayRoot/overlay_replicated_log/CURRENT" ]; then
+    new_stage "$overlayRoot/overlay_replicated_log"
     overlay_stage=$stage
     copy "$from" "$stage" overlay_replicated_log
     set -- "$@" -C "$stage" ./overlay_replicated_log

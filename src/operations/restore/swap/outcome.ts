@@ -28,7 +28,8 @@ export function describeSwapOutcome(runState: RunState): string | undefined {
       `The restored data is in use. Each server keeps the old data in ${basename(getSwapDataFolder(dataKind, run))}*, in ZooKeeper's folders.`,
       toStoredSuggestion(suggest`To undo this restore:  dcosctl run rollback ${run}`),
     ].join('\n')
-  const workDirCaveat = dataKind === 'replicated-log' ? ' (or below mesos_master_work_dir, if config.yaml has one)' : ''
+  const workDirCaveat =
+    dataKind === 'replicated-log' ? ' (replicated_log is below mesos_master_work_dir, if config.yaml has one)' : ''
   const oldDataFolder = `${getSwapDataFolder(dataKind, run)}/old${workDirCaveat}`
   if (swapPurpose === 'empties-log') {
     return `The old logs are in ${oldDataFolder}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`
@@ -49,7 +50,12 @@ export function describeSwapOutcome(runState: RunState): string | undefined {
   const rollbackMovesText =
     dataKind === 'etcd'
       ? `all that is in old to ${dataRoot}`
-      : folders.map(({ subpath, name }) => `old/${name} to ${dataRoot}/${subpath}`).join(', ')
+      : folders
+          .map(
+            ({ subpath, name }) =>
+              `old/${name} to ${dataRoot}/${subpath}${name === 'replicated_log' ? ' (or into that work directory)' : ''}`,
+          )
+          .join(', ')
   return [
     `The restored data is in use. The old data is kept on each master, in ${oldDataFolder}.`,
     `To go back and lose everything written since, stop ${unit} on all masters, move the restored data away, and move ${rollbackMovesText}. Then start ${unit} again.`,

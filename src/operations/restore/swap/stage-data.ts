@@ -7,7 +7,7 @@ import type { RestoredDataKind } from '../../../plan/actions/restore.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
 import { prepareStagingFolderScript, verifyStagedDataScript } from './scripts.ts'
-import { getSwapDataFolder, resolveSwappedServiceAndFolders } from './swap-targets.ts'
+import { getSwapDataFolder, resolveSwappedServiceAndFolders, type SwappedServiceAndFolders } from './swap-targets.ts'
 
 /** One file of the new data to copy to the masters. `path` is relative to the staging folder `new/`. */
 export interface FileToStage {
@@ -47,7 +47,7 @@ export async function stageDataOnMasters(
   await runOnEachMaster(masters, node =>
     runSwapScript(ctx, node, dataKind, stepContext, prepareStagingFolderScript, { requiredKib: room }),
   )
-  const checksumLines: string[] = []
+  const stagedFiles: { readonly path: string; readonly sha256: string }[] = []
   let stagedByteCount = 0
   const uploadTargets = await Promise.all(
     masters.map(async node => ({
@@ -55,21 +55,24 @@ export async function stageDataOnMasters(
       runAs: await resolveSwappedServiceAndFolders(ctx, node, dataKind),
     })),
   )
-  for await (const fileToStage of filesToStage) {
-    const destinations = uploadTargets.map(uploadTarget => ({
-      ...uploadTarget,
-      path: `${getSwapDataFolder(dataKind, stepContext.run, uploadTarget.runAs)}/new/${fileToStage.path}`,
-    }))
-    const uploadResult = await uploadInChunks(destinations, fileToStage.bytes, stepContext.signal)
-    checksumLines.push(`${uploadResult.sha256}  ${fileToStage.path}`)
+  /** A folder with a root of its own is staged there, since a swap only renames. */
+  const getStagedPath = (target: SwappedServiceAndFolders, path: string): string => {
+    const root = target.folders.find(({ name }) => path.startsWith(`${name}/`))?.root ?? target.root
+    return `${getSwapDataFolder(dataKind, stepContext.run, { ...target, root })}/new/${path}`
+  }
+  for await (const { path, bytes } of filesToStage) {
+    const destinations = uploadTargets.map(target => ({ ...target, path: getStagedPath(target.runAs, path) }))
+    const uploadResult = await uploadInChunks(destinations, bytes, stepContext.signal)
+    stagedFiles.push({ path, sha256: uploadResult.sha256 })
     stagedByteCount += uploadResult.bytes
   }
   const stagedDataMarker = `image=${imageId} epoch=${epoch ?? 'none'} bytes=${stagedByteCount}`
-  await runOnEachMaster(masters, node =>
-    runSwapScript(ctx, node, dataKind, stepContext, verifyStagedDataScript, {
-      checksums: checksumLines.join('\n'),
+  await runOnEachMaster(masters, async node => {
+    const target = await resolveSwappedServiceAndFolders(ctx, node, dataKind)
+    await runSwapScript(ctx, node, dataKind, stepContext, verifyStagedDataScript, {
+      checksums: stagedFiles.map(({ path, sha256 }) => `${sha256}  ${getStagedPath(target, path)}`).join('\n'),
       description: stagedDataMarker,
-    }),
-  )
+    })
+  })
   return stagedByteCount
 }

@@ -10,7 +10,7 @@ import {
   defaultMesosMasterDataLocation,
   etcdDataLocation,
 } from '../../../cluster/dcos/service-data.ts'
-import { findMesosMasterDataLocation } from '../../../cluster/discovery/mesos-data.ts'
+import { findMesosMasterDataLocation, type MesosDataLocation } from '../../../cluster/discovery/mesos-data.ts'
 import type { RestoredDataKind } from '../../../plan/actions/restore.ts'
 import type { ZookeeperServerSettings } from '../../../plan/facts/zookeeper-server.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -42,17 +42,19 @@ function zookeeperTarget(serverSettings: ZookeeperServerSettings): SwappedServic
   return { ...serverSettings, folders: dataLogDir === dataDir ? [snapEntry] : [snapEntry, txnLogDir], mustWait: false }
 }
 
+function mesosTarget(location: MesosDataLocation): SwappedServiceAndFolders {
+  const { root, logDataFolder } = location
+  const toFolder = (name: string) => ({ subpath: name, name })
+  const overlay = { ...toFolder('overlay_replicated_log'), ...(logDataFolder !== root && { root: logDataFolder }) }
+  return { ...location, port: 5050, folders: [toFolder('replicated_log'), overlay], mustWait: true }
+}
+
 const swapTargets: { readonly [R in RestoredDataKind]: SwappedServiceAndFolders } = {
   zookeeper: zookeeperTarget(dcosZookeeperServerSettings),
-  'replicated-log': {
+  'replicated-log': mesosTarget({
     ...defaultMesosMasterDataLocation,
-    port: 5050,
-    folders: [
-      { subpath: 'replicated_log', name: 'replicated_log' },
-      { subpath: 'overlay_replicated_log', name: 'overlay_replicated_log' },
-    ],
-    mustWait: true,
-  },
+    logDataFolder: defaultMesosMasterDataLocation.root,
+  }),
   etcd: {
     ...etcdDataLocation,
     port: 2379,
@@ -73,7 +75,9 @@ export const resolveSwappedServiceAndFolders = async (
 ): Promise<SwappedServiceAndFolders> =>
   dataKind === 'zookeeper'
     ? zookeeperTarget(getZookeeperServerSettings(ctx, node))
-    : { ...swapTargets[dataKind], ...(dataKind === 'replicated-log' && (await findMesosMasterDataLocation(ctx, node))) }
+    : dataKind === 'replicated-log'
+      ? mesosTarget(await findMesosMasterDataLocation(ctx, node))
+      : swapTargets[dataKind]
 
 /** Returns the service's unit on a node. With several nodes, different names are joined with "or" for messages. */
 export const getSwappedServiceUnitName = (

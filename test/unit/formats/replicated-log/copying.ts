@@ -30,7 +30,7 @@ export const prefix = '.dcosctl-replicated-log'
 
 /** Starts a copy whose output nobody reads yet. `within`: seconds. */
 export function start(root: string, within = 60) {
-  return begin(buildLogCopyScript({ root, timeoutSeconds: within }))
+  return begin(buildLogCopyScript({ root }, { timeoutSeconds: within }))
 }
 
 /** Runs a script as ssh would hand it over, on stdin. */
@@ -50,7 +50,7 @@ export async function ended(shell: ChildProcess): Promise<number | null> {
 }
 
 export async function copy(root: string): Promise<{ code: number | null; tar: Buffer; said: string }> {
-  const shell = begin(buildLogCopyScript({ root, timeoutSeconds: 60 }))
+  const shell = begin(buildLogCopyScript({ root }, { timeoutSeconds: 60 }))
   const [tar, said, code] = await Promise.all([buffer(shell.stdout), text(shell.stderr), ended(shell)])
   return { code, tar, said }
 }

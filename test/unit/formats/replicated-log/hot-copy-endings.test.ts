@@ -29,7 +29,7 @@ describe('a copy that comes to nothing', () => {
 
   test('does nothing at all when the script arrives cut off', async () => {
     const root = await quietMaster('replicated_log')
-    const script = buildLogCopyScript({ root, timeoutSeconds: 60 })
+    const script = buildLogCopyScript({ root }, { timeoutSeconds: 60 })
 
     for (const length of [100, script.length / 2, script.length - 6]) {
       const shell = begin(script.slice(0, length))

@@ -3,11 +3,12 @@
 import { mkdtempSync, readdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { readLevelDb } from '../../../../src/formats/leveldb/directory.ts'
 import { decodeLogArchive } from '../../../../src/formats/replicated-log/archive.ts'
 import { buildLogCopyScript } from '../../../../src/formats/replicated-log/hot-copy.ts'
-import { copy, hotCopyExit, quietMaster, soundLog, stages, unpack, until } from './copying.ts'
+import { begin, copy, hotCopyExit, quietMaster, soundLog, stages, unpack, until } from './copying.ts'
 import { filesOf, temporaryFolder } from './folders.ts'
 import { levelView, MesosReplica, openLevel, registry } from './mesos-writer.ts'
 
@@ -29,6 +30,17 @@ test('a copy holds both logs, without LOCK and LOG, and leaves the folder as it 
   ])
   expect([filesOf(join(root, 'replicated_log')), filesOf(join(root, 'overlay_replicated_log'))]).toEqual(before)
   expect(stages(root)).toEqual([])
+})
+
+test("the overlay's log is copied from its own folder", async () => {
+  const [root, logDataFolder] = [await quietMaster('replicated_log'), await quietMaster('overlay_replicated_log')]
+
+  const tar = await buffer(begin(buildLogCopyScript({ root, logDataFolder }, { timeoutSeconds: 60 })).stdout)
+
+  expect(await decodeLogArchive(Readable.from([tar]))).toMatchObject([
+    { log: 'replicated_log', sound: true },
+    { log: 'overlay_replicated_log', sound: true },
+  ])
 })
 
 test('each of 20 or more copies amid a thousand writes decodes within the three tries of a backup, is current, and opens in a real LevelDB', async () => {
@@ -134,6 +146,6 @@ test('a folder with a quote in its name is copied', async () => {
 })
 
 test('a relative folder or a limit that is none is refused before anything runs', () => {
-  expect(() => buildLogCopyScript({ root: 'here', timeoutSeconds: 60 })).toThrow(RangeError)
-  expect(() => buildLogCopyScript({ root: '/', timeoutSeconds: 0 })).toThrow(RangeError)
+  expect(() => buildLogCopyScript({ root: 'here' }, { timeoutSeconds: 60 })).toThrow(RangeError)
+  expect(() => buildLogCopyScript({ root: '/' }, { timeoutSeconds: 0 })).toThrow(RangeError)
 })

@@ -51,7 +51,11 @@ isOld() { [ -e "$folder/new/$name" ] && [ ! -e "$folder/old/$name" ]; }
 setNewAside() { [ ! -d "$folder/new" ] || mv -T "$folder/new" "$folder/unused"; }
 hasNoOld() { [ ! -e "$folder/old/$name" ]; }
 
-emptyStagingFolder() { rm -rf "$folder" && mkdir "$folder" "$folder/new"; }
+emptyStagingFolder() {
+  # The overlay module creates its folder when it starts. It may be off, or may never have run here.
+  [ "$name" != overlay_replicated_log ] || (umask 022 && mkdir -p "$root") || return
+  rm -rf "$folder" && mkdir "$folder" "$folder/new"
+}
 makeNewFolder() {
   # shellcheck disable=SC3013 # dash and bash both have -ef.
   [ "$root" = "$firstRoot" ] || [ ! "$root" -ef "$firstRoot" ] || fail "$root and $firstRoot are the same folder"
@@ -82,9 +86,8 @@ copyModeOfOld() {
   chmod --reference="$model" "$folder/new/$name"
 }
 
-# verifyStaged CHECKSUMS: takes what sha256sum -c reads.
+# verifyStaged CHECKSUMS: takes what sha256sum -c reads, with absolute paths.
 verifyStaged() {
-  cd "$firstFolder/new"
   [ -z "$1" ] || printf '%s\n' "$1" | sha256sum -c --status - || fail "the image did not arrive as it was sent"
   forEachPlace copyModeOfOld
 }

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { withVariables } from '../../../../../src/base/shell/script.ts'
 import { NodeUnreachableError } from '../../../../../src/clients/ssh/errors.ts'
 import type { Host, RunScriptOptions, ScriptResult } from '../../../../../src/clients/ssh/host.ts'
+import { wrapScriptAsUser } from '../../../../../src/clients/ssh/other-user.ts'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../../../src/engine/ports.ts'
 import {
@@ -23,6 +24,8 @@ const { root, folders } = getDefaultSwappedServiceAndFolders('replicated-log')
 
 export interface SwapMasters {
   readonly ctx: ClusterContext
+  /** Returns where a path of the master is on this machine. */
+  inMaster(master: string, path: string): string
   /** Nobody reaches it from now on. */
   cutOff(master: string): void
   /** Every script of a master that makes sure of what it wrote waits there, until let go. */
@@ -41,7 +44,7 @@ export interface SwapMasters {
 }
 
 /** Who runs the master: where tests may turn into others, somebody else than root. */
-const owner = process.getuid?.() === 0 ? 'nobody' : userInfo().username
+export const owner = process.getuid?.() === 0 ? 'nobody' : userInfo().username
 
 /** Each has a whole image of replicated logs beside its own. */
 export function swapMasters(): SwapMasters {
@@ -61,6 +64,7 @@ export function swapMasters(): SwapMasters {
     )
   return {
     ctx: { ...fake.ctx, hosts: { ...fake.ctx.hosts, host } },
+    inMaster,
     cutOff: master => void cut.add(master),
     holdWrites: master => writeFileSync(inMaster(master, 'hold'), ''),
     letGo: master => writeFileSync(inMaster(master, 'go'), ''),
@@ -139,11 +143,13 @@ function program(master: string, name: string, body: string): void {
 function runIn(
   master: string,
   script: string,
-  { variables, args = [], stdin }: RunScriptOptions,
+  { variables, args = [], stdin, runAs }: RunScriptOptions,
 ): Promise<ScriptResult> {
   const within = (text: string) =>
-    text.replaceAll(/\/(?=(?:var\/lib|etc\/systemd|proc\/(?:\$\{2:\+\$2\/\})?net)\/)/g, `${master}/`)
-  const child = spawn('sh', ['-c', within(withVariables(script, variables)), 'sh', ...args.map(within)], {
+    text.replaceAll(/\/(?=(?:var\/lib|opt\/mesosphere|etc\/systemd|proc\/(?:\$\{2:\+\$2\/\})?net)\/)/g, `${master}/`)
+  const whole = withVariables(script, variables)
+  const asUser = typeof runAs === 'object' ? wrapScriptAsUser(runAs, whole) : whole
+  const child = spawn('sh', ['-c', within(asUser), 'sh', ...args.map(within)], {
     env: { PATH: `${join(master, 'bin')}:${process.env.PATH}` },
   })
   const said = { stdout: '', stderr: '' }
