@@ -249,4 +249,20 @@ export const backupMutations: readonly Mutation[] = [
     replace: 'if (false)',
     tests: ['test/security/guards/own-questions.test.ts'],
   },
+  {
+    name: 'overlay-log/copy',
+    rule: "A backup takes the overlay's log from its own folder.",
+    file: 'src/formats/replicated-log/hot-copy.ts',
+    find: '{ root, overlayRoot, timeoutSeconds',
+    replace: '{ root, overlayRoot: root, timeoutSeconds',
+    tests: ['test/unit/formats/replicated-log/hot-copy.test.ts'],
+  },
+  {
+    name: 'overlay-log/restore',
+    rule: "A restore replaces the overlay's log in its own folder.",
+    file: 'src/operations/restore/swap/swap-targets.ts',
+    find: "'overlay_replicated_log'), ...(logDataFolder !== root && { root: logDataFolder })",
+    replace: "'overlay_replicated_log')",
+    tests: ['test/unit/operations/restore/swap/overlay-elsewhere.test.ts'],
+  },
 ]

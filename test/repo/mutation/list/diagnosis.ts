@@ -46,4 +46,12 @@ export const diagnosisMutations: readonly Mutation[] = [
     replace: '',
     tests: ['test/unit/health/causes.test.ts'],
   },
+  {
+    name: 'marathon/standby',
+    rule: 'A standby of Marathon does not get the blame for its leader.',
+    file: 'src/clients/marathon/marathon.ts',
+    find: "'x-marathon-via'",
+    replace: "'x-other'",
+    tests: ['test/unit/cluster/gates/marathon-standbys.test.ts'],
+  },
 ]

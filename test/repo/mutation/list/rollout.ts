@@ -162,4 +162,12 @@ export const rolloutMutations: readonly Mutation[] = [
     replace: 'false &&',
     tests: ['test/unit/cluster/gates/can-start.test.ts'],
   },
+  {
+    name: 'tasks/unlisted-health-check',
+    rule: 'A new replica serves only after its first health result, also where Mesos lists no checks.',
+    file: 'src/clients/mesos/task-resources.ts',
+    find: 'isYoung(task) && checkedKinds.has(getKind(task))',
+    replace: 'false',
+    tests: ['test/unit/runs/returning-tasks.test.ts'],
+  },
 ]
