@@ -47,10 +47,13 @@ export function findAgentProblems(
   ])
 }
 
-async function requireFolder({ flags, probes, blame }: MesosStart, folderFlagName: string): Promise<FoundProblems> {
+async function requireFolder(mesosStart: MesosStart, folderFlagName: string): Promise<FoundProblems> {
+  const { flags, probes, blame, unit, isChangedWithPath } = mesosStart
   const folder = flags.get(folderFlagName)
   if (folder === undefined || (await probes.ask('exists', folder)) !== undefined) return undefined
-  return blame(folderFlagName, `names ${folder}, which is missing`)
+  // DC/OS' unit makes the folder of the resource providers.
+  if (unit.commands.some(({ program, args }) => /(^|\/)mkdir$/.test(program) && args.includes(folder))) return undefined
+  return (await isChangedWithPath(folderFlagName, folder)) && blame(folderFlagName, `names ${folder}, which is missing`)
 }
 
 /** Isolators that refuse to start without the `linux` launcher, or without `filesystem/linux` (their `create`). */
@@ -77,22 +80,25 @@ async function findMesosContainerizerProblems(mesosStart: MesosStart): Promise<F
       return `names ${name}, which needs filesystem/linux`
     return !hasLinuxLauncher && isolatorsForLinuxLauncher.test(name) && `names ${name}, which needs the launcher linux`
   }
-  const requiredPrograms = [
-    ...(launcherDir === undefined ? [] : ['containerizer', 'executor'].map(suffix => `${launcherDir}/mesos-${suffix}`)),
-    ...(isolators.includes('docker/volume') ? ['dvdcli'] : []),
-  ]
+  const launchers =
+    launcherDir === undefined ? [] : ['containerizer', 'executor'].map(suffix => `${launcherDir}/mesos-${suffix}`)
   return collectProblems([
-    readModules(mesosStart).then(({ names: moduleNames }) =>
-      hasFlagChanged('isolation') || hasFlagChanged('launcher') || hasFlagChanged('modules') || flags.has('modules_dir')
+    readModules(mesosStart).then(({ names: moduleNames, haveChanged: haveModulesChanged }) =>
+      hasFlagChanged('isolation') || hasFlagChanged('launcher') || haveModulesChanged
         ? isolators
             .flatMap((isolatorName, isolatorIndex) => findIsolatorFault(isolatorName, isolatorIndex, moduleNames) || [])
             .map(isolatorFaultText => blame('isolation', isolatorFaultText))
         : [],
     ),
     ['filesystem/linux', ...(/docker/i.test(flags.get('image_providers') ?? '') ? ['docker/runtime'] : [])]
+      .filter(() => hasFlagChanged('image_providers') || hasFlagChanged('isolation'))
       .filter(requiredIsolator => flags.has('image_providers') && !isolators.includes(requiredIsolator))
       .map(isolator => blame('image_providers', `needs the isolator ${isolator}`)),
-    ...requiredPrograms.map(requiredProgram => requireProgram(probes, unit.user, requiredProgram, getSearchPath(unit))),
+    ...launchers.map(async launcher => {
+      const problem = await requireProgram(probes, unit.user, launcher, getSearchPath(unit))
+      return problem && (await mesosStart.isChangedWithPath('launcher_dir', launcher)) && problem
+    }),
+    isolators.includes('docker/volume') && requireProgram(probes, unit.user, 'dvdcli', getSearchPath(unit)),
     findCniProblems(mesosStart),
   ])
 }
@@ -103,6 +109,7 @@ function findCniProblems(mesosStart: MesosStart): Promise<FoundProblems> | Found
   const pluginsFlag = 'network_cni_plugins_dir'
   const { flags, blame: blameFlag } = mesosStart
   if (flags.has(configDirFlagName) === flags.has(pluginsFlag)) return requireFolder(mesosStart, configDirFlagName)
+  if (![configDirFlagName, pluginsFlag].some(mesosStart.isChanged)) return undefined
   return flags.has(configDirFlagName)
     ? blameFlag(configDirFlagName, 'needs MESOS_NETWORK_CNI_PLUGINS_DIR')
     : blameFlag(pluginsFlag, 'needs MESOS_NETWORK_CNI_CONFIG_DIR')

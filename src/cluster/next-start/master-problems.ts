@@ -19,6 +19,7 @@ export function findMasterProblems(
       Number(flags.get('quorum') ?? expectedQuorum) !== expectedQuorum &&
       blame('quorum', `is ${flags.get('quorum')}, and must be ${expectedQuorum} for this cluster`),
     nextMasterPort !== '5050' &&
+      ['port', 'advertise_port'].some(isChanged) &&
       blame(flags.has('advertise_port') ? 'advertise_port' : 'port', `is ${nextMasterPort}, and DC/OS needs 5050`),
     nextWorkDir !== undefined && findLogProblem(mesosStart, nextWorkDir, runningWorkDir !== nextWorkDir),
   ])

@@ -5,6 +5,7 @@ import { type ProbeTarget, parseHostNetwork, toProbeArgument } from '../host/por
 import { isFlagOn, listFlagWords, type MesosStart, predictAddress } from './mesos-start.ts'
 import type { HostProbes } from './probes.ts'
 import { collectProblems, type FoundProblems, requireWritableFolder, type StartProblem } from './problem.ts'
+import { hasPathChanged, hasVariableChanged } from './since-start.ts'
 
 /** Returns what is wrong with the flags as such. While there is something, nothing else can be worked out. */
 export function findInvalidFlags(mesosStart: MesosStart): readonly StartProblem[] {
@@ -29,7 +30,9 @@ export function findInvalidFlags(mesosStart: MesosStart): readonly StartProblem[
       .filter(requiredFlagName => !flags.has(requiredFlagName) && mesosStart.running?.has(requiredFlagName))
       .map(unsetFlagName => blame(unsetFlagName, 'is no longer set')),
     ...exclusiveFlagPairs
-      .filter(exclusiveFlags => exclusiveFlags.every(flagName => flags.has(flagName)))
+      .filter(
+        exclusiveFlags => exclusiveFlags.every(flagName => flags.has(flagName)) && exclusiveFlags.some(hasFlagChanged),
+      )
       .map(([flag, otherFlag]) => blame(flag, `can't be set together with MESOS_${otherFlag.toUpperCase()}`)),
   ]
 }
@@ -50,10 +53,14 @@ export function findMesosProblems(mesosStart: MesosStart, knownAddress: string):
 
 /** The leader refuses an agent that returns from another address (Master::_reregisterSlave). */
 async function findAddressProblem(mesosStart: MesosStart, knownAddress: string): Promise<FoundProblems> {
-  const { flags, running: runningFlags, blame } = mesosStart
+  const { flags, running: runningFlags, blame, unit } = mesosStart
   const { flag, address } = await predictAddress(mesosStart)
   if (address === '') return blame(flag, 'fails, or prints nothing')
-  if (address !== undefined && address !== knownAddress)
+  const mayChange =
+    flag === 'ip_discovery_command' ||
+    ['ip', 'advertise_ip', 'ip_discovery_command'].some(mesosStart.isChanged) ||
+    hasVariableChanged(unit, 'LIBPROCESS_IP', 'LIBPROCESS_ADVERTISE_IP')
+  if (mayChange && address !== undefined && address !== knownAddress)
     return blame(flag, `gives the address ${JSON.stringify(address.slice(0, 60))}, not ${knownAddress}`)
   const oldIp = runningFlags?.get('ip')
   const isIpKept = flags.get('ip') === oldIp || flags.get('ip') === knownAddress || flags.has('ip_discovery_command')
@@ -110,36 +117,49 @@ const moduleFlags = new Map<string, readonly string[]>([
 ])
 
 /** Mesos reads every file in `--modules_dir`, also an editor's backup (src/module/manager.cpp). */
-export async function readModules({
-  flags,
-  probes,
-  blame,
-}: MesosStart): Promise<{ readonly names: readonly string[]; readonly problems: readonly StartProblem[] }> {
+export async function readModules({ flags, probes, blame, unit, isChanged }: MesosStart): Promise<{
+  readonly names: readonly string[]
+  readonly problems: readonly StartProblem[]
+  /** False if the running process has loaded the same lists. */
+  readonly haveChanged: boolean
+}> {
   const folder = flags.get('modules_dir')
   const listing = folder === undefined ? '' : await probes.ask('listFolder', folder)
-  if (listing === undefined) return { names: [], problems: [blame('modules_dir', `names ${folder}, which is missing`)] }
+  if (listing === undefined)
+    return { names: [], problems: [blame('modules_dir', `names ${folder}, which is missing`)], haveChanged: true }
   const paths = listing.split('\n').flatMap(fileName => (fileName === '' ? [] : [`${folder}/${fileName}`]))
-  const texts = await Promise.all(paths.map(async file => [file, (await probes.ask('readFile', file)) ?? ''] as const))
+  const [texts, haveFilesChanged] = await Promise.all([
+    Promise.all(paths.map(async file => [file, (await probes.ask('readFile', file)) ?? ''] as const)),
+    folder !== undefined && hasPathChanged(probes, unit, folder, ...paths),
+  ])
+  const haveChanged = haveFilesChanged || isChanged('modules') || isChanged('modules_dir')
   const manifests = [...texts, ['MESOS_MODULES', flags.get('modules') ?? '{}'] as const].map(
     ([sourceName, manifestText]) => [sourceName, manifestSchema.safeParse(parseJsonObject(manifestText)).data] as const,
   )
   const moduleLibraries = manifests.flatMap(([, moduleManifest]) => moduleManifest?.libraries ?? [])
   const moduleProblems = await collectProblems([
-    manifests.flatMap(([source, manifest]) => (manifest ? [] : { message: `${source} is no valid list of modules` })),
+    manifests.flatMap(([source, manifest]) =>
+      manifest || !haveChanged ? [] : { message: `${source} is no valid list of modules` },
+    ),
     ...moduleLibraries.map(
       async ({ file: libraryPath = '' }) =>
         libraryPath.startsWith('/') &&
         (await probes.ask('exists', libraryPath)) === undefined && { message: `the module ${libraryPath} is missing` },
     ),
   ])
-  return { names: moduleLibraries.flatMap(({ modules }) => modules.map(({ name }) => name)), problems: moduleProblems }
+  return {
+    names: moduleLibraries.flatMap(({ modules }) => modules.map(({ name }) => name)),
+    problems: moduleProblems,
+    haveChanged,
+  }
 }
 
 async function findModuleProblems(mesosStart: MesosStart): Promise<FoundProblems> {
-  const { names, problems } = await readModules(mesosStart)
+  const { names, problems, haveChanged } = await readModules(mesosStart)
   if (problems.length > 0) return problems
   return [...moduleFlags].flatMap(([selectorFlagName, builtInModuleNames]) =>
     listFlagWords(mesosStart.flags.get(selectorFlagName))
+      .filter(() => haveChanged || mesosStart.isChanged(selectorFlagName))
       .filter(moduleName => !builtInModuleNames.includes(moduleName) && !names.includes(moduleName))
       .map(moduleName => mesosStart.blame(selectorFlagName, `names ${moduleName}, and no such module is loaded`)),
   )
@@ -166,7 +186,10 @@ async function findAuthenticationProblems(start: MesosStart): Promise<FoundProbl
     ...['credential', credentialsFlagName, 'jwt_secret_key'].map(async secretFileFlagName => {
       const secretPath = flags.get(secretFileFlagName)?.replace('file://', '')
       if (secretPath === undefined || (await probes.ask('fileMatches', secretPath, '.')) !== undefined) return undefined
-      return blame(secretFileFlagName, `names ${secretPath}, which is missing or empty`)
+      return (
+        (await start.isChangedWithPath(secretFileFlagName, secretPath)) &&
+        blame(secretFileFlagName, `names ${secretPath}, which is missing or empty`)
+      )
     }),
   ])
 }
@@ -180,10 +203,17 @@ function findTlsProblems({ unit, probes: prober }: MesosStart): Promise<FoundPro
       const envVar = `LIBPROCESS_SSL_${fileKind}_FILE`
       const { value: pemPath, file: envFile } = unit.variables.get(envVar) ?? { ...sslEnabledSetting, value: undefined }
       const suggestion = envFile === undefined ? undefined : { fileToEdit: envFile }
+      const isNew = hasVariableChanged(unit, 'LIBPROCESS_SSL_ENABLED', envVar)
       if (pemPath === undefined)
-        return fileKind !== 'CA' && { message: `LIBPROCESS_SSL_ENABLED needs ${envVar}`, suggestion }
+        return fileKind !== 'CA' && isNew && { message: `LIBPROCESS_SSL_ENABLED needs ${envVar}`, suggestion }
       const hasPemHeader = (await prober.ask('fileMatches', pemPath, '-----BEGIN ')) !== undefined
-      return !hasPemHeader && { message: `${envVar} names ${pemPath}, which is missing or no PEM file`, suggestion }
+      return (
+        !hasPemHeader &&
+        (isNew || (pemPath !== '' && (await hasPathChanged(prober, unit, pemPath)))) && {
+          message: `${envVar} names ${pemPath}, which is missing or no PEM file`,
+          suggestion,
+        }
+      )
     }),
   )
 }

@@ -4,6 +4,7 @@ import { getCanonicalFlagName, isJsonFlag, isMesosFlagOn, type MesosRole } from 
 import { dcosInstallDir } from '../dcos/install-script.ts'
 import type { HostProbes } from './probes.ts'
 import { collectProblems, runLikeUnit, type StartProblem } from './problem.ts'
+import { adoptRunningVariables, hasPathChanged } from './since-start.ts'
 import type { Setting, UnitStart } from './units.ts'
 
 interface Flag extends Setting {
@@ -23,6 +24,8 @@ export interface MesosStart {
   readonly problems: readonly StartProblem[]
   /** False if the running process was started with the same value, which is therefore valid in this version. */
   isChanged(flag: string): boolean
+  /** The same for a flag that names `path`, which must not have changed either. */
+  isChangedWithPath(flag: string, path: string): Promise<boolean>
   /** Returns the problem `LABEL MESSAGE`, to be corrected where that flag is set. */
   blame(flag: string, message: string): StartProblem
   getFile(flag: string): string | undefined
@@ -50,9 +53,36 @@ const pathFlags: ReadonlySet<string> = new Set(
 /** DC/OS' start script sets the domain to what this prints (dcos/dcos packages/mesos/extra/start_mesos.sh). */
 const detectFaultDomain = `${dcosInstallDir}/bin/detect_fault_domain`
 
-export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes: HostProbes): Promise<MesosStart> {
-  const lastUnitCommand = unit.commands.at(-1)
-  const flagsAsWritten = listFlags(unit.variables, lastUnitCommand?.args ?? [])
+const detectsDomain = ({ commands }: UnitStart): boolean =>
+  posix.basename(commands.at(-1)?.program ?? '') === 'start_mesos.sh'
+
+/** Returns the unit with what its start script has made of it, if that script will do the same again. */
+async function followStartScript(
+  probes: HostProbes,
+  unit: UnitStart,
+  reinstalls: boolean,
+): Promise<{ readonly unit: UnitStart; readonly args: readonly string[] }> {
+  const { mainProcess } = unit
+  const { program = '', args = [] } = unit.commands.at(-1) ?? {}
+  // An installation replaces the unit file and DC/OS' script. Beside those, a drop-in is the likelier cause of a
+  // difference: systemd may have read it only after the start.
+  const mayHaveLastingScript = unit.get('DropInPaths') === '' ? !reinstalls : !program.startsWith(`${dcosInstallDir}/`)
+  if (!mainProcess || !mayHaveLastingScript) return { unit, args }
+  const environment = new Map(mainProcess.environment)
+  if (detectsDomain(unit) && !unit.variables.has('MESOS_DOMAIN')) environment.delete('MESOS_DOMAIN')
+  const adopted = await adoptRunningVariables(probes, unit, { environment })
+  return adopted ? { unit: adopted, args: mainProcess.argv } : { unit, args }
+}
+
+/** @param reinstalls true if /opt/mesosphere is replaced before that start */
+export async function resolveMesosStart(
+  role: MesosRole,
+  shownUnit: UnitStart,
+  probes: HostProbes,
+  reinstalls: boolean,
+): Promise<MesosStart> {
+  const { unit, args } = await followStartScript(probes, shownUnit, reinstalls)
+  const flagsAsWritten = listFlags(unit.variables, args)
   const nextFlags = new Map(flagsAsWritten.map(([flagName, setting]) => [getCanonicalFlagName(flagName), setting]))
   const runningProcess = unit.mainProcess
   const runningEnv = [...(runningProcess?.environment ?? [])].map(([envName, value]) => [envName, { value }] as const)
@@ -67,12 +97,23 @@ export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes
     }
   }
   const flags = new Map([...nextFlags].map(([flagName, { value }]) => [flagName, value]))
+  const unchangedFileFlags = new Set<string>()
+  const isChangedWithPath = async (flag: string, path: string): Promise<boolean> =>
+    running === undefined || running.get(flag) !== nextFlags.get(flag)?.value || hasPathChanged(probes, unit, path)
+  const isChanged = (flag: string): boolean =>
+    running === undefined || (running.get(flag) !== flags.get(flag) && !unchangedFileFlags.has(flag))
   const readFlagFile = async (flagName: string, flagValue: string): Promise<StartProblem | undefined> => {
     const isFileReference = flagValue.startsWith('file://') || (flagValue.startsWith('/') && isJsonFlag(role, flagName))
     if (!isFileReference || pathFlags.has(flagName)) return undefined
     const referencedFilePath = flagValue.replace('file://', '')
-    const flagFileContent = await probes.ask('readFile', referencedFilePath)
-    if (flagFileContent === undefined) return blame(flagName, `names ${referencedFilePath}, which is missing`)
+    const [flagFileContent, hasChanged] = await Promise.all([
+      probes.ask('readFile', referencedFilePath),
+      isChangedWithPath(flagName, referencedFilePath),
+    ])
+    if (!hasChanged) unchangedFileFlags.add(flagName)
+    // Mesos ignores a variable that is no flag in its version.
+    if (flagFileContent === undefined)
+      return hasChanged ? blame(flagName, `names ${referencedFilePath}, which is missing`) : undefined
     flags.set(flagName, flagFileContent)
     return undefined
   }
@@ -92,10 +133,20 @@ export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes
       .filter(({ flag, label }) => nextFlags.get(flag)?.label !== label)
       .map(({ flag, label }) => blame(flag, `and ${label} are the same flag`)),
     ...[...flags].map(([flagName, flagValue]) => readFlagFile(flagName, flagValue)),
-    posix.basename(lastUnitCommand?.program ?? '') === 'start_mesos.sh' && runDomainDetection(),
+    detectsDomain(unit) && runDomainDetection(),
   ])
-  const isChanged = (flag: string): boolean => running === undefined || running.get(flag) !== flags.get(flag)
-  return { role, unit, probes, flags, running, problems, isChanged, blame, getFile: flag => nextFlags.get(flag)?.file }
+  return {
+    role,
+    unit,
+    probes,
+    flags,
+    running,
+    problems,
+    isChanged,
+    isChangedWithPath,
+    blame,
+    getFile: flag => nextFlags.get(flag)?.file,
+  }
 }
 
 export const isFlagOn = ({ flags }: MesosStart, flagName: string, defaultValue = false): boolean =>
@@ -117,8 +168,9 @@ export async function predictAddress({
   const advertisedIp = flags.get('advertise_ip') ?? unit.variables.get('LIBPROCESS_ADVERTISE_IP')?.value
   if (advertisedIp !== undefined) return { flag: 'advertise_ip', address: advertisedIp }
   const ipDiscoveryCommand = flags.get('ip_discovery_command')
-  if (ipDiscoveryCommand === undefined)
-    return { flag: 'ip', address: flags.get('ip') ?? unit.variables.get('LIBPROCESS_IP')?.value }
+  const ip = flags.get('ip') ?? unit.variables.get('LIBPROCESS_IP')?.value
+  // A process that listens on all addresses takes that of its host name.
+  if (ipDiscoveryCommand === undefined) return { flag: 'ip', address: ip === '0.0.0.0' ? undefined : ip }
   const { hasSucceeded, output } = await runLikeUnit(prober, unit, ipDiscoveryCommand)
   return { flag: 'ip_discovery_command', address: hasSucceeded ? output : '' }
 }

@@ -41,7 +41,12 @@ export async function readNextStart(host: Pick<Host, 'run'>, reinstalls: boolean
   const unit = nodeUnits.units.find(({ name }) => mesosUnitNames.includes(name))
   if (!unit) return undefined
   const probes = new HostProbes(host)
-  const start = await resolveMesosStart(unit.name === dcosUnits.mesosMaster ? 'master' : 'agent', unit, probes)
+  const start = await resolveMesosStart(
+    unit.name === dcosUnits.mesosMaster ? 'master' : 'agent',
+    unit,
+    probes,
+    reinstalls,
+  )
   let checkpoints: Promise<AgentCheckpoints> | undefined
   const readCheckpoints = (): Promise<AgentCheckpoints> => {
     checkpoints ??= probes.unpack('packCheckpoints', `${start.flags.get('work_dir')}/meta`).then(readAgentCheckpoints)

@@ -9,8 +9,18 @@ readFile() { [ -f "$1" ] && timeout 5 head -c 1048576 "$1"; }
 listFolder() { [ -d "$1" ] && timeout 5 ls -A "$1/"; }
 fileMatches() { [ -f "$1" ] && timeout 5 grep -q -e "$2" "$1"; }
 exists() { [ -e "$1" ]; }
+# EPOCH-SECONDS PATH. Succeeds if PATH has not changed since, or has been missing all the time. An empty folder proves
+# nothing: a disk may have been mounted there.
+isUnchangedSince() {
+  for path in "$2" "$(readlink -m "$2")"; do
+    while [ ! -e "$path" ] && [ ! -L "$path" ]; do path=$(dirname "$path"); done
+    isOlder "$1" "$path" || return
+    while path=$(dirname "$path") && [ "$path" != / ]; do [ ! -L "$path" ] || isOlder "$1" "$path" || return; done
+  done
+}
+isOlder() { [ -n "$(timeout 5 find "$2" -maxdepth 0 ! -newerct "@$1" ! \( -type d -empty \))" ]; }
 isMounted() { path=$(readlink -e "$1") && cut -d ' ' -f 2 /proc/mounts | grep -Fqx "$path"; }
-showUnits() { timeout 5 systemctl show -p Id,LoadState,ActiveState "$@"; }
+showUnits() { timeout 5 systemctl show -p Id,LoadState,ActiveState,SubState "$@"; }
 lookUp() { timeout 5 getent "$1" "$2"; }
 measureDisks() { timeout 5 df -Pk "$@"; }
 measureHost() { echo "$(getconf _NPROCESSORS_ONLN) $(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)"; }
@@ -33,7 +43,7 @@ findProgramFault() {
   [ -f "$program" ] || exec echo 'is missing'
   [ -s "$program" ] || exec echo 'is empty'
   $as /bin/sh -c "$testScript" sh -x "$program" || exec echo "can't be executed by $1"
-  interpreter=$($as head -c 200 "$program" | sed -n '1s/^#! *\([^ ]*\).*/\1/p')
+  interpreter=$($as head -c 200 "$program" | sed -n '1s/^#![[:blank:]]*\([^[:blank:]]*\).*/\1/p')
   [ -z "$interpreter" ] || [ -x "$interpreter" ] || echo "needs $interpreter, which is missing"
 }
 pack() { timeout 60 tar --null --ignore-failed-read -cf - -T - | gzip -1; }

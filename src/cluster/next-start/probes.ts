@@ -26,6 +26,7 @@ type ProbeName =
   | 'listFolder'
   | 'fileMatches'
   | 'exists'
+  | 'isUnchangedSince'
   | 'isMounted'
   | 'showUnits'
   | 'lookUp'

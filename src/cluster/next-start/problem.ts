@@ -28,20 +28,25 @@ export const collectProblems = async (
 ): Promise<readonly StartProblem[]> => (await Promise.all(problemsPerRule)).flatMap(ruleProblems => ruleProblems || [])
 
 /** What systemd sets unless the unit does (systemd.exec(5)). */
-const defaultSearchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
+export const defaultSearchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 
 export const getSearchPath = ({ variables }: UnitStart): string => variables.get('PATH')?.value ?? defaultSearchPath
 
-const runCommandScript = 'exec /bin/sh -c "$dcosctlCommand" </dev/null'
+const runCommandScript = 'cd "$dcosctlFolder" || cd /; exec /bin/sh -c "$dcosctlCommand" </dev/null'
 
-/** Runs a command as the next start would: as the unit's user, with its variables. Returns what it prints. */
+/** Runs a command as the next start would: as the unit's user, in its folder, with its variables. Returns what it prints. */
 export async function runLikeUnit(
   probes: HostProbes,
   unit: UnitStart,
   command: string,
 ): Promise<{ readonly hasSucceeded: boolean; readonly output: string }> {
   const environment = Object.fromEntries([...unit.variables].map(([name, { value }]) => [name, value]))
-  const script = withVariables(runCommandScript, { PATH: defaultSearchPath, ...environment, dcosctlCommand: command })
+  const script = withVariables(runCommandScript, {
+    PATH: defaultSearchPath,
+    ...environment,
+    dcosctlFolder: /\/.*/.exec(unit.get('WorkingDirectory'))?.[0] ?? '/',
+    dcosctlCommand: command,
+  })
   const { exit, output } = await probes.askForExit('runAs', unit.user, script)
   return { hasSucceeded: exit === 0, output: output.toString().trim() }
 }

@@ -7,12 +7,14 @@ import { parseShownUnits, type UnitCommand } from '../../formats/systemd/show.ts
 import type { HostProbes } from './probes.ts'
 import {
   collectProblems,
+  defaultSearchPath,
   type FoundProblems,
   getSearchPath,
   requireProgram,
   runLikeUnit,
   type StartProblem,
 } from './problem.ts'
+import { adoptRunningVariables, hasPathChanged, hasUnitChanged, hasVariableChanged } from './since-start.ts'
 import { mesosUnitNames, type RunningProcess, type UnitStart } from './units.ts'
 
 /** @param willDaemonReload true if systemd reads the unit files again before the start, as it does in an upgrade */
@@ -35,13 +37,19 @@ export async function findUnitProblems(
           suggestion: { words: 'let systemd read them', command: shell`systemctl daemon-reload` },
         },
       unit.missingFiles.map(missingPath => ({ message: `its environment file ${missingPath} is missing` })),
+      // A process may raise its own limit.
       /^\d+$/.test(get('LimitNOFILE')) &&
-        Number(get('LimitNOFILE')) < filesOpenNow && {
-          message: `LimitNOFILE is ${get('LimitNOFILE')}, and it has ${filesOpenNow} files open`,
-        },
+        Number(get('LimitNOFILE')) < filesOpenNow &&
+        hasUnitChanged(hostProbes, unit).then(
+          hasChanged =>
+            hasChanged && { message: `LimitNOFILE is ${get('LimitNOFILE')}, and it has ${filesOpenNow} files open` },
+        ),
       ...pathChecks.map(async ({ path, mustExist }) => {
         const pathExists = (await hostProbes.ask('exists', path)) !== undefined
-        return pathExists !== mustExist && { message: `${path} ${mustExist ? 'is missing' : 'keeps it from starting'}` }
+        if (mustExist) return !pathExists && { message: `${path} is missing` }
+        // The service's own lock or socket goes when it stops.
+        const mayBeOwnFile = pathExists && temporaryFolders.test(path) && !(await hasUnitChanged(hostProbes, unit))
+        return pathExists && !mayBeOwnFile && { message: `${path} keeps it from starting` }
       }),
       findFailedDependencies(hostProbes, unit),
       ...unit.commands.map(unitCommand => findCommandProblem(hostProbes, unit, unitCommand)),
@@ -65,7 +73,8 @@ async function findFailedDependencies(hostProbes: HostProbes, { get }: UnitStart
   if (requiredUnitNames.length === 0) return undefined
   return parseShownUnits((await hostProbes.ask('showUnits', ...requiredUnitNames)) ?? '').flatMap(dependency => {
     const state = dependency.get('LoadState') === 'loaded' ? dependency.get('ActiveState') : dependency.get('LoadState')
-    if (state === 'active' || state === 'inactive') return []
+    const isCrashing = dependency.get('SubState') === 'auto-restart'
+    if (/^(active|inactive|reloading|(de)?activating)$/.test(state) && !isCrashing) return []
     const command = shell`systemctl status ${dependency.get('Id')}`
     return {
       message: `it requires ${dependency.get('Id')}, which is ${state}`,
@@ -74,17 +83,25 @@ async function findFailedDependencies(hostProbes: HostProbes, { get }: UnitStart
   })
 }
 
+/** systemd does not show the `+` that lets root run the command of another user's unit. */
+async function findMainUser(probes: HostProbes, unit: UnitStart): Promise<string> {
+  const runsAsRootInstead = unit.user !== 'root' && unit.mainProcess?.userId === '0'
+  return runsAsRootInstead && !(await hasUnitChanged(probes, unit)) ? 'root' : unit.user
+}
+
 /** The programs with which DC/OS' units wait for DNS and the clock, and others that only read. These are tried. */
 const readOnlyPrograms = /^(\/usr)?\/s?bin\/(ping|test|false|mountpoint)$|^\/opt\/mesosphere\/bin\/check-time$/
 
 async function findCommandProblem(prober: HostProbes, unit: UnitStart, command: UnitCommand): Promise<FoundProblems> {
   const { program, args, mayFail } = command
   if (mayFail) return undefined
-  const isMainCommand = command === unit.commands.at(-1)
   // With PermissionsStartOnly, as in DC/OS, root runs the commands before the main one.
-  const pendingProgramProblem = requireProgram(prober, isMainCommand ? unit.user : 'root', program, getSearchPath(unit))
+  const user = command === unit.commands.at(-1) ? await findMainUser(prober, unit) : 'root'
+  // systemd looks for a bare name on its own PATH, not on the unit's.
+  const pendingProgramProblem = requireProgram(prober, user, program, defaultSearchPath)
   const line = [program, ...args].map(shellQuoteIfNeeded).join(' ')
-  const isSafeToTry = readOnlyPrograms.test(program) && !line.includes('$')
+  // What `test !` looks for may be there only while the service runs.
+  const isSafeToTry = readOnlyPrograms.test(program) && !/[$!]/.test(line)
   // Root gets no variable from a file that the service's user may own, but for the one that check-time reads.
   const variables = new Map([...unit.variables].filter(([variableName]) => variableName === 'ENABLE_CHECK_TIME'))
   const pendingTrialRun = isSafeToTry ? runLikeUnit(prober, { ...unit, user: 'root', variables }, line) : undefined
@@ -96,8 +113,10 @@ async function findCommandProblem(prober: HostProbes, unit: UnitStart, command: 
   }
 }
 
-/** What runs from these folders was put there by the service, which may delete it again. */
+/** What a service has in these folders, it has put there itself, and may delete again. */
 const temporaryFolders = /^\/(tmp|var\/tmp|run|var\/run|dev|proc|var\/lib\/dcos\/exec)\/|^\/memfd:/
+
+const javaOptionVariables: readonly string[] = ['JAVA_TOOL_OPTIONS', '_JAVA_OPTIONS', 'JDK_JAVA_OPTIONS']
 
 /** A unit's command often only starts another program. Whatever runs in the unit now must be there to run again. */
 async function findProcessProblems(
@@ -109,31 +128,46 @@ async function findProcessProblems(
   const [program = '', ...programArgs] = argv
   // A process of another user, such as a worker of nginx, must not choose what the unit's user runs.
   if (userId !== unit.mainProcess?.userId || temporaryFolders.test(deletedProgram ?? program)) return undefined
-  // A script may have added to the PATH that systemd gave it.
-  const mainSearchPath = unit.mainProcess.environment.get('PATH')
-  const isPathChanged = unit.variables.has('PATH') && !`:${mainSearchPath}:`.includes(`:${getSearchPath(unit)}:`)
-  const searchPath = (isPathChanged ? undefined : environment.get('PATH')) ?? getSearchPath(unit)
+  const [firstWord = ''] = program.split(/[ :]/)
   // The first word of a command line is whatever the parent or the program has made it. Only a full path that the
   // kernel's name confirms, and DC/OS' bare `java`, say how the program is found.
   const isStartedByName = posix.basename(program).slice(0, 15) === name && /^(\/|java$)/.test(program)
   if (!isStartedByName) {
-    const [firstWord = ''] = program.split(/[ :]/)
     if (deletedProgram === undefined || posix.basename(deletedProgram) !== posix.basename(firstWord)) return undefined
+    const ownPath = environment.get('PATH') ?? getSearchPath(unit)
     const [problemOfFile, problemOfName] = await Promise.all(
-      [deletedProgram, posix.basename(firstWord)].map(each => requireProgram(probes, unit.user, each, searchPath)),
+      [deletedProgram, posix.basename(firstWord)].map(each => requireProgram(probes, 'root', each, ownPath)),
     )
     return problemOfName && problemOfFile
   }
-  const runInUnit = (shellLine: string) => runLikeUnit(probes, unit, `PATH=${shellQuote(searchPath)} ${shellLine} 2>&1`)
   const isJava = name === 'java'
   const isMesos = mesosUnitNames.includes(unit.name) && argv.join() === unit.mainProcess.argv.join()
+  const user = await findMainUser(probes, unit)
+  if (!isJava && !isMesos) return requireProgram(probes, user, program, '')
+  const adopted = await adoptRunningVariables(probes, unit, runningProcess)
+  // A script may have changed the PATH that systemd gave it.
+  const isPathKept = adopted || !unit.variables.has('PATH') || !hasVariableChanged(unit, 'PATH')
+  const searchPath = (isPathKept ? environment.get('PATH') : undefined) ?? getSearchPath(unit)
+  // The running Java has proved its options, and holds the ports and log files that they name.
+  const variables = new Map(
+    [...(adopted ?? unit).variables].filter(
+      ([variable, { value }]) => !javaOptionVariables.includes(variable) || environment.get(variable) !== value,
+    ),
+  )
+  const runInUnit = (shellLine: string) =>
+    runLikeUnit(probes, { ...unit, variables }, `PATH=${shellQuote(searchPath)} ${shellLine} 2>&1`)
   const jarPaths = isJava ? programArgs.flatMap(arg => arg.split(':')).filter(path => /^\/[^*]+\.jar$/.test(path)) : []
   const [programProblem, javaVersionResult, lddResult, missingJarProblems] = await Promise.all([
-    requireProgram(probes, unit.user, program, searchPath),
+    requireProgram(probes, user, program, searchPath),
     isJava ? runInUnit(`${shellQuote(program)} -XX:-UsePerfData -version`) : undefined,
     isMesos ? runInUnit(`ldd ${shellQuote(program)}`) : undefined,
     collectProblems(
-      jarPaths.map(async jar => (await probes.ask('exists', jar)) === undefined && { message: `${jar} is missing` }),
+      // Java skips a jar that is not there.
+      jarPaths.map(
+        async jar =>
+          (await probes.ask('exists', jar)) === undefined &&
+          (await hasPathChanged(probes, unit, jar)) && { message: `${jar} is missing` },
+      ),
     ),
   ])
   if (programProblem) return programProblem

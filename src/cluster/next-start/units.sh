@@ -9,12 +9,13 @@ values() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
 printf '%s\n' "$shown" | emit units
 systemctl show -p Version | emit systemd
 emit boot </proc/sys/kernel/random/boot_id
+{ cut -d ' ' -f 1 /proc/uptime; date +%s.%N; } | emit clock
 # shellcheck disable=SC2046 # Lists of paths.
 grep -Hs -e '^ConditionPath' -e '^AssertPath' /dev/null $(values FragmentPath) $(values DropInPaths) | emit conditions
 IFS='
 '
 values 'EnvironmentFiles*' | sed 's/ (ignore_errors=[a-z]*)$//' | sort -u | while read -r pattern; do
-  for file in $pattern; do [ ! -f "$file" ] || emit file "$pattern" <"$file"; done
+  for file in $pattern; do [ ! -f "$file" ] && [ ! -c "$file" ] || emit file "$pattern" <"$file"; done
 done
 members=$(grep -Hs -E '(name=systemd|^0:):.*/dcos-[^/]*[.]service' /proc/[0-9]*/cgroup)
 printf '%s\n' "$members" | emit members
@@ -22,7 +23,8 @@ for pid in $({ values MainPID; printf '%s\n' "$members" | grep -v /"$agentUnit" 
   [ -e "/proc/$pid/environ" ] || continue
   set -- "/proc/$pid/fd"/*
   { printf '%s\0' $# "$(cat "/proc/$pid/comm")"; cat "/proc/$pid/cmdline"; } | emit process "$pid"
-  { sed -n 's/^Uid:[^0-9]*\([0-9]*\).*/\1/p' "/proc/$pid/status"; readlink "/proc/$pid/exe"; } | emit program "$pid"
+  { sed -nr 's/^Uid:\s*([0-9]+).*/\1/p; s/^[0-9]+ \(.*\) (\S+ ){19}([0-9]+) .*/\2/p' "/proc/$pid/status" "/proc/$pid/stat"
+    readlink "/proc/$pid/exe"; } | emit program "$pid"
   # shellcheck disable=SC2002 # A process that has just ended still gets its line.
   cat "/proc/$pid/environ" | emit environment "$pid"
 done 2>/dev/null

@@ -1,4 +1,5 @@
 // A script and its parser that read how systemd will start a node's services next, and how they run now.
+import { posix } from 'node:path'
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import { parseEnvironmentFile } from '../../formats/systemd/environment-file.ts'
 import { parseShownUnits, type ShownUnit } from '../../formats/systemd/show.ts'
@@ -22,6 +23,8 @@ export interface RunningProcess {
   readonly environment: ReadonlyMap<string, string>
   readonly openFileCount: number
   readonly userId: string
+  /** By the node's clock. */
+  readonly startEpochSeconds: number | undefined
   /** Where its program was, if that file has been deleted or replaced. */
   readonly deletedProgram: string | undefined
 }
@@ -30,6 +33,8 @@ export interface UnitStart extends ShownUnit {
   readonly user: string
   /** The variables of the next start. */
   readonly variables: ReadonlyMap<string, Setting>
+  /** The files and folders that decide its settings. Undefined if they don't show every change. */
+  readonly settingsPaths: readonly string[] | undefined
   /** Environment files without which systemd does not start the unit. */
   readonly missingFiles: readonly string[]
   /** Paths that must exist for the unit to start, or must not. */
@@ -62,19 +67,22 @@ export function parseUnitStarts(
   if (shownUnits.length === 0) return undefined
   const systemdVersion = Number(/\d+/.exec(getSection('systemd'))?.[0] ?? 219)
   const pidUnitMatches = [...getSection('members').matchAll(/^\/proc\/(\d+)\/.*?\/(dcos-[^/\n]*)\.service/gm)]
-  const conditionMatches = [...getSection('conditions').matchAll(/^([^:\n]+):\w+Path(?:Exists|Is\w+)=(!?)(\/.*)$/gm)]
+  const conditionLines = getSection('conditions').split('\n')
+  const [uptimeSeconds, nowEpochSeconds] = getSection('clock').split('\n').map(Number.parseFloat)
   const parseProcessByPid = (processId: number): RunningProcess | undefined => {
     const [filesOpenNow, programName, ...processArgv] = getSection(`process ${processId}`).split('\0')
     if (!programName || !processArgv[0]) return undefined
     const envAssignmentMatches = [...getSection(`environment ${processId}`).matchAll(/([^=\0]+)=([^\0]*)\0/g)]
     const environment = new Map(envAssignmentMatches.map(([, variableName = '', value = '']) => [variableName, value]))
-    const [userId = '', programFile = ''] = getSection(`program ${processId}`).split('\n')
+    const [userId = '', startTicks = '', programFile = ''] = getSection(`program ${processId}`).split('\n')
+    const startEpochSeconds = Number(nowEpochSeconds) - Number(uptimeSeconds) + Number.parseInt(startTicks, 10) / 100
     return {
       name: programName,
       argv: processArgv,
       environment,
       openFileCount: Number(filesOpenNow),
       userId,
+      startEpochSeconds: Number.isFinite(startEpochSeconds) ? startEpochSeconds : undefined,
       deletedProgram: /^(\/.*) \(deleted\)$/.exec(programFile)?.[1],
     }
   }
@@ -90,18 +98,27 @@ export function parseUnitStarts(
             .map(([variableName, envValue]) => [variableName, { value: envValue, file: envFilePath }] as const),
         ),
       ]
-      const unitFilePaths = `${unit.get('FragmentPath')} ${unit.get('DropInPaths')}`.split(' ')
+      const unitFilePaths = `${unit.get('FragmentPath')} ${unit.get('DropInPaths')}`.split(' ').filter(Boolean)
+      const keptSettings = variableSettings.filter(([variableName, envVar]) => isVariableKept(variableName, envVar))
+      const settingsPaths = [
+        ...unitFilePaths,
+        ...unitFilePaths.slice(1).map(dropIn => posix.dirname(dropIn)),
+        // Other services write to /run all the time, so a folder there says nothing about a file that it lacks.
+        ...unit.environmentFiles
+          .map(({ path }) => path)
+          .filter(path => !path.startsWith('/run/') || getSections(`file ${path}`).length > 0),
+      ]
+      const showsEveryChange = keptSettings.length === variableSettings.length && !/[*?[]/.test(settingsPaths.join())
       const pids = new Set(pidUnitMatches.flatMap(([, pid, unitName]) => (unitName === unit.name ? [Number(pid)] : [])))
       return {
         ...unit,
         user: unit.get('User') || 'root',
-        variables: new Map(variableSettings.filter(([variableName, envVar]) => isVariableKept(variableName, envVar))),
+        variables: new Map(keptSettings),
+        settingsPaths: showsEveryChange ? settingsPaths : undefined,
         missingFiles: unit.environmentFiles
           .filter(({ path, isOptional }) => !isOptional && getSections(`file ${path}`).length === 0)
           .map(({ path }) => path),
-        conditions: conditionMatches
-          .filter(([, unitFileOfCondition = '']) => unitFilePaths.includes(unitFileOfCondition))
-          .map(([, , negation, conditionPath = '']) => ({ path: conditionPath.trim(), mustExist: negation === '' })),
+        conditions: parseConditions(conditionLines.filter(line => unitFilePaths.includes(line.split(':')[0] ?? ''))),
         mainProcess: parseProcessByPid(Number(unit.get('MainPID'))),
         processes: [...pids].flatMap(cgroupPid => parseProcessByPid(cgroupPid) ?? []),
         pids,
@@ -112,4 +129,19 @@ export function parseUnitStarts(
     bootId: getSection('boot').trim(),
     hasEnvironmentFile: environmentFilePath => getSections(`file ${environmentFilePath}`).length > 0,
   }
+}
+
+/** An empty value takes back the earlier conditions. A path with a specifier, such as `%t`, is left out. */
+function parseConditions(grepLines: readonly string[]): UnitStart['conditions'] {
+  const settings = grepLines.flatMap(line => {
+    const [, kind, test, value = ''] = /^[^:]+:(Condition|Assert)Path(\w+)=(.*)$/.exec(line) ?? []
+    return kind === undefined ? [] : [{ kind, test, value: value.trim() }]
+  })
+  return settings.flatMap(({ kind, test, value }, index) => {
+    const [, negation, path] = /^(!?)(\/[^%]*)$/.exec(value) ?? []
+    const isTakenBack = settings.slice(index).some(later => later.kind === kind && later.value === '')
+    // A path that is no mount point, or no link, may well exist.
+    const isAboutExistence = test === 'Exists' || (test !== 'ExistsGlob' && negation === '')
+    return path === undefined || isTakenBack || !isAboutExistence ? [] : [{ path, mustExist: negation === '' }]
+  })
 }

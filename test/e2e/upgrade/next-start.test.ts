@@ -240,6 +240,21 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
     },
   )
 
+  test('an agent restarts whose own start script sets its identity, but not once its file has changed', async () => {
+    changed = agent
+    const script = `#!/bin/sh\nexport MESOS_ATTRIBUTES=os:linux\\;rack:r\\ 1\nexec /opt/lab/repo/test/lab/real-mesos/launchers/mesos agent`
+    const asNewAgent = 'rm $META/slaves/latest'
+    const plant = `keep /root/start; echo '${script}' >/root/start; chmod +x /root/start; unit ExecStart= ExecStart=/root/start`
+    await onNode(lab, 'a1', `${tools(agent)}${plant}; systemctl restart ${agent.unit}`)
+    await until('it has joined', 60, works)
+    await untilWell(operator)
+
+    const { exit, stderr } = await restart('a1')
+
+    expect(exit, stderr).toBe(0)
+    await expectRefusal(agent, [`add MESOS_PORT=5052; later ${asNewAgent}`, 'its port is 5051 and would become 5052'])
+  })
+
   test('the resources that Mesos detects are worked out exactly', async () => {
     changed = agent
     const asNewAgent = 'rm $META/slaves/latest'

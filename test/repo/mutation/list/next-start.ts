@@ -30,6 +30,14 @@ export const nextStartMutations: readonly Mutation[] = [
     tests: canStart,
   },
   {
+    name: 'next-start/changed-since-start',
+    rule: 'A running process proves only the settings that it has read.',
+    file: 'src/cluster/next-start/since-start.ts',
+    find: ' || (await hasUnitChanged(probes, unit))',
+    replace: '',
+    tests: canStart,
+  },
+  {
     name: 'next-start/tasks-unasked',
     rule: 'A plan that ends tasks needs an acceptance.',
     file: 'src/operations/upgrade/task-loss.ts',

@@ -54,7 +54,7 @@ const runs =
 const runsFrom =
   (programFile: string, userId = ''): Change =>
   ({ sections }) =>
-    sections.push(['program', `${userId}\n${programFile}\n`, '7'])
+    sections.push(['program', `${userId}\n\n${programFile}\n`, '7'])
 
 const meta = '/var/lib/mesos/slave/meta'
 const own = `${meta}/slaves/68f22737-S0`
@@ -374,5 +374,153 @@ test('connections that could not be tried are a warning', async () => {
   expect(await askAgent(answer('/5050', ''))).toMatchObject({
     well: true,
     warning: 'new connections between a1 and m1 could not be tried',
+  })
+})
+
+describe('what has not changed since the start', () => {
+  const clock: Change = ({ sections }) =>
+    sections.push(['clock', '500.00\n1700000500.5\n'], ['program', '0\n10000\n', '100'])
+  const untouched = all(clock, answer("isUnchangedSince '1700000100.500'", ''))
+  const touched = all(clock, answer('isUnchangedSince', '', 1))
+  /** Both the unit and the running process have them. */
+  const started =
+    (variables: Readonly<Record<string, string>>): Change =>
+    ({ environment }) =>
+      Object.assign(environment, variables)
+  /** Only the running process has them. */
+  const setByScript =
+    (variables: Readonly<Record<string, string>>): Change =>
+    ({ sections, environment }) => {
+      const assignments = Object.entries({ ...environment, ...variables }).map(pair => `${pair.join('=')}\0`)
+      sections.push(['environment', assignments.join(''), '100'])
+    }
+  const hasReadItsFile = setByScript({ MESOS_ATTRIBUTES: 'rack:r1' })
+  const dropIn = unit({ DropInPaths: '/etc/systemd/system/dcos-mesos-slave.service.d/a.conf' })
+  const ownScript = all(dropIn, unit({ ExecStart: showCommand('/usr/local/bin/start-agent') }))
+  const attributesByScript = all(file(settingsFile, ''), setByScript({ MESOS_ATTRIBUTES: 'rack:r1' }))
+  const asRoot = runsFrom('/usr/bin/java', '0')
+  const conditions =
+    (...lines: readonly string[]): Change =>
+    ({ sections }) =>
+      sections.push([
+        'conditions',
+        lines.map(line => `/etc/systemd/system/dcos-mesos-slave.service:${line}\n`).join(''),
+      ])
+  const dependency = (state: string) =>
+    all(unit({ Requires: 'docker.service' }), answer('showUnits', `Id=docker.service\nLoadState=loaded\n${state}`))
+
+  test.each<[string, Change]>([
+    ['attributes that a start script sets', all(ownScript, attributesByScript)],
+    [
+      'libraries that a start script finds',
+      all(
+        ownScript,
+        setByScript({ MESOS_ATTRIBUTES: 'rack:r1', LD_LIBRARY_PATH: '/own' }),
+        answer('/own', ''),
+        answer('ldd ', 'a.so => not found'),
+      ),
+    ],
+    [
+      'a Java on the PATH of a start script',
+      all(
+        ...[runs('java', 'java'), asRoot, started({ PATH: '/bin' }), answer("'java' '/bin'", 'is not on its PATH')],
+        setByScript({ MESOS_ATTRIBUTES: 'rack:r1', PATH: '/jdk/bin:/bin' }),
+        ({ sections }) => sections.push(['environment', 'PATH=/jdk/bin:/bin\0', '7']),
+      ),
+    ],
+    ['a jar that was never there', all(runs('java', 'java', '-cp', '/lib/optional.jar'), asRoot)],
+    ['a limit that the process has raised', unit({ LimitNOFILE: '10' })],
+    ['a lock of its own', all(conditions('ConditionPathExists=!/run/agent.lock'), file('/run/agent.lock', 'x'))],
+    [
+      'a command that root runs for another user',
+      all(unit({ User: '1000' }), answer("findProgramFault '1000'", "can't be executed")),
+    ],
+    ['a variable with a file that is no flag', started({ MESOS_NOTES: 'file:///none' })],
+    [
+      'a file that its version of Mesos has taken',
+      all(started({ MESOS_ACLS: '/acls.json' }), file('/acls.json', '{"a":1.}')),
+    ],
+    [
+      'a list of modules that it has loaded',
+      all(started({ MESOS_MODULES_DIR: '/modules', MESOS_HOOKS: 'h' }), file('/modules/a.json', '{"a":1.}')),
+    ],
+    [
+      'isolators that it has taken',
+      all(
+        started({ MESOS_MODULES_DIR: '/modules', MESOS_ISOLATION: 'posix/cpu,posix/cpu' }),
+        file('/modules/a.json', '{}'),
+      ),
+    ],
+    ['a folder for a later version', started({ MESOS_CSI_PLUGIN_CONFIG_DIR: '/csi' })],
+    ['a key for a later version', started({ MESOS_JWT_SECRET_KEY: '/key' })],
+    [
+      'a launcher that was never there',
+      all(started({ MESOS_LAUNCHER_DIR: '/libexec' }), answer("'root' '/libexec/mesos-executor'", 'is missing')),
+    ],
+    ['TLS files that it did without', started({ LIBPROCESS_SSL_ENABLED: 'true', LIBPROCESS_SSL_CA_FILE: '/none' })],
+  ])('is no problem, and is one after a change: %s', async (_name, shape) => {
+    expect(await askAgent(all(shape, hasReadItsFile, untouched))).toMatchObject({ well: true })
+    expect(await askAgent(all(shape, hasReadItsFile, touched))).toMatchObject({ well: false })
+  })
+
+  test.each<[string, Change]>([
+    ['a condition that a later line takes back', conditions('ConditionPathExists=/none', 'ConditionPathExists=')],
+    ['a condition with a specifier', conditions('ConditionPathExists=/etc/%N')],
+    ['a folder that must be no mount point', all(conditions('ConditionPathIsMountPoint=!/srv'), file('/srv/a', 'x'))],
+    ['a required unit that is reloading', dependency('ActiveState=reloading')],
+    ['a required unit that is starting', dependency('ActiveState=activating\nSubState=start')],
+    [
+      'a test for its own lock',
+      all(unit({ ExecStartPre: showCommand('/bin/test ! -e /run/lock') }), answer('/run/lock', '', 1)),
+    ],
+    [
+      "a bare command on systemd's PATH",
+      all(
+        started({ PATH: '/bin' }),
+        unit({ ExecStartPre: showCommand('prepare') }),
+        answer("'prepare' '/bin'", 'is not on its PATH'),
+      ),
+    ],
+    [
+      'a port that the running Java holds',
+      all(
+        ...[runs('java', 'java'), started({ JAVA_TOOL_OPTIONS: '-Djmx.port=9' }), answer('jmx.port', 'Port in use', 1)],
+        ({ sections }) => sections.push(['environment', 'JAVA_TOOL_OPTIONS=-Djmx.port=9\0', '7']),
+      ),
+    ],
+    ['all addresses', started({ MESOS_IP: '0.0.0.0' })],
+    ['flags that its version takes together', started({ MESOS_IP6: '::1', MESOS_IP6_DISCOVERY_COMMAND: 'x' })],
+    [
+      'images and networks that it has taken',
+      started({ MESOS_IMAGE_PROVIDERS: 'docker', MESOS_NETWORK_CNI_PLUGINS_DIR: '/cni' }),
+    ],
+    [
+      'a folder that its unit makes',
+      all(
+        set('MESOS_RESOURCE_PROVIDER_CONFIG_DIR=/providers'),
+        unit({ ExecStartPre: showCommand('/usr/bin/mkdir -p /providers') }),
+      ),
+    ],
+  ])('is no problem: %s', async (_name, shape) => {
+    expect(await askAgent(shape)).toMatchObject({ well: true })
+  })
+
+  test('a master may keep the address and the port that it advertises', async () => {
+    const advertises = started({ MESOS_ADVERTISE_IP: '127.0.0.99', MESOS_ADVERTISE_PORT: '15050' })
+
+    expect(await askMaster(advertises)).toMatchObject({ well: true })
+  })
+
+  test.each<[string, Change, object]>([
+    ['a required unit that crashes', dependency('ActiveState=activating\nSubState=auto-restart'), {}],
+    [
+      'a new option that Java refuses',
+      all(runs('java', 'java'), asRoot, set('JAVA_TOOL_OPTIONS=-Xbad'), answer('Xbad', '', 1)),
+      {},
+    ],
+    ['a drop-in that systemd has read after the start', all(dropIn, attributesByScript), {}],
+    ['a start script that an installation replaces', attributesByScript, { reinstalls: true }],
+  ])('does not hide %s', async (_name, shape, check) => {
+    expect(await askAgent(all(shape, hasReadItsFile, untouched), check)).toMatchObject({ well: false })
   })
 })

@@ -1,7 +1,7 @@
 // @module-tag slow
 // Runs the real script of the probes on files of this machine.
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -47,7 +47,7 @@ test('questions that are asked together share one script, and their arguments st
 test("a program that can't be executed is told by its cause", async () => {
   const { probes, folder, user } = localHost()
   const programs = [
-    write(join(folder, 'good'), '#!/bin/sh\n', 0o755),
+    write(join(folder, 'good'), '#!/bin/sh\t-e\n', 0o755),
     write(join(folder, 'closed'), '#!/bin/sh\n'),
     write(join(folder, 'empty'), '', 0o755),
     write(join(folder, 'windows'), '#!/bin/sh\r\n', 0o755),
@@ -60,6 +60,35 @@ test("a program that can't be executed is told by its cause", async () => {
     ...['', `can't be executed by ${user}`, 'is empty', 'needs /bin/sh\r, which is missing'],
     ...['is missing', '', 'is not on its PATH'],
   ])
+})
+
+test('a path is unchanged if neither it, nor a link to it, nor the folder that lacks it is newer', async () => {
+  const { probes, folder } = localHost()
+  const at = (path: string) => join(folder, path)
+  for (const path of ['old/file', 'edited/file', 'deleted/file', 'deleted/other', 'target/file']) write(at(path), 'x')
+  mkdirSync(at('unmounted'))
+  symlinkSync(at('target/file'), at('old/link'))
+  const startMs = statSync(write(at('start'), '')).ctimeMs + 1
+  await expect.poll(() => statSync(write(at('later'), 'x')).ctimeMs).toBeGreaterThan(startMs + 1)
+  for (const path of ['edited/file', 'target/file']) write(at(path), 'y')
+  rmSync(at('deleted/file'))
+  symlinkSync(at('old'), at('swapped'))
+  const paths = ['old/file', 'old/no/file', 'edited/file', 'deleted/file', 'old/link', 'swapped/file', 'unmounted/file']
+
+  const answers = await Promise.all(
+    paths.map(path => probes.ask('isUnchangedSince', (startMs / 1000).toFixed(3), at(path))),
+  )
+
+  expect(paths.filter((_, index) => answers[index] !== undefined)).toEqual(['old/file', 'old/no/file'])
+})
+
+test("a command runs in the unit's folder", async () => {
+  const { probes, folder, user } = localHost()
+  write(join(folder, 'detect'), '#!/bin/sh\necho here', 0o755)
+
+  const result = await runLikeUnit(probes, { user, variables: new Map(), get: () => folder } as never, './detect')
+
+  expect(result).toEqual({ hasSucceeded: true, output: 'here' })
 })
 
 test('of the checkpoints, only those of the latest agent are read', async () => {
@@ -86,7 +115,7 @@ test('a script that is cut off answers nothing', async () => {
 test("a command runs with the unit's variables and systemd's PATH, and without the caller's HOME", async () => {
   const { probes, user } = localHost()
   const value = "$(echo x) 'y\nz"
-  const unit = { user, variables: new Map([['ODD', { value }]]) } as never
+  const unit = { user, variables: new Map([['ODD', { value }]]), get: () => '' } as never
 
   const result = await runLikeUnit(probes, unit, 'printenv ODD PATH HOME')
 
@@ -102,7 +131,11 @@ test('where sh is bash, as on CentOS, a command does not inherit its POSIX mode'
   const { probes, user } = localHost(bashAsSh)
 
   // In that mode, grep takes an option after its pattern for a file.
-  const result = await runLikeUnit(probes, { user, variables: new Map() } as never, "echo ip 10 | grep '[0-9]*' -o")
+  const result = await runLikeUnit(
+    probes,
+    { user, variables: new Map(), get: () => '' } as never,
+    "echo ip 10 | grep '[0-9]*' -o",
+  )
 
   expect(result).toEqual({ hasSucceeded: true, output: '10' })
 })
