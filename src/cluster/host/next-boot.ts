@@ -202,12 +202,16 @@ function judgeCycles(lines: KeyValues, boot: Boot): readonly Problem[] {
   ]
 }
 
-function judgeFirewall(lines: KeyValues, connections: readonly Packet[]): readonly Problem[] {
+function isInRange(port: number, range: string): boolean {
+  const [, first, last = first] = /^(\d+)(?:[-:](\d+))?/.exec(range) ?? []
+  return Number(first) <= port && port <= Number(last)
+}
+
+function judgeFirewall(lines: KeyValues, allConnections: readonly Packet[]): readonly Problem[] {
+  const openedRanges = lines.getValues('opened-ports').flatMap(list => list.split(','))
+  const connections = allConnections.filter(({ port }) => !openedRanges.some(range => isInRange(port, range)))
   const isUnsaved = ({ port }: Packet) =>
-    lines.getValues('unsaved-port').some(range => {
-      const [, first, last = first] = /^(\d+)(?:-(\d+))?\/tcp$/.exec(range) ?? []
-      return Number(first) <= port && port <= Number(last)
-    })
+    lines.getValues('unsaved-port').some(range => range.endsWith('/tcp') && isInRange(port, range))
   const describe = (closed: readonly Packet[], firewall: string, suggestion: string): readonly Problem[] => {
     const ports = [...new Set(closed.map(({ port }) => String(port)))]
     return ports.length > 0

@@ -58,7 +58,10 @@ HOME=/ SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_COLOR=0 SYSTEMD_UNIT_PATH=$path SY
   state=present holder=-.mount
   now=$(timeout 5 findmnt -rn -o FSTYPE,SOURCE "$where" | tail -n 1)
   [ -n "$now" ] || [ "$what" = optional ] || printf '%s\n' "unmounted=$unit $where"
-  case $what in
+  source=$what
+  # What is mounted has a source. FUSE's need not be a path, and this /run and /tmp are not the host's.
+  case ${now%% *}:$what/ in fuse*:* | ?*:/run/* | ?*:/var/run/* | ?*:/tmp/*) source=- ;; esac
+  case $source in
     //* | [!/]*) ;;
     *)
       if ! timeout 5 ls -dL "$what" >/dev/null; then state=missing

@@ -13,7 +13,9 @@ jobs=$(unshare -m /bin/sh -c "$jobsScript" dcosctl private) || jobs=$(/bin/sh -c
 printf '%s\n' "$jobs"
 printf '%s\n' "$jobs" | sed -n 's/^unmounted=/covers-data=/p' | keepAroundData
 neededUnits="$neededUnits $(printf '%s\n' "$jobs" | awk '/^source=/ && $3 != "-.mount" { print $3 }')"
-[ "$(id -u)" != 0 ] || ! command -v sshd >/dev/null || refusal=$(timeout 10 sshd -t 2>&1) || say sshd "$refusal"
+[ "$(id -u)" != 0 ] || ! command -v sshd >/dev/null || refusal=$(timeout 10 sshd -t 2>&1) ||
+  # Its unit makes that folder, and with ssh.socket removes it after each login.
+  case $refusal in *'Missing privilege separation directory: /run/'*) ;; *) say sshd "$refusal" ;; esac
 
 # The rules of the firewall that a boot loads, and the ports that firewalld would forget.
 for each in netfilter-persistent:/etc/iptables/rules.v4 iptables:/etc/sysconfig/iptables; do
@@ -27,10 +29,18 @@ case $active in *' firewalld.service '*)
     case " $saved " in *" $port "*) ;; *) say unsaved-port "$port" ;; esac
   done ;;
 esac
+# A script of the boot may open ports after the firewall has loaded its rules.
+case $jobs$active in *iptables.service* | *netfilter-persistent.service* | *firewalld.service*)
+  # shellcheck disable=SC2046 # Names of units.
+  grep -hsE '^[^#]*(iptables .*-I .*-j ACCEPT|firewall-cmd .*--add-port)' /dev/null \
+    $(printf '%s\n' "$jobs" | sed -n 's,^job=rc-local.service *$,/etc/rc.local,p; s,^job=\(.*[.]service\) *$,/etc/systemd/system/\1,p') |
+    grep -oE -e '--(dports? |add-port[= ])[0-9,:-]+' | sed 's/^[^ =]*[ =]/opened-ports=/' ;;
+esac
 
 # With manage_etc_hosts, cloud-init writes /etc/hosts from its template at each boot. The last of these files wins.
+# What the last boot has left there, by whatever means, the next one leaves too.
 case $jobs in *job=cloud-init*)
-  if [ ! -e /etc/cloud/cloud-init.disabled ] &&
+  if [ ! -e /etc/cloud/cloud-init.disabled ] && [ -n "$(find /etc/hosts /etc/cloud -newerct "@${bootEnd:-0}")" ] &&
     grep -hs '^manage_etc_hosts:' /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg \
       /var/lib/cloud/instance/vendor-cloud-config.txt /var/lib/cloud/instance/cloud-config.txt |
     tail -n 1 | grep -qiE ':[^#]*\b(true|yes|on|1|template)\b'; then
