@@ -15,6 +15,7 @@ import { recordPatching } from './record/patching.ts'
 import { createRecorder, pack, type Recorder } from './record/recorder.ts'
 import { recordRecovery } from './record/recovery.ts'
 import { recordRollout } from './record/rollout.ts'
+import { recordTasks } from './record/tasks.ts'
 import { releasedDcosctl } from './released-dcosctl.ts'
 import { type Site, sites } from './sites.ts'
 
@@ -41,6 +42,7 @@ const recordings: Readonly<Record<Site, Recording>> = {
     logName: 'made-patching.log',
     record: recordPatching,
   },
+  tasks: { lab: { masters: 1, agents: 2, s3: false, mesos: 'real' }, logName: 'made-tasks.log', record: recordTasks },
 }
 
 const [commit, ...named] = process.argv.slice(2)

@@ -51,6 +51,7 @@ const savedPlans: Readonly<Record<Site, readonly string[]>> = {
   recovery: ['restore-etcd.json', 'restore-iam.json'],
   members: ['restore-from-other-cluster.json', 'restore-with-brokers.json'],
   patching: ['upgrade-by-zones.json'],
+  tasks: ['upgrade-with-tasks.json'],
 }
 
 describe.each(releasedSites)('a saved plan of %s, %s', (release, site) => {
@@ -82,6 +83,7 @@ const unsavedPlans: Readonly<Partial<Record<Site, readonly string[]>>> = {
   recovery: ['recover'],
   members: ['configure-members', 'change-membership'],
   patching: ['maintain-nodes', 'free-disk', 'recover'],
+  tasks: ['maintain-nodes'],
 }
 
 describe.each(releasedSites.filter(([, site]) => site in unsavedPlans))('the journals of %s, %s', (release, site) => {

@@ -8,5 +8,6 @@ export const sites = [
   'recovery',
   'members',
   'patching',
+  'tasks',
 ] as const
 export type Site = (typeof sites)[number]

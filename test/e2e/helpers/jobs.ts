@@ -45,9 +45,12 @@ export async function removeFramework(lab: Lab, name: string): Promise<void> {
 }
 
 /** Marathon holds all offers, so a job gets its resources by a reservation. */
-export async function startJob(lab: Lab, framework: string, agent: string, { withVolume = false } = {}): Promise<void> {
-  const count = async () => (await listRunningTasks(lab)).filter(task => task.startsWith(`${framework}/`)).length
-  const before = await count()
+export async function reserveForJob(
+  lab: Lab,
+  framework: string,
+  agent: string,
+  { withVolume = false } = {},
+): Promise<void> {
   const id = await onNode(lab, agent, 'basename $(readlink /var/lib/mesos/slave/meta/slaves/latest)')
   const resources = Object.entries({ cpus: 0.25, mem: 64, ...(withVolume && { disk: 50 }) }).map(([name, value]) => ({
     ...{ name, type: 'SCALAR', scalar: { value } },
@@ -58,5 +61,11 @@ export async function startJob(lab: Lab, framework: string, agent: string, { wit
   const disk = { persistence: { id: `${framework}-${agent}` }, volume: { mode: 'RW', container_path: 'data' } }
   const volumes = { agent_id: reservation.agent_id, volumes: [{ ...resources.at(-1), disk }] }
   if (withVolume) await askLeader(lab, '/api/v1', { type: 'CREATE_VOLUMES', create_volumes: volumes })
+}
+
+export async function startJob(lab: Lab, framework: string, agent: string, { withVolume = false } = {}): Promise<void> {
+  const count = async () => (await listRunningTasks(lab)).filter(task => task.startsWith(`${framework}/`)).length
+  const before = await count()
+  await reserveForJob(lab, framework, agent, { withVolume })
   await until(`the job of ${framework} runs`, 60, async () => (await count()) > before, 500)
 }
