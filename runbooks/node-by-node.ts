@@ -8,7 +8,12 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
 import type { TaskFacts } from '../src/plan/facts/tasks.ts'
 import { listMasterConditions } from '../src/plan/rollout-conditions.ts'
-import { guardGate, healthyBeforeTurnGate, stillHealthyGate } from '../src/plan/rollout-gates.ts'
+import {
+  estimateAgentChecksSeconds,
+  guardGate,
+  healthyBeforeTurnGate,
+  stillHealthyGate,
+} from '../src/plan/rollout-gates.ts'
 import type { Gate, GateTiming, Lane, NodeName, RollingPart, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
 import {
@@ -91,9 +96,12 @@ export const mastersStillHealthyGates = (
   timeouts: GateTimeouts,
 ): readonly Gate<Check>[] => (masters.length > 0 ? [stillHealthyGate('still-healthy', timeouts.master)] : [])
 
-/** The last gate of a rollout. */
-export const finallyHealthyGate = (agents: readonly unknown[], timeouts: GateTimeouts): Gate<Check> =>
-  stillHealthyGate('still-healthy', agents.length > 0 ? timeouts.agent : timeouts.master)
+/** The last gate of a rollout. It asks every agent, so thousands of them get more time. */
+export function finallyHealthyGate(agents: readonly unknown[], timeouts: GateTimeouts): Gate<Check> {
+  const timing = agents.length > 0 ? timeouts.agent : timeouts.master
+  const within = Math.max(timing.within, estimateAgentChecksSeconds(agents.length))
+  return stillHealthyGate('still-healthy', { ...timing, within })
+}
 
 /** Canaries go one at a time, and are watched all through the soak. */
 export const agentsRollout = (

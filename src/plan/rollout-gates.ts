@@ -37,6 +37,9 @@ export const stillHealthyGate = (
     patience: { within, every, steady: 0 },
   }) as const
 
+/** The time to allow for DC/OS' checks on so many agents: ten seconds for each 50, which are asked at once. */
+export const estimateAgentChecksSeconds = (agentCount: number): number => Math.floor(agentCount / 50) * 10
+
 /** Stands right before a step that takes its node down. */
 export const guardGate = (id: string, node: NodeName, timing: GateTiming, isRepair?: true) =>
   ({ ...stillHealthyGate(id, timing, { node, ...(isRepair && { isRepair }) }), guardsRollout: true }) as const

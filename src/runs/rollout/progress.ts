@@ -22,6 +22,15 @@ export interface RolloutProgress {
   readonly nodesOut: readonly NodeName[]
   /** The canaries, and the most recently finished agents. */
   readonly watchedAgents: readonly NodeName[]
+  /** Set once no agent is left to work on. */
+  readonly finishedAgents?: FinishedAgents
+}
+
+export interface FinishedAgents {
+  readonly canaries: readonly NodeName[]
+  /** The rest of the touched agents that are still in the run. */
+  readonly others: readonly NodeName[]
+  readonly maxFailures: number
 }
 
 /** As for `--plan`: nothing is touched. */
@@ -54,13 +63,20 @@ export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dr
   const watchedAgents = rollouts.flatMap(({ order, canaries, atMost, state: { changedNodes = [] } = {} }) =>
     order === 'as-listed' ? [...changedNodes.slice(0, canaries), ...changedNodes.slice(-atMost)] : [],
   )
+  const touchedNodes = new Set([
+    ...begunLanes.flatMap(({ node, hasWorked }) => (hasWorked ? node : [])),
+    ...reinstalledNodes,
+  ])
+  const [finishedAgents] = rollouts.flatMap(({ order, lanes, canaries: canaryCount, budget, state }) => {
+    if (order !== 'as-listed' || !state || state.doneCount + state.dropped < lanes.length) return []
+    const canaries = state.changedNodes.slice(0, canaryCount).filter(node => !dropped.has(node))
+    const nodes = lanes.flatMap(({ node }) => (touchedNodes.has(node) && !dropped.has(node) ? node : []))
+    return { canaries, others: nodes.filter(node => !canaries.includes(node)), maxFailures: budget.failures }
+  })
   return {
     repairsNodes: getRunbookTraits(dcosPlan).repairsNodes === true,
     plannedAgents: listAgentsInPlan(dcosPlan).map(({ node }) => node),
-    touchedNodes: new Set([
-      ...begunLanes.flatMap(({ node, hasWorked }) => (hasWorked ? node : [])),
-      ...reinstalledNodes,
-    ]),
+    touchedNodes,
     hasOnlyTouchedMasters: begunLanes.length > 0 && begunLanes.every(({ order }) => order === 'by-rank'),
     workingNodes,
     excusedNodes: { has: node => workingNodes.has(node) || hasFailed(node) || held.has(node) || dropped.has(node) },
@@ -68,5 +84,6 @@ export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dr
       ...new Set([...begunLanes.flatMap(({ is, node }) => (is === 'finished' ? [] : node)), ...reinstalledNodes]),
     ],
     watchedAgents: [...new Set([...watchedAgents, ...reinstalledAgents])].filter(node => !dropped.has(node)),
+    ...(finishedAgents && { finishedAgents }),
   }
 }

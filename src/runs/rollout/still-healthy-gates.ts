@@ -16,6 +16,7 @@ import type { GateRunInfo } from '../../engine/ports.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { listMasterConditions } from '../../plan/rollout-conditions.ts'
 import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
+import { checkFinishedAgents } from './finished-agents.ts'
 import { askCheckHook } from './hooks.ts'
 import { getRolloutProgress, noRun, type RolloutProgress } from './progress.ts'
 import { checkTasksAndApps } from './task-gates.ts'
@@ -97,7 +98,8 @@ export const rolloutConditions: Readonly<Record<string, Condition>> = {
   },
 
   /** One that was drained since may be switched off. */
-  async 'the agents that are done'({ ctx, watchedAgents, maxAgeMs }) {
+  async 'the agents that are done'({ ctx, signal, run, finishedAgents, watchedAgents, maxAgeMs }) {
+    if (finishedAgents) return checkFinishedAgents(ctx, signal, run, finishedAgents)
     if (watchedAgents.length === 0) return []
     const drained = (await fetchAgents(ctx)).agents.filter(isAgentDeactivated).map(agent => getAgentName(ctx, agent))
     const isOff = async (name: NodeName) =>

@@ -175,6 +175,25 @@ export const attempts: Readonly<Record<string, Record<string, Attempt>>> = {
     'at the end': duringPause(8, world => world.sicken('a1'), /a1 fails DC\/OS' checks/),
   },
 
+  'finished-agents': {
+    async 'an early agent fails before the end'(world) {
+      world.whenBack('a4', () => world.sicken('a2'))
+      const pause = await world.upgrade()
+      assertPaused(pause, /a2 fails DC\/OS' checks/)
+      world.sicken('a3')
+      assertPaused(await world.override(pause), /did not pass[^:]*: a3 fails DC\/OS' checks/)
+    },
+    async 'as many as may fail'(world) {
+      world.limits.failures = 1
+      world.whenBack('a4', () => world.sicken('a2'))
+      assertFinished(await world.upgrade())
+    },
+    ...forEach({ 'a restart': 'node restart', 'a reboot': 'node maintain --reboot always' }, line => async world => {
+      world.whenBack('a4', () => world.sicken('a2'))
+      assertPaused(await world.type(`${line} --agents --accept task-loss --reason test`), /a2 fails DC\/OS' checks/)
+    }),
+  },
+
   'missing-tasks': {
     ...forEach(
       Object.fromEntries(['TASK_FAILED', 'TASK_KILLED', 'TASK_FINISHED', 'forgotten'].map(state => [state, state])),

@@ -13,7 +13,7 @@ const attemptsByGuarantee = {
   5: ['overrides'],
   6: ['other-masters', 'node-left-down'],
   7: ['own-health'],
-  8: ['canaries', 'absent-agents', 'failure-budget'],
+  8: ['canaries', 'absent-agents', 'failure-budget', 'finished-agents'],
   9: ['missing-tasks', 'vanished-apps'],
   10: ['ordinary-work'],
 }

@@ -1,0 +1,58 @@
+// Asks every agent that a rollout has worked on for DC/OS' checks, at its end.
+
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { formatCount } from '../../base/text/format.ts'
+import { formatNodeProblems } from '../../base/text/node-problems.ts'
+import { oncePerContext } from '../../cluster/context/cache.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
+import { nameAbsentAgent } from '../../cluster/gates/agents-registered.ts'
+import { checkNodesPassDcosChecks } from '../../cluster/gates/dcos-checks.ts'
+import { mergeFailures } from '../../cluster/gates/every-node.ts'
+import type { GateRunInfo } from '../../engine/ports.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import { estimateAgentChecksSeconds } from '../../plan/rollout-gates.ts'
+import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
+import type { FinishedAgents } from './progress.ts'
+
+const wanted = "DC/OS' own checks passing"
+
+/** Thousands of agents rarely all pass in the same round, so a pass counts for as long as a round may take. */
+const getPassTimes = oncePerContext(() => new Map<NodeName, number>())
+
+/** An agent that gives no answer has failed. A canary may never fail. */
+export async function checkFinishedAgents(
+  ctx: ClusterContext,
+  signal: AbortSignal,
+  run: GateRunInfo,
+  { canaries, others, maxFailures }: FinishedAgents,
+): Promise<readonly CheckVerdict[]> {
+  const agentByName = new Map((await fetchAgents(ctx)).agents.map(agent => [getAgentName(ctx, agent), agent]))
+  const isLeftOut = (node: NodeName): boolean => {
+    const agent = agentByName.get(node)
+    if (agent && isAgentDeactivated(agent)) return true
+    return agent?.standing !== 'active' && run.accepted?.has(nameAbsentAgent(node)) === true
+  }
+  const nodes = [...canaries, ...others].filter(node => !isLeftOut(node))
+  const passTimes = getPassTimes(ctx)
+  const oldestPass = performance.now() - estimateAgentChecksSeconds(nodes.length) * 1000
+  const toAsk = nodes.filter(node => (passTimes.get(node) ?? oldestPass) <= oldestPass)
+  const answers = await mapParallel(toAsk, maxParallelNodes, async node => {
+    signal.throwIfAborted()
+    const verdict = await checkNodesPassDcosChecks(ctx, [node])
+    if (verdict.well) passTimes.set(node, performance.now())
+    return { node, verdict, isExcused: listDifferences(verdict).every(name => run.accepted?.has(name)) }
+  })
+  const excused = answers.flatMap(({ verdict, isExcused }) => (isExcused ? verdict : []))
+  const failed = answers.filter(({ isExcused }) => !isExcused)
+  const failure = mergeFailures(
+    failed.map(({ verdict }) => verdict),
+    wanted,
+  )
+  if (!failure) return excused
+  const saw = formatNodeProblems(failed.map(({ node, verdict }) => ({ node, message: verdict.saw })))
+  const count = `${formatCount(failed.length, 'agent')} failed, and upgrade.agents.failures allows ${maxFailures}`
+  if (failed.length > maxFailures) return [{ ...failure, saw: maxFailures > 0 ? `${count}: ${saw}` : saw }]
+  if (failed.some(({ node }) => canaries.includes(node))) return [{ ...failure, saw }]
+  return [...excused, { well: true, saw, wanted, warning: `${count}: ${saw}` }]
+}
