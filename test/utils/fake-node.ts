@@ -273,7 +273,7 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunS
   if (script === 'date +%s') return said(`${Math.floor(Date.now() / 1000)}\n`)
   if (script === unitStartsScript) return said(printUnits(node))
   if (script === runDcosChecksScript)
-    return said(`\nnode-poststart=${node.checks['node-poststart']} \ncluster=${node.checks.cluster} \n`)
+    return said(`\nnode-poststart=${withReplicationCheck(node, cluster)} \ncluster=${node.checks.cluster} \n`)
   const answer = node.steps.answer(node, script, options)
   if (answer !== undefined) return said(answer)
   if (script.includes('sha256sum') && script.includes('curl')) {
@@ -300,6 +300,19 @@ export const printBootFacts = (boot: string, more: FakeNode['bootSays'] = {}): s
   })
     .map(([key, value]) => `${key}=${value}\n`)
     .join('')
+
+/** A master with CockroachDB also has DC/OS' check of it, which reads the reports of all members. */
+function withReplicationCheck(node: FakeNode, cluster: FakeCluster): string {
+  const getIam = ({ hostSays }: FakeNode) => hostSays.findLast(line => line.startsWith('iam='))?.slice('iam='.length)
+  const report = node.checks['node-poststart']
+  const problem =
+    getIam(node) === 'silent'
+      ? 'Get http://127.0.0.1:8090/_status/nodes: dial tcp 127.0.0.1:8090: connect: connection refused'
+      : cluster.listMasters().some(master => Number(getIam(master)) > 0) && 'CockroachDB has underreplicated ranges'
+  if (getIam(node) === undefined || !problem || !report.startsWith('{')) return report
+  const failed = { status: 2, output: `Error executing DC/OS CockroachDB checks: ${problem}\n` }
+  return JSON.stringify({ status: 2, checks: { cockroachdb_replication: failed, ...JSON.parse(report).checks } })
+}
 
 const hasOf = ({ holds }: FakeNode): string =>
   (['metronome', 'iam-program', 'iam-data', 'etcd-program', 'etcd-data'] as const)

@@ -75,6 +75,7 @@ interface FakeExhibitorRow {
 export interface FakeCluster {
   readonly id: string
   findNode(address: string): FakeNode | undefined
+  listMasters(): readonly FakeNode[]
   /** What Mesos lists; take one out and it is not registered any more. */
   readonly agents: FakeAgent[]
   unreachableAgents: number
@@ -140,6 +141,7 @@ export function fakeContext({ masters = 3, agents = 3, file = {}, store }: Size 
   const cluster: FakeCluster = {
     id,
     findNode: address => [...nodes.values()].find(node => node.address === address),
+    listMasters: () => masterNodes.map(({ name }) => node(name)),
     agents: agentNodes.map(({ name, address }, index) => ({
       name,
       address,

@@ -1,9 +1,11 @@
 // Asks the masters for the members of CockroachDB, and names the dead ones.
 
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { type IamMember, iamMembersScript, parseIamMembers } from '../dcos/iam-members.ts'
-import { runAsRootOnNode } from './node.ts'
+import { fetchBasicHostFacts } from './host-facts.ts'
+import { fetchNodeVersion, runAsRootOnNode } from './node.ts'
 
 export interface IamMembership {
   /** Empty if no master answers. */
@@ -27,6 +29,22 @@ export async function fetchIamMembership(
     ctx.file.masters.every(({ address }) => (findLivingMember(members, address)?.copies ?? 0) > 0)
   const members = views.find(view => view.length > 0)
   return { members: members ?? [], isWhole: members !== undefined && views.every(hasEveryCopy) }
+}
+
+/**
+ * Returns the masters whose release has no CockroachDB yet: open DC/OS gets it with 1.13. Until the last one has it,
+ * copies are missing (dcos/dcos cockroachdb-change-config.py). A master that can't be asked is not among them.
+ */
+export async function findMastersAwaitingIam(ctx: ClusterContext): Promise<readonly NodeName[]> {
+  const isAwaiting = async (master: NodeName): Promise<boolean> => {
+    const version = await fetchNodeVersion(ctx, master)
+    if (version === undefined || compareNamesNaturally(version, '1.13') >= 0) return false
+    const facts = await fetchBasicHostFacts(ctx, master).catch(() => undefined)
+    return facts !== undefined && facts.iamRanges === undefined
+  }
+  return (
+    await Promise.all(listMasterNames(ctx).map(async master => ((await isAwaiting(master)) ? master : [])))
+  ).flat()
 }
 
 export const findLivingMember = (members: readonly IamMember[], address: string): IamMember | undefined =>

@@ -11,6 +11,7 @@ import { diagnoseEtcdScript } from '../dcos/programs.ts'
 import { buildJournalctlCommand, buildNodeLogsCommand, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
 import { surveyElection } from '../discovery/election-survey.ts'
 import { fetchBasicHostFacts } from '../discovery/host-facts.ts'
+import { findMastersAwaitingIam } from '../discovery/iam-members.ts'
 import { getMasterHealth } from '../discovery/master-health.ts'
 import { fetchNodeVersion } from '../discovery/node.ts'
 import { parseFailingUnits } from '../host/unit-journal.ts'
@@ -71,9 +72,15 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
   )
   const stillNeeded = requiresAllCopies && masters.find(({ isAsked, iamRanges }) => !isAsked && iamRanges !== 0)
 
+  // CockroachDB adds no second or fourth copy until it can add one more (cockroachdb/cockroach replicate_queue.go).
+  // An excluded master may have the only copies, unless it has no CockroachDB yet.
+  const awaiting = masters.some(({ iamRanges }) => iamRanges === 'no-copies') ? await findMastersAwaitingIam(ctx) : []
+  const mayBeEmpty = awaiting.length > 0 && masters.every(({ name, isAsked }) => isAsked || awaiting.includes(name))
+
   async function findIamProblem(node: NodeName): Promise<NamedProblem | undefined> {
     const ranges = await askIam(node)
     if (lackingIam.includes(node)) return { name: 'CockroachDB', message: 'has no CockroachDB, unlike other masters' }
+    if (ranges === 'no-copies' && mayBeEmpty) return undefined
     if (typeof ranges === 'string')
       return { name: ranges, message: iamProblems[ranges], isUnknown: ranges === 'silent' }
     const lacking = (count: unknown): string => `has ${count} ranges of CockroachDB without enough copies`

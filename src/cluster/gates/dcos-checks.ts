@@ -6,7 +6,7 @@ import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { hasDcosCheckRunner, parseFailedDcosChecks, runDcosChecksScript } from '../dcos/check-runner.ts'
 import { buildSudoExecCommand } from '../dcos/units.ts'
-import { explainByDeadIamMembers } from '../discovery/iam-members.ts'
+import { explainByDeadIamMembers, findMastersAwaitingIam } from '../discovery/iam-members.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../discovery/node.ts'
 import { createSharedAnswers } from '../discovery/request-cache.ts'
 import type { GateCheck } from './checker.ts'
@@ -31,6 +31,11 @@ export const runDcosChecks = (ctx: ClusterContext, node: NodeName, maxAgeMs = 0)
     const stdout = await runAsRootOnNode(ctx, node, runDcosChecksScript, options)
     const problems = parseFailedDcosChecks(stdout)
     const others = problems.filter(({ name }) => name !== replicationCheck)
+    // It has other words for ranges that are unavailable, and for no answer (dcos/dcos-checks, cockroachdb).
+    const lacksCopies = problems.some(
+      ({ name, message }) => name === replicationCheck && message.includes('has underreplicated ranges'),
+    )
+    if (lacksCopies && (await findMastersAwaitingIam(ctx)).length > 0) return { problems: others, hasRunner: true }
     // That check counts a dead member's last report for ever.
     const warning = others.length < problems.length ? await explainByDeadIamMembers(ctx) : undefined
     if (warning) return { problems: others, hasRunner: true, warning }

@@ -30,10 +30,13 @@ metric_is_one() { # url metric
     value="$(curl -fsS -m 3 "$1/metrics/snapshot" 2>/dev/null | jq -r --arg m "$2" '.[$m]')" || value=unknown
     [ "$value" = 1 ] || says 2 "$2 is $value, expected 1"
 }
-# It adds up the last report of every node that ever was a member (dcos/dcos-checks, cockroachdb).
-ranges_without_copies() {
-    curl -fs -m 5 127.0.0.1:8090/_status/nodes |
-        jq '[.nodes[].storeStatuses[].metrics | .["ranges.unavailable"] + .["ranges.underreplicated"]] | add'
+# It reads the last report of every node that ever was a member, up to the first bad one (dcos/dcos-checks, cockroachdb).
+check_ranges() {
+    local reports problem prefix='Error executing DC/OS CockroachDB checks:'
+    reports=$(curl -fs -m 5 127.0.0.1:8090/_status/nodes) || { says 2 "$prefix Get http://127.0.0.1:8090/_status/nodes: no answer"; return; }
+    problem=$(jq -r '[.nodes[] | ("unavailable", "underreplicated") as $kind |
+        select(any(.storeStatuses[].metrics; .["ranges." + $kind] > 0)) | $kind][0] // ""' <<<"$reports")
+    [ -z "$problem" ] || says 2 "$prefix CockroachDB has $problem ranges"
 }
 
 run_check() {
@@ -45,8 +48,7 @@ run_check() {
         ip_detect_script) [ -n "$ip" ] && says 0 "$ip is a valid IPV4 address" || says 2 "ip-detect says nothing" ;;
         mesos_master_replog_synchronized) metric_is_one "http://$ip:5050" registrar/log/recovered ;;
         mesos_agent_registered_with_masters) metric_is_one "http://$ip:5051" slave/registered ;;
-        cockroachdb_replication)
-            [ ! -e /etc/lab/databases ] || [ "$(ranges_without_copies)" = 0 ] || says 2 'CockroachDB does not answer, or lacks copies' ;;
+        cockroachdb_replication) [ ! -e /etc/lab/databases ] || check_ranges ;;
         clock_sync | docker | journald_dir_permissions) ;;
     esac
     if [ -e /var/lib/lab/faults/checks-fail ] && [ "$1" = "$first_check" ]; then says 2 "made to fail by the lab"; fi
