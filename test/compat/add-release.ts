@@ -62,7 +62,7 @@ async function addSite(commit: string, site: Site): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'dcosctl-release-'))
   const output = join(dir, 'output')
   mkdirSync(output)
-  const lab = await labUp({ ...options, dir: join(dir, 'lab') })
+  const lab = await labUp({ ...options, plainProcesses: true, dir: join(dir, 'lab') })
   const host = controlHost(lab, program)
   try {
     await record(lab, createRecorder(host, output, logName), commit)

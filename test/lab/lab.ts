@@ -46,6 +46,7 @@ export async function labUp(options: LabOptions = {}): Promise<Lab> {
     docker = false,
     system = 'debian-12',
     loadBalancer = false,
+    plainProcesses = false,
     mesos = process.env.LAB_MESOS === 'real' && !light && masters > 0 ? 'real' : 'simulated',
     profiles = parseProfiles(light ? '' : (process.env.LAB_PROFILE ?? '')),
     dir = defaultDirectory,
@@ -63,10 +64,11 @@ export async function labUp(options: LabOptions = {}): Promise<Lab> {
     docker,
     system,
     loadBalancer,
+    plainProcesses,
     profiles,
   }
   ownDirectories.add(dir)
-  const running = options.reuse && !loadBalancer ? attach(dir) : undefined
+  const running = options.reuse && !loadBalancer && !plainProcesses ? attach(dir) : undefined
   if (running?.matches(spec)) return running
   await up(dir, spec, log)
   const lab = attach(dir)

@@ -37,6 +37,7 @@ const orderSchema = z.object({
   docker: z.boolean().default(false),
   system: z.enum(systems).default('debian-12'),
   loadBalancer: z.boolean().default(false),
+  plainProcesses: z.boolean().default(false),
   profiles: profilesSchema.default({}),
   image: z.string(),
 })
@@ -130,6 +131,7 @@ class Supervisor {
       docker: this.#order.docker,
       clusterId: this.#clusterId,
       loadBalancer: this.#order.loadBalancer,
+      plainProcesses: this.#order.plainProcesses,
       bootstrapUrl,
     }
   }

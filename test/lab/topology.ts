@@ -32,6 +32,8 @@ export interface LabSpec {
   readonly system?: System
   /** Whether agents find the masters through a (simulated) load balancer, and not through a static list. */
   readonly loadBalancer?: boolean
+  /** Whether processes do without the names that dcosctl up to 0.9.0 takes for missing programs. */
+  readonly plainProcesses?: boolean
   /** The light lab has none. */
   readonly profiles?: NodeProfiles
 }

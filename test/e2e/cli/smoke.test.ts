@@ -131,6 +131,14 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
   }
   let processesBefore: readonly string[] = []
 
+  test("the units have the shapes of DC/OS' own", async () => {
+    const processes = await onNode(lab, 'a1', 'ps -eo comm:15,args')
+
+    expect(processes).toMatch(/^beam\.smp +\/run\/lab-erts\/beam\.smp /m)
+    expect(processes).toMatch(/^erl_child_setup erl_child_setup /m)
+    expect(processes).toMatch(/^gunicorn: maste gunicorn: master \[API]/m)
+  })
+
   test('every service of a master and of an agent is restarted, and no other node', async () => {
     const chosen = ['m1 dcos-exhibitor', 'm1 dcos-mesos-master', 'm1 dcos-marathon', 'a1 dcos-mesos-slave']
     // Mesos and Marathon on the other masters may restart by themselves when they lose the leadership.

@@ -41,7 +41,7 @@ const confirm = ['--confirm', 'lab']
 
 async function openSite(release: string, options: LabOptions) {
   const folder = scratch()
-  const lab = await labUp({ ...options, s3: false, dir: join(folder, 'lab') })
+  const lab = await labUp({ ...options, plainProcesses: true, s3: false, dir: join(folder, 'lab') })
   onTestFinished(() => lab.down())
   const host = controlHost(lab, releasedDcosctl(release))
   onTestFinished(() => host.close())

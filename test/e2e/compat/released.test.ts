@@ -43,7 +43,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
   beforeAll(async () => {
     // Earlier releases can't back up a ZooKeeper that has written no snapshot yet.
     process.env.LAB_SNAP_COUNT = '20'
-    lab = await labUp({ dir, agents: 1, s3: false })
+    lab = await labUp({ dir, agents: 1, s3: false, plainProcesses: true })
   })
   afterAll(async () => {
     delete process.env.LAB_SNAP_COUNT

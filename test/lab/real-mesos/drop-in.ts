@@ -3,6 +3,7 @@ import type { NodeFile } from '../node-files.ts'
 import { type JsonObject, textAt } from '../services/json.ts'
 import { masterFlags } from '../services/mesos-flags.ts'
 import type { NodeConfig } from '../services/node-config.ts'
+import { startMesos } from '../services/units.ts'
 
 /** Where nodes have the installed Mesos. */
 export const realMesosOfNode = '/opt/lab/mesos'
@@ -50,7 +51,7 @@ export function realMesosDropIn(config: NodeConfig): NodeFile {
     // Tasks outlive their agent. On DC/OS, they run in a slice of their own.
     'KillMode=process',
     'ExecStart=',
-    `ExecStart=${launchers}/mesos ${config.role}`,
+    `ExecStart=${startMesos} ${launchers}/mesos ${config.role}`,
   ]
   return {
     path: `/etc/systemd/system/dcos-mesos-${isMaster ? 'master' : 'slave'}.service.d/real-mesos.conf`,

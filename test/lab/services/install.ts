@@ -28,6 +28,7 @@ export type NodeSpec = {
   readonly databases?: boolean
   readonly docker?: boolean
   readonly loadBalancer?: boolean
+  readonly plainProcesses?: boolean
   /** Time-outs that differ from the lab's. */
   readonly timing?: Partial<Timing>
   /** Folder that stands for `/`, where the services run without a node of their own. */
@@ -51,6 +52,7 @@ export async function nodeFiles(spec: NodeSpec): Promise<readonly NodeFile[]> {
     ...activeSet(packages),
     ...identity(spec, packages, role),
     ...(hasDatabases ? [{ path: '/etc/lab/databases', content: '' }, ...firstDatabaseFiles(spec)] : []),
+    ...(spec.plainProcesses ? [{ path: '/etc/lab/plain-processes', content: '' }] : []),
     ...(role === 'master' ? firstBoot : []),
     ...units.flatMap(stateFolder),
     ...(spec.name === spec.masters[0]?.name ? await genconf(spec) : []),

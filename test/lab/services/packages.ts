@@ -40,6 +40,7 @@ async function contents(version: string, masters: number): Promise<readonly Cont
       name: 'mesos',
       files: [
         await script('bin/mesos-master', 'mesos-master.sh'),
+        await script('bin/start_mesos.sh', 'start_mesos.sh'),
         data('etc/mesos-version', `${mesos}\n`),
         data('include/mesos-version.hpp', `#define MESOS_VERSION "${mesos}"\n`),
         data('lib/libltdl.so.7', 'simulated\n'),
@@ -61,10 +62,24 @@ async function contents(version: string, masters: number): Promise<readonly Cont
     // The IAM database came to DC/OS OSS with 1.13, etcd with 2.1 (dcos/dcos packages/).
     ...(isSince(version, 1, 13) ? await iam() : []),
     ...(isSince(version, 2, 1) ? [await etcd()] : []),
-    { name: 'dcos-net', files: [await script('bin/getent', 'getent.sh'), unit('dcos.target.wants', 'dcos-net')] },
+    {
+      name: 'dcos-net',
+      files: [
+        await script('bin/getent', 'getent.sh'),
+        await script('bin/dcos-net-env', 'dcos-net-env.sh'),
+        unit('dcos.target.wants', 'dcos-net'),
+      ],
+    },
     await checks(version),
     { name: 'bootstrap', files: [await script('bin/bootstrap', 'bootstrap.sh')] },
-    { name: 'pkgpanda', files: [await script('bin/pkgpanda', 'pkgpanda.sh')] },
+    {
+      name: 'pkgpanda',
+      files: [
+        await script('bin/pkgpanda', 'pkgpanda.sh'),
+        await script('titled-server.sh', 'titled-server.sh'),
+        unit('dcos.target.wants', 'dcos-pkgpanda-api'),
+      ],
+    },
     {
       name: 'dcos-config',
       files: [

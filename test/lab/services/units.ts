@@ -12,6 +12,9 @@ export const etcdOfNode = '/opt/lab/etcd'
 /** Where nodes have the real CockroachDB, with its libraries. */
 export const cockroachOfNode = '/opt/lab/cockroach'
 
+/** The wrapper with which DC/OS starts Mesos. */
+export const startMesos = '/opt/mesosphere/bin/start_mesos.sh'
+
 type Unit = {
   readonly name: string
   readonly command: string
@@ -26,6 +29,8 @@ type Unit = {
 }
 
 const simulated = (service: string): string => `/opt/lab/bin/node /opt/lab/repo/test/lab/services/${service}.ts`
+
+const titledServer = '/opt/mesosphere/active/pkgpanda/titled-server.sh'
 
 /** As on DC/OS, a unit that needs another one fails until that is there, and systemd starts it again. */
 const waits = (name: string): string => `ExecStartPre=/opt/mesosphere/bin/bootstrap ${name}`
@@ -47,7 +52,7 @@ const units: readonly Unit[] = [
   },
   {
     name: 'dcos-mesos-master',
-    command: simulated('mesos-master'),
+    command: `${startMesos} ${simulated('mesos-master')}`,
     description: 'Mesos Master',
     options: [
       ...[triesAgain, 'EnvironmentFile=/opt/mesosphere/etc/mesos-master'],
@@ -56,7 +61,7 @@ const units: readonly Unit[] = [
   },
   {
     name: 'dcos-mesos-slave',
-    command: simulated('mesos-agent'),
+    command: `${startMesos} ${simulated('mesos-agent')}`,
     description: 'Mesos Agent',
     options: [
       ...[triesAgain, 'KillMode=control-group', 'Delegate=true'],
@@ -82,10 +87,16 @@ const units: readonly Unit[] = [
   },
   {
     name: 'dcos-net',
-    command: '/opt/mesosphere/bin/bootstrap run-dcos-net',
+    command: '/opt/mesosphere/bin/dcos-net-env foreground',
     description: 'DC/OS Net',
     // Mesos waits for it, so every second counts in the start of a lab.
-    options: ['RestartSec=1', waits('dcos-net')],
+    options: ['RestartSec=1', 'EnvironmentFile=/opt/mesosphere/environment', waits('dcos-net')],
+  },
+  {
+    name: 'dcos-pkgpanda-api',
+    command: `${titledServer} gunicorn`,
+    description: 'The API of pkgpanda',
+    options: [triesAgain, 'EnvironmentFile=/opt/mesosphere/environment'],
   },
   {
     name: 'dcos-etcd',
@@ -119,7 +130,7 @@ const units: readonly Unit[] = [
   },
   {
     name: 'dcos-adminrouter',
-    command: '/bin/sleep infinity',
+    command: `${titledServer} nginx`,
     description: 'Admin Router',
     after: 'dcos-bouncer',
     options: ['RestartSec=4', waits('dcos-adminrouter')],

@@ -79,8 +79,8 @@ case "$1" in
     dcos-net) follow_masters; take_cluster_id ;;
     # The real one looks every two minutes.
     # It waits on an empty pipe: a `sleep` would be a new process each time, which tests take for a leftover.
-    # The pipe is a coprocess', since the light lab's nodes have no /dev/fd.
-    run-dcos-net) coproc read -r; while :; do read -rt 5 -u "${COPROC[0]}" || follow_masters; done ;;
+    # The pipe is that of a helper which it starts by its bare name, as Erlang does.
+    run-dcos-net) coproc { exec "$2" -c 'read -r'; }; while :; do read -rt 5 -u "${COPROC[0]}" || follow_masters; done ;;
     dcos-mesos-master) need_zookeeper; need_dcos_net ;;
     dcos-marathon | dcos-metronome) need_mesos_leader; need_zookeeper; need_dcos_net ;;
     dcos-mesos-slave) need_mesos_leader; need_dcos_net ;;
