@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 /** What most labs upgrade to. */
 export const newestVersion = '2.2.1'
 
-const smallerSteps: Readonly<Record<string, string>> = { '1.10.11': '1.11.12', '2.0.2': '2.0.4' }
+const smallerSteps: Readonly<Record<string, string>> = { '1.10.11': '1.11.12', '1.12.5': '1.13.9', '2.0.2': '2.0.4' }
 
 /** The version that the bootstrap host offers to a lab of that version. */
 export const upgradeTarget = (from: string): string => smallerSteps[from] ?? newestVersion
