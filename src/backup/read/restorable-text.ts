@@ -63,11 +63,10 @@ export function describeRestorability({ restores, problem, gaps }: BackupAssessm
   if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limitations
   if (problem?.kind === 'untrusted')
     return [...limitations, 'A restore refuses it until it has a signature that you trust, or you accept the risk.']
-  if (limitations.length === 0 && gaps.length > 0)
-    return [`Everything in it can be restored now, but it lacks ${formatShortList(gaps.map(({ what }) => what))}.`]
+  const gapsText = gaps.length > 0 ? `, but it lacks ${formatShortList(gaps.map(({ what }) => what))}` : ''
   return limitations.length === 0
-    ? ['Everything in it can be restored now.']
-    : [...limitations, 'Everything else in it can be restored.']
+    ? [`Everything in it can be restored now${gapsText}.`]
+    : [...limitations, `Everything else in it can be restored${gapsText}.`]
 }
 
 /**

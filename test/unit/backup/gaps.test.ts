@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { decideRetention } from '../../../src/backup/prune/retention.ts'
+import { describeRestorability } from '../../../src/backup/read/restorable-text.ts'
 import { copyBackupAndReportGaps } from '../../../src/runs/backup-command/shortfall.ts'
 import { getComponentsThatFailedToCopy } from '../../../src/store/gaps.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
@@ -87,4 +88,16 @@ test.each([{ last: 3 }, { daily: 3 }])('backups of an emptied tree push out no g
   const { decisions } = decideRetention(all, { ...rules, keep: { ...rules.keep, last: 0, ...keep } }, new Date())
 
   expect(decisions.map(({ isKept }) => isKept)).toEqual([false, true, true, true, false, true, true, true])
+})
+
+test('a gap is named also beside another limit', () => {
+  const restores = [
+    { what: 'zookeeper', can: 'yes' },
+    { what: 'metronome', can: 'absent' },
+  ] as const
+  const gaps = [{ what: 'etcd', why: 'it is down' }]
+
+  expect(describeRestorability({ restores, gaps, problem: undefined } as never).at(-1)).toBe(
+    'Everything else in it can be restored, but it lacks etcd.',
+  )
 })
