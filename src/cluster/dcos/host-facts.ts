@@ -58,6 +58,8 @@ export interface HostFacts {
   readonly systemd: number | undefined
   /** The clock's sync status, from the kernel and from DC/OS' own check, which also measures the offset. */
   readonly clock: { readonly isInSync: boolean; readonly text: string } | undefined
+  /** True with `check_time: false`, which sites set whose clocks are kept by something that the kernel does not see. */
+  readonly startsWithUnsyncedClock?: true
   /** The `ID` from os-release, such as `centos`. */
   readonly osReleaseId: string | undefined
   readonly memoryKib: number | undefined
@@ -121,6 +123,7 @@ export function parseHostFacts(hostFactsStdout: string): HostFacts {
     version: parseDcosVersionFile(all.get('version')),
     systemd: parseInteger(/\d+/.exec(all.get('systemd') ?? '')?.[0]),
     clock: getClockStatus(valueIs('clock', 'yes'), parseDcosCheckResult('clock_sync', all.get('clock-check') ?? '')),
+    ...(getValue('check-time') === 'false' && { startsWithUnsyncedClock: true }),
     osReleaseId: getValue('os'),
     kernel: getValue('kernel'),
     memoryKib: readInteger('memory'),

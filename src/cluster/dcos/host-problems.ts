@@ -4,8 +4,13 @@ import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { HostFacts } from './host-facts.ts'
 import { zookeeperTransactionsDir } from './service-data.ts'
 
-export const findClockSyncProblem = ({ clock }: HostFacts): NodeCheckProblem =>
-  clock ? (clock.isInSync ? undefined : clock.text) : notMeasuredWarning('if it is in sync')
+export function findClockSyncProblem({ clock, startsWithUnsyncedClock }: HostFacts): NodeCheckProblem {
+  if (!clock) return notMeasuredWarning('if it is in sync')
+  if (clock.isInSync) return undefined
+  return startsWithUnsyncedClock
+    ? { message: `${clock.text}, which check_time allows`, severity: 'warning' }
+    : clock.text
+}
 
 /** The minimum free disk space in percent. This limit is our own, not one from DC/OS. */
 export const freeDiskSpaceLimit = { id: 'disk-space', usual: 20 }

@@ -38,7 +38,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     title: 'Nodes: clocks are in sync',
     category: 'nodes',
     severity: 'error',
-    why: "Certificates, logins and the IAM database depend on the time. CockroachDB stops when the masters' clocks drift apart. DC/OS' own check, if the cluster has it, also fails at more than 100 ms.",
+    why: "Certificates, logins and the IAM database depend on the time. CockroachDB stops when the masters' clocks drift apart. DC/OS' own check, if the cluster has it, also fails at more than 100 ms. With `check_time: false` in config.yaml, this is only a warning.",
     source: 'https://github.com/dcos/node-checks',
     okText: 'in sync on every node',
     wanted: 'a clock that NTP keeps in sync',

@@ -11,6 +11,7 @@ for folder in / /var/lib/dcos /var/lib/dcos/exhibitor/zookeeper/transactions /op
 done
 [ -d /var/lib/dcos/cockroach ] && say iam "$(curl -q --noproxy '*' -fskLm 5 http://127.0.0.1:8090/_status/vars 2>/dev/null | summarizeIamMetrics)"
 say clock "$(timeout 5 timedatectl 2>/dev/null | sed -n 's/^.*synchronized: *//p')"
+say check-time "$(sed -n 's/^ENABLE_CHECK_TIME=//p' /opt/mesosphere/etc/check_time.env 2>/dev/null)"
 . ./check-runner.sh
 findCheckRunner
 say clock-check "$([ "$runner" = none ] || timeout 10 /opt/mesosphere/bin/dcos-shell "$runner" check node-poststart clock_sync 2>/dev/null)"

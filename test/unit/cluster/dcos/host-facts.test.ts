@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
 import { readScript } from '../../../../src/base/shell/script.ts'
 import { allHostFactsScript, parseHostFacts } from '../../../../src/cluster/dcos/host-facts.ts'
-import { listMissingHostRequirements } from '../../../../src/cluster/dcos/host-problems.ts'
+import { findClockSyncProblem, listMissingHostRequirements } from '../../../../src/cluster/dcos/host-problems.ts'
 
 /** A certificate made for this test; the script turns line breaks into spaces. */
 const certificate = [
@@ -161,4 +161,12 @@ ranges_underreplicated{store="3"} ${underreplicated}.0
 
     expect(parseHostFacts(`iam=${summary}`).iamRanges).toBe(wanted)
   })
+})
+
+test.each([
+  ['true', 'not in sync'],
+  ['', 'not in sync'],
+  ['false', { message: 'not in sync, which check_time allows', severity: 'warning' }],
+])('a clock that the kernel calls unsynchronized, with check_time %j', (checkTime, problem) => {
+  expect(findClockSyncProblem(parseHostFacts(`clock=no\ncheck-time=${checkTime}\n`))).toEqual(problem)
 })
