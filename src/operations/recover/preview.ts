@@ -50,7 +50,7 @@ export function describeMasters(facts: RecoveryFacts, nodesToInstall: readonly N
   return omitFalse<Note>(
     `${[...mastersByState].map(([stateText, masterGroup]) => `${formatFullList(masterGroup.map(({ node }) => node))}: ${stateText}`).join('; ')}.`,
     listMastersOfOtherVersion(facts).length > 0 &&
-      `DC/OS documents no downgrade. This is a reinstallation of ${backupInstallation.version} with a restore. It was tested from 2.2.1 back to 2.1.1, with real ZooKeeper, Mesos, etcd and CockroachDB, but a simulated installer and Marathon.`,
+      `DC/OS documents no downgrade. This is a reinstallation of ${backupInstallation.version} with a restore. It was tested only on open DC/OS, from 2.2.1 back to 2.1.1.`,
     ...[...emptyMarathonFrameworkIds].map(
       emptyMarathonId =>
         `An empty Marathon has registered as framework ${emptyMarathonId}. It is stopped, and the recovered Mesos does not know it.`,

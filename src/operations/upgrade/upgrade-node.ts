@@ -26,6 +26,12 @@ const repairScript = withVariables(readScript(import.meta, 'scripts/repair.sh'),
   startServicesScript: startDcosServicesCommand,
 })
 
+/**
+ * pkgpanda prints this for each unit that is new, and then stays silent for long (dcos/dcos pkgpanda/__init__.py,
+ * remove_unit_files). Shown as the step's progress, it reads like a failure.
+ */
+const harmlessLine = /^dcos-\S+ not found$/
+
 export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
   async probe({ node, script: scriptPin }, ctx, stepContext) {
     const upgradeScriptState = await probeNodeScriptState(ctx, node, stepContext)
@@ -55,7 +61,11 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     const scriptLabel = 'upgrade script'
     const scriptVariables = { base: dcosctlDataDirOnNode, role, ...getDownloadVariables(script) }
     const scriptText = withVariables(stepContext.mayRepair ? repairScript : upgradeScript, scriptVariables)
-    const result = await runOrReattachNodeScript(ctx, { node, script: scriptText, label: scriptLabel }, stepContext)
+    const log: typeof stepContext.log = (line, level) => {
+      if (!harmlessLine.test(line)) stepContext.log(line, level)
+    }
+    const nodeScript = { node, script: scriptText, label: scriptLabel }
+    const result = await runOrReattachNodeScript(ctx, nodeScript, { ...stepContext, log })
     const wasScriptLost = result.state === 'lost'
     const status = await (wasScriptLost ? waitForBootRecovery(ctx, node, stepContext) : fetchNodeStatus(ctx, node))
     if (status.brokenSwap) {

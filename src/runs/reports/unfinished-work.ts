@@ -92,6 +92,6 @@ function describeUnservedBundle(runState: RunState): readonly UnfinishedWork[] {
   const [masterProgress] = runState.rollings.values()
   const areMastersUpgraded = masterProgress && [...masterProgress.lanes.values()].every(({ is }) => is === 'finished')
   if (!areMastersUpgraded || !findStepByAction(runState, 'serve-bundle').isUnfinished) return []
-  const suggestion = suggest`serve the one that the masters run:  dcosctl upgrade finish`
+  const suggestion = suggest`unless you go back to the old version, serve the new one:  dcosctl upgrade finish`
   return [{ state: 'New nodes may still get the old bundle.', suggestion }]
 }

@@ -105,6 +105,16 @@ describe('look', () => {
     expect(node.steps.begun.size).toBe(2)
   })
 
+  test("pkgpanda's remark about a new unit is not shown as progress", async () => {
+    const { said, perform } = setUp(node => {
+      node.steps.becomes = { exit: 0, output: 'Upgrading\ndcos-etcd.service not found\n', effect: upgraded }
+    })
+
+    await perform()
+
+    expect(said.at(-1)).toBe('Upgrading')
+  })
+
   test('a node that can not be reached has no answer', async () => {
     const { look } = setUp(node => Object.assign(node, { reachable: false }))
 
