@@ -1572,6 +1572,7 @@
   .verdict.differences[]: string
   .verdict.isFinal: boolean
   .verdict.isIdle: boolean
+  .verdict.isRoutine: boolean
   .verdict.mayFlap: boolean
   .verdict.newId: object
   .verdict.newId.id: string
@@ -1620,6 +1621,7 @@
   .verdict.differences[]: string
   .verdict.isFinal: boolean
   .verdict.isIdle: boolean
+  .verdict.isRoutine: boolean
   .verdict.mayFlap: boolean
   .verdict.newId: object
   .verdict.newId.id: string
@@ -1668,6 +1670,7 @@
   .verdict.differences[]: string
   .verdict.isFinal: boolean
   .verdict.isIdle: boolean
+  .verdict.isRoutine: boolean
   .verdict.mayFlap: boolean
   .verdict.newId: object
   .verdict.newId.id: string
@@ -3212,6 +3215,7 @@ check:
   .checks[].id: string
   .checks[].isFinal: boolean
   .checks[].isIdle: boolean
+  .checks[].isRoutine: boolean
   .checks[].mayFlap: boolean
   .checks[].newId: object
   .checks[].newId.id: string
@@ -4546,6 +4550,7 @@ run show:
   .gates.*.excused[].differences[]: string
   .gates.*.excused[].isFinal: boolean
   .gates.*.excused[].isIdle: boolean
+  .gates.*.excused[].isRoutine: boolean
   .gates.*.excused[].mayFlap: boolean
   .gates.*.excused[].newId: object
   .gates.*.excused[].newId.id: string
@@ -4594,6 +4599,7 @@ run show:
   .gates.*.verdict.differences[]: string
   .gates.*.verdict.isFinal: boolean
   .gates.*.verdict.isIdle: boolean
+  .gates.*.verdict.isRoutine: boolean
   .gates.*.verdict.mayFlap: boolean
   .gates.*.verdict.newId: object
   .gates.*.verdict.newId.id: string
