@@ -58,6 +58,7 @@ export class SimulatedSystemd {
       LoadState: isLoaded || (unit && name.endsWith('.timer')) ? 'loaded' : 'not-found',
       ActiveState: unit?.active ?? 'inactive',
       SubState: unit?.sub ?? 'dead',
+      ConditionResult: service && this.#isSkipped(service) ? 'no' : 'yes',
       InvocationID: unit?.invocation ?? '',
       MainPID: String(unit?.process?.pid ?? 0),
       User: service?.main.user ?? '',
@@ -102,13 +103,17 @@ export class SimulatedSystemd {
     await Promise.all(wantedBy(this.place.root, unit.name).map(wanted => this.start(wanted)))
   }
 
+  #isSkipped({ onlyWith }: { readonly onlyWith?: string | undefined }): boolean {
+    if (!onlyWith) return false
+    return existsSync(inNode(this.place.root, onlyWith.replace(/^!/, ''))) === onlyWith.startsWith('!')
+  }
+
   async #startService(unit: Unit): Promise<string | undefined> {
     const { root } = this.place
     clearTimeout(unit.alarm)
     const service = unit.transient ?? readService(root, unit.name)
     if (!service) return `Unit ${unit.name} not found.`
-    const { onlyWith } = service
-    if (onlyWith && existsSync(inNode(root, onlyWith.replace(/^!/, ''))) === onlyWith.startsWith('!')) return undefined
+    if (this.#isSkipped(service)) return undefined
     become(unit, 'activating', 'start')
     for (const required of service.requires)
       if (await this.start(required)) {

@@ -68,6 +68,7 @@ async function contents(version: string, masters: number): Promise<readonly Cont
         await script('bin/getent', 'getent.sh'),
         await script('bin/dcos-net-env', 'dcos-net-env.sh'),
         unit('dcos.target.wants', 'dcos-net'),
+        ...(isSince(version, 2, 1) ? [unit('dcos.target.wants', 'dcos-calico-bird')] : []),
       ],
     },
     await checks(version),

@@ -25,6 +25,8 @@ type Unit = {
   readonly after?: string
   /** A unit that is started with it. */
   readonly wants?: string
+  /** A file without which systemd skips it. */
+  readonly onlyWith?: string
   readonly options: readonly string[]
 }
 
@@ -99,6 +101,13 @@ const units: readonly Unit[] = [
     options: [triesAgain, 'EnvironmentFile=/opt/mesosphere/environment'],
   },
   {
+    name: 'dcos-calico-bird',
+    command: '/bin/sleep infinity',
+    description: "Calico's routing daemon, which is off by default",
+    onlyWith: '/opt/mesosphere/etc/calico/bird_enabled',
+    options: [],
+  },
+  {
     name: 'dcos-etcd',
     command: '/opt/mesosphere/active/etcd/bin/etcd.sh',
     description: 'The start of the real etcd',
@@ -143,13 +152,14 @@ const asUser = (user: string): readonly string[] => [
   `ExecStartPre=/usr/bin/install -d -o ${user} -g ${user} ${compileCacheOfNode}/${user}`,
 ]
 
-function text({ command, description, user, after, wants, options }: Unit): string {
+function text({ command, description, user, after, wants, onlyWith, options }: Unit): string {
   return [
     '[Unit]',
     `Description=${description}: simulated by the dcosctl lab`,
     'StartLimitIntervalSec=0',
     ...(after === undefined ? [] : [`After=${after}.service`]),
     ...(wants === undefined ? [] : [`Wants=${wants}.service`]),
+    ...(onlyWith === undefined ? [] : [`ConditionPathExists=${onlyWith}`]),
     '[Service]',
     'Restart=always',
     ...options,

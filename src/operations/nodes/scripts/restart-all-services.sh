@@ -1,10 +1,11 @@
 # Restarts all permanent DC/OS services of a node. dcos.target.wants links the services that a node runs (dcos/dcos).
 # Permanent ones have Restart=always; those started by timers don't.
 set -eu
-units=''
+units='' inactive=' '
 for link in /etc/systemd/system/dcos.target.wants/*.service; do
   unit=${link##*/}
   [ "$(systemctl show -p Restart "$unit")" != Restart=always ] || units="$units $unit"
+  [ "$(systemctl show -p ActiveState "$unit")" != ActiveState=inactive ] || inactive="$inactive$unit "
 done
 [ -n "$units" ] || { echo 'there are no DC/OS services to restart'; exit 1; }
 echo "restarting$units"
@@ -13,12 +14,17 @@ echo "restarting$units"
 # So the rest only checks that systemd keeps trying; the gates check that all services end up running.
 # shellcheck disable=SC2086 # A list of names.
 said=$(systemctl restart $units 2>&1) && exit
+# DC/OS switches units off by a condition, such as Calico's bird in its default configuration.
+isSwitchedOff() {
+  case $inactive in *" $1 "*) ;; *) return 1 ;; esac
+  [ "$(systemctl show -p ConditionResult "$1")" = ConditionResult=no ]
+}
 # Between two starts, a service is inactive for a moment.
 for _ in 1 2 3 4 5 6 7 8 9 10; do
   down=''
   for unit in $units; do
     state=$(systemctl show -p ActiveState "$unit")
-    case $state in *=active | *=activating | *=reloading) ;; *) down="$down $unit (${state#*=})" ;; esac
+    case $state in *=active | *=activating | *=reloading) ;; *) isSwitchedOff "$unit" || down="$down $unit (${state#*=})" ;; esac
   done
   [ -n "$down" ] || { echo 'systemd goes on starting those that wait for others'; exit 0; }
   sleep 1

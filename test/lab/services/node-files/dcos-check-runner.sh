@@ -20,6 +20,8 @@ components() {
     local unit state down=""
     for unit in $(ls /etc/systemd/system/dcos.target.wants); do
         case $unit in dcos-checks-poststart.* | dcos-cockroachdb-config-change.*) continue ;; esac
+        # It is switched off by a condition, which the original accepts.
+        [ "$unit" != dcos-calico-bird.service ] || continue
         state=$(systemctl show -p ActiveState "$unit")
         [ "$state" = ActiveState=active ] || down="$down$unit: $state; "
     done

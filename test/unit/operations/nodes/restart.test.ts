@@ -1,4 +1,6 @@
 // Restarting nodes: what is planned, what is refused, and what the step does with a restart that was cut off.
+import { spawnSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { serviceAnswersCheck } from '../../../../src/cluster/gates/service-answers.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
@@ -6,6 +8,7 @@ import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.t
 import { restartNodeServicesHandler } from '../../../../src/operations/nodes/restart-node-services.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { scratch } from '../../../utils/scratch.ts'
 
 const reason = 'new certificates'
 const plan = (fake = fakeContext(), ...names: readonly string[]) => planNodeRestart(fake.ctx, { names, reason }, 'ann')
@@ -119,6 +122,35 @@ describe('the step', () => {
 
     expect(node('m1').steps.script).toContain('systemctl restart')
     expect(await restartNodeServicesHandler.probe(action, ctx, stepContext())).toBe('in-place')
+  })
+
+  // As on real DC/OS, `systemctl restart` fails, because one unit waits for the others.
+  test.each([
+    ['that is switched off by a condition', 'inactive', 'no', 0],
+    ['that ran until its condition failed', 'active', 'no', 1],
+    ['that stays down for another reason', 'inactive', 'yes', 1],
+  ])('beside a unit %s, the script ends with the right code', (_, before, conditionResult, exit) => {
+    const root = scratch()
+    for (const unit of ['dcos-net', 'dcos-calico-bird']) writeFileSync(`${root}/${unit}.service`, '')
+    const fakes = `
+      sleep() { :; }
+      systemctl() {
+        case "$1 \${3-} \${4-}" in
+          restart*) : >${root}/restarted; return 1 ;;
+          'show Restart '*) echo Restart=always ;;
+          'show ActiveState dcos-net.service') echo ActiveState=activating ;;
+          'show ActiveState '*) [ -e ${root}/restarted ] && echo ActiveState=inactive || echo ActiveState=${before} ;;
+          'show ConditionResult '*) echo ConditionResult=${conditionResult} ;;
+        esac
+      }`
+    const script = readFileSync('src/operations/nodes/scripts/restart-all-services.sh', 'utf8')
+
+    const { status } = spawnSync('sh', [
+      '-c',
+      `${fakes}\n${script.replaceAll('/etc/systemd/system/dcos.target.wants', root)}`,
+    ])
+
+    expect(status).toBe(exit)
   })
 
   test('is found at work by a resume, and not begun beside another one', async () => {
