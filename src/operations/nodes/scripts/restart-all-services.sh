@@ -1,11 +1,12 @@
 # Restarts all permanent DC/OS services of a node. dcos.target.wants links the services that a node runs (dcos/dcos).
 # Permanent ones have Restart=always; those started by timers don't.
 set -eu
-units='' inactive=' '
+units='' stopped=' '
 for link in /etc/systemd/system/dcos.target.wants/*.service; do
   unit=${link##*/}
   [ "$(systemctl show -p Restart "$unit")" != Restart=always ] || units="$units $unit"
-  [ "$(systemctl show -p ActiveState "$unit")" != ActiveState=inactive ] || inactive="$inactive$unit "
+  # A unit with KillSignal=SIGKILL stays failed after it was stopped.
+  case $(systemctl show -p ActiveState "$unit") in *=inactive | *=failed) stopped="$stopped$unit " ;; esac
 done
 [ -n "$units" ] || { echo 'there are no DC/OS services to restart'; exit 1; }
 echo "restarting$units"
@@ -16,7 +17,7 @@ echo "restarting$units"
 said=$(systemctl restart $units 2>&1) && exit
 # DC/OS switches units off by a condition, such as Calico's bird in its default configuration.
 isSwitchedOff() {
-  case $inactive in *" $1 "*) ;; *) return 1 ;; esac
+  case $stopped in *" $1 "*) ;; *) return 1 ;; esac
   [ "$(systemctl show -p ConditionResult "$1")" = ConditionResult=no ]
 }
 # Between two starts, a service is inactive for a moment.

@@ -127,6 +127,7 @@ describe('the step', () => {
   // As on real DC/OS, `systemctl restart` fails, because one unit waits for the others.
   test.each([
     ['that is switched off by a condition', 'inactive', 'no', 0],
+    ['that was killed, and then switched off', 'failed', 'no', 0],
     ['that ran until its condition failed', 'active', 'no', 1],
     ['that stays down for another reason', 'inactive', 'yes', 1],
   ])('beside a unit %s, the script ends with the right code', (_, before, conditionResult, exit) => {
