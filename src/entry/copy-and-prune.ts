@@ -2,7 +2,6 @@
 
 import { type BackupCopyFlags, copyMissingBackups } from '../backup/copy/copy.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import { canPromptUser } from '../cli/prompt-user.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { withCluster } from '../cluster/open.ts'
 import { type PruneFlags, pruneStores } from '../runs/backup-command/prune.ts'
@@ -14,8 +13,7 @@ export async function runBackupCopy(command: BaseCommand, flags: ConfigFlag & Ba
 }
 
 export async function runBackupPrune(command: BaseCommand, flags: ConfigFlag & PruneFlags) {
-  const mayAsk = canPromptUser() && !command.jsonEnabled()
-  const pruneReport = await withCluster(flags, ctx => pruneStores(ctx, { ...flags, mayAsk }))
+  const pruneReport = await withCluster(flags, ctx => pruneStores(ctx, flags))
   command.printResult(pruneReport.text)
   return command.report({ ...pruneReport, text: '' })
 }

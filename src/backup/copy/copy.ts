@@ -6,6 +6,7 @@ import { createProgressLine } from '../../base/text/progress-line.ts'
 import { type Suggestion, suggest, toFlags, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
+import { findAmbiguousPeriod } from '../../cluster/config/retention-period.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
@@ -175,9 +176,11 @@ export async function copyMissingBackups(
 export const listBackupsInStore = async (ctx: ClusterContext, storeName: string | undefined): Promise<BackupListing> =>
   (await getBackupCatalog(getContextForStore(ctx, storeName))).all()
 
-/** Returns the retention rules, or undefined if all backups are kept. */
+/** Returns the retention rules, or undefined if all backups are kept, as they are while prune refuses the rules. */
 export const getRetentionRulesIfConfigured = (ctx: ClusterContext): PruneRules | undefined =>
-  ctx.file.retention && getPruneRules(ctx, ctx.file.retention)
+  findAmbiguousPeriod(ctx.file.retention?.keep.within)
+    ? undefined
+    : ctx.file.retention && getPruneRules(ctx, ctx.file.retention)
 
 /** Maps the name of each unusable backup to the reason. */
 const getProblemsByBackup = ({ assessed, damaged }: BackupListing): ReadonlyMap<string, string> =>

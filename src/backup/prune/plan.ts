@@ -8,6 +8,7 @@ import { parseStoredSuggestion, suggest, toStoredSuggestion } from '../../base/t
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatAge, parseDuration } from '../../cluster/config/duration.ts'
+import { findAmbiguousPeriod } from '../../cluster/config/retention-period.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { omitFalse } from '../../plan/builders.ts'
@@ -37,7 +38,7 @@ export interface PrunePlan {
 
 /**
  * Plans which backups the retention rules delete.
- * @throws DcosctlError USAGE if the cluster file has no `retention`; StoreError
+ * @throws DcosctlError USAGE if the cluster file has no `retention`, or an ambiguous one; StoreError
  */
 export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePlan> {
   const { cluster, retention } = ctx.file
@@ -49,6 +50,14 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
     })
   }
   const { keep, zone } = retention
+  const spellings = findAmbiguousPeriod(keep.within)
+  if (spellings) {
+    throw new DcosctlError('USAGE', {
+      what: `retention.keep.within is ${keep.within}, which could mean minutes or months.`,
+      state: 'Nothing was deleted.',
+      next: [`write \`${spellings.months}\` or \`${spellings.minutes}\` in the cluster file`],
+    })
+  }
   const leftoverGraceSeconds = parseDuration(retention.leftoversAfter) ?? 0
   const store = await ctx.store()
   const backupListing = await (await getBackupCatalog(ctx, { now, cache: getPruneMetadataCache(ctx) })).all()

@@ -32,11 +32,12 @@ export function parsePeriod(text: string): number | undefined {
   return unitSeconds === undefined ? parseDuration(text) : Number(count) * unitSeconds
 }
 
-/** restic reads `6m` as six months. Returns a warning for a value that may have been meant so. */
-export function findAmbiguousPeriod(text: string | undefined): string | undefined {
+/** restic reads `6m` as six months. Returns the clear spellings of a value that may have been meant so. */
+export function findAmbiguousPeriod(
+  text: string | undefined,
+): { readonly minutes: string; readonly months: string } | undefined {
   const count = Number(/^(\d+)m$/.exec(text ?? '')?.[1])
   const isWholeYears = count % 12 === 0 && count <= 120
   if (!(count >= 1 && (count <= 24 || isWholeYears))) return undefined
-  const [minutes, months] = [formatCount(count, 'minute'), formatCount(count, 'month')]
-  return `is ${minutes}, and not ${months} as in restic: write \`${months}\` or \`${minutes}\``
+  return { minutes: formatCount(count, 'minute'), months: formatCount(count, 'month') }
 }

@@ -5,7 +5,7 @@ import { type RecordByClusterKind, selectByClusterKind } from '../../plan/facts/
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import { isArchiveStorageClass } from '../../store/store.ts'
 import { findRecipientProblem } from './age-recipient.ts'
-import { findAmbiguousPeriod, parsePeriod } from './retention-period.ts'
+import { parsePeriod } from './retention-period.ts'
 import { type ClusterFile, mainStoreName } from './schema.ts'
 
 interface BrokenRule {
@@ -123,11 +123,6 @@ const retentionKeepsSomething: Rule = ({ retention }) =>
       ]
     : []
 
-const retentionPeriodIsClear: Rule = ({ retention }) => {
-  const text = findAmbiguousPeriod(retention?.keep.within)
-  return text === undefined ? [] : [{ path: ['retention', 'keep', 'within'], text, isWarning: true }]
-}
-
 const tlsKeyDependencies = [
   ['caPassword', 'ca'],
   ['key', 'cert'],
@@ -156,7 +151,6 @@ const rules: readonly Rule[] = [
   storageClassIsReadable,
   recipientsAreValid,
   retentionKeepsSomething,
-  retentionPeriodIsClear,
   tlsKeysAreComplete,
 ]
 

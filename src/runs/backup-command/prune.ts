@@ -6,7 +6,6 @@ import { unknownSignerError } from '../../backup/read/unknown-signer.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
-import { findAmbiguousPeriod } from '../../cluster/config/retention-period.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runInEveryStore } from '../../cluster/context/stores.ts'
 import { toPlanJson } from '../../plan/dcos-plan.ts'
@@ -17,8 +16,6 @@ import { isQuietRun } from './options.ts'
 export interface PruneFlags extends RunDisplayFlags {
   readonly plan: boolean
   readonly store?: string | undefined
-  /** True if a person is there to answer. */
-  readonly mayAsk?: boolean
 }
 
 interface Planned extends Pick<PrunePlan, 'decisions'> {
@@ -42,16 +39,6 @@ async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<Comma
   if (flags.plan || plan.stages.length === 0) {
     const pruneTableText = flags.plan || !isQuiet ? formatPruneTable(prunePlan, now) : ''
     return { text: pruneTableText, json: { plan: toPlanJson(plan), decisions, fates: decisions }, error: trustError }
-  }
-  const doubt = findAmbiguousPeriod(ctx.file.retention?.keep.within)
-  if (doubt !== undefined && flags.mayAsk && decisions.some(({ isKept }) => !isKept)) {
-    const { confirmByTypingName } = await import('../confirm.ts')
-    await confirmByTypingName(
-      plan.cluster.name,
-      `keep.within ${doubt}`,
-      undefined,
-      `${formatPruneTable(prunePlan, now)}\n\n`,
-    )
   }
   const { startRun } = await import('../../runs/start.ts')
   const { buildRunReport } = await import('../reports/format-run.ts')

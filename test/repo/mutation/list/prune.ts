@@ -11,6 +11,14 @@ export const pruneMutations: readonly Mutation[] = [
     tests: ['test/unit/backup/prune/restore-points.test.ts'],
   },
   {
+    name: 'prune/ambiguous-period',
+    rule: 'A time that could mean minutes or months deletes nothing.',
+    file: 'src/backup/prune/plan.ts',
+    find: 'findAmbiguousPeriod(keep.within)',
+    replace: 'findAmbiguousPeriod(undefined)',
+    tests: ['test/unit/backup/prune/ambiguous-period.test.ts'],
+  },
+  {
     name: 'prune/each-part',
     rule: 'The newest backup with each kind of object is kept.',
     file: 'src/backup/prune/restore-points.ts',

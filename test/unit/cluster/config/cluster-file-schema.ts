@@ -102,7 +102,7 @@ const descriptions: Readonly<Record<string, string>> = {
   'retention.keep': 'How many backups to keep of each kind. At least one must be set.',
   'retention.keep.last': 'The newest backups.',
   'retention.keep.within':
-    'Every backup within this time before the newest one, such as 36h, 7d, 2w, 6 months or 1y. A month has 31 days and a year 366. 6m means minutes.',
+    'Every backup within this time before the newest one, such as 36h, 7d, 2w, 6 months or 1y. A month has 31 days and a year 366. Prune refuses 6m, which could mean minutes or months.',
   'retention.keep.hourly': 'The newest backup of each hour.',
   'retention.keep.daily': 'The newest backup of each day.',
   'retention.keep.weekly': 'The newest backup of each week.',

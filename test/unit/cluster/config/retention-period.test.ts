@@ -1,7 +1,7 @@
 // What `keep.within` takes.
 import { expect, test } from 'vitest'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
-import { parsePeriod, spellOutPeriod } from '../../../../src/cluster/config/retention-period.ts'
+import { findAmbiguousPeriod, parsePeriod, spellOutPeriod } from '../../../../src/cluster/config/retention-period.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const day = 86_400
@@ -30,21 +30,16 @@ test('any text is a time from 0 on, or none', () => {
   fc.assert(fc.property(fc.array(pieces), parts => (parsePeriod(parts.join('')) ?? 0) >= 0))
 })
 
-test.each([
-  ['6m', ['is 6 minutes, and not 6 months as in restic: write `6 months` or `6 minutes`']],
-  ['1m', ['is 1 minute, and not 1 month as in restic: write `1 month` or `1 minute`']],
-  ['36m', ['is 36 minutes, and not 36 months as in restic: write `36 months` or `36 minutes`']],
-  ['120m', ['is 120 minutes, and not 120 months as in restic: write `120 months` or `120 minutes`']],
-  ['25m', []],
-  ['180m', []],
-  ['6 minutes', []],
-  ['6 months', []],
-])('a cluster file with within: %s warns of %j', (within, warnings) => {
+test.each(['25m', '30m', '90m', '180m', '6 minutes', '6 months', '1h6m', undefined])('%s is clear', within => {
+  expect(findAmbiguousPeriod(within)).toBeUndefined()
+})
+
+test('an ambiguous time stops no other command, and is no warning', () => {
   const parsed = parseClusterFile(`
 cluster: { name: lab, id: 0b767f2a-77c7-4076-9e05-c6ad8e28c8a0 }
 masters: [{ name: m1, address: 192.0.2.1 }]
 ssh: {}
-retention: { keep: { within: ${within} } }`)
+retention: { keep: { within: 6m } }`)
 
-  expect('file' in parsed && parsed.warnings.map(({ says }) => says)).toEqual(warnings)
+  expect(parsed).toMatchObject({ file: { retention: { keep: { within: '6m' } } }, warnings: [] })
 })
