@@ -23,10 +23,12 @@ export async function runScheduleRemove(
   command: BaseCommand,
   flags: ConfigFlag & { readonly confirm?: string | undefined },
 ) {
-  const { cluster } = await loadConfig(flags)
-  const paths = await removeSchedule(cluster.name, { confirm: flags.confirm, show: command.printNote })
+  const config = await loadConfig(flags)
+  const paths = await removeSchedule(config, { confirm: flags.confirm, show: command.printNote })
   command.printResult(
-    paths.length > 0 ? `Removed: ${paths.join(', ')}.` : `Nothing is scheduled for ${cluster.name} on this host.`,
+    paths.length > 0
+      ? `Removed: ${paths.join(', ')}.`
+      : `Nothing is scheduled for ${config.cluster.name} on this host.`,
   )
   return { removed: paths }
 }

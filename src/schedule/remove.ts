@@ -3,18 +3,29 @@ import { rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { refusedError } from '../base/errors.ts'
 import { fsyncFolder } from '../base/files/atomic-write.ts'
+import type { ClusterFile } from '../cluster/config/schema.ts'
 import { confirmByTypingName } from '../runs/confirm.ts'
 import { getScheduleUnitName } from './files.ts'
 import type { SchedulePromptOptions } from './install.ts'
-import { findInstalledSchedules, type InstalledSchedule } from './installed.ts'
+import type { InstalledSchedule } from './installed.ts'
+import { describeOtherSchedule, findSchedulesByOwner, suggestRemovingOtherSchedule } from './owner.ts'
 import { isSystemdRunning, runSystemctl } from './systemctl.ts'
 
 /**
  * Removes a cluster's schedule, and returns the removed paths.
- * @throws DcosctlError REFUSED for files that dcosctl did not write, and without root
+ * @throws DcosctlError REFUSED for another cluster's schedule, for files that dcosctl did not write, and without root
  */
-export async function removeSchedule(clusterName: string, options: SchedulePromptOptions): Promise<readonly string[]> {
-  const installedSchedules = await findInstalledSchedules(clusterName)
+export async function removeSchedule(
+  clusterFile: ClusterFile,
+  options: SchedulePromptOptions,
+): Promise<readonly string[]> {
+  const clusterName = clusterFile.cluster.name
+  const { own: installedSchedules, other } = await findSchedulesByOwner(clusterFile)
+  if (other && installedSchedules.length === 0)
+    throw refusedError(
+      `Nothing is scheduled for this cluster: ${describeOtherSchedule(other)}.`,
+      suggestRemovingOtherSchedule(other),
+    )
   const scheduleFiles = installedSchedules.flatMap(({ files }) => files)
   const foreignPaths = scheduleFiles.filter(({ seen }) => seen.kind === 'foreign').map(({ path }) => path)
   if (foreignPaths.length > 0)

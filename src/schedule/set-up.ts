@@ -1,5 +1,6 @@
 // Implements `backup schedule`: shows a schedule, or installs it.
 
+import { refusedError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import type { CommandReport } from '../cli/base-command.ts'
 import { assertValidRecipients } from '../cluster/config/age-recipient.ts'
@@ -10,6 +11,12 @@ import { isCronDaemonRunning, noCronDaemon } from './cron-daemon.ts'
 import type { ScheduleFile } from './files.ts'
 import { formatSchedulePreview, installSchedule } from './install.ts'
 import { buildSchedule, type ScheduleFlags } from './make.ts'
+import {
+  describeOtherSchedule,
+  findSchedulesByOwner,
+  renameClusterSuggestion,
+  suggestRemovingOtherSchedule,
+} from './owner.ts'
 import { getNextStarts, warnOfLeftOutStart } from './start-times.ts'
 import { chooseStateHome, warnOfNewKey, warnOfUntrustedKey } from './state-home.ts'
 
@@ -39,6 +46,9 @@ export async function setUpSchedule(
   const { file, path, warnings } = await loadClusterFile(listConfigLocations(flags.config, environment, process.cwd()))
   warnings.forEach(show)
   assertValidRecipients(file)
+  const { other } = await findSchedulesByOwner(file)
+  if (other)
+    throw refusedError(`${describeOtherSchedule(other)}.`, renameClusterSuggestion, suggestRemovingOtherSchedule(other))
   const account = await lookUpAccount(flags.user, environment)
   const stateHome = await chooseStateHome(file.cluster.name, account, environment)
   const rendered = buildSchedule(flags, account, { clusterFile: file, configPath: path, root, environment }, stateHome)

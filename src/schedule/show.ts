@@ -18,8 +18,9 @@ import { getPreviousBackupState, type PreviousBackupState } from '../runs/backup
 import { getLastBackupRecordPath, type LastBackupRecord, readLastBackupRecord } from '../runs/backup-command/record.ts'
 import { isCronDaemonRunning, noCronDaemon } from './cron-daemon.ts'
 import { getScheduleUnitName } from './files.ts'
-import { findInstalledSchedules, getScheduleMetadata, type InstalledSchedule } from './installed.ts'
+import { getScheduleMetadata, type InstalledSchedule } from './installed.ts'
 import type { ScheduleMetadata } from './managed-file.ts'
+import { describeOtherSchedule, findSchedulesByOwner, renameClusterSuggestion } from './owner.ts'
 import {
   findBackupAgeProblem,
   findLastBackupProblem,
@@ -50,13 +51,16 @@ export interface ScheduleReport {
   readonly next: readonly Suggestion[]
 }
 
-export const getScheduleReport = async (clusterFile: ClusterFile, now: Date): Promise<ScheduleReport> =>
-  buildScheduleReport(clusterFile, await findInstalledSchedules(clusterFile.cluster.name), now)
+export async function getScheduleReport(clusterFile: ClusterFile, now: Date): Promise<ScheduleReport> {
+  const { own, other } = await findSchedulesByOwner(clusterFile)
+  return buildScheduleReport(clusterFile, own, now, other)
+}
 
 export async function buildScheduleReport(
   clusterFile: ClusterFile,
   installedSchedules: readonly InstalledSchedule[],
   now: Date,
+  otherSchedule?: InstalledSchedule,
 ): Promise<ScheduleReport> {
   const { name: clusterName, id } = clusterFile.cluster
   const readableSchedule = installedSchedules.find(schedule => getScheduleMetadata(schedule))
@@ -71,7 +75,7 @@ export async function buildScheduleReport(
   const lastBackup = lastBackupLookup && 'lastRecord' in lastBackupLookup ? lastBackupLookup : undefined
   const dueCutoff = lastBackup?.backupState.kind === 'at work' ? new Date(lastBackup.lastRecord.started) : now
   const problems = [
-    ...(installedSchedules.length === 0 ? [nothingScheduled(clusterName)] : problemsPerSchedule.flat()),
+    ...(installedSchedules.length === 0 ? [nothingScheduled(clusterName, otherSchedule)] : problemsPerSchedule.flat()),
     lastBackup && findLastBackupProblem(lastBackup.lastRecord, lastBackup.backupState),
     scheduleMetadata && since && findBackupAgeProblem(lookup, { facts: scheduleMetadata, since }, dueCutoff, now),
     // Skip the problems of single stores if none answers, since that is reported above.
@@ -124,10 +128,12 @@ async function getLastWriteTime({ files: scheduleFiles }: InstalledSchedule): Pr
   return new Date(Math.max(...writeTimesMs))
 }
 
-const nothingScheduled = (clusterName: string): ScheduleProblem => ({
-  what: `nothing is scheduled for ${clusterName} on ${hostname()}`,
-  next: suggest`schedule it:  sudo dcosctl backup schedule --cron '0 4 * * *'`,
-})
+function nothingScheduled(clusterName: string, otherSchedule: InstalledSchedule | undefined): ScheduleProblem {
+  const what = `nothing is scheduled for ${clusterName} on ${hostname()}`
+  return otherSchedule
+    ? { what: `${what}: ${describeOtherSchedule(otherSchedule)}`, next: renameClusterSuggestion }
+    : { what, next: suggest`schedule it:  sudo dcosctl backup schedule --cron '0 4 * * *'` }
+}
 
 /** Finds files that are missing or edited, a daemon that is not running, or a backup that does not start. */
 async function findSetupProblems(schedule: InstalledSchedule): Promise<readonly ScheduleProblem[]> {

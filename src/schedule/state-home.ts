@@ -11,6 +11,7 @@ import { formatSshPublicKey } from '../formats/ssh-key.ts'
 import type { UserAccount } from './account.ts'
 import { parseScheduleEnvironment } from './files.ts'
 import { findInstalledSchedules, getScheduleMetadata, type InstalledSchedule } from './installed.ts'
+import { findSchedulesByOwner } from './owner.ts'
 
 export const getDefaultStateHome = (homeDir: string): string => join(homeDir, '.local', 'state')
 
@@ -74,7 +75,7 @@ export async function warnOfInstalledKey(
   clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
-  const [scheduleStateHome] = (await findInstalledSchedules(clusterFile.cluster.name)).flatMap(
+  const [scheduleStateHome] = (await findSchedulesByOwner(clusterFile)).own.flatMap(
     schedule => getInstalledStateHome(schedule) ?? [],
   )
   return scheduleStateHome && warnOfUntrustedKey(clusterFile, scheduleStateHome, environment)

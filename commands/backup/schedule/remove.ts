@@ -5,7 +5,7 @@ import { progressAndConfirmFlags } from '../../../src/cli/run-flags.ts'
 export default class BackupScheduleRemove extends BaseCommand {
   static override summary = 'Remove the backup schedule from this host.'
   static override description =
-    'Removes only files that `backup schedule` installed, and asks first if somebody has edited them.'
+    'Removes only files that `backup schedule` installed for this cluster, and asks first if somebody has edited them.'
   static override examples = ['<%= config.bin %> backup schedule remove']
   static override flags = { confirm: progressAndConfirmFlags.confirm }
 

@@ -157,7 +157,7 @@ export function createHealthCheckDataSource(
     assessStore: () => assessBackupStoreSafety(ctx),
     getStores: memoize(() => getStoreHealthStatuses(ctx)),
     findUndeleteHint: () => ctx.store().then(findVersionedBucketUndeleteHint, () => undefined),
-    getSchedule: () => getLocalScheduleStatus(ctx.file.cluster.name),
+    getSchedule: () => getLocalScheduleStatus(ctx.file),
     /** Returns the masters where this host can reach the service without SSH or a login. */
     async findOpenMasters(serviceName: keyof typeof readOnlyEndpoints) {
       const { port, path } = readOnlyEndpoints[serviceName]

@@ -66,7 +66,7 @@ export async function findUnnoticedLossAndBackupFailures(ctx: ClusterContext): P
   const [znodeLossCauses, lostBackupCauses, backupScheduleStatus] = await Promise.all([
     findZnodeLoss(ctx).catch(() => []),
     findAndDescribeLostBackups(ctx),
-    getLocalScheduleStatus(ctx.file.cluster.name).catch(() => undefined),
+    getLocalScheduleStatus(ctx.file).catch(() => undefined),
   ])
   return [
     ...toDiagnosedCauses(znodesLostCauseId, znodeLossCauses),

@@ -6,12 +6,14 @@ import { describeWhatCannotBeRestored, listObjectWarnings } from '../../backup/r
 import { type Suggestion, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { lastBackupFileName } from '../../cluster/discovery/written-backups.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { readLastBackupRecord } from '../../runs/backup-command/record.ts'
-import { findInstalledSchedules, getScheduleMetadata } from '../../schedule/installed.ts'
+import { getScheduleMetadata } from '../../schedule/installed.ts'
+import { findSchedulesByOwner } from '../../schedule/owner.ts'
 import { findScheduleProblems } from '../../schedule/show.ts'
 import { assessBackup, isFlawedButRestorable, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
@@ -123,18 +125,16 @@ export async function getBackupStatus(
 }
 
 /** With a schedule, the row about that tells how the last backup ended. */
-async function describeLocalTrouble({
-  file: { cluster },
-  signing,
-  stateFolder,
-}: ClusterContext): Promise<readonly string[]> {
+async function describeLocalTrouble({ file, signing, stateFolder }: ClusterContext): Promise<readonly string[]> {
   const key = await signing.ownKey()
   if (key.kind === 'unusable')
     return [`${key.path} can't be used, so this account's backups are not trusted: ${key.reason}`]
   if (stateFolder === undefined) return []
-  const record = await readLastBackupRecord(join(stateFolder, lastBackupFileName), cluster.id).catch(() => undefined)
+  const record = await readLastBackupRecord(join(stateFolder, lastBackupFileName), file.cluster.id).catch(
+    () => undefined,
+  )
   if (!record?.ended || ['DONE', 'SKIPPED'].includes(record.ended.code)) return []
-  if ((await findInstalledSchedules(cluster.name)).length > 0) return []
+  if ((await findSchedulesByOwner(file)).own.length > 0) return []
   return [`The last backup from this host ended with exit ${record.ended.exit}: ${record.ended.what}`]
 }
 
@@ -185,8 +185,8 @@ export type BackupScheduleStatus = {
   readonly next?: readonly Suggestion[]
 } | null
 
-export async function getLocalScheduleStatus(clusterName: string): Promise<BackupScheduleStatus> {
-  const schedules = await findInstalledSchedules(clusterName)
+export async function getLocalScheduleStatus(clusterFile: ClusterFile): Promise<BackupScheduleStatus> {
+  const { own: schedules } = await findSchedulesByOwner(clusterFile)
   if (schedules.length === 0) return null
   const problems = (await Promise.all(schedules.map(installed => findScheduleProblems(installed, new Date())))).flat()
   const [firstCron = '?'] = schedules.flatMap(installedSchedule => getScheduleMetadata(installedSchedule)?.cron ?? [])

@@ -14,7 +14,7 @@ export const queryCommonFacts = (ctx: ClusterContext, query: Query, dcosVersions
   lock: query('lock', () => getLockSummary(ctx), shortMaxAgeMs),
   backup: query('backup', () => getBackupStatus(ctx, dcosVersions), longMaxAgeMs),
   stores: query('stores', () => getStoreHealthStatuses(ctx), longMaxAgeMs),
-  nightly: query('nightly', () => getLocalScheduleStatus(ctx.file.cluster.name), longMaxAgeMs),
+  nightly: query('nightly', () => getLocalScheduleStatus(ctx.file), longMaxAgeMs),
 })
 
 /** Like `Promise.all`, for the fields of an object. */

@@ -48,7 +48,7 @@ test.each([
   const found = { system: 'cron', files: [{ path, seen: { kind: is, text: 'a line' } }] }
   vi.spyOn(installed, 'findInstalledSchedules').mockResolvedValue([found as unknown as installed.InstalledSchedule])
 
-  await expect(removeSchedule('orchard', { confirm: undefined, show() {} })).rejects.toThrow(message)
+  await expect(removeSchedule(fakeContext().ctx.file, { confirm: undefined, show() {} })).rejects.toThrow(message)
 
   expect(existsSync(path)).toBe(true)
 })

@@ -208,6 +208,22 @@ export const backupMutations: readonly Mutation[] = [
     tests: ['test/unit/schedule/install.test.ts'],
   },
   {
+    name: 'schedule/other-cluster',
+    rule: 'A schedule never replaces that of another cluster.',
+    file: 'src/schedule/set-up.ts',
+    find: 'if (other)',
+    replace: 'if (false)',
+    tests: ['test/unit/schedule/owner.test.ts'],
+  },
+  {
+    name: 'schedule/owner',
+    rule: "Another cluster's schedule is neither shown as this one's nor removed.",
+    file: 'src/schedule/owner.ts',
+    find: '!isOfAnotherCluster(schedule, clusterFile)',
+    replace: 'true',
+    tests: ['test/unit/schedule/owner.test.ts'],
+  },
+  {
     name: 'schedule/foreign-file',
     rule: "A schedule never replaces other people's files.",
     file: 'src/schedule/install.ts',
