@@ -5,7 +5,7 @@ import { type BackupWarnings, collectBackupWarnings } from '../backup/create/war
 import { isVerbose } from '../base/debug-log.ts'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
+import { InvalidClusterFileError, listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { assertStoreExists } from '../cluster/context/stores.ts'
 import { withClusterFromFile } from '../cluster/open.ts'
@@ -22,7 +22,14 @@ type Output = Pick<BaseCommand, 'printNote' | 'report' | 'jsonEnabled'>
 
 export async function runBackup(command: Output, options: BackupCommandOptions) {
   const environment = process.env
-  const loaded = await loadClusterFile(listConfigLocations(options.config, environment, process.cwd()))
+  const locations = listConfigLocations(options.config, environment, process.cwd())
+  const loaded = await loadClusterFile(locations).catch(async (error: unknown) => {
+    if (error instanceof InvalidClusterFileError && !options.plan) {
+      const { notifyOfClusterFileMistake } = await import('../runs/backup-command/notify-mistake.ts')
+      await notifyOfClusterFileMistake(error, environment, command.printNote)
+    }
+    throw error
+  })
   const { file, path: configPath } = loaded
   // Every other command prints these warnings, so they need not trigger a mail from cron.
   if (!options.unattended) loaded.warnings.forEach(command.printNote)

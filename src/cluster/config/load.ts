@@ -5,7 +5,7 @@ import { lstat, open } from 'node:fs/promises'
 import { isAbsolute, join, resolve } from 'node:path'
 import { stringify } from 'yaml'
 import type { z } from 'zod'
-import { DcosctlError, errorMessage, hasErrorCode, usageError } from '../../base/errors.ts'
+import { DcosctlError, errorMessage, hasErrorCode, nothingChanged, usageError } from '../../base/errors.ts'
 import { readWithSizeLimit } from '../../base/files/small-file.ts'
 import { type DecodedText, decodeText } from '../../base/files/text-file.ts'
 import { suggest } from '../../base/text/suggestion.ts'
@@ -129,6 +129,21 @@ export const getClusterFilePath = (parsedFile: ClusterFile): string | undefined 
 /** Returns the original text of the cluster file, including comments. */
 export const getClusterFileText = (file: ClusterFile): string => sources.get(file)?.text ?? stringify(file)
 
+/** The cluster file can be trusted, but has mistakes. */
+export class InvalidClusterFileError extends DcosctlError {
+  /** Private, so that no log prints it: the file's URLs may contain tokens. */
+  readonly #fileText: string
+
+  constructor(what: readonly string[], path: string, fileText: string) {
+    super('USAGE', { what, state: nothingChanged, next: [`edit ${path}, then try again`] })
+    this.#fileText = fileText
+  }
+
+  getFileText(): string {
+    return this.#fileText
+  }
+}
+
 /**
  * Loads and validates the first cluster file that exists at these locations.
  * @throws DcosctlError USAGE if the file is missing, has mistakes, or may be somebody else's
@@ -153,9 +168,10 @@ export async function loadClusterFile(
     const problemLines = [...(encodingProblem ? [{ path: '', ...encodingProblem }] : []), ...findingsToReport].map(
       finding => `  ${formatProblem(finding)}`,
     )
-    throw usageError(
+    throw new InvalidClusterFileError(
       [`${path} has ${problemLines.length === 1 ? 'a mistake' : `${problemLines.length} mistakes`}:`, ...problemLines],
-      `edit ${path}, then try again`,
+      path,
+      text,
     )
   }
   throw usageError(
@@ -248,7 +264,7 @@ const byLine = (problems: readonly ConfigProblem[]): readonly ConfigProblem[] =>
 const maxEntries = 100_000
 
 /** Returns why the file is so large that checking it would take minutes, or undefined if it is not. */
-function findConfigTooLargeProblem(text: string): string | undefined {
+export function findConfigTooLargeProblem(text: string): string | undefined {
   let entryCount = 0
   for (const separator of ['\n', ','])
     for (let offset = text.indexOf(separator); offset !== -1; offset = text.indexOf(separator, offset + 1)) entryCount++

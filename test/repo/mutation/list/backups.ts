@@ -224,6 +224,14 @@ export const backupMutations: readonly Mutation[] = [
     tests: ['test/unit/schedule/owner.test.ts'],
   },
   {
+    name: 'notify/mistake',
+    rule: 'A mistake in the cluster file is sent as a failed backup.',
+    file: 'src/entry/backup.ts',
+    find: 'error instanceof InvalidClusterFileError && !options.plan',
+    replace: 'false',
+    tests: ['test/unit/runs/backup-command/notify-mistake.test.ts'],
+  },
+  {
     name: 'schedule/foreign-file',
     rule: "A schedule never replaces other people's files.",
     file: 'src/schedule/install.ts',
