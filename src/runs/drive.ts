@@ -34,6 +34,7 @@ import type { Check } from '../plan/checks.ts'
 import { actionHandlers } from './actions.ts'
 import { gateChecks } from './gates.ts'
 import type { InterruptListener } from './interruption.ts'
+import { notifyOfRun } from './notify/run-notice.ts'
 import { chooseNextNode } from './rollout/choose-node.ts'
 import { mesosAgentMembershipProvider } from './rollout/compare-agents.ts'
 
@@ -53,6 +54,10 @@ export interface RunResult {
   readonly warnings?: readonly string[]
   /** Set if the run had already ended, and only its lock had to be released. */
   readonly onlyReleased?: true
+  /** True if the process got SIGTERM or SIGHUP, as opposed to Ctrl-C. */
+  readonly wasTerminated?: boolean
+  /** Set if the webhook already has this pause. */
+  readonly wasNotified?: true
 }
 
 export async function executeRunAndReleaseLock(
@@ -91,15 +96,25 @@ export async function executeRunAndReleaseLock(
   try {
     const outcome = await runAndRender().catch(async error => {
       // After an internal error or a journal write failure, a run that has started keeps its lock as paused.
-      await lock.release((await hasRunStarted(journal)) ? 'waits' : 'ended')
+      await lock
+        .release((await hasRunStarted(journal)) ? 'waits' : 'ended')
+        .finally(() => notifyOfBrokenRun(ctx, journal, error))
       throw error
     })
-    await lock.release(outcome.run === 'paused' ? 'waits' : 'ended').catch(error => {
-      throw error instanceof DcosctlError ? error : lockNotReleasedError(journal, outcome, error)
+    await lock.release(outcome.run === 'paused' ? 'waits' : 'ended').catch(async error => {
+      const lockError = error instanceof DcosctlError ? error : lockNotReleasedError(journal, outcome, error)
+      await notifyOfBrokenRun(ctx, journal, lockError)
+      throw lockError
     })
     const runState = replayRunEvents((await readJournal(dirname(journal.path))).map(({ event }) => event))
     if (!runState) throw new Error(`the journal of the run is empty: ${journal.path}`)
-    return { run: runState.run, outcome, state: runState, warnings: [...warnings] }
+    return {
+      run: runState.run,
+      outcome,
+      state: runState,
+      warnings: [...warnings],
+      wasTerminated: interrupts.reason !== undefined,
+    }
   } finally {
     interrupts.off()
     // Close the renderer, the session and the journal, even if one of them fails.
@@ -109,6 +124,15 @@ export async function executeRunAndReleaseLock(
     for (const { reason: closeError } of closeResults.filter(closeResult => closeResult.status === 'rejected'))
       process.emitWarning(errorMessage(closeError))
   }
+}
+
+/** Sends the pause of a run that an error has left without a result, and so without a report. */
+async function notifyOfBrokenRun(ctx: ClusterContext, { path }: JournalFile, cause: unknown): Promise<void> {
+  const error = cause instanceof DcosctlError ? cause : new DcosctlError('BUG', { what: errorMessage(cause) })
+  const [first] = await readJournal(dirname(path)).catch(() => [])
+  if (error.code === 'USAGE' || first?.event.event !== 'run-started') return
+  const { run, plan } = first.event
+  if (plan.onFailure === 'pause') await notifyOfRun(ctx.file, { run, plan, status: 'paused', error })
 }
 
 /** Creates the error for a lock that can't be released. The run's own work is not affected. */

@@ -104,7 +104,9 @@ export async function reportRun(
     : undefined
   const runReport = buildRunReport({ ...result, diagnosis })
   const jsonOutput = command.report(runReport)
-  await notifyOfRun(ctx.file, { run: result.run, plan: result.state.plan, status: outcome.run, error: runReport.error })
+  const { run, state, wasTerminated } = result
+  if (!result.wasNotified)
+    await notifyOfRun(ctx.file, { run, plan: state.plan, status: outcome.run, error: runReport.error, wasTerminated })
   return jsonOutput
 }
 

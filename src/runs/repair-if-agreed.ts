@@ -5,7 +5,9 @@ import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findStep } from '../engine/plan-parts.ts'
 import type { RunDisplayFlags } from './drive.ts'
 import { loadRun } from './find-run.ts'
+import { notifyOfRun } from './notify/run-notice.ts'
 import { createValidatedResolveStepEvent } from './record-decision.ts'
+import { buildRunReport } from './reports/format-run.ts'
 import type { RunResultWithDetails } from './reports/loose-ends.ts'
 import { resumeRun } from './resume.ts'
 
@@ -23,8 +25,11 @@ export async function offerRepairAndResume(
   const { part: stepId, reason } = outcome.stop
   const stoppedAction = findStep(runResult.state.plan, stepId)?.action
   const nodeText = stoppedAction && 'node' in stoppedAction ? String(stoppedAction.node) : 'it'
+  // The question may wait for hours on a terminal that nobody watches.
+  const { error } = buildRunReport(runResult)
+  await notifyOfRun(ctx.file, { run, plan: runResult.state.plan, status: 'paused', error })
   const answer = await promptUser(`Run ${run} is paused: ${reason}.\nType \`yes\` to repair ${nodeText} and continue: `)
-  if (answer !== 'yes') return runResult
+  if (answer !== 'yes') return { ...runResult, wasNotified: true }
   const loadedRun = await loadRun(ctx.file.cluster.name, run)
   const repairEvent = createValidatedResolveStepEvent(
     loadedRun.state,

@@ -1,4 +1,4 @@
-// Tells the webhook that a rollout has paused or ended, if the cluster file asks for these events.
+// Notifies the webhook of an unplanned pause, and on request of a rollout's other pauses and its end.
 
 import { hostname } from 'node:os'
 import type { DcosctlError } from '../../base/errors.ts'
@@ -16,15 +16,24 @@ interface RunNotice {
   readonly plan: Plan
   readonly status: RunOutcome['run']
   readonly error: DcosctlError | undefined
+  readonly wasTerminated?: boolean | undefined
+}
+
+/** `--pause-after`, `--until` and Ctrl-C are the operator's own decisions. SIGTERM and a closed terminal are not. */
+function isUnplannedPause({ status, error, wasTerminated }: RunNotice): boolean {
+  if (status !== 'paused' || error?.code === 'PAUSED_PLANNED' || error?.code === 'PAUSED_WINDOW') return false
+  return error?.code !== 'INTERRUPTED' || wasTerminated === true
 }
 
 /** Never throws: a notification that fails is a warning. */
-export async function notifyOfRun(
-  { notify: { webhook } }: ClusterFile,
-  { run: runName, plan, status, error }: RunNotice,
-): Promise<void> {
+export async function notifyOfRun({ notify: { webhook } }: ClusterFile, notice: RunNotice): Promise<void> {
+  if (!webhook) return
+  const { run: runName, plan, status, error } = notice
   const eventName = status === 'paused' ? 'run-paused' : 'run-ended'
-  if (!webhook?.on.includes(eventName) || listRollouts(plan).length === 0) return
+  const isWanted = isUnplannedPause(notice)
+    ? webhook.on.includes('failure') || webhook.on.includes(eventName)
+    : webhook.on.includes(eventName) && listRollouts(plan).length > 0
+  if (!isWanted) return
   const controlHostName = hostname()
   const chatText = escapeForChat(
     [`${plan.title}: ${status} on ${controlHostName}.`, error?.brief.what, error?.state].filter(Boolean).join('\n'),

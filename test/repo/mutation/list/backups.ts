@@ -232,6 +232,14 @@ export const backupMutations: readonly Mutation[] = [
     tests: ['test/unit/runs/backup-command/notify-mistake.test.ts'],
   },
   {
+    name: 'notify/unplanned-pause',
+    rule: 'By default, the webhook gets a pause that nobody has planned.',
+    file: 'src/runs/notify/run-notice.ts',
+    find: "webhook.on.includes('failure') || ",
+    replace: '',
+    tests: ['test/unit/runs/notify/pauses.test.ts'],
+  },
+  {
     name: 'schedule/foreign-file',
     rule: "A schedule never replaces other people's files.",
     file: 'src/schedule/install.ts',

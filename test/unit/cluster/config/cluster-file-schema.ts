@@ -123,7 +123,7 @@ const descriptions: Readonly<Record<string, string>> = {
   'schedule.waitIfBusy': 'How long to wait for an upgrade or restore. Default: the backup is skipped.',
   notify: 'Who is notified about backups and runs.',
   'notify.webhook': 'A URL that gets a JSON message.',
-  'notify.webhook.on': 'When to send it.',
+  'notify.webhook.on': 'When to send it. A failure is a failed backup, or a pause that nobody has planned.',
   'notify.ping': 'A monitoring service that raises an alarm when the ping does not come.',
   'notify.ping.start': 'Requested when a backup starts. Default: URL/start.',
   'notify.ping.success': 'Requested when a backup succeeded. Default: the URL itself.',
