@@ -53,6 +53,7 @@ export async function findUnitProblems(
       }),
       findFailedDependencies(hostProbes, unit),
       ...unit.commands.map(unitCommand => findCommandProblem(hostProbes, unit, unitCommand)),
+      findMissingWrappedPrograms(hostProbes, unit),
       ...unit.processes.map(runningProcess => findProcessProblems(hostProbes, unit, runningProcess)),
     ]),
   ])
@@ -111,6 +112,19 @@ async function findCommandProblem(prober: HostProbes, unit: UnitStart, command: 
     message: `it waits for \`${line}\`, which fails`,
     suggestion: { words: 'see why', command: splitCommand(line) },
   }
+}
+
+/** A wrapper such as `nice` gets the next program as an argument. After its `exec`, no process shows that one. */
+function findMissingWrappedPrograms(probes: HostProbes, unit: UnitStart): Promise<FoundProblems> {
+  const { args = [] } = unit.commands.at(-1) ?? {}
+  const programs = args.filter(arg => /^\/(\S*\/)?(s?bin\/[\w.-]+|[\w.-]+\.(sh|py))$/.test(arg))
+  return collectProblems(
+    programs.map(
+      async program =>
+        (await probes.ask('exists', program)) === undefined &&
+        (await hasPathChanged(probes, unit, program)) && { message: `${program} is missing` },
+    ),
+  )
 }
 
 /** What a service has in these folders, it has put there itself, and may delete again. */

@@ -458,6 +458,7 @@ describe('what has not changed since the start', () => {
       all(started({ MESOS_LAUNCHER_DIR: '/libexec' }), answer("'root' '/libexec/mesos-executor'", 'is missing')),
     ],
     ['TLS files that it did without', started({ LIBPROCESS_SSL_ENABLED: 'true', LIBPROCESS_SSL_CA_FILE: '/none' })],
+    ['a wrapper with a missing script', unit({ ExecStart: showCommand('/usr/bin/nice -n 1 /opt/site/start.sh') })],
   ])('is no problem, and is one after a change: %s', async (_name, shape) => {
     expect(await askAgent(all(shape, hasReadItsFile, untouched))).toMatchObject({ well: true })
     expect(await askAgent(all(shape, hasReadItsFile, touched))).toMatchObject({ well: false })
