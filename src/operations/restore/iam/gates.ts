@@ -27,6 +27,10 @@ export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source
   const changedTables = listDifferentTables(backupDumpSummary, liveDumpSummary)
   const usersText = formatCount(liveDumpSummary.rowHashByUid.size, 'user')
   if (changedTables.length === 0) return { well: true, saw: `${usersText}; every table is as in the backup`, wanted }
+  if (liveDumpSummary.rowHashByUid.size === 0 && backupDumpSummary.rowHashByUid.size > 0) {
+    const remedy = suggest`to go on without users, so that the first to log in becomes administrator:  ${gateOverrideCommandTemplate}`
+    return { well: false, isFinal: true, saw: 'no users', wanted, remedy }
+  }
   return {
     well: false,
     saw: `${usersText}; these tables differ from the backup: ${formatNames(changedTables)}`,

@@ -13,6 +13,9 @@ const getRunFolder = (runId: string): string => `${dcosctlDataDirOnNode}/${escap
 /** Returns the file on the master that keeps the database as it was before the restore. */
 export const getSavedIamDumpPath = (runId: string): string => `${getRunFolder(runId)}/iam-before.sql`
 
+/** Returns the file with the output of a dump or a load that has failed. It may quote the database. */
+export const getIamLogPath = (runId: string): string => `${getRunFolder(runId)}/iam.log`
+
 /** The backup's dump is kept in memory (tmpfs), so that it reaches no disk and a reboot removes it. */
 const uploadFolder = '/run/dcosctl'
 export const getUploadedIamDumpPath = (runId: string): string => `${uploadFolder}/${escapeUnitName(runId)}-iam.sql`

@@ -1,10 +1,13 @@
 // The steps of a restore of the IAM database. Each runs on a master, and outlives the connection.
+import { OperationError } from '../../../base/errors.ts'
 import { withVariables } from '../../../base/shell/script.ts'
+import { shell, suggest } from '../../../base/text/suggestion.ts'
 import { armRestartTimer, disarmRestartTimer } from '../../../clients/ssh/restart-timer.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { probeNodeScript, probeNodeScriptState, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
 import { uploadInChunks } from '../../../cluster/context/upload-chunks.ts'
+import { buildSudoExecCommand } from '../../../cluster/dcos/units.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { bytesToStream } from '../../../store/bytes.ts'
@@ -13,6 +16,7 @@ import {
   buildReloadIamScript,
   buildRestoreIamScript,
   buildSaveIamScript,
+  getIamLogPath,
   getSavedIamDumpPath,
   getUploadedIamDumpPath,
   prepareUploadFolderScript,
@@ -37,7 +41,12 @@ export const restoreIamHandler: ActionHandler<'restore-iam'> = {
     const isScriptStarted = state !== 'absent' && state !== 'claimed'
     const dumpSha256 = isScriptStarted ? '' : await uploadDump(action, ctx, stepContext)
     const restoreScript = buildRestoreIamScript(stepContext.run, dumpSha256, !skipsSave)
-    await runNodeScriptOrThrow(ctx, { node, script: restoreScript, label: 'restore of the IAM database' }, stepContext)
+    const nodeScript = { node, script: restoreScript, label: 'restore of the IAM database' }
+    await runNodeScriptOrThrow(ctx, nodeScript, stepContext).catch((error: unknown) => {
+      const logPath = getIamLogPath(stepContext.run)
+      const remedy = suggest`see why:  ${buildSudoExecCommand([node], shell`tail ${logPath}`)}`
+      throw error instanceof OperationError ? Object.assign(error, { remedy }) : error
+    })
     await disarmRestartTimer(await ctx.hosts.host(node), getCleanUpTimerName(stepContext))
     return `the database of ${source.backup} was loaded on ${node}`
   },

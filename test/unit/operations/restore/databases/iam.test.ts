@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { getSuggestedArgs } from '../../../../../src/base/text/suggestion.ts'
 import type { StepContext } from '../../../../../src/engine/ports.ts'
 import { iamAnswersCheck, iamRestoredCheck } from '../../../../../src/operations/restore/iam/gates.ts'
 import { planIamRestore } from '../../../../../src/operations/restore/iam/plan-iam.ts'
@@ -152,6 +153,20 @@ describe('the restore', () => {
 
     expect([m1.read(database), existsSync(m1.path(uploaded))]).toEqual([current, false])
     expect(await iamAnswersCheck({ ask: 'iam-answers', node: 'm1' }, ctx, signal)).toMatchObject({ well: false })
+  })
+
+  test('a load that fails leads to its log, and going on without users names the danger at once', async () => {
+    const { ctx, m1, plan, stepOf } = await setUp()
+    const action = restoreActionOf(await plan())
+    m1.program('/opt/mesosphere/bin/iam-database-restore', 'echo bad SQL; exit 1')
+    m1.write(database, 'CREATE TABLE users (id INT8, uid STRING);\n')
+
+    const error = await restoreIamHandler.perform(action, ctx, stepOf('iam/restore')).catch(thrown => thrown)
+    const verdict = await iamRestoredCheck({ ask: 'iam-restored', node: 'm1', source: action.source }, ctx, signal)
+
+    expect(m1.read(getSuggestedArgs(error.remedy).at(-1) ?? '')).toBe('bad SQL\n')
+    expect(verdict).toMatchObject({ well: false, isFinal: true })
+    expect(String(verdict.remedy)).toContain('becomes administrator')
   })
 
   test('loads nothing that differs from what was sent', async () => {
