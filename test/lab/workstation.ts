@@ -5,7 +5,7 @@ import { shellQuote } from '../../src/base/text/shell-quote.ts'
 import { until } from './deadline.ts'
 import type { Lab } from './lab.ts'
 import { repository } from './paths.ts'
-import { newestVersion, upgradeScriptPath } from './services/upgrade-script-path.ts'
+import { upgradeScriptPath, upgradeTarget } from './services/upgrade-script-path.ts'
 
 export interface Workstation {
   readonly cwd: string
@@ -86,7 +86,7 @@ export function labSettingsOf({ description: { bootstrapUrl, version } }: Lab): 
   return `
 checks: { limits: { disk-space: 0 } } # the nodes share this machine's disk
 upgrade:
-  scriptUrl: ${bootstrapUrl}${upgradeScriptPath(version, newestVersion)}
+  scriptUrl: ${bootstrapUrl}${upgradeScriptPath(version, upgradeTarget(version))}
   agents: { atMost: 2, canaries: 1, soak: 1s }
 patience:
   cluster: { within: 60s, every: 1s, steady: 0s }

@@ -62,7 +62,10 @@ function formatProblems(problems: readonly Problem[]): readonly string[] {
     node ? says.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, messageWord => (messageWord === node ? 'NODE' : messageWord)) : says
   return [...Map.groupBy(problems, toMaskedMessage)].map(([maskedMessage, problemsWithMessage]) => {
     const affectedNodes = problemsWithMessage.flatMap(({ node }) => node ?? [])
-    const message = problemsWithMessage.length === 1 ? (problemsWithMessage[0]?.says ?? maskedMessage) : maskedMessage
+    const message =
+      problemsWithMessage.length === 1
+        ? (problemsWithMessage[0]?.says ?? maskedMessage)
+        : maskedMessage.replaceAll(' on NODE', '')
     return affectedNodes.length === 0 ? message : `${formatShortList(collapseNameRanges(affectedNodes))}: ${message}`
   })
 }
