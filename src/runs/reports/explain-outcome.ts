@@ -91,10 +91,10 @@ function pausedError(
 ): DcosctlError {
   const hasCause = (diagnosis?.lines.length ?? 0) > 0
   const diagnosisLines = [diagnosis?.outage ?? [], diagnosis?.lines ?? []].flat()
-  const next = uniqueSuggestions([
-    ...(diagnosis?.suggestions ?? []),
-    ...suggestForPausedRun(stopReason, runState, settingsDriftNotes.length > 0, hasCause),
-  ])
+  const ofRun = suggestForPausedRun(stopReason, runState, settingsDriftNotes.length > 0, hasCause)
+  // What else fails beside a node that dcosctl can repair usually follows from it, such as Marathon's exit.
+  const repair = stopReason.canRepair ? ofRun.slice(0, 1) : []
+  const next = uniqueSuggestions([...repair, ...(diagnosis?.suggestions ?? []), ...ofRun])
   const seeAllSuggestion = suggest`see the other steps, and how to go on:  dcosctl ${hasCause ? 'status' : ['run', 'show']}`
   const isPlanned = stopReason.why === 'planned'
   const shownSuggestions = isPlanned

@@ -248,6 +248,18 @@ test('a diagnosis stands first, and its remedy replaces that of a check that onl
   expect(error?.next.slice(0, 2)).toEqual(['give its files back', 'then continue:  dcosctl run resume'])
 })
 
+test("a diagnosis does not push dcosctl's own repair off the screen", () => {
+  const diagnosis = { lines: ['Marathon ended.'], suggestions: ['read its log on m1', 'read its log on m2'] }
+  const stop = { part: 'masters/m3/upgrade', why: 'in-doubt', reason: 'it was cut off', canRepair: true } as const
+
+  const error = getRunError({ run, outcome: { run: 'paused', stop }, state: createInitialRunState(started), diagnosis })
+
+  expect(error?.brief.next.slice(0, 2).map(String)).toEqual([
+    expect.stringContaining('run resolve masters/m3/upgrade --as repair'),
+    'read its log on m1',
+  ])
+})
+
 test('`dcosctl check` is suggested once', () => {
   const stop = { part: gate, why: 'gate', reason: 'm1 is down', remedy: suggest`fix it first:  dcosctl check` } as const
 
