@@ -5,7 +5,7 @@ import { z } from 'zod'
 import { ignoreMissing } from '../base/errors.ts'
 
 /** The schedule's settings, stored in the file's second line for `show` and `remove`. */
-const metadataSchema = z.strictObject({
+const metadataSchema = z.object({
   cluster: z.string(),
   id: z.string(),
   system: z.enum(['cron', 'systemd']),

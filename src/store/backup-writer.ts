@@ -12,6 +12,7 @@ import {
   isBackupId,
   type Manifest,
   manifestFileName,
+  parseManifest,
   serializeManifest,
   signatureFileName,
   storedObjectNameSchema,
@@ -122,7 +123,7 @@ export function createBackupWriter({
         await readAgainAfterPut(signatureFileName, Buffer.from(createBackupSignature(manifestBytes, signedBy)))
       await createManifest(manifestBytes)
       isCommitted = true
-      return manifest
+      return parseManifest(manifestBytes)
     },
 
     async discard() {

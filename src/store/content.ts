@@ -8,7 +8,7 @@ const known: ReadonlySet<unknown> = new Set(backupObjectKinds.map(({ kind }) => 
 export type ObjectContentFields = Readonly<Record<string, Json>>
 const factsSchema = z.record(z.string(), z.json())
 
-/** Content of a kind from a newer version. It is kept exactly as written, because the manifest's digest covers it. */
+/** Content of a kind from a newer version. It is kept as written, for `backup show`. */
 const unknownContentSchema = z.codec(
   factsSchema.refine(({ kind }) => !known.has(kind), 'lacks a field of its kind'),
   z.object({ kind: z.literal('unknown'), written: factsSchema }),

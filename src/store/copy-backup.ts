@@ -5,10 +5,10 @@ import { getFurtherSignaturePrefix } from './folders.ts'
 import {
   checksumsFileName,
   formatChecksumsFile,
+  getStoredBytes,
   type Manifest,
   manifestDigest,
   manifestFileName,
-  serializeManifest,
   signatureFileName,
 } from './manifest.ts'
 import { type ClusterNameAndId, readManifest } from './read-manifest.ts'
@@ -45,7 +45,7 @@ export async function copyBackup({ from, to, cluster, signers }: CopyBackupOptio
   await writeAndVerify(folder + checksumsFileName, bytesToStream(Buffer.from(formatChecksumsFile(manifest.objects))))
   await writeAndVerify(folder + signatureFileName, bytesToStream(bytes))
   for (const signature of further) await writeAndVerify(signature.key, bytesToStream(signature.bytes))
-  await to.createExclusive(folder + manifestFileName, serializeManifest(manifest))
+  await to.createExclusive(folder + manifestFileName, getStoredBytes(manifest))
   if (!(await hasManifest(to, cluster, manifest))) throw notReadBack(to, folder + manifestFileName)
 }
 

@@ -43,7 +43,7 @@ const singleLineSchema = z.string().regex(/^[^\r\n]+$/, 'is not one line')
  */
 const levelSchema = z.enum(['decoded', 'stored'])
 
-const backupObjectSchema = z.strictObject({
+const backupObjectSchema = z.object({
   name: storedObjectNameSchema,
   bytes: sizeSchema,
   sha256: digestSchema,
@@ -53,11 +53,12 @@ const backupObjectSchema = z.strictObject({
   content: objectContentSchema,
 })
 
-const manifestSchema = z.strictObject({
+/** Fields of later releases are ignored. A change of meaning raises `version`. */
+const manifestSchema = z.object({
   format: z.literal('dcosctl-backup'),
   version: z.literal(1),
   backup: backupIdSchema,
-  cluster: z.strictObject({ name: singleLineSchema, id: singleLineSchema }),
+  cluster: z.object({ name: singleLineSchema, id: singleLineSchema }),
   dcosctl: singleLineSchema,
   started: timestampSchema,
   finished: timestampSchema,
@@ -65,10 +66,10 @@ const manifestSchema = z.strictObject({
   host: singleLineSchema,
   way: z.enum(['files', 'stopped', 'api']),
   encryption: z.enum(['none', 'age']),
-  levels: z.strictObject({ decoded: z.literal(true), stored: z.boolean() }),
+  levels: z.object({ decoded: z.literal(true), stored: z.boolean() }),
   objects: z.array(backupObjectSchema).min(1),
   /** What is missing in this backup, and why. */
-  absent: z.array(z.strictObject({ what: z.string().min(1), why: z.string().min(1) })),
+  absent: z.array(z.object({ what: z.string().min(1), why: z.string().min(1) })),
   /** SHA-256 of SHA256SUMS. */
   sums: digestSchema,
 })
@@ -100,7 +101,7 @@ export function isBackupId(candidateName: string): boolean {
 }
 
 /**
- * Serializes a manifest. Its digest covers every byte before the digest's own line: `head -n -2 manifest.json |
+ * Serializes a new manifest. Its digest covers every byte before the digest's own line: `head -n -2 manifest.json |
  * sha256sum`.
  * @throws ZodError for an invalid manifest, RangeError for one that is too large to be read again
  */
@@ -114,7 +115,17 @@ export function serializeManifest(manifest: Manifest): Buffer {
   return Buffer.concat([bytesBeforeDigest, Buffer.from(lastLines(sha256Hex(bytesBeforeDigest)))])
 }
 
-export const manifestDigest = (manifest: Manifest): string => sha256Hex(serializeManifest(manifest))
+/** Keyed by identity, so that a changed copy of a manifest can't pass for the one that was signed. */
+const storedBytesByManifest = new WeakMap<Manifest, Buffer>()
+
+/** Returns the bytes that a manifest was parsed from. Only these are signed, compared and copied. */
+export function getStoredBytes(manifest: Manifest): Buffer {
+  const storedBytes = storedBytesByManifest.get(manifest)
+  if (!storedBytes) throw new Error(`the manifest of ${manifest.backup} does not come from parseManifest`)
+  return storedBytes
+}
+
+export const manifestDigest = (manifest: Manifest): string => sha256Hex(getStoredBytes(manifest))
 
 /**
  * Parses a manifest and checks its own digest.
@@ -129,10 +140,12 @@ export function parseManifest(manifestBytes: Uint8Array): Manifest {
   }
   const jsonText = `${new TextDecoder('utf-8', { fatal: true }).decode(bytesBeforeDigest).trimEnd().slice(0, -1)}}`
   const parseResult = manifestSchema.safeParse(JSON.parse(jsonText))
-  if (parseResult.success) return parseResult.data
-  throw new ManifestError(
-    `it is whole, but not a manifest of version 1: ${withoutLineBreaks(z.prettifyError(parseResult.error))}`,
-  )
+  if (!parseResult.success)
+    throw new ManifestError(
+      `it is whole, but not a manifest of version 1: ${withoutLineBreaks(z.prettifyError(parseResult.error))}`,
+    )
+  storedBytesByManifest.set(parseResult.data, Buffer.from(manifestBytes))
+  return parseResult.data
 }
 
 function lastLines(manifestSha256: string): string {

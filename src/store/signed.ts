@@ -5,7 +5,7 @@ import { formatSshPublicKey, type PrivateSshKey, parseEd25519PublicKey, sshKeyFi
 import { createSshSignature, verifySshSignature } from '../formats/ssh-signature.ts'
 import { readStreamToBuffer } from './bytes.ts'
 import { getFurtherSignaturePrefix } from './folders.ts'
-import { type Manifest, serializeManifest, signatureFileName } from './manifest.ts'
+import { getStoredBytes, type Manifest, signatureFileName } from './manifest.ts'
 import { isObjectNotFoundError, type Store } from './store.ts'
 
 /** The signature namespace, as passed to `ssh-keygen -Y verify -n`. */
@@ -99,7 +99,7 @@ export async function readSignature(
 ): Promise<{ readonly signed: SignatureStatus; readonly bytes?: Buffer }> {
   try {
     const bytes = await readStreamToBuffer(await store.get(key), maxSignatureBytes)
-    return { signed: checkSignature(serializeManifest(manifest), bytes.toString('latin1'), trustedSigners), bytes }
+    return { signed: checkSignature(getStoredBytes(manifest), bytes.toString('latin1'), trustedSigners), bytes }
   } catch (error) {
     if (isObjectNotFoundError(error)) return { signed: { by: 'nobody' } }
     if (error instanceof RangeError) return { signed: { by: 'bad-signature', why: 'it is too long for a signature' } }

@@ -15,7 +15,7 @@ import { isUnreadableRecordError, type Store } from './store.ts'
 export const verificationLevels = ['stored', 'decoded', 'opened', 'drilled'] as const
 export type VerificationLevel = (typeof verificationLevels)[number]
 
-const recordSchema = z.strictObject({
+const recordSchema = z.object({
   format: z.literal('dcosctl-verified'),
   version: z.literal(1),
   backup: z.string(),
@@ -23,7 +23,7 @@ const recordSchema = z.strictObject({
   /** When each level was last reached. Levels that failed last time are missing. */
   reached: z.partialRecord(z.enum(verificationLevels), z.iso.datetime()),
   /** The last failure; null if the last verification succeeded. */
-  failed: z.strictObject({ at: z.iso.datetime(), level: z.enum(verificationLevels), why: z.string() }).nullable(),
+  failed: z.object({ at: z.iso.datetime(), level: z.enum(verificationLevels), why: z.string() }).nullable(),
 })
 export type VerificationRecord = z.output<typeof recordSchema>
 
@@ -69,10 +69,13 @@ export async function readVerificationRecord(
       await store.get(getVerificationRecordKey(cluster.name, backupName)),
       maxRecordBytes,
     )
-    const parsed = signedRecordSchema.safeParse(JSON.parse(recordBytes.toString('utf8')))
+    const stored: object = JSON.parse(recordBytes.toString('utf8'))
+    const parsed = signedRecordSchema.safeParse(stored)
     if (!parsed.success || parsed.data.backup !== backupName || parsed.data.clusterId !== cluster.id) return undefined
     const { signature: signatureText, ...record } = parsed.data
-    return { ...record, signed: checkSignature(bytesOf(record), signatureText, trustedSigners) }
+    // The signature also covers the fields that this release does not know.
+    const signedBytes = bytesOf({ ...stored, signature: undefined })
+    return { ...record, signed: checkSignature(signedBytes, signatureText, trustedSigners) }
   } catch (error) {
     if (isUnreadableRecordError(error)) return undefined
     throw error

@@ -182,6 +182,7 @@ const ownMistakes = [
   'src/clients/ssh/host-pool.ts',
   'src/store/backup-folder.ts',
   'src/store/compress.ts',
+  'src/store/manifest.ts',
   'src/store/verified.ts',
   'src/clients/zookeeper/session/socket-client.ts',
 ]

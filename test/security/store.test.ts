@@ -14,8 +14,10 @@ import { formatSshPublicKey, type PrivateSshKey, sshKeyFingerprint } from '../..
 import { planRestore } from '../../src/operations/restore/plan-restore.ts'
 import { createAgeEncrypter } from '../../src/store/age.ts'
 import { createBackupWriter } from '../../src/store/backup-writer.ts'
-import { bytesToStream, readStreamToBuffer } from '../../src/store/bytes.ts'
+import { bytesToStream, readStreamToBuffer, sha256Hex } from '../../src/store/bytes.ts'
+import { copyBackup } from '../../src/store/copy-backup.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
+import { getVerificationRecordKey } from '../../src/store/folders.ts'
 import {
   type Manifest,
   manifestDigest,
@@ -24,8 +26,9 @@ import {
   signatureFileName,
 } from '../../src/store/manifest.ts'
 import { readManifest } from '../../src/store/read-manifest.ts'
+import { createBackupSignature } from '../../src/store/signed.ts'
 import type { Store } from '../../src/store/store.ts'
-import { type VerificationRecord, writeVerificationRecord } from '../../src/store/verified.ts'
+import { readVerificationRecord, type VerificationRecord, writeVerificationRecord } from '../../src/store/verified.ts'
 import { contentOf } from '../unit/store/content-of.ts'
 import { backupAt, takeBackupAt } from '../unit/store/history.ts'
 import { assessed } from '../unit/store/list-backups.ts'
@@ -152,6 +155,53 @@ test('what a manifest says is shown in its own lines, before anybody knows who w
   )
   expect(shown).toContain('curl')
   expect(shown).not.toMatch(/^(Try this| *\*)/m)
+})
+
+describe('fields of a later release', () => {
+  const signers = [{ name: 'us', publicKey: ownKey.publicKey }]
+  const json = (value: object) => `${JSON.stringify(value, undefined, 2)}\n`
+
+  /** Gives Tuesday's manifest a new field in each of its objects, and a digest that fits. */
+  async function addFields(store: Store): Promise<Buffer> {
+    const text = String(await read(store, `${tuesday}/${manifestFileName}`))
+    const body = text.slice(0, text.lastIndexOf('  "sha256"')).replaceAll('{\n', '{ "later": 1,\n')
+    const bytes = Buffer.from(`${body}  "sha256": "${sha256Hex(Buffer.from(body))}"\n}\n`)
+    await write(store, `${tuesday}/${manifestFileName}`, bytes)
+    return bytes
+  }
+
+  test('in a manifest are ignored, and a copy keeps them with their signature', async () => {
+    const { store, verify } = await orchard()
+    const bytes = await addFields(store)
+    await write(store, `${tuesday}/${signatureFileName}`, Buffer.from(createBackupSignature(bytes, ownKey)))
+    const to = createDirectoryStore(scratch())
+
+    await copyBackup({ from: store, to, cluster, signers }, await manifestOf(store, tuesday))
+
+    expect(await verify(tuesday)).toBeUndefined()
+    expect(await read(to, `${tuesday}/${manifestFileName}`)).toEqual(bytes)
+  })
+
+  test("can't be added to a manifest that is signed", async () => {
+    const { store, verify } = await orchard()
+    await addFields(store)
+
+    expect(await verify(tuesday)).toContain('badly signed')
+  })
+
+  test('in a verification record are ignored, and covered by its signature', async () => {
+    const { store } = await orchard()
+    const known = { format: 'dcosctl-verified', version: 1, backup: tuesday, clusterId: cluster.id, failed: null }
+    const record = { later: 1, ...known, reached: {} }
+    const signature = createBackupSignature(Buffer.from(json(record)), ownKey)
+    const signerOf = async (stored: object) => {
+      await store.put(getVerificationRecordKey(cluster.name, tuesday), bytesToStream(Buffer.from(json(stored))))
+      return (await readVerificationRecord(store, cluster, tuesday, signers))?.signed.by
+    }
+
+    expect(await signerOf({ ...record, signature })).toBe('trusted')
+    expect(await signerOf({ ...record, later: 2, signature })).toBe('bad-signature')
+  })
 })
 
 test('a backup under another name is not believed: neither as it is, nor with its manifest made to fit', async () => {

@@ -6,7 +6,7 @@ import { backupReplacedSincePlanningError, openStoreNamedInPlan } from '../../cl
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { bytesToStream } from '../../store/bytes.ts'
-import { manifestDigest, serializeManifest } from '../../store/manifest.ts'
+import { getStoredBytes, manifestDigest } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, createBackupSignature, getSignatureKey } from '../../store/signed.ts'
 
@@ -25,7 +25,7 @@ export const signBackupHandler: ActionHandler<'sign-backup'> = {
     // A good signature stays, because its owner trusts the backup by it.
     const isSigned = (await checkBackupSignature(store, name, manifest, [])).by === 'unknown-signer'
     const fileKey = getSignatureKey(name, action.backup, isSigned ? sshKeyFingerprint(ownKey.key.publicKey) : undefined)
-    await store.put(fileKey, bytesToStream(Buffer.from(createBackupSignature(serializeManifest(manifest), ownKey.key))))
+    await store.put(fileKey, bytesToStream(Buffer.from(createBackupSignature(getStoredBytes(manifest), ownKey.key))))
     const signedStatus = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
     if (signedStatus.by !== 'trusted') throw new OperationError(`${fileKey} does not read back as it was written`)
     return `signed by ${signedStatus.name}, ${signedStatus.fingerprint}`

@@ -212,7 +212,7 @@ async function verifySessionCluster(
   return session
 }
 
-const credentialsSchema = z.strictObject({
+const credentialsSchema = z.object({
   id: z.string(),
   password: z.string(),
   lastZxid: z.string(),

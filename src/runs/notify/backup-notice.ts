@@ -7,7 +7,7 @@ import type { Suggestion } from '../../base/text/suggestion.ts'
 export type NotificationEvent = 'start' | 'success' | 'failure' | 'skipped'
 
 /** A summary of a complete backup, so that it can be reported without reading the store again. */
-export const goodBackupSummarySchema = z.strictObject({
+export const goodBackupSummarySchema = z.object({
   backup: z.string(),
   started: z.iso.datetime(),
   finished: z.iso.datetime(),
