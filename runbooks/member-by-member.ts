@@ -21,7 +21,7 @@ import {
 import { oneNodeAtATime } from './common.ts'
 import { pollEverySecond } from './gates.ts'
 import type { GateTimeouts } from './node-by-node.ts'
-import { installZookeeperUnitStep } from './restore-zookeeper.ts'
+import { installZookeeperUnitStep, trialTiming } from './restore-zookeeper.ts'
 import { describeRollout, type RolloutSettings, rollout } from './rollout.ts'
 
 /** The risk of stopping a server without which there is no quorum. */
@@ -76,13 +76,12 @@ const memberServesGate = (
     pollEverySecond(masterTiming),
   )
 
-/** A trial is made once. It has half an hour to answer, and a shorter limit of its own. */
 export const trialStartGate = (memberTrials: readonly MemberTrial[], zookeeperVersion?: string): Gate<Check> =>
   gate(
     'trial',
     `A copy of ${memberTrials.length === 1 ? memberTrials[0]?.node : 'each member'} starts${zookeeperVersion === undefined ? '' : ` with ${zookeeperVersion}`}, and serves its data`,
     { ask: 'members-can-start', members: memberTrials },
-    { within: 0, every: 1800, steady: 0 },
+    trialTiming,
   )
 
 export const trialStage = (trials: readonly MemberTrial[], trialVersion?: string): Stage<Action, Check> =>

@@ -12,9 +12,11 @@ import { resumablePlanFields } from './common.ts'
 import { memberSyncedGate, registrarRecoveredGate } from './gates.ts'
 import {
   buildStopReplaceDataStartBlock,
+  emptyTrialStage,
   installZookeeperUnitStep,
   type ReplaceMasterDataOptions,
   readyForSwapGate,
+  servicesCanStartGate,
 } from './restore-zookeeper.ts'
 
 export interface RebuildZookeeperOptions extends Omit<ReplaceMasterDataOptions, 'masters'> {
@@ -31,6 +33,7 @@ export function buildMasterZookeeperRebuildPlan(options: RebuildZookeeperOptions
     gates: [
       registrarRecoveredGate('Mesos: the other masters have their registrar logs', sourceNodes, timeouts.cluster),
       readyForSwapGate('zookeeper', { ...options, masters: [node] }, `${node} is reachable and has enough disk space`),
+      servicesCanStartGate('zookeeper', { masters: [node], timeouts }),
     ],
     prepareSteps: [],
   })
@@ -88,6 +91,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, pr
         buildOthersInSyncGate('others-can-fill'),
         ...gates,
       ]),
+      ...(runbook === 'rebuild-member' ? [emptyTrialStage(rebuiltNodeAsList)] : []),
       stage('lay', 'Prepare an empty data folder', [
         step('empty', `Prepare an empty data folder on ${node}`, { do: 'lay-empty-zookeeper', node, room: minKib }),
         ...prepareSteps,

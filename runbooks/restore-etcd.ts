@@ -9,7 +9,12 @@ import { toNoteFields } from '../src/plan/notes.ts'
 import type { Gate, GateTiming, Stage } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
 import { zookeeperQuorumGate } from './gates.ts'
-import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions, readyForSwapGate } from './restore-zookeeper.ts'
+import {
+  buildStopReplaceDataStartBlock,
+  type ReplaceMasterDataOptions,
+  readyForSwapGate,
+  servicesCanStartGate,
+} from './restore-zookeeper.ts'
 
 export interface RestoreEtcdOptions extends ReplaceMasterDataOptions {
   readonly stageAction: ActionOf<'lay-etcd-image'>
@@ -27,6 +32,7 @@ export function buildRestoreEtcdPlan(options: RestoreEtcdOptions): DcosPlan {
         readyForSwapGate('etcd', options),
         // The unit of etcd does not start without ZooKeeper. The health of etcd itself is not required.
         zookeeperQuorumGate(masters, timeouts.cluster),
+        servicesCanStartGate('etcd', options),
       ]),
       stage('lay', 'Prepare the restored data on every master', [
         step('image', 'Build a new member from the snapshot on every master', stageAction),

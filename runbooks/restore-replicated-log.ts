@@ -11,7 +11,12 @@ import {
   registrarRecoveredGate,
   zookeeperQuorumGate,
 } from './gates.ts'
-import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions, readyForSwapGate } from './restore-zookeeper.ts'
+import {
+  buildStopReplaceDataStartBlock,
+  type ReplaceMasterDataOptions,
+  readyForSwapGate,
+  servicesCanStartGate,
+} from './restore-zookeeper.ts'
 
 export interface RestoreReplicatedLogsOptions extends ReplaceMasterDataOptions {
   readonly stageAction: ActionOf<'lay-log-image'>
@@ -27,6 +32,7 @@ export function buildRestoreReplicatedLogsPlan(options: RestoreReplicatedLogsOpt
       stage('preflight', 'Check that every master is ready', [
         readyForSwapGate('replicated-log', options),
         zookeeperQuorumGate(masters, timeouts.cluster),
+        servicesCanStartGate('replicated-log', options),
       ]),
       stage('lay', 'Copy the restored logs to every master', [
         step('image', 'Copy the same logs to every master', stageAction),

@@ -6,7 +6,7 @@ import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check, StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { toNoteFields } from '../src/plan/notes.ts'
-import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
+import type { Gate, GateTiming, NodeName, Stage, Step } from '../src/plan/types.ts'
 import type { VolumeGuard } from '../src/plan/volumes.ts'
 import type { BasePlanOptions } from './common.ts'
 import {
@@ -57,6 +57,7 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
           options,
           `Every master is reachable, runs DC/OS ${dcosVersion} and has enough disk space`,
         ),
+        servicesCanStartGate('zookeeper', options),
       ]),
       // Do everything slow or likely to fail (store, network, full disk) first, while ZooKeeper still runs.
       stage('lay', 'Copy the restored data to every master', [
@@ -147,6 +148,31 @@ export const readyForSwapGate = (
 ): Gate<Check> =>
   gate('ready', gateTitle, { ask: 'ready-for-swap', what: dataKind, masters, version, room: minKib }, timeouts.cluster)
 
+export const servicesCanStartGate = (
+  what: RestoredDataKind,
+  { masters, timeouts }: Pick<ReplaceMasterDataOptions, 'masters' | 'timeouts'>,
+): Gate<Check> =>
+  gate(
+    'can-start',
+    'The services that run can start again',
+    { ask: 'services-can-start', what, masters },
+    { ...timeouts.cluster, steady: 0 },
+  )
+
+/** A trial is made once. It has half an hour to answer, and a shorter limit of its own. */
+export const trialTiming: GateTiming = { within: 0, every: 1800, steady: 0 }
+
+/** Only the programs and their settings matter, since the data will be replaced. */
+export const emptyTrialStage = (memberNames: readonly NodeName[]): Stage<Action, Check> =>
+  stage('start', `Start a trial copy of ${memberNames.length === 1 ? memberNames[0] : 'each member'}`, [
+    gate(
+      'trial',
+      'Each server that serves would start again',
+      { ask: 'members-can-start', members: memberNames.map(node => ({ node })), isForRestore: true },
+      trialTiming,
+    ),
+  ])
+
 export interface RestoreEnsembleOptions extends Omit<RestoreZookeeperOptions, 'version'> {
   readonly withoutUnit: readonly NodeName[]
 }
@@ -169,6 +195,7 @@ export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosP
           timeouts.cluster,
         ),
       ]),
+      emptyTrialStage(memberNames),
       stage('lay', 'Copy the restored data to every member', [
         step('image', 'Copy the same data to every member', action),
         ...withoutUnit.map(installZookeeperUnitStep),

@@ -97,6 +97,7 @@ const checks: Record<Check['ask'], CheckTraits> = {
   'servers-have-lists': { guards: 'quorum' },
   'servers-in-sync': { guards: 'quorum' },
   'service-answers': { guards: 'nothing' },
+  'services-can-start': { guards: 'quorum' },
   'still-healthy': { guards: 'rollout' },
   'store-writable': { guards: 'nothing', writes: true },
   'subtree-as-backup': { guards: 'nothing' },

@@ -331,6 +331,7 @@ const dcosOnlyKeys = {
 
 const ensembleUpgradeSchema = z.strictObject({
   installCommand: z.string().min(1).optional(),
+  trialStart: z.enum(['required', 'if-possible']).optional(),
   secrets: commandSecretsSchema,
   /** `login` is USER:PASSWORD. It goes to this server alone, since a plan file may name any other. */
   archiveServer: z.strictObject({ url: httpUrl, login: secretSourceSchema }).optional(),

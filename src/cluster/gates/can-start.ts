@@ -1,5 +1,6 @@
 // Checks that a node's services can start again, before they are stopped.
 
+import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { shell } from '../../base/text/suggestion.ts'
@@ -8,16 +9,18 @@ import { fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import { dcosInstallDir } from '../dcos/install-script.ts'
-import { suggestUnitRestart } from '../dcos/units.ts'
+import { dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
 import { discoverAgents, fetchAgents, findLeadingMaster, getAgentName } from '../discovery/mesos-leader.ts'
 import { fetchNextStart } from '../discovery/next-start.ts'
+import { isConnectionFailure, provesServiceDown } from '../discovery/outage.ts'
 import { createCachedRequest } from '../discovery/request-cache.ts'
+import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
 import { findAgentIdentityProblems } from '../next-start/agent-identity.ts'
 import { findAgentProblems } from '../next-start/agent-problems.ts'
 import { findMasterProblems } from '../next-start/master-problems.ts'
 import { findInvalidFlags } from '../next-start/mesos-problems.ts'
 import { isFlagOn, type MesosStart } from '../next-start/mesos-start.ts'
-import { findStartProblems, suggestStartFix, type UnitProblem } from '../next-start/next-start.ts'
+import { findStartProblems, type NextStart, suggestStartFix, type UnitProblem } from '../next-start/next-start.ts'
 import { collectProblems, type FoundProblems } from '../next-start/problem.ts'
 import { type GateCheck, mayRepairNode } from './checker.ts'
 import { probeRegistration } from './registration.ts'
@@ -95,21 +98,14 @@ export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async (
   isRetry,
   run,
 ) => {
-  const masterCount = listMasterNames(ctx).length
   const problemsPerMaster = await Promise.all(
     masters.map(async masterName => {
       const nextStartConfig = await fetchNextStart(ctx, masterName, reinstalls).catch(error => {
         // What is reinstalled may have no units left.
         if (!onlyKeptSettings) throw error
       })
-      const masterAddress = ctx.nodes.get(masterName)?.address ?? ''
       if (!nextStartConfig) return []
-      const startProblems = await findStartProblems(nextStartConfig, () =>
-        collectProblems([
-          findMasterProblems(nextStartConfig.mesos, { address: masterAddress, masterCount }),
-          findLockedOutAgents(ctx, nextStartConfig.mesos),
-        ]),
-      )
+      const startProblems = await findProblemsOfMaster(ctx, masterName, nextStartConfig)
       return [[masterName, onlyKeptSettings ? startProblems.filter(isInKeptFile) : startProblems] as const]
     }),
   )
@@ -120,6 +116,54 @@ export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async (
   const saw = `Mesos is not running on ${formatShortList(stopped)}, so dcosctl can't tell how it would start`
   if (onlyKeptSettings || mayRepairNode(isRetry, run)) return { well: true, saw, wanted, warning: saw }
   return { well: false, unknown: true, saw, wanted, remedy: suggestUnitRestart(stopped[0] ?? '', 'mesosMaster') }
+}
+
+function findProblemsOfMaster(
+  ctx: ClusterContext,
+  node: NodeName,
+  nextStart: NextStart,
+): Promise<readonly UnitProblem[]> {
+  const master = { address: ctx.nodes.get(node)?.address ?? '', masterCount: listMasterNames(ctx).length }
+  return findStartProblems(nextStart, () =>
+    collectProblems([findMasterProblems(nextStart.mesos, master), findLockedOutAgents(ctx, nextStart.mesos)]),
+  )
+}
+
+/** An emergency must not wait: a master whose ZooKeeper is down is not checked, and one that can't be checked passes. */
+export const servicesCanStartCheck: GateCheck<'services-can-start'> = async ({ what, masters }, ctx) => {
+  const isRestarted = async ({ unitName, suggestion }: UnitProblem): Promise<boolean> => {
+    if (what === 'etcd') return unitName === dcosUnits.etcd
+    if (unitName === dcosUnits.mesosMaster) return what === 'zookeeper' || suggestion !== 'rebuild-log'
+    if (what !== 'zookeeper') return false
+    // Mesos and Marathon exit when they lose their sessions. Marathon's unit waits for a leader, who may need this restore.
+    if (unitName === dcosUnits.marathon) return findLeadingMaster(ctx).then(Boolean, () => false)
+    return unitName === dcosUnits.zookeeper
+  }
+  /** Returns its problems, or why it was not checked. */
+  async function check(node: NodeName): Promise<readonly UnitProblem[] | string> {
+    if (what === 'zookeeper' && (await fetchZookeeperState(ctx, node).then(() => false, provesServiceDown)))
+      return 'ZooKeeper does not serve anyway'
+    try {
+      const nextStart = await fetchNextStart(ctx, node, false)
+      if (!nextStart) return 'Mesos is not running'
+      const problems = await findProblemsOfMaster(ctx, node, nextStart)
+      const counts = await Promise.all(problems.map(isRestarted))
+      return problems.filter((_, index) => counts[index])
+    } catch (error) {
+      // The restore could not go on without that master either.
+      if (isConnectionFailure(error)) throw error
+      await ctx.hosts.host(node)
+      return errorMessage(error)
+    }
+  }
+  const found = await Promise.all(masters.map(async node => [node, await check(node)] as const))
+  const verdict = toVerdict(
+    new Map(found.map(([node, problems]) => [node, typeof problems === 'string' ? [] : problems])),
+  )
+  const warning = found
+    .flatMap(([node, reason]) => (typeof reason === 'string' ? `not checked on ${node}: ${reason}` : []))
+    .join('; ')
+  return verdict.well && warning ? { ...verdict, saw: warning, warning } : verdict
 }
 
 /** A master with the first flag refuses each agent without the second (Master::reregisterSlave). */

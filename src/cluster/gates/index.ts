@@ -11,7 +11,7 @@ import {
 } from './agent-registered.ts'
 import { allAgentsRegisteredCheck } from './agents-registered.ts'
 import { freshBackupCheck, storeWritableCheck } from './backups.ts'
-import { agentCanStartCheck, mastersCanStartCheck } from './can-start.ts'
+import { agentCanStartCheck, mastersCanStartCheck, servicesCanStartCheck } from './can-start.ts'
 import { databasesHealthyCheck, etcdRunsCheck } from './databases-healthy.ts'
 import { mastersPassDcosChecksCheck } from './dcos-checks.ts'
 import { hostsReadyForUpgradeCheck, upgradeScriptReachableCheck } from './hosts-ready.ts'
@@ -40,6 +40,7 @@ const checks = {
   'node-is-well': nodeHealthyCheck,
   'attributes-kept': agentCanStartCheck,
   'masters-can-start': mastersCanStartCheck,
+  'services-can-start': servicesCanStartCheck,
   'agent-registered': agentRegisteredCheck,
   'agent-not-awaited': agentNotAwaitingReregistrationCheck,
   'agent-joined': reinstalledAgentJoinedCheck,

@@ -1127,6 +1127,7 @@
 <check members-can-start>:
   .: object
   .ask: '"members-can-start"'
+  .isForRestore: boolean
   .members: array
   .members[]: object
   .members[].archive: object
@@ -1407,6 +1408,12 @@
   .ask: '"service-answers"'
   .node: string
   .service: '"agent" | "marathon" | "mesos" | "zookeeper"'
+<check services-can-start>:
+  .: object
+  .ask: '"services-can-start"'
+  .masters: array
+  .masters[]: string
+  .what: '"etcd" | "replicated-log" | "zookeeper"'
 <check still-healthy>:
   .: object
   .ask: '"still-healthy"'
@@ -1908,9 +1915,10 @@
     ready-for-swap> | <check registrar-recovered> | <check restored-data-serves> | <check same-as-model> | <check
     same-machine> | <check same-server> | <check script-reachable> | <check server-can-stop> | <check server-has-joined>
     | <check server-is-dead> | <check server-kept-data> | <check servers-can-elect> | <check servers-have-lists> |
-    <check servers-in-sync> | <check service-answers> | <check still-healthy> | <check store-writable> | <check
-    subtree-as-backup> | <check survives-reboot> | <check tasks-kept> | <check tasks-return> | <check tasks-survive> |
-    <check version-reads-data> | <check volumes-kept> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
+    <check servers-in-sync> | <check service-answers> | <check services-can-start> | <check still-healthy> | <check
+    store-writable> | <check subtree-as-backup> | <check survives-reboot> | <check tasks-kept> | <check tasks-return> |
+    <check tasks-survive> | <check version-reads-data> | <check volumes-kept> | <check zookeeper-at-rest> | <check
+    zookeeper-quorum> | object
   .check.ask: string
   .guardsRollout: boolean
   .id: string

@@ -1,4 +1,5 @@
 // A trial start on one real server: what it finds, and that it can't touch its host.
+import { appendFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { archivesUnavailable } from '../../lab/archive/archive.ts'
 import { until } from '../../lab/deadline.ts'
@@ -8,7 +9,7 @@ import { writeTo } from '../../lab/load/load.ts'
 import { create } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
 import { openSite, type Site, succeeds } from '../helpers/ensemble-site.ts'
-import { abandon, expectPauseAt, restart, runToEnd } from '../helpers/ensemble-upgrades.ts'
+import { abandon, confirm, expectPauseAt, restart, runToEnd } from '../helpers/ensemble-upgrades.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
 import type { Operator } from '../helpers/operator.ts'
 
@@ -111,11 +112,26 @@ describe('a trial start', unless(labUnavailable({ s3: false }) ?? archivesUnavai
     expect(await listLeftovers()).toBe('')
   })
 
-  test('is ended at its memory limit, which stops no run', async () => {
+  test('is ended at its memory limit, which is no pass', async () => {
     await setStartHook('head -c 3G /dev/zero | { tail; } >/dev/null; exit 1')
 
-    const said = await runToEnd(operator, 'run', 'resume')
+    const said = await expectPauseAt(operator, 'start/trial', ['run', 'resume'])
 
     expect(said).toMatch(/not tried on zk1: it (needed more than \d+ MiB of memory|was killed)/)
+    appendFileSync(operator.configPath, '\nupgrade: { trialStart: if-possible }\n')
+    expect(await runToEnd(operator, 'run', 'resume')).toContain('not tried on zk1')
+  })
+
+  test('comes before a restore, and has none of the data', async () => {
+    await succeeds(operator, 'backup')
+    await setStartHook('echo "Error: it has" $(ls /var/lib/zookeeper/version-2) only; exit 1')
+    const before = await describeLiveServer()
+
+    const said = await expectPauseAt(operator, 'start/trial', ['restore', 'latest', '--only', 'zookeeper', ...confirm])
+
+    expect(said).toContain('it has snapshot.0 only')
+    expect(await describeLiveServer()).toBe(before)
+    await setStartHook(':')
+    expect(await runToEnd(operator, 'run', 'resume')).not.toContain('not tried')
   })
 })

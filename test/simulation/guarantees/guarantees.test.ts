@@ -43,6 +43,7 @@ const testsByGuarantee = {
   7: [
     ['cluster/gates/can-start', 'is not taken down: %s'],
     [maintain, 'trial start in its own turn'],
+    ['operations/members/trial-end', '"not tried" is no pass'],
     ['operations/members/edited-settings', 'an edit that can not be read'],
   ],
   11: [['runs/check-hook', 'a failing hook keeps the next node up']],
@@ -87,6 +88,7 @@ const testsByGuarantee = {
   20: [['../e2e/restore/restore-by-hand', 'the lines that open a backup']],
   21: [
     ['sweep/whole-restore', 'ends with the same data on all masters'],
+    ['runbooks/restore-whole', 'nothing is stopped before it is known to start again'],
     ['sweep/undo-restore', 'stops nothing that it could not start again'],
     ['cluster/ensemble/container-hold', 'a policy that is still off is named'],
   ],

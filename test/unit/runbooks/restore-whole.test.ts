@@ -1,15 +1,21 @@
 // The plans of whole restores: one golden text each, and the rules they must never break.
 
 import { describe, expect, test } from 'vitest'
+import { buildEnsembleMemberRebuildPlan, buildMasterZookeeperRebuildPlan } from '../../../runbooks/rebuild-zookeeper.ts'
 import { buildRestoreEtcdPlan } from '../../../runbooks/restore-etcd.ts'
 import { buildRestoreIamParts, buildRestoreIamPlan } from '../../../runbooks/restore-iam.ts'
 import {
   buildRebuildReplicatedLogsPlan,
   buildRestoreReplicatedLogsPlan,
 } from '../../../runbooks/restore-replicated-log.ts'
-import { buildRestoreZookeeperPlan, type ReplaceMasterDataOptions } from '../../../runbooks/restore-zookeeper.ts'
+import {
+  buildRestoreEnsemblePlan,
+  buildRestoreZookeeperPlan,
+  type ReplaceMasterDataOptions,
+} from '../../../runbooks/restore-zookeeper.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
+import { listActions, listTopLevelParts } from '../../../src/plan/types.ts'
 import { checkAndFormatPlan } from '../plan/plan-text.ts'
 
 const masters = (count: number) => Array.from({ length: count }, (_, at) => `m${at + 1}`)
@@ -100,6 +106,44 @@ describe.each(Object.entries(plans))('%s', (name, plan) => {
     })
     const later = parts.slice(down + 1).flatMap(part => (part.kind === 'gate' ? [] : [part.id]))
     expect(later).toEqual(plan.runbook === 'restore-etcd' ? ['calico/v2-keys', 'calico/restart'] : [])
+  })
+})
+
+describe('nothing is stopped before it is known to start again', () => {
+  const listChecksBeforeFirstStep = (plan: DcosPlan) => {
+    const parts = listTopLevelParts(plan)
+    return parts
+      .slice(
+        0,
+        parts.findIndex(({ kind }) => kind !== 'gate'),
+      )
+      .flatMap(part => (part.kind === 'gate' ? part.check : []))
+  }
+  const rebuild = { ...usual(3), node: 'm1', sourceNodes: ['m2', 'm3'] }
+  const trialOf = (...nodes: string[]) => ({
+    ask: 'members-can-start',
+    members: nodes.map(node => ({ node })),
+    isForRestore: true,
+  })
+
+  test('on an ensemble', () => {
+    const [action] = listActions(zookeeper(3)).filter(each => each.do === 'lay-zookeeper-image')
+    const restore = action && buildRestoreEnsemblePlan({ ...usual(3), action, sample: [], withoutUnit: [] })
+
+    expect(restore && listChecksBeforeFirstStep(restore)).toContainEqual(trialOf('m1', 'm2', 'm3'))
+    expect(listChecksBeforeFirstStep(buildEnsembleMemberRebuildPlan({ ...rebuild, hasNoUnit: false }))).toContainEqual(
+      trialOf('m1'),
+    )
+  })
+
+  test('on DC/OS', () => {
+    const restores = Object.entries(plans).flatMap(([name, plan]) => (/\d masters?$/.test(name) ? plan : []))
+
+    for (const plan of [...restores, buildMasterZookeeperRebuildPlan(rebuild)])
+      expect(
+        listChecksBeforeFirstStep(plan).map(({ ask }) => ask),
+        plan.title,
+      ).toContain('services-can-start')
   })
 })
 

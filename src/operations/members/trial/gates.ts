@@ -5,13 +5,16 @@ import { errorMessage } from '../../../base/errors.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
 import { formatFullList } from '../../../base/text/format.ts'
 import { suggest, suggestAbandoningRun } from '../../../base/text/suggestion.ts'
+import { ScriptFailedError } from '../../../clients/ssh/errors.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { uploadInChunks } from '../../../cluster/context/upload-chunks.ts'
+import { isConnectionFailure } from '../../../cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { MemberTrial } from '../../../plan/actions/member.ts'
+import { omitFalse } from '../../../plan/builders.ts'
 import { type KeyNote, type Note, stopNote } from '../../../plan/notes.ts'
 import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
@@ -30,17 +33,24 @@ const makeNewFoldersScript = readScript(import.meta, 'scripts/make-new-folders.s
 /** The memory for the files of all members together, where the temporary folder has no room for them. */
 const maxBytes = 2 * 1024 * 1024 * 1024
 
-/** Trials that take longer are left out. The gate allows more. */
+/** Trials that take longer are ended. The gate allows more. */
 const maxTrialMinutes = 20
+const maxEmptyTrialMinutes = 3
 
-export const membersCanStartCheck: GateCheck<'members-can-start'> = async ({ members: memberTrials }, ctx, signal) => {
+const needsTrials = ({ file }: ClusterContext): boolean => file.upgrade.trialStart !== 'if-possible'
+
+export const membersCanStartCheck: GateCheck<'members-can-start'> = async (
+  { members: memberTrials, isForRestore = false },
+  ctx,
+  signal,
+) => {
   const trialResults = await Promise.all(
     memberTrials.map(async memberTrial => ({
       node: memberTrial.node,
-      ...(await tryMember(ctx, memberTrial, maxBytes / memberTrials.length, signal)),
+      ...(await tryMember(ctx, memberTrial, isForRestore, maxBytes / memberTrials.length, signal)),
     })),
   )
-  const overallVerdict = judgeTrials(trialResults)
+  const overallVerdict = judgeTrials(trialResults, needsTrials(ctx) && !isForRestore)
   const hasFailure = trialResults.some(({ kind }) => kind === 'failed')
   if (!hasFailure || !memberTrials.some(({ changes }) => changes)) return overallVerdict
   return { ...overallVerdict, remedy: suggestAbandoningRun('to try other values, end this run:') }
@@ -49,31 +59,34 @@ export const membersCanStartCheck: GateCheck<'members-can-start'> = async ({ mem
 async function tryMember(
   ctx: ClusterContext,
   memberTrial: MemberTrial,
+  hasEmptyData: boolean,
   maxDataBytes: number,
   signal: AbortSignal,
 ): Promise<TrialResult> {
   const { node, programs, beforeBoot = false, newFolders = [] } = memberTrial
   const isDown = await isMemberDown(ctx, node)
-  const live = isDown ? undefined : await fetchZookeeperState(ctx, node).catch(() => undefined)
   // Nothing may keep a member down, unless other programs would serve less than its files hold.
-  const leftOutResult = { kind: 'left-out', reason: 'it does not serve anyway' } as const
-  if (isDown && !programs) return leftOutResult
-  const timeoutSignal = AbortSignal.timeout(maxTrialMinutes * 60_000)
+  const downResult = { kind: 'left-out', reason: 'it does not serve anyway', isExpected: true } as const
+  if (isDown && !programs) return downResult
+  const liveState = isDown || hasEmptyData ? undefined : await fetchZookeeperState(ctx, node).catch(() => undefined)
+  const maxMinutes = hasEmptyData ? maxEmptyTrialMinutes : maxTrialMinutes
+  const timeoutSignal = AbortSignal.timeout(maxMinutes * 60_000)
   const listChanges = (host: Host, trialFolder: string) => prepareChanges(ctx, memberTrial, host, trialFolder, signal)
-  try {
-    const trialRequest = { node, liveState: live, listChanges, hasOtherPrograms: programs !== undefined, maxDataBytes }
-    const trialResult = await tryStart(
-      ctx,
-      { ...trialRequest, beforeBoot, newFolders },
-      AbortSignal.any([signal, timeoutSignal]),
-    )
-    const isNoReasonToStayDown =
-      trialResult.kind === 'failed' ? !trialResult.losesData : trialResult.kind === 'cut-short'
-    return isDown && isNoReasonToStayDown ? leftOutResult : trialResult
-  } catch (error) {
-    if (timeoutSignal.aborted) return { kind: 'left-out', reason: `it took more than ${maxTrialMinutes} min` }
-    throw error
-  }
+  const trialRequest = { node, liveState, listChanges, hasOtherPrograms: programs !== undefined, maxDataBytes }
+  const result = await tryStart(
+    ctx,
+    { ...trialRequest, beforeBoot, newFolders, hasEmptyData },
+    AbortSignal.any([signal, timeoutSignal]),
+  ).catch((error: unknown): TrialResult => {
+    if (timeoutSignal.aborted) return { kind: 'left-out', reason: `it took more than ${maxMinutes} min` }
+    // A script fails on a host whose /var/tmp is read-only, for example. A lost connection says nothing about the host.
+    if (signal.aborted || !(hasEmptyData ? !isConnectionFailure(error) : error instanceof ScriptFailedError))
+      throw error
+    return { kind: 'cut-short', reason: errorMessage(error) }
+  })
+  if (!isDown || result.kind === 'passed') return result
+  if (result.kind === 'failed') return result.losesData ? result : downResult
+  return { ...result, isExpected: true }
 }
 
 /** Returns the scripts of the run's own steps. In a rehearsal, nobody has brought the archive yet. */
@@ -117,38 +130,47 @@ const mergeTexts = (texts: readonly (readonly [NodeName, string])[], format: (no
     format(formatFullList(sameTextPairs.map(([node]) => node)), text),
   )
 
-export function judgeTrials(trialResults: readonly (TrialResult & { readonly node: NodeName })[]): CheckVerdict {
-  const expectedText = 'servers that come back'
-  const listNodeReasonPairs = (resultKind: 'failed' | 'left-out' | 'cut-short') =>
-    trialResults.flatMap(result => (result.kind === resultKind ? [[result.node, result.reason] as const] : []))
-  const failures = listNodeReasonPairs('failed')
-  const cutShort = listNodeReasonPairs('cut-short')
-  if (failures.length > 0 || cutShort.length > 0)
+/** @param mustRun true if a trial that can't run fails the gate */
+export function judgeTrials(
+  trialResults: readonly (TrialResult & { readonly node: NodeName })[],
+  mustRun: boolean,
+): CheckVerdict {
+  const wanted = 'servers that come back'
+  const failures = trialResults.flatMap(result =>
+    result.kind === 'failed' ? [[result.node, result.reason] as const] : [],
+  )
+  const withoutResult = trialResults.filter(result => result.kind !== 'passed' && result.kind !== 'failed')
+  const missing = withoutResult.filter(({ isExpected }) => mustRun && !isExpected)
+  const describeUntried = (untried: readonly { readonly node: NodeName; readonly reason: string }[]) =>
+    mergeTexts(
+      untried.map(({ node, reason }) => [node, reason]),
+      (nodesText, reason) => `not tried on ${nodesText}: ${reason}`,
+    )
+  if (failures.length > 0 || missing.length > 0)
     return {
       well: false,
       saw: [
         ...mergeTexts(failures, (nodesText, reason) => `in a trial on ${nodesText}, the server ${reason}`),
-        ...mergeTexts(cutShort, (nodesText, reason) => `the trial on ${nodesText} ended without a result: ${reason}`),
+        ...describeUntried(missing),
       ].join('; '),
-      wanted: expectedText,
+      wanted,
       remedy:
         failures.length > 0
           ? 'the live servers still run; fix what the trial names, in their Java, programs, settings or data'
-          : suggest`the live servers still run, and a resume tries again; or go on without that trial:  ${gateOverrideCommandTemplate}`,
+          : suggest`the live servers still run, and a resume tries again. If trials can never run here, set \`upgrade.trialStart: if-possible\` in the cluster file. To go on without this one:  ${gateOverrideCommandTemplate}`,
       // To go on without a trial is not to accept one that fails.
-      affected: [...failures.map(([node]) => node), ...cutShort.map(([node]) => `${node} untried`)],
+      affected: [...failures.map(([node]) => node), ...missing.map(({ node }) => `${node} untried`)],
     }
   const passedTrials = trialResults.filter(trialResult => trialResult.kind === 'passed')
-  const untriedNodeAspects = passedTrials.flatMap(({ node, untried }) => untried.map(aspect => [node, aspect] as const))
   const triedNotes = passedTrials.length > 0 ? [`tried on ${formatFullList(passedTrials.map(({ node }) => node))}`] : []
-  const untriedNotes = [
-    ...mergeTexts(untriedNodeAspects, (nodesText, untriedAspect) => `not tried on ${nodesText}: ${untriedAspect}`),
-    ...mergeTexts(listNodeReasonPairs('left-out'), (nodesText, reason) => `not tried on ${nodesText}: ${reason}`),
-  ]
+  const untriedNotes = describeUntried([
+    ...passedTrials.flatMap(({ node, untried }) => untried.map(reason => ({ node, reason }))),
+    ...withoutResult,
+  ])
   return {
     well: true,
     saw: [...triedNotes, ...untriedNotes].join('; '),
-    wanted: expectedText,
+    wanted,
     ...(untriedNotes.length > 0 && { warning: untriedNotes.join('; ') }),
   }
 }
@@ -158,16 +180,34 @@ export async function describeLeftOutTrials(
   ctx: ClusterContext,
   candidates: readonly NodeName[],
 ): Promise<readonly Note[]> {
-  const skipReasonsPerNode = await Promise.all(
-    candidates.map(async node => {
-      const trialSkipReason = await inspectHostForTrial(ctx, node).then(({ skipReason }) => skipReason, errorMessage)
-      return trialSkipReason === undefined ? [] : [[node, trialSkipReason.replace(/\.$/, '')] as const]
-    }),
+  const inspections = await Promise.all(
+    candidates.map(async node => ({
+      node,
+      ...(await inspectHostForTrial(ctx, node).catch((error: unknown) => ({
+        skipReason: errorMessage(error).replace(/\.$/, ''),
+        isSkipExpected: false,
+        usesKerberos: false,
+      }))),
+    })),
   )
-  return [
-    ...mergeTexts(skipReasonsPerNode.flat(), (names, reason) => `The trial start is left out on ${names}: ${reason}.`),
+  const listReasons = (pauses: boolean) =>
+    inspections.flatMap(({ node, skipReason, isSkipExpected }) =>
+      skipReason !== undefined && pauses === (needsTrials(ctx) && !isSkipExpected) ? [[node, skipReason] as const] : [],
+    )
+  const withKerberos = inspections.flatMap(({ node, skipReason, usesKerberos }) =>
+    usesKerberos && !skipReason ? node : [],
+  )
+  return omitFalse<Note>(
+    ...mergeTexts(
+      listReasons(true),
+      (names, reason) =>
+        `The run will pause, because no trial start can run on ${names}: ${reason}. If that never changes, set \`upgrade.trialStart: if-possible\`.`,
+    ).map(text => stopNote(text)),
+    ...mergeTexts(listReasons(false), (names, reason) => `The trial start is left out on ${names}: ${reason}.`),
+    withKerberos.length > 0 &&
+      `On ${formatFullList(withKerberos)}, the trial start ends where the login with Kerberos needs the network.`,
     ...(await describeUntriedLogins(ctx, candidates)),
-  ]
+  )
 }
 
 /** The leader stops last, so in any other run a follower has logged in again before. */

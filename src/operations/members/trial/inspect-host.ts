@@ -42,10 +42,15 @@ export interface TrialPreconditions {
   readonly clientPort: number
   /** Why there can be no trial. */
   readonly skipReason: string | undefined
+  /** True if that is nothing to repair: dcosctl has no trial for this kind of installation, or no server runs. */
+  readonly isSkipExpected: boolean
+  /** True if the live server logs in with Kerberos, for which a trial has no network. */
+  readonly usesKerberos: boolean
   /** Why the server won't start, if that is clear without a trial. */
   readonly failure: string | undefined
   readonly start: ServerStart
   readonly beforeBoot: boolean
+  readonly hasEmptyData: boolean
   /** The limits and protections of its unit that only systemd can apply, as `NAME=VALUE`. */
   readonly restrictions: readonly string[]
   readonly memoryLimitBytes: number
@@ -57,7 +62,7 @@ export interface TrialPreconditions {
 export async function inspectHostForTrial(
   ctx: ClusterContext,
   node: NodeName,
-  beforeBoot = false,
+  { beforeBoot = false, hasEmptyData = false } = {},
 ): Promise<TrialPreconditions> {
   const [host, zookeeperSetup] = await Promise.all([ctx.hosts.host(node), inspectMemberHost(ctx, node)])
   const member = getEnsembleMember(ctx, node)
@@ -77,6 +82,8 @@ export async function inspectHostForTrial(
       dataDir,
       dataLogDir,
       beforeBoot: String(beforeBoot),
+      hasEmptyData: String(hasEmptyData),
+      jaasFile: zookeeperSetup.properties?.get('java.security.auth.login.config') ?? '',
       podmanContainer: container?.runtime === 'podman' ? container.id : '',
     },
     timeoutMs: 60_000,
@@ -107,6 +114,9 @@ export async function inspectHostForTrial(
       ? describeStartByHand(runAs, process.cwd, parseAssignments(readSection('environment'), '\0'), process.argv)
       : describeStartByHand(runAs, '/', defaultEnvironment, ['/bin/sh', '-c', configuredStartLine ?? ''])
   const unsupportedSetting = unitFacts && findSettingThatPreventsTrial(unitFacts.unitText)
+  const unsupportedReason = unsupportedSetting
+    ? `its unit has ${unsupportedSetting}=, which a trial can't imitate`
+    : readSection('unsupported') || undefined
   const preTouchesHeap = process?.argv.includes('-XX:+AlwaysPreTouch') ?? false
   const { memoryLimitBytes: trialMemoryLimitBytes, shortageMessage } = measureSpace(
     readSection('sizes'),
@@ -120,14 +130,17 @@ export async function inspectHostForTrial(
       [...(container?.publishedPorts ?? [])].find(([, { port }]) => port === member.clientPort)?.[0] ??
       member.clientPort,
     skipReason:
+      unsupportedReason ??
       zookeeperSetup.whySettingsAreUnknown ??
       (container && member.unit ? await findWhyNextContainerIsUnknown(host, container, member.unit) : undefined) ??
       (readSection('lacks').split('\n')[0] || undefined) ??
-      (unsupportedSetting && `its unit has ${unsupportedSetting}=, which a trial can't imitate`) ??
       (unitFacts || process || configuredStartLine !== undefined ? shortageMessage : 'it is stopped, and has no unit'),
+    isSkipExpected: unsupportedReason !== undefined || !(process || zookeeperSetup.whySettingsAreUnknown),
+    usesKerberos: Number(readSection('kerberos')) > 0,
     failure: unitFacts && [unitFacts, ...neededUnits].map(findWhyUnitDoesNotStart).find(reason => reason !== undefined),
     start: serverStart,
     beforeBoot,
+    hasEmptyData,
     // The files say nothing about a unit that systemd has not read again.
     restrictions: unitFacts?.unit.get('NeedDaemonReload') === 'no' ? listRestrictions(unitFacts.unitText) : [],
     memoryLimitBytes: trialMemoryLimitBytes,

@@ -8,6 +8,7 @@ import type { Host } from '../../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { zookeeperCopyScript } from '../../../formats/zookeeper/hot-copy.ts'
+import { buildEmptySnapshot } from '../../../formats/zookeeper/write-snapshot.ts'
 import { type ListeningSocket, parseListeningSockets } from '../listening-sockets.ts'
 import { describeContainerTrial } from './container-trial.ts'
 import { reservedDiskBytes, type TrialPreconditions } from './inspect-host.ts'
@@ -42,6 +43,9 @@ export class TrialFailedError extends OperationError {}
 
 /** The trial shows nothing, for a reason that is not the server's. */
 export class TrialLeftOutError extends OperationError {}
+
+/** The start needs what the trial is cut off from. */
+export class TrialNeedsNetworkError extends TrialLeftOutError {}
 
 /** The trial shows nothing, and nobody knows whether the server would meet the same end. */
 export class TrialCutShortError extends TrialLeftOutError {}
@@ -94,7 +98,7 @@ export class Sandbox {
    * @param changeScripts root's scripts that change the trial's files as the run will change the real ones
    */
   async prepare(
-    { setup, hostSetup, start, beforeBoot, memoryLimitBytes, systemdVersion }: TrialPreconditions,
+    { setup, hostSetup, start, beforeBoot, hasEmptyData, memoryLimitBytes, systemdVersion }: TrialPreconditions,
     changeScripts: readonly string[],
   ): Promise<void> {
     const { config, dataDir, dataLogDir, process, servers, clientHost, secureClientHost } = setup
@@ -108,6 +112,7 @@ export class Sandbox {
       // Below the limit of the control group, so that the supervisor can name the cause.
       memoryKib: String(Math.floor((memoryLimitBytes * 0.9) / 1024)),
       diskKib: String(reservedDiskBytes / 2 / 1024),
+      onlySnapshot: hasEmptyData ? buildEmptySnapshot().toString('base64') : '',
       namespaces: containerTrial ? '' : 'unshare -m -n -p -f',
       ...containerTrial?.variables,
     }
@@ -251,7 +256,8 @@ export class Sandbox {
     if (trialState === 'cut-short') throw new TrialCutShortError(stateDetail)
     if (trialState === 'ended') {
       const cause = quoteServerError([...waitScriptOutput.matchAll(/^log (.*)$/gm)].map(([, logLine = '']) => logLine))
-      if (isCausedByIsolation(cause)) throw new TrialLeftOutError(`its start needs the network or systemd (${cause})`)
+      if (isCausedByIsolation(cause))
+        throw new TrialNeedsNetworkError(`its start needs the network or systemd (${cause})`)
       if (stateDetail === '137' && !cause.includes('OutOfMemory')) throw new TrialCutShortError('it was killed')
       throw new TrialFailedError(cause === '' ? `${failureText}, without a message` : `${failureText}: ${cause}`)
     }

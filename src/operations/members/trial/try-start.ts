@@ -24,7 +24,7 @@ import { offersDigestMd5 } from '../server-traits.ts'
 import { inspectHostForTrial, type TrialPreconditions } from './inspect-host.ts'
 import { prepareDigestCheck } from './loaded-digest.ts'
 import { buildWriteTest, describeSizeLimits } from './next-start.ts'
-import { Sandbox, TrialCutShortError, TrialFailedError, TrialLeftOutError } from './sandbox.ts'
+import { Sandbox, TrialCutShortError, TrialFailedError, TrialLeftOutError, TrialNeedsNetworkError } from './sandbox.ts'
 import { compareServedTreeWithFiles } from './served-tree.ts'
 
 export interface TrialOrder {
@@ -36,6 +36,8 @@ export interface TrialOrder {
   /** True if the changes bring other programs. */
   readonly hasOtherPrograms: boolean
   readonly beforeBoot: boolean
+  /** True if the copy gets an empty tree in place of the member's data. */
+  readonly hasEmptyData?: boolean
   /** The folders that the changes make, and to which the server must be able to write. */
   readonly newFolders: readonly string[]
   /** The most data that the control host reads to compare the tree. */
@@ -44,7 +46,8 @@ export interface TrialOrder {
 
 export type TrialResult =
   | { readonly kind: 'passed'; readonly untried: readonly string[] }
-  | { readonly kind: 'left-out' | 'cut-short'; readonly reason: string }
+  /** `isExpected` is true if dcosctl has no trial for such a member, so that nothing is there to repair. */
+  | { readonly kind: 'left-out' | 'cut-short'; readonly reason: string; readonly isExpected?: boolean }
   | { readonly kind: 'failed'; readonly reason: string; readonly losesData: boolean }
 
 class OtherTreeError extends TrialFailedError {}
@@ -72,10 +75,11 @@ async function tryOnce(
   signal: AbortSignal,
   liveBuild?: string,
 ): Promise<TrialResult> {
-  const inspection = await inspectHostForTrial(ctx, trialOrder.node, trialOrder.beforeBoot)
+  const inspection = await inspectHostForTrial(ctx, trialOrder.node, trialOrder)
   if (inspection.failure !== undefined)
     return { kind: 'failed', reason: `can't be started: ${inspection.failure}`, losesData: false }
-  if (inspection.skipReason !== undefined) return { kind: 'left-out', reason: inspection.skipReason }
+  if (inspection.skipReason !== undefined)
+    return { kind: 'left-out', reason: inspection.skipReason, isExpected: inspection.isSkipExpected }
   const host = await ctx.hosts.host(trialOrder.node)
   const sandbox = await Sandbox.create(host, signal)
   try {
@@ -94,7 +98,8 @@ async function tryOnce(
     return { kind: 'passed', untried: await runTrial(ctx, trialOrder, inspection, host, sandbox, liveBuild) }
   } catch (error) {
     if (error instanceof TrialCutShortError) return { kind: 'cut-short', reason: error.message }
-    if (error instanceof TrialLeftOutError) return { kind: 'left-out', reason: error.message }
+    const isExpected = error instanceof TrialNeedsNetworkError && inspection.usesKerberos
+    if (error instanceof TrialLeftOutError) return { kind: 'left-out', reason: error.message, isExpected }
     if (!(error instanceof TrialFailedError)) throw error
     const reason = error.message + describeSizeLimits(inspection.start)
     return { kind: 'failed', reason, losesData: error instanceof OtherTreeError }

@@ -102,9 +102,9 @@ export const memberMutations: readonly Mutation[] = [
   },
   {
     name: 'rollout/trial-cut-short',
-    rule: 'A trial start that ends for an unknown reason pauses the run.',
+    rule: 'A trial start that has no result pauses the run.',
     file: 'src/operations/members/trial/gates.ts',
-    find: ' || cutShort.length > 0',
+    find: ' || missing.length > 0',
     replace: '',
     tests: [`${folder}/trial-end.test.ts`],
   },

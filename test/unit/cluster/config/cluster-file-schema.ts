@@ -113,6 +113,8 @@ const descriptions: Readonly<Record<string, string>> = {
   'upgrade.installCommand': 'Ensembles: what root runs on a stopped member to install another version.',
   'upgrade.secrets':
     'Environment variables for your install command and your command in `node maintain`. Each value is a secret, such as `{ file: PATH }`.',
+  'upgrade.trialStart':
+    "Ensembles: with `required`, the default, a rollout pauses if a member's trial start can't run. With `if-possible`, only a trial that fails pauses it.",
   'upgrade.archiveServer': 'Ensembles: a server with archives of ZooKeeper that wants a login.',
   'upgrade.archiveServer.url': 'Its URL. No other server gets the login.',
   'upgrade.archiveServer.login': 'Where user:password is read from.',

@@ -33,6 +33,7 @@ const gates: readonly Check[] = [
 /** They ask no port, so they may pass while scripts still run. */
 const askedByScripts: readonly Check['ask'][] = [
   'masters-can-start',
+  'services-can-start',
   'one-version',
   'node-is-well',
   'node-checks',

@@ -1,8 +1,9 @@
 // Which nodes the gates keep from being stopped. test/e2e/upgrade/next-start.test.ts compares such cases with real Mesos.
 import { describe, expect, test } from 'vitest'
+import type { RestoredDataKind } from '../../../../src/plan/actions/restore.ts'
 import type { FakeNode } from '../../../utils/fake-node.ts'
-import { type FakeStart, settingsFile, showCommand } from '../../../utils/fake-start.ts'
-import { fakeContext } from '../../../utils/fake-world.ts'
+import { type FakeStart, printUnits, settingsFile, showCommand } from '../../../utils/fake-start.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
 type Change = (start: FakeStart, node: FakeNode) => unknown
@@ -523,5 +524,55 @@ describe('what has not changed since the start', () => {
     ['a start script that an installation replaces', attributesByScript, { reinstalls: true }],
   ])('does not hide %s', async (_name, shape, check) => {
     expect(await askAgent(all(shape, hasReadItsFile, untouched), check)).toMatchObject({ well: false })
+  })
+})
+
+describe('before a restore', () => {
+  const badFlag = set('MESOS_QUORUM=3')
+  const otherUnit =
+    (name: string): Change =>
+    (start, node) => {
+      const [, mesosUnit = ''] = /^units (\S+)/m.exec(printUnits(node)) ?? []
+      start.sections.push(['units', `Id=${name}.service\nLoadState=masked\nMainPID=9\n\n${atob(mesosUnit)}`])
+    }
+  const noLeader = ({ node }: FakeContext) =>
+    ['m1', 'm2', 'm3'].map(name => Object.assign(node(name), { mesos: 'standby' }))
+
+  function ask(what: RestoredDataKind, change: Change, prepare?: (fake: FakeContext) => unknown) {
+    const fake = fakeContext()
+    change(fake.node('m2').start, fake.node('m2'))
+    prepare?.(fake)
+    return verdictOf(fake, { ask: 'services-can-start', what, masters: ['m1', 'm2', 'm3'] })
+  }
+
+  test.each<[RestoredDataKind, string, Change]>([
+    ['zookeeper', 'dcos-exhibitor', otherUnit('dcos-exhibitor')],
+    ['zookeeper', 'dcos-marathon', otherUnit('dcos-marathon')],
+    ['zookeeper', 'dcos-mesos-master', badFlag],
+    ['replicated-log', 'dcos-mesos-master', badFlag],
+    ['etcd', 'dcos-etcd', otherUnit('dcos-etcd')],
+  ])('of %s, nothing is stopped if %s would not start again', async (what, unitName, change) => {
+    expect(await ask(what, change)).toMatchObject({ well: false, saw: expect.stringContaining(`${unitName} on m2`) })
+  })
+
+  test('a service that it does not restart is no obstacle', async () => {
+    expect(await ask('zookeeper', otherUnit('dcos-etcd'))).toMatchObject({ well: true })
+    expect(await ask('replicated-log', otherUnit('dcos-exhibitor'))).toMatchObject({ well: true })
+    expect(await ask('etcd', badFlag)).toMatchObject({ well: true })
+  })
+
+  test('an emergency does not wait for what is down, or for what it repairs', async () => {
+    const damagedLog = file('/var/lib/dcos/mesos/master/replicated_log/CURRENT', 'MANIFEST-000009\n')
+    const notChecked = { well: true, warning: expect.stringContaining('not checked on m2') }
+
+    expect(
+      await ask('zookeeper', badFlag, ({ node }) => Object.assign(node('m2'), { zookeeper: 'not-serving' })),
+    ).toMatchObject(notChecked)
+    expect(await ask('replicated-log', badFlag, ({ node }) => Object.assign(node('m2'), { units: [] }))).toMatchObject(
+      notChecked,
+    )
+    expect(await ask('zookeeper', otherUnit('dcos-marathon'), noLeader)).toMatchObject({ well: true })
+    expect(await ask('zookeeper', damagedLog)).toMatchObject({ well: false })
+    expect(await ask('replicated-log', damagedLog)).toMatchObject({ well: true })
   })
 })

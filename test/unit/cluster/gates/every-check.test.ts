@@ -57,6 +57,7 @@ const every: typeof sampleChecks = {
   'node-is-well': { ask: 'node-is-well', node: 'm1', role: 'master', version: '2.1.1' },
   'attributes-kept': { ask: 'attributes-kept', node: 'a1', version: '2.1.1', reinstalls: true },
   'masters-can-start': { ask: 'masters-can-start', masters, reinstalls: true },
+  'services-can-start': { ask: 'services-can-start', what: 'zookeeper', masters },
   'tasks-survive': {
     ask: 'tasks-survive',
     node: 'a1',

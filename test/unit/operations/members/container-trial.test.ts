@@ -69,7 +69,7 @@ test.each([
   const variables = { unit: '', user: '', pid: '', dataDir: folder, dataLogDir: folder, beforeBoot: 'false' }
   const sh = shellWith({ podman: `echo '${answer}'`, systemctl: '', unshare: '' })
 
-  const { said } = sh(script, { ...variables, podmanContainer: 'zk' })
+  const { said } = sh(script, { ...variables, podmanContainer: 'zk', jaasFile: '', hasEmptyData: 'false' })
 
-  expect(atob(/^lacks (\S*)/m.exec(said)?.[1] ?? '').includes('secrets of Podman')).toBe(isSkipped)
+  expect(atob(/^unsupported (\S*)/m.exec(said)?.[1] ?? '').includes('secrets of Podman')).toBe(isSkipped)
 })

@@ -87,6 +87,7 @@ const script = (name: string) => readScript(import.meta, `../../../../src/operat
 export interface TrialOptions extends ServerOptions {
   readonly liveState: ZookeeperServerState | undefined
   readonly hasOtherPrograms?: boolean
+  readonly hasEmptyData?: boolean
   /** The start uses a folder that dcosctl does not know. */
   readonly readsElsewhere?: boolean
   /** The start command returns after a second, as `zkServer.sh start` does, and the unit does not expect that. */
@@ -96,7 +97,14 @@ export interface TrialOptions extends ServerOptions {
 /** The start among its peers is left out: it loads the same files, and writes none. */
 export async function runTrial(
   dataDir: string,
-  { liveState, hasOtherPrograms = false, readsElsewhere, hasWrongType, ...serverOptions }: TrialOptions,
+  {
+    liveState,
+    hasOtherPrograms = false,
+    hasEmptyData = false,
+    readsElsewhere,
+    hasWrongType,
+    ...serverOptions
+  }: TrialOptions,
 ): Promise<{ readonly result: TrialResult; readonly hasMovedData: boolean }> {
   const { ctx, logIn } = fakeEnsemble()
   await logIn()
@@ -110,9 +118,12 @@ export async function runTrial(
     [script('inspect-host')]: async () =>
       `sizes ${btoa('99999999 1 99999999 1 1')} \nunit ${btoa(unit)} zookeeper.service\n`,
     [script('make-folder')]: async () => '/var/tmp/dcosctl-trial.a',
-    async [script('begin')]() {
+    async [script('begin')]({ args = [] }) {
       ;[dir, server, endsAtMs] = [scratch(), undefined, Number.POSITIVE_INFINITY]
-      sh(`touch lease\n${script('copy-data')}\ncopyData "$from" "$from"`, { variables: { from: dataDir } })
+      const onlySnapshot = args[args.indexOf('variables') + 1]?.match(/^onlySnapshot=.*/m)?.[0] ?? ''
+      sh(`touch lease\n${onlySnapshot}\n${script('copy-data')}\ncopyData "$from" "$from"`, {
+        variables: { from: dataDir },
+      })
     },
     async [script('order')]({ variables }) {
       if (variables?.order === 'stop') await server?.stop()
@@ -143,7 +154,15 @@ export async function runTrial(
       converse: () => dialLoopback(server?.port ?? 0, hangLimitMs),
     }
   }
-  const order = { node: 'zk2', liveState, hasOtherPrograms, beforeBoot: false, newFolders: [], maxDataBytes: 1e9 }
+  const order = {
+    node: 'zk2',
+    liveState,
+    hasOtherPrograms,
+    hasEmptyData,
+    beforeBoot: false,
+    newFolders: [],
+    maxDataBytes: 1e9,
+  }
   const trialContext = { ...ctx, hosts: { ...ctx.hosts, host } }
   const result = await tryStart(trialContext, { ...order, listChanges: async () => [] }, new AbortController().signal)
   return { result, hasMovedData }

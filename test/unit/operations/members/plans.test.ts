@@ -313,7 +313,7 @@ describe('the trial start of a restart', () => {
     expect(JSON.stringify(plan)).not.toMatch(/No member serves|unlessNoneServes/)
   })
 
-  test('is left out where the host has no room or no namespaces, which the plan says', async () => {
+  test('pauses the run where the host has no room or no namespaces, which the plan says', async () => {
     const { ctx, member, ask } = ensemble()
     const has =
       (sizes: string, lacks = '') =>
@@ -325,12 +325,12 @@ describe('the trial start of a restart', () => {
 
     const { notes } = await planMemberRestart(ctx, ['zk1', 'zk2', 'zk3'], { reason: 'x' }, 'ann')
 
-    expect(notes.filter(note => note.startsWith('The trial start is left out')).toSorted()).toEqual([
+    expect(notes.filter(note => note.startsWith('The run will pause')).toSorted()).toEqual([
       expect.stringMatching(/on zk1: it has .* of memory available, and a trial needs/),
       expect.stringMatching(/on zk2: it has .* free in \/var\/tmp/),
       expect.stringMatching(/on zk3: it allows no namespaces/),
     ])
-    expect(await ask({ ask: 'members-can-start', members: [{ node: 'zk3' }] })).toMatchObject({ well: true })
+    expect(await ask({ ask: 'members-can-start', members: [{ node: 'zk3' }] })).toMatchObject({ well: false })
   })
 })
 

@@ -32,6 +32,12 @@ describe('a trial', unless(ensembleUnavailable), () => {
     expect(await tryWith(name)).toEqual({ result: passed, hasMovedData: false })
   })
 
+  test('before a restore has an empty tree, so that damaged files are no obstacle', async () => {
+    const forRestore = { hasEmptyData: true, liveState: undefined, jvmFlags: ['-Dzookeeper.db.autocreate=false'] }
+
+    expect((await tryWith('a missing log in the middle', forRestore)).result).toEqual(passed)
+  })
+
   test('of another build of the same version compares every znode', async () => {
     const liveState = await getLiveState()
 

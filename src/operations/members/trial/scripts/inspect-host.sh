@@ -1,6 +1,7 @@
 # Prints what a trial would run and how much room there is, in lines KIND BASE64 [KEY]. $unit and $pid may be empty.
-# $beforeBoot is true if the start will be a boot's. $podmanContainer may be empty.
-: "${unit?}" "${user?}" "${pid?}" "${dataDir?}" "${dataLogDir?}" "${beforeBoot?}" "${podmanContainer?}"
+# $beforeBoot is true if the start will be a boot's. $podmanContainer and $jaasFile may be empty.
+: "${unit?}" "${user?}" "${pid?}" "${dataDir?}" "${dataLogDir?}" "${beforeBoot?}" "${podmanContainer?}" "${jaasFile?}"
+: "${hasEmptyData?}"
 . ./unit-on-disk.sh
 . ./choose-data-files.sh
 . ../../scripts/sockets.sh
@@ -10,16 +11,20 @@ emit() { printf '%s ' "$1"; head -c 1048576 | base64 -w 0; printf ' %s\n' "${2-}
   for program in unshare nsenter ip bash; do command -v $program >/dev/null || echo "it has no $program"; done
   unshare -m -n -p -f true 2>/dev/null || echo 'it allows no namespaces'
   grep -qw overlay /proc/filesystems || modinfo overlay >/dev/null 2>&1 || echo 'its kernel has no overlayfs'
+} | emit lacks
+{
   # Podman lists the secrets that are files, and masks those that are variables.
   [ -z "$podmanContainer" ] ||
     ! timeout 20 podman inspect --type container -f '{{len .Config.Secrets}} {{.Config.Env}}' -- "$podmanContainer" |
     grep -qE '^[1-9][0-9]* \[|=[*]{7}[] ]' || echo "its container has secrets of Podman, which a trial can't pass on"
-} | emit lacks
+} | emit unsupported
+case $jaasFile in /*) from=root ;; *) from=cwd ;; esac
+[ ! -f "/proc/$pid/$from/$jaasFile" ] || grep -c Krb5LoginModule "/proc/$pid/$from/$jaasFile" | emit kerberos
 {
   awk '/^MemAvailable:/ { print $2 }' /proc/meminfo | grep . || echo 0
   awk '/^VmRSS:/ { print $2 }' "/proc/$pid/status" 2>/dev/null | grep . || echo 0
   df -Pk /var/tmp | awk 'NR == 2 { print $4 }'
-  chooseDataFiles "$dataDir" "$dataLogDir" | xargs -r -d '\n' du -kL | awk '{ all += $1 } /snapshot[.][^/]*$/ && $1 > most { most = $1 } END { print all + 0, most + 0 }'
+  { $hasEmptyData || chooseDataFiles "$dataDir" "$dataLogDir"; } | xargs -r -d '\n' du -kL | awk '{ all += $1 } /snapshot[.][^/]*$/ && $1 > most { most = $1 } END { print all + 0, most + 0 }'
 } 2>/dev/null | emit sizes
 stat -f -c %T /var/tmp | emit scratch
 listSockets "$pid" | emit sockets
