@@ -142,7 +142,7 @@ export function buildMemberParts(
         ask: 'member-can-stop',
         node,
         isOutageAccepted: isAccepted(accepted, outageRisk),
-        ...(alreadyDown && { ifDown: 'always' }),
+        ...(alreadyDown && { mayBeDown: true }),
       },
       timeouts.cluster,
     ),

@@ -1,8 +1,6 @@
 // Keeps plans from older versions runnable. They lack the `lock` field, and steps that were added since.
-import { z } from 'zod'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
-import { getRunbookTraits } from './runbooks.ts'
 import { flattenPart, type Gate, type LanePart, type Plan, type PlanPart, type Step } from './types.ts'
 
 // Redeclared to avoid an import cycle: dcos-plan.ts needs this file to read a plan.
@@ -73,20 +71,4 @@ const getName = (part: Step<Action> | Gate<Check>): PartName => (part.kind === '
 function losesAllSteps(oldParts: readonly DcosPart[], newParts: readonly DcosPart[]): boolean {
   const hasSteps = (parts: readonly DcosPart[]) => parts.flatMap(flattenPart).some(({ kind }) => kind === 'step')
   return hasSteps(oldParts) && !hasSteps(newParts)
-}
-
-const olderPlan = z.looseObject({ kind: z.enum(['changing', 'reading']), runbook: z.string(), stages: z.unknown() })
-
-/**
- * Replaces `kind`, which older versions have saved and `--json` still prints, with `lock`, and drops the `obstacles`
- * of `--json`. Other input is returned
- * unchanged, for the schema to validate.
- */
-export function addLockFieldToOldPlan(planJson: unknown): unknown {
-  const oldPlanParseResult = olderPlan.safeParse(planJson)
-  if (!oldPlanParseResult.success) return planJson
-  const { kind, obstacles: _, ...plan } = oldPlanParseResult.data
-  if ('lock' in plan) return plan
-  const readsDisks = kind === 'reading' && JSON.stringify(plan.stages).includes('"zookeeper-files-at-rest"')
-  return { ...plan, lock: readsDisks ? 'reading-without-zookeeper' : (getRunbookTraits(plan).lockInOlderPlans ?? kind) }
 }

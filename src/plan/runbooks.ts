@@ -24,8 +24,6 @@ interface RunbookTraits {
   readonly fixedNotes?: readonly KeyNote[]
   /** Suggestions after a run has finished. */
   readonly followUpSuggestions?: readonly Suggestion[]
-  /** The lock of a plan from before the `lock` field, if its `kind` does not give it. */
-  readonly lockInOlderPlans?: 'none' | 'changing-without-zookeeper'
   /** What its swap does, unless it restores the data of all masters. */
   readonly swapEffect?: 'empties-log' | 'rebuilds-master' | 'rebuilds-member'
   /** It only takes a backup, and so is repeated instead of resumed. */
@@ -78,7 +76,6 @@ const runbooks = {
     },
     fixedNotes: [noUndoNote],
     allowsBackup: true,
-    lockInOlderPlans: 'none',
   },
   'sign-backup': {
     failure: {
@@ -86,7 +83,6 @@ const runbooks = {
       state: 'It is as it was.',
       again: shell`dcosctl backup sign NAME --reason '…'`,
     },
-    lockInOlderPlans: 'none',
   },
   'remove-named-backup': {
     failure: {
@@ -95,11 +91,10 @@ const runbooks = {
       again: shell`dcosctl backup remove NAME --reason '…'`,
     },
     fixedNotes: [noUndoNote],
-    lockInOlderPlans: 'none',
   },
 
   restore: { failure: 'pauses' },
-  'restore-zookeeper': { failure: 'pauses', lockInOlderPlans: 'changing-without-zookeeper', keepsZookeeperData: true },
+  'restore-zookeeper': { failure: 'pauses', keepsZookeeperData: true },
   'restore-ensemble': { failure: 'pauses', endsOutage: true, keepsZookeeperData: true },
   'restore-replicated-log': { failure: 'pauses' },
   'restore-etcd': { failure: 'pauses' },

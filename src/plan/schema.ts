@@ -2,8 +2,8 @@
 
 import { z } from 'zod'
 import { lossSchema } from './losses.ts'
+import { migratePlan } from './migrate/plan.ts'
 import { type KeyNote, noteTopics } from './notes.ts'
-import { addLockFieldToOldPlan } from './older-plans.ts'
 import { storedRunbookNameSchema } from './runbooks.ts'
 import {
   type ActionData,
@@ -121,5 +121,5 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     stages: z.array(stageSchema),
     madeFrom: planCommandLineOptionsSchema.exactOptional(),
   } satisfies Fields<Plan<A, C>>)
-  return z.preprocess(addLockFieldToOldPlan, planSchema)
+  return z.preprocess(migratePlan, planSchema)
 }

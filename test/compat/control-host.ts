@@ -12,6 +12,8 @@ export interface ControlHost {
   /** Has `home/` (there `/home/ops`) and `cron.d/` (there `/etc/cron.d`). */
   readonly folder: string
   readonly home: string
+  /** For `init` of the version that was installed first. */
+  readonly loginFlags: readonly string[]
   /** To its end, without a terminal. */
   dcosctl(args: readonly string[]): Promise<Ended>
   /** Leads a process group of its own, so that `process.kill(-pid)` takes all of it. */
@@ -68,8 +70,11 @@ exec /opt/dcosctl/bin/dcosctl "$@"`
     ...['unshare', '--mount', '--mount-proc', '--uts', 'sh', '-c', script, 'sh', installed],
     ...args,
   ]
+  const { version } = JSON.parse(readFileSync(join(program, 'package.json'), 'utf8'))
+  const keyFlag = /^0\.[1-5]\./.test(version) ? '--identity' : '--ssh-key'
   return {
     folder,
+    loginFlags: ['--user', 'core', keyFlag, '/opt/lab/keys/operator', '--known-hosts', '/opt/lab/known_hosts'],
     home: join(folder, 'home'),
     dcosctl: args => lab.exec(typed(args), { env, timeout: 1200 }),
     // Callers wait for the line of a step, which newer versions print only with this variable.

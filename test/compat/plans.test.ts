@@ -1,11 +1,12 @@
 // Plans are approved days before the night in which they run: what a release saved still runs, and does what was approved.
-import { readdirSync, readFileSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { listPlanDifferences } from '../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../src/plan/dcos-plan.ts'
 import { inferPlanCommandLineOptions } from '../../src/plan/made-from.ts'
-import { hostOf, json, releasedSites } from './releases.ts'
+import { listActions } from '../../src/plan/types.ts'
+import { hostOf, json, releasedSites, releases, releasesFolder } from './releases.ts'
 import type { Site } from './sites.ts'
 
 /**
@@ -87,7 +88,7 @@ const unsavedPlans: Readonly<Partial<Record<Site, readonly string[]>>> = {
 }
 
 describe.each(releasedSites.filter(([, site]) => site in unsavedPlans))('the journals of %s, %s', (release, site) => {
-  test('give their plans as they were written', () => {
+  test('give their actions as they were written', () => {
     const runs = join(hostOf(release, site).home, '.local/state/dcosctl/lab/runs')
     const written = readdirSync(runs).map(run => {
       const [started = ''] = readFileSync(join(runs, run, 'journal.jsonl'), 'utf8').split('\n')
@@ -95,6 +96,14 @@ describe.each(releasedSites.filter(([, site]) => site in unsavedPlans))('the jou
     })
 
     expect(written.map(({ runbook }) => runbook)).toEqual(expect.arrayContaining([...(unsavedPlans[site] ?? [])]))
-    for (const plan of written) expect(parsePlan(plan)).toMatchObject(plan)
+    for (const plan of written) expect(listActions(parsePlan(plan))).toEqual(listActions(plan))
   })
+})
+
+test.each(releases)('what %s printed for --plan --json opens as a plan file', release => {
+  const paths = globSync(join(releasesFolder, release, 'json*/*.json'))
+
+  expect(paths).not.toEqual([])
+  for (const path of paths)
+    expect(parsePlan(json(path)).stages, path).toHaveLength((json(path) as DcosPlan).stages.length)
 })

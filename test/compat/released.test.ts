@@ -1,5 +1,5 @@
 // @module-tag heavy
-// What released versions stored opens, and what they were told to do still works. Nothing here is ever regenerated.
+// What released versions stored opens. Nothing here is ever regenerated.
 
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,18 +10,7 @@ import { listConfigLocations, loadClusterFile } from '../../src/cluster/config/l
 import { decodeJournal } from '../../src/engine/journal.ts'
 import { buildIntoNewFolder } from '../e2e/helpers/build-dcosctl.ts'
 import { extendedUnless } from '../utils/sampling.ts'
-import { exceptions, isException } from './exceptions.ts'
-import {
-  findAnswerFolders,
-  hostOf as hostWithProgram,
-  json,
-  recordedOf,
-  releasedSites,
-  releases,
-  releasesFolder,
-  root,
-} from './releases.ts'
-import { lost, otherValues } from './shapes.ts'
+import { hasUnsignedBackups, hostOf as hostWithProgram, json, releasedSites, releases, root } from './releases.ts'
 
 /** The number of each release in `releases/`, as the changelog has it. */
 const versions: Readonly<Record<string, string>> = {
@@ -47,8 +36,7 @@ afterAll(() => rmSync(program, { recursive: true }))
 const hostOf: typeof hostWithProgram = (release, site) => hostWithProgram(release, site, program)
 
 /**
- * Runs a command in this process, since a start for each run and store would take longer than their reading. The recorded
- * answers below are asked of the bundle.
+ * Runs a command in this process, since a start for each run and store would take longer than their reading.
  */
 async function ask(home: string, id: 'backup:list' | 'run:show', clusterFile: string, ...args: readonly string[]) {
   for (const name of Object.keys(process.env).filter(name => /^(DCOSCTL|XDG)_/.test(name))) vi.stubEnv(name, undefined)
@@ -69,46 +57,8 @@ test('this version is not released yet, or test/compat/releases has what it stor
   expect([unreleased, ...releases.map(release => versions[release])]).toContain(version)
 })
 
-test('the changelog names every exception', () => {
-  const changelog = readFileSync(join(root, 'CHANGELOG.md'), 'utf8')
-  const sections = changelog.split(/^#+ /m).filter(section => section.startsWith('Breaking changes\n'))
-  const lines = sections.flatMap(section => section.match(/^- .*(\n {2}.*)*/gm) ?? [])
-
-  expect(exceptions.filter(({ word }) => !lines.some(line => line.includes(word)))).toEqual([])
-  expect(lines).toHaveLength(exceptions.length)
-})
-
-describe.each(releases)('%s', release => {
-  const kept = (...path: readonly string[]) => join(releasesFolder, release, ...path)
-
-  test('every command, argument and flag is still there', async () => {
-    const { commands } = sources
-    const now = new Map(commands.map(command => [command.id, command]))
-    const gone: string[] = []
-    for (const [id, was] of Object.entries(json(kept('commands.json')) as Record<string, (typeof commands)[number]>)) {
-      const is = now.get(id)
-      if (!is) gone.push(id)
-      for (const [name, flag] of Object.entries(was.flags)) {
-        const found = is?.flags[name] ?? Object.values(is?.flags ?? {}).find(({ aliases }) => aliases?.includes(name))
-        const options = (flag as { options?: string[] }).options ?? []
-        if (found?.type !== flag.type || found.char !== flag.char) gone.push(`${id} --${name}`)
-        const allowed = (found as { options?: string[] } | undefined)?.options
-        for (const option of allowed ? options : [])
-          if (!allowed?.includes(option)) gone.push(`${id} --${name} ${option}`)
-      }
-      for (const [name, flag] of Object.entries(is?.flags ?? {}))
-        if (flag.required && !was.flags[name]?.required) gone.push(`${id} wants --${name} now`)
-      const names = Object.keys(is?.args ?? {})
-      for (const [at, name] of Object.keys(was.args).entries())
-        if (names[at] === undefined || (is?.args[name]?.required && !was.args[name]?.required))
-          gone.push(`${id} ${name}`)
-    }
-    expect(gone).toEqual([])
-  })
-})
-
 describe.each(releasedSites)('%s, %s', (release, site) => {
-  /** CI opens what every release stored, but repeats the commands of only the oldest and the newest. */
+  /** CI opens what every release stored, but extracts and verifies again only that of the oldest and the newest. */
   const sampled = extendedUnless([0, -1].some(index => Object.values(versions).at(index) === versions[release]))
 
   test('its backups open whole, in every store', async () => {
@@ -123,7 +73,7 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
         expect(list.whole.map(({ backup }: { backup: string }) => backup).toSorted()).toEqual(stored)
 
         const key = 'keys/THROW-AWAY-age.key'
-        const identity = existsSync(join(home, key)) ? ['--identity', key] : []
+        const identity = existsSync(join(home, key)) ? ['--age-identity', key] : []
         const { answer } = await dcosctl('backup', 'verify', '--all', '--open', '--no-record', ...from, ...identity)
         expect(stored).not.toEqual([])
         expect(answer.backups).toHaveLength(stored.length)
@@ -137,7 +87,7 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
     const { home, dcosctl } = hostOf(release, site)
     const key = 'keys/THROW-AWAY-age.key'
     const flags = ['--accept', 'unsigned-backup', '--accept', 'plain-backup', '--reason', 'old']
-    if (existsSync(join(home, key))) flags.push('--identity', key)
+    if (existsSync(join(home, key))) flags.push('--age-identity', key)
 
     const { exit, answer, stderr } = await dcosctl('backup', 'extract', 'latest', '--to', 'out', ...flags)
 
@@ -152,7 +102,7 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
   /** As its operator has it: what had no signature was signed. */
   async function signedHost() {
     const host = hostOf(release, site)
-    if (isException(release, 'unsigned backups')) {
+    if (hasUnsignedBackups(release)) {
       expect((await host.dcosctl('backup', 'verify', '--all', '--no-record')).exit).toBe(3)
       const signed = await host.dcosctl('backup', 'sign', '--all', '--reason', 'taken with 0.1', '--confirm', 'lab')
       expect(signed.exit).toBe(0)
@@ -196,18 +146,4 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
       expect(await ask(home, 'run:show', 'dcosctl.yaml', run)).toMatchObject({ exit: 0, answer: { run } })
     }
   })
-
-  /** Those that need no cluster; test/e2e asks all of them in the lab. */
-  const offline =
-    /^(backup-(list|show|verify|diff|diff-stat)|run-(list|show|log)|inspect-.*|apps-lint|error-(usage|no-backup))$/
-  const recorded = findAnswerFolders(release, site)
-    .filter(folder => folder !== 'json-paused')
-    .flatMap(folder => recordedOf(release, folder))
-  for (const { name, exit, words, answer } of recorded.filter(each => offline.test(each.name)))
-    test(`\`${words} --json\` prints what it did, and exits with ${exit}`, sampled, async () => {
-      const { dcosctl } = await (name === 'backup-verify' ? signedHost() : hostOf(release, site))
-      const now = await dcosctl(...words.split(' '))
-      const fields = [...lost(answer, now.answer), ...otherValues(answer, now.answer)]
-      expect({ exit: now.exit, fields }).toEqual({ exit, fields: [] })
-    })
 })

@@ -21,36 +21,17 @@ export const releasedSites = releases.flatMap(release =>
   sites.filter(site => existsSync(archiveOf(release, site))).map(site => [release, site] as const),
 )
 
-/** Returns the folders with what was printed on that control host. */
-export function findAnswerFolders(release: string, site: Site): readonly string[] {
-  const folders = site === 'host' ? ['json', 'json-paused', 'json-copies'] : [`json-${site}`]
-  return folders.filter(folder => existsSync(join(releasesFolder, release, folder)))
-}
+/** The releases that took backups without a signature. Those fail until `backup sign --all`. */
+export const hasUnsignedBackups = (release: string): boolean => release === '1bc8f62'
 
 export const json = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'))
 
 /** One document; or, where an answer may be long, one on each line. */
-export function printed(text: string) {
+function printed(text: string) {
   const lines = text.trim().split('\n')
   return lines.length > 1 && lines.every(line => /^\{.*\}$/.test(line))
     ? lines.map(line => JSON.parse(line))
     : JSON.parse(text || 'null')
-}
-
-export interface Recorded {
-  readonly name: string
-  readonly exit: number
-  /** What was typed between `dcosctl` and `--json`. */
-  readonly words: string
-  readonly answer: unknown
-}
-
-/** Returns what that release printed. releases/README.md lists the folders. */
-export function recordedOf(release: string, folder: string): readonly Recorded[] {
-  const read = (name: string): string => readFileSync(join(releasesFolder, release, folder, name), 'utf8')
-  return [...read('COMMANDS').matchAll(/^(\d+) dcosctl (.*) --json {2}# (.*)$/gm)].map(
-    ([, exit, words = '', name = '']) => ({ name, exit: Number(exit), words, answer: printed(read(`${name}.json`)) }),
-  )
 }
 
 /** `10.77.0.231:2181` becomes `127.77.0.231:1`. */

@@ -119,7 +119,7 @@ const pureText = ['src/base/text/format.ts', 'src/base/text/suggestion.ts', 'src
 /** Modules that work without the rest: what each may import beside itself. */
 const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
   ['src/formats/', ['src/base/shell/', 'node:', 'zod', 'tar-stream', 'croner', 'yaml']],
-  ['src/plan/', ['zod', 'src/base/line-breaks.ts', ...pureText]],
+  ['src/plan/', ['zod', 'src/base/line-breaks.ts', 'src/base/same-json.ts', ...pureText]],
   ['runbooks/', ['src/plan/', ...pureText]],
   ['src/engine/', ['src/plan/', 'src/base/errors.ts', 'src/base/text/suggestion.ts', 'node:', 'zod']],
   [

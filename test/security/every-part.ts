@@ -251,7 +251,6 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
     node: 'a1',
     id: '68f22737-S0',
     accepted: ['/web'],
-    baseline: [{ id: '/web', tasks: 1 }],
   },
   'can-drain': { ask: 'can-drain', agents: [{ node: 'a1', id: '68f22737-S0' }] },
   'node-checks': { ask: 'node-checks', masters: ['m1', 'm3'], except: 'm2' },
@@ -354,7 +353,7 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
     ],
   },
   'subtree-as-backup': { ask: 'subtree-as-backup', ...subtree },
-  'apps-no-worse': { ask: 'apps-no-worse', node: 'a1', baseline: [] },
+  'apps-no-worse': { ask: 'apps-no-worse', node: 'a1' },
   'as-before': {
     ask: 'as-before',
     baseline: {

@@ -98,14 +98,10 @@ test('a risk that a backup does not have is not recorded as accepted', async () 
   expect((await restore(tuesday, { accept: ['unsigned-backup'], reason: 'to be sure' })).accepted).toEqual([])
 })
 
-test('a risk that nobody knows accepts nothing', async () => {
-  const { restore, store } = await orchard()
-  const everything = { accept: ['everything'], reason: 'hurry' }
+test('a risk that nobody knows is refused', async () => {
+  const { restore } = await orchard()
 
-  // 0.1.0 ignored such names, so they only get a warning.
-  expect((await restore(tuesday, everything)).accepted).toEqual([])
-  await store.delete([`orchard/${tuesday}/manifest.json.sig`])
-  await expect(restore(tuesday, everything)).rejects.toMatchObject({ code: 'REFUSED' })
+  await expect(restore(tuesday, { accept: ['everything'], reason: 'hurry' })).rejects.toMatchObject({ code: 'USAGE' })
 })
 
 describe('a backup that somebody put in place of ours', () => {

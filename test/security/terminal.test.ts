@@ -47,7 +47,7 @@ test('our own colours survive, and nobody can forge them', () => {
           healthy: true,
           saw: seen,
           wanted: '',
-          remedy: null,
+          next: [],
         },
       ],
       true,
@@ -92,7 +92,7 @@ test('progress is harmless too, as text and as JSON', () => {
 
 test('an agent can’t make the report of a CI system unreadable', () => {
   const saw = `${Object.values(hostile).join(' ')} </failure> \uffff`
-  const check = { id: 'agents', title: '', category: 'agents', severity: 'error', source: '', remedy: '' } as const
+  const check = { id: 'agents', title: '', category: 'agents', severity: 'error', source: '', next: [] } as const
 
   const xml = formatChecksAsJunit('orchard', [{ ...check, seconds: 0, healthy: false, saw, wanted: '' }], 'error')
 

@@ -155,9 +155,6 @@ async function writeJson(loadedDiffSides: Sides, diffFlags: DiffFlags, outputStr
   return changedResources.length + znodeSummary.groups.length > 0
 }
 
-/** A line of `backup diff --json`. */
-export type DiffJsonLine = ReturnType<typeof sidesJson | typeof znodeJson> | ResourceChange
-
 const sidesJson = ([oldSide, newSide]: Sides) => ({
   before: sideJson(oldSide),
   after: sideJson(newSide),

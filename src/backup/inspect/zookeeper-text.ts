@@ -107,7 +107,7 @@ export async function* formatTransactionLogLines(
   }
 }
 
-export function loggedChangeToJson({ zxid, time, session, path, ...otherFields }: LoggedChange) {
+function loggedChangeToJson({ zxid, time, session, path, ...otherFields }: LoggedChange) {
   const znodePathField = path === undefined ? {} : { path: znodeKeyToPath(path) }
   return { zxid: formatHex(zxid), time, session: formatHex(session), ...otherFields, ...znodePathField }
 }

@@ -50,7 +50,7 @@ export interface HostEvidence {
   readonly now: Date
 }
 
-export type FailedCheck = Pick<HealthCheckResult, 'id' | 'title' | 'saw' | 'remedy'>
+export type FailedCheck = Pick<HealthCheckResult, 'id' | 'title' | 'saw' | 'next'>
 
 export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence, 'masters'> {
   /** The last failed task of each unhealthy app. */

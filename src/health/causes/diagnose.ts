@@ -56,9 +56,7 @@ const createUnexplainedSymptomsRule = (
 ): DiagnosisRule<HostEvidence> => ({
   id: unexplainedCauseId,
   find(evidence, openSymptoms) {
-    const checkFixes = (evidence.failedChecks ?? []).flatMap(({ remedy: checkRemedy }) =>
-      checkRemedy && !pointsToOverview(checkRemedy) ? [checkRemedy] : [],
-    )
+    const checkFixes = (evidence.failedChecks ?? []).flatMap(({ next }) => next).filter(fix => !pointsToOverview(fix))
     const openEntries = [...findSymptoms(evidence)].filter(([symptom, message]) => openSymptoms.has(symptom) && message)
     return [...Map.groupBy(openEntries, ([, symptomText = '']) => symptomText)].map(([message, sameTextSymptoms]) => {
       const symptoms = sameTextSymptoms.map(([symptom]) => symptom)

@@ -40,4 +40,4 @@ export const describeUnexplainedChecks = (
     ? []
     : failedChecks
         .filter(({ id }) => !findCauseOfCheck(id, causes))
-        .map(({ title, saw, remedy }) => ({ says: `The check "${title}" fails: ${saw}`, next: remedy ? [remedy] : [] }))
+        .map(({ title, saw, next }) => ({ says: `The check "${title}" fails: ${saw}`, next }))

@@ -44,11 +44,11 @@ export async function askHealthChecks(
       const checkStartMs = performance.now()
       const checkThreshold = limits[id] ?? check.limit?.usual ?? 0
       const runAttempt = (isFirst: boolean) => (isFirst ? sharedAttempt : startAttempt()).answer(check, checkThreshold)
-      const { well: healthy, ...finding } = await runCheckWithRetries(check, runAttempt, waitToRecheck)
+      const { well: healthy, remedy, ...finding } = await runCheckWithRetries(check, runAttempt, waitToRecheck)
       const truncatedMessage = truncateMessage(finding.saw)
-      const remedy = finding.remedy ?? null
+      const next = finding.next ?? (remedy ? [remedy] : [])
       const seconds = Math.round(performance.now() - checkStartMs) / 1000
-      return { id, title, category, severity, healthy, ...finding, saw: truncatedMessage, remedy, source, seconds }
+      return { id, title, category, severity, healthy, ...finding, saw: truncatedMessage, next, source, seconds }
     }),
   )
   await Promise.all([discoverAgentsPromise, saveMetrics?.(sharedAttempt.observed)])

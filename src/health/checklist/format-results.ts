@@ -71,9 +71,6 @@ export function formatFailedChecksPage(
   ].join('\n')
 }
 
-const getSuggestions = ({ remedy, next }: HealthCheckResult): readonly Suggestion[] =>
-  remedy ? (next ?? [remedy]) : []
-
 /** Returns suggestions for findings that don't fail the command, or nothing if there are none. */
 export function formatAdviceForNonFatalFindings(
   checkResults: readonly HealthCheckResult[],
@@ -83,7 +80,7 @@ export function formatAdviceForNonFatalFindings(
   const suggestions = checkResults.flatMap(checkResult =>
     isSeverityAtLeast(checkResult.severity, failOnSeverity)
       ? []
-      : getSuggestions(checkResult).map(suggestion => prefixSuggestion(`${checkResult.id}: `, suggestion)),
+      : checkResult.next.map(suggestion => prefixSuggestion(`${checkResult.id}: `, suggestion)),
   )
   return suggestions.length > 0 ? [heading, ...formatBulletPoints(suggestions), ''] : []
 }
@@ -104,7 +101,7 @@ export function failedChecksError(
   // Collect the suggested fixes. The set may be empty: a check that timed out has no suggestion.
   const fixes = uniqueSuggestions([
     ...listSuggestedCommandsForCauses(causes),
-    ...failedChecks.flatMap(failedCheck => (failedCheck.cause ? [] : getSuggestions(failedCheck))),
+    ...failedChecks.flatMap(failedCheck => (failedCheck.cause ? [] : failedCheck.next)),
   ])
   // Drop suggestions to run the checks that the user has just run.
   const commandsRun = [shell`dcosctl check`, ...checkResults.map(({ id }) => shell`dcosctl check ${id}`)]

@@ -1,7 +1,7 @@
 // The types of a health check and its result. Add new checks to the list of their topic in `checks/`.
 
 import type { Severity } from '../../base/findings.ts'
-import { type Suggestion, toStoredSuggestion } from '../../base/text/suggestion.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
 import type { CheckVerdict } from '../../plan/types.ts'
 import type { HealthCheckDataSource, PastMetricsReadings } from './health-check-data.ts'
 
@@ -10,16 +10,10 @@ type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | '
 export type HealthFinding = CheckVerdict & {
   /** Set if this finding is less severe than the check's own `severity`. */
   readonly severity?: Severity
-  /** The suggested fix (`remedy`) as a list of separate steps, if it has several. */
+  /** A fix of several steps. It replaces `remedy`. */
   readonly next?: readonly Suggestion[]
 }
 
-export const suggestionsToRemedyFields = (steps: readonly Suggestion[]): Pick<HealthFinding, 'remedy' | 'next'> => ({
-  remedy: steps.map(toStoredSuggestion).join('; '),
-  next: steps,
-})
-
-/** `check --explain --json` prints this object, so its fields keep their names. */
 export interface HealthCheck {
   readonly id: string
   readonly title: string
@@ -46,17 +40,15 @@ export interface HealthCheck {
   ask(dataSource: HealthCheckDataSource, threshold: number): Promise<HealthFinding>
 }
 
-/** The result of one check, as `check --json` prints it. Scripts rely on the field names. */
+/** The result of one check, as `check --json` prints it. */
 export interface HealthCheckResult extends Omit<CheckVerdict, 'well' | 'remedy'> {
   readonly id: string
   readonly title: string
   readonly category: HealthCategory
   readonly severity: Severity
   readonly healthy: boolean
-  /** The suggested fix; null if nothing is wrong or no fix is known. */
-  readonly remedy: Suggestion | null
-  /** The suggested fix (`remedy`) as a list of separate steps, if it has several. */
-  readonly next?: readonly Suggestion[]
+  /** The steps of the suggested fix. */
+  readonly next: readonly Suggestion[]
   /** The id of the cause that explains the failure. */
   readonly cause?: string
   readonly source: string

@@ -9,7 +9,7 @@ import { describeLockHolder, type LockHolderInfo } from '../../cluster/lock/lock
 import { findZookeeperLockProblem, type LockProbe } from '../../cluster/lock/rights.ts'
 import { isZookeeperRefusal } from '../../cluster/lock/session.ts'
 import { getRunbookTraits, isRestoreRunbook } from '../../plan/runbooks.ts'
-import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 
 const wanted = 'a backup under a lock'
 
@@ -100,6 +100,6 @@ export const restoreFinishedHealthCheck: HealthCheck = {
       holder.cluster === clusterId
         ? suggestForLock(holder, holder.driver, getWorkstationInfo(clusterName, holder.run))
         : suggestForOtherClusterLock(holder)
-    return { well: false, saw: describeLockHolder(holder), wanted, ...suggestionsToRemedyFields(suggestions) }
+    return { well: false, saw: describeLockHolder(holder), wanted, next: suggestions }
   },
 }

@@ -13,7 +13,7 @@ import {
 } from '../../store/restorable.ts'
 import { backupShrinkCheckIdAndDefault, findBackupShrinkage } from '../../store/shrunk.ts'
 import { getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
-import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 import { getBackedUpZnodeTreeSize } from '../status/backup-status.ts'
 import { describeZnodeLoss, getLargestZnodeTreeSize, znodesLostCauseId } from '../znodes-lost.ts'
 
@@ -52,7 +52,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       return {
         ...freshness,
         saw: `${freshness.saw}. ${undeleteHint.says}`,
-        ...suggestionsToRemedyFields([undeleteHint.next, prefixSuggestion('else ', freshness.remedy)]),
+        next: [undeleteHint.next, prefixSuggestion('else ', freshness.remedy)],
       }
     },
   },
@@ -172,7 +172,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
         return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${noZnodeCountReason}`, wanted }
       }
       const [znodeLoss] = describeZnodeLoss(liveTreeSize, savedSize)
-      if (znodeLoss) return { well: false, saw: znodeLoss.says, wanted, ...suggestionsToRemedyFields(znodeLoss.next) }
+      if (znodeLoss) return { well: false, saw: znodeLoss.says, wanted, next: znodeLoss.next }
       return { well: true, saw: `${liveTreeSize.znodes} znodes, ${savedSize.znodes} in ${savedSize.backup}`, wanted }
     },
   },

@@ -9,7 +9,7 @@ import { findFailingEtcd } from '../../cluster/gates/databases-healthy.ts'
 import { judgeElection } from '../../cluster/gates/masters-can-lead.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
-import { type HealthCheck, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
 import { runLoginCheckSuggestion } from '../checklist/host-checks.ts'
 
 const mastersCanLeadHealthCheck: HealthCheck = {
@@ -27,7 +27,7 @@ const mastersCanLeadHealthCheck: HealthCheck = {
     })
     if (warning)
       return { ...electionVerdict, well: false, severity: 'warning', saw: warning, remedy: renewCertificates }
-    return { ...electionVerdict, ...(next && suggestionsToRemedyFields(next)) }
+    return { ...electionVerdict, ...(next && { next }) }
   },
 }
 

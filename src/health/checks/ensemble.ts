@@ -21,7 +21,7 @@ import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.t
 import { countTolerableFailures, hasQuorumWithout, isPlainMajority } from '../../plan/facts/quorum.ts'
 import { findQuorumProblem } from '../../plan/facts/zookeeper-members.ts'
 import { combineNodeAnswers, evaluateRespondingNodes, getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
-import { type HealthCheck, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
 import type { HealthCheckDataSource, PerNodeResult } from '../checklist/health-check-data.ts'
 
 const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html'
@@ -127,7 +127,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const zooCfgDrift = findChangedSettings(ctx)
       const wanted = 'the members, folders and port of the cluster file'
       return zooCfgDrift
-        ? { well: false, saw: zooCfgDrift.summary, wanted, ...suggestionsToRemedyFields(zooCfgDrift.suggestions) }
+        ? { well: false, saw: zooCfgDrift.summary, wanted, next: zooCfgDrift.suggestions }
         : { well: true, saw: 'no difference', wanted }
     },
   },

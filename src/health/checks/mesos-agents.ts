@@ -5,7 +5,7 @@ import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
 import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../checklist/combine-answers.ts'
-import { type HealthCheck, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
 import { runLoginCheckSuggestion } from '../checklist/host-checks.ts'
 
 const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'
@@ -63,7 +63,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         suggest`remove its overlay networks from Docker, and reboot it:  dcosctl node exec ${conflictingAgent} --sudo -- 'docker network rm dcos dcos6; reboot'`,
         suggest`give it work again:  dcosctl node activate ${conflictingAgent}`,
       ]
-      return { ...overlayVerdict, ...suggestionsToRemedyFields(overlaySuggestions) }
+      return { ...overlayVerdict, next: overlaySuggestions }
     },
   },
   {

@@ -2,7 +2,7 @@
 
 import type { StoreHealthStatus } from '../../backup/copy/store-states.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 
 const source = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our advice)'
 
@@ -20,7 +20,7 @@ function findStoreProblem(
     ...unknownFlag,
     saw: problems.map(({ says }) => says).join(' '),
     wanted: expectedText,
-    ...suggestionsToRemedyFields(firstProblem.next),
+    next: firstProblem.next,
   }
 }
 

@@ -1,7 +1,7 @@
 // The health check of persistent volumes.
 
 import { formatCount, formatShortList } from '../../base/text/format.ts'
-import { type HealthCheck, suggestionsToRemedyFields } from '../checklist/health-check.ts'
+import type { HealthCheck } from '../checklist/health-check.ts'
 import { findVolumeProblems } from '../volumes.ts'
 
 export const volumesKnownHealthCheck: HealthCheck = {
@@ -18,6 +18,6 @@ export const volumesKnownHealthCheck: HealthCheck = {
     const unseen = silentNodes.length > 0 ? `; no answer from ${formatShortList(silentNodes)}` : ''
     if (causes.length === 0) return { well: true, saw: formatCount(volumeCount, 'persistent volume') + unseen, wanted }
     const saw = causes.map(({ says }) => says).join(' ')
-    return { well: false, saw, wanted, ...suggestionsToRemedyFields(causes.flatMap(({ next }) => next)) }
+    return { well: false, saw, wanted, next: causes.flatMap(({ next }) => next) }
   },
 }

@@ -124,7 +124,7 @@ export async function captureQueryResultOrError<T>(
 export const mapQueryResult = <T, S>(queryResult: QueryResult<T>, mapValue: (value: T) => S): QueryResult<S> =>
   'value' in queryResult ? { value: mapValue(queryResult.value) } : mapQueryFailure(queryResult, mapValue)
 
-export const mapQueryFailure = <T, S>({ last, ...failure }: QueryFailure<T>, map: (value: T) => S): QueryFailure<S> =>
+const mapQueryFailure = <T, S>({ last, ...failure }: QueryFailure<T>, map: (value: T) => S): QueryFailure<S> =>
   last ? { ...failure, last: { value: map(last.value), at: last.at } } : failure
 
 const awaitWithTimeout = <T>(promise: Promise<T>, timeoutMs: number): Promise<T | undefined> =>

@@ -36,11 +36,11 @@ import { buildCheckProgramsScript } from './program-scripts.ts'
 import { buildEditSettingsScript } from './server-scripts.ts'
 import { findVersionStepNeeds } from './version-steps.ts'
 
-export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted, ifDown }, ctx) => {
+export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted, mayBeDown }, ctx) => {
   const memberNames = listMasterNames(ctx)
   const peerNames = memberNames.filter(candidate => candidate !== node)
   const wanted = 'all others in sync, and a quorum of them'
-  const wasDown = ifDown !== undefined && (await isMemberDown(ctx, node))
+  const wasDown = mayBeDown === true && (await isMemberDown(ctx, node))
   const [memberStatuses, runningStepsVerdict] = await Promise.all([
     fetchZookeeperMembers(ctx, memberNames),
     checkNoRunningSteps(ctx, peerNames, 'pass'),

@@ -3,7 +3,6 @@
 import { resolve } from 'node:path'
 import { DcosctlError, refusedError, usageError } from '../../base/errors.ts'
 import { suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
-import { writeStderr } from '../../base/text/terminal.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import { requireAccepted } from '../../cli/require-accepted.ts'
@@ -39,7 +38,7 @@ import { describeWhatIsNotRestored } from './outcome.ts'
 import { planMarathonRestore } from './plan-marathon.ts'
 import { planReplicatedLogRebuild, planReplicatedLogRestore } from './replicated-log/plan-replicated-log.ts'
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
-import { formatUnknownAcceptValueWarning, loadTrustedBackup, unsavedIamAcceptFlagValue } from './trusted-backup.ts'
+import { acceptableRisks, loadTrustedBackup, unsavedIamAcceptFlagValue } from './trusted-backup.ts'
 import { planZookeeperRebuild } from './zookeeper/plan-rebuild.ts'
 import { planZookeeperRestore } from './zookeeper/plan-zookeeper.ts'
 import { getRestoreStrategyForClusterKind } from './zookeeper/strategy.ts'
@@ -85,6 +84,9 @@ export async function planRestore(
     )
   }
   const { only, at = null, into = null, how: mode, node = null, identity } = flags
+  const unknownRisk = flags.accept?.find(name => !acceptableRisks.includes(name))
+  if (unknownRisk !== undefined)
+    throw usageError(`There is no risk called ${unknownRisk}. Risks are ${acceptableRisks.join(', ')}.`)
   return planRestoreFromRequest(
     ctx,
     {
@@ -106,13 +108,10 @@ export async function planRestore(
   )
 }
 
-/** Warns of a name that no restore knows. */
 export function toAcceptances({
   accept = [],
   reason = '',
 }: Pick<RestoreFlags, 'accept' | 'reason'>): readonly Acceptance[] {
-  const unknownRiskWarning = formatUnknownAcceptValueWarning(accept)
-  if (unknownRiskWarning !== undefined) writeStderr(`${unknownRiskWarning}\n`)
   const { user } = whoami()
   return accept.map(riskName => ({ what: riskName, by: user, reason }))
 }

@@ -35,15 +35,6 @@ export const acceptableRisks = [
   ...applicationRiskNames,
 ]
 
-/**
- * Returns a warning about unknown `--accept` values, or undefined. They have no effect; 0.1.0 accepted them silently.
- */
-export function formatUnknownAcceptValueWarning(acceptValues: readonly string[]): string | undefined {
-  const unknownRiskNames = acceptValues.filter(givenName => !acceptableRisks.includes(givenName))
-  if (unknownRiskNames.length === 0) return undefined
-  return `There is no risk called ${unknownRiskNames.join(' or ')}: this --accept has no effect. Risks are ${acceptableRisks.join(', ')}.`
-}
-
 interface TrustedBackup {
   readonly manifest: Manifest
   /** The acceptances for the plan: only those for risks that this backup really has. */

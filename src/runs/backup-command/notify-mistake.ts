@@ -1,7 +1,6 @@
 // Records and sends the failure of a backup whose cluster file has a mistake.
 
 import { hostname } from 'node:os'
-import { getLegacyErrorCode } from '../../base/errors.ts'
 import type { InvalidClusterFileError } from '../../cluster/config/load.ts'
 import { readNotifyAlone, unknownClusterValue } from '../../cluster/config/notify-alone.ts'
 import type { BackupEndedNotice } from '../notify/backup-notice.ts'
@@ -30,7 +29,7 @@ export async function notifyOfClusterFileMistake(
       clusterId: cluster.id,
       started: at,
       process: null,
-      ended: { at, exit, code, was: getLegacyErrorCode(code), what },
+      ended: { at, exit, code, what },
       lastSuccess: before?.lastSuccess ?? null,
     }).catch(() => warn("Warning: the result of this backup can't be saved on this host."))
   const notice: BackupEndedNotice = {

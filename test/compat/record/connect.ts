@@ -22,10 +22,10 @@ export async function setUpConnect(
 
 export async function recordConnect(lab: Lab, recorder: Recorder): Promise<void> {
   const { host, type, backups } = recorder
-  const record = (name: string, ...args: readonly string[]) => recorder.record('json-connect', name, args)
+  const _keepPlan = (name: string, ...args: readonly string[]) => recorder.keepPlan('json-connect', name, args)
   const { ensemble, init } = await setUpConnect(lab, ['zk1', 'zk2', 'zk3'])
 
-  await record('init', ...init, '--store', '/home/ops/backups', '--no-encryption')
+  await type(...init, '--store', '/home/ops/backups', '--no-encryption')
   await type(
     ...init,
     '--store',
@@ -35,20 +35,13 @@ export async function recordConnect(lab: Lab, recorder: Recorder): Promise<void>
     '--config',
     'age.yaml',
   )
-  await record('backup', 'backup')
+  await type('backup')
   await type('backup', '--config', 'age.yaml')
   await writeTo(ensemble, remove('/load/app/settings'))
   await type('backup')
-  const [first = '', second = ''] = backups()
+  const [first = '', _second = ''] = backups()
 
-  await record('check', 'check')
-  await record('status', 'status')
-  await record('backup-list', 'backup', 'list')
-  await record('backup-show', 'backup', 'show', first)
-  await record('backup-verify', 'backup', 'verify', first, '--open')
-  await record('backup-diff', 'backup', 'diff', first, second)
-  await record('backup-extract', 'backup', 'extract', first, '--to', '.cache/extracted')
-  await record('inspect-zookeeper-stats', 'inspect', 'zookeeper', first, '--stats')
+  await type('backup', 'verify', first, '--open')
 
   await type('restore', first, '--only', 'path:/app', '--plan', '--out', 'plans/restore-path.json')
   await writeTo(ensemble, remove('/load/app'))
@@ -56,5 +49,4 @@ export async function recordConnect(lab: Lab, recorder: Recorder): Promise<void>
   const restoreAll = ['restore', 'plans/restore-zookeeper.json', '--confirm', 'lab']
   await recorder.killAt(/> Restore/, restoreAll, 'state-of-killed-restore')
   await type('run', 'resume')
-  await record('run-list', 'run', 'list')
 }

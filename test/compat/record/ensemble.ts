@@ -7,16 +7,16 @@ import type { Lab } from '../../lab/lab.ts'
 import { startLoad, writeTo } from '../../lab/load/load.ts'
 import { credentials } from '../../lab/load/record.ts'
 import { create } from '../../lab/load/writer.ts'
-import { loginFlags, type Recorder, writeAgeKey } from './recorder.ts'
+import { type Recorder, writeAgeKey } from './recorder.ts'
 
 export async function recordEnsemble(lab: Lab, recorder: Recorder): Promise<void> {
   const { host, type, untilHealthy, backups } = recorder
   const { home } = host
-  const record = (name: string, ...args: readonly string[]) => recorder.record('json-ensemble', name, args)
+  const keepPlan = (name: string, ...args: readonly string[]) => recorder.keepPlan('json-ensemble', name, args)
   const ensemble = await startEnsemble(lab, ['zk1', 'zk2', 'zk3'], { version: '3.8.6' })
   await (await startLoad(ensemble)).stop()
 
-  await record('init', 'init', '--zookeeper', lab.node('zk1').address, '--name', 'lab', ...loginFlags)
+  await type('init', '--zookeeper', lab.node('zk1').address, '--name', 'lab', ...recorder.host.loginFlags)
   const [written, age] = [join(home, 'dcosctl.yaml'), join(home, 'age.yaml')]
   for (const copy of [join(home, 'cluster-files/as-init-wrote-it.yaml'), age]) copyFileSync(written, copy)
   writeFileSync(join(home, 'keys/zookeeper-auth'), credentials, { mode: 0o600 })
@@ -35,22 +35,15 @@ export async function recordEnsemble(lab: Lab, recorder: Recorder): Promise<void
   await writeTo(ensemble, create('/load/new'))
   await type('backup')
   await type('backup', '--config', 'age.yaml')
-  const [first = '', second = ''] = backups()
+  const [first = '', _second = ''] = backups()
   await type('restore', first, '--only', 'zookeeper', '--plan', '--out', 'plans/restore-zookeeper.json')
   const path = ['--only', 'path:/load', '--how', 'mirror']
   await type('restore', first, ...path, '--plan', '--out', 'plans/restore-path.json')
 
-  await record('check', 'check')
-  await record('status', 'status')
-  await record('backup-plan', 'backup', '--plan')
-  await record('backup-list', 'backup', 'list')
-  await record('backup-show', 'backup', 'show', first)
-  await record('backup-verify', 'backup', 'verify', first, '--open')
-  await record('backup-diff', 'backup', 'diff', first, second)
-  await record('inspect-zookeeper-stats', 'inspect', 'zookeeper', first, '--stats')
+  await keepPlan('backup-plan', 'backup', '--plan')
+  await type('backup', 'verify', first, '--open')
 
   const restoreAll = ['restore', 'plans/restore-zookeeper.json', '--confirm', 'lab']
   await recorder.killAt(/swap .*> Stop/, restoreAll, 'state-of-killed-restore')
   await type('run', 'resume')
-  await record('run-list', 'run', 'list')
 }

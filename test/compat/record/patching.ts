@@ -37,7 +37,7 @@ async function setUpPatching(lab: Lab, { host, untilHealthy }: Recorder): Promis
 
 export async function recordPatching(lab: Lab, recorder: Recorder): Promise<void> {
   const { host, type, untilHealthy } = recorder
-  const record = (name: string, ...args: readonly string[]) => recorder.record('json-patching', name, args)
+  const keepPlan = (name: string, ...args: readonly string[]) => recorder.keepPlan('json-patching', name, args)
   await setUpPatching(lab, recorder)
   await type('backup')
   const outage = ['--accept', 'single-master-outage', '--reason', 'museum']
@@ -47,52 +47,33 @@ export async function recordPatching(lab: Lab, recorder: Recorder): Promise<void
   ]
   await type('upgrade', ...scriptUrl, ...outage, '--plan', '--out', 'plans/upgrade-by-zones.json')
 
-  await record('frameworks-list', 'frameworks', 'list')
-  await record('apps-export', 'apps', 'export', 'apps')
-  await record('apps-lint', 'apps', 'lint', 'apps')
+  await type('apps', 'export', 'apps')
   const app = { id: '/new', cmd: 'sleep 86400', cpus: 0.1, mem: 32, instances: 1 }
   writeFileSync(join(host.home, 'new-app.json'), JSON.stringify(app))
-  await record('apps-diff', 'apps', 'diff', 'live', 'new-app.json')
-  await record('apps-apply-plan', 'apps', 'apply', 'new-app.json', '--plan')
+  await keepPlan('apps-apply-plan', 'apps', 'apply', 'new-app.json', '--plan')
 
   const maintain = ['node', 'maintain', '--command', 'touch /run/reboot-required', '--reboot', 'if-needed']
   const risks = ['--accept', 'app-outage', '--accept', 'task-loss']
-  await record('maintain-plan', ...maintain, '--masters', '--agents', '--plan')
+  await keepPlan('maintain-plan', ...maintain, '--masters', '--agents', '--plan')
   await recorder.killAt(/waiting for its boot/, [...maintain, 'a1', ...risks, ...approved], 'state-of-killed-maintain')
-  await record('run-resume', 'run', 'resume')
+  await type('run', 'resume')
   await untilHealthy()
-  await record('maintain', ...maintain, 'a2', ...risks, ...approved)
+  await type(...maintain, 'a2', ...risks, ...approved)
   await untilHealthy()
-  await record('check-all', 'check', '--all')
+  await type('check', '--all')
   await type('check', '--record')
 
   await lab.fault('leftovers', 'a2')
-  await record('disk', 'disk', 'a2')
-  await record('disk-prune-plan', 'disk', 'a2', '--prune', '--plan')
-  await record('disk-prune', 'disk', 'a2', '--prune', '--confirm', 'lab')
+  await keepPlan('disk-prune-plan', 'disk', 'a2', '--prune', '--plan')
+  await type('disk', 'a2', '--prune', '--confirm', 'lab')
 
   await recorder.killAt(/> Copy /, [...(await moveMaster(lab, recorder)), ...approved], 'state-of-killed-recovery')
-  const recovered = await record('run-resume-recovery', 'run', 'resume')
+  const recovered = await recorder.ask('run', 'resume')
   if (JSON.parse(recovered).status !== 'finished') throw new Error(`the recovery has not finished:\n${recovered}`)
   await untilHealthy()
 
   // The run stays paused, with its agent drained.
-  await record(
-    'maintain-paused',
-    'node',
-    'maintain',
-    'a1',
-    '--command',
-    'false',
-    '--reboot',
-    'always',
-    ...risks,
-    ...approved,
-  )
-  await record('status', 'status')
-  await record('node-list', 'node', 'list')
-  await record('run-list', 'run', 'list')
-  await record('run-show', 'run', 'show')
+  await type('node', 'maintain', 'a1', '--command', 'false', '--reboot', 'always', ...risks, ...approved)
 }
 
 /** Replaces the only master by an empty machine at another address. Returns the command that recovers it. */

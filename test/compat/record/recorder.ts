@@ -1,4 +1,4 @@
-// Types commands on a control host, and keeps what they print.
+// Types commands on a control host, and logs what they print.
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
@@ -6,20 +6,16 @@ import { join } from 'node:path'
 import { until } from '../../lab/deadline.ts'
 import type { ControlHost } from '../control-host.ts'
 
-export const loginFlags = [
-  ...['--user', 'core'],
-  ...['--identity', '/opt/lab/keys/operator'],
-  ...['--known-hosts', '/opt/lab/known_hosts'],
-]
-
 export interface Recorder {
   readonly host: ControlHost
   /** Returns a path in what goes into `releases/`. */
   kept(...path: readonly string[]): string
   /** Runs a command, and logs its output and exit code. */
   type(...args: readonly string[]): Promise<void>
-  /** Runs a command with `--json`, keeps its answer in `folder`, and returns it. */
-  record(folder: string, name: string, args: readonly string[]): Promise<string>
+  /** Runs a command with `--json`, and returns its answer. */
+  ask(...args: readonly string[]): Promise<string>
+  /** Keeps what `--plan --json` prints in `folder`, because that may be used as a plan file. */
+  keepPlan(folder: string, name: string, args: readonly string[]): Promise<void>
   /** Kills a command as soon as it prints `mark`, and copies its run to `folder` of the home. */
   killAt(mark: RegExp, args: readonly string[], folder: string): Promise<void>
   untilHealthy(): Promise<unknown>
@@ -35,6 +31,11 @@ export function createRecorder(host: ControlHost, output: string, logName: strin
     appendFileSync(kept(logName), `${printed}${line}\n`)
     console.log(line)
   }
+  async function ask(...args: readonly string[]): Promise<string> {
+    const { exit, stdout } = await host.dcosctl([...args, '--json'])
+    log('', `exit ${exit}`, [...args, '--json'])
+    return stdout
+  }
   for (const folder of ['keys', 'plans', 'cluster-files']) mkdirSync(join(home, folder))
   mkdirSync(join(home, 'backups'), { mode: 0o700 })
   return {
@@ -44,13 +45,10 @@ export function createRecorder(host: ControlHost, output: string, logName: strin
       const { exit, stdout, stderr } = await host.dcosctl(args)
       log(`${stdout}${stderr}`, `exit ${exit}`, args)
     },
-    async record(folder, name, args) {
-      const { exit, stdout } = await host.dcosctl([...args, '--json'])
-      console.log(`exit ${exit}: dcosctl ${args.join(' ')} --json`)
+    ask,
+    async keepPlan(folder, name, args) {
       mkdirSync(kept(folder), { recursive: true })
-      writeFileSync(kept(folder, `${name}.json`), stdout)
-      appendFileSync(kept(folder, 'COMMANDS'), `${exit} dcosctl ${args.join(' ')} --json  # ${name}\n`)
-      return stdout
+      writeFileSync(kept(folder, `${name}.json`), await ask(...args))
     },
     async killAt(mark, args, folder) {
       const child = host.start(args)

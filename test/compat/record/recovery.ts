@@ -36,7 +36,7 @@ export async function killRecovery(lab: Lab, recorder: Recorder): Promise<void> 
 
 export async function recordRecovery(lab: Lab, recorder: Recorder): Promise<void> {
   const { type, backups } = recorder
-  const record = (name: string, ...args: readonly string[]) => recorder.record('json-recovery', name, args)
+  const _keepPlan = (name: string, ...args: readonly string[]) => recorder.keepPlan('json-recovery', name, args)
   await backUpWithDatabases(lab, recorder)
   const [first = ''] = backups()
   await putEtcdKey(lab, '/key', 'new')
@@ -44,13 +44,8 @@ export async function recordRecovery(lab: Lab, recorder: Recorder): Promise<void
 
   for (const only of ['etcd', 'iam'])
     await type('restore', first, '--only', only, '--plan', '--out', `plans/restore-${only}.json`)
-  await record('backup-list', 'backup', 'list')
-  await record('backup-show', 'backup', 'show', first)
-  await record('backup-verify', 'backup', 'verify', first, '--open')
-  await record('node-diff', 'node', 'diff', 'm1')
+  await type('backup', 'verify', first, '--open')
 
   await killRecovery(lab, recorder)
-  await record('run-resume', 'run', 'resume')
-  await record('run-list', 'run', 'list')
-  await record('status', 'status')
+  await type('run', 'resume')
 }

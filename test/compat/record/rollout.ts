@@ -7,13 +7,13 @@ import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import type { Lab } from '../../lab/lab.ts'
 import { writeTo } from '../../lab/load/load.ts'
 import { create } from '../../lab/load/writer.ts'
-import { loginFlags, type Recorder } from './recorder.ts'
+import type { Recorder } from './recorder.ts'
 
 /** Starts three members of 3.8.6, and writes their cluster file. */
 export async function setUpRollout(lab: Lab, { host, type, untilHealthy }: Recorder): Promise<void> {
   const ensemble = await startEnsemble(lab, ['zk1', 'zk2', 'zk3'], { version: '3.8.6', archive: 'link' })
   await writeTo(ensemble, create('/load'))
-  await type('init', '--zookeeper', lab.node('zk1').address, '--name', 'lab', ...loginFlags)
+  await type('init', '--zookeeper', lab.node('zk1').address, '--name', 'lab', ...host.loginFlags)
   const patience = { within: '30s', every: '1s', steady: '0s' }
   const settings = {
     store: { directory: '/home/ops/backups' },
@@ -37,27 +37,24 @@ export function upgradeTo(lab: Lab, { release, file, sha512 }: Archive): readonl
 
 export async function recordRollout(lab: Lab, recorder: Recorder): Promise<void> {
   const { type, untilHealthy } = recorder
-  const record = (name: string, ...args: readonly string[]) => recorder.record('json-rollout', name, args)
+  const keepPlan = (name: string, ...args: readonly string[]) => recorder.keepPlan('json-rollout', name, args)
   await setUpRollout(lab, recorder)
 
   const upgrade = upgradeTo(lab, ensureArchive('3.9.5'))
   const byCommand = ['upgrade', '--to', '3.9.5', '--install-command', '/usr/local/sbin/install-zookeeper']
   await type(...upgrade, '--plan', '--out', 'plans/upgrade-from-archive.json')
   await type(...byCommand, '--plan', '--out', 'plans/upgrade-by-command.json')
-  await record('upgrade-plan', ...upgrade, '--plan')
-  await record('upgrade-rehearse', ...upgrade, '--rehearse', '--confirm', 'lab')
+  await keepPlan('upgrade-plan', ...upgrade, '--plan')
+  await type(...upgrade, '--rehearse', '--confirm', 'lab')
 
   const restart = ['node', 'restart', '--members', '--reason', 'certificates']
-  await record('restart-plan', ...restart, '--plan')
+  await keepPlan('restart-plan', ...restart, '--plan')
   await recorder.killAt(/zk\d.*> Restart/, [...restart, '--confirm', 'lab'], 'state-of-killed-restart')
-  await record('run-resume', 'run', 'resume')
+  await type('run', 'resume')
   await untilHealthy()
 
   // This archive's server does not start, so the run pauses at its trial, and after the override at the first member.
   await type(...upgradeTo(lab, ensureArchive('3.9.5', { isBroken: true })), '--confirm', 'lab')
   await type('run', 'resume', '--override', 'start/trial', '--reason', 'museum')
-  await record('status', 'status')
-  await record('rollback-plan', 'run', 'rollback', '--plan')
-  await record('run-list', 'run', 'list')
-  await record('run-show', 'run', 'show')
+  await keepPlan('rollback-plan', 'run', 'rollback', '--plan')
 }

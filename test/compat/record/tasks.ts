@@ -11,7 +11,7 @@ import type { Recorder } from './recorder.ts'
 
 export async function recordTasks(lab: Lab, recorder: Recorder): Promise<void> {
   const { host, type, untilHealthy } = recorder
-  const record = (name: string, ...args: readonly string[]) => recorder.record('json-tasks', name, args)
+  const keepPlan = (name: string, ...args: readonly string[]) => recorder.keepPlan('json-tasks', name, args)
   const patience = { within: '45s', every: '1s', steady: '0s' }
   const file = {
     ...clusterFile(lab),
@@ -32,12 +32,8 @@ export async function recordTasks(lab: Lab, recorder: Recorder): Promise<void> {
 
   const risks = ['--accept', 'app-outage', '--accept', 'task-loss', '--reason', 'museum']
   const maintain = ['node', 'maintain', 'a1', 'a2', '--reboot', 'always', ...risks]
-  await record('maintain-plan', ...maintain, '--plan')
+  await keepPlan('maintain-plan', ...maintain, '--plan')
   await recorder.killAt(/waiting for its boot/, [...maintain, '--confirm', 'lab'], 'state-of-killed-maintain')
-  const paused = await record('run-resume', 'run', 'resume')
+  const paused = await recorder.ask('run', 'resume')
   if (!/agents\/a\d\/tasks-return/.test(paused)) throw new Error(`the run does not wait for the replica:\n${paused}`)
-  await record('status', 'status')
-  await record('frameworks-list', 'frameworks', 'list')
-  await record('run-list', 'run', 'list')
-  await record('run-show', 'run', 'show')
 }

@@ -68,7 +68,7 @@ describe(name, unless(why), () => {
     expect(await operator.dcosctl(['backup'])).toMatchObject({ exit: 0 })
 
     const closed = await operator.dcosctl(['backup', 'verify', '--open'])
-    const opened = await operator.dcosctl(['backup', 'verify', '--open', '--identity', join(root, 'key')])
+    const opened = await operator.dcosctl(['backup', 'verify', '--open', '--age-identity', join(root, 'key')])
     const list = await operator.dcosctl(['backup', 'list'])
     const shown = await operator.dcosctl(['backup', 'show', 'latest'])
 

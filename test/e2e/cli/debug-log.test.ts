@@ -97,7 +97,7 @@ describe('the debug log', unless(labUnavailable()), () => {
 
   test('it is allowed beside a plan file, and belongs to the command behind --', async () => {
     const plan = join(folder, 'plan.json')
-    const restore = ['restore', 'latest', '--only', 'path:/marathon', '--into', '/copy', '--identity', ageKey]
+    const restore = ['restore', 'latest', '--only', 'path:/marathon', '--into', '/copy', '--age-identity', ageKey]
     await dcosctl([...restore, '--plan', '--out', plan, '--verbose'])
 
     expect((await dcosctl(['restore', plan, '--confirm', 'lab', '--verbose'])).stderr).toMatch(
@@ -108,7 +108,7 @@ describe('the debug log', unless(labUnavailable()), () => {
 
   test('no secret is printed or kept', async () => {
     expect((await dcosctl(['backup', '--verbose'])).stderr).toContain("POST to a notification's address: 200")
-    await dcosctl(['backup', 'verify', 'latest', '--identity', ageKey, '--verbose'])
+    await dcosctl(['backup', 'verify', 'latest', '--age-identity', ageKey, '--verbose'])
     await dcosctl(['node', 'exec', 'm1', '--sudo', '--verbose', '--', 'true', hidden.argument])
     const read = (path: string) => readFileSync(path, 'utf8')
     const { ssh, s3 } = lab.description

@@ -76,7 +76,7 @@ test(
       )
     await until('all tasks run', 180, allTasksRun, 500)
     const { user, identityFile, knownHostsFile } = lab.description.ssh
-    const init = `init --master ${user}@${lab.node('m1').address} --identity ${identityFile} --known-hosts ${knownHostsFile} --config found.yaml --store backups --new-age-key age.key`
+    const init = `init --master ${user}@${lab.node('m1').address} --ssh-key ${identityFile} --known-hosts ${knownHostsFile} --config found.yaml --store backups --new-age-key age.key`
     // The first login and the first check must count too, so nothing of dcosctl may be there yet.
     const before = await stateAfterLogouts(lab)
     expect([...before].filter(line => /^znode .*"\/dcosctl|^\w+ file \S*dcosctl(?!-lab)/.test(line))).toEqual([])

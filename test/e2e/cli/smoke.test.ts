@@ -60,12 +60,12 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
   })
 
   const yes = ['--confirm', 'lab']
-  const restore = (only: string) => dcosctl('restore', 'latest', '--only', only, '--identity', ageKey, ...yes)
+  const restore = (only: string) => dcosctl('restore', 'latest', '--only', only, '--age-identity', ageKey, ...yes)
   const dcosctl = (...args: readonly string[]) => expectSuccess(operator, args, { timeout: 280 })
 
   test('init finds the nodes, and check calls it healthy', async () => {
     const { ssh, nodes } = lab.description
-    const login = ['--user', ssh.user, '--identity', ssh.identityFile, '--known-hosts', ssh.knownHostsFile]
+    const login = ['--user', ssh.user, '--ssh-key', ssh.identityFile, '--known-hosts', ssh.knownHostsFile]
     const found = join(folder, 'found.yaml')
 
     await until('the apps run', 120, async () => {
@@ -89,7 +89,7 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
 
     await dcosctl('backup')
 
-    expect(await dcosctl('backup', 'verify', '--drill', '--identity', ageKey)).toContain('no difference')
+    expect(await dcosctl('backup', 'verify', '--drill', '--age-identity', ageKey)).toContain('no difference')
     expect(await dcosctl('backup', 'list')).toContain('all')
     const withoutKey = await operator.dcosctl(['inspect', 'zookeeper', 'latest'])
     expect([withoutKey.exit === 0, withoutKey.stderr]).toEqual([false, expect.stringContaining('--age-identity')])

@@ -7,7 +7,7 @@ import { expect, inject, onTestFinished, test } from 'vitest'
 import { stringify } from 'yaml'
 import { clusterFile, controlHost } from '../../compat/control-host.ts'
 import { setUpConnect } from '../../compat/record/connect.ts'
-import { createRecorder, loginFlags } from '../../compat/record/recorder.ts'
+import { createRecorder } from '../../compat/record/recorder.ts'
 import { backUpWithDatabases, killRecovery } from '../../compat/record/recovery.ts'
 import { setUpRollout, upgradeTo } from '../../compat/record/rollout.ts'
 import { releasedDcosctl, releaseUnavailable } from '../../compat/released-dcosctl.ts'
@@ -125,7 +125,7 @@ testReleasesWith('maintenance', [
       const { lab, host, file, type } = await openSite(release, { hosts: 1 })
       const ensemble = await startEnsemble(lab, ['zk1'])
       await writeTo(ensemble, create('/load'))
-      await type(['init', '--zookeeper', lab.node('zk1').address, '--name', 'lab', ...loginFlags])
+      await type(['init', '--zookeeper', lab.node('zk1').address, '--name', 'lab', ...host.loginFlags])
       appendFileSync(file, stringify(store))
       await type(['backup'])
       await writeTo(ensemble, create('/load/later'))

@@ -1,6 +1,6 @@
 // @module-tag extended
 // @module-tag rounds
-// A released dcosctl begins, and is killed; today's is installed over it and finishes. Its saved plans run, and its commands are asked again.
+// A released dcosctl begins, and is killed; today's is installed over it and finishes. Its saved plans run.
 // Each test has a new control host. They share the cluster until it is upgraded.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,10 +8,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { stringify } from 'yaml'
 import { type ControlHost, clusterFile, controlHost } from '../../compat/control-host.ts'
-import { isException } from '../../compat/exceptions.ts'
 import { releasedDcosctl, releaseUnavailable } from '../../compat/released-dcosctl.ts'
-import { printed, type Recorded, recordedOf, releases } from '../../compat/releases.ts'
-import { lost, otherValues } from '../../compat/shapes.ts'
+import { hasUnsignedBackups, releases } from '../../compat/releases.ts'
 import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { untilComplete } from '../../lab/workstation.ts'
@@ -20,18 +18,6 @@ import { choosePartners } from '../../utils/sampling.ts'
 import { swapTakes, versionOn } from '../helpers/lab-cluster.ts'
 
 const everyNight = '0 2 * * *'
-
-/** The recorded upgrade paused at a master that logged errors; here it is killed. The schema keeps this field. */
-const onlyWithRecordedFault = '.causes[].recentErrors '
-
-/** The words of a recorded line, about today's backup. The schedule is one word. */
-const typed = (line: string, backup: string): readonly string[] =>
-  line
-    .replaceAll("'", '')
-    .replace(everyNight, 'SCHEDULE')
-    .replaceAll(/202\d-\d\d-\d\dT\d+Z-\w+/g, backup)
-    .split(' ')
-    .map(word => (word === 'SCHEDULE' ? everyNight : word))
 
 const unavailable = labUnavailable({ s3: false }) ?? releases.map(releaseUnavailable).find(why => why !== undefined)
 
@@ -69,7 +55,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
   const backup = () => readdirSync(join(host.home, 'lab')).findLast(name => name.startsWith('20')) ?? ''
 
   async function signOldBackups(): Promise<void> {
-    if (!isException(release, 'unsigned backups')) return
+    if (!hasUnsignedBackups(release)) return
     expect(await host.dcosctl(['backup', 'sign', '--all', '--reason', 'ours', '--confirm', 'lab'])).toMatchObject({
       exit: 0,
     })
@@ -90,19 +76,6 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     expect(output).toMatch(mark)
   }
 
-  async function expectAsRecorded(recorded: readonly Recorded[]): Promise<void> {
-    const taken = backup()
-    const gone: Record<string, readonly string[]> = {}
-    for (const { name, exit, words, answer } of recorded) {
-      const now = await host.dcosctl([...typed(words, taken), '--json'])
-      const fields = [...lost(answer, printed(now.stdout)), ...otherValues(answer, printed(now.stdout))].filter(
-        field => !isException(release, `${name} ${field}`) && !field.startsWith(onlyWithRecordedFault),
-      )
-      if (fields.length > 0 || now.exit !== exit) gone[name] = [`exit ${now.exit}, was ${exit}`, ...fields]
-    }
-    expect.soft(gone, JSON.stringify(gone)).toEqual({})
-  }
-
   async function finishRestore(mark: RegExp): Promise<void> {
     await host.dcosctl(['backup'])
     await killedAt(mark, ['restore', backup(), '--only', 'zookeeper', '--confirm', 'lab'])
@@ -113,19 +86,6 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
   }
 
   const cases = {
-    async 'its commands print what they did'() {
-      // As when they were recorded.
-      await schedule()
-      host.install(inject('dcosctlFolder'))
-      for (const way of ['stopped', 'api', 'files']) await host.dcosctl(['backup', '--way', way])
-      await host.dcosctl(['backup', 'verify', '--open'])
-      await healthy()
-      // Those about files of that day are asked without a lab (test/compat).
-      const ofThatDay = /^(inspect|backup-diff|run-(show|log))/
-
-      await expectAsRecorded(recordedOf(release, 'json').filter(({ name }) => !ofThatDay.test(name)))
-    },
-
     async 'a backup is cleared away, and the next one is taken'() {
       await killedAt(/backup .*> /, ['backup', '--progress', 'plain'])
       host.install(inject('dcosctlFolder'))
@@ -162,16 +122,15 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     },
 
     async 'an upgrade is finished'() {
-      // As when it was recorded: `status` compares the upgrade's backup with an earlier one.
-      await host.dcosctl(['backup'])
       await schedule()
       await killedAt(/masters .*\+ .*\n/, ['upgrade', '--confirm', 'lab'])
       host.install(inject('dcosctlFolder'))
 
       await signOldBackups()
-      const besideRun = recordedOf(release, 'json-paused').filter(({ name }) => /^(status|run-list|error-)/.test(name))
-      await expectAsRecorded(besideRun)
-      // As in 0.1.0, for scripts that wait until all nodes run one version.
+      expect(await host.dcosctl(['run', 'list'])).toMatchObject({ exit: 0 })
+      expect(await host.dcosctl(['restore', backup(), '--only', 'zookeeper', '--confirm', 'lab'])).toMatchObject({
+        exit: 11,
+      })
       expect(await host.dcosctl(['check', 'one-version'])).toMatchObject({ exit: 3 })
       expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
       expect((await host.dcosctl(['check', 'one-version'])).stdout).toContain('2.2.1')

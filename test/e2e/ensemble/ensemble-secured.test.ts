@@ -110,7 +110,7 @@ describe('a secured ensemble', unless(labUnavailable({ s3: false })), () => {
     writeFileSync(passwordFile, password)
     const { user, identityFile, knownHostsFile } = lab.description.ssh
     const newFile = join(folder, 'new.yaml')
-    const init = `init --zookeeper ${lab.node('zk1').address} --user ${user} --identity ${identityFile} --known-hosts ${knownHostsFile} --config ${newFile}`
+    const init = `init --zookeeper ${lab.node('zk1').address} --user ${user} --ssh-key ${identityFile} --known-hosts ${knownHostsFile} --config ${newFile}`
     expect(await type(init)).toEqual(says(10, /only with TLS.*--tls-ca/))
     const flags = `--tls-ca ${ca.cert} --tls-cert ${client.cert} --tls-key ${client.key} --sasl-user kafka --sasl-password-file ${passwordFile}`
     expect(await type(`${init} ${flags}`)).toMatchObject({ exit: 0 })

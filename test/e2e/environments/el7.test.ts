@@ -39,7 +39,7 @@ describe(`on el7 with ${bestMesos()} Mesos`, unless(labUnavailable({ s3: false }
 
   test('init writes a cluster file with which a backup is taken and verified', async () => {
     const { ssh } = lab.description
-    const login = ['--user', ssh.user, '--identity', ssh.identityFile, '--known-hosts', ssh.knownHostsFile]
+    const login = ['--user', ssh.user, '--ssh-key', ssh.identityFile, '--known-hosts', ssh.knownHostsFile]
     rmSync(operator.configPath)
 
     await dcosctl(
@@ -54,7 +54,7 @@ describe(`on el7 with ${bestMesos()} Mesos`, unless(labUnavailable({ s3: false }
     )
     await dcosctl('backup')
 
-    expect(await dcosctl('backup', 'verify', '--drill', '--identity', ageKey)).toContain('no difference')
+    expect(await dcosctl('backup', 'verify', '--drill', '--age-identity', ageKey)).toContain('no difference')
   })
 
   test('the bundle is prepared', async () => {

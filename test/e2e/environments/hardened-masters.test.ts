@@ -66,7 +66,7 @@ describe('on hardened nodes', unless(labUnavailable({ s3: false })), () => {
   }
   const init = (file: string) => {
     const { ssh } = lab.description
-    const login = ['--user', ssh.user, '--identity', ssh.identityFile, '--known-hosts', ssh.knownHostsFile]
+    const login = ['--user', ssh.user, '--ssh-key', ssh.identityFile, '--known-hosts', ssh.knownHostsFile]
     return ['init', '--master', lab.node('m1').address, ...login, '--config', file]
   }
   const because = ['--reason', 'a test', '--confirm', 'lab']

@@ -85,14 +85,14 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
   test('init through a public address reaches the other nodes through that master', async () => {
     await behindNat('m1')
 
-    const { exit, screen, file } = await firstCommands(`--master core@${publicAddress} --identity core.key`)
+    const { exit, screen, file } = await firstCommands(`--master core@${publicAddress} --ssh-key core.key`)
 
     expect(exit, screen).toBe(0)
     expect(file().masters[0]).toMatchObject({ host: publicAddress, jump: 'none' })
     expect(file().ssh.jump).toBe(`core@${publicAddress}`)
   })
 
-  test.each(['--master dcos-m1', '--master core@10.77.0.12 --identity core.key --jump bastion'])(
+  test.each(['--master dcos-m1', '--master core@10.77.0.12 --ssh-key core.key --jump bastion'])(
     'init %s works through a bastion',
     async flags => {
       await behindNat('a1')
@@ -106,7 +106,7 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
   )
 
   test('init needs no sudo password, and a wrong one is named whatever sudo calls it', async () => {
-    const { screen, file } = await firstCommands('--master asks@10.77.0.11 --identity core.key')
+    const { screen, file } = await firstCommands('--master asks@10.77.0.11 --ssh-key core.key')
     expect(screen).toContain('Note: sudo on 10.77.0.11 requires a password')
     await onNode(lab, 'm1', `echo 'Defaults badpass_message="No.", authfail_message="No!"' >/etc/sudoers.d/words`)
     operator.writeFile({ ssh: { ...file().ssh, sudoPassword: { command: 'echo wrong' } } })
@@ -121,7 +121,7 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
     await lab.node('m2').exec(`cp ${script} /root/detect_ip; cat >${script}`, { input })
     onTestFinished(async () => void (await onNode(lab, 'm2', `cat /root/detect_ip >${script}`)))
 
-    const { exit, screen } = await firstCommands(`--master core@${master} --identity core.key`)
+    const { exit, screen } = await firstCommands(`--master core@${master} --ssh-key core.key`)
 
     expect(exit, screen).toBe(10)
     expect(screen).toContain('detect_ip on 10.77.0.12 prints "0", not an IPv4 address')

@@ -55,7 +55,7 @@ export async function openSite(
     const operator = operatorOf(lab, { name: `desk-${member}` })
     operators.push(operator)
     rmSync(operator.configPath)
-    const login = ['--user', user, '--identity', identityFile, '--known-hosts', knownHostsFile]
+    const login = ['--user', user, '--ssh-key', identityFile, '--known-hosts', knownHostsFile]
     await succeeds(operator, 'init', '--zookeeper', lab.node(member).address, ...login, ...flags)
     return operator
   }

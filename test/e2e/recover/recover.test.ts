@@ -19,7 +19,7 @@ describe(`with ${bestMesos()} Mesos, a lost cluster`, unless(missing), () => {
     return { encryption: [execFileSync('age-keygen', ['-y', join(folder, 'age.key')], { encoding: 'utf8' }).trim()] }
   })
   const { type, on } = site
-  const identity = `--identity ${join(site.folder, 'age.key')}`
+  const identity = `--age-identity ${join(site.folder, 'age.key')}`
 
   test('is not recovered while it works', async () => {
     await on('m2', 'mkdir -p /var/lib/dcos/marathon && echo OWN=setting >/var/lib/dcos/marathon/environment')

@@ -50,7 +50,7 @@ test('every command is shown on some page', () => {
 
 test('every flag is explained on some page', () => {
   const text = pages.map(each => each.text).join('\n')
-  const flags = new Set(config.commands.flatMap(command => Object.keys(command.flags)))
+  const flags = new Set(config.commands.flatMap(({ flags }) => Object.keys(flags).filter(name => !flags[name]?.hidden)))
   expect([...flags].filter(flag => !new RegExp(`--${flag}\\b`).test(text))).toEqual([])
 })
 

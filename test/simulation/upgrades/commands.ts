@@ -96,7 +96,7 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
       const run = (checks: Parameters<typeof runHealthChecks>[1]) => runHealthChecks(ctx, checks)
       const { causes, checks } = await runChecksWithDiagnosis(ctx, selectHealthChecks(undefined, false), run)
       return {
-        next: [...causes.flatMap(({ next }) => next), ...checks.flatMap(({ remedy }) => remedy ?? [])].map(String),
+        next: [...causes.flatMap(({ next }) => next), ...checks.flatMap(({ next }) => next)].map(String),
       }
     }
   }

@@ -281,7 +281,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'start it empty',
   ],
   'check-failed': [
-    { failedChecks: [{ id: 'one-version', title: 'Same version', saw: 'a1 refuses the key', remedy: 'add the key' }] },
+    { failedChecks: [{ id: 'one-version', title: 'Same version', saw: 'a1 refuses the key', next: ['add the key'] }] },
     'The check "Same version" fails: a1 refuses the key',
     'add the key',
   ],

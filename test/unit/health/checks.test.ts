@@ -135,7 +135,8 @@ test.each(checklist.map(check => [check.id, check] as const))('%s', async (id, {
   const past = [reading(1)]
   expect(await ask(observed({ ...healthy, past }), usual)).toMatchObject({ well: true })
   const found = await ask(observed({ ...healthy, ...broken[id] }), usual)
-  expect(found).toMatchObject({ well: false, remedy: expect.stringMatching(/./) })
+  expect(found.well).toBe(false)
+  expect(found.next?.[0] ?? found.remedy).toEqual(expect.stringMatching(/./))
   expect(found.saw).not.toMatch(/undefined|NaN/)
 })
 

@@ -26,7 +26,7 @@ test('not where all are healthy, two are down, or the whole master is', async ()
 })
 
 const remedyOf = async ({ ctx }: FakeContext) =>
-  (await runHealthChecks(ctx, selectHealthChecks('zookeeper-quorum', false)))[0]?.remedy
+  (await runHealthChecks(ctx, selectHealthChecks('zookeeper-quorum', false)))[0]?.next[0]
 
 test.each([
   ['closed', 'full=/var/lib', 'free space on m2'],

@@ -41,7 +41,7 @@ export const memberMutations: readonly Mutation[] = [
     rule: 'Beside a member that is down, only one that does not serve may stop.',
     file: 'src/operations/members/gates.ts',
     find: 'if (wasDown && isOut)',
-    replace: 'if (ifDown)',
+    replace: 'if (mayBeDown)',
     tests: [`${folder}/plans.test.ts`],
   },
   {
@@ -421,7 +421,7 @@ export const memberMutations: readonly Mutation[] = [
     rule: 'One missing answer does not make a member count as down.',
     file: 'src/operations/members/gates.ts',
     find: 'if (wasDown && isOut)',
-    replace: 'if (ifDown && isOut)',
+    replace: 'if (mayBeDown && isOut)',
     tests: ['test/unit/operations/members/plans.test.ts'],
   },
   {

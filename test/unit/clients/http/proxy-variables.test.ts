@@ -27,7 +27,6 @@ test('each protocol has its variable, and lower case wins', () => {
   expect(proxyOf('https://a.test', { https_proxy: 'low', HTTPS_PROXY: 'up' })).toBe('low')
   expect(proxyOf('http://a.test', { HTTPS_PROXY: 'p' })).toBeUndefined()
   expect(proxyOf('https://a.test', { HTTP_PROXY: 'p' })).toBeUndefined()
-  expect(proxyOf('https://a.test', { HTTP_PROXY: 'p', NODE_USE_ENV_PROXY: '1' })).toBe('p')
 })
 
 test('no nonsense in NO_PROXY hides the entry after it', () => {

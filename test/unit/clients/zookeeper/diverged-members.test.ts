@@ -100,7 +100,7 @@ describe('check', () => {
       healthy: false,
       severity: 'error',
       saw: 'm2 has 20 znodes fewer than m1 and m3 at the same zxid',
-      remedy: rebuildCommand('m2'),
+      next: [rebuildCommand('m2')],
     })
   })
 
@@ -129,7 +129,7 @@ describe('check', () => {
     expect(await check(fake)).toMatchObject({ healthy: true })
     expect(await check(fake, 'zookeeper-same-trees')).toMatchObject({
       saw: expect.stringMatching(/^m2 differs from m1 and m3: .*69 missing znodes/),
-      remedy: rebuildCommand('m2'),
+      next: [rebuildCommand('m2')],
     })
   })
 })

@@ -227,7 +227,7 @@ describe('apps-no-worse', () => {
   const ask = (change: (fake: FakeContext) => void) => {
     const fake = fakeContext()
     change(fake)
-    return verdictOf(fake, { ask: 'apps-no-worse', node: 'a2', baseline: [] })
+    return verdictOf(fake, { ask: 'apps-no-worse', node: 'a2' })
   }
   const web = (app: Partial<FakeContext['marathon']['apps'][number]>) => (fake: FakeContext) =>
     void Object.assign(fake.marathon, { apps: fake.marathon.apps.map(each => ({ ...each, ...app })) })

@@ -27,7 +27,7 @@ const every: typeof sampleChecks = {
   ...sampleChecks,
   'docker-supported': { ask: 'docker-supported', node: 'a1', version: '2.1.1', before: {} },
   'host-changes': { ask: 'host-changes', node: 'a1', before: {} },
-  'can-lose-tasks': { ask: 'can-lose-tasks', node: 'a1', id: '68f22737-S0', accepted: [], baseline: [] },
+  'can-lose-tasks': { ask: 'can-lose-tasks', node: 'a1', id: '68f22737-S0', accepted: [] },
   'can-drain': { ask: 'can-drain', agents: [{ node: 'a1', id: '68f22737-S0' }] },
   'tasks-return': { ask: 'tasks-return', node: 'a1' },
   'machine-registered': {
@@ -81,7 +81,7 @@ const every: typeof sampleChecks = {
     ask: 'applications-stopped',
     applications: [{ id: 'kafka', name: 'Kafka', roots: ['/'], mayBeUnreadable: false, startCounters: [] }],
   },
-  'apps-no-worse': { ask: 'apps-no-worse', node: 'a1', baseline: [] },
+  'apps-no-worse': { ask: 'apps-no-worse', node: 'a1' },
   'as-before': { ask: 'as-before', baseline },
   'restored-data-serves': {
     ask: 'restored-data-serves',

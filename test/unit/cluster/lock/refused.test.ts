@@ -365,7 +365,7 @@ describe('where SASL is required', unless(securedUnavailable), () => {
     expect(await check(wrong)).toMatchObject({
       healthy: false,
       severity: 'warning',
-      remedy: expect.stringContaining('JAAS'),
+      next: [expect.stringContaining('JAAS')],
     })
     expect(await check(open({ password: '' }))).toMatchObject({
       severity: 'error',

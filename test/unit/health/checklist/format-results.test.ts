@@ -96,7 +96,7 @@ describe('showing', () => {
     source: '',
     healthy: false,
     wanted: '12 active',
-    remedy: 'check the agent:  journalctl -u dcos-mesos-slave',
+    next: ['check the agent:  journalctl -u dcos-mesos-slave'],
     saw: `${Array.from({ length: 40 }, (_, index) => `agent-${index}`).join(', ')} not active`,
   }
 
@@ -112,7 +112,7 @@ describe('showing', () => {
   })
 
   test('of the long list only findings are shown, the worst first, with what to do where the error does not say it', () => {
-    const mild = { ...long, id: 'capacity', severity: 'warning' as const, saw: '95 % in use', remedy: 'add agents' }
+    const mild = { ...long, id: 'capacity', severity: 'warning' as const, saw: '95 % in use', next: ['add agents'] }
     const bad = { ...long, saw: 'a1 not active' }
     const page = formatFailedChecksPage(
       [{ ...long, healthy: true }, mild, bad, { ...bad, id: 'capacity' }],
@@ -157,7 +157,7 @@ describe('showing', () => {
   })
 
   test('checks that got no answer still end with something to type', () => {
-    const silent = { ...long, remedy: null }
+    const silent = { ...long, next: [] }
 
     expect(failedChecksError('orchard', [silent], 'error')?.next).toEqual(['see the whole cluster:  dcosctl status'])
   })

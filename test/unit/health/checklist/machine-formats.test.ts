@@ -16,13 +16,13 @@ const check = (id: string, more: Partial<HealthCheckResult>): HealthCheckResult 
   healthy: false,
   saw: hostile,
   wanted: 'no <app>',
-  remedy: null,
+  next: [],
   source: '',
   seconds: 0.25,
   ...more,
 })
 const checks = [
-  check('apps-healthy', { remedy: `look at ${hostile}` }),
+  check('apps-healthy', { next: [`look at ${hostile}`] }),
   check('capacity', { severity: 'warning', saw: '95 % in use' }),
   check('all-serving', { healthy: true }),
 ]

@@ -150,7 +150,7 @@ describe('what keeps a1 from going down', () => {
 
 describe('gates', () => {
   const canLose = ({ ctx, agent }: FakeContext, node = 'a1') =>
-    canLoseTasksCheck({ ask: 'can-lose-tasks', node, id: agent(node).id, accepted: [], baseline: [] }, ctx, signal)
+    canLoseTasksCheck({ ask: 'can-lose-tasks', node, id: agent(node).id, accepted: [] }, ctx, signal)
 
   test('an instance that runs counts only once it is healthy', async () => {
     const withHealthy = (tasksHealthy: number) => cluster(['a1', 'a2'], {}, { healthChecks: [{}], tasksHealthy })
@@ -181,7 +181,7 @@ describe('gates', () => {
   })
 
   test('an agent that has got a new id since the plan is judged by the tasks that it has now', async () => {
-    const check = { ask: 'can-lose-tasks', node: 'a1', id: 'old-S9', accepted: [], baseline: [] } as const
+    const check = { ask: 'can-lose-tasks', node: 'a1', id: 'old-S9', accepted: [] } as const
     expect(await canLoseTasksCheck(check, cluster(['a1']).ctx, signal)).toMatchObject({
       well: false,
       affected: ['/web'],

@@ -146,24 +146,21 @@ describe('a member', () => {
 
   test('that is down may be repaired beside another one, but not upgraded', async () => {
     const { ask, member } = ensemble('3.8.6', 5)
-    const [beside, always] = [
-      { ...canStop, ifDown: 'beside-a-quorum' } as const,
-      { ...canStop, ifDown: 'always' } as const,
-    ]
-    const verdicts = () => Promise.all([canStop, beside, always].map(async check => (await ask(check)).well))
+    const always = { ...canStop, mayBeDown: true } as const
+    const verdicts = () => Promise.all([canStop, always].map(async check => (await ask(check)).well))
 
     member(3).process = undefined
-    expect(await verdicts()).toEqual([false, false, false])
+    expect(await verdicts()).toEqual([false, false])
     member(2).process = undefined
-    expect(await verdicts()).toEqual([false, true, true])
+    expect(await verdicts()).toEqual([false, true])
     // Whatever the plan has seen, what counts is how it is now.
     for (const id of [1, 4, 5]) member(id).mode = 'looking'
-    expect(await verdicts()).toEqual([false, true, true])
+    expect(await verdicts()).toEqual([false, true])
   })
 
   test('that only takes part in an election is not down, although none served when the plan was made', async () => {
     const { ask, member } = ensemble()
-    const always = { ...canStop, ifDown: 'always' } as const
+    const always = { ...canStop, mayBeDown: true } as const
     const setModes = (...modes: string[]) => modes.map((mode, at) => Object.assign(member(at + 1), { mode }))
     member(3).process = undefined
 
@@ -229,7 +226,7 @@ test('a restart accepts any version afterwards, and waits for no quorum if there
   member(1).mode = 'looking'
   for (const id of [2, 3]) member(id).process = undefined
   expect(lanesOf(await plan())).toEqual(['zk2', 'zk3', 'zk1'].map(node => `${node}: can-lead can-stop restart serves`))
-  expect(JSON.stringify(parsePlan(await plan()))).toMatch(/"ifDown":"always".*"unlessNoneServes":true/)
+  expect(JSON.stringify(parsePlan(await plan()))).toMatch(/"mayBeDown":true.*"unlessNoneServes":true/)
 
   const serves = { ask: 'members-serve', members: ['zk2'], unlessNoneServes: true } as const
   expect(await ask(serves)).toMatchObject({ well: true })
@@ -262,7 +259,7 @@ describe('a member is not taken for down', () => {
     let asked = 0
     Object.defineProperty(member(2), 'mode', { get: () => (++asked === missing ? 'looking' : 'follower') })
 
-    const canStop = { ask: 'member-can-stop', node: 'zk2', isOutageAccepted: false, ifDown: 'always' } as const
+    const canStop = { ask: 'member-can-stop', node: 'zk2', isOutageAccepted: false, mayBeDown: true } as const
     expect(await ask(canStop)).toMatchObject({ well: false })
   })
 
@@ -492,7 +489,7 @@ describe('an upgrade', () => {
     expect(formatShortPlan(plan)).toContain('the link /opt/zk gets the target /opt/apache-zookeeper-3.9.5-bin')
     expect(plan.estimates).toEqual([{ of: 'members', nodes: 3, each: 20 }])
     expect(formatVerbosePlan(plan)).toContain('Your jars are kept: agent.jar.')
-    expect(JSON.stringify(plan)).not.toContain('ifDown')
+    expect(JSON.stringify(plan)).not.toContain('mayBeDown')
   })
 
   test('copies its backup to the other stores', async () => {

@@ -99,15 +99,12 @@ test('Include passes over folders', async () => {
   expect(await read('Include conf.d/*', 'm1', included)).toMatchObject({ user: 'core' })
 })
 
-test('an Include in another folder is looked for beside its file, as 0.4 did, and then in ~/.ssh', async () => {
+test('a relative Include is looked for in ~/.ssh, also from a file in another folder', async () => {
   const included = { '../etc/a': 'User beside', a: 'User usual', b: 'Port 2200' }
 
   expect(await read('Include a b', 'm1', included, '../etc/config')).toMatchObject({
-    user: 'beside',
+    user: 'usual',
     port: 2200,
-    notes: [
-      { concern: 'always', text: expect.stringMatching(/config:1: dcosctl takes a from .*write the whole path/) },
-    ],
   })
 })
 

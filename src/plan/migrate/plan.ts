@@ -1,0 +1,39 @@
+// Gives the JSON of an older plan today's fields, before it is validated.
+import { isObject } from '../../base/same-json.ts'
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** Anything that is not a plan is left for the schema to refuse. */
+export function migratePlan(json: unknown): unknown {
+  if (!isObject(json)) return json
+  // `--plan --json` prints `obstacles` too.
+  const { kind: _kind, obstacles: _obstacles, ...plan } = json
+  return { ...plan, lock: json.lock ?? inferLock(json), stages: migrateParts(json.stages) }
+}
+
+/** Up to 0.2.0, a plan had only `kind`: changing or reading. */
+function inferLock({ kind, runbook, stages }: Fields): unknown {
+  if (kind === undefined) return undefined
+  if (kind === 'reading' && JSON.stringify(stages)?.includes('"zookeeper-files-at-rest"'))
+    return 'reading-without-zookeeper'
+  if (runbook === 'restore-zookeeper') return 'changing-without-zookeeper'
+  return runbook === 'prune' || runbook === 'sign-backup' || runbook === 'remove-named-backup' ? 'none' : kind
+}
+
+/** To rename a check or one of its fields, add a row. */
+const checkMigrations = new Map<unknown, (check: Fields) => Fields>([
+  ['apps-no-worse', ({ baseline: _, ...check }) => check],
+  ['can-lose-tasks', ({ baseline: _, isAfterCommand: _isAfterCommand, ...check }) => check],
+  ['member-can-stop', ({ ifDown, ...check }) => (ifDown === undefined ? check : { ...check, mayBeDown: true })],
+])
+
+const keysWithParts = ['parts', 'lanes', 'soakGate'] as const
+
+function migrateParts(part: unknown): unknown {
+  if (Array.isArray(part)) return part.map(migrateParts)
+  if (!isObject(part)) return part
+  const { check } = part
+  if (isObject(check)) return { ...part, check: checkMigrations.get(check.ask)?.(check) ?? check }
+  const inner = keysWithParts.filter(key => key in part).map(key => [key, migrateParts(part[key])])
+  return { ...part, ...Object.fromEntries(inner) }
+}
