@@ -88,7 +88,7 @@ function journalFile(
   existingRecords: readonly JournalRecord[],
   clock: Pick<Clock, 'now'>,
 ): JournalFile {
-  const { append } = createGroupCommitJournal(fileHandle, existingRecords.length, clock)
+  const { append } = createGroupCommitJournal(fileHandle, existingRecords.at(-1)?.seq ?? 0, clock)
   return { path: journalPath, records: existingRecords, append, close: () => fileHandle.close() }
 }
 

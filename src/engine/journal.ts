@@ -3,8 +3,8 @@
 import { createHash } from 'node:crypto'
 import { DcosctlError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
-import { addRolloutGates, isRolloutGateId } from '../plan/rollout-gates.ts'
 import { type JournaledEvent, type RunEvent, runEventSchema } from './events.ts'
+import { migrateJournal } from './migrate-journal.ts'
 
 const version = 1
 
@@ -66,25 +66,19 @@ export interface DecodedJournal {
  */
 export function decodeJournal(bytes: Uint8Array, journalPath: string): DecodedJournal {
   const records: JournalRecord[] = []
+  const storedEvents: unknown[] = []
   let lineStart = 0
   for (;;) {
     const end = bytes.indexOf(newline, lineStart)
     if (end === -1) break
     const line = new TextDecoder().decode(bytes.subarray(lineStart, end))
     if (line.includes(zeroedSector) && bytes.indexOf(newline, end + 1) === -1) break
-    records.push(decodeRecord(line, records, journalPath))
+    const { record, storedEvent } = decodeRecord(line, records, journalPath)
+    records.push(record)
+    storedEvents.push(storedEvent)
     lineStart = end + 1
   }
-  return { records: withRolloutGates(records), wholeBytes: lineStart }
-}
-
-/** A rollout from before 0.8.0 goes on with today's gates. One that has ended without them is shown as it was. */
-function withRolloutGates(records: readonly JournalRecord[]): readonly JournalRecord[] {
-  const [first] = records
-  if (first?.event.event !== 'run-started') return records
-  const hasEnded = records.some(({ event }) => event.event === 'run-finished' || event.event === 'run-abandoned')
-  if (hasEnded && !records.some(({ event }) => 'part' in event && isRolloutGateId(event.part))) return records
-  return records.with(0, { ...first, event: { ...first.event, plan: addRolloutGates(first.event.plan) } })
+  return { records: migrateJournal(records, storedEvents), wholeBytes: lineStart }
 }
 
 const newline = 0x0a
@@ -95,7 +89,11 @@ const newline = 0x0a
 const zeroedSector = '\0'.repeat(512)
 const checksumPattern = /^(.*),"sum":"([0-9a-f]{64})"\}$/s
 
-function decodeRecord(recordLine: string, priorRecords: readonly JournalRecord[], journalPath: string): JournalRecord {
+function decodeRecord(
+  recordLine: string,
+  priorRecords: readonly JournalRecord[],
+  journalPath: string,
+): { readonly record: JournalRecord; readonly storedEvent: unknown } {
   const seq = priorRecords.length + 1
   const damageError = (damageReason: string): DamagedJournalError =>
     new DamagedJournalError(journalPath, seq, damageReason, priorRecords)
@@ -112,14 +110,15 @@ function decodeRecord(recordLine: string, priorRecords: readonly JournalRecord[]
   if (!('seq' in record) || record.seq !== seq) throw damageError(`record ${seq} is missing`)
   if (!('at' in record) || typeof record.at !== 'string') throw damageError('it has no time')
 
-  const event = runEventSchema.safeParse('event' in record ? record.event : undefined)
+  const storedEvent = 'event' in record ? record.event : undefined
+  const event = runEventSchema.safeParse(storedEvent)
   if (!event.success)
     throw new UnknownJournalFormatError(
       journalPath,
       `holds an event this dcosctl does not know (line ${seq}: ${event.error.message})`,
     )
   if ((seq === 1) !== (event.data.event === 'run-started')) throw damageError('run-started stands first and only there')
-  return { seq, at: record.at, event: event.data }
+  return { record: { seq, at: record.at, event: event.data }, storedEvent }
 }
 
 function tryParseObject(jsonLine: string): object | undefined {

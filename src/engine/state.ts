@@ -1,6 +1,6 @@
 // Computes the state of a run from its events.
 import { OperationError } from '../base/errors.ts'
-import { applyMemoryChanges, copyMemory, type RunMemory, recallFromVerdict } from '../plan/memory.ts'
+import { applyMemoryChanges, copyMemory, type RunMemory } from '../plan/memory.ts'
 import { isHookWaiver } from '../plan/override.ts'
 import {
   type CheckVerdict,
@@ -258,7 +258,6 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
     const excused = [...(gates.get(gateId)?.excused ?? []), ...(verdict.well ? [] : [verdict])]
     gates.set(gateId, { is: 'passed', verdict, ...(excused.length > 0 && { excused }) })
     if (verdict.newId) newIds.set(verdict.newId.node, verdict.newId.id)
-    applyMemoryChanges(memory, recallFromVerdict(verdict))
     accept(verdict)
   }
 

@@ -4,7 +4,16 @@ import type { Action } from './actions.ts'
 import { getCheckTraits } from './check-traits.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
-import { type Gate, listTopLevelParts, type PartId, type PlanPart, type RollingPart } from './types.ts'
+import {
+  flattenPart,
+  type Gate,
+  listActions,
+  listTopLevelParts,
+  type PartId,
+  type PlanPart,
+  type RollingPart,
+  type Step,
+} from './types.ts'
 
 /**
  * Describes the differences. There are none if the new plan keeps the saved one's promises: the same actions, values
@@ -15,8 +24,31 @@ export const listPlanDifferences = (savedPlan: DcosPlan, freshPlan: DcosPlan): r
   ...differences('the plan: cluster', { id: savedPlan.cluster.id }, { id: freshPlan.cluster.id }),
   ...differences('the plan: on failure', savedPlan.onFailure, freshPlan.onFailure),
   ...listDifferences('the plan: accepted', withoutLosses(savedPlan), withoutLosses(freshPlan)),
-  ...sequenceDifferences('the plan', listTopLevelParts(savedPlan), listTopLevelParts(freshPlan)),
+  ...sequenceDifferences('the plan', listTopLevelParts(savedPlan), listPartsToCompare(savedPlan, freshPlan)),
 ]
+
+/** These change nothing in the cluster. */
+const backupsAndTrials: ReadonlySet<Action['do']> = new Set([
+  'take-backup',
+  'take-second-backup',
+  'copy-backup',
+  'rehearse-member',
+  'rehearse-node',
+] as const)
+
+/**
+ * Leaves out the backups and trials that another release did not plan. They run all the same. Within one release they
+ * come from a changed cluster file, which is a difference.
+ */
+function listPartsToCompare(savedPlan: DcosPlan, freshPlan: DcosPlan): readonly DcosPart[] {
+  const parts = listTopLevelParts(freshPlan)
+  if (savedPlan.release === freshPlan.release) return parts
+  const savedIds = new Set(listTopLevelParts(savedPlan).map(({ id }) => id))
+  const savedActions = new Set(listActions(savedPlan).map(action => action.do))
+  const isAdded = (part: Step<Action> | Gate<Check>) =>
+    part.kind === 'gate' || (backupsAndTrials.has(part.action.do) && !savedActions.has(part.action.do))
+  return parts.filter(part => part.kind === 'gate' || savedIds.has(part.id) || !flattenPart(part).every(isAdded))
+}
 
 const withoutLosses = ({ accepted }: DcosPlan) => accepted.map(({ losses: _, ...acceptance }) => acceptance)
 

@@ -3,8 +3,14 @@
 import { formatCount } from '../base/text/format.ts'
 import { listAddedFields, listPlanDifferences } from './compare.ts'
 import type { DcosPlan } from './dcos-plan.ts'
-import { type Loss, listLargerLosses, lossesRecordedSince09 } from './losses.ts'
+import { type Loss, listLargerLosses } from './losses.ts'
 import { hookNames, isAccepted, listChecks, listSteps } from './types.ts'
+
+/** A plan from a file. */
+export interface ApprovedPlan extends DcosPlan {
+  /** The losses that it does not show even if it has them, because its release did not record them. */
+  readonly unrecorded?: { readonly losses: readonly string[]; readonly mostOthers?: true }
+}
 
 export interface PlanFlags {
   readonly plan?: boolean | undefined
@@ -19,7 +25,7 @@ export const isOnlyShown = (flags: PlanFlags): boolean =>
   flags.plan === true && flags.out === undefined && flags['expect-plan'] === undefined
 
 /** Describes what the new plan does otherwise, and what more it loses. It may accept less, and for other reasons. */
-export function listDeviations(expectedPlan: DcosPlan, newPlan: DcosPlan): readonly string[] {
+export function listDeviations(expectedPlan: ApprovedPlan, newPlan: DcosPlan): readonly string[] {
   if (expectedPlan.runbook !== newPlan.runbook) return [`it is the plan of another command: ${expectedPlan.title}`]
   const expectedActions = new Map(listSteps(expectedPlan).map(({ id, action }) => [id, action]))
   return [
@@ -35,15 +41,16 @@ export function listDeviations(expectedPlan: DcosPlan, newPlan: DcosPlan): reado
 /**
  * Describes where the new plan loses more than the saved one, or lacks its planned stops or its hooks. What the saved
  * plan's release could not record is not compared.
- * @param isFrom07 it is known to be of 0.7.0 or later, which recorded the losses that are only counted
+ * @param hasCounts it is known to have recorded the losses that are only counted
  */
-export function listUnapproved(saved: DcosPlan, fresh: DcosPlan, isFrom07 = false): readonly string[] {
+export function listUnapproved(saved: ApprovedPlan, fresh: DcosPlan, hasCounts = false): readonly string[] {
   const taskLosses = [...listNewOutages(saved, fresh), ...listNewTaskLosses(saved, fresh)]
   const approved = listLosses(saved)
-  const wasRecorded = ({ what, items, isUnknown }: Loss): boolean =>
-    (saved.release !== undefined && !(saved.release.startsWith('0.8.') && lossesRecordedSince09.has(what))) ||
-    approved.some(other => other.what === what) ||
-    (isFrom07 && !items && !isUnknown && !what.startsWith('--accept') && !lossesRecordedSince09.has(what))
+  const wasRecorded = ({ what, items, isUnknown }: Loss): boolean => {
+    if (!saved.unrecorded || approved.some(other => other.what === what)) return true
+    if (saved.unrecorded.losses.includes(what)) return false
+    return !saved.unrecorded.mostOthers || (hasCounts && !items && !isUnknown && !what.startsWith('--accept'))
+  }
   const acceptedByBoth = fresh.accepted.filter(({ what }) => isAccepted(saved.accepted, what))
   const savedTexts = listUncountedLosses(saved)
   return [
@@ -85,10 +92,10 @@ function listNewExcuses({ watched: saved }: DcosPlan, { watched: fresh }: DcosPl
 }
 
 /** Returns a sentence about what `listUnapproved` has left out. */
-export function describeUncompared({ release }: DcosPlan, fresh: DcosPlan): string | undefined {
+export function describeUncompared({ release, unrecorded }: ApprovedPlan, fresh: DcosPlan): string | undefined {
   if (release === fresh.release) return undefined
-  return release === undefined
-    ? "A release before 0.8.0 saved this plan. It has no window, and most of its losses and its hooks' programs were not compared."
+  return unrecorded?.mostOthers
+    ? "An early release saved this plan. It has no window, and most of its losses and its hooks' programs were not compared."
     : `dcosctl ${release} saved this plan, so losses without names or numbers were not compared.`
 }
 

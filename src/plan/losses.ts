@@ -37,9 +37,6 @@ export const znodeDeletionLoss = (count: number, newestCzxid: string): Loss => (
 export const volumesLoss = 'the loss of persistent volumes'
 export const restartedTasksLoss = 'the end of tasks that were started again since the backup'
 
-/** 0.8.0 had these losses too, and did not record them. So its plans are not compared by them. */
-export const lossesRecordedSince09: ReadonlySet<string> = new Set([volumesLoss, restartedTasksLoss])
-
 const sumCounts = (losses: readonly Loss[]): number =>
   losses.reduce((sum, { count = 0, items = [] }) => sum + count + items.length, 0)
 

@@ -1,7 +1,7 @@
 // What the gates of a run remember for later ones. The engine journals the changes, and reads none of them.
 
 import { z } from 'zod'
-import type { CheckVerdict, Immutable } from './types.ts'
+import type { Immutable } from './types.ts'
 
 const flag = z.literal(true).exactOptional()
 
@@ -73,12 +73,3 @@ export const listMemoryChanges = (before: RunMemory, after: RunMemory): MemoryCh
   )
 
 export const nameFrameworkTask = (id: string, framework: string): string => `task ${id} of ${framework}`
-
-/** The gates of 0.8.0 noted this in their verdicts. */
-export const recallFromVerdict = ({ baseline: { tasks = [], agents = [] } = {} }: CheckVerdict): MemoryChanges => ({
-  tasks: tasks.map(({ framework, id, node, hasVolume }) => [
-    nameFrameworkTask(id, framework),
-    { service: framework, node, holds: hasVolume ? 'volume' : 'reservation' },
-  ]),
-  agents: agents.map(name => [name, true]),
-})

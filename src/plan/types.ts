@@ -283,7 +283,7 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly locations?: Readonly<Record<NodeName, ContainerLocation>>
   /** What a rollout of DC/OS begins to watch. */
   readonly watched?: WatchedAtStart
-  /** The release of dcosctl that made it, from 0.8.0 on. */
+  /** The release of dcosctl that made it. */
   readonly release?: string
   readonly stages: readonly Stage<A, C>[]
   /** The command-line options that produced the plan. Set only in plans that can be saved and run later. */
@@ -321,31 +321,6 @@ export const listChecks = <C extends CheckData>(plan: Pick<Plan<ActionData, C>, 
 
 export const storedSuggestionSchema = z.string().transform(parseStoredSuggestion)
 
-/** Only in journals of 0.7.0 and 0.8.0: how many tasks of each framework served just before an agent went down. */
-const taskCountsSchema = z.object({
-  node: z.string(),
-  agentId: z.string(),
-  at: z.number(),
-  frameworks: z.array(
-    z.object({
-      name: z.string(),
-      mustReturn: z.boolean(),
-      total: z.number(),
-      ending: z.number(),
-      withVolume: z.number(),
-    }),
-  ),
-})
-
-/** Only in journals of 0.8.0: what a rollout had seen. */
-const rolloutBaselineSchema = z.object({
-  apps: z.array(z.string()).exactOptional(),
-  agents: z.array(z.string()).exactOptional(),
-  tasks: z
-    .array(z.object({ framework: z.string(), id: z.string(), node: z.string(), hasVolume: z.boolean() }))
-    .exactOptional(),
-})
-
 const verdictFieldsSchema = z.object({
   well: z.boolean(),
   saw: z.string(),
@@ -362,7 +337,6 @@ const verdictFieldsSchema = z.object({
   affected: z.array(z.string()).exactOptional(),
   /** A name for each thing that is wrong. An override accepts these for the rest of the run, as does a pass. */
   differences: z.array(z.string()).exactOptional(),
-  baseline: rolloutBaselineSchema.exactOptional(),
   /** Set if each difference has the gate's time limit to itself, since some keep coming and going. */
   mayFlap: z.literal(true).exactOptional(),
   /** Set if the gate only waits: when its time is up, it passes with a warning. */
@@ -373,7 +347,6 @@ const verdictFieldsSchema = z.object({
   isFinal: z.literal(true).exactOptional(),
   /** Set if the lane's node takes no work, and so proves nothing as a canary. */
   isIdle: z.literal(true).exactOptional(),
-  taskCounts: taskCountsSchema.exactOptional(),
   /** Set if a node of the plan has another id now. Once the gate has passed, the run knows it by that id. */
   newId: z.object({ node: z.string(), id: z.string() }).exactOptional(),
 })

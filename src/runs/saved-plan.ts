@@ -3,16 +3,22 @@
 import { writeFile } from 'node:fs/promises'
 import { DcosctlError, errorMessage, hasErrorCode, OperationError, refusedError, usageError } from '../base/errors.ts'
 import { readValidTextFile } from '../base/files/text-file.ts'
-import { type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
+import {
+  type CommandValue,
+  getSuggestedArgs,
+  type Suggestion,
+  shell,
+  suggest,
+  toFlags,
+} from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import { dcosctlVersion } from '../base/version.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { limitZnodeDeletionsToSavedPlan, listPlanDifferences } from '../plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
-import { describeUncompared, listDeviations, listUnapproved } from '../plan/expected-plan.ts'
-import { inferPlanCommandLineOptions } from '../plan/made-from.ts'
+import { type ApprovedPlan, describeUncompared, listDeviations, listUnapproved } from '../plan/expected-plan.ts'
+import { migrateSavedPlan } from '../plan/migrate/saved-plan.ts'
 import { addReportNote } from '../plan/notes.ts'
-import { listActionAndCheckNames, omitStepsNewerThanSavedPlan } from '../plan/older-plans.ts'
 import type { PlanCommandLineOptions } from '../plan/types.ts'
 
 /**
@@ -37,24 +43,20 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
   writeStderr(`${suggest`Saved the plan to ${path}. Run it with:  dcosctl ${commandName} ${path} ${installFlag}`}\n`)
 }
 
-const getKafkaBrokers = (planOptions: PlanCommandLineOptions | undefined): string | undefined =>
-  planOptions?.command === 'restore' ? planOptions.kafkaBrokers : undefined
+const getKafkaBrokers = (planOptions: PlanCommandLineOptions): string | undefined =>
+  planOptions.command === 'restore' ? planOptions.kafkaBrokers : undefined
 
-const getCommandName = (planOptions: PlanCommandLineOptions | undefined): 'upgrade' | 'restore' =>
-  planOptions === undefined || planOptions.command === 'restore' ? 'restore' : 'upgrade'
+const getCommandName = (planOptions: PlanCommandLineOptions): 'upgrade' | 'restore' =>
+  planOptions.command === 'restore' ? 'restore' : 'upgrade'
 
 /** A plan file alone never makes dcosctl run a command: the plan is made again with the one that the operator gives. */
-const needsInstallCommand = (planOptions: PlanCommandLineOptions | undefined): boolean =>
-  planOptions?.command === 'upgrade-ensemble' && planOptions.archive === null
+const needsInstallCommand = (planOptions: PlanCommandLineOptions): boolean =>
+  planOptions.command === 'upgrade-ensemble' && planOptions.archive === null
 
 export interface SavedPlan {
   readonly path: string
-  readonly plan: DcosPlan
-  /**
-   * The options that may have produced the plan: several if it doesn't record them, and none if it does nothing. The
-   * first that gives the same plan is used.
-   */
-  readonly madeFrom: readonly PlanCommandLineOptions[]
+  readonly plan: ApprovedPlan
+  readonly madeFrom: PlanCommandLineOptions
 }
 
 /**
@@ -79,9 +81,10 @@ function assertPlausibleSize(planJson: string): string {
  * Reads and validates a plan file.
  * @throws DcosctlError USAGE if the file is missing or not a plan
  */
-export async function readPlanFile(planFilePath: string, commandName?: string): Promise<DcosPlan> {
+export async function readPlanFile(planFilePath: string, commandName?: string): Promise<ApprovedPlan> {
   try {
-    return parsePlan(JSON.parse(assertPlausibleSize(await readValidTextFile(planFilePath, maxPlanBytes))))
+    const text = assertPlausibleSize(await readValidTextFile(planFilePath, maxPlanBytes))
+    return migrateSavedPlan(parsePlan(JSON.parse(text)))
   } catch (error) {
     const problem = hasErrorCode(error, 'ENOENT')
       ? `There is no plan file ${planFilePath}.`
@@ -106,11 +109,8 @@ const saveNewPlanSuggestion = suggest`save a new plan, with this in place of --e
 export async function holdToExpectedPlan(plan: DcosPlan, expectedPlanPath: string): Promise<DcosPlan> {
   const expectedPlan = await readPlanFile(expectedPlanPath)
   assertSameCluster(expectedPlan, plan.cluster, saveNewPlanSuggestion)
-  // Up to 0.7.0 a reinstallation had no such step, so nobody has approved it.
-  const isReinstall = plan.runbook === 'reinstall-node'
-  const prunedPlan = isReinstall ? omitStepsNewerThanSavedPlan(expectedPlan, plan, [['retire-iam-member']]) : plan
-  const deviations = listDeviations(expectedPlan, prunedPlan)
-  if (deviations.length === 0) return applySavedLimits(expectedPlan, prunedPlan)
+  const deviations = listDeviations(expectedPlan, plan)
+  if (deviations.length === 0) return applySavedLimits(expectedPlan, plan)
   throw refusedError(
     [`The plan differs from the one in ${expectedPlanPath}:`, ...formatDifferences(deviations)],
     saveNewPlanSuggestion,
@@ -118,7 +118,7 @@ export async function holdToExpectedPlan(plan: DcosPlan, expectedPlanPath: strin
 }
 
 /** Takes the window, and the newest znode that may be deleted. Nothing else comes from the file. */
-function applySavedLimits(savedPlan: DcosPlan, freshPlan: DcosPlan): DcosPlan {
+function applySavedLimits(savedPlan: ApprovedPlan, freshPlan: DcosPlan): DcosPlan {
   const plan = {
     ...limitZnodeDeletionsToSavedPlan(savedPlan, freshPlan),
     ...(savedPlan.until && { until: savedPlan.until }),
@@ -158,10 +158,7 @@ export async function readSavedPlanForCommand(
   typedFlagNames: readonly string[],
 ): Promise<SavedPlan> {
   const plan = await readPlanFile(planFilePath, commandName)
-  const [planOptions, ...alternativePlanOptions] = inferPlanCommandLineOptions(plan)
-  // 0.1.0 also saved restores that had nothing to do, and ran them.
-  const hasOnlyGates = plan.stages.every(({ parts }) => parts.every(({ kind }) => kind === 'gate'))
-  if (!planOptions && hasOnlyGates && commandName === 'restore') return { path: planFilePath, plan, madeFrom: [] }
+  const planOptions = plan.madeFrom
   if (!planOptions)
     throw usageError(
       `${planFilePath} does not say which options it was made from.`,
@@ -186,7 +183,7 @@ export async function readSavedPlanForCommand(
       `${flagsNotAllowed.join(' and ')} can't be used with a saved plan, which holds its options.`,
       suggest`make another plan:  dcosctl ${commandName} … --plan --out FILE`,
     )
-  return { path: planFilePath, plan, madeFrom: [planOptions, ...alternativePlanOptions] }
+  return { path: planFilePath, plan, madeFrom: planOptions }
 }
 
 /**
@@ -195,41 +192,60 @@ export async function readSavedPlanForCommand(
  */
 export async function replanAndCompare(
   ctx: ClusterContext,
-  { path, plan: savedPlan, madeFrom: optionSets }: SavedPlan,
+  { path, plan: savedPlan, madeFrom }: SavedPlan,
   typedInstallCommand?: string,
   typedKafkaBrokers?: string,
 ): Promise<DcosPlan> {
-  const replanSuggestion = suggest`make a new plan:  dcosctl ${getCommandName(optionSets[0])} … --plan --out FILE`
+  const replanSuggestion = suggest`make a new plan:  dcosctl ${getCommandName(madeFrom)} … --plan --out FILE`
   assertSameCluster(savedPlan, ctx.file.cluster, replanSuggestion)
-  if (needsInstallCommand(optionSets[0]) && (typedInstallCommand ?? ctx.file.upgrade.installCommand) === undefined)
+  if (needsInstallCommand(madeFrom) && (typedInstallCommand ?? ctx.file.upgrade.installCommand) === undefined)
     throw usageError(
       `${path} runs a command, and a plan file alone never makes dcosctl run one.`,
       suggest`give the same command again:  dcosctl upgrade ${path} --install-command '…'`,
     )
-  requireTypedBrokers(ctx, getKafkaBrokers(optionSets[0]), typedKafkaBrokers)
-  if (optionSets.length === 0) return { ...savedPlan, lock: 'none', stages: [] }
-  let fewestDifferences: readonly string[] = []
-  for (const planOptions of optionSets) {
-    const unprunedPlan = await planFrom(ctx, planOptions, savedPlan, typedInstallCommand).catch((error: unknown) => {
-      // No flag can be added to a saved plan.
-      throw error instanceof DcosctlError && (error.missingFlags.length > 0 || error.next.join().includes('--accept'))
-        ? error.withSuggestions([replanSuggestion, ...error.next], [])
-        : error
-    })
-    const { plannedStops } = savedPlan
-    const freshPlan = {
-      ...omitStepsNewerThanSavedPlan(savedPlan, unprunedPlan),
-      release: dcosctlVersion,
-      ...(plannedStops && { plannedStops }),
-    }
-    const differences = [...listPlanDifferences(savedPlan, freshPlan), ...listUnapproved(savedPlan, freshPlan)]
-    if (differences.length === 0) return applySavedLimits(savedPlan, freshPlan)
-    if (fewestDifferences.length === 0 || differences.length < fewestDifferences.length) fewestDifferences = differences
-  }
+  requireTypedBrokers(ctx, getKafkaBrokers(madeFrom), typedKafkaBrokers)
+  const saveAgainSuggestion = suggestSavingAgain(madeFrom, savedPlan)
+  const planned = await planFrom(ctx, madeFrom, savedPlan, typedInstallCommand).catch((error: unknown) => {
+    // No flag can be added to a saved plan.
+    throw error instanceof DcosctlError && (error.missingFlags.length > 0 || error.next.some(suggestsAccepting))
+      ? error.withSuggestions([saveAgainSuggestion, ...error.next], [])
+      : error
+  })
+  const { plannedStops } = savedPlan
+  const freshPlan = { ...planned, release: dcosctlVersion, ...(plannedStops && { plannedStops }) }
+  const differences = [...listPlanDifferences(savedPlan, freshPlan), ...listUnapproved(savedPlan, freshPlan)]
+  if (differences.length === 0) return applySavedLimits(savedPlan, freshPlan)
   throw refusedError(
-    [`The plan in ${path} no longer fits the cluster:`, ...formatDifferences(fewestDifferences)],
-    replanSuggestion,
+    [`The plan in ${path} no longer fits the cluster:`, ...formatDifferences(differences)],
+    saveAgainSuggestion,
   )
+}
+
+const suggestsAccepting = (suggestion: Suggestion): boolean => getSuggestedArgs(suggestion).includes('--accept')
+
+function suggestSavingAgain(options: PlanCommandLineOptions, { accepted, plannedStops = [] }: DcosPlan): Suggestion {
+  const risks = accepted.map(({ what }) => shell`--accept ${what}`)
+  const reason = risks.length > 0 ? shell`--reason '…'` : []
+  const stops = plannedStops.map(({ after }) => shell`--pause-after ${after}`)
+  return suggest`make a new plan:  dcosctl ${getCommandName(options)} ${toArguments(options)} ${risks} ${reason} ${stops} --plan --out FILE`
+}
+
+function toArguments(options: PlanCommandLineOptions): CommandValue {
+  if (options.command === 'upgrade') return toFlags({ 'script-url': options.scriptUrl })
+  if (options.command === 'upgrade-ensemble') {
+    const { to, archive } = options
+    return toFlags({ to, archive: archive?.source, sha512: archive?.sha512, 'install-command': !archive && '…' })
+  }
+  const { backup, only, at, into, how, node, store } = options
+  return [
+    backup ?? [],
+    toFlags({ only, at, into, how: how !== 'merge' && how, node, store, from: options.otherCluster }),
+    toFlags({ 'age-identity': options.identity, 'skip-counters-above': options.skipCountersAbove?.toString() }),
+    toFlags({ 'kafka-brokers': options.kafkaBrokers, 'kafka-replicas': options.kafkaReplicas }),
+    options.keepKafkaMessages ? '--keep-kafka-messages' : [],
+    options.keepVolumes ? '--keep-volumes' : [],
+    options.exact ? '--exact' : [],
+  ]
 }
 
 const maxShownDifferences = 10
@@ -276,7 +292,5 @@ async function planFrom(
     return planEnsembleUpgrade(ctx, { to: planOptions.to, archive, sha512, installCommand, accepted }, whoami().user)
   }
   const { planUpgrade } = await import('../operations/upgrade/plan.ts')
-  // A plan of a release before 0.4, or of another cluster file, does not touch the bootstrap host.
-  const withoutBundle = !listActionAndCheckNames(savedPlan).has('serve-bundle')
-  return planUpgrade(ctx, { scriptUrl: planOptions.scriptUrl, accepted, savedPlan, withoutBundle }, whoami().user)
+  return planUpgrade(ctx, { scriptUrl: planOptions.scriptUrl, accepted, savedPlan }, whoami().user)
 }

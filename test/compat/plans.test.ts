@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { listPlanDifferences } from '../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../src/plan/dcos-plan.ts'
-import { inferPlanCommandLineOptions } from '../../src/plan/made-from.ts'
+import { migrateSavedPlan } from '../../src/plan/migrate/saved-plan.ts'
 import { listActions } from '../../src/plan/types.ts'
 import { hostOf, json, releasedSites, releases, releasesFolder } from './releases.ts'
 import type { Site } from './sites.ts'
@@ -61,7 +61,7 @@ describe.each(releasedSites)('a saved plan of %s, %s', (release, site) => {
 
     expect(plans.map(([name]) => name)).toEqual(expect.arrayContaining([...savedPlans[site]]))
     for (const [name, plan] of plans)
-      expect(inferPlanCommandLineOptions(plan)[0]?.command, name).toBe(
+      expect(migrateSavedPlan(plan).madeFrom?.command, name).toBe(
         site === 'rollout' ? 'upgrade-ensemble' : /^[a-z]+/.exec(name)?.[0],
       )
   })

@@ -27,7 +27,11 @@ test.each(releasedSites)('the state folder of %s, %s is read whole', async (rele
       .map(line => JSON.parse(line))
   /** Each returns what dcosctl reads, and what is stored. */
   const readers: Readonly<Record<string, (path: string) => Promise<readonly [unknown, unknown]>>> = {
-    'last-backup.json': async path => [await readLastBackupRecord(path, file.cluster.id), json(path)],
+    'last-backup.json': async path => [
+      await readLastBackupRecord(path, file.cluster.id),
+      // `was` is only another name of `code`.
+      JSON.parse(readFileSync(path, 'utf8'), (key, value) => (key === 'was' ? undefined : value)),
+    ],
     'written-backups.json': async path => [
       await readWrittenBackupsStateFile({ file, stateFolder } as ClusterContext),
       json(path),

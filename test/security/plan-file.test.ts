@@ -74,13 +74,13 @@ describe('an upgrade from a saved plan', () => {
   })
 
   test('of 0.1.0, which does not say its options, is run with those that do the same', async () => {
-    const old = await saved(text => text.replace(/,"madeFrom":\{[^}]*\}/, ''))
+    const old = await saved(text => JSON.stringify({ ...JSON.parse(text), madeFrom: undefined, release: undefined }))
     expect(old.wasChanged).toBe(true)
 
-    expect(await replanAndCompare(old.fake.ctx, await old.read())).toEqual(old.plan)
+    expect((await replanAndCompare(old.fake.ctx, await old.read())).stages).toEqual(old.plan.stages)
   })
 
-  test('of 0.4.0, which has no second backup, is run without one', async () => {
+  test('of 0.4.0, which has no second backup, is run with one', async () => {
     const withoutSecondBackup = ({ stages }: DcosPlan) => stages.filter(({ id }) => id !== 'backup-2')
     const old = await saved(text => {
       const plan = parsePlan(JSON.parse(text))
@@ -88,7 +88,7 @@ describe('an upgrade from a saved plan', () => {
     })
     expect(old.plan.stages.map(({ id }) => id)).toContain('backup-2')
 
-    expect((await replanAndCompare(old.fake.ctx, await old.read())).stages).toEqual(withoutSecondBackup(old.plan))
+    expect((await replanAndCompare(old.fake.ctx, await old.read())).stages).toEqual(old.plan.stages)
   })
 
   test('without anything to do, of another command, or with options beside it is not used', async () => {

@@ -3,7 +3,7 @@ import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { RunState } from '../../engine/state.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import { listTopLevelSteps, type NodeName, type PartId } from '../../plan/types.ts'
+import { flattenPart, listTopLevelParts, listTopLevelSteps, type NodeName, type PartId } from '../../plan/types.ts'
 
 /** Returns the agents that a recovery has steps for. There is no Mesos to discover them from when it is resumed. */
 export const listAgentsInRecovery = ({
@@ -30,9 +30,11 @@ export function describeHeldServices({ plan, rollings: rollingStates }: RunState
   if (!getRunbookTraits(plan).holdsServices) return undefined
   const listLanes = (rollingId: string) => [...(rollingStates.get(rollingId)?.lanes.values() ?? [])]
   const isRollingDone = (rollingId: string) => listLanes(rollingId).length > 0 && listLanes(rollingId).every(isLaneDone)
-  const lastRelease = rollingStates.has('admin-router') ? 'admin-router' : 'open'
-  if (isRollingDone(lastRelease) || listLanes('stop').every(({ is }) => is === 'waiting')) return undefined
-  if (isRollingDone('open'))
+  const held = listTopLevelParts(plan as DcosPlan)
+    .flatMap(part => (part.kind === 'rolling' && !isRollingDone(part.id) ? flattenPart(part) : []))
+    .flatMap(part => (part.kind === 'step' && part.action.do === 'release-services' ? part.action.services : []))
+  if (held.length === 0 || listLanes('stop').every(({ is }) => is === 'waiting')) return undefined
+  if (held.every(service => service === 'adminRouter'))
     return 'Marathon runs your apps again. Admin Router stays stopped on the masters until the users are back.'
   const heldServicesText = isRollingDone('start')
     ? 'Marathon, Metronome and Admin Router'

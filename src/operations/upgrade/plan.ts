@@ -34,10 +34,7 @@ import { checkUpgradePath, createRiskAcceptanceChecker } from './risks.ts'
 import { addSkippedAgentsNote } from './skipped-agents.ts'
 import { planTaskLoss, type TaskLossFlags } from './task-loss.ts'
 
-export interface UpgradeFlags extends TaskLossFlags, ScriptFlags {
-  /** Skips the final step that serves the new bundle, so the bootstrap host is not touched. */
-  readonly withoutBundle?: boolean
-}
+export type UpgradeFlags = TaskLossFlags & ScriptFlags
 
 /**
  * Returns the plan for `dcosctl upgrade`.
@@ -71,7 +68,7 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, ope
     taskFacts: taskLossPlan.tasks,
     skippedAgents: skipped.map(({ node }) => node),
     unreachable: await findUnreachableIds(ctx),
-    ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
+    ...(await findBundleToServe(ctx, facts, script)),
   })
   const wayBackNotes =
     hasTwoVersions(facts.masters) && facts.agents.every(({ version }) => version !== script.to)
@@ -87,7 +84,7 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, ope
     ...(alreadyUpgraded.length > 0 && { alreadyUpgraded }),
     madeFrom: { command: 'upgrade', scriptUrl: script.url },
   }
-  const prepared = alreadyUpgraded.length === nodes.length && !flags.withoutBundle && (await findPreparedScript(ctx))
+  const prepared = alreadyUpgraded.length === nodes.length && (await findPreparedScript(ctx))
   const hint =
     prepared &&
     compareNamesNaturally(prepared.to, script.to) > 0 &&

@@ -19,7 +19,7 @@ export const pinnedBackupObjectSchema = z.strictObject({
   /** The object's full name in the backup, such as `zookeeper/files.tar.zst.age`. */
   object: storeObjectNameSchema,
   sha256: sha256Schema,
-  /** The digest of the backup's manifest. Missing in runs of older versions. */
+  /** The digest of the backup's manifest. Without it, only the object is compared. */
   manifest: sha256Schema.exactOptional(),
   /** Path of the age identity on the workstation; null if the object is not encrypted. */
   identity: singleLineSchema.startsWith('/').nullable(),
@@ -89,7 +89,7 @@ export const backupActionSchemas = [
     do: z.literal('take-backup'),
     store: singleLineSchema,
     encryption,
-    // The backup method. Missing in older plans.
+    // The backup method.
     way: way.default('files'),
     objects: z.array(backupObject),
     /** Components that this cluster lacks or that are left out on purpose, each with the reason. */
@@ -122,7 +122,7 @@ export const backupActionSchemas = [
     because: z.string(),
   }),
   z.strictObject({ do: z.literal('sign-backup'), ...namedBackup }),
-  /** Removes a backup regardless of the retention rules, unless that now has more `impact`, which older plans lack. */
+  /** Removes a backup regardless of the retention rules, unless that now has more `impact`. */
   z.strictObject({
     do: z.literal('remove-named-backup'),
     ...namedBackup,

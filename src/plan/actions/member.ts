@@ -86,7 +86,7 @@ export const memberActionSchemas = [
     from: zookeeperVersionSchema.exactOptional(),
     to: zookeeperVersionSchema.exactOptional(),
     command: installCommandSchema,
-    /** The seconds after which the command is ended. Runs of 0.5.0 have no limit. */
+    /** The seconds after which the command is ended, if there is a limit. */
     timeLimit: z.int().min(1).exactOptional(),
     /** Set for the only server, which is stopped if the step fails and it comes back with an older zxid. */
     keptZxid: zxidSchema.exactOptional(),

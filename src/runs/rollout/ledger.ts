@@ -7,7 +7,6 @@ import { getLedgerSettings } from '../../cluster/discovery/framework-tasks.ts'
 import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
 import { type ClusterSnapshot, fetchTaskSnapshot } from '../../cluster/discovery/task-snapshot.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
-import { listBaselines } from '../../plan/baselines.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { followTasks, getServiceKey, type LedgerRules, type MissingTask } from '../../plan/facts/task-ledger.ts'
@@ -95,15 +94,12 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
   return toView(await tracker.latest)
 }
 
-/** Begins with what the plan has counted, and what an older release has. Without a plan, nothing is excused. */
+/** Begins with what the plan has counted. Without a plan, nothing is excused. */
 function beginLedger(memory: RunMemory, run: GateRunInfo, progress: RolloutProgress, now: ClusterSnapshot): RunMemory {
   const plan = run.plan as DcosPlan | undefined
-  const counted = (plan ? listBaselines(plan) : []).flatMap(({ apps }) => apps)
-  const apps: NonNullable<DcosPlan['watched']>['apps'] =
-    plan?.watched?.apps ??
-    (plan
-      ? counted.map(({ id, instances, running, unhealthy }) => ({ id, instances, serving: running - unhealthy }))
-      : [...now.instancesByApp].map(([id, instances]) => ({ id, instances, serving: instances })))
+  const apps: NonNullable<DcosPlan['watched']>['apps'] = plan
+    ? (plan.watched?.apps ?? [])
+    : [...now.instancesByApp].map(([id, instances]) => ({ id, instances, serving: instances }))
   const tasks = new Map(memory.tasks)
   const withVolume = new Set(
     now.tasks.flatMap(({ isApp, holds, service }) => (isApp && holds === 'volume' ? service : [])),
@@ -111,18 +107,11 @@ function beginLedger(memory: RunMemory, run: GateRunInfo, progress: RolloutProgr
   for (const { id: service, instances, serving, volumes = [] } of apps) {
     const hasVolume = volumes.length > 0 || withVolume.has(service)
     const task: WatchedTask = { service, isApp: true, node: '', ...(hasVolume && { holds: 'volume' }) }
-    // As 0.8.0 named them. Marathon takes any number of instances, so they are bounded by those that have run.
+    // Journaled overrides have these names. Marathon takes any number of instances, so they are bounded by those that have run.
     for (let lack = instances; lack > Math.max(0, instances - Math.min(serving, maxCountedTasks)); lack--)
       tasks.set(`app ${service} lacks ${lack}`, { ...task, node: volumes[instances - lack] ?? '' })
   }
-  for (const { verdict: { taskCounts } = {} } of run.gates?.values() ?? [])
-    for (const { name: service, mustReturn, total } of taskCounts?.frameworks ?? []) {
-      const isOpen = mustReturn && progress.nodesOut.includes(taskCounts?.node ?? '')
-      const known = isOpen ? [...tasks.values()].filter(task => !task.isApp && task.service === service).length : total
-      for (let number = known + 1; number <= total; number++)
-        tasks.set(`task ${number} of ${total} of ${service}`, { service, node: '', holds: 'reservation' })
-    }
-  // An older release has not noted Marathon's version, which may have changed with the masters.
+  // If masters were upgraded before the ledger begins, Marathon's version may have changed with them.
   const mayHaveChanged = plan && getRunbookTraits(plan).installsDcosVersion && progress.hasOnlyTouchedMasters
   const versions = new Map(mayHaveChanged ? [['marathon', '']] : [])
   return { ...memory, tasks, apps: new Map(apps.map(({ id }) => [id, 'present'])), versions }

@@ -108,7 +108,7 @@ export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, si
   const wanted = 'every task that must return runs'
   const isLastGuard = !run.plan || !getRunbookTraits(run.plan).hasRolloutGates
   const view = await readLedger(ctx, run, {
-    // An older release has only counted the tasks of the agent that it was working on. A scheduler may take tasks on other agents with it.
+    // A task that was only counted may have run anywhere. A scheduler may take tasks on other agents with it.
     concerns: (task, { isExcused }) =>
       task.node === node || (!task.isApp && (task.node === '' || (isLastGuard && !isExcused(task.node)))),
     maxAgeMs: !isLastGuard && (await hasKeptAllTasks(ctx, run, node)) ? maxSharedAgeMs : 0,

@@ -57,7 +57,7 @@ describe('apps from files', unless(labUnavailable({ s3: false })), () => {
     expect(await dcosctl('apps', 'diff', 'latest')).toContain('are the same')
   })
 
-  test('a saved plan without steps for groups, as releases made them, still runs and leaves groups alone', async () => {
+  test('a saved plan without steps for groups, as releases made them, is refused with the command that saves it again', async () => {
     const file = join(folder, 'plan.json')
     const mirror = ['restore', 'latest', '--only', 'marathon', '--how', 'mirror', '--plan']
     await putApp(lab, '/other/new', { cmd: 'sleep 9', cpus: 0.1 })
@@ -65,9 +65,9 @@ describe('apps from files', unless(labUnavailable({ s3: false })), () => {
     const { release: _, ...plan } = parsePlan(JSON.parse(readFileSync(file, 'utf8')))
     writeFileSync(file, JSON.stringify({ ...plan, stages: plan.stages.filter(({ id }) => id !== 'empty-groups') }))
 
-    await dcosctl('restore', file, '--confirm', 'lab')
+    const { exit, stderr } = await operator.dcosctl(['restore', file, '--confirm', 'lab'])
 
-    expect(await dcosctl('apps', 'diff', 'latest')).toContain('are the same')
-    expect(await dcosctl(...mirror)).toContain('Delete the empty group /other')
+    expect(exit).toBe(10)
+    expect(stderr).toContain('--only marathon --how mirror --plan --out FILE')
   })
 })

@@ -10,6 +10,7 @@ import { describeTaskLoss } from '../../../src/operations/restore/replicated-log
 import { type DcosPlan, parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { listDeviations, listUnapproved } from '../../../src/plan/expected-plan.ts'
 import { listLargerLosses, toLoss, znodeDeletionLoss } from '../../../src/plan/losses.ts'
+import { migrateSavedPlan } from '../../../src/plan/migrate/saved-plan.ts'
 import { lossNote, toNoteFields, uncomparedLossNote } from '../../../src/plan/notes.ts'
 import type { Risk } from '../../../src/plan/risks.ts'
 import { assess, backup, change, empty, stopped } from '../operations/restore/applications/recordings.ts'
@@ -17,19 +18,21 @@ import { assess, backup, change, empty, stopped } from '../operations/restore/ap
 type PlanFields = Partial<Pick<DcosPlan, 'accepted' | 'keyNotes'>>
 
 const planWith = ({ accepted = [], keyNotes = [] }: PlanFields, release: string | null = '0.8.0') =>
-  parsePlan({
-    format: 1,
-    runbook: 'restore-subtree',
-    lock: 'changing',
-    onFailure: 'pause',
-    cluster: { name: 'orchard', id: 'c1' },
-    title: 'Restore',
-    notes: [],
-    keyNotes,
-    accepted,
-    stages: [],
-    ...(release && { release }),
-  })
+  migrateSavedPlan(
+    parsePlan({
+      format: 1,
+      runbook: 'restore-subtree',
+      lock: 'changing',
+      onFailure: 'pause',
+      cluster: { name: 'orchard', id: 'c1' },
+      title: 'Restore',
+      notes: [],
+      keyNotes,
+      accepted,
+      stages: [],
+      ...(release && { release }),
+    }),
+  )
 
 const numbers = (size: number) => Array.from({ length: size }, (_, index) => index + 1)
 const names = (size: number) => numbers(size).map(number => `n${number}`)

@@ -1,9 +1,9 @@
-// Plans that were saved before they named their lock.
+// Plans that an older release has saved.
 import { describe, expect, test } from 'vitest'
 import { gate, lane, rolling, step } from '../../../src/plan/builders.ts'
+import { listPlanDifferences } from '../../../src/plan/compare.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
-import { omitStepsNewerThanSavedPlan } from '../../../src/plan/older-plans.ts'
 import { everyPart } from '../../security/every-part.ts'
 
 const old = {
@@ -44,43 +44,41 @@ test('a plan without any lock is refused', () => {
   expect(() => parsePlan({ ...old, runbook: 'upgrade' })).toThrow('lock')
 })
 
-describe('steps that were added after a plan was saved', () => {
+describe('a saved plan of another release', () => {
   const limit = { within: 1, every: 1, steady: 0 }
-  const old = step('old', 'Old', { do: 'restart-node', node: 'm1', role: 'master' })
-  const added = step('added', 'Added', { do: 'protect-served-files', genconf: '/genconf' })
-  const itsGate = gate('its', 'Its gate', { ask: 'agent-joined', node: 'a1' }, limit)
-  const otherGate = gate('other', 'Another gate', { ask: 'hosts-ready', masters: ['m1'] }, limit)
-  const rules = {
-    order: 'as-listed',
-    atMost: 1,
-    canaries: 0,
-    soak: 0,
-    budget: { failures: 0 },
-    patience: limit,
-  } as const
-  const inLane = (...parts: (typeof old | typeof itsGate)[]) => rolling('nodes', 'Nodes', rules, [lane('m1', parts)])
-  const during = (open: typeof old, ...parts: (typeof old)[]) =>
-    ({ kind: 'during', id: 'down', title: 'Down', open, parts, close: open }) as const
-  type Stages = readonly DcosPlan['stages'][number]['parts'][]
-  const planOf = (stages: Stages): DcosPlan => ({
+  const restart = step('restart', 'Restart', { do: 'restart-node', node: 'm1', role: 'master' })
+  const backup = step('again', 'Back up', { do: 'take-second-backup', store: '/backups', encryption: 'none' })
+  const protect = step('protect', 'Protect', { do: 'protect-served-files', genconf: '/genconf' })
+  const check = gate('hosts', 'Hosts', { ask: 'hosts-ready', masters: ['m1'] }, limit)
+  const rules = { order: 'any', atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: limit } as const
+  const onEachNode = (...parts: (typeof restart | typeof check)[]) =>
+    rolling('each', 'Each', rules, [lane('m1', parts)])
+  type Parts = DcosPlan['stages'][number]['parts']
+  const planOf = (release: string, parts: Parts): DcosPlan => ({
     ...everyPart,
-    stages: stages.map(parts => ({ id: 'stage', title: 'Stage', parts })),
+    release,
+    stages: [{ id: 'stage', title: 'Stage', parts }],
   })
-  const rows = [['protect-served-files', 'agent-joined']] as const
+  const compare = (saved: Parts, now: Parts, release = '0.8.0') =>
+    listPlanDifferences(planOf(release, saved), planOf('1.0.0', now))
 
-  test.each<[string, Stages, Stages]>([
-    ['in a stage, with their own gates only', [[old, added, itsGate, otherGate]], [[old, otherGate]]],
-    ['in a lane', [[inLane(added, itsGate, old)]], [[inLane(old)]]],
-    ['while something is down', [[during(old, added)]], [[during(old)]]],
-    ['around an older step', [[during(added, old)]], [[old]]],
-    ['as a whole rolling', [[old, inLane(added, otherGate)]], [[old]]],
-    ['as a whole stage', [[otherGate], [added, otherGate], [old]], [[otherGate], [old]]],
-  ])('are left out %s', (_where, now, saved) => {
-    expect(omitStepsNewerThanSavedPlan(planOf(saved), planOf(now), rows)).toEqual(planOf(saved))
-    expect(omitStepsNewerThanSavedPlan(planOf(now), planOf(now), rows)).toEqual(planOf(now))
+  test.each<[string, Parts]>([
+    ['a check', [check, restart]],
+    ['a backup', [backup, restart]],
+    ['a trial on each node', [onEachNode(check), restart]],
+  ])('runs with %s more', (_, now) => {
+    expect(compare([restart], now)).toEqual([])
   })
 
-  test('do not hide that a plan lacks any other step', () => {
-    expect(omitStepsNewerThanSavedPlan(planOf([[otherGate]]), planOf([[old]]))).toEqual(planOf([[old]]))
+  test.each<[string, Parts, Parts]>([
+    ['any other step more', [restart], [restart, protect]],
+    ['a step on each node more', [restart], [onEachNode(check, protect), restart]],
+    ['a backup less', [backup, restart], [restart]],
+  ])('is refused with %s', (_, saved, now) => {
+    expect(compare(saved, now)).not.toEqual([])
+  })
+
+  test('may lack a backup, but one of this release may not', () => {
+    expect(compare([restart], [backup, restart], '1.0.0')).toEqual(['again is not in the plan'])
   })
 })

@@ -86,7 +86,7 @@ describe.each(Object.entries(ways))('%s', (_, run) => {
     const fake = cluster({ hooks })
     const { release: _release, hooks: _hooks, ...older } = await planUpgrade(fake)
 
-    expect((await run(fake, await save(older))).reportNotes).toEqual([expect.stringContaining('before 0.8.0')])
+    expect((await run(fake, await save(older))).reportNotes).toEqual([expect.stringContaining('An early release')])
     expect((await run(fake, await save(await planUpgrade(fake)))).reportNotes).toBeUndefined()
   })
 

@@ -1,9 +1,12 @@
 // What one agent's turn takes from a framework is back before the framework loses more.
 
 import { afterEach, describe, expect, test, vi } from 'vitest'
+import type { RunEvent } from '../../../src/engine/events.ts'
+import { decodeJournal, encodeJournalRecord } from '../../../src/engine/journal.ts'
 import * as kafka from '../../../src/operations/maintain/kafka-gate.ts'
 import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
-import { listChecks } from '../../../src/plan/types.ts'
+import { parsePlan } from '../../../src/plan/dcos-plan.ts'
+import { listChecks, listSteps } from '../../../src/plan/types.ts'
 import { chooseNextNode } from '../../../src/runs/rollout/choose-node.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { fakeRun } from '../../utils/fake-run.ts'
@@ -280,10 +283,21 @@ describe('a paused run of an older release', () => {
   ])('still waits for the replica that %s has taken', async (_, noted) => {
     const { fake, plan, end, start } = cluster('volume')
     const { watched: _watched, ...older } = await plan()
-    const run = fakeRun(fake, older, [
+    const [firstStep] = listSteps(older).filter(({ id }) => id.startsWith('agents/a1/'))
+    const stored = [
+      {
+        event: 'run-started',
+        run: '2027-01-04T120000Z-0a0a',
+        plan: older,
+        by: { user: 'ann', host: 'desk', pid: 1, token: 1 },
+      },
+      { event: 'lane-started', rolling: 'agents', node: 'a1', because: '' },
       { event: 'gate-passed', part: 'agents/a1/can-lose-tasks', verdict: { ...passed, ...noted } },
-    ])
-    run.begin('a1')
+      { event: 'step-started', part: firstStep?.id },
+    ] as readonly RunEvent[]
+    const lines = stored.map((event, index) => encodeJournalRecord({ seq: index + 1, at: '', event }))
+    const [started, ...events] = decodeJournal(Buffer.from(lines.join('')), 'journal').records.map(({ event }) => event)
+    const run = fakeRun(fake, parsePlan(started?.event === 'run-started' && started.plan), events)
     end('a1')
 
     expect((await run.ask('agents/a1/tasks-return')).saw).toMatch(/^store lacks 1 task/)

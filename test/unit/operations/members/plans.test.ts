@@ -23,7 +23,6 @@ import { type Check, checkSchema } from '../../../../src/plan/checks.ts'
 import { listPlanDifferences } from '../../../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
-import { omitStepsNewerThanSavedPlan } from '../../../../src/plan/older-plans.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { suggestForPausedRun } from '../../../../src/runs/reports/explain-outcome.ts'
 import { listNodesThatRunMayHaveStopped } from '../../../../src/runs/reports/loose-ends.ts'
@@ -625,16 +624,14 @@ describe('a saved plan', () => {
     await expect(run('reboot')).rejects.toThrow("--install-command can't be used")
   })
 
-  test('of a release without trial starts gets none', async () => {
+  test('of a release without trial starts may run with them', async () => {
     const { plan } = await savedWith(await fromArchive())
     const older = JSON.parse(JSON.stringify(plan), (_, value) =>
       Array.isArray(value) ? value.filter(part => part?.id !== 'start' && part?.check?.ask !== 'same-server') : value,
     )
 
-    expect(omitStepsNewerThanSavedPlan(older, plan)).toEqual({
-      ...older,
-      reportNotes: [expect.stringMatching(/^Not done.*Start a trial copy/)],
-    })
+    expect(older).not.toEqual(plan)
+    expect(listPlanDifferences({ ...older, release: '0.5.0' }, plan)).toEqual([])
   })
 
   test('alone runs no command: it must be given again, or stand in the cluster file', async () => {

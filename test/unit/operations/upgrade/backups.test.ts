@@ -15,7 +15,7 @@ import { systemClock } from '../../../../src/engine/system-clock.ts'
 import type { Action, ActionOf } from '../../../../src/plan/actions.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import { listPlanDifferences } from '../../../../src/plan/compare.ts'
-import { listActionAndCheckNames, omitStepsNewerThanSavedPlan } from '../../../../src/plan/older-plans.ts'
+import { listActions } from '../../../../src/plan/types.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { buildRunReport } from '../../../../src/runs/reports/format-run.ts'
@@ -225,7 +225,7 @@ test.each([
   expect(json.warnings ?? []).toHaveLength(is === 'is back' ? 0 : 1)
 })
 
-test('it comes between masters and agents, but not for a new configuration, or a plan that was saved without it', () => {
+test('it comes between masters and agents, also for an older plan that was saved without it, but not for a new configuration', () => {
   const options = { ...optionsFor(facts), copies: ['offsite'] }
   const now = buildUpgradePlan(facts, options)
   const reconfigure = buildUpgradePlan(facts, { ...options, script: { ...options.script, to: options.script.from } })
@@ -233,13 +233,7 @@ test('it comes between masters and agents, but not for a new configuration, or a
   const saved = { ...now, stages: stages.filter(({ id }) => id !== 'backup-2') }
 
   expect(now.stages.map(({ id }) => id).slice(2, 5)).toEqual(['masters', 'backup-2', 'agents'])
-  expect(listActionAndCheckNames(reconfigure).has('take-second-backup')).toBe(false)
-  expect(listActionAndCheckNames(reconfigure).has('copy-backup')).toBe(true)
-  expect(omitStepsNewerThanSavedPlan(saved, now)).toEqual({
-    ...saved,
-    reportNotes: [/^Not done.*Copy it to offsite/, /^Not done.*Back up the upgraded masters/].map(note =>
-      expect.stringMatching(note),
-    ),
-  })
-  expect(listPlanDifferences(saved, omitStepsNewerThanSavedPlan(saved, now))).toEqual([])
+  expect(listActions(reconfigure).map(action => action.do)).not.toContain('take-second-backup')
+  expect(listActions(reconfigure).map(action => action.do)).toContain('copy-backup')
+  expect(listPlanDifferences({ ...saved, release: '0.4.0' }, now)).toEqual([])
 })

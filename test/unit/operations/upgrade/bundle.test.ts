@@ -366,18 +366,16 @@ describe('serving', needs, () => {
     expect(of('old')).toEqual(old)
   })
 
-  test('is the last step of an upgrade, unless its script was made by hand or its saved plan lacks the step', async () => {
+  test('is the last step of an upgrade, unless its script was made by hand', async () => {
     const { host, scriptUrl, script, exchange } = await prepared()
     const again = (plan: DcosPlan) =>
-      replanAndCompare(host.ctx, { path: 'plan.json', plan, madeFrom: [{ command: 'upgrade', scriptUrl }] })
+      replanAndCompare(host.ctx, { path: 'plan.json', plan, madeFrom: { command: 'upgrade', scriptUrl } })
     host.node('m1').script = script
 
     const usual = await planUpgrade(host.ctx, { scriptUrl }, 'ops')
-    const older = await planUpgrade(host.ctx, { scriptUrl, withoutBundle: true }, 'ops')
     const byHand = await planUpgrade(host.ctx, { scriptUrl: scriptUrl.replace(/\w{32}/, '0123') }, 'ops')
 
     expect(actionsOf(await again(usual)).at(-1)).toEqual(exchange)
-    expect(actionsOf(await again(older))).not.toContainEqual(exchange)
     expect(actionsOf(byHand)).not.toContainEqual(exchange)
   })
 
@@ -399,18 +397,21 @@ describe('serving', needs, () => {
     await expect(urlFor({})).rejects.toMatchObject({ next: [expect.stringContaining('upgrade --to 2.2.1 --plan')] })
   })
 
-  test('a saved plan of 0.4.0 runs without the step that protects the served files', async () => {
-    const { host, scriptUrl, script, exchange } = await prepared()
+  test('a saved plan of 0.4.0 is refused for the step that protects the served files', async () => {
+    const { host, scriptUrl, script } = await prepared()
     host.node('m1').script = script
     const usual = await planUpgrade(host.ctx, { scriptUrl }, 'ops')
     const stages = usual.stages
       .filter(({ id }) => id !== 'backup-2')
       .map(each => ({ ...each, parts: each.parts.filter(({ id }) => id !== 'after/protect') }))
     const again = (plan: DcosPlan) =>
-      replanAndCompare(host.ctx, { path: 'plan.json', plan, madeFrom: [{ command: 'upgrade', scriptUrl }] })
+      replanAndCompare(host.ctx, { path: 'plan.json', plan, madeFrom: { command: 'upgrade', scriptUrl } })
 
     expect(actionsOf(await again(usual)).at(-2)?.do).toBe('protect-served-files')
-    expect(actionsOf(await again({ ...usual, stages })).slice(1)).toEqual([exchange])
+    await expect(again({ ...usual, stages })).rejects.toMatchObject({
+      message: expect.stringContaining('after/protect is not in the plan'),
+      next: [`make a new plan:  dcosctl upgrade --script-url ${scriptUrl} --plan --out FILE`],
+    })
   })
 
   test('after the upgrade, only a bundle whose packages all masters run is served', async () => {

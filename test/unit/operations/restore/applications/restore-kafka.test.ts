@@ -109,7 +109,7 @@ describe('by path', unless(ensembleUnavailable), () => {
       'kafka-replicas': listReplicasNow(),
       'keep-kafka-messages': true,
     })
-    const saved = { path: 'plan.json', plan: planned, madeFrom: planned.madeFrom ? [planned.madeFrom] : [] }
+    const saved = { path: 'plan.json', plan: planned, madeFrom: planned.madeFrom ?? expect.unreachable() }
 
     await run(await replanAndCompare(ctx, saved), ctx)
 

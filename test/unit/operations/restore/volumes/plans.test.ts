@@ -62,7 +62,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
 
     await expect(planRestore(open(), backup, flags)).rejects.toThrow(`/data/paused on ${holder.name}`)
     await expect(
-      replanAndCompare(open(), { path: 'p', plan: saved, madeFrom: [defined(saved.madeFrom)] }),
+      replanAndCompare(open(), { path: 'p', plan: saved, madeFrom: defined(saved.madeFrom) }),
     ).rejects.toThrow('/data/paused')
 
     const plan = await planRestore(open(), backup, { ...flags, 'keep-volumes': true })
