@@ -29,7 +29,7 @@ export async function sleepUnlessAborted(clock: Clock, milliseconds: number, sig
   }
 }
 
-class NoAnswerError extends OperationError {
+export class NoAnswerError extends OperationError {
   override readonly name = 'NoAnswerError'
 }
 

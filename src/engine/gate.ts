@@ -1,15 +1,15 @@
 // Polls checks until they have been healthy for long enough, or pauses the run.
 import { errorMessage, findErrorSuggestion, truncateMessage } from '../base/errors.ts'
 import { formatTimeLimit } from '../plan/format-time-limit.ts'
-import { fillInGateId } from '../plan/override.ts'
+import { atThisGate, fillInGateId, listFailures } from '../plan/override.ts'
 import type { ActionData, CheckData, CheckVerdict, Gate, PartId } from '../plan/types.ts'
-import { type PollCountdown, startPollCountdown } from './countdown.ts'
+import { NoAnswerError, type PollCountdown, startPollCountdown } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
 import { createFlapTracker } from './flapping.ts'
 import { dropGoneNodesThrottled } from './membership.ts'
-import { findGate, findStepAfterGate } from './plan-parts.ts'
-import type { EnginePorts, GateChecker, GateRunInfo, OverriddenCheck } from './ports.ts'
+import { findStepAfterGate } from './plan-parts.ts'
+import type { EnginePorts, GateChecker, GateRunInfo } from './ports.ts'
 import { getPartOrThrow, type RunState } from './state.ts'
 
 const noAnswerPrefix = 'the check failed to run: '
@@ -24,7 +24,6 @@ interface GatePoll {
   wellSince?: number | undefined
   lastObserved?: string | undefined
   hasPassed?: boolean
-  isOverridden?: true
   trackFlaps?: ReturnType<typeof createFlapTracker>
 }
 
@@ -39,13 +38,13 @@ export async function waitForGates(driver: RunDriver, gates: readonly Gate[]): P
   )
   let [blockingPoll] = pollStates
   for (;;) {
-    const toPoll = pollStates.filter(({ isOverridden }) => !isOverridden)
-    for (const [index, pollState] of toPoll.entries()) {
+    for (const [index, pollState] of pollStates.entries()) {
       const stopReason = await pollOnce(driver, pollState)
       if (stopReason) return stopReason
-      if (pollState.isOverridden || pollState.wellSince !== undefined) continue
+      if (pollState.wellSince !== undefined) continue
       // Later gates are not polled while this one fails, so their healthy time starts over.
-      for (const laterPoll of toPoll.slice(index)) Object.assign(laterPoll, { wellSince: undefined, hasPassed: false })
+      for (const laterPoll of pollStates.slice(index))
+        Object.assign(laterPoll, { wellSince: undefined, hasPassed: false })
       blockingPoll = pollState
       break
     }
@@ -81,25 +80,23 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   poll.trackFlaps ??= createFlapTracker(gate.patience.within * 1000)
   const tracked = poll.trackFlaps(answer.differences ?? [], driver.ports.clock.monotonic(), countdown.isOver())
   const course = answer.mayFlap && tracked
-  const { unknown: _, differences: _names, ...fields } = answer
+  const { unknown: _, differences: _names, isLocal: _scope, ...fields } = answer
   const isOnlyWarning = (answer.onlyWarns || course === 'flapping') && countdown.isOver()
   const verdict: CheckVerdict = isOnlyWarning ? { ...fields, well: true, warning: answer.saw } : answer
-  const isFine = verdict.well || (gate.noOverride === undefined && isAccepted(verdict, driver.state))
+  const isFine = verdict.well || isAccepted(gate, verdict, driver.state)
   if (isFine && poll.hasPassed && !(verdict.well && verdict.differences)) return undefined
   driver.emit({ event: 'gate-asked', part: gateId, verdict, secondsLeft: countdown.secondsLeft() })
 
   const monotonicNowMs = driver.ports.clock.monotonic()
-  const { override } = getPartOrThrow(driver.state.gates, gateId)
-  if (override && isCovered(verdict, override.covers)) poll.isOverridden = true
   poll.wellSince = isFine ? (poll.wellSince ?? monotonicNowMs) : undefined
-  poll.hasPassed = poll.isOverridden ?? msUntilSteady(poll, monotonicNowMs) <= 0
+  poll.hasPassed = msUntilSteady(poll, monotonicNowMs) <= 0
   if (poll.hasPassed) await driver.record({ event: 'gate-passed', part: gateId, verdict })
   if (poll.hasPassed || isFine) {
     poll.lastObserved = undefined
     return undefined
   }
   // An override covers what the journal has, and `saw` may name only the first few.
-  const observed = JSON.stringify([verdict.saw, verdict.differences, verdict.affected])
+  const observed = JSON.stringify([verdict.saw, verdict.differences])
   if (observed !== poll.lastObserved) await driver.record({ event: 'gate-unwell', part: gateId, verdict })
   poll.lastObserved = observed
   const isGateTimeUp = verdict.isFinal === true || (countdown.isOver() && course !== 'new')
@@ -108,18 +105,10 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   return isGateTimeUp && !hasDroppedNode ? (driver.halted(gateId) ?? toGateStop(gate, verdict)) : undefined
 }
 
-const isAccepted = ({ differences = [] }: CheckVerdict, { accepted }: RunState): boolean =>
-  differences.length > 0 && differences.every(difference => accepted.has(difference))
-
-/** Ages, sizes and zxids go on changing while their cause stays. */
-const withoutMeasurements = (text: string): string =>
-  text.replaceAll(/(?<![\w.])(0x[\da-f]+|([\d.]+ (ms|s|min|h|d|[KMGT]i?B|bytes|transactions?)\b ?)+)/g, '…')
-
-/** An override covers what its pause has recorded, and nothing else. An older release may have had fewer names. */
-const isCovered = ({ well, saw, affected, differences }: CheckVerdict, covers: readonly string[]): boolean =>
-  well ||
-  [differences, affected].some(names => names?.length && names.every(name => covers.includes(name))) ||
-  (covers.length === 1 && withoutMeasurements(covers[0] ?? '') === withoutMeasurements(saw))
+function isAccepted({ id, noOverride }: Gate, verdict: CheckVerdict, { accepted }: RunState): boolean {
+  const failures = listFailures(id, verdict)
+  return noOverride === undefined && failures.length > 0 && failures.every(name => accepted.has(name))
+}
 
 async function runCheck<C extends CheckData>(
   driver: RunDriver & { readonly ports: EnginePorts<ActionData, C> },
@@ -143,6 +132,7 @@ async function runCheck<C extends CheckData>(
       unknown: true,
       saw: observedText,
       wanted: 'an answer',
+      ...(error instanceof NoAnswerError && atThisGate(['no answer in time'])),
       ...(errorSuggestion && { remedy: errorSuggestion }),
     }
   }
@@ -150,17 +140,8 @@ async function runCheck<C extends CheckData>(
 
 export const getRunInfo = ({ state, record }: RunDriver): GateRunInfo => ({
   ...state,
-  listOverridden: () => listOverriddenChecks(state),
   remember: changes => record({ event: 'remembered', changes }),
 })
-
-const listOverriddenChecks = ({ plan, gates: gateStates }: RunState): readonly OverriddenCheck[] =>
-  [...gateStates].flatMap(([gateId, { excused }]) => {
-    const check = excused && findGate(plan, gateId)?.check
-    return check
-      ? excused.map(({ affected, differences }) => ({ check, affectedIds: differences ? undefined : affected }))
-      : []
-  })
 
 /** Returns true if the step that follows this gate has been started before. */
 function wasStepStarted({ plan, steps }: RunState, gateId: PartId): boolean {

@@ -6,7 +6,7 @@ import type { RunEvent } from './events.ts'
 import { findGate } from './plan-parts.ts'
 import type { RunState } from './state.ts'
 
-/** Returns the event for `run resume --override GATE`, which lets the gate pass once. Throws `RunRefusedError`. */
+/** Returns the event for `run resume --override GATE`, which accepts its last failures. Throws `RunRefusedError`. */
 export function createOverrideGateEvent(state: RunState, gateId: PartId, userName: string, reason: string): RunEvent {
   assertUnfinished(state)
   const gate = findGate(state.plan, gateId)

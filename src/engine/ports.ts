@@ -67,16 +67,8 @@ export type ActionHandlerMap<A extends ActionData, W> = {
 /** Nodes that a run skips: those that are gone for good, and those that an operator has put on hold. */
 type ExcusedNodes = Readonly<Record<'dropped' | 'held', Pick<ReadonlySet<NodeName>, 'has'>>>
 
-export interface OverriddenCheck {
-  readonly check: CheckData
-  /** What its verdict named as affected when it passed, unless it had `differences`. */
-  readonly affectedIds: readonly string[] | undefined
-}
-
 export type GateRunInfo = ExcusedNodes &
   Partial<Omit<RunState, keyof ExcusedNodes>> & {
-    /** Returns the checks of the gates that have passed only by an override. */
-    listOverridden?(): readonly OverriddenCheck[]
     /** Journals changes to `memory`, whether or not the gate passes. Only a process that executes the run has it. */
     remember?(changes: MemoryChanges): Promise<void>
   }

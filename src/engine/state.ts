@@ -1,17 +1,8 @@
 // Computes the state of a run from its events.
 import { OperationError } from '../base/errors.ts'
 import { applyMemoryChanges, copyMemory, type RunMemory } from '../plan/memory.ts'
-import { isHookWaiver } from '../plan/override.ts'
-import {
-  type CheckVerdict,
-  type DuringBlock,
-  type Lane,
-  listCovered,
-  listDifferences,
-  type NodeName,
-  type PartId,
-  type Plan,
-} from '../plan/types.ts'
+import { isHookWaiver, listFailures } from '../plan/override.ts'
+import type { CheckVerdict, DuringBlock, Lane, NodeName, PartId, Plan } from '../plan/types.ts'
 import type { NodeMissedByRun, RunEvent, RunProcessIdentity, RunStopReason, StepAbsentOrInPlace } from './events.ts'
 import { visitParts, visitPlan } from './plan-parts.ts'
 
@@ -34,10 +25,6 @@ type StepState = (
 interface GateState {
   readonly is: 'not-asked' | 'unwell' | 'passed'
   readonly verdict?: CheckVerdict
-  /** The verdicts with which it was let pass. They outlast later answers, which a resume asks for. */
-  readonly excused?: readonly CheckVerdict[]
-  /** An operator's override, which is used only once. `covers` is what the gate had found by then. */
-  readonly override?: { readonly by: string; readonly reason: string; readonly covers: readonly string[] }
 }
 
 /**
@@ -85,7 +72,7 @@ export interface RunState {
   readonly gates: ReadonlyMap<PartId, GateState>
   /** The parts at which the run has made a planned stop. */
   readonly pausedAsPlanned: ReadonlySet<PartId>
-  /** The differences that no gate waits for any more, and the hooks that were waived. */
+  /** The failures that no gate waits for any more, and the hooks that were waived. */
   readonly accepted: ReadonlySet<string>
   readonly memory: RunMemory
   /** The ids that nodes have got since the plan was made. */
@@ -255,21 +242,13 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   }
 
   function gatePassed(gateId: PartId, verdict: CheckVerdict): void {
-    const excused = [...(gates.get(gateId)?.excused ?? []), ...(verdict.well ? [] : [verdict])]
-    gates.set(gateId, { is: 'passed', verdict, ...(excused.length > 0 && { excused }) })
+    gates.set(gateId, { is: 'passed', verdict })
     if (verdict.newId) newIds.set(verdict.newId.node, verdict.newId.id)
-    accept(verdict)
+    accept(gateId)
   }
 
-  function accept(verdict: CheckVerdict | undefined): void {
-    for (const difference of verdict ? listDifferences(verdict) : []) accepted.add(difference)
-  }
-
-  function overridden({ part, by, reason }: Extract<RunEvent, { event: 'overridden' }>): void {
-    if (isHookWaiver(part)) return void accepted.add(part)
-    const gate = getPartOrThrow(gates, part)
-    accept(gate.verdict)
-    gates.set(part, { ...gate, override: { by, reason, covers: listCovered(gate.verdict) } })
+  function accept(gateId: PartId): void {
+    for (const name of listFailures(gateId, getPartOrThrow(gates, gateId).verdict)) accepted.add(name)
   }
 
   function hear(event: RunEvent): void {
@@ -342,7 +321,8 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         holdByNode.delete(event.node)
         break
       case 'overridden':
-        overridden(event)
+        if (isHookWaiver(event.part)) accepted.add(event.part)
+        else accept(event.part)
         break
       case 'resolved':
         if (event.as === 'done') stepEnded(event.part, 'absent', `${event.by} says it is done: ${event.reason}`)

@@ -16,7 +16,7 @@ const watchedTaskSchema = z.object({
   isAfterTurn: flag,
   /** Set if dcosctl may end this task of a framework: when the newest task of that framework had started by then. */
   endsAfter: z.number().exactOptional(),
-  /** How often an override has accepted the loss of a task with this name. */
+  /** Numbers the name of its loss, so that a task that has recovered fails under a name that nobody has accepted. */
   acceptedLosses: z.number().exactOptional(),
 })
 export type WatchedTask = Immutable<z.infer<typeof watchedTaskSchema>>

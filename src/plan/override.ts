@@ -1,4 +1,4 @@
-// The command that overrides a gate, for use in suggestions.
+// What an override accepts, and the command for it in suggestions.
 
 import {
   changeSuggestedCommand,
@@ -7,7 +7,16 @@ import {
   type Suggestion,
   shell,
 } from '../base/text/suggestion.ts'
-import { hookNames } from './types.ts'
+import { type CheckVerdict, hookNames, listDifferences } from './types.ts'
+
+/** Returns the fields of a verdict whose failures another gate must ask about again. */
+export const atThisGate = (differences: readonly string[]) => ({ differences, isLocal: true }) as const
+
+/** Returns the names under which the run accepts a verdict's failures. It accepts nothing in any other way. */
+export function listFailures(gateId: string, verdict: CheckVerdict | undefined): readonly string[] {
+  const names = verdict ? listDifferences(verdict) : []
+  return verdict?.differences && !verdict.isLocal ? names : names.map(name => `${gateId}: ${name}`)
+}
 
 export const buildGateOverrideCommand = (gateId: string): ShellCommand =>
   shell`dcosctl run resume --override ${gateId} --reason '…'`

@@ -333,10 +333,10 @@ const verdictFieldsSchema = z.object({
   remedy: storedSuggestionSchema.exactOptional(),
   /** Apps that have vanished, perhaps without anybody deleting them. */
   deleted: z.array(z.string()).exactOptional(),
-  /** The ids of what would be harmed. Without `differences`, an override covers these at this gate. */
-  affected: z.array(z.string()).exactOptional(),
-  /** A name for each thing that is wrong. An override accepts these for the rest of the run, as does a pass. */
+  /** A name for each failure, without ages or sizes. An override accepts exactly these, as does a pass. */
   differences: z.array(z.string()).exactOptional(),
+  /** Set if the names hold only at this gate. Otherwise every gate of the run knows them. */
+  isLocal: z.literal(true).exactOptional(),
   /** Set if each difference has the gate's time limit to itself, since some keep coming and going. */
   mayFlap: z.literal(true).exactOptional(),
   /** Set if the gate only waits: when its time is up, it passes with a warning. */
@@ -360,10 +360,6 @@ export const checkVerdictSchema = verdictFieldsSchema.transform(
   ({ unknown, ...fields }): CheckVerdict => (unknown && !fields.well ? { ...fields, well: false, unknown } : fields),
 )
 
-/** A verdict without names has one difference: exactly what it saw. */
+/** A check that can fail in only one way at a time needs no names: its finding is the name. */
 export const listDifferences = ({ well, differences, saw }: CheckVerdict): readonly string[] =>
   differences ?? (well ? [] : [saw])
-
-/** Returns what an override covers, if this is the last verdict of its gate. */
-export const listCovered = (verdict: CheckVerdict | undefined): readonly string[] =>
-  verdict?.well === false ? (verdict.differences ?? verdict.affected ?? [verdict.saw]) : []

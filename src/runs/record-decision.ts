@@ -10,13 +10,12 @@ import { createOverrideGateEvent, createResolveStepEvent, type StepResolution } 
 import { findStep } from '../engine/plan-parts.ts'
 import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
-import { listCovered } from '../plan/types.ts'
 import type { LoadedRun } from './find-run.ts'
 
 export function createGateOverrideByCurrentUser(runState: RunState, gateId: string, overrideReason: string): RunEvent {
   const event = createOverrideGateEvent(runState, gateId, formatUserAtHost(), overrideReason)
   const gate = runState.gates.get(gateId)
-  if (gate && listCovered(gate.verdict).length === 0)
+  if (gate && gate.verdict?.well !== false)
     writeStderr(`Warning: ${gateId} has not failed,\nso this override accepts nothing.\n`)
   return event
 }

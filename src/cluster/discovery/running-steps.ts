@@ -8,6 +8,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { findRunningStep } from '../../clients/ssh/node-step.ts'
 import type { RunningStep } from '../../clients/ssh/step-state.ts'
+import { atThisGate } from '../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { listMastersWithShell } from '../context/kind.ts'
@@ -70,7 +71,14 @@ export async function checkNoRunningSteps(
   const expectedText = 'no step that still runs'
   if (steps.length > 0) {
     const observedText = formatShortList(steps.map(formatRunningStep), '; ')
-    return { well: false, saw: observedText, wanted: expectedText, remedy: runningStepsSuggestion }
+    const names = steps.map(({ node, run, part }) => `${part} of run ${run} still runs on ${node}`)
+    return {
+      well: false,
+      saw: observedText,
+      wanted: expectedText,
+      remedy: runningStepsSuggestion,
+      ...atThisGate(names),
+    }
   }
   if (unknown.length === 0 || outcomeIfUnreachable === 'pass') return undefined
   const unaskedNodeProblems = unknown.map(({ node, reason }) => ({

@@ -6,7 +6,7 @@ import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
-import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { atThisGate, gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
@@ -27,6 +27,8 @@ export const doesAgentAnswer = (ctx: ClusterContext, agentName: NodeName): Promi
       () => false,
     )
 
+export const nameNewId = (node: NodeName, id: string): string => `agent ${node} has the new id ${id}`
+
 /** Passes once the agent is registered again and has kept its id; a drained one stays drained. */
 export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id, asksAgent }, ctx) => {
   const expectedText = 'active in Mesos with its old id'
@@ -37,7 +39,7 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
       well: false,
       saw: `${node} is ${registeredAgent ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
       wanted: expectedText,
-      affected: [`${node} is not active`],
+      ...atThisGate([`${node} is not active`]),
       remedy: suggestUnitRestart(node, 'agent'),
     }
   }
@@ -54,6 +56,7 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
   return {
     well: false,
     saw: `${node} is ${registeredAgent.standing}, but with the new id ${registeredAgent.id}: any tasks that it ran are lost`,
+    differences: [nameNewId(node, registeredAgent.id)],
     wanted: expectedText,
     remedy: suggest`to accept that:  ${gateOverrideCommandTemplate}`,
   }

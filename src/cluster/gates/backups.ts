@@ -1,6 +1,7 @@
 // Checks that the store is writable, and that a good backup is recent enough.
 import { errorMessage } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { atThisGate } from '../../plan/override.ts'
 import type { CheckVerdict } from '../../plan/types.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup, getReasonBackupIsNotGood } from '../../store/newest-good.ts'
@@ -96,9 +97,17 @@ function checkBackupAge(backupOrReason: AssessedBackup | string, maxAgeSeconds: 
   const age = (now.getTime() - Date.parse(finished)) / 1000
   if (age < -maxSkewSeconds) {
     const futureText = `${backup} is from ${formatDuration(-age)} in the future: a clock was wrong, or this host's is`
-    return { well: false, saw: futureText, wanted, remedy: 'compare the clocks of the machines that take backups' }
+    const remedy = 'compare the clocks of the machines that take backups'
+    return { well: false, saw: futureText, wanted, remedy, ...atThisGate([`${backup} is from the future`]) }
   }
-  if (age > maxAgeSeconds) return { well: false, saw: `${backup} is ${formatDuration(age)} old`, wanted, remedy }
+  if (age > maxAgeSeconds)
+    return {
+      well: false,
+      saw: `${backup} is ${formatDuration(age)} old`,
+      wanted,
+      remedy,
+      ...atThisGate([`${backup} is too old`]),
+    }
   const observedText = `${backup}, ${manifest.objects.length} objects${signed.by === 'trusted' ? '' : ', NOT SIGNED'}`
   return { well: true, saw: observedText, wanted }
 }

@@ -5,6 +5,7 @@ import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { fetchMaintenanceWindows, type MesosAgent } from '../../clients/mesos/agents.ts'
 import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
+import { atThisGate } from '../../plan/override.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { buildPostToMesosCommand } from '../discovery/maintenance.ts'
@@ -48,6 +49,10 @@ export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, _signal,
     )
   if (problems.length === 0) return { well: true, saw: 'nothing is in the way', wanted }
 
+  const names = new Set([
+    ...orphans.map(({ agent, framework }) => `${nodeById.get(agent)} has tasks of ${sanitizeName(framework.name)}`),
+    ...scheduled.map(({ node }) => `${node} is in the maintenance schedule`),
+  ])
   const remainingWindows = windows
     .map(window => ({
       ...window,
@@ -57,7 +62,7 @@ export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, _signal,
   const remedy = orphans[0]
     ? await suggestForAbsentScheduler(ctx, orphans[0].framework)
     : suggest`take ${scheduled.length === 1 ? 'it' : 'them'} out of the schedule:  ${buildPostToMesosCommand(ctx, leader, '/maintenance/schedule', JSON.stringify({ windows: remainingWindows }))}`
-  return { well: false, saw: formatShortList(problems, '; '), wanted, remedy }
+  return { well: false, saw: formatShortList(problems, '; '), wanted, remedy, ...atThisGate([...names]) }
 }
 
 export async function suggestForAbsentScheduler(

@@ -6,6 +6,7 @@ import { formatShortList } from '../../base/text/format.ts'
 import { shell } from '../../base/text/suggestion.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
 import { fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
+import { atThisGate } from '../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import { dcosInstallDir } from '../dcos/install-script.ts'
@@ -196,5 +197,7 @@ function toVerdict(problemsByNode: ReadonlyMap<NodeName, readonly UnitProblem[]>
     const problemMessages = unitProblems.map(({ problem }) => problem.message)
     return `${unitOnNodeLabel} would not start again: ${formatShortList(problemMessages, '; ')}`
   })
-  return { well: false, saw: formatShortList(lines, '; '), wanted, remedy: suggestStartFix(first.node, first.problem) }
+  const names = allProblems.map(({ node, problem }) => `${problem.unitName} on ${node}: ${problem.message}`)
+  const remedy = suggestStartFix(first.node, first.problem)
+  return { well: false, saw: formatShortList(lines, '; '), wanted, remedy, ...atThisGate(names) }
 }

@@ -6,6 +6,7 @@ import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatCount } from '../../base/text/format.ts'
 import { formatNodeProblems } from '../../base/text/node-problems.ts'
 import type { Suggestion } from '../../base/text/suggestion.ts'
+import { atThisGate } from '../../plan/override.ts'
 import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 
@@ -20,7 +21,7 @@ interface VerdictTexts {
   readonly passText: string
   readonly wanted: string
   readonly remedy?: (failedNode: NodeName, problems: readonly NamedProblem[]) => Suggestion
-  /** If set, the verdict names its differences, and an override accepts them for the rest of the run. */
+  /** If set, an override accepts the problems for the rest of the run, and not only at one gate. */
   readonly topic?: string
 }
 
@@ -39,7 +40,11 @@ export async function checkEveryNode(
       return { node, problems: typeof found === 'string' ? [{ name: found, message: found }] : found }
     } catch (error) {
       const message = `can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
-      return { node, problems: [{ name: 'no answer', message, isUnknown: !provesServiceDown(error) }], error }
+      return {
+        node,
+        problems: [{ name: topic ? 'no answer' : message, message, isUnknown: !provesServiceDown(error) }],
+        error,
+      }
     }
   })
   const failures = results.filter(({ problems }) => problems.length > 0)
@@ -53,15 +58,16 @@ export async function checkEveryNode(
   )
   const remedy = findErrorSuggestion(firstFailure.error) ?? suggestFor?.(firstFailure.node, firstFailure.problems)
   const unknown = failures.every(({ problems }) => problems.every(({ isUnknown }) => isUnknown))
-  const differences =
-    topic && failures.flatMap(({ node, problems }) => problems.map(each => nameDifference(topic, node, each)))
+  const differences = failures.flatMap(({ node, problems }) =>
+    problems.map(each => (topic ? nameDifference(topic, node, each) : `${node} ${each.name}`)),
+  )
   return {
     well: false,
     ...(unknown && { unknown }),
     saw,
     wanted,
     ...(remedy && { remedy }),
-    ...(differences && { differences }),
+    ...(topic ? { differences } : atThisGate(differences)),
   }
 }
 

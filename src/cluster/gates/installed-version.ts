@@ -4,6 +4,7 @@ import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { Check } from '../../plan/checks.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
+import { atThisGate } from '../../plan/override.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { getOrCreate } from '../context/cache.ts'
@@ -93,5 +94,11 @@ export async function compareNodeVersions(
     version === undefined
       ? suggest`if no upgrade is running, finish the last one:  dcosctl upgrade`
       : suggest`see all masters:  dcosctl status`
-  return { verdict: { well: false, saw: versionSummaries.join('; '), wanted, remedy }, versionCount: versions.length }
+  const names = [...nodesByVersion].flatMap(([found, nodes]) =>
+    found === version ? [] : nodes.map(node => `${node} runs ${found}`),
+  )
+  return {
+    verdict: { well: false, saw: versionSummaries.join('; '), wanted, remedy, ...atThisGate(names.toSorted()) },
+    versionCount: versions.length,
+  }
 }

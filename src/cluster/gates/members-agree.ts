@@ -6,9 +6,11 @@ import {
   findDivergedMembers,
   formatDisagreement,
   hasDivergedMembers,
+  nameDisagreement,
   suggestDisagreementFix,
 } from '../../plan/facts/member-comparison.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
+import { atThisGate } from '../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { compareMemberCountsAndDigests, type MemberComparisonResult } from '../discovery/compare-members.ts'
@@ -80,6 +82,7 @@ const toFailingVerdict = (memberDataComparison: MemberComparisonResult, expected
   well: false,
   saw: `ZooKeeper: ${formatDisagreement(memberDataComparison)}`,
   wanted: expectedText,
+  ...atThisGate(nameDisagreement(memberDataComparison)),
   // Suggest abandoning the run first, because a paused run keeps the lock that a restore needs.
   remedy: afterAbandoningRun(suggestDisagreementFix(memberDataComparison, memberDataComparison.leader)),
 })

@@ -5,6 +5,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { fetchDeployments, listAffectedIds } from '../../clients/marathon/marathon.ts'
 import { findWaitingDeployments, formatDeploymentWaitReasons } from '../../clients/marathon/waiting-deployments.ts'
+import { atThisGate } from '../../plan/override.ts'
 import { getGateTimeouts } from '../config/time-limits.ts'
 import { createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import { marathonLogsSuggestion } from '../dcos/units.ts'
@@ -37,7 +38,7 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async ({ of }, ct
     well: false,
     saw: `${deployments.length} running${reasonsText || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
     wanted: expectedText,
-    affected: deployments.map(({ id }) => `deployment ${id}`),
+    ...atThisGate(deployments.map(({ id }) => `deployment ${id}`)),
     ...(toCancel
       ? { remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${toCancel.id}` }
       : { remedy: 'wait for the deployment, which has only just begun', isRoutine: true }),

@@ -7,7 +7,7 @@ import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchOverlayAgents, fetchOverlaysOfAgent, type OverlayAgent } from '../../clients/mesos/overlay.ts'
 import { omitFalse } from '../../plan/builders.ts'
-import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { atThisGate, gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { CheckVerdict } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { discoverAgents, getMesosLeaderClient, type NamedAgent } from '../discovery/mesos-leader.ts'
@@ -79,19 +79,19 @@ export async function compareOverlaySubnets(ctx: ClusterContext, maxAgentsToAsk 
     saw: observedText,
     wanted,
     isComplete: silentAgentNames.length === 0,
-    ...(mismatchedAgents[0] && { node: mismatchedAgents[0].name }),
+    ...(mismatchedAgents[0] && { node: mismatchedAgents[0].name, differences: mismatchTexts }),
   }
 }
 
 /** An agent that can't be asked is named, but does not keep a restore from finishing. */
 export const overlaySubnetsCheck: GateCheck<'overlay-subnets'> = async (_, ctx) => {
-  const { well, saw, wanted, isComplete } = await compareOverlaySubnets(ctx)
+  const { well, saw, wanted, isComplete, differences = [] } = await compareOverlaySubnets(ctx)
   const repairSuggestion = suggest`the repair needs a run of its own, which \`dcosctl check overlay-subnets\` names; first end this one:  ${gateOverrideCommandTemplate}`
   return {
     well,
     saw,
     wanted,
-    ...(!well && { remedy: repairSuggestion }),
+    ...(!well && { remedy: repairSuggestion, ...atThisGate(differences) }),
     ...(!isComplete && { warning: `overlay subnets: ${saw}` }),
   }
 }

@@ -4,14 +4,7 @@ import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromAgent, fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
 import type { Check } from '../../plan/checks.ts'
-import {
-  describeTasks,
-  type EndingTask,
-  includesTask,
-  listFrameworkIds,
-  type TaskRecord,
-  taskLossRisk,
-} from '../../plan/facts/tasks.ts'
+import { describeTasks, type EndingTask, includesTask, type TaskRecord, taskLossRisk } from '../../plan/facts/tasks.ts'
 import { nameFrameworkTask } from '../../plan/memory.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
@@ -62,7 +55,6 @@ export async function checkTasksSurvive(
     ...(endingTasks.every(({ task }) => task.state === 'TASK_STAGING' && identifyTask(task).isApp) && {
       onlyWarns: true,
     }),
-    affected: listFrameworkIds(endingTasks),
     differences: endingTasks.map(nameTaskEnd),
     remedy: isRehearsal
       ? suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`

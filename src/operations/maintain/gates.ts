@@ -50,15 +50,14 @@ export const survivesRebootCheck: GateCheck<'survives-reboot'> = async (check, c
   return verdict.well && warnings.length > 0 ? { ...verdict, warning: formatNodeProblems(warnings) } : verdict
 }
 
-export const dockerSupportedCheck: GateCheck<'docker-supported'> = async (check, ctx, _signal, _isRetry, run) => {
+export const dockerSupportedCheck: GateCheck<'docker-supported'> = async (check, ctx) => {
   const { Docker: dockerVersion } = (await fetchBootFacts(ctx, check.node)).versions
   const wanted = 'the same Docker, or a supported one'
   const saw = `Docker ${dockerVersion ?? 'is not installed'}`
-  const isOverridden = run?.listOverridden?.().some(({ affectedIds }) => affectedIds?.includes(saw))
   const problem = dockerVersion === undefined ? 'Docker is gone' : findUnsupportedDocker(dockerVersion, check.version)
-  if (dockerVersion === check.before.Docker || isOverridden || problem === undefined) return { well: true, saw, wanted }
+  if (dockerVersion === check.before.Docker || problem === undefined) return { well: true, saw, wanted }
   const suggestion = suggest`install the old Docker again and pin it on all nodes; or accept this one for all:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: problem, wanted, remedy: suggestion, affected: [saw] }
+  return { well: false, saw: problem, wanted, remedy: suggestion, differences: [saw] }
 }
 
 export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before }, ctx, _signal, _isRetry, run) => {
@@ -131,8 +130,7 @@ export async function checkCapacity(
     '; ',
   )
   const differences = obstacles.flatMap(each => each.differences ?? `before ${check.node}: ${each.message}`)
-  const affected = obstacles.map(({ name }) => name)
-  return { well: false, saw, wanted, affected, differences, ...(remedy && { remedy }) }
+  return { well: false, saw, wanted, differences, ...(remedy && { remedy }) }
 }
 
 export const appsSpreadCheck: GateCheck<'apps-spread'> = async ({ apps }, ctx) => {

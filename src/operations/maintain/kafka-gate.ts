@@ -8,6 +8,7 @@ import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import { pathToByteString } from '../../formats/zookeeper/znode-path.ts'
+import { atThisGate } from '../../plan/override.ts'
 import type { ApplicationZnodes } from '../restore/applications/application.ts'
 import { readKafkaTopic, readPartitionState } from '../restore/applications/kafka/znodes.ts'
 import { kafkaApplication } from '../restore/applications/kafka.ts'
@@ -69,5 +70,5 @@ export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async (check, ctx, s
   if (laggingPartitionTexts.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
   const saw = `${formatCount(laggingPartitionTexts.length, 'partition')} not in sync: ${formatShortList(laggingPartitionTexts, ', ', 3)}`
   const remedy = 'see that these brokers run, and let them catch up'
-  return { well: false, saw, wanted: expectedText, remedy, affected: laggingPartitionTexts }
+  return { well: false, saw, wanted: expectedText, remedy, ...atThisGate(laggingPartitionTexts) }
 }

@@ -10,7 +10,7 @@ import { fetchAgentStatus, getMesosLeaderClient } from '../../cluster/discovery/
 import { describeAgentAbsence, resetAgentUnreachableTimer } from '../../cluster/gates/agent-absence.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import type { AgentResources } from '../../plan/actions/maintenance.ts'
-import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { atThisGate, gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { sanitizeName } from '../../plan/values.ts'
 
 export const noResources: AgentResources = { cpus: 0, mem: 0, disk: 0, reserved: [] }
@@ -50,7 +50,13 @@ export const machineRegisteredCheck: GateCheck<'machine-registered'> = async (ch
   const { id, agentStatus = 'not active' } = await fetchAgentStatus(ctx, check)
   if (own?.id !== id || agentStatus === 'not active') {
     const saw = `${own ? `${node} has not registered` : `the agent on ${node} does not answer`} (${describeAgentAbsence(ctx, node)})`
-    return { well: false, saw, wanted, remedy: suggestUnitRestart(node, 'agent'), affected: [`${node} is not active`] }
+    return {
+      well: false,
+      saw,
+      wanted,
+      remedy: suggestUnitRestart(node, 'agent'),
+      ...atThisGate([`${node} is not active`]),
+    }
   }
   resetAgentUnreachableTimer(ctx, node)
   if (id === check.id) return { well: true, saw: `${agentStatus}, with its old id`, wanted }
@@ -62,5 +68,5 @@ export const machineRegisteredCheck: GateCheck<'machine-registered'> = async (ch
   const lost = before.reserved.filter(name => !after.reserved.includes(name))
   if (lost.length === 0) return { ...passed, warning: `${saw}, since ${describeChange(before, after)}` }
   const remedy = suggest`put its work directory back, and restart it; or go on without them:  ${gateOverrideCommandTemplate}`
-  return { ...passed, well: false, saw: `${saw}, and lacks ${formatShortList(lost)}`, remedy, affected: lost }
+  return { ...passed, well: false, saw: `${saw}, and lacks ${formatShortList(lost)}`, remedy, ...atThisGate(lost) }
 }

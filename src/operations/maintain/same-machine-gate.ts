@@ -9,7 +9,7 @@ import { fetchMachineState } from '../../cluster/discovery/boot.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { compareMachineStates, type MachineDifference, machineStateSchema } from '../../cluster/host/machine-state.ts'
 import type { StepContext } from '../../engine/ports.ts'
-import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { atThisGate, gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 const subject = 'machine'
@@ -47,8 +47,8 @@ export const sameMachineCheck: GateCheck<'same-machine'> = async ({ node }, ctx,
   const wanted = 'the mounts, services and ports that it needs'
   const differences = await findMachineDifferences(ctx, node, run?.run)
   if (!differences) return { well: true, saw: 'not compared: it was not rebooted, or not asked before', wanted }
-  const affected = differences.flatMap(({ text, matters }) => (matters ? text : []))
-  if (affected.length === 0) return { well: true, saw: wanted, wanted }
+  const losses = differences.flatMap(({ text, matters }) => (matters ? text : []))
+  if (losses.length === 0) return { well: true, saw: wanted, wanted }
   const remedy = suggest`bring that back on ${node}, also for the next boot, and restart what uses it; or accept it:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: `after its boot, ${formatShortList(affected, '; ')}`, wanted, remedy, affected }
+  return { well: false, saw: `after its boot, ${formatShortList(losses, '; ')}`, wanted, remedy, ...atThisGate(losses) }
 }

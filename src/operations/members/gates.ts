@@ -20,6 +20,7 @@ import {
   findDivergedMembers,
   formatDisagreement,
   hasDivergedMembers,
+  nameDisagreement,
   suggestDisagreementFix,
 } from '../../plan/facts/member-comparison.ts'
 import { containsQuorum, hasQuorumWithout } from '../../plan/facts/quorum.ts'
@@ -28,6 +29,7 @@ import {
   findQuorumProblemWithout,
   type ZookeeperMemberStatus,
 } from '../../plan/facts/zookeeper-members.ts'
+import { atThisGate } from '../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { inspectServer } from './inspect-server.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
@@ -108,7 +110,13 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
   const possiblyDivergedNames = znodeComparison.hasMajority ? findDivergedMembers(znodeComparison) : memberNames
   if (hasDivergedMembers(znodeComparison) && possiblyDivergedNames.some(name => memberNames.includes(name))) {
     const suggestion = afterAbandoningRun(suggestDisagreementFix(znodeComparison, znodeComparison.leader))
-    return { well: false, saw: formatDisagreement(znodeComparison), wanted: expectedText, remedy: suggestion }
+    return {
+      well: false,
+      saw: formatDisagreement(znodeComparison),
+      wanted: expectedText,
+      remedy: suggestion,
+      ...atThisGate(nameDisagreement(znodeComparison)),
+    }
   }
   await rereadOutdatedSetups(ctx, listServing(allMemberStatuses))
   return { well: true, saw: states.map(({ name, mode }) => `${name} ${mode}`).join(', '), wanted: expectedText }

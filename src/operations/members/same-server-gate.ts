@@ -38,13 +38,9 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
   const oldTraits = serverTraitsSchema.parse(note)
   const newTraits = await readServerTraits(ctx, node)
   const traitChanges = newTraits ? listTraitDifferences(oldTraits, newTraits) : ['it does not run']
-  // What the operator has accepted on one member holds for the others.
-  const acceptedDiffs = (info?.listOverridden?.() ?? []).flatMap(({ check, affectedIds = [] }) =>
-    check.ask === 'same-server' ? affectedIds : [],
-  )
   const diffText = traitChanges.join('; ') || 'nothing has changed'
   if (onlyReports && traitChanges.length > 0) return { well: true, saw: diffText, wanted, warning: diffText }
-  if (traitChanges.every(difference => acceptedDiffs.includes(difference))) return { well: true, saw: diffText, wanted }
+  if (traitChanges.length === 0) return { well: true, saw: diffText, wanted }
   const suggestion = suggest`repair that and restart ${node} by hand, or accept it for all members:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: diffText, wanted, remedy: suggestion, affected: traitChanges }
+  return { well: false, saw: diffText, wanted, remedy: suggestion, ...(newTraits && { differences: traitChanges }) }
 }

@@ -8,6 +8,7 @@ import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { atThisGate } from '../../plan/override.ts'
 
 export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
   const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
@@ -22,6 +23,7 @@ export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node,
     well: false,
     saw: state ? `it has started without its data, at ${seen}` : 'it is stopped, as after a start without its data',
     wanted,
+    ...(state && atThisGate([`${node} has started without its data`])),
     remedy: suggest`${putBack}, start it, and resume; or abandon this run, and then:  dcosctl restore latest --only zookeeper`,
   }
 }

@@ -9,7 +9,7 @@ import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { omitFalse } from '../../plan/builders.ts'
-import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { atThisGate, gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { fetchKnownTaskIds } from '../restore/zookeeper/apps-restarted-gate.ts'
 import { listAnsweringMasters } from './old-masters.ts'
 
@@ -26,6 +26,7 @@ export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents
     saw: `not back: ${formatShortList(missingAgentNames)}`,
     wanted: expectedText,
     remedy: suggestUnitRestart(missingAgentNames[0], 'agent'),
+    ...atThisGate(missingAgentNames.map(node => `${node} is not back`)),
   }
 }
 
@@ -36,7 +37,13 @@ export const marathonKnowsTasksCheck: GateCheck<'marathon-knows-tasks'> = async 
   const expected = 'only tasks that the recovered data knows'
   if (unknownTaskIds.length === 0) return { well: true, saw: `it knows all ${liveTasks.length}`, wanted: expected }
   const suggestion = suggest`let Marathon start and end them:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: `it would end ${formatShortList(unknownTaskIds)}`, wanted: expected, remedy: suggestion }
+  return {
+    well: false,
+    saw: `it would end ${formatShortList(unknownTaskIds)}`,
+    wanted: expected,
+    remedy: suggestion,
+    ...atThisGate(unknownTaskIds.map(id => `the end of task ${id}`)),
+  }
 }
 
 export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ frameworkId, instances }, ctx) => {

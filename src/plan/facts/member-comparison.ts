@@ -65,6 +65,12 @@ export function sortMembersByAgreement(names: readonly NodeName[], { groups }: M
   return names.toSorted((a, b) => rankMember(a) - rankMember(b))
 }
 
+/** The counts and zxids of a disagreement change with each write, and these names don't. */
+export const nameDisagreement = (comparison: MemberComparison): readonly string[] =>
+  comparison.hasMajority
+    ? findDivergedMembers(comparison).map(node => `${node} has other data than the majority`)
+    : ['no majority has the same data']
+
 export const formatDisagreement = ({ differenceTexts, hasMajority }: MemberComparison): string =>
   [...differenceTexts, ...(hasMajority ? [] : ['no majority agrees'])].join('; ')
 

@@ -7,6 +7,7 @@ import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { nameNewId } from '../../cluster/gates/agent-registered.ts'
 import { nameAbsentAgent } from '../../cluster/gates/agents-registered.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
@@ -44,15 +45,11 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   const connectedAgents = agents.filter(({ standing }) => standing !== 'not active')
   const currentAgentIdByNode = new Map(connectedAgents.map(connected => [getAgentName(ctx, connected), connected.id]))
   const baselineAgents = baseline.agents.filter(({ node }) => !run.dropped.has(node))
-  const isNewIdAccepted = (node: string) =>
-    run
-      .listOverridden?.()
-      .some(({ check }) => check.ask === 'agent-registered' && 'node' in check && check.node === node)
-  for (const { node: agentName, id: baselineId } of baselineAgents) {
-    if (!currentAgentIdByNode.has(agentName))
-      worse.push({ text: `agent ${agentName} is gone`, name: nameAbsentAgent(agentName) })
-    else if (currentAgentIdByNode.get(agentName) !== baselineId && !idsMayChange && !isNewIdAccepted(agentName))
-      worse.push({ text: `agent ${agentName} has a new id` })
+  for (const { node, id: baselineId } of baselineAgents) {
+    const id = currentAgentIdByNode.get(node)
+    if (id === undefined) worse.push({ text: `agent ${node} is gone`, name: nameAbsentAgent(node) })
+    else if (id !== baselineId && !idsMayChange && !run.accepted?.has(nameNewId(node, id)))
+      worse.push({ text: `agent ${node} has a new id`, name: nameNewId(node, id) })
   }
   if (baseline.frameworkId !== info.frameworkId)
     worse.push({ text: `Marathon's framework id is ${info.frameworkId ?? 'none'}` })

@@ -21,7 +21,7 @@ import { getServiceKey, type MissingTask, type SeenTask } from '../../plan/facts
 import type { WatchedTask } from '../../plan/memory.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { describeMissingTasks, type LedgerView, readLedger } from './ledger.ts'
 import { getRolloutProgress, noRun } from './progress.ts'
@@ -156,13 +156,8 @@ async function askKafka(
   const brokers = tasks.filter(({ name, service, isApp }) => !isApp && /kafka/i.test(name.slice(0, -service.length)))
   for (const service of new Set(brokers.map(broker => broker.service))) {
     const roots = [`${serviceZnodePrefix}${normalizeServiceName(service)}`]
-    const {
-      well,
-      unknown,
-      saw,
-      wanted,
-      affected = [saw],
-    } = await kafkaInSyncCheck({ ask: 'kafka-in-sync', roots }, ctx, signal)
+    const verdict = await kafkaInSyncCheck({ ask: 'kafka-in-sync', roots }, ctx, signal)
+    const { well, unknown, saw, wanted } = verdict
     const name = sanitizeName(service)
     const warning = `${name} has no topics in the masters' ZooKeeper, so its replicas were not asked`
     if (unknown) verdicts.push({ well: true, saw, wanted, warning })
@@ -172,7 +167,7 @@ async function askKafka(
         saw: `${name} has ${saw}`,
         wanted,
         remedy: waitSuggestion,
-        differences: affected.map(lag => `${name} lags: ${lag}`),
+        differences: listDifferences(verdict).map(lag => `${name} lags: ${lag}`),
       })
   }
   return verdicts

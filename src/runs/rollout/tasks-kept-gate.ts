@@ -15,15 +15,9 @@ import { nameTaskEnd } from '../../cluster/gates/tasks.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
 import type { Check } from '../../plan/checks.ts'
 import { createExcuseTest } from '../../plan/facts/task-ledger.ts'
-import {
-  describeTasks,
-  getTaskOutcome,
-  includesTask,
-  listFrameworkIds,
-  type TaskRecord,
-} from '../../plan/facts/tasks.ts'
+import { describeTasks, getTaskOutcome, includesTask, type TaskRecord } from '../../plan/facts/tasks.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
-import type { CheckData, NodeName } from '../../plan/types.ts'
+import type { NodeName } from '../../plan/types.ts'
 import { parseBackupIdTime } from '../../store/manifest.ts'
 import { readLedger } from './ledger.ts'
 import { noRun } from './progress.ts'
@@ -61,16 +55,10 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, c
       .map(task => ({ task, agent: plannedAgent })),
   )
   const allLostTasks = tasksWithAgent.filter(({ task }) => getTaskOutcome(task) === 'lost' || isEndedByCommand(task))
-  const gateOverrides = (allLostTasks.length > 0 && activeRunInfo?.listOverridden?.()) || []
-  const hasLossOverride = ({ framework }: TaskRecord, agentName: string): boolean =>
-    gateOverrides.some(
-      ({ check: overriddenCheck, affectedIds: frameworkIds }) =>
-        listAgentsOfTaskCheck(overriddenCheck).includes(agentName) && frameworkIds?.includes(framework.id),
-    )
   const excused = new Set(await listExcused(ctx, activeRunInfo ?? noRun, allLostTasks))
   const unacceptedLostTasks = allLostTasks
     .filter(lost => !excused.has(lost))
-    .filter(({ task, agent }) => !includesTask(agent.accepted, task) && !hasLossOverride(task, agent.node))
+    .filter(({ task, agent }) => !includesTask(agent.accepted, task))
     .filter(({ task }) => !tasksKeptParams.acceptedFrameworks.includes(task.framework.id))
     .map(({ task, agent }) => ({ task, node: agent.node, reason: task.state }))
     .filter(lost => !activeRunInfo?.accepted?.has(nameTaskEnd(lost)))
@@ -83,7 +71,6 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, c
       well: false,
       saw: `${lossText}: ${formatShortList(describeTasks(unacceptedLostTasks), '; ')}`,
       wanted,
-      affected: listFrameworkIds(unacceptedLostTasks),
       differences: unacceptedLostTasks.map(nameTaskEnd),
       remedy: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
     }
@@ -124,14 +111,6 @@ function hasEndedUnaskedSince(task: TaskRecord, sinceEpochSeconds: number): bool
   const outcome = getTaskOutcome(task)
   const isUnasked = outcome === 'failed' || (outcome === 'finished' && isOfMarathon(task))
   return isUnasked && startedAt < sinceEpochSeconds && changedAt >= sinceEpochSeconds
-}
-
-/** Up to 0.8.0, an override of such a gate accepted the loss of whole frameworks on these agents. */
-function listAgentsOfTaskCheck(overriddenCheck: CheckData | Check): readonly string[] {
-  if (overriddenCheck.ask === 'tasks-survive' && 'node' in overriddenCheck) return [overriddenCheck.node]
-  return overriddenCheck.ask === 'tasks-kept' && 'acceptedFrameworks' in overriddenCheck && 'agents' in overriddenCheck
-    ? overriddenCheck.agents.map(({ node }) => node)
-    : []
 }
 
 type TasksByKey = Map<string, TaskRecord>

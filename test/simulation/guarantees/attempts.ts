@@ -342,6 +342,19 @@ export const attempts: Readonly<Record<string, Record<string, Attempt>>> = {
       breakEtcd(world.machine('m1'))
       assertPaused(await world.override(pause), /m1 has no healthy etcd/)
     },
+    async "an agent's absence, and not its later new id"(world) {
+      const agent = world.machine('a5')
+      let backCount = 0
+      world.whenBack('a5', () => backCount++ === 0 && agent.stopServices())
+      const pause = await world.upgrade()
+      after(60, () => {
+        world.simulation.cluster.changeId(agent)
+        agent.startServices()
+      })
+      const second = await world.override(pause)
+      assertPaused(second, /a5 .*new id/)
+      assertFinished(await world.override(second))
+    },
     async 'the rest of the soak'(world) {
       world.whenBack('a1', () => after(100, () => world.sicken('a1', 'clock_sync')))
       const pause = await world.upgrade()

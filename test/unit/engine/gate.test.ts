@@ -3,10 +3,9 @@
 import { expect, test, vi } from 'vitest'
 import { type Suggestion, suggest } from '../../../src/base/text/suggestion.ts'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
-import type { GateChecker } from '../../../src/engine/ports.ts'
-import { gateOverrideCommandTemplate } from '../../../src/plan/override.ts'
+import { atThisGate, gateOverrideCommandTemplate } from '../../../src/plan/override.ts'
 import type { CheckVerdict } from '../../../src/plan/types.ts'
-import { FakeCluster, type ToyCheck } from './fake-cluster.ts'
+import { FakeCluster } from './fake-cluster.ts'
 import { gate, note, plan, rolling, stage, upgradeOf } from './plans.ts'
 import { type Disk, Workstation } from './workstation.ts'
 
@@ -186,7 +185,7 @@ test('a laptop that slept through all patience does not pause at its first look'
   expect(cluster.clock.monotonic()).toBeGreaterThan(3 * 3600 * 1000)
 })
 
-test('an override lets a gate pass once, by name; what it saw stays in the journal', async () => {
+test('an override lets a gate pass, by name; what it saw stays in the journal', async () => {
   const cluster = new FakeCluster(['m1', 'm2', 'm3'])
   const disk: Disk = []
   cluster.fault('m2', 'does-not-come-back')
@@ -203,59 +202,27 @@ test('an override lets a gate pass once, by name; what it saw stays in the journ
   })
   expect(outcome).toMatchObject({ run: 'paused', stop: { part: 'm3/others-serve' } })
   expect(cluster.upgrades).toEqual(['m2'])
-  expect(second.state.gates.get('m2/serves')?.override).toBeUndefined()
 })
 
-test('later gates learn which checks have passed only by an override', async () => {
-  const cluster = new FakeCluster(['m1', 'm2', 'm3'])
-  const disk: Disk = []
-  cluster.fault('m2', 'does-not-come-back')
-  await new Workstation(cluster, disk).execute(upgradeOf('m1', 'm2', 'm3'))
-  disk.push({ event: 'overridden', part: 'm2/serves', by: 'operator', reason: 'it will be replaced' })
-  const { ports, state } = new Workstation(cluster, disk)
-  let overridden: unknown
-  const noting =
-    <C extends ToyCheck>(ask: GateChecker<C, FakeCluster>): GateChecker<C, FakeCluster> =>
-    (check, ctx, signal, again, run) => {
-      overridden = run?.listOverridden?.()
-      return ask(check, ctx, signal, again, run)
-    }
-  const checkers = {
-    serves: noting(ports.checkers.serves),
-    'others-serve': noting(ports.checkers['others-serve']),
-    'all-serve': noting(ports.checkers['all-serve']),
-    stopped: noting(ports.checkers.stopped),
-  }
-
-  await executeResumedRun(state, { ...ports, checkers })
-
-  expect(overridden).toEqual([{ check: { ask: 'serves', node: 'm2' } }])
-})
-
-test('an override is remembered after a resume has asked its gate again, and got a yes', async () => {
+test.each([
+  ['for the run', { differences: ['m1 is absent'] }, 'finished'],
+  ['for one gate', atThisGate(['m1 is absent']), 'paused'],
+])('after an override of a failure that is named %s, a later gate finds the same', async (_, names, run) => {
   const [cluster, disk] = [new FakeCluster(['m1']), [] as Disk]
-  const seen: unknown[] = []
+  const absent = async () => ({ well: false, saw: 'no', wanted: 'yes', ...names })
   const drive = () => {
     const { ports } = new Workstation(cluster, disk)
-    const lost: GateChecker<ToyCheck, FakeCluster> = async (_check, _ctx, _signal, _again, run) => {
-      const overridden = run?.listOverridden?.() ?? []
-      seen.push(overridden.map(({ affectedIds }) => affectedIds))
-      return { well: overridden.length > 0, saw: 'a task', wanted: 'none', affected: ['db'] }
-    }
-    const never = async () => ({ well: false, saw: 'no', wanted: 'yes' })
-    return { ...ports, checkers: { ...ports.checkers, 'all-serve': lost, serves: never } }
+    return { ...ports, checkers: { ...ports.checkers, 'all-serve': absent, serves: absent } }
   }
-  const resume = () => executeResumedRun(new Workstation(cluster, disk).state, drive())
-  await executePlan(
-    plan(stage('only', gate('kept', allServe), gate('back', { ask: 'serves', node: 'm1' }))),
-    'r1',
-    drive(),
-  )
-  disk.push({ event: 'overridden', part: 'kept', by: 'ann', reason: 'known' })
+  const gates = plan(stage('only', gate('first', allServe), gate('later', { ask: 'serves', node: 'm1' })))
+  await executePlan(gates, 'r1', drive())
+  disk.push({ event: 'overridden', part: 'first', by: 'ann', reason: 'known' })
 
-  for (const _ of [1, 2, 3]) expect(await resume()).toMatchObject({ stop: { part: 'back' } })
-
-  expect(seen.at(-1)).toEqual([['db']])
+  // A resume asks the first gate again, which must not need another override.
+  for (const _ of run === 'paused' ? [1, 2] : [1])
+    expect(await executeResumedRun(new Workstation(cluster, disk).state, drive())).toMatchObject(
+      run === 'paused' ? { run, stop: { part: 'later' } } : { run },
+    )
 })
 
 test.each([
@@ -264,9 +231,12 @@ test.each([
 ])('an override covers only what the operator has seen: with %j the run is %s', async (later, run) => {
   const cluster = new FakeCluster(['m1'])
   const disk: Disk = []
-  const naming = ({ ports }: Workstation, affected: string[]) => ({
+  const naming = ({ ports }: Workstation, names: string[]) => ({
     ...ports,
-    checkers: { ...ports.checkers, 'all-serve': async () => ({ well: false, saw: 'jobs', wanted: 'none', affected }) },
+    checkers: {
+      ...ports.checkers,
+      'all-serve': async () => ({ well: false, saw: 'jobs', wanted: 'none', ...atThisGate(names) }),
+    },
   })
   const only = plan(stage('only', gate('gate', allServe)))
   await executePlan(only, 'run-1', naming(new Workstation(cluster, disk), ['batch', 'old']))
@@ -279,7 +249,8 @@ test.each([
 test.each([
   ['no answer', 'a check fails', 'paused'],
   ['2 tasks run', '3 tasks run', 'paused'],
-  ['the backup is 2 h 5 min old', 'the backup is 3 h old', 'finished'],
+  ['2 GiB are lost', '30 GiB are lost', 'paused'],
+  ['2 tasks run', '2 tasks run', 'finished'],
 ])('an override of a pause without names, "%s", then finds "%s": the run is %s', async (first, later, run) => {
   const [cluster, disk] = [new FakeCluster(['m1']), [] as Disk]
   const seeing = ({ ports }: Workstation, saw: string) => ({

@@ -16,6 +16,7 @@ import { type ClusterContext, createNodeServiceHttpClient } from '../../../clust
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { atThisGate } from '../../../plan/override.ts'
 
 export const appsDeployedAndHealthyCheck: GateCheck<'apps-settled'> = async ({ apps, pods }, ctx) => {
   const { marathon } = await findMarathonLeader(ctx)
@@ -27,6 +28,7 @@ export const appsDeployedAndHealthyCheck: GateCheck<'apps-settled'> = async ({ a
     saw: formatShortList(unhealthyTexts, '; '),
     wanted: expected,
     remedy: suggest`find out why:  dcos marathon app show ID`,
+    ...atThisGate(unhealthyTexts),
   }
 }
 
@@ -55,7 +57,7 @@ export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
     ...(oldAppId !== null && hasOld ? [`${balancerLabel} has connections from before its last change`] : []),
   ])
   if (trafficProblems.length === 0) return { well: true, saw: wanted, wanted }
-  return { well: false, saw: formatShortList(trafficProblems, '; '), wanted }
+  return { well: false, saw: formatShortList(trafficProblems, '; '), wanted, ...atThisGate(trafficProblems) }
 }
 
 /**

@@ -5,7 +5,7 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
-import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
+import { atThisGate, gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { listJvmOptions, readServerTraits, withoutVersions } from '../server-traits.ts'
 
@@ -32,11 +32,11 @@ async function describeServer(
 export const sameAsModelCheck: GateCheck<'same-as-model'> = async ({ node, model, serves }, ctx) => {
   const wanted = `the options, ports and logins of ${model}`
   const [own, models] = await Promise.all([describeServer(ctx, node, serves), describeServer(ctx, model, serves)])
-  const affected = [
+  const differences = [
     ...[...models].flatMap(([key, text]) => (own.has(key) ? [] : `it lacks ${text}`)),
     ...[...own].flatMap(([key, text]) => (models.has(key) ? [] : `only it has ${text}`)),
   ]
-  if (affected.length === 0) return { well: true, saw: wanted, wanted }
+  if (differences.length === 0) return { well: true, saw: wanted, wanted }
   const remedy = suggest`give ${node} what the start of ${model} reads, and restart its server by hand; or accept that:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: `beside ${model}, ${affected.join('; ')}`, wanted, remedy, affected }
+  return { well: false, saw: `beside ${model}, ${differences.join('; ')}`, wanted, remedy, ...atThisGate(differences) }
 }

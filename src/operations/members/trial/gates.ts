@@ -16,7 +16,7 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { MemberTrial } from '../../../plan/actions/member.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { type KeyNote, type Note, stopNote } from '../../../plan/notes.ts'
-import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
+import { atThisGate, gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
 import { loadArchive } from '../archive.ts'
 import { listKeptPaths } from '../gates.ts'
@@ -159,7 +159,10 @@ export function judgeTrials(
           ? 'the live servers still run; fix what the trial names, in their Java, programs, settings or data'
           : suggest`the live servers still run, and a resume tries again. If trials can never run here, set \`upgrade.trialStart: if-possible\` in the cluster file. To go on without this one:  ${gateOverrideCommandTemplate}`,
       // To go on without a trial is not to accept one that fails.
-      affected: [...failures.map(([node]) => node), ...missing.map(({ node }) => `${node} untried`)],
+      ...atThisGate([
+        ...failures.map(([node]) => `${node} fails its trial`),
+        ...missing.map(({ node }) => `${node} is not tried`),
+      ]),
     }
   const passedTrials = trialResults.filter(trialResult => trialResult.kind === 'passed')
   const triedNotes = passedTrials.length > 0 ? [`tried on ${formatFullList(passedTrials.map(({ node }) => node))}`] : []

@@ -8,7 +8,10 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import { checkNoRunningSteps } from '../../../cluster/discovery/running-steps.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import type { NamedProblem } from '../../../cluster/gates/every-node.ts'
 import type { RestoredDataKind } from '../../../plan/actions/restore.ts'
+import { atThisGate } from '../../../plan/override.ts'
+import type { CheckVerdict } from '../../../plan/types.ts'
 import { resolveSwappedServiceAndFolders } from './swap-targets.ts'
 
 const freeSpaceScript = readScript(import.meta, 'scripts/free-space.sh')
@@ -22,12 +25,28 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
     ...masters.map(node => findProblem(ctx, node, what, version, room)),
   ])
   if (runningStepsVerdict) return runningStepsVerdict
-  const nodeProblems = masters.flatMap((node, masterIndex) =>
-    problemPerMaster[masterIndex] === undefined ? [] : { node, message: `${node}: ${problemPerMaster[masterIndex]}` },
-  )
-  const wanted = `DC/OS ${version} and ${room} KiB free on each`
-  if (nodeProblems.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }
-  return { well: false, saw: formatNodeProblems(nodeProblems), wanted }
+  return judgeReadiness(masters, problemPerMaster, 'masters', `DC/OS ${version} and ${room} KiB free on each`)
+}
+
+/** The free space changes from poll to poll, so it is no part of the name. */
+export const describeLackOfSpace = (folder: string, freeKib: number, requiredKib: number): NamedProblem => ({
+  name: `too little space in ${folder}`,
+  message: `only ${freeKib} KiB free in ${folder}, of ${requiredKib} needed`,
+})
+
+export function judgeReadiness(
+  nodes: readonly string[],
+  problemPerNode: readonly (NamedProblem | string | undefined)[],
+  noun: string,
+  wanted: string,
+): CheckVerdict {
+  const problems = nodes.flatMap((node, index) => {
+    const found = problemPerNode[index]
+    const { name, message } = typeof found === 'object' ? found : { name: found, message: found }
+    return found ? { node, name: `${node}: ${name}`, message: `${node}: ${message}` } : []
+  })
+  if (problems.length === 0) return { well: true, saw: `${nodes.length} of ${nodes.length} ${noun}`, wanted }
+  return { well: false, saw: formatNodeProblems(problems), wanted, ...atThisGate(problems.map(({ name }) => name)) }
 }
 
 async function findProblem(
@@ -36,7 +55,7 @@ async function findProblem(
   dataKind: RestoredDataKind,
   wantedDcosVersion: string,
   requiredKib: number,
-): Promise<string | undefined> {
+): Promise<NamedProblem | string | undefined> {
   try {
     const { root, unit: unitName } = await resolveSwappedServiceAndFolders(ctx, node, dataKind)
     const runningDcosVersion = (await fetchNodeStatus(ctx, node)).version
@@ -49,9 +68,7 @@ async function findProblem(
       timeoutMs: 15_000,
     })
     if (scriptResult.exit !== 0) return formatScriptFailureReason(scriptResult)
-    return Number(stdout) >= requiredKib
-      ? undefined
-      : `only ${Number(stdout)} KiB free in ${root}, of ${requiredKib} needed`
+    return Number(stdout) >= requiredKib ? undefined : describeLackOfSpace(root, Number(stdout), requiredKib)
   } catch (error) {
     return errorMessage(error)
   }

@@ -3,6 +3,7 @@
 import { formatShortList } from '../../../base/text/format.ts'
 import { replacesAll } from '../../../cluster/dcos/volumes.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { atThisGate } from '../../../plan/override.ts'
 import { assessVolumes } from './survey.ts'
 
 export const volumesKeptCheck: GateCheck<'volumes-kept'> = async ({ restored, accepted }, ctx) => {
@@ -12,7 +13,8 @@ export const volumesKeptCheck: GateCheck<'volumes-kept'> = async ({ restored, ac
   const remedy = 'bring the cluster back to what the plan has seen, or give up this run and make a new plan'
   if (lost.length > 0) {
     const saw = `it would destroy the volume of ${formatShortList(lost.map(({ service, node }) => `${service} on ${node}`))}`
-    return { well: false, isFinal: true, saw, wanted, remedy }
+    const names = lost.map(({ id, node }) => `the loss of volume ${id} on ${node}`)
+    return { well: false, isFinal: true, saw, wanted, remedy, ...atThisGate(names) }
   }
   const silentNodes = unasked.flatMap(({ node, isDeactivated }) => (isDeactivated ? [] : node))
   if (silentNodes.length === 0) return { well: true, saw: 'none but those of the plan', wanted }
@@ -22,5 +24,6 @@ export const volumesKeptCheck: GateCheck<'volumes-kept'> = async ({ restored, ac
     saw: `can't tell: no answer from ${formatShortList(silentNodes)}`,
     wanted,
     remedy,
+    ...atThisGate(silentNodes.map(node => `no answer from ${node}`)),
   }
 }

@@ -8,20 +8,27 @@ import { fetchZookeeperMembers } from '../../../cluster/discovery/zookeeper-memb
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { findDivergedMembers, formatDisagreement } from '../../../plan/facts/member-comparison.ts'
 import { findQuorumProblem } from '../../../plan/facts/zookeeper-members.ts'
+import { atThisGate } from '../../../plan/override.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
 export const rebuiltMemberSyncedCheck: GateCheck<'member-is-filled'> = async ({ node, others }, ctx) => {
   const memberStatuses = await fetchZookeeperMembers(ctx, [node, ...others])
   const leader = memberStatuses.find(({ state }) => state === 'leads')?.name
-  const rejoinProblem =
+  const joinProblem =
     findQuorumProblem(memberStatuses) ??
-    (await getRestoreStrategyForClusterKind(ctx).findRejoinProblem(ctx, node, others, leader)) ??
-    (await findDataMismatch(ctx, node, others))
+    (await getRestoreStrategyForClusterKind(ctx).findRejoinProblem(ctx, node, others, leader))
+  const rejoinProblem = joinProblem ?? (await findDataMismatch(ctx, node, others))
   const wanted = `${node} in the quorum, with the data of ${others.join(' and ')}`
   if (rejoinProblem === undefined) {
     return { well: true, saw: leader === node ? `${node} leads` : `${node} follows ${leader} and is in sync`, wanted }
   }
-  return { well: false, saw: rejoinProblem, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, node)}` }
+  return {
+    well: false,
+    saw: rejoinProblem,
+    wanted,
+    remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, node)}`,
+    ...atThisGate([joinProblem ?? `${node} has other data than the majority`]),
+  }
 }
 
 async function findDataMismatch(

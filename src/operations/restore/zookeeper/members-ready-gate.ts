@@ -1,7 +1,6 @@
 // Makes sure that every member of an ensemble can be stopped and started again.
 
 import { errorMessage } from '../../../base/errors.ts'
-import { formatNodeProblems } from '../../../base/text/node-problems.ts'
 import { PortClosedError } from '../../../clients/ssh/errors.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
@@ -16,7 +15,9 @@ import { getServerManager } from '../../../cluster/ensemble/server.ts'
 import { installUnitForHandStartedServer } from '../../../cluster/ensemble/stand-in-unit.ts'
 import { measureMemberDiskAndClock } from '../../../cluster/ensemble/upkeep.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import type { NamedProblem } from '../../../cluster/gates/every-node.ts'
 import type { NodeName } from '../../../plan/types.ts'
+import { describeLackOfSpace, judgeReadiness } from '../swap/ready-for-swap-gate.ts'
 
 export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async (
   { members, room, listsMayDiffer = false },
@@ -25,13 +26,8 @@ export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async (
   const problems = await Promise.all(
     members.map(node => findObstacle(ctx, node, room, listsMayDiffer).catch(errorMessage)),
   )
-  const memberProblems = members.flatMap((node, i) => (problems[i] ? { node, message: `${node}: ${problems[i]}` } : []))
   const requirementText = `a way to stop and start ZooKeeper${room > 0 ? `, and ${room} KiB free on each` : ''}`
-  return {
-    well: memberProblems.length === 0,
-    saw: formatNodeProblems(memberProblems) || `${members.length} of ${members.length} members`,
-    wanted: requirementText,
-  }
+  return judgeReadiness(members, problems, 'members', requirementText)
 }
 
 async function findObstacle(
@@ -39,7 +35,7 @@ async function findObstacle(
   node: NodeName,
   requiredKib: number,
   serverListsMayDiffer: boolean,
-): Promise<string | undefined> {
+): Promise<NamedProblem | string | undefined> {
   const host = await ctx.hosts.host(node)
   const member = getEnsembleMember(ctx, node)
   const { dataDir, runAs, clientPort } = member
@@ -59,7 +55,7 @@ async function findObstacle(
   if (startObstacle !== undefined) return startObstacle
   if (folderProblem !== undefined) return folderProblem
   const freeKib = disks[0]?.freeKib ?? 0
-  if (freeKib < requiredKib) return `only ${freeKib} KiB free in ${dataDir}, of ${requiredKib} needed`
+  if (freeKib < requiredKib) return describeLackOfSpace(dataDir, freeKib, requiredKib)
   const probeOptions = { purpose: 'checking it for a restore', runAs: 'root', timeoutMs: 15_000 } as const
   if ((await host.run('command -v systemd-run', probeOptions)).exit !== 0) return 'it has no systemd'
   if (process)

@@ -174,7 +174,7 @@ export const maintenanceMutations: readonly Mutation[] = [
     name: 'maintain/same-machine',
     rule: 'A machine that has lost the mount of its data stops the run.',
     file: 'src/operations/maintain/same-machine-gate.ts',
-    find: 'affected.length === 0',
+    find: 'losses.length === 0',
     replace: 'true',
     tests: ['test/unit/operations/maintain/maintain.test.ts'],
   },

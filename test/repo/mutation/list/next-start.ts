@@ -57,8 +57,8 @@ export const nextStartMutations: readonly Mutation[] = [
     name: 'next-start/override-of-what-was-seen',
     rule: 'An override ends no task of a framework that the pause did not name.',
     file: 'src/engine/gate.ts',
-    find: 'covers.includes(name)',
-    replace: 'true',
+    find: 'accepted.has(name)',
+    replace: 'accepted.size > 0',
     tests: ['test/unit/engine/gate.test.ts'],
   },
   {

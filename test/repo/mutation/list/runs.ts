@@ -129,9 +129,9 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'engine/override-one-gate',
     rule: 'An override lets only the gate pass that it names.',
-    file: 'src/engine/gate.ts',
-    find: 'const { override } = getPartOrThrow(driver.state.gates, gateId)',
-    replace: 'const override = [...driver.state.gates.values()].find(each => each.override)?.override',
+    file: 'src/plan/override.ts',
+    find: 'verdict?.differences && !verdict.isLocal',
+    replace: 'true',
     tests: ['test/unit/engine/gate.test.ts'],
   },
   {

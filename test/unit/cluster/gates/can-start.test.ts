@@ -74,7 +74,7 @@ const logger = JSON.stringify({ libraries: [{ file: '/lib/logger.so', modules: [
 
 describe('an agent', () => {
   test('whose file was changed since its start is not taken down', async () => {
-    expect(await askAgent(set('MESOS_ATTRIBUTES=rack:r2'))).toEqual({
+    expect(await askAgent(set('MESOS_ATTRIBUTES=rack:r2'))).toMatchObject({
       well: false,
       saw: 'dcos-mesos-slave on a1 would not start again: rack is r1 and would become r2',
       wanted: 'nothing that keeps it from starting',

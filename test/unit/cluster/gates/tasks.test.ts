@@ -33,7 +33,6 @@ describe('before an agent goes down', () => {
       well: false,
       saw: '1 task would end: batch: job on a1 (the framework does not checkpoint)',
       wanted: 'no task ends but those that you accepted',
-      affected: ['F1'],
       differences: ['the end of task job of batch'],
       remedy: "resume when they have finished, or let them end:  dcosctl run resume --override GATE --reason '…'",
     })
@@ -262,13 +261,15 @@ describe('afterwards', () => {
 
   test('an override of the gate before the restart is not asked for again', async () => {
     const { ctx } = clusterWith([task('job', { state: 'TASK_LOST' })])
-    const ask = (node: string, framework: string) =>
+    const ask = (name: string) =>
       gateChecks['tasks-kept'](kept(a1(['job']), a2), ctx, new AbortController().signal, false, {
         ...{ dropped: new Set(), held: new Set() },
-        listOverridden: () => [{ check: { ...survive, node }, affectedIds: [framework] }],
+        accepted: new Set([name]),
       })
 
-    const verdicts = await Promise.all([ask('a1', 'F1'), ask('a2', 'F1'), ask('a1', 'F2')])
+    const verdicts = await Promise.all(
+      ['job of batch', 'other of batch', 'job of other'].map(task => ask(`the end of task ${task}`)),
+    )
 
     expect(verdicts.map(({ well }) => well)).toEqual([true, false, false])
   })

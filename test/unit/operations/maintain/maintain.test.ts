@@ -155,7 +155,7 @@ describe('gates', () => {
   test('an instance that runs counts only once it is healthy', async () => {
     const withHealthy = (tasksHealthy: number) => cluster(['a1', 'a2'], {}, { healthChecks: [{}], tasksHealthy })
     expect(await canLose(withHealthy(2))).toMatchObject({ well: true })
-    expect(await canLose(withHealthy(1))).toMatchObject({ well: false, affected: ['/web'] })
+    expect(await canLose(withHealthy(1))).toMatchObject({ well: false, differences: [expect.stringContaining('/web')] })
   })
 
   test('an app that holds up an agent can be overridden, and the remedy says how', async () => {
@@ -164,7 +164,10 @@ describe('gates', () => {
 
   test('an app that has lost all its health since the plan is waited for, also at a lower capacity', async () => {
     const app = { healthChecks: [{}], tasksHealthy: 0, upgradeStrategy: { minimumHealthCapacity: 0.5 } }
-    expect(await canLose(cluster(['a1', 'a2'], {}, app))).toMatchObject({ well: false, affected: ['/web'] })
+    expect(await canLose(cluster(['a1', 'a2'], {}, app))).toMatchObject({
+      well: false,
+      differences: ['app /web lacks 2', 'app /web lacks 1'],
+    })
   })
 
   test.each([
@@ -184,7 +187,7 @@ describe('gates', () => {
     const check = { ask: 'can-lose-tasks', node: 'a1', id: 'old-S9', accepted: [] } as const
     expect(await canLoseTasksCheck(check, cluster(['a1']).ctx, signal)).toMatchObject({
       well: false,
-      affected: ['/web'],
+      differences: [expect.stringContaining('/web')],
     })
   })
 
@@ -228,7 +231,10 @@ describe('gates', () => {
     vi.spyOn(sdk, 'sdkPlansCompleteCheck').mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
     const fake = clusterWithKafka()
     fake.frameworks.push({ id: 'G', name: 'batch', roles: [], connected: true, tasks: tasksOn(fake, ['a1']) })
-    expect(await canLose(fake)).toMatchObject({ well: false, affected: ['batch', '/kafka'] })
+    expect(await canLose(fake)).toMatchObject({
+      well: false,
+      differences: [expect.stringContaining('batch'), expect.stringContaining('/kafka')],
+    })
   })
 
   test('an agent that a new leader still waits for is not taken for one without tasks', async () => {

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { sameAsModelCheck } from '../../../../src/operations/members/membership/same-as-model-gate.ts'
 import { noteServerTraits, sameServerCheck } from '../../../../src/operations/members/same-server-gate.ts'
 import { listJvmOptions, listTraitDifferences } from '../../../../src/operations/members/server-traits.ts'
+import { listFailures } from '../../../../src/plan/override.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 
 const before = {
@@ -54,10 +55,9 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
   }
   const ctx = { ...real, hosts: { ...real.hosts, host } }
   const { signal } = new AbortController()
-  const ask = (onlyReports: boolean, run = 'r', affectedIds: readonly string[] = []) =>
+  const ask = (onlyReports: boolean, run = 'r') =>
     sameServerCheck({ ask: 'same-server', node: 'zk1', onlyReports }, ctx, signal, false, {
       ...{ run, dropped: new Set(), held: new Set() },
-      listOverridden: () => [{ check: { ask: 'same-server' }, affectedIds }],
     })
   member(1).process = { ...usualProcess, words: usualProcess.words.toSpliced(1, 0, '-Da=b') }
   await noteServerTraits(ctx, 'zk1', { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: expect.unreachable })
@@ -65,8 +65,9 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
 
   expect(await ask(false)).toMatchObject({ well: true, saw: 'nothing has changed' })
   member(1).process = usualProcess
-  expect(await ask(false, 'r', ['another difference'])).toMatchObject({ well: false, affected: [lost] })
-  expect(await ask(false, 'r', [lost])).toMatchObject({ well: true })
+  expect(await ask(false)).toMatchObject({ well: false })
+  // The name has neither the gate nor the member, so its override holds for the other members too.
+  expect(listFailures('zk1/same', await ask(false))).toEqual([lost])
   expect(await ask(true)).toMatchObject({ well: true, saw: lost })
   expect(await ask(false, 'another run')).toMatchObject({ well: true, saw: expect.stringContaining('not compared') })
 

@@ -142,8 +142,8 @@ test('it is repeated once, hides no failure, and its override covers none', asyn
   const [killed, failed] = ['state cut-short it was killed', 'state ended 1']
 
   expect((await askGate(killed, 'state left-out it has no room')).saw).toContain('it has no room')
-  expect(await askGate(failed, killed)).toMatchObject({ well: false, affected: ['zk2'] })
-  expect((await askGate(killed, killed)).affected).not.toContain('zk2')
+  expect(await askGate(failed, killed)).toMatchObject({ well: false, differences: ['zk2 fails its trial'] })
+  expect((await askGate(killed, killed)).differences).toEqual(['zk2 is not tried'])
 })
 
 test('a server that opens no session fails its trial, unless the live one opens none either', async () => {

@@ -280,7 +280,7 @@ test('one failure pauses the run, and an override covers only the members that h
   })
   expect(judgeTrials([passed, { node: 'zk3', kind: 'failed', reason: 'ends', losesData: false }], true)).toMatchObject({
     well: false,
-    affected: ['zk3'],
+    differences: ['zk3 fails its trial'],
   })
 })
 
