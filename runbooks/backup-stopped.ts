@@ -12,6 +12,7 @@ import type { AcceptedRisk, DuringBlock, GateTiming, NodeName, PlanPart } from '
 import { type BackupPlanOptions, buildBackupSteps, planBackupObjects } from './backup.ts'
 import {
   exhibitorAllServingGate,
+  filesCompleteGate,
   oneMesosLeaderGate,
   otherMastersHealthyGate,
   registrarRecoveredGate,
@@ -54,6 +55,7 @@ export function buildStopAndCopyBackupPlan(
     stages: nonEmptyStages(
       stage('preflight', 'Check that the store is writable', [storeWritableGate(options.store, timing.cluster)]),
       stage('zookeeper', `Stop ZooKeeper on ${zookeeperFollowerName} and copy its files`, [
+        filesCompleteGate([zookeeperFollowerName]),
         ...stopAndCopyParts('zookeeper', zookeeperFollowerName, masterNames, timing.cluster),
         exhibitorAllServingGate(masterNames, timing.master),
         zookeeperQuorumGate(masterNames, timing.master),

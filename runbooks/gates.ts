@@ -69,6 +69,18 @@ export const mastersCanLeadGate = (masters: Masters, timing: GateTiming, stoppin
     { ...timing, steady: 0 },
   )
 
+/** It copies the members' files, so it is asked once, and has half an hour to answer. */
+export const filesCompleteGate = (members: Masters): CheckGate =>
+  forbidOverride(
+    'the server would start without data that it has only in its memory',
+    gate(
+      'files-complete',
+      `ZooKeeper on ${members.length === 1 ? members[0] : 'each master'} has its whole tree on disk`,
+      { ask: 'files-complete', members },
+      { within: 0, every: 1800, steady: 0 },
+    ),
+  )
+
 export const marathonConnectedGate = (gateTitle: string, masterNames: Masters, timing: GateTiming): CheckGate =>
   gate('marathon-connected', gateTitle, { ask: 'marathon-connected', masters: masterNames }, timing)
 

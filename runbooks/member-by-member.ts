@@ -19,7 +19,7 @@ import {
   type Step,
 } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
-import { pollEverySecond } from './gates.ts'
+import { filesCompleteGate, pollEverySecond } from './gates.ts'
 import type { GateTimeouts } from './node-by-node.ts'
 import { installZookeeperUnitStep, trialTiming } from './restore-zookeeper.ts'
 import { describeRollout, type RolloutSettings, rollout } from './rollout.ts'
@@ -135,6 +135,7 @@ export function buildMemberParts(
       { ask: 'masters-can-lead', stopping: node },
       { ...timeouts.cluster, steady: 0 },
     ),
+    ...(restart ? [filesCompleteGate([node])] : []),
     gate(
       'can-stop',
       `${node} can stop: ${alreadyDown ? 'it is down, or the others are in sync' : 'the others agree and are in sync'}`,

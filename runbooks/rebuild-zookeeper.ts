@@ -5,11 +5,11 @@ import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { toNoteFields } from '../src/plan/notes.ts'
+import { type Note, toNoteFields } from '../src/plan/notes.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { Gate, Step } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
-import { memberSyncedGate, registrarRecoveredGate } from './gates.ts'
+import { filesCompleteGate, memberSyncedGate, registrarRecoveredGate } from './gates.ts'
 import {
   buildStopReplaceDataStartBlock,
   emptyTrialStage,
@@ -57,6 +57,24 @@ export function buildEnsembleMemberRebuildPlan(options: CommonOptions & { readon
     prepareSteps: hasNoUnit ? [installZookeeperUnitStep(node)] : [],
   })
 }
+
+/** For a server that can't be rebuilt from others, and has a part of its tree only in its memory. */
+export const buildWriteSnapshotPlan = (
+  cluster: DcosPlan['cluster'],
+  node: string,
+  notes: readonly Note[],
+): DcosPlan => ({
+  ...resumablePlanFields('write-snapshot', cluster),
+  ...toNoteFields(notes),
+  accepted: [],
+  title: `Have ZooKeeper on ${node} in ${cluster.name} write its tree to disk`,
+  stages: nonEmptyStages(
+    stage('snapshot', 'Write a snapshot', [
+      step('write', `Have ${node} write a snapshot`, { do: 'write-snapshot', node }),
+      filesCompleteGate([node]),
+    ]),
+  ),
+})
 
 /** The parts of the plan that differ between DC/OS and a standalone ensemble. */
 interface KindSpecifics {

@@ -64,6 +64,8 @@ export const backupObjectKinds = [
     znodes: count.exactOptional(),
     /** A sentence that says whether the last change was committed. */
     committed: z.string().exactOptional(),
+    /** Why it is unknown whether the files make the tree that the server had. */
+    notComparedWithServer: z.string().exactOptional(),
     largestZnode,
     topLevelZnodes,
     noMajority,

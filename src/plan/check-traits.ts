@@ -45,6 +45,7 @@ const checks: Record<Check['ask'], CheckTraits> = {
   'docker-supported': { guards: 'node' },
   'etcd-restored': { guards: 'nothing' },
   'etcd-runs': { guards: 'quorum' },
+  'files-complete': { guards: 'data', explainsOutage: true },
   'gets-traffic': { guards: 'tasks' },
   'healthy-before-turn': { guards: 'node' },
   'hook-passes': { guards: 'rollout', writes: true },

@@ -150,6 +150,7 @@ function listLines(action: Action): readonly Line[] {
     case 'edit-cluster-file':
     case 'restart-member':
     case 'stop-empty-server':
+    case 'write-snapshot':
     case 'put-app':
     case 'put-job':
     case 'remove-app':

@@ -104,6 +104,7 @@ const runbooks = {
   'empty-replicated-log': { failure: 'pauses', swapEffect: 'empties-log' },
   'rebuild-zookeeper': { failure: 'pauses', swapEffect: 'rebuilds-master' },
   'rebuild-member': { failure: 'pauses', swapEffect: 'rebuilds-member' },
+  'write-snapshot': { failure: 'pauses', runNoun: 'repair' },
   recover: {
     failure: 'pauses',
     runNoun: 'recovery',

@@ -70,6 +70,7 @@ import { swapDataHandler } from '../operations/restore/swap/swap-data.ts'
 import { installZookeeperUnitHandler } from '../operations/restore/zookeeper/members-ready-gate.ts'
 import { stageEmptyZookeeperHandler } from '../operations/restore/zookeeper/stage-empty-zookeeper.ts'
 import { stageRestoredZookeeperDataHandler } from '../operations/restore/zookeeper/stage-zookeeper-data.ts'
+import { writeSnapshotHandler } from '../operations/restore/zookeeper/write-snapshot.ts'
 import { backUpAfterMastersUpgradedHandler, copyUpgradeBackupToStoresHandler } from '../operations/upgrade/backups.ts'
 import {
   generateBundleHandler,
@@ -117,6 +118,7 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'retire-server': retireServerHandler,
   'edit-cluster-file': editClusterFileHandler,
   'restart-member': withNodeFactsRecorded(restartMemberHandler, ({ node }) => [node]),
+  'write-snapshot': writeSnapshotHandler,
   'stop-empty-server': stopEmptyServerHandler,
   'run-command': withNodeFactsRecorded(runCommandHandler, ({ node }) => [node]),
   'reboot-node': rebootNodeHandler,

@@ -1,6 +1,7 @@
 // The implementation of each check, by name. A missing one is a compile error.
 
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { filesCompleteCheck } from '../cluster/gates/files-complete.ts'
 import { clusterGateChecks } from '../cluster/gates/index.ts'
 import { mastersReachAgentCheck } from '../cluster/gates/registration.ts'
 import type { GateCheckerMap } from '../engine/ports.ts'
@@ -103,6 +104,7 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'members-can-upgrade': membersCanUpgradeCheck,
   'members-can-start': membersCanStartCheck,
   'same-server': sameServerCheck,
+  'files-complete': filesCompleteCheck,
   'server-kept-data': serverKeptDataCheck,
   'member-has-settings': memberHasSettingsCheck,
   'server-is-dead': serverIsDeadCheck,

@@ -2,6 +2,7 @@
 // Without a manifest nothing counts as a backup. A retry first removes what a killed attempt left.
 import { hostname } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
+import { planZookeeperBackupObject } from '../../../runbooks/backup.ts'
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/format.ts'
 import { toStoredSuggestion } from '../../base/text/suggestion.ts'
@@ -19,6 +20,7 @@ import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
 import { backupObjectKinds } from '../../plan/backup-objects.ts'
 import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
+import { formatIncompleteFiles } from '../../plan/facts/member-comparison.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
 import { type BackupWriter, createBackupWriter } from '../../store/backup-writer.ts'
 import { apiBackupLacksContainerAndTtlNote, gapWarningPrefix } from '../../store/gaps.ts'
@@ -26,6 +28,7 @@ import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import { StoreError } from '../../store/store.ts'
+import { listIncompleteSources, NoCompleteFilesError } from '../objects/choose-zookeeper-member.ts'
 import { openObjectSource } from '../objects/open-and-decode.ts'
 import { describeReplicatedLogProblems, listObjectWarnings } from '../read/restorable-text.ts'
 
@@ -65,15 +68,26 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
     })
     try {
       let totalBytes = 0
+      let copiedObjectCount = 0
       const omittedComponents = [...absent]
       const copy = (object: PlannedBackupObject) =>
         copyBackupObject(ctx, backupWriter, object, { run, signal, log, mayLack })
-      for await (const copiedOrAbsent of copyInOrder(objects, copy)) {
+      const copyOrReadThroughApi = (object: PlannedBackupObject) =>
+        copy(object).catch((error: unknown) => {
+          const incomplete = object.what === 'zookeeper-files' ? listIncompleteSources(ctx) : []
+          if (incomplete.length === 0 || signal.aborted || error instanceof StoreError) throw error
+          const gap = { what: "ZooKeeper's files", why: formatIncompleteFiles(incomplete) }
+          omittedComponents.push(gap, apiBackupLacksContainerAndTtlNote)
+          log(`${gapWarningPrefix}${gap.what}: ${gap.why}`, 'warning')
+          return copy(planZookeeperBackupObject('api', { from: object.from, orElse: object.orElse ?? [] }))
+        })
+      for await (const copiedOrAbsent of copyInOrder(objects, copyOrReadThroughApi)) {
         if ('why' in copiedOrAbsent) {
           omittedComponents.push(copiedOrAbsent)
           log(`${gapWarningPrefix}${copiedOrAbsent.what}: ${copiedOrAbsent.why}`, 'warning')
           continue
         }
+        copiedObjectCount++
         totalBytes += copiedOrAbsent.bytes
         log(`${copiedOrAbsent.name}: ${formatBytes(copiedOrAbsent.bytes)}`)
         const copied = { objects: [copiedOrAbsent] }
@@ -97,7 +111,6 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         signingKeyStatus.kind === 'usable'
           ? `signed by ${sshKeyFingerprint(signingKeyStatus.key.publicKey)}`
           : `NOT SIGNED: ${signingKeyStatus.path}: ${signingKeyStatus.reason}`
-      const copiedObjectCount = objects.length - omittedComponents.length + absent.length
       return `backup ${run}: ${copiedObjectCount} objects, ${formatBytes(totalBytes)}, ${signatureStatusText}`
     } catch (error) {
       throw await discardAfterError(backupWriter, error)
@@ -179,7 +192,7 @@ export async function copyBackupObject(
       const name = getObjectName(object, source.sourceNode ?? sourceToTry)
       return await writer.object(name, source.plain, source.content)
     } catch (error) {
-      if (signal.aborted || error instanceof StoreError) throw error
+      if (signal.aborted || error instanceof StoreError || error instanceof NoCompleteFilesError) throw error
       if (error instanceof ScriptFailedError && error.exit === timeoutExitCode) {
         hungNodes.add(sourceToTry)
         if (hungNodes.size === sources.length || performance.now() - copyStartMs > retryHungWithinMs)

@@ -5,7 +5,8 @@ import { parseKnownHosts } from '../../clients/ssh/known-hosts.ts'
 import { parseZnodeApiDump } from '../../clients/zookeeper/walk/read-znodes.ts'
 import { parseClusterFile } from '../../cluster/config/load.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
-import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { formatDamageNotes, formatHex } from '../../formats/zookeeper/damage.ts'
+import { findDigestMismatch, withKeptCopy } from '../../formats/zookeeper/kept-copy.ts'
 import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
 import { type RecordByClusterKind, selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
@@ -35,7 +36,6 @@ import {
   openStoppedReplicatedLogsSource,
   replicatedLogsToManifestFields,
 } from './replicated-logs.ts'
-import { decodeArchiveAndCheckTreeDigest, formatZookeeperDamageNote } from './zookeeper-digest.ts'
 import { openOfflineZookeeperSource, openStoppedZookeeperSource, openZookeeperFilesSource } from './zookeeper-files.ts'
 import { openZookeeperApiSource } from './zookeeper-znodes.ts'
 
@@ -79,14 +79,16 @@ export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, conte
   switch (metadata.kind) {
     case 'zookeeper-files': {
       const maxInMemoryBytes = serverVersionHasTreeDigest(metadata.serverVersion) ? maxTreeBytes : 0
-      const { exactAt, notes } = await decodeArchiveAndCheckTreeDigest(plainStream, {
-        fuzzEnd: BigInt(metadata.fuzzEnd),
-        maxKeptBytes: maxInMemoryBytes,
+      const keepOptions = { fuzzEnd: BigInt(metadata.fuzzEnd), maxKeptBytes: maxInMemoryBytes }
+      const { exactAt, notes } = await withKeptCopy(plainStream, keepOptions, async copy => {
+        const digestMismatch = await findDigestMismatch(copy)
+        if (digestMismatch) throw new OperationError(digestMismatch)
+        return copy.summary
       })
       const exactZxidHex = exactAt === undefined ? 'none' : formatHex(exactAt)
       if (exactZxidHex === metadata.exactAt) return
       throw new OperationError(
-        `it is exact at ${exactZxidHex}, the manifest says ${metadata.exactAt}: ${notes.map(formatZookeeperDamageNote).join('; ')}`,
+        `it is exact at ${exactZxidHex}, the manifest says ${metadata.exactAt}: ${formatDamageNotes(notes)}`,
       )
     }
     case 'zookeeper-znodes': {

@@ -4,7 +4,9 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { streamZookeeperHotCopy } from '../../cluster/discovery/zookeeper-copy.ts'
+import { isKnownDiverged } from '../../cluster/discovery/diverged-members.ts'
+import { checkMemberFiles, type FilesVerdict, smallCopyBytes } from '../../cluster/discovery/member-files.ts'
+import { NoFirstFileError, streamZookeeperHotCopy } from '../../cluster/discovery/zookeeper-copy.ts'
 import {
   describeWhetherZxidWasCommitted,
   isTlsRefused,
@@ -12,23 +14,20 @@ import {
 } from '../../cluster/discovery/zookeeper-on-disk.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import { minZxid } from '../../formats/zookeeper/choose-files.ts'
-import { formatHex } from '../../formats/zookeeper/damage.ts'
-import type { DecodeArchiveOptions, ZookeeperArchiveSummary } from '../../formats/zookeeper/decode-archive.ts'
-import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
+import { formatDamageNotes, formatHex } from '../../formats/zookeeper/damage.ts'
+import type { ZookeeperArchiveSummary } from '../../formats/zookeeper/decode-archive.ts'
+import { findDigestMismatch, withKeptCopy } from '../../formats/zookeeper/kept-copy.ts'
+import { formatIncompleteFiles } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../store/content.ts'
 import {
   chooseZookeeperMemberToCopyFrom,
-  markMemberAsBadCopySource,
+  isRejectedSource,
+  rejectCopySource,
   type ZookeeperMemberToCopyFrom,
 } from './choose-zookeeper-member.ts'
 import { decodeWhileCopying, type ObjectSource, type ObjectSourceOpener } from './object-source.ts'
 import { streamCopyTakenWhileStopped } from './read-stopped-copy.ts'
-import {
-  decodeArchiveAndCheckTreeDigest,
-  formatZookeeperDamageNote,
-  TreeDigestMismatchError,
-} from './zookeeper-digest.ts'
 import { largestZnodeToManifestField } from './zookeeper-znodes.ts'
 
 /** Copies ZooKeeper's files from a running server. */
@@ -36,35 +35,87 @@ export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, plannedO
   const chosenMember = await chooseZookeeperMemberToCopyFrom(ctx, plannedObject, signal)
   const { from, sample } = chosenMember
   // A server logs before it applies, and logs are copied last: the copy must reach this zxid.
-  const { zxid: zxidBefore, version, znodes: servedZnodeCount } = sample ?? (await fetchZookeeperState(ctx, from))
-  // Versions after 3.4 write a snapshot when they start.
-  const isVersion34 = version?.startsWith('3.4.') === true
-  const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal, isVersion34)
-  const { bytes, begun: stateAtFirstByte } = askOnFirstByte(await copyAgain(), () => fetchZookeeperState(ctx, from))
-  return decodeCopy(ctx, bytes, { ...chosenMember, fuzzEnd: zxidBefore, version, copyAgain }, async (exactAt, copy) => {
-    if (isVersion34) requireFirstLog(from, copy, servedZnodeCount)
-    await waitUntilCommitted(ctx, from, exactAt)
+  const served = sample ?? (await fetchZookeeperState(ctx, from))
+  const tar = rejectIfNoFirstFile(ctx, from, await streamZookeeperHotCopy(ctx, from, { signal, anyEpoch: true }))
+  const { bytes, begun: stateAtFirstByte } = askOnFirstByte(tar, () => fetchZookeeperState(ctx, from))
+  const others = [plannedObject.from, ...(plannedObject.orElse ?? [])].filter(name => name !== from)
+  return toObjectSource(bytes, chosenMember, async copy => {
+    const verdict = await checkMemberFiles(ctx, from, { served, copy, signal })
+    const summary = requireRestorable(ctx, from, verdict)
+    if (verdict.answer === 'unknown') await requireNoProvenMember(ctx, from, others, signal)
+    await waitUntilCommitted(ctx, from, summary.exactAt)
     const { zxid: zxidAtFirstByte, znodes } = await stateAtFirstByte
-    const fuzzEnd = formatHex(minZxid(zxidAtFirstByte, exactAt))
-    return { serverVersion: version ?? 'unknown', fuzzEnd, committed: 'yes', ...(znodes !== undefined && { znodes }) }
+    return {
+      summary,
+      serverVersion: served.version ?? 'unknown',
+      fuzzEnd: formatHex(minZxid(zxidAtFirstByte, summary.exactAt)),
+      committed: 'yes',
+      ...(znodes !== undefined && { znodes }),
+      ...(verdict.answer === 'unknown' && { notComparedWithServer: verdict.reason }),
+    }
   })
 }
 
-/**
- * Checks a copy that has no snapshot and whose logs begin after an election. It is complete if the logs create every
- * znode that the server has.
- */
-function requireFirstLog(
-  node: NodeName,
-  { znodesInLogs: countInLogs, znodesAtFuzzEnd: countAtFuzzEnd, firstZxid = 0n }: ZookeeperArchiveSummary,
-  liveCount: number | undefined,
-): void {
-  // 3.4 counts the root twice (apache/zookeeper DataTree).
-  if (countInLogs === undefined || firstZxid >> 32n <= 1n || (liveCount && countAtFuzzEnd === liveCount - 1)) return
+async function* rejectIfNoFirstFile(ctx: ClusterContext, from: NodeName, tar: AsyncIterable<Uint8Array>) {
+  try {
+    yield* tar
+  } catch (error) {
+    if (error instanceof NoFirstFileError) rejectCopySource(ctx, from, error.reason)
+    throw error
+  }
+}
+
+type ExactSummary = ZookeeperArchiveSummary & { readonly exactAt: bigint }
+
+/** @throws OperationError if no restore could use the copy, or it lacks what the member serves */
+function requireRestorable(ctx: ClusterContext, from: NodeName, verdict: FilesVerdict): ExactSummary {
+  const { answer, summary, digestMismatch } = verdict
+  if (answer === 'no') {
+    rejectCopySource(ctx, from, verdict.reason)
+    throw new OperationError(formatIncompleteFiles([{ name: from, reason: verdict.reason }]))
+  }
+  if (!summary)
+    throw new OperationError(answer === 'unknown' ? verdict.reason : `${from} has changed while it was copied`)
+  const { exactAt, notes, digestVerdict } = summary
+  const isUnbuiltMismatch = answer === 'unknown' && digestVerdict === 'differs'
+  if (exactAt !== undefined && digestMismatch === undefined && !isUnbuiltMismatch) return { ...summary, exactAt }
+  rejectCopySource(ctx, from)
   throw new OperationError(
-    `${node} has no snapshot, and its logs from ${formatHex(firstZxid)} on don't make the znodes that it serves`,
+    exactAt === undefined
+      ? `ZooKeeper's files of ${from} are not exact: ${formatDamageNotes(notes)}`
+      : `the copy of ZooKeeper's files of ${from} could not be restored: ${digestMismatch ?? "its snapshot has another tree digest than the leader's"}`,
   )
 }
+
+/** Files that are proven to be complete are better than those of `from`. @throws OperationError if a member has such */
+async function requireNoProvenMember(
+  ctx: ClusterContext,
+  from: NodeName,
+  others: readonly NodeName[],
+  signal: AbortSignal,
+): Promise<void> {
+  for (const other of others.filter(name => !isRejectedSource(ctx, name) && !isKnownDiverged(ctx, name))) {
+    const { answer, digestMismatch } = await checkMemberFiles(ctx, other, { signal })
+    if (answer !== 'yes' || digestMismatch) continue
+    rejectCopySource(ctx, from)
+    throw new OperationError(`the files of ${other} are known to be complete, and those of ${from} are not`)
+  }
+}
+
+/** Decodes the files of a server that can't be asked. Files too large to be kept are copied a second time. */
+const decodeAtRest = async (
+  ctx: ClusterContext,
+  from: NodeName,
+  tar: AsyncIterable<Uint8Array>,
+  copyAgain: () => Promise<AsyncIterable<Uint8Array>>,
+): Promise<ExactSummary> =>
+  withKeptCopy(tar, { fuzzEnd: 'at rest', maxKeptBytes: smallCopyBytes, copyAgain }, async copy =>
+    requireRestorable(ctx, from, {
+      answer: 'yes',
+      summary: copy.summary,
+      digestMismatch: await findDigestMismatch(copy),
+    }),
+  )
 
 /**
  * Calls `fetchServerState` when the first byte arrives. A snapshot may be completed after the copy was requested, but it is
@@ -89,30 +140,38 @@ function askOnFirstByte<T>(copyStream: AsyncIterable<Uint8Array>, fetchServerSta
  * but never later than the exact state, because the logs are read after the snapshot was complete.
  */
 export const openOfflineZookeeperSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
-  const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal)
-  return decodeCopy(ctx, await copyAgain(), { from, marks: {}, fuzzEnd: 'at rest', copyAgain }, async exactZxid => ({
-    serverVersion: 'unknown',
-    fuzzEnd: formatHex(exactZxid),
-    atRest: true,
-    ...(isTlsRefused(await probeQuorum(ctx)) && { tlsRefused: true }),
-    committed: await describeWhetherZxidWasCommitted(ctx, exactZxid),
-  }))
+  const copyAgain = () => streamZookeeperHotCopy(ctx, from, { signal })
+  return toObjectSource(await copyAgain(), { from, marks: {} }, async copy => {
+    const summary = await decodeAtRest(ctx, from, copy, copyAgain)
+    return {
+      summary,
+      serverVersion: 'unknown',
+      fuzzEnd: formatHex(summary.exactAt),
+      atRest: true,
+      ...(isTlsRefused(await probeQuorum(ctx)) && { tlsRefused: true }),
+      committed: await describeWhetherZxidWasCommitted(ctx, summary.exactAt),
+      notComparedWithServer: "it can't be asked",
+    }
+  })
 }
 
 /**
  * Reads the copy made while the server was stopped. The server is running again by now, and knows whether its last
  * change was committed.
  */
-export const openStoppedZookeeperSource: ObjectSourceOpener = async (ctx, { from }, signal, runId) => {
-  const chosenMember = await chooseZookeeperMemberToCopyFrom(ctx, { from }, signal, listMasterNames(ctx))
+export const openStoppedZookeeperSource: ObjectSourceOpener = async (ctx, { from, what }, signal, runId) => {
+  const chosenMember = await chooseZookeeperMemberToCopyFrom(ctx, { from, what }, signal, listMasterNames(ctx))
   const copyAgain = () => streamCopyTakenWhileStopped(ctx, from, 'zookeeper', runId, signal)
-  return decodeCopy(ctx, await copyAgain(), { ...chosenMember, fuzzEnd: 'at rest', copyAgain }, async exactZxid => {
+  return toObjectSource(await copyAgain(), chosenMember, async copy => {
+    const summary = await decodeAtRest(ctx, from, copy, copyAgain)
+    const exactZxid = summary.exactAt
     const { zxid: zxidNow, version, znodes } = await fetchZookeeperState(ctx, from)
     // A single server starts a new epoch by itself and never rolls back a transaction.
     const isOnlyMaster = ctx.file.masters.length === 1
     if (!isOnlyMaster && zxidNow >> 32n === exactZxid >> 32n) await waitUntilCommitted(ctx, from, exactZxid)
     const isCommitted = isOnlyMaster || zxidNow >> 32n === exactZxid >> 32n
     return {
+      summary,
       serverVersion: version ?? 'unknown',
       fuzzEnd: formatHex(exactZxid),
       atRest: true,
@@ -122,56 +181,35 @@ export const openStoppedZookeeperSource: ObjectSourceOpener = async (ctx, { from
   })
 }
 
-type ServerFacts = Pick<
+type DecodedCopy = Pick<
   ObjectContentOfKind<'zookeeper-files'>,
-  'serverVersion' | 'fuzzEnd' | 'committed' | 'znodes'
+  'serverVersion' | 'fuzzEnd' | 'committed' | 'znodes' | 'notComparedWithServer'
 > & {
+  readonly summary: ExactSummary
   readonly atRest?: true
   readonly tlsRefused?: true
 }
 
-interface Copying extends ZookeeperMemberToCopyFrom, DecodeArchiveOptions {
-  readonly version?: string | undefined
-  readonly copyAgain: () => Promise<AsyncIterable<Uint8Array>>
-}
-
-/** A copy of ZooKeeper's files up to this size is kept in memory, which costs less than fetching it twice. */
-const smallCopyBytes = 16 * 1024 * 1024
-
-/** Decodes the copy while it is streamed. `fetchServerFacts` runs once the copy is known to be exact, and may reject it. */
-function decodeCopy(
-  ctx: ClusterContext,
-  archiveStream: AsyncIterable<Uint8Array>,
-  { from, marks: disagreementFields, fuzzEnd, version, copyAgain }: Copying,
-  fetchServerFacts: (exactZxid: bigint, archiveSummary: ZookeeperArchiveSummary) => Promise<ServerFacts>,
+/** Decodes the copy while it is streamed. `decode` may reject it. */
+function toObjectSource(
+  tar: AsyncIterable<Uint8Array>,
+  { from, marks: disagreementFields }: ZookeeperMemberToCopyFrom,
+  decode: (copy: AsyncIterable<Uint8Array>) => Promise<DecodedCopy>,
 ): ObjectSource {
-  const maxKeptBytes = serverVersionHasTreeDigest(version) === false ? 0 : smallCopyBytes
-  const { stream, result: getContent } = decodeWhileCopying(archiveStream, async decoderInput => {
-    const options = { fuzzEnd, maxKeptBytes, copyAgain, isFar: (await ctx.hosts.host(from)).isFar?.() }
-    const copySummary = await decodeArchiveAndCheckTreeDigest(decoderInput, options).catch((error: unknown) => {
-      if (!(error instanceof TreeDigestMismatchError)) throw error
-      markMemberAsBadCopySource(ctx, from)
-      throw new OperationError(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
-    })
-    const { exactAt, notes } = copySummary
-    if (exactAt === undefined) {
-      markMemberAsBadCopySource(ctx, from)
-      throw new OperationError(
-        `ZooKeeper's files of ${from} are not exact: ${notes.map(formatZookeeperDamageNote).join('; ')}`,
-      )
-    }
+  const { stream, result: getContent } = decodeWhileCopying(tar, async copy => {
+    const { summary, ...serverFacts } = await decode(copy)
     return {
       kind: 'zookeeper-files' as const,
       from,
-      snapshotZxid: formatHex(copySummary.snapshotStartZxid),
-      exactAt: formatHex(exactAt),
-      ...(await fetchServerFacts(exactAt, copySummary)),
-      ...(copySummary.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: copySummary.znodesInLogs }),
-      znodesInSnapshot: copySummary.znodesInSnapshot,
-      transactions: copySummary.transactionCount,
-      notes: notes.map(formatZookeeperDamageNote),
-      largestZnode: largestZnodeToManifestField(copySummary.largestZnode),
-      topLevelZnodes: copySummary.topLevelZnodes,
+      snapshotZxid: formatHex(summary.snapshotStartZxid),
+      exactAt: formatHex(summary.exactAt),
+      ...serverFacts,
+      ...(summary.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: summary.znodesInLogs }),
+      znodesInSnapshot: summary.znodesInSnapshot,
+      transactions: summary.transactionCount,
+      notes: summary.notes.map(note => formatDamageNotes([note])),
+      largestZnode: largestZnodeToManifestField(summary.largestZnode),
+      topLevelZnodes: summary.topLevelZnodes,
       ...disagreementFields,
     }
   })

@@ -111,6 +111,11 @@ export const listObjectWarnings = ({
 }): readonly Suggestion[] =>
   objects.flatMap(({ content }) => [
     ...(content.kind === 'zookeeper-znodes' ? [describeUnprovenZnodes(content).join(' ') || []].flat() : []),
+    ...(content.kind === 'zookeeper-files' && content.notComparedWithServer !== undefined && !content.atRest
+      ? [
+          `the files of ${content.from} could not be compared with the tree that it serves: ${content.notComparedWithServer}`,
+        ]
+      : []),
     ...('warnings' in content && Array.isArray(content.warnings) ? content.warnings : []).map(warning =>
       toSingleLineSuggestion(parseStoredSuggestion(String(warning))),
     ),

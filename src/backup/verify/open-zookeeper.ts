@@ -3,13 +3,12 @@
 import { OperationError } from '../../base/errors.ts'
 import { checkSnapshot, decompressSnapshot } from '../../formats/zookeeper/check-snapshot.ts'
 import { parseDataFileNames } from '../../formats/zookeeper/choose-files.ts'
-import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { formatDamageNotes, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
 import { saveZookeeperFiles, type UnpackedFiles, unpackZookeeperFiles } from '../../formats/zookeeper/unpack-files.ts'
 import type { ObjectContentFields, ObjectContentOfKind } from '../../store/content.ts'
 import { convertApiCopyToFiles } from '../objects/api-copy-as-files.ts'
-import { formatZookeeperDamageNote } from '../objects/zookeeper-digest.ts'
 
 export interface ReplayedZookeeperFiles {
   readonly files: UnpackedFiles
@@ -42,7 +41,7 @@ export async function replayZookeeperBackup(
   if (rebuiltTree.claim !== 'exact') {
     const inexactReason =
       rebuiltTree.claim === 'none' ? rebuiltTree.reason : `it is complete only up to ${formatHex(rebuiltTree.zxid)}`
-    throw new OperationError([inexactReason, ...rebuiltTree.notes.map(formatZookeeperDamageNote)].join('; '))
+    throw new OperationError([inexactReason, formatDamageNotes(rebuiltTree.notes) || []].flat().join('; '))
   }
   const { zxid: reachedZxid, transactions, base: baseSnapshotName, state } = rebuiltTree
   assertAsInManifest(claimedFields, {

@@ -17,6 +17,7 @@ import {
 } from '../../plan/facts/compare-counts.ts'
 import { hasDivergedMembers, type MemberComparison, type UncomparedMember } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { getZookeeperServerSettings, listMastersWithShell, listZookeeperVoters } from '../context/kind.ts'
 import { rememberDivergedMembers } from './diverged-members.ts'
 import type { TreeComparison } from './member-trees.ts'
@@ -101,7 +102,7 @@ const copyTimeoutMs = 30_000
  * and stays in the files after a repair, so it only triggers a comparison of the trees.
  */
 export async function compareMemberCountsAndDigests(
-  ctx: ZookeeperQueryContext,
+  ctx: ClusterContext,
   memberNames: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
   const comparison = await compareMemberZnodeCounts(ctx, memberNames)
@@ -120,7 +121,7 @@ export async function compareMemberCountsAndDigests(
 
 /** Compares each znode if the members' files can be read, and else their counts. */
 export async function compareMembersAsFarAsPossible(
-  ctx: ZookeeperQueryContext,
+  ctx: ClusterContext,
   memberNames: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
   const countComparison = await compareMemberZnodeCounts(ctx, memberNames)
@@ -129,7 +130,7 @@ export async function compareMembersAsFarAsPossible(
 
 /** Copies the files of every member, and compares each znode. */
 export const compareMembersZnodeByZnode = async (
-  ctx: ZookeeperQueryContext,
+  ctx: ClusterContext,
   memberNames: readonly NodeName[],
   signal?: AbortSignal,
 ): Promise<ZnodeByZnodeComparison> => addTreeComparison(ctx, await compareMemberZnodeCounts(ctx, memberNames), signal)
@@ -139,7 +140,7 @@ export const compareMembersZnodeByZnode = async (
  * the counts come from the servers' memory.
  */
 async function addTreeComparison(
-  ctx: ZookeeperQueryContext,
+  ctx: ClusterContext,
   countComparison: MemberComparisonResult,
   signal?: AbortSignal,
 ): Promise<ZnodeByZnodeComparison> {
@@ -147,7 +148,7 @@ async function addTreeComparison(
   const liveMemberNames = countComparison.liveMembers.map(({ name }) => name)
   const filesResult = await compareMemberTrees(ctx, liveMemberNames, signal)
   if (hasDivergedMembers(countComparison) && (!hasDivergedMembers(filesResult) || filesResult.notCompared.length > 0))
-    return { ...countComparison, fromFiles: filesResult }
+    return { ...countComparison, incomplete: filesResult.incomplete ?? [], fromFiles: filesResult }
   const silentMembers = countComparison.notCompared.filter(({ name }) => !liveMemberNames.includes(name))
   return rememberDivergedMembers(ctx, {
     ...countComparison,
@@ -161,7 +162,7 @@ async function addTreeComparison(
  * Looks for signs of a digest mismatch. A source that can't be read is ignored, since `mntr` is refused by default and
  * the files need sudo.
  */
-async function findDigestDoubt(ctx: ZookeeperQueryContext, memberName: NodeName): Promise<readonly UncomparedMember[]> {
+async function findDigestDoubt(ctx: ClusterContext, memberName: NodeName): Promise<readonly UncomparedMember[]> {
   const findMntrDigestMismatch = async () =>
     Number((await fetchZookeeperMntrCounters(ctx, memberName)).get('zk_digest_mismatches_count')) > 0
       ? 'it reports digest mismatches'

@@ -5,6 +5,7 @@ import { errorMessage } from '../../base/errors.ts'
 import { formatCount, formatFullList } from '../../base/text/format.ts'
 import { countChangedZnodes } from '../../formats/zookeeper/changed-znodes.ts'
 import { maxZxid } from '../../formats/zookeeper/choose-files.ts'
+import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import { loadTreeLikeServer } from '../../formats/zookeeper/loaded-tree.ts'
 import { spillZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
@@ -17,9 +18,11 @@ import {
   type UncomparedMember,
 } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { listZookeeperVoters } from '../context/kind.ts'
-import { streamZookeeperHotCopy } from './zookeeper-copy.ts'
-import { fetchZookeeperState, type ZookeeperQueryContext } from './zookeeper-server.ts'
+import { checkMemberFiles } from './member-files.ts'
+import { NoFirstFileError, streamZookeeperHotCopy } from './zookeeper-copy.ts'
+import { fetchZookeeperState } from './zookeeper-server.ts'
 
 export interface MembersWithSameTree extends MembersWithSameData {
   readonly dataTree: DataTree
@@ -38,7 +41,7 @@ const maxTries = 3
 const maxTurnMs = 10_000
 
 export async function compareMemberTrees(
-  ctx: ZookeeperQueryContext,
+  ctx: ClusterContext,
   memberNames: readonly NodeName[],
   signal?: AbortSignal,
 ): Promise<TreeComparison> {
@@ -54,7 +57,7 @@ export async function compareMemberTrees(
   }
 }
 
-async function queryServers(ctx: ZookeeperQueryContext, memberNames: readonly NodeName[]) {
+async function queryServers(ctx: ClusterContext, memberNames: readonly NodeName[]) {
   const answers = await Promise.all(
     memberNames.map(memberName =>
       fetchZookeeperState(ctx, memberName).then(
@@ -68,13 +71,28 @@ async function queryServers(ctx: ZookeeperQueryContext, memberNames: readonly No
   return { serving: liveServers, silent: silentMembers, zxid: liveServers.map(({ zxid }) => zxid).reduce(maxZxid, 0n) }
 }
 
-async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
+interface LoadFailure {
+  readonly why: string
+  readonly isRace: boolean
+  readonly isIncomplete?: boolean
+}
+
+async function compareOnce(ctx: ClusterContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
   const { serving, silent, zxid } = await queryServers(ctx, names)
-  const toFailure = (error: unknown) => ({ why: errorMessage(error), isRace: false })
+  const toFailure = (error: unknown): LoadFailure =>
+    error instanceof NoFirstFileError
+      ? { why: error.reason, isRace: false, isIncomplete: true }
+      : { why: errorMessage(error), isRace: false }
+  const loadTree = async (served: (typeof serving)[number], copy: ZookeeperDataFiles) => {
+    const verdict = await checkMemberFiles(ctx, served.name, { served, copy, signal })
+    if (verdict.answer === 'no') return { why: verdict.reason, isRace: false, isIncomplete: true }
+    return loadTreeLikeServer(copy, zxid).catch(toFailure)
+  }
   // All copies begin now. They are fetched in turn, so that one tree is built while the next copy arrives.
   let previousCopy: Promise<unknown> = Promise.resolve()
-  const copies = serving.map(({ name, version }) => {
-    const opening = streamZookeeperHotCopy(ctx, name, signal, version?.startsWith('3.4.'))
+  const copies = serving.map(served => {
+    const { name } = served
+    const opening = streamZookeeperHotCopy(ctx, name, { signal, anyEpoch: true })
     const copying = Promise.allSettled([
       opening,
       Promise.race([previousCopy, pause(maxTurnMs, undefined, { ref: false })]),
@@ -82,14 +100,15 @@ async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[
       .then(async () => spillZookeeperArchive(await opening, maxHeldBytes / serving.length))
       .catch(toFailure)
     previousCopy = copying
-    return { name, version, copying }
+    return { served, copying }
   })
-  const failedTreeLoads: { readonly name: NodeName; readonly why: string; readonly isRace: boolean }[] = []
+  const failedTreeLoads: (LoadFailure & { readonly name: NodeName })[] = []
   const groupByFingerprint = new Map<string, MembersWithSameTree & { readonly members: NodeName[] }>()
   // One after the other, so that only the trees that differ stay in memory.
-  for (const { name, version: serverVersion, copying } of copies) {
+  for (const { served, copying } of copies) {
+    const { name, version: serverVersion } = served
     const files = await copying
-    const loaded = 'why' in files ? files : await loadTreeLikeServer(files, zxid).catch(toFailure)
+    const loaded = 'why' in files ? files : await loadTree(served, files)
     if ('why' in loaded) {
       if ('close' in files) files.close?.()
       failedTreeLoads.push({ name, ...loaded })
@@ -115,6 +134,7 @@ async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[
     hasMajority: isMajorityGroup(mainGroup, voters),
     differenceTexts: mainGroup ? await Promise.all(otherGroups.map(group => formatDifferences(group, mainGroup))) : [],
     notCompared: [...silent, ...failedTreeLoads.map(({ name, why }) => ({ name, reason: why }))],
+    incomplete: failedTreeLoads.flatMap(({ name, why, isIncomplete }) => (isIncomplete ? { name, reason: why } : [])),
   }
   return { comparison, zxid, isRace: failedTreeLoads.some(({ isRace }) => isRace) }
 }

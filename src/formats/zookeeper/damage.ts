@@ -27,3 +27,8 @@ export class DamagedFileError extends Error {
 }
 
 export const formatHex = (value: bigint | number): string => `0x${value.toString(16)}`
+
+export const formatDamageNotes = (notes: readonly DamageNote[]): string =>
+  notes
+    .map(({ file, offset, expected, saw }) => `${file} at byte ${offset}: expected ${expected}, saw ${saw}`)
+    .join('; ')

@@ -4,8 +4,9 @@ import { readTarEntries } from '../tar.ts'
 import { checkSnapshot, decompressSnapshot } from './check-snapshot.ts'
 import { maxZxid, parseDataFileNames } from './choose-files.ts'
 import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
+import type { ZookeeperDataFiles } from './data-files.ts'
 import { DigestTracker, type DigestVerdict, getEmptyTreeDigest } from './digest-tracker.ts'
-import { LogChainReader } from './follow-logs.ts'
+import { LogChainReader, type TransactionLogContinuity } from './follow-logs.ts'
 import { estimateSnapshotEndTime } from './inspect.ts'
 import { applyTransaction } from './replay.ts'
 import type { TopLevelZnodeTracker } from './top-level-znodes.ts'
@@ -21,8 +22,6 @@ export interface ZookeeperArchiveSummary {
    * come from the logs. No transaction is partly in such a snapshot.
    */
   readonly znodesInLogs: number | undefined
-  /** Like `znodesInLogs`, but counted at `fuzzEnd`. */
-  readonly znodesAtFuzzEnd: number | undefined
   readonly largestZnode: LargestZnode
   /** The number of the applications' lasting znodes directly below the root. */
   readonly topLevelZnodes: number
@@ -34,6 +33,7 @@ export interface ZookeeperArchiveSummary {
   readonly exactAt: bigint | undefined
   /** True if transactions are known to be missing after `lastZxid`. */
   readonly hasGap: boolean
+  readonly lastEpochJump: TransactionLogContinuity['lastEpochJump']
   readonly digestVerdict: DigestVerdict
   readonly notes: readonly DamageNote[]
 }
@@ -50,8 +50,38 @@ export interface DecodeArchiveOptions {
  * Verifies a tar of a ZooKeeper snapshot and its logs while it is streamed, and reports the zxid that it reaches.
  * @throws Error if the tar is not complete, or has no snapshot before its logs
  */
-export async function decodeZookeeperArchive(
+export const decodeZookeeperArchive = (
   tarStream: AsyncIterable<Uint8Array>,
+  options: DecodeArchiveOptions,
+): Promise<ZookeeperArchiveSummary> => decodeInOrder(readFilesOfTar(tarStream), options)
+
+/** Does the same for a hot copy that was unpacked. */
+export const decodeZookeeperFiles = (
+  { names, open, changedAt }: ZookeeperDataFiles,
+  options: DecodeArchiveOptions,
+): Promise<ZookeeperArchiveSummary> =>
+  decodeInOrder(
+    names.map(file => ({ file, mtimeMs: changedAt?.(file), chunks: open(file) })),
+    options,
+  )
+
+interface StreamedFile {
+  readonly file: string
+  readonly mtimeMs: number | undefined
+  readonly chunks: AsyncIterable<Uint8Array>
+}
+
+async function* readFilesOfTar(tarStream: AsyncIterable<Uint8Array>): AsyncGenerator<StreamedFile> {
+  for await (const entry of readTarEntries(tarStream)) {
+    const { name, type, mtime } = entry.header
+    const chunks = drainedAtTheEnd(entry)
+    if (type === 'file') yield { file: name, mtimeMs: mtime?.getTime(), chunks }
+    for await (const _ of chunks);
+  }
+}
+
+async function decodeInOrder(
+  files: AsyncIterable<StreamedFile> | Iterable<StreamedFile>,
   { fuzzEnd }: DecodeArchiveOptions,
 ): Promise<ZookeeperArchiveSummary> {
   const notes: DamageNote[] = []
@@ -59,12 +89,9 @@ export async function decodeZookeeperArchive(
   let logReader: LogChainReader | undefined
   let digestTracker: DigestTracker | undefined
   let treeFromLogs: ZnodeTree | undefined
-  let znodeCountAtFuzzEnd: number | undefined
   let topLevelZnodes: TopLevelZnodeTracker | undefined
-  for await (const entry of readTarEntries(tarStream)) {
-    const file = entry.header.name
-    const entryChunks = drainedAtTheEnd(entry)
-    const { snapshots, logs } = entry.header.type === 'file' ? parseDataFileNames([file]) : { snapshots: [], logs: [] }
+  for await (const { file, mtimeMs, chunks: entryChunks } of files) {
+    const { snapshots, logs } = parseDataFileNames([file])
     const [snapshotFile] = snapshots
     const [logFile] = logs
     if (snapshotFile) {
@@ -75,7 +102,7 @@ export async function decodeZookeeperArchive(
         const { seal, maxStatZxid, largestZnodes } = verifiedSnapshot
         const digestZxid = seal.digestZxid ?? 0n
         snapshot = { ...snapshot, znodes: seal.znodes, sizes: largestZnodes, latest: maxZxid(digestZxid, maxStatZxid) }
-        const snapshotEndTimeMs = estimateSnapshotEndTime(entry.header.mtime?.getTime(), verifiedSnapshot)
+        const snapshotEndTimeMs = estimateSnapshotEndTime(mtimeMs, verifiedSnapshot)
         const tree = snapshotFile.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
         treeFromLogs = tree
         topLevelZnodes = verifiedSnapshot.topLevelZnodes
@@ -91,7 +118,6 @@ export async function decodeZookeeperArchive(
             largestZnodes.apply(transaction.change)
             topLevelZnodes?.apply(transaction.change)
             if (tree) applyTransaction(tree, transaction, '3.4', withoutData(transaction.change))
-            if (fuzzEnd !== 'at rest' && transaction.zxid <= fuzzEnd) znodeCountAtFuzzEnd = tree?.znodes.size
           },
         })
       } catch (error) {
@@ -103,7 +129,6 @@ export async function decodeZookeeperArchive(
         throw new Error(`${file} comes before the snapshot: the archive is not one of dcosctl's hot copies`)
       if (logReader && !logReader.hasGap) await logReader.read(logFile, entryChunks)
     }
-    for await (const _ of entryChunks);
   }
   treeFromLogs?.znodes.close()
   if (!snapshot) throw new Error('there is no snapshot in the archive')
@@ -127,7 +152,6 @@ export async function decodeZookeeperArchive(
     snapshotStartZxid,
     znodesInSnapshot,
     znodesInLogs: treeFromLogs?.znodes.size,
-    znodesAtFuzzEnd: znodeCountAtFuzzEnd,
     largestZnode: largestZnodeTracker.largest,
     topLevelZnodes: topLevelZnodes?.count ?? 0,
     firstZxid: logsResult?.firstZxid,
@@ -135,6 +159,7 @@ export async function decodeZookeeperArchive(
     transactionCount: logsResult?.recordCount ?? 0,
     exactAt: logsResult && logsResult.end !== 'broken' && !logsBreakOff && lastZxid >= end ? lastZxid : undefined,
     hasGap: logsResult?.end === 'broken',
+    lastEpochJump: logsResult?.lastEpochJump,
     digestVerdict: digestTracker?.verdict ?? 'none',
     notes,
   }

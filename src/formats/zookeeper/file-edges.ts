@@ -3,7 +3,12 @@ import { readScript } from '../../base/shell/script.ts'
 import { adler32 } from './adler32.ts'
 import { isNextZxid, maxZxid, parseDataFileNames } from './choose-files.ts'
 import { DamagedFileError, formatHex } from './damage.ts'
-import { getDigestAfterTransaction, matchesLeaderDigest, type TreeDigestAtZxid } from './digest-tracker.ts'
+import {
+  getDigestAfterTransaction,
+  getEmptyTreeDigest,
+  matchesLeaderDigest,
+  type TreeDigestAtZxid,
+} from './digest-tracker.ts'
 import { decodeTransaction, type Transaction } from './transaction.ts'
 import { FRAME_BYTES, SMALLEST_BODY } from './transaction-log.ts'
 import { isSupportedDigestVersion } from './tree-digest.ts'
@@ -24,8 +29,12 @@ export function findSignsOfDivergenceFromLeader(scriptOutput: string): string | 
   const { snapshots, logs } = parseDataFileNames([...edgeBytesByFile.keys()])
   const [snapshot] = snapshots
   if (!snapshot) return undefined
+  // The snapshots of a new server and of a new ensemble have no digest.
   const snapshotDigest =
-    snapshot.compression === 'none' ? parseSnapshotEnd(edgeBytesByFile.get(snapshot.file)?.[0]) : undefined
+    (snapshot.compression === 'none' ? parseSnapshotEnd(edgeBytesByFile.get(snapshot.file)?.[0]) : undefined) ??
+    ([0n, 1n << 32n].includes(snapshot.zxid) && (logs[0]?.zxid ?? 0n) >> 32n > 1n
+      ? getEmptyTreeDigest(snapshot.zxid)
+      : undefined)
   /** The last zxid reached so far. Undefined if the end of the previous log could not be read. */
   let reachedZxid: bigint | undefined = snapshot.zxid
   let lastDigest: TreeDigestAtZxid | undefined

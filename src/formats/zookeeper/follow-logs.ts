@@ -19,6 +19,8 @@ export interface TransactionLogContinuity {
    * copy of a live one or was not read to its end, or no log reaches the base. `broken`: something is missing.
    */
   readonly end: 'clean' | 'open' | 'broken'
+  /** The last transaction that begins an epoch. The end of the one before may be lost, and no zxid would show it. */
+  readonly lastEpochJump: bigint | undefined
   readonly needsZk35: boolean
   /** True if the logs reach a transaction that is too late to be partly in the snapshot, going by `settledAfter`. */
   readonly isPastSnapshotWrite: boolean
@@ -59,6 +61,7 @@ export class LogChainReader {
   #lastZxid: bigint
   #lastReadZxid: bigint | undefined
   #firstZxid: bigint | undefined
+  #lastEpochJump: bigint | undefined
   #recordCount = 0
   #isZk35Plus = false
   #isPastSnapshot = false
@@ -76,14 +79,11 @@ export class LogChainReader {
   }
 
   async read(logFile: LogFileInfo, logChunks: AsyncIterable<Uint8Array>): Promise<void> {
-    // The first log may begin before the base; every later one must continue the one before.
-    const startsAtOrBeforeBase = this.#lastReadZxid === undefined && logFile.zxid <= this.#baseZxid
-    const reachedZxid = this.#lastReadZxid ?? this.#baseZxid
-    if (!startsAtOrBeforeBase && !isNextZxid(reachedZxid, logFile.zxid) && !this.#recent.has(logFile.zxid)) {
+    if (!this.#continues(logFile.zxid) && !this.#recent.has(logFile.zxid)) {
       this.#break(
         logFile.file,
         0,
-        `transaction ${formatHex(reachedZxid + 1n)}, or the first of a later epoch`,
+        `transaction ${formatHex(this.#lastZxid + 1n)}, or the first of a later epoch`,
         formatHex(logFile.zxid),
       )
       return
@@ -111,6 +111,7 @@ export class LogChainReader {
       firstZxid: this.#firstZxid,
       recordCount: this.#recordCount,
       end: this.hasGap ? 'broken' : endsCleanly ? 'clean' : 'open',
+      lastEpochJump: this.#lastEpochJump,
       needsZk35: this.#isZk35Plus,
       isPastSnapshotWrite: this.#isPastSnapshot,
       notes: this.#damageNotes,
@@ -119,14 +120,13 @@ export class LogChainReader {
 
   #take(logFile: LogFileInfo, { offset, transaction }: LogRecord, isFirstRecordOfFile: boolean): void {
     const { zxid } = transaction
-    const reachedZxid = isFirstRecordOfFile ? undefined : this.#lastReadZxid
     if (isFirstRecordOfFile && zxid !== logFile.zxid) {
       this.#break(logFile.file, offset, `${formatHex(logFile.zxid)}, as its name says`, formatHex(zxid))
       return
     }
     const wasRead = this.#lastReadZxid !== undefined && zxid <= this.#lastReadZxid
     if (wasRead && this.#recent.holds(transaction)) return // This duplicate was already applied when it first appeared.
-    if ((reachedZxid !== undefined || wasRead) && !isNextZxid(this.#lastReadZxid ?? zxid, zxid)) {
+    if (!this.#continues(zxid)) {
       this.#break(logFile.file, offset, `transaction ${formatHex((this.#lastReadZxid ?? 0n) + 1n)}`, formatHex(zxid))
       return
     }
@@ -140,10 +140,17 @@ export class LogChainReader {
     this.#onRecord?.(transaction)
     if (zxid <= this.#baseZxid) return
     this.#firstZxid ??= zxid
+    // An ensemble's first transaction is 0x100000001.
+    if (zxid !== this.#lastZxid + 1n && (this.#lastZxid !== 0n || zxid !== 0x1_0000_0001n)) this.#lastEpochJump = zxid
     this.#lastZxid = zxid
     this.#recordCount++
     this.#isPastSnapshot ||= transaction.time > this.#settledAfterMs
     this.#onTransaction?.(transaction)
+  }
+
+  /** A gap before the base is no loss. A follower's log has one where the leader has sent it a snapshot. */
+  #continues(zxid: bigint): boolean {
+    return zxid > (this.#lastReadZxid ?? -1n) && (zxid <= this.#baseZxid || isNextZxid(this.#lastZxid, zxid))
   }
 
   #noteEnd(logFileName: string, logEnd: LogEnd): void {

@@ -1,7 +1,7 @@
 // Builds the tree that a server would load from its files, even if it is wrong. Unlike `inspect`, a server skips lost
 // transactions (apache/zookeeper FileTxnSnapLog.restore).
 import { createChangedPaths, recordChangedPaths } from './changed-paths.ts'
-import { isNextZxid, maxZxid, parseDataFileNames, selectTransactionLogsAfterZxid } from './choose-files.ts'
+import { maxZxid, parseDataFileNames, selectTransactionLogsAfterZxid } from './choose-files.ts'
 import { DamagedFileError, formatHex } from './damage.ts'
 import type { BaseSnapshot, ZookeeperDataFiles } from './data-files.ts'
 import { DataTree } from './data-tree.ts'
@@ -11,11 +11,9 @@ import { decodeTransactionLog } from './transaction-log.ts'
 
 /**
  * The tree, or the reason for failure. `isRace` means that the files were copied at a bad moment, and another copy may
- * work. `firstLost` is the first transaction that the server would skip.
+ * work.
  */
-export type LoadTreeResult =
-  | { readonly state: DataTree; readonly firstLost?: bigint | undefined }
-  | { readonly why: string; readonly isRace: boolean }
+export type LoadTreeResult = { readonly state: DataTree } | { readonly why: string; readonly isRace: boolean }
 
 /** Builds the tree up to `zxid`, which the server must have applied before its files were copied. */
 export async function loadTreeLikeServer(files: ZookeeperDataFiles, zxid: bigint): Promise<LoadTreeResult> {
@@ -27,11 +25,7 @@ export async function loadTreeLikeServer(files: ZookeeperDataFiles, zxid: bigint
   const replayLogsToZxid = (onTxn: (transaction: Transaction) => void) => replayLogs(files, baseSnapshot, zxid, onTxn)
   const changedPaths = createChangedPaths()
   let isZk35Plus = baseSnapshot.isZk36Plus
-  let previousZxid = baseSnapshot.zxid
-  let firstLost: bigint | undefined
   const last = await replayLogsToZxid(transaction => {
-    if (!isNextZxid(previousZxid, transaction.zxid)) firstLost ??= previousZxid + 1n
-    previousZxid = transaction.zxid
     recordChangedPaths(changedPaths, transaction)
     isZk35Plus ||= transaction.isZk35Plus
   })
@@ -40,7 +34,7 @@ export async function loadTreeLikeServer(files: ZookeeperDataFiles, zxid: bigint
   const dataTree = new DataTree(files, baseSnapshot, isZk35Plus ? '3.6' : '3.4')
   try {
     await dataTree.buildUnproven(changedPaths, replayLogsToZxid)
-    return { state: dataTree, firstLost }
+    return { state: dataTree }
   } catch (error) {
     if (error instanceof DamagedFileError) return { why: error.message, isRace: false }
     throw error

@@ -9,9 +9,11 @@ import {
 } from '../../cluster/discovery/compare-members.ts'
 import {
   formatDisagreement,
+  formatIncompleteFiles,
   formatUncomparedMembers,
   hasDivergedMembers,
   suggestDisagreementFix,
+  suggestRewritingFiles,
   treeComparisonCheckId,
 } from '../../plan/facts/member-comparison.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
@@ -69,6 +71,14 @@ function toFinding(comparison: MemberComparisonResult, agreementPrefix: string):
       saw: formatDisagreement(comparison),
       wanted,
       remedy: suggestDisagreementFix(comparison, comparison.leader),
+    }
+  const { incomplete = [], leader } = comparison
+  if (incomplete.length > 0)
+    return {
+      well: false,
+      saw: formatIncompleteFiles(incomplete),
+      wanted,
+      remedy: suggestRewritingFiles(incomplete, leader),
     }
   if (comparison.notCompared.length > 0)
     return { well: false, unknown: true, saw: formatUncomparedMembers(comparison), wanted }

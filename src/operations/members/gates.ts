@@ -7,7 +7,7 @@ import { assertNodeCanRunSteps } from '../../clients/ssh/node-step.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { buildZookeeperLogsCommand, listZookeeperVoters } from '../../cluster/context/kind.ts'
-import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
+import { compareMemberCountsAndDigests, compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { rereadOutdatedSetups } from '../../cluster/discovery/ensemble.ts'
 import { checkNoRunningSteps } from '../../cluster/discovery/running-steps.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
@@ -106,7 +106,9 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
     // The step that should have brought the version is finished, so no resume repeats it.
     return { well: false, saw, wanted: expectedText, remedy: afterAbandoningRun('repeat its command') }
   }
-  const znodeComparison = await compareMemberZnodeCounts(ctx, listServing(allMemberStatuses))
+  // The gate of one member is asked every second.
+  const compare = memberNames.length > 1 ? compareMemberCountsAndDigests : compareMemberZnodeCounts
+  const znodeComparison = await compare(ctx, listServing(allMemberStatuses))
   const possiblyDivergedNames = znodeComparison.hasMajority ? findDivergedMembers(znodeComparison) : memberNames
   if (hasDivergedMembers(znodeComparison) && possiblyDivergedNames.some(name => memberNames.includes(name))) {
     const suggestion = afterAbandoningRun(suggestDisagreementFix(znodeComparison, znodeComparison.leader))

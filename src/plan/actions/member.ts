@@ -65,6 +65,7 @@ export type MemberTrial = Immutable<z.infer<typeof memberTrialSchema>>
 export const memberActionSchemas = [
   z.strictObject({ do: z.literal('restart-member'), node }),
   /** Stops the only server if it has come back with an older zxid, so that no client builds on that. */
+  z.strictObject({ do: z.literal('write-snapshot'), node }),
   z.strictObject({ do: z.literal('stop-empty-server'), node, zxid: zxidSchema }),
   /** Edits zoo.cfg, and restarts the server. Its data may move meanwhile. */
   z.strictObject({

@@ -24,6 +24,8 @@ export interface MemberComparison {
   /** A sentence for each group after the first. */
   readonly differenceTexts: readonly string[]
   readonly notCompared: readonly UncomparedMember[]
+  /** Those of them whose files are known not to make the tree that they serve. Such files have no vote. */
+  readonly incomplete?: readonly UncomparedMember[]
   /** Set if dcosctl has no shell on the members, and so can't repair one. */
   readonly isWithoutShell?: true
 }
@@ -78,6 +80,20 @@ export const formatUncomparedMembers = ({ notCompared }: MemberComparison): stri
   [...Map.groupBy(notCompared, ({ reason }) => reason)]
     .map(([reason, members]) => `${formatFullList(members.map(({ name }) => name))} could not be compared (${reason})`)
     .join('; ')
+
+export const formatIncompleteFiles = (members: readonly UncomparedMember[]): string =>
+  [...Map.groupBy(members, ({ reason }) => reason)]
+    .map(
+      ([reason, same]) =>
+        `ZooKeeper's files on ${formatFullList(same.map(({ name }) => name))} lack data that is served (${reason})`,
+    )
+    .join('; ')
+
+/** The leader comes last, since the others get the whole tree from its memory. */
+export function suggestRewritingFiles(members: readonly UncomparedMember[], leaderName?: NodeName): Suggestion {
+  const name = (members.find(member => member.name !== leaderName) ?? members[0])?.name ?? ''
+  return suggest`have the files of ${name} written anew, before it stops:  dcosctl restore --only zookeeper --node ${name}`
+}
 
 export const treeComparisonCheckId = 'zookeeper-same-trees'
 

@@ -30,20 +30,29 @@ function clientOn({ lab, layout, names }: Ensemble, name = names[0] ?? '') {
   return { host, program: `/opt/lab/bin/node /opt/lab/repo/test/lab/load/main.ts ${host.address} ${layout.clientPort}` }
 }
 
+interface LoadOptions extends Partial<Pick<Workload, 'ballast' | 'pauseMs'>> {
+  /** It starts again when its connection is lost. Its record then lacks the writes that got no answer. */
+  readonly outlastsElections?: boolean
+}
+
 /** On the first member, once for each ensemble. Ends when the tree has znodes of every kind. */
 export async function startLoad(
   ensemble: Ensemble,
-  { ballast = 0, pauseMs = 20 }: Partial<Pick<Workload, 'ballast' | 'pauseMs'>> = {},
+  { ballast = 0, pauseMs = 20, outlastsElections = false }: LoadOptions = {},
 ): Promise<Load> {
   const { host, program } = clientOn(ensemble)
   const workload: Workload = { record: recordFile, ballast, pauseMs, kinds: kindsOf(ensemble) }
-  await asRoot(host, `systemd-run --quiet --unit=${unit} ${program} load ${shellQuote(JSON.stringify(workload))}`)
+  const restarts = outlastsElections ? '-p Restart=on-failure -p StartLimitIntervalSec=0 ' : ''
+  await asRoot(
+    host,
+    `systemd-run --quiet --unit=${unit} ${restarts}${program} load ${shellQuote(JSON.stringify(workload))}`,
+  )
   const file = join(host.disk, recordFile)
   const lines = () => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [])
   const record = () => lines().map((line): Transaction => JSON.parse(line))
   const expectRunning = () => asRoot(host, `systemctl is-active ${unit} || { journalctl -u ${unit} -n 20 >&2; false; }`)
   const waitFor = (what: string, isDone: () => boolean) =>
-    until(what, 120, async () => isDone() || void (await expectRunning()), 300)
+    until(what, 120, async () => isDone() || void (outlastsElections || (await expectRunning())), 300)
   let stopped = false
   const load: Load = {
     record,

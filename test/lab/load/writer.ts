@@ -42,11 +42,13 @@ export async function writeUntil(stopped: AbortSignal, client: Client, workload:
     record(transaction)
     return transaction.changes.filter(({ op }) => op === 'create').map(({ path }) => path)
   }
-  await prepare(write, workload.ballast)
+  const isRestart = (await client.children('/')).includes(top)
+  if (!isRestart) await prepare(write, workload.ballast)
+  const firstRound = isRestart ? Date.now() : 1
   const items: string[] = []
   const locks: string[] = []
-  const member = await write(create(`${top}/locks/member`, '', 'ephemeral'))
-  for (let round = 1; !stopped.aborted; round++) {
+  const member = await write(create(`${top}/locks/member${isRestart ? firstRound : ''}`, '', 'ephemeral'))
+  for (let round = firstRound; !stopped.aborted; round++) {
     const data = String(round)
     const [item, lock] = await Promise.all([
       write(...counts.map(path => ({ op: 'set' as const, path, data })), enqueue(data)),

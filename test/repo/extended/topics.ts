@@ -7,6 +7,7 @@ export const topics = {
   apps: ['e2e/apps/', 'e2e/restore/restore-apps'],
   backups: [
     ...['e2e/backup/', 'e2e/ensemble/ensemble-backups', 'e2e/ensemble/slow-link', 'unit/backup/'],
+    ...['e2e/ensemble/member-files', 'unit/cluster/discovery/'],
     'simulation/backups/',
   ],
   commands: ['e2e/cli/', 'unit/cli/', 'lab/light/'],

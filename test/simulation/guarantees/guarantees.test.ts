@@ -43,6 +43,7 @@ const testsByGuarantee = {
   7: [
     ['cluster/gates/can-start', 'is not taken down: %s'],
     [maintain, 'trial start in its own turn'],
+    ['cluster/discovery/member-files', 'keep their server running'],
     ['operations/members/trial-end', '"not tried" is no pass'],
     ['operations/members/edited-settings', 'an edit that can not be read'],
   ],
@@ -65,6 +66,7 @@ const testsByGuarantee = {
   ],
   16: [
     [nights, "the signing key's mode"],
+    ['cluster/discovery/lost-files', 'loses nothing with any of its files'],
     [nights, 'the data, which is gone'],
     [nights, 'that is stopped while it waits for a quorum'],
     [nights, 'fails in its trial too'],

@@ -7,11 +7,12 @@ async function choose(zxids: readonly bigint[], orElse = ['m2', 'm3']) {
   const fake = fakeContext()
   for (const [index, zxid] of zxids.entries()) fake.node(`m${index + 1}`).zxid = zxid
   const { signal } = new AbortController()
-  const { from, marks } = await chooseZookeeperMemberToCopyFrom(fake.ctx, { from: 'm1', orElse }, signal, [
-    'm1',
-    'm2',
-    'm3',
-  ])
+  const { from, marks } = await chooseZookeeperMemberToCopyFrom(
+    fake.ctx,
+    { what: 'zookeeper-files', from: 'm1', orElse },
+    signal,
+    ['m1', 'm2', 'm3'],
+  )
   return { from, marks }
 }
 

@@ -1,8 +1,8 @@
 // A copy whose tree must be built is fetched a second time only from a node that is near, or if it could not be kept.
 import { execFileSync } from 'node:child_process'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { decodeArchiveAndCheckTreeDigest } from '../../../src/backup/objects/zookeeper-digest.ts'
 import * as decoding from '../../../src/formats/zookeeper/decode-archive.ts'
+import { findDigestMismatch, withKeptCopy } from '../../../src/formats/zookeeper/kept-copy.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { inPieces, unpackedFixture } from '../formats/zookeeper/run-hot-copy.ts'
 
@@ -25,13 +25,12 @@ test.each([
   })
   const copyAgain = vi.fn(async () => inPieces(archive))
 
-  const summary = await decodeArchiveAndCheckTreeDigest(inPieces(archive), {
-    fuzzEnd: 0n,
-    maxKeptBytes: 1000,
-    isFar,
-    copyAgain,
-  })
+  const options = { fuzzEnd: 0n, maxKeptBytes: 1000, isFar, copyAgain }
+  const found = await withKeptCopy(inPieces(archive), options, async copy => [
+    copy.summary.exactAt,
+    await findDigestMismatch(copy),
+  ])
 
-  expect(summary.exactAt).toBe(0x83en)
+  expect(found).toEqual([0x83en, undefined])
   expect(copyAgain).toHaveBeenCalledTimes(secondCopies)
 })

@@ -72,9 +72,10 @@ describe.each(Object.entries(topologies))('%s', (name, topology) => {
     for (const lane of lanesOf(plan, 'masters')) {
       expect(lane.parts[0]).toMatchObject({ kind: 'gate', check: { ask: 'others-are-well', node: lane.node } })
       expect(lane.parts[1]).toMatchObject({ kind: 'gate', check: { ask: 'masters-can-lead', stopping: lane.node } })
-      expect(lane.parts[2]).toMatchObject({ kind: 'gate', check: { ask: 'masters-can-start', masters: [lane.node] } })
-      expect(lane.parts[3]).toMatchObject({ guardsRollout: true, check: { ask: 'still-healthy', node: lane.node } })
-      expect(lane.parts[4]).toMatchObject({ kind: 'step', action: { do: 'upgrade-node', node: lane.node } })
+      expect(lane.parts[2]).toMatchObject({ noOverride: expect.any(String), check: { ask: 'files-complete' } })
+      expect(lane.parts[3]).toMatchObject({ kind: 'gate', check: { ask: 'masters-can-start', masters: [lane.node] } })
+      expect(lane.parts[4]).toMatchObject({ guardsRollout: true, check: { ask: 'still-healthy', node: lane.node } })
+      expect(lane.parts[5]).toMatchObject({ kind: 'step', action: { do: 'upgrade-node', node: lane.node } })
     }
   })
 

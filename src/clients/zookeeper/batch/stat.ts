@@ -11,6 +11,7 @@ export function hasZnodeChangedAfterZxid(rawStat: Buffer, zxid: bigint): boolean
 }
 
 export const readCzxid = (statBuffer: Buffer): bigint => statBuffer.readBigInt64BE(0)
+export const readMzxid = (statBuffer: Buffer): bigint => statBuffer.readBigInt64BE(8)
 export const readPzxid = (statBuffer: Buffer): bigint => statBuffer.readBigUInt64BE(60)
 export const readCtime = (statBuffer: Buffer): number => Number(statBuffer.readBigInt64BE(16))
 export const readMtime = (statBuffer: Buffer): number => Number(statBuffer.readBigInt64BE(24))

@@ -1,5 +1,5 @@
 # Prints a tar with the newest complete snapshot, the epochs and the logs they need, without myid. Run it as the owner
-# of the files. Exit 3: neither a complete snapshot nor all logs, or files kept changing; try another member.
+# of the files. Exit 3: files kept changing. Exit 5: neither a complete snapshot nor all logs.
 #
 # The copy is exact: the snapshot is complete before the logs are linked, and a server logs a transaction before it
 # applies it. With $waitsForProof, the script says when it has linked the snapshot, and waits for a line. The zxid that
@@ -73,7 +73,11 @@ link_snapshot() {
   fi
   case $(named "$logs" log | head -n 1)${anyEpoch:+ any} in
     '1 '* | '100000001 '* | *00000001' any') newest=snapshot.0 empty=empty ;;
-    *) warn "no complete snapshot in $snapshots, and no log in $logs that begins with the first transaction"; return 1 \
+    *)
+      warn "no complete snapshot in $snapshots, and no log in $logs that begins with the first transaction"
+      # A folder that can't be read lacks nothing.
+      if ls "$snapshots/." "$logs/." > /dev/null 2>&1; then lacksFirst=5; fi
+      return 1
       ;;
   esac
   echo "$emptySnapshot" | base64 -d > "$stage/zookeeper/snapshot/version-2/$newest"
@@ -113,7 +117,7 @@ strip() {
 tries=5
 until folders && link_snapshot; do
   tries=$((tries - 1))
-  [ "$tries" -gt 0 ] || { warn "gave up: found no files to begin with in $root"; exit 3; }
+  [ "$tries" -gt 0 ] || { warn "gave up: found no files to begin with in $root"; exit "${lacksFirst:-3}"; }
 done
 
 if [ -n "${waitsForProof-}" ]; then

@@ -4,17 +4,20 @@ import { Readable } from 'node:stream'
 import { errorMessage } from '../../../base/errors.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
 import { formatFullList } from '../../../base/text/format.ts'
-import { suggest, suggestAbandoningRun } from '../../../base/text/suggestion.ts'
+import { afterAbandoningRun, suggest, suggestAbandoningRun } from '../../../base/text/suggestion.ts'
 import { ScriptFailedError } from '../../../clients/ssh/errors.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
-import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { uploadInChunks } from '../../../cluster/context/upload-chunks.ts'
+import { compareMemberZnodeCounts } from '../../../cluster/discovery/compare-members.ts'
+import { checkMemberFiles } from '../../../cluster/discovery/member-files.ts'
 import { isConnectionFailure } from '../../../cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { MemberTrial } from '../../../plan/actions/member.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { suggestRewritingFiles } from '../../../plan/facts/member-comparison.ts'
 import { type KeyNote, type Note, stopNote } from '../../../plan/notes.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
@@ -51,6 +54,13 @@ export const membersCanStartCheck: GateCheck<'members-can-start'> = async (
     })),
   )
   const overallVerdict = judgeTrials(trialResults, needsTrials(ctx) && !isForRestore)
+  const incomplete = trialResults.flatMap(result =>
+    result.kind === 'failed' && result.lacksFiles ? { name: result.node, reason: result.reason } : [],
+  )
+  if (incomplete.length > 0) {
+    const { leader } = await compareMemberZnodeCounts(ctx, listMasterNames(ctx))
+    return { ...overallVerdict, remedy: afterAbandoningRun(suggestRewritingFiles(incomplete, leader)) }
+  }
   const hasFailure = trialResults.some(({ kind }) => kind === 'failed')
   if (!hasFailure || !memberTrials.some(({ changes }) => changes)) return overallVerdict
   return { ...overallVerdict, remedy: suggestAbandoningRun('to try other values, end this run:') }
@@ -69,6 +79,12 @@ async function tryMember(
   const downResult = { kind: 'left-out', reason: 'it does not serve anyway', isExpected: true } as const
   if (isDown && !programs) return downResult
   const liveState = isDown || hasEmptyData ? undefined : await fetchZookeeperState(ctx, node).catch(() => undefined)
+  // Of a member that is down, only a gap can show.
+  const files = hasEmptyData
+    ? undefined
+    : await checkMemberFiles(ctx, node, { served: liveState ?? { zxid: 0n }, signal })
+  if (files?.answer === 'no')
+    return { kind: 'failed', reason: `would lose data: ${files.reason}`, losesData: true, lacksFiles: true }
   const maxMinutes = hasEmptyData ? maxEmptyTrialMinutes : maxTrialMinutes
   const timeoutSignal = AbortSignal.timeout(maxMinutes * 60_000)
   const listChanges = (host: Host, trialFolder: string) => prepareChanges(ctx, memberTrial, host, trialFolder, signal)

@@ -4,7 +4,6 @@ import { differingFields, readEachServedZnode } from '../../../backup/verify/tri
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import { formatCount } from '../../../base/text/format.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
-import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
 import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import { loadTreeLikeServer } from '../../../formats/zookeeper/loaded-tree.ts'
@@ -19,7 +18,7 @@ const maxZnodesBesideOthers = 50_000
 let roomForTree: Promise<void> = Promise.resolve()
 
 /**
- * Returns what is wrong with the served tree, if anything. Before 3.9, a server starts although its logs have a gap.
+ * Returns what is wrong with the served tree, if anything.
  * @throws OperationError
  */
 export async function compareServedTreeWithFiles(
@@ -34,8 +33,6 @@ export async function compareServedTreeWithFiles(
     if ('why' in loaded) throw new OperationError(loaded.why)
     if (loaded.state.totals.znodes <= maxZnodesBesideOthers) makeRoom()
     const difference = await compareServedTree(client, loaded.state).finally(() => loaded.state.close())
-    if (loaded.firstLost !== undefined)
-      return `would lose data, since its logs lack transaction ${formatHex(loaded.firstLost)}`
     return difference && `serves another tree than its files hold: ${difference}`
   } finally {
     files.close?.()

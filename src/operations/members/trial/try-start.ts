@@ -13,7 +13,6 @@ import { buildZookeeperConnectionOptions } from '../../../cluster/discovery/zook
 import { openZookeeperSocket, ZookeeperHangsUpError } from '../../../cluster/discovery/zookeeper-socket.ts'
 import { getZookeeperProperty, type ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
 import { isOlder } from '../../../cluster/ensemble/releases.ts'
-import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
 import { spillZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import { isZooFlagOn } from '../../../formats/zookeeper/zoo-cfg.ts'
@@ -48,7 +47,7 @@ export type TrialResult =
   | { readonly kind: 'passed'; readonly untried: readonly string[] }
   /** `isExpected` is true if dcosctl has no trial for such a member, so that nothing is there to repair. */
   | { readonly kind: 'left-out' | 'cut-short'; readonly reason: string; readonly isExpected?: boolean }
-  | { readonly kind: 'failed'; readonly reason: string; readonly losesData: boolean }
+  | { readonly kind: 'failed'; readonly reason: string; readonly losesData: boolean; readonly lacksFiles?: true }
 
 class OtherTreeError extends TrialFailedError {}
 
@@ -178,16 +177,6 @@ async function runTrial(
     throw new TrialFailedError(`writes no ${start.pidFile}, for which PIDFile= of its unit waits`)
   const takenPort = findTakenPort([...electionPhaseSockets, ...(await sandbox.listSockets())], inspection, liveState)
   if (takenPort) throw new TrialFailedError(`needs port ${takenPort}, which another program has`)
-  if (trialSrvrState.mode === 'standalone' && liveState?.mode === 'standalone' && trialSrvrState.zxid < liveState.zxid)
-    throw new OtherTreeError(
-      `has files that end at zxid ${formatHex(trialSrvrState.zxid)}, and serves ${formatHex(liveState.zxid)} now`,
-    )
-  const isSameState =
-    liveState?.mode === 'standalone' &&
-    liveState.zxid === trialSrvrState.zxid &&
-    liveState.build === trialSrvrState.build
-  if (isSameState && (trialSrvrState.znodes ?? 0) < (liveState.znodes ?? 0))
-    throw new OtherTreeError(`has files with ${trialSrvrState.znodes} znodes, and serves ${liveState.znodes} now`)
   if (hasLeadersDigest && (trialSrvrState.build !== liveBuild || !(await hasLeadersDigest())))
     throw new NeedsComparisonError()
 

@@ -3,11 +3,11 @@
 
 import { hash } from 'node:crypto'
 import { decodeWhileCopying } from '../../../backup/objects/object-source.ts'
-import { formatZookeeperDamageNote } from '../../../backup/objects/zookeeper-digest.ts'
 import { OperationError } from '../../../base/errors.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { maxHeldBytes, sameData } from '../../../cluster/discovery/member-trees.ts'
 import { streamZookeeperHotCopy } from '../../../cluster/discovery/zookeeper-copy.ts'
+import { formatDamageNotes } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
 import { decodeZookeeperArchive } from '../../../formats/zookeeper/decode-archive.ts'
 import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../../formats/zookeeper/inspect.ts'
@@ -47,14 +47,17 @@ export async function readKeptCopy(
     ({ name, root = target.root }) => `${getSwapDataFolder('zookeeper', run, { ...target, root })}/old/${name}`,
   )
   const { stream, result } = decodeWhileCopying(
-    await streamZookeeperHotCopy(ctx, node, signal, marks === 'none', { keptSnapshots, keptLogs }),
+    await streamZookeeperHotCopy(ctx, node, {
+      signal,
+      anyEpoch: marks === 'none',
+      keptFolders: { keptSnapshots, keptLogs },
+    }),
     tarStream => decodeZookeeperArchive(tarStream, { fuzzEnd: 'at rest' }),
   )
   const files = await spillZookeeperArchive(stream, maxHeldBytes / ctx.file.masters.length)
   try {
     const { exactAt: zxid, notes, largestZnode } = result()
-    if (zxid === undefined)
-      throw new DamagedCopyError(`its files are incomplete: ${notes.map(formatZookeeperDamageNote).join('; ')}`)
+    if (zxid === undefined) throw new DamagedCopyError(`its files are incomplete: ${formatDamageNotes(notes)}`)
     const { state: tree } = await buildKeptTree({ files: { ...files, close() {} }, zxid })
     const fingerprint = await fingerprintTree(tree, sameData).finally(() => tree.close())
     return { node, files, zxid, largestZnode, epoch: await readEpoch(files), sha256: hash('sha256', fingerprint) }
@@ -71,7 +74,7 @@ export async function buildKeptTree({
 }: Pick<KeptCopy, 'files' | 'zxid'>): Promise<InspectedZookeeperState> {
   const tree = await rebuildAndVerifyZookeeperTree(files, { upTo: zxid, fuzzEnd: zxid })
   if (tree.claim === 'exact') return tree
-  throw new DamagedCopyError(tree.notes.map(formatZookeeperDamageNote).join('; '))
+  throw new DamagedCopyError(formatDamageNotes(tree.notes))
 }
 
 async function readEpoch(files: ZookeeperDataFiles): Promise<bigint> {

@@ -1,5 +1,6 @@
 // Plans to rebuild ZooKeeper on one master or member from the others.
 
+import { buildWriteSnapshotPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { refusedError, toAcceptFlag } from '../../../base/errors.ts'
 import { pollUntil } from '../../../base/poll.ts'
 import { prefixSuggestion, type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
@@ -13,14 +14,17 @@ import {
   listZookeeperVoters,
 } from '../../../cluster/context/kind.ts'
 import { compareMemberCountsAndDigests } from '../../../cluster/discovery/compare-members.ts'
+import { checkMemberFiles } from '../../../cluster/discovery/member-files.ts'
 import { fetchZookeeperMembers } from '../../../cluster/discovery/zookeeper-members.ts'
 import { findDataMismatchBlockingRestart } from '../../../cluster/gates/members-agree.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import {
   formatDisagreement,
+  formatIncompleteFiles,
   hasDivergedMembers,
   suggestDisagreementFix,
+  suggestRewritingFiles,
 } from '../../../plan/facts/member-comparison.ts'
 import { containsQuorum, hasQuorumWithout } from '../../../plan/facts/quorum.ts'
 import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
@@ -41,7 +45,7 @@ export async function planZookeeperRebuild(
   acceptedRisks: RestoreOptions['accepted'],
 ): Promise<DcosPlan> {
   const memberStatuses = await waitForMembersInSync(ctx)
-  assertQuorumWithout(ctx, nodeToRebuild)
+  if (!hasQuorumWithout(listZookeeperVoters(ctx), nodeToRebuild)) return planSnapshotOrRefuse(ctx, nodeToRebuild)
   const acceptsUnhealthyPeer = isAccepted(acceptedRisks, unhealthyMasterAcceptFlagValue)
   const sourceNodes = findRebuildSources(ctx, nodeToRebuild, memberStatuses, acceptsUnhealthyPeer)
   const disagreementText = await describeDifference(ctx, nodeToRebuild, sourceNodes)
@@ -77,12 +81,21 @@ export async function planZookeeperRebuild(
   })
 }
 
-function assertQuorumWithout(ctx: ClusterContext, node: NodeName): void {
+/** A server that the quorum needs can't be rebuilt. But if only its files lack data, it can write them again. */
+async function planSnapshotOrRefuse(ctx: ClusterContext, node: NodeName): Promise<DcosPlan> {
+  const verdict = await checkMemberFiles(ctx, node)
+  if (verdict.answer === 'no')
+    return buildWriteSnapshotPlan(ctx.file.cluster, node, [
+      `${formatIncompleteFiles([{ name: node, reason: verdict.reason }])}.`,
+      changeNote(
+        'ZooKeeper writes a snapshot after at most snapCount transactions, 100,000 by default. dcosctl sends it that many, which change no znode.',
+      ),
+      stopNote('Nothing stops. Clients may get slower answers meanwhile.'),
+    ])
   const restore = suggest`restore a backup:  ${fullZookeeperRestoreCommand}`
   if (listMasterNames(ctx).length === 1)
     throw refusedError(`${node} is the only ${getMasterOrMemberNoun(ctx)}, so nobody has a copy of its data.`, restore)
-  if (!hasQuorumWithout(listZookeeperVoters(ctx), node))
-    throw refusedError(`ZooKeeper on ${node} can't be rebuilt: without it, the others have no quorum.`, restore)
+  throw refusedError(`ZooKeeper on ${node} can't be rebuilt: without it, the others have no quorum.`, restore)
 }
 
 /** Returns how the node differs from the others. @throws DcosctlError REFUSED if it is the wrong one to rebuild */
@@ -98,7 +111,14 @@ async function describeDifference(
       suggestDisagreementFix(mismatchAmongPeers, mismatchAmongPeers.leader),
     )
   const dataComparison = await compareMemberCountsAndDigests(ctx, [...peerNames, node].toSorted(compareNamesNaturally))
-  return hasDivergedMembers(dataComparison) ? formatDisagreement(dataComparison) : undefined
+  if (hasDivergedMembers(dataComparison)) return formatDisagreement(dataComparison)
+  const { incomplete = [], groups, leader } = dataComparison
+  if (incomplete.length > 0 && groups.flat().join() === node)
+    throw refusedError(
+      `Only ${node} is known to have the whole tree on disk: ${formatIncompleteFiles(incomplete)}.`,
+      suggestRewritingFiles(incomplete, leader),
+    )
+  return undefined
 }
 
 /** Seconds that a follower has to catch up before it counts as behind. */

@@ -9,6 +9,7 @@ import { ScriptFailedError } from '../../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun, listZookeeperVoters } from '../../../cluster/context/kind.ts'
 import { fetchAgents } from '../../../cluster/discovery/mesos-leader.ts'
+import { NoFirstFileError } from '../../../cluster/discovery/zookeeper-copy.ts'
 import type { RunState } from '../../../engine/state.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperImageAction } from '../../../plan/actions.ts'
@@ -166,7 +167,8 @@ async function chooseKeptCopy(
 }
 
 /** With this code, hot-copy.sh says that the files are not there. */
-const isMissing = (error: unknown): boolean => error instanceof ScriptFailedError && error.exit === 3
+const isMissing = (error: unknown): boolean =>
+  error instanceof NoFirstFileError || (error instanceof ScriptFailedError && error.exit === 3)
 
 const describeFault = (error: unknown): string =>
   isMissing(error) ? 'its files are gone, or some of them' : errorMessage(error)

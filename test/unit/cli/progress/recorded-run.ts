@@ -90,6 +90,7 @@ export function preflight(it: Recording): void {
 
 export function takeBackup(it: Recording): void {
   it.pass(1)
+  it.gate('backup/files-complete', 'm1 has them; m2 has them; m3 has them')
   it.gate('backup/store-writable', 's3://backups/orchard is writable')
   it.stepBegins('backup/take', 'zookeeper/files.tar: 1.2 MiB', 'replicated-log/m3.tar: 64.5 KiB')
   it.pass(1)

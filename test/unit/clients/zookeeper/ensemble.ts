@@ -58,6 +58,8 @@ export interface EnsembleOptions {
   readonly jvmFlags?: readonly string[]
   /** Default: Debian's jars. */
   readonly classPath?: readonly string[]
+  /** ZooKeeper 3.4 knows no client port in a server line. */
+  readonly is34?: boolean
   /** Default: 64. */
   readonly heapMb?: number
 }
@@ -74,7 +76,8 @@ export async function startEnsemble(options: EnsembleOptions): Promise<Ensemble>
   }
   const servers = Array.from(
     { length: members },
-    (_, n) => `server.${n + 1}=127.0.0.1:${at(n * 3)}:${at(n * 3 + 1)};127.0.0.1:${at(n * 3 + 2)}`,
+    (_, n) =>
+      `server.${n + 1}=127.0.0.1:${at(n * 3)}:${at(n * 3 + 1)}${options.is34 ? '' : `;127.0.0.1:${at(n * 3 + 2)}`}`,
   )
   const all = await Promise.all(
     servers.map(async (_, n) => {
@@ -91,7 +94,8 @@ export async function startEnsemble(options: EnsembleOptions): Promise<Ensemble>
         'admin.enableServer=false',
         '4lw.commands.whitelist=*',
         'maxClientCnxns=0',
-        ...(members === 1 ? [`clientPort=${at(2)}`, 'clientPortAddress=127.0.0.1'] : servers),
+        ...(members === 1 || options.is34 ? [`clientPort=${at(n * 3 + 2)}`, 'clientPortAddress=127.0.0.1'] : []),
+        ...(members === 1 ? [] : servers),
         ...(options.settings ?? []),
       ]
       await writeFile(config, `${lines.join('\n')}\n`)

@@ -198,9 +198,11 @@ test('no session is opened if its write would end the quorum', async () => {
   await expect(readLockFromFirstServingMember(ensemble.ctx)).rejects.toThrow("zk2, zk3 can't create its log")
 })
 
-test('a restart asks directly before it asks whether the member can stop', async () => {
+test('a restart asks that before it asks whether the member can stop', async () => {
   const plan = await planMemberRestart(fakeEnsemble().ctx, ['zk2'], { reason: 'a test' }, 'me')
   const lanes = plan.stages.flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'rolling' ? part.lanes : [])))
 
-  expect(lanes[0]?.parts.map(({ id }) => id).join(' ')).toContain('zk2/can-lead members/zk2/can-stop')
+  expect(lanes[0]?.parts.map(({ id }) => id).join(' ')).toContain(
+    'zk2/can-lead members/zk2/files-complete members/zk2/can-stop',
+  )
 })

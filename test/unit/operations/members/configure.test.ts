@@ -78,7 +78,7 @@ describe('the plan', () => {
       lanesOf(planned)[0]
         ?.parts.map(({ id }) => id.split('/').at(-1))
         .join(' '),
-    ).toBe('as-planned can-lead can-stop configure serves has-settings same')
+    ).toBe('as-planned can-lead files-complete can-stop configure serves has-settings same')
     expect(planned.notes.slice(0, 2)).toEqual(['initLimit=20 (was 5) on zk2', 'initLimit=20 (new) on zk1'])
     expect(planned.reportNotes?.join()).toContain('already: zk3')
   })

@@ -221,10 +221,12 @@ test('a restart accepts any version afterwards, and waits for no quorum if there
   const plan = () => planMemberRestart(ctx, ['zk1', 'zk2', 'zk3'], { reason: 'x' }, 'ann')
 
   expect(JSON.stringify(await plan())).not.toContain('3.8.6')
-  expect(lanesOf(await plan())).toContain('zk1: can-lead can-stop restart serves same')
+  expect(lanesOf(await plan())).toContain('zk1: can-lead files-complete can-stop restart serves same')
   member(1).mode = 'looking'
   for (const id of [2, 3]) member(id).process = undefined
-  expect(lanesOf(await plan())).toEqual(['zk2', 'zk3', 'zk1'].map(node => `${node}: can-lead can-stop restart serves`))
+  expect(lanesOf(await plan())).toEqual(
+    ['zk2', 'zk3', 'zk1'].map(node => `${node}: can-lead files-complete can-stop restart serves`),
+  )
   expect(JSON.stringify(parsePlan(await plan()))).toMatch(/"mayBeDown":true.*"unlessNoneServes":true/)
 
   const serves = { ask: 'members-serve', members: ['zk2'], unlessNoneServes: true } as const
@@ -271,7 +273,7 @@ describe('a member is not taken for down', () => {
     setModes('looking', 'looking', 'looking')
     const plan = await planMemberRestart(ctx, ['zk2'], { reason: 'x' }, 'ann')
     expect(plan.stages.map(({ id }) => id)).toContain('start')
-    expect(lanesOf(plan)).toEqual(['zk2: can-lead can-stop restart serves same'])
+    expect(lanesOf(plan)).toEqual(['zk2: can-lead files-complete can-stop restart serves same'])
 
     setModes('looking', 'looking', 'looking')
     expect((await ask({ ask: 'members-can-start', members: [{ node: 'zk2' }] })).saw).not.toContain('does not serve')
@@ -289,8 +291,8 @@ describe('the trial start of a restart', () => {
     member(3).process = undefined
     expect(stagesOf(await plan())).not.toContain('start')
     expect(lanesOf(await plan())).toEqual([
-      'zk3: can-lead can-stop restart serves',
-      'zk2: trial can-lead can-stop restart serves same',
+      'zk3: can-lead files-complete can-stop restart serves',
+      'zk2: trial can-lead files-complete can-stop restart serves same',
     ])
     expect(await ask({ ask: 'members-can-start', members: [{ node: 'zk3' }] })).toMatchObject({
       well: true,
@@ -333,7 +335,7 @@ describe('the trial start of a restart', () => {
 test('a restart runs an install command whatever the version, with its time limit, and judges what it installed', async () => {
   const plan = await planMemberRestart(ensemble().ctx, ['zk2'], { reason: 'x', installCommand: 'apt upgrade' }, 'ann')
 
-  expect(lanesOf(parsePlan(plan))).toEqual(['zk2: can-lead can-stop install serves same'])
+  expect(lanesOf(parsePlan(plan))).toEqual(['zk2: can-lead files-complete can-stop install serves same'])
   expect(formatShortPlan(plan)).toMatch(/as root for up to 60 min.*\n +\$ apt upgrade/)
   expect(JSON.stringify(plan)).toContain('"onlyReports":false')
 })
@@ -412,8 +414,10 @@ test('a single server is looked at as soon as it answers, and its saved plan out
   }
   const plan = parsePlan(await planAt('0xd7'))
 
-  expect(lanesOf(plan)).toEqual(['zk1: can-lead can-stop install answers stop-if-empty kept-data serves same'])
-  expect(listRollingParts(plan)[0]?.lanes[0]?.parts.slice(2, 4)).toMatchObject([
+  expect(lanesOf(plan)).toEqual([
+    'zk1: can-lead files-complete can-stop install answers stop-if-empty kept-data serves same',
+  ])
+  expect(listRollingParts(plan)[0]?.lanes[0]?.parts.slice(3, 5)).toMatchObject([
     { action: { keptZxid: '0xd7' } },
     { patience: { steady: 0 } },
   ])
@@ -484,7 +488,9 @@ describe('an upgrade', () => {
       ['members'],
       ['after/all-serve'],
     ])
-    expect(lanesOf(plan)).toEqual(['zk2', 'zk3', 'zk1'].map(node => `${node}: can-lead can-stop upgrade serves same`))
+    expect(lanesOf(plan)).toEqual(
+      ['zk2', 'zk3', 'zk1'].map(node => `${node}: can-lead files-complete can-stop upgrade serves same`),
+    )
     expect(formatShortPlan(plan)).toContain('the link /opt/zk gets the target /opt/apache-zookeeper-3.9.5-bin')
     expect(plan.estimates).toEqual([{ of: 'members', nodes: 3, each: 20 }])
     expect(formatVerbosePlan(plan)).toContain('Your jars are kept: agent.jar.')
@@ -507,7 +513,7 @@ describe('an upgrade', () => {
     const plan = await planEnsembleUpgrade(ctx, await fromArchive('3.5.10'), 'ann')
 
     expect(lanesOf(plan).at(-1)).toBe(
-      'zk1: settings can-lead can-stop upgrade serves has-snapshot remove-settings same',
+      'zk1: settings can-lead files-complete can-stop upgrade serves has-snapshot remove-settings same',
     )
     expect(formatShortPlan(plan)).toMatch(/Steps for zk1:\n +> Configure zk1\n +add snapshot.trust.empty=true/s)
   })
@@ -527,8 +533,9 @@ describe('an upgrade', () => {
       underWay: new Set(),
     })
 
-    expect(left.slice(0, 3).map(({ id }) => id)).toEqual([
+    expect(left.slice(0, 4).map(({ id }) => id)).toEqual([
       'members/zk2/can-lead',
+      'members/zk2/files-complete',
       'members/zk2/can-stop',
       'members/zk2/upgrade',
     ])
@@ -769,8 +776,8 @@ describe('a rollback', () => {
     expect(suggestForPausedRun(stop, state)).toContain('or return to the old version:  dcosctl run rollback')
     expect(parsePlan(back)).toEqual(back)
     expect(lanesOf(back)).toEqual([
-      'zk3: reads-data trial can-lead can-stop roll-back serves',
-      'zk2: reads-data trial can-lead can-stop roll-back serves same',
+      'zk3: reads-data trial can-lead files-complete can-stop roll-back serves',
+      'zk2: reads-data trial can-lead files-complete can-stop roll-back serves same',
     ])
     expect(formatVerbosePlan(back)).toContain('the link /opt/zk gets the target /opt/zk-3.8.6')
     expect(formatVerbosePlan(back)).toMatch(/zk3 has only data that 3.8.6 can read \(.*no\s+override\)/)
@@ -781,7 +788,7 @@ describe('a rollback', () => {
     for (const id of [2, 3]) member(id).answer = script => (script.includes('-size +0') ? prints('') : undefined)
 
     expect(lanesOf(await plan()).at(-1)).toBe(
-      'zk2: reads-data trial can-lead can-stop roll-back serves remove-settings same',
+      'zk2: reads-data trial can-lead files-complete can-stop roll-back serves remove-settings same',
     )
     member(3).answer = script =>
       script.includes('are not in') ? { exit: 8, stdout: '', stderr: 'they are gone' } : undefined
@@ -830,7 +837,7 @@ describe('a rollback', () => {
     const back = await plan()
 
     expect(lanesOf(back)).toEqual(
-      ['zk2', 'zk3'].map(node => `${node}: reads-data trial can-lead can-stop roll-back serves`),
+      ['zk2', 'zk3'].map(node => `${node}: reads-data trial can-lead files-complete can-stop roll-back serves`),
     )
     expect(back.stages.at(-1)?.parts).toMatchObject([{ check: { members: ['zk2', 'zk3'], version: '3.8.6' } }])
   })
@@ -857,7 +864,9 @@ describe('a rollback', () => {
       return plan()
     }
 
-    expect(lanesOf(await planIfScriptEndsWith(0))).toContain('zk1: remove-settings can-lead can-stop restart serves')
+    expect(lanesOf(await planIfScriptEndsWith(0))).toContain(
+      'zk1: remove-settings can-lead files-complete can-stop restart serves',
+    )
     const [upgraded, unknown] = [await planIfScriptEndsWith(1), await planIfScriptEndsWith(127)]
     expect([...lanesOf(upgraded), ...lanesOf(unknown)].join()).not.toContain('zk1')
     expect(upgraded.reportNotes).toBeUndefined()

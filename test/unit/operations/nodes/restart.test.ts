@@ -31,7 +31,7 @@ describe('the plan', () => {
 
   test('a master waits for all others, also for those that are not restarted', async () => {
     const [masters] = rollings(await plan(fakeContext(), 'm2'))
-    const [first, second, third, fourth, fifth] = masters?.lanes[0]?.parts ?? []
+    const [first, second, , third, fourth, fifth] = masters?.lanes[0]?.parts ?? []
 
     expect(first).toMatchObject({ check: { ask: 'others-are-well', others: ['m1', 'm3'] } })
     expect(second).toMatchObject({ check: { ask: 'masters-can-lead', stopping: 'm2' } })

@@ -1,0 +1,202 @@
+// @module-tag heavy
+// Whether a member's files make the tree that it serves, and what backups, gates and advice make of that.
+import { readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { compareMembersZnodeByZnode } from '../../../../src/cluster/discovery/compare-members.ts'
+import { checkMemberFiles } from '../../../../src/cluster/discovery/member-files.ts'
+import { filesCompleteCheck } from '../../../../src/cluster/gates/files-complete.ts'
+import { membersHaveSameDataHealthCheck } from '../../../../src/health/checks/same-data.ts'
+import { membersCanStartCheck } from '../../../../src/operations/members/trial/gates.ts'
+import { planZookeeperRebuild } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
+import { writeSnapshotHandler } from '../../../../src/operations/restore/zookeeper/write-snapshot.ts'
+import { unless } from '../../../utils/needs.ts'
+import { type EnsembleMember, ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
+import { backUp, stepContext } from './back-up-members.ts'
+import { type Application, type Damage, listDataFiles, readServedTree, startMembers } from './loopback-members.ts'
+
+const signal = new AbortController().signal
+const withoutDigests = { jvmFlags: ['-Dzookeeper.digest.enabled=false'] }
+const all = ['zk1', 'zk2', 'zk3']
+
+/** Deletes the logs of these epochs, and each snapshot that was written after one of them began. */
+const loseEpochs = (member: EnsembleMember, ...epochs: readonly number[]): Damage =>
+  Object.fromEntries(
+    listDataFiles(member).flatMap(name => {
+      const zxid = BigInt(`0x${name.split('.')[1]}`)
+      const isLost = name.startsWith('log')
+        ? epochs.includes(Number(zxid >> 32n))
+        : zxid > BigInt(Math.min(...epochs)) << 32n
+      return isLost ? [[name, undefined]] : []
+    }),
+  )
+
+describe('the files of a member', unless(ensembleUnavailable), () => {
+  test('without digests are compared with the live tree where an epoch begins', async () => {
+    const { members, open, write, restart } = await startMembers(withoutDigests)
+    const member = members[0] as EnsembleMember
+    await write(async ({ create }) => {
+      for (const path of ['', '/queue', '/queue/done', '/setting', '/secret']) await create(`/app${path}`, 'old')
+    })
+    const quiet = open()
+    expect(await checkMemberFiles(quiet.ctx, 'zk1')).toMatchObject({ answer: 'yes' })
+    expect(quiet.seen).toEqual({ sessions: 0, copies: 1 })
+
+    const epochs: readonly (readonly [(application: Application) => Promise<unknown>, string])[] = [
+      [({ set }) => set('/app/setting', 'new'), '/app/setting is older in them'],
+      [({ create }) => create('/app/queue/waiting'), '/app/queue/waiting is missing in them'],
+      [({ delete: remove }) => remove('/app/queue/done'), '/app/queue/done was deleted, but is in them'],
+      [({ makeReadOnly }) => makeReadOnly('/app/secret'), '/app/secret has an older ACL in them'],
+      [({ create }) => create('/app/more'), '/app has 3 children in them, and 4 on the server'],
+    ]
+    for (const [work] of [...epochs, [async () => {}]] as const) {
+      await restart()
+      await write(work)
+    }
+    // The queue changes between the copy and each question to the server.
+    const checkWhileBusy = async (damage: Damage, options = {}) => {
+      const { ctx } = open({ zk1: damage }, options)
+      const host = await ctx.hosts.host('zk1')
+      const connect: typeof host.connect = async (...args) => {
+        await write(async ({ create, delete: remove }) => remove(await create('/app/queue/item', '', 'sequential')))
+        return host.connect(...args)
+      }
+      return checkMemberFiles({ ...ctx, hosts: { ...ctx.hosts, host: async () => ({ ...host, connect }) } }, 'zk1')
+    }
+
+    expect(await checkWhileBusy(loseEpochs(member, 99))).toMatchObject({ answer: 'yes' })
+    for (const [index, [, difference]] of epochs.entries())
+      expect(await checkWhileBusy(loseEpochs(member, index + 2))).toMatchObject({
+        answer: 'no',
+        reason: expect.stringContaining(difference),
+      })
+
+    // Without a session, only the count of an idle server shows anything.
+    const lost = loseEpochs(member, 1)
+    expect(await checkWhileBusy(lost, { hasLogin: false })).toMatchObject({ answer: 'unknown' })
+    const withoutLogin = (damage: Damage) => open({ zk1: damage }, { hasLogin: false }).ctx
+    expect(await checkMemberFiles(withoutLogin(lost), 'zk1')).toMatchObject({ answer: 'no' })
+    const doubtful = loseEpochs(member, 2)
+    expect(
+      await filesCompleteCheck({ ask: 'files-complete', members: ['zk1'] }, withoutLogin(doubtful), signal),
+    ).toMatchObject({
+      well: true,
+      warning: expect.stringContaining('could not be compared'),
+    })
+    expect((await backUp(open({ zk1: doubtful }, { hasLogin: false }), ['zk1'])).content).toMatchObject({
+      notComparedWithServer: expect.any(String),
+    })
+  })
+
+  test('that are incomplete have no vote, are not backed up, and keep their server running', async () => {
+    const { members, open, write, restart } = await startMembers()
+    await write(({ create }) => create('/app'))
+    await restart()
+    await write(({ create }) => create('/app/later'))
+    const served = await readServedTree((members[0] as EnsembleMember).connect)
+    const damage = (...names: readonly string[]) =>
+      open(
+        Object.fromEntries(
+          members.flatMap(member => (names.includes(member.name) ? [[member.name, loseEpochs(member, 1)]] : [])),
+        ),
+      )
+    const repair = expect.stringMatching(/restore --only zookeeper --node zk[12]$/)
+
+    const intact = open()
+    expect(await backUp(intact, all)).toMatchObject({ tree: served, absent: [] })
+    expect(intact.seen).toEqual({ sessions: 0, copies: 1 })
+
+    expect(await compareMembersZnodeByZnode(damage('zk1', 'zk2').ctx, all)).toMatchObject({
+      groups: [['zk3']],
+      incomplete: [{ name: 'zk1' }, { name: 'zk2' }],
+    })
+    const scope = { ctx: damage('zk1', 'zk2').ctx, masters: all }
+    expect(await membersHaveSameDataHealthCheck.ask(scope as never)).toMatchObject({
+      well: false,
+      saw: expect.stringContaining('files on zk1 and zk2 lack data'),
+      remedy: repair,
+    })
+    await expect(planZookeeperRebuild(damage('zk1', 'zk2').ctx, 'zk3', [])).rejects.toThrow('Only zk3 is known to have')
+
+    expect(await backUp(damage('zk1', 'zk2'), all)).toMatchObject({
+      tree: served,
+      absent: [],
+      content: { kind: 'zookeeper-files', from: 'zk3', warnings: [repair] },
+    })
+    const throughApi = await backUp(damage(...all), all)
+    expect(throughApi).toMatchObject({ tree: served, content: { kind: 'zookeeper-znodes' } })
+    expect(throughApi.absent).toEqual([
+      expect.objectContaining({ why: expect.stringContaining('zk1, zk2 and zk3 lack data') }),
+    ])
+
+    const { ctx } = damage('zk1')
+    expect(await filesCompleteCheck({ ask: 'files-complete', members: all }, ctx, signal)).toMatchObject({
+      well: false,
+      remedy: repair,
+    })
+    expect(await filesCompleteCheck({ ask: 'files-complete', members: ['zk2'] }, ctx, signal)).toMatchObject({
+      well: true,
+    })
+    expect(
+      await membersCanStartCheck({ ask: 'members-can-start', members: [{ node: 'zk1' }] }, ctx, signal),
+    ).toMatchObject({
+      well: false,
+      saw: expect.stringContaining('would lose data'),
+      remedy: repair,
+    })
+  })
+
+  test('of a single server are written anew while it serves', async () => {
+    const { members, open, write, restart } = await startMembers({ members: 1, settings: ['snapCount=20000'] })
+    const { dataDir, connect } = members[0] as EnsembleMember
+    await write(({ create }) => create('/app', 'kept'))
+    await expect(planZookeeperRebuild(open().ctx, 'zk1', [])).rejects.toThrow('nobody has a copy')
+    for (const name of readdirSync(join(dataDir, 'version-2'))) rmSync(join(dataDir, 'version-2', name))
+
+    expect(await checkMemberFiles(open().ctx, 'zk1')).toMatchObject({ answer: 'no' })
+    expect(await planZookeeperRebuild(open().ctx, 'zk1', [])).toMatchObject({ runbook: 'write-snapshot' })
+    const { ctx } = open()
+    const host = await ctx.hosts.host('zk1')
+    const fullHost = { ...host, run: async () => ({ exit: 0, stdout: '70000\n', stderr: '' }) }
+    const action = { do: 'write-snapshot', node: 'zk1' } as const
+    await expect(
+      writeSnapshotHandler.perform(
+        action,
+        { ...ctx, hosts: { ...ctx.hosts, host: async () => fullHost } },
+        stepContext,
+      ),
+    ).rejects.toThrow('for a snapshot')
+    await writeSnapshotHandler.perform(action, ctx, stepContext)
+    await restart()
+
+    expect(await readServedTree(connect)).toEqual(new Map([['/app', 'kept']]))
+  })
+
+  test('may have a gap before their snapshot, as after the leader has sent one', async () => {
+    const { ensemble, members, open, write, findLeader } = await startMembers({
+      tickTime: 300,
+      maxSessionTimeoutMs: 60_000,
+      jvmFlags: ['-Dzookeeper.forceSnapshotSync=true'],
+    })
+    await write(({ create }) => create('/app'))
+    const leader = await findLeader()
+    // Clients go to the first member.
+    const follower = members.findLast(member => member !== leader) as EnsembleMember
+    follower.freeze()
+    await expect.poll(async () => (await fetchFollowerCount(leader)) === 1).toBe(true)
+    await write(({ create }) => create('/app/missed'))
+    follower.thaw()
+    await expect.poll(async () => (await fetchFollowerCount(leader)) === 2).toBe(true)
+    await ensemble.serving()
+    await write(({ create }) => create('/app/later'))
+
+    expect(listDataFiles(follower).filter(name => name.startsWith('log'))).toHaveLength(1)
+    expect(await checkMemberFiles(open().ctx, follower.name)).toMatchObject({ answer: 'yes' })
+  })
+})
+
+async function fetchFollowerCount({ connect }: EnsembleMember): Promise<number> {
+  const socket = await connect(10_000)
+  socket.write('mntr')
+  return Number(/zk_synced_followers\t(\d+)/.exec((await socket.toArray()).join(''))?.[1])
+}
