@@ -1,10 +1,10 @@
 // Adds servers to an ensemble and removes them: the steps and gates of each move.
 
 import { formatFullList } from '../src/base/text/format.ts'
-import type { InstallationCopy, IsDeadCheck, MemberEdit, ServerList } from '../src/plan/actions/membership.ts'
+import type { InstallationCopy, MemberEdit } from '../src/plan/actions/membership.ts'
 import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, lane, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
-import type { Check } from '../src/plan/checks.ts'
+import type { Check, IsDeadCheck } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { listRollouts } from '../src/plan/estimate.ts'
 import {
@@ -18,6 +18,7 @@ import {
 } from '../src/plan/facts/membership-moves.ts'
 import { isVoter, listNames } from '../src/plan/facts/server-list.ts'
 import { type Note, toNoteFields } from '../src/plan/notes.ts'
+import type { ServerList } from '../src/plan/server-lines.ts'
 import type { Gate, NodeName, PlanPart, Stage, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
 import {

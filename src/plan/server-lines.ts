@@ -1,5 +1,26 @@
-// Writes a list of servers as lines of zoo.cfg, and compares two lists.
-import type { ListedServer, ServerList } from './actions/membership.ts'
+// A list of servers: its shape, its lines in zoo.cfg, and how two of them differ.
+import { z } from 'zod'
+import type { Immutable } from './types.ts'
+import { hostNameSchema, nodeNameSchema } from './values.ts'
+
+const portSchema = z.int().min(1).max(65535)
+
+/** A `server.N` line, with its group and weight. Without `group.N` lines, the group is 0. */
+const listedServerSchema = z.strictObject({
+  name: nodeNameSchema,
+  id: z.int().min(0),
+  host: hostNameSchema,
+  quorumPort: portSchema,
+  electionPort: portSchema,
+  clientHost: hostNameSchema.exactOptional(),
+  clientPort: portSchema.exactOptional(),
+  isObserver: z.boolean(),
+  group: z.int().min(0),
+  weight: z.int().min(0),
+})
+export type ListedServer = Immutable<z.infer<typeof listedServerSchema>>
+export type ServerList = readonly ListedServer[]
+export const serverListSchema = z.array(listedServerSchema)
 
 /** The part of a list that decides the quorums. */
 export type ServerRoles = readonly Pick<ListedServer, 'id' | 'isObserver' | 'group' | 'weight'>[]

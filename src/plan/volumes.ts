@@ -31,7 +31,7 @@ const schedulerZnodeSchema = z.strictObject({
 export type SchedulerZnode = Immutable<z.infer<typeof schedulerZnodeSchema>>
 
 /** The znodes of schedulers in a backup, and how they are restored. */
-const restoredZnodesSchema = z.strictObject({
+export const restoredZnodesSchema = z.strictObject({
   znodes: z.array(schedulerZnodeSchema),
   path: znodePathSchema,
   how: restoreModeSchema,
@@ -40,17 +40,12 @@ const restoredZnodesSchema = z.strictObject({
 })
 export type RestoredZnodes = Immutable<z.infer<typeof restoredZnodesSchema>>
 
-/** No scheduler would destroy a volume but the accepted ones, if these znodes were restored now. */
-export const volumesKeptCheckSchema = z.strictObject({
-  ask: z.literal('volumes-kept'),
-  restored: restoredZnodesSchema,
-  accepted: z.array(singleLineSchema),
-})
-
 /** What a plan does about volumes. */
 export interface VolumeGuard {
   readonly deactivate: readonly { readonly node: NodeName; readonly id: string }[]
-  readonly check: Immutable<z.infer<typeof volumesKeptCheckSchema>> | undefined
+  readonly check:
+    | { readonly ask: 'volumes-kept'; readonly restored: RestoredZnodes; readonly accepted: readonly string[] }
+    | undefined
   /** The services that can't be waited for. */
   readonly stayDown: readonly string[] | 'all'
 }

@@ -18,9 +18,8 @@ import {
   type ZooSettings,
 } from '../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../plan/actions/member.ts'
-import type { ServerList } from '../../plan/actions/membership.ts'
 import { changeNote, type Note } from '../../plan/notes.ts'
-import { hasGroups } from '../../plan/server-lines.ts'
+import { hasGroups, type ServerList } from '../../plan/server-lines.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { applyChanges, assertPeersCanFollow, reverseChange } from './configure/compatibility.ts'
 import { findRunningList } from './membership/reconfig.ts'

@@ -1,29 +1,12 @@
-// Schemas of the actions and checks that add servers to an ensemble, and remove them.
+// Schemas of the actions that add servers to an ensemble, and remove them.
 import { z } from 'zod'
+import { serverListSchema } from '../server-lines.ts'
 import type { Immutable } from '../types.ts'
 import { hostNameSchema, installCommandSchema, nodeNameSchema, nodePathSchema } from '../values.ts'
 
 const node = nodeNameSchema
 const nodes = z.array(node)
 const id = z.int().min(0)
-const port = z.int().min(1).max(65535)
-
-/** A `server.N` line, with its group and weight. Without `group.N` lines, the group is 0. */
-const listedServerSchema = z.strictObject({
-  name: node,
-  id,
-  host: hostNameSchema,
-  quorumPort: port,
-  electionPort: port,
-  clientHost: hostNameSchema.exactOptional(),
-  clientPort: port.exactOptional(),
-  isObserver: z.boolean(),
-  group: z.int().min(0),
-  weight: z.int().min(0),
-})
-export type ListedServer = Immutable<z.infer<typeof listedServerSchema>>
-export type ServerList = readonly ListedServer[]
-const list = z.array(listedServerSchema)
 
 /** The keys that a member gets in the cluster file. A new machine has all others in common with its `donor`. */
 const memberEditSchema = z.strictObject({
@@ -66,12 +49,12 @@ export const membershipActionSchemas = [
   z.strictObject({
     do: z.literal('set-server-list'),
     node,
-    list,
+    list: serverListSchema,
     donor: node.exactOptional(),
     onlyIfLeading: z.boolean().exactOptional(),
   }),
   /** ZooKeeper's own request, sent to one of `nodes`. */
-  z.strictObject({ do: z.literal('reconfig'), nodes, from: list, to: list }),
+  z.strictObject({ do: z.literal('reconfig'), nodes, from: serverListSchema, to: serverListSchema }),
   /** Stops and disables the server, and renames its myid. */
   z.strictObject({ do: z.literal('retire-server'), node }),
   /** `null` removes the member. Later plans give its `freedId` to no other. */
@@ -81,39 +64,4 @@ export const membershipActionSchemas = [
     edit: memberEditSchema.nullable(),
     freedId: id.exactOptional(),
   }),
-] as const
-
-/** Nothing answers the member `from` on the election port of a server that was dead when the plan was made. */
-const isDeadCheckSchema = z.strictObject({
-  ask: z.literal('server-is-dead'),
-  node,
-  from: node,
-  hosts: z.array(hostNameSchema),
-  port,
-})
-export type IsDeadCheck = Immutable<z.infer<typeof isDeadCheckSchema>>
-
-export const membershipCheckSchemas = [
-  isDeadCheckSchema,
-  /** It has no ZooKeeper data, and runs no server. */
-  z.strictObject({ ask: z.literal('machine-is-empty'), node }),
-  z.strictObject({ ask: z.literal('machine-has-files'), node, paths: z.array(nodePathSchema) }),
-  /** It runs with the JVM options of `model`. Once it `serves`, ports and logins are compared too. */
-  z.strictObject({ ask: z.literal('same-as-model'), node, model: node, serves: z.boolean() }),
-  /** They reach each other at the addresses and ports of the list. */
-  z.strictObject({ ask: z.literal('servers-can-elect'), nodes, list }),
-  /** On its disk, each has one of these lists. */
-  z.strictObject({ ask: z.literal('servers-have-lists'), nodes, lists: z.array(list) }),
-  /** Without it, the others of `nodes` are a quorum of each list, unless the outage was accepted. */
-  z.strictObject({
-    ask: z.literal('server-can-stop'),
-    node,
-    nodes,
-    lists: z.array(list),
-    isOutageAccepted: z.boolean(),
-  }),
-  /** It is in sync, or can't join before more of `nodes` have its list. */
-  z.strictObject({ ask: z.literal('server-has-joined'), node, nodes, list }),
-  /** They serve in the roles that the list gives them, and have the same data. */
-  z.strictObject({ ask: z.literal('servers-in-sync'), nodes, list }),
 ] as const

@@ -1,7 +1,6 @@
 // The moves by which the servers of an ensemble get another list, and what holds during each.
 
-import type { ServerList } from '../actions/membership.ts'
-import { haveSameRoles } from '../server-lines.ts'
+import { haveSameRoles, type ServerList } from '../server-lines.ts'
 import type { NodeName } from '../types.ts'
 import { isVoter, keepsQuorumWithout } from './server-list.ts'
 

@@ -1,7 +1,6 @@
 // Edits a list of servers, and decides what its quorums are.
 
-import type { ListedServer, ServerList } from '../actions/membership.ts'
-import { hasGroups, listVoters } from '../server-lines.ts'
+import { hasGroups, type ListedServer, listVoters, type ServerList } from '../server-lines.ts'
 import type { NodeName } from '../types.ts'
 import { containsQuorum } from './quorum.ts'
 

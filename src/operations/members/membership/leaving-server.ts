@@ -9,7 +9,8 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { parseHostNetwork, probePortsScript, toProbeArgument } from '../../../cluster/host/port-probes.ts'
 import { normalizeHost } from '../../../formats/zookeeper/zoo-cfg.ts'
-import type { IsDeadCheck, ListedServer } from '../../../plan/actions/membership.ts'
+import type { IsDeadCheck } from '../../../plan/checks.ts'
+import type { ListedServer } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 const listClientsScript = readScript(import.meta, 'scripts/list-clients.sh')

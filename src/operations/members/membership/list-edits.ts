@@ -12,13 +12,13 @@ import {
   parseZooCfgServers,
   type ZooSettings,
 } from '../../../formats/zookeeper/zoo-cfg.ts'
-import type { ServerList } from '../../../plan/actions/membership.ts'
 import {
   describeServerRoles,
   formatGroupKeys,
   formatServerLine,
   formatServerList,
   haveSameRoles,
+  type ServerList,
 } from '../../../plan/server-lines.ts'
 
 export const listKeyPattern = /^(server|group|weight)\.\d+$/

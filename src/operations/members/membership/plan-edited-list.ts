@@ -13,9 +13,16 @@ import {
 } from '../../../cluster/ensemble/identity.ts'
 import { compareWithMember, type ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
 import type { ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
-import type { ListedServer, MemberEdit, ServerList } from '../../../plan/actions/membership.ts'
+import type { MemberEdit } from '../../../plan/actions/membership.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { describeServerRoles, formatServerLine, hasGroups, haveSameRoles } from '../../../plan/server-lines.ts'
+import {
+  describeServerRoles,
+  formatServerLine,
+  hasGroups,
+  haveSameRoles,
+  type ListedServer,
+  type ServerList,
+} from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { isServing, sortMembersByRole } from '../order.ts'
 import { identifyMachine, resolveOnMember } from './new-machine.ts'

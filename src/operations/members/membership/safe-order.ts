@@ -4,7 +4,6 @@
 import { refusedError } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
-import type { ListedServer, ServerList } from '../../../plan/actions/membership.ts'
 import {
   applyMove,
   listLeaderLists,
@@ -22,7 +21,13 @@ import {
   withoutServer,
   withServer,
 } from '../../../plan/facts/server-list.ts'
-import { describeListEdits, haveSameRoles, listVoters } from '../../../plan/server-lines.ts'
+import {
+  describeListEdits,
+  haveSameRoles,
+  type ListedServer,
+  listVoters,
+  type ServerList,
+} from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 export type MembershipChange =

@@ -9,9 +9,8 @@ import { refuseIfSettingsChanged } from '../../../cluster/discovery/changed-sett
 import { refuseForContainers } from '../../../cluster/ensemble/container/refusals.ts'
 import type { ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
 import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
-import type { ListedServer, ServerList } from '../../../plan/actions/membership.ts'
 import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
-import { haveSameRoles } from '../../../plan/server-lines.ts'
+import { haveSameRoles, type ListedServer, type ServerList } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { isServing, type MemberWithRole, sortMembersByRole } from '../order.ts'
 

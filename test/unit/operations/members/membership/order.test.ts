@@ -11,10 +11,9 @@ import {
   type MembershipChange,
   orderMembershipChanges,
 } from '../../../../../src/operations/members/membership/safe-order.ts'
-import type { ListedServer } from '../../../../../src/plan/actions/membership.ts'
 import { causesOutage } from '../../../../../src/plan/facts/membership-moves.ts'
 import { isQuorum, listNames } from '../../../../../src/plan/facts/server-list.ts'
-import { listVoters } from '../../../../../src/plan/server-lines.ts'
+import { type ListedServer, listVoters } from '../../../../../src/plan/server-lines.ts'
 import fc from '../../../../utils/fast-check.ts'
 import { fakeEnsemble } from '../../../cluster/ensemble/fake-ensemble.ts'
 import { type ModelStart, playPlan, server } from './quorum-model.ts'

@@ -1,7 +1,7 @@
 // Plays the steps of a plan on a model of ZooKeeper's servers. It shares no code with the planner.
 
-import type { ListedServer, ServerList } from '../../../../../src/plan/actions/membership.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
+import type { ListedServer, ServerList } from '../../../../../src/plan/server-lines.ts'
 
 export const server = (id: number, role: Partial<ListedServer> = {}): ListedServer => ({
   ...{ name: `zk${id}`, id, host: `zk${id}`, quorumPort: 2888, electionPort: 3888 },

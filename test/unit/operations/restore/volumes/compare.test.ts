@@ -5,7 +5,8 @@ import { getVolumeFolder } from '../../../../../src/clients/mesos/reservations.t
 import { mayLeadToSchedulerZnode, readSchedulerZnode } from '../../../../../src/cluster/dcos/scheduler-znodes.ts'
 import { compareVolumes, findVolumesAtRisk } from '../../../../../src/cluster/dcos/volumes.ts'
 import { fetchVolumes } from '../../../../../src/cluster/discovery/volumes.ts'
-import { type RestoredZnodes, volumesKeptCheckSchema } from '../../../../../src/plan/volumes.ts'
+import { checkSchema } from '../../../../../src/plan/checks.ts'
+import type { RestoredZnodes } from '../../../../../src/plan/volumes.ts'
 import { type FakeContext, fakeContext } from '../../../../utils/fake-world.ts'
 import fc from '../../../../utils/fast-check.ts'
 import {
@@ -234,7 +235,7 @@ test('whatever a znode holds, it is read without an error, and fits into a plan'
         const from = at % (whole.length + 1)
         const data = Buffer.concat([whole.subarray(0, from), bytes, whole.subarray(from + cut)])
         const restored = { znodes: [readSchedulerZnode(path, () => data)], path: '/', how: 'mirror' }
-        volumesKeptCheckSchema.parse({ ask: 'volumes-kept', restored, accepted: [] })
+        checkSchema.parse({ ask: 'volumes-kept', restored, accepted: [] })
       },
     ),
     { numRuns: 2000 },
