@@ -3,26 +3,22 @@
 import { withRecordingOfWrittenBackup } from '../backup/copy/lost-backups.ts'
 import { withRecordingOfBackupRemoval } from '../backup/copy/remove.ts'
 import { takeBackupHandler } from '../backup/create/take-backup.ts'
-import { startServiceAfterCopyHandler, stopCopyAndRestartServiceHandler } from '../backup/objects/stop-copy-restart.ts'
-import { abortStaleUploadsHandler } from '../backup/prune/discard-uploads.ts'
-import {
-  removeExpiredBackupHandler,
-  removeIncompleteBackupHandler,
-  removeNamedBackupHandler,
-} from '../backup/prune/remove-backup.ts'
+import { copyStoppedHandler, startAgainHandler } from '../backup/objects/stop-copy-restart.ts'
+import { discardUploadsHandler } from '../backup/prune/discard-uploads.ts'
+import { removeBackupHandler, removeLeftoverHandler, removeNamedBackupHandler } from '../backup/prune/remove-backup.ts'
 import { signBackupHandler } from '../backup/sign/sign-backup.ts'
 import type { ActionHandler, ClusterContext } from '../cluster/context/cluster-context.ts'
 import { recordNodeFacts } from '../cluster/discovery/node-records.ts'
 import type { ActionHandlerMap } from '../engine/ports.ts'
 import { cancelDeploymentHandler } from '../operations/apps/cancel-deployment.ts'
-import { removeAppHandler, rollBackAppVersionHandler, scaleAppHandler } from '../operations/apps/deploy/change-app.ts'
+import { removeAppHandler, returnToVersionHandler, scaleAppHandler } from '../operations/apps/deploy/change-app.ts'
 import { putGroupHandler, removeGroupHandler } from '../operations/apps/deploy/change-group.ts'
 import { retryOnDeploymentLimit } from '../operations/apps/deploy/deployment-limit.ts'
 import { putAppHandler } from '../operations/apps/deploy/put-app.ts'
-import { startNewVersionBesideOldHandler } from '../operations/apps/deploy/start-beside.ts'
+import { startBesideHandler } from '../operations/apps/deploy/start-beside.ts'
 import { freeDiskHandler } from '../operations/disk/free-disk.ts'
 import { deleteServiceZnodesHandler } from '../operations/frameworks/delete-service-znodes.ts'
-import { destroyVolumesHandler, unreserveResourcesHandler } from '../operations/frameworks/free-reserved-resources.ts'
+import { destroyVolumesHandler, unreserveHandler } from '../operations/frameworks/free-reserved-resources.ts'
 import { addSdkPlanStateToStallErrors } from '../operations/frameworks/plans-complete-gate.ts'
 import { rebootNodeHandler, runCommandHandler } from '../operations/maintain/steps.ts'
 import { editClusterFileHandler } from '../operations/members/cluster-file.ts'
@@ -45,7 +41,7 @@ import { markAgentGoneHandler } from '../operations/nodes/mark-agent-gone.ts'
 import { restoreExhibitorTlsHandler } from '../operations/nodes/reinstall/exhibitor-tls.ts'
 import { installNodeHandler } from '../operations/nodes/reinstall/install-node.ts'
 import { retireIamMemberHandler } from '../operations/nodes/reinstall/retire-iam-member.ts'
-import { restartNodeServicesHandler } from '../operations/nodes/restart-node-services.ts'
+import { restartNodeHandler } from '../operations/nodes/restart-node-services.ts'
 import { saveMasterDataHandler } from '../operations/recover/master-data.ts'
 import { writeMasterListHandler } from '../operations/recover/master-list.ts'
 import {
@@ -56,27 +52,27 @@ import {
 } from '../operations/recover/node-steps.ts'
 import { putDataInPlaceHandler } from '../operations/recover/put-data-in-place.ts'
 import { restoreMasterFilesHandler } from '../operations/recover/restore-master-files.ts'
-import { stageSurvivorDataHandler } from '../operations/recover/stage-survivor-data.ts'
+import { laySurvivorDataHandler } from '../operations/recover/stage-survivor-data.ts'
 import { restartCalicoHandler } from '../operations/restore/etcd/calico.ts'
 import { restoreEtcdV2KeysHandler } from '../operations/restore/etcd/restore-v2-keys.ts'
-import { stageEtcdDataHandler } from '../operations/restore/etcd/stage-etcd-data.ts'
+import { layEtcdImageHandler } from '../operations/restore/etcd/stage-etcd-data.ts'
 import { reloadIamHandler, restoreIamHandler, saveIamHandler } from '../operations/restore/iam/steps.ts'
 import { putJobHandler, removeJobHandler } from '../operations/restore/jobs/put-job.ts'
-import { stageReplicatedLogsHandler } from '../operations/restore/replicated-log/stage-replicated-logs.ts'
+import { layLogImageHandler } from '../operations/restore/replicated-log/stage-replicated-logs.ts'
 import { restoreSubtreeHandler } from '../operations/restore/subtree/restore-subtree.ts'
-import { startServiceAfterSwapHandler } from '../operations/restore/swap/start-after-swap.ts'
-import { stopServiceForSwapHandler } from '../operations/restore/swap/stop-for-swap.ts'
+import { startAfterSwapHandler } from '../operations/restore/swap/start-after-swap.ts'
+import { stopForSwapHandler } from '../operations/restore/swap/stop-for-swap.ts'
 import { swapDataHandler } from '../operations/restore/swap/swap-data.ts'
-import { installZookeeperUnitHandler } from '../operations/restore/zookeeper/members-ready-gate.ts'
-import { stageEmptyZookeeperHandler } from '../operations/restore/zookeeper/stage-empty-zookeeper.ts'
-import { stageRestoredZookeeperDataHandler } from '../operations/restore/zookeeper/stage-zookeeper-data.ts'
+import { giveZookeeperUnitHandler } from '../operations/restore/zookeeper/members-ready-gate.ts'
+import { layEmptyZookeeperHandler } from '../operations/restore/zookeeper/stage-empty-zookeeper.ts'
+import { layZookeeperImageHandler } from '../operations/restore/zookeeper/stage-zookeeper-data.ts'
 import { writeSnapshotHandler } from '../operations/restore/zookeeper/write-snapshot.ts'
-import { backUpAfterMastersUpgradedHandler, copyUpgradeBackupToStoresHandler } from '../operations/upgrade/backups.ts'
+import { copyBackupHandler, takeSecondBackupHandler } from '../operations/upgrade/backups.ts'
 import {
   generateBundleHandler,
-  removeOthersWritePermissionHandler,
-  saveRunningConfigHandler,
-  serveBundleToNewNodesHandler,
+  keepConfigHandler,
+  protectServedFilesHandler,
+  serveBundleHandler,
 } from '../operations/upgrade/bundle/steps.ts'
 import { rehearseNodeHandler } from '../operations/upgrade/rehearsal/rehearse-node.ts'
 import { upgradeNodeHandler } from '../operations/upgrade/upgrade-node.ts'
@@ -98,18 +94,18 @@ export const withNodeFactsRecorded = <D extends Action['do']>(
 
 export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'take-backup': withRecordingOfWrittenBackup(takeBackupHandler),
-  'take-second-backup': backUpAfterMastersUpgradedHandler,
-  'copy-backup': copyUpgradeBackupToStoresHandler,
-  'copy-stopped': stopCopyAndRestartServiceHandler,
-  'start-again': startServiceAfterCopyHandler,
-  'protect-served-files': removeOthersWritePermissionHandler,
-  'keep-config': saveRunningConfigHandler,
+  'take-second-backup': takeSecondBackupHandler,
+  'copy-backup': copyBackupHandler,
+  'copy-stopped': copyStoppedHandler,
+  'start-again': startAgainHandler,
+  'protect-served-files': protectServedFilesHandler,
+  'keep-config': keepConfigHandler,
   'generate-bundle': generateBundleHandler,
-  'serve-bundle': serveBundleToNewNodesHandler,
+  'serve-bundle': serveBundleHandler,
   'restore-subtree': restoreSubtreeHandler,
   'upgrade-node': withNodeFactsRecorded(upgradeNodeHandler, ({ node }) => [node]),
   'rehearse-node': rehearseNodeHandler,
-  'restart-node': withNodeFactsRecorded(restartNodeServicesHandler, ({ node }) => [node]),
+  'restart-node': withNodeFactsRecorded(restartNodeHandler, ({ node }) => [node]),
   'configure-member': withNodeFactsRecorded(configureMemberHandler, ({ node }) => [node]),
   'install-zookeeper': installZookeeperHandler,
   'copy-installation': copyInstallationHandler,
@@ -137,7 +133,7 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'save-master-data': saveMasterDataHandler,
   'restore-master-files': restoreMasterFilesHandler,
   'prepare-data-folders': prepareDataFoldersHandler,
-  'lay-survivor-data': stageSurvivorDataHandler,
+  'lay-survivor-data': laySurvivorDataHandler,
   'put-data-in-place': putDataInPlaceHandler,
   'reset-cluster-id': resetClusterIdHandler,
   'write-master-list': writeMasterListHandler,
@@ -148,34 +144,34 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'put-group': retryOnDeploymentLimit(putGroupHandler),
   'remove-group': retryOnDeploymentLimit(removeGroupHandler),
   'remove-app': retryOnDeploymentLimit(removeAppHandler),
-  'start-beside': retryOnDeploymentLimit(startNewVersionBesideOldHandler),
+  'start-beside': retryOnDeploymentLimit(startBesideHandler),
   'scale-app': retryOnDeploymentLimit(scaleAppHandler),
   'cancel-deployment': cancelDeploymentHandler,
-  'return-to-version': retryOnDeploymentLimit(rollBackAppVersionHandler),
+  'return-to-version': retryOnDeploymentLimit(returnToVersionHandler),
   'put-job': putJobHandler,
   'remove-job': removeJobHandler,
-  'remove-backup': removeExpiredBackupHandler,
-  'remove-leftover': removeIncompleteBackupHandler,
+  'remove-backup': removeBackupHandler,
+  'remove-leftover': removeLeftoverHandler,
   'sign-backup': signBackupHandler,
   'remove-named-backup': withRecordingOfBackupRemoval(removeNamedBackupHandler),
-  'discard-uploads': abortStaleUploadsHandler,
-  'lay-zookeeper-image': stageRestoredZookeeperDataHandler,
-  'lay-kept-zookeeper': stageRestoredZookeeperDataHandler,
-  'lay-log-image': stageReplicatedLogsHandler,
-  'lay-etcd-image': stageEtcdDataHandler,
+  'discard-uploads': discardUploadsHandler,
+  'lay-zookeeper-image': layZookeeperImageHandler,
+  'lay-kept-zookeeper': layZookeeperImageHandler,
+  'lay-log-image': layLogImageHandler,
+  'lay-etcd-image': layEtcdImageHandler,
   'restore-etcd-v2-keys': restoreEtcdV2KeysHandler,
   'restart-calico': restartCalicoHandler,
   'save-iam': saveIamHandler,
   'restore-iam': restoreIamHandler,
   'reload-iam': reloadIamHandler,
-  'lay-empty-zookeeper': stageEmptyZookeeperHandler,
-  'give-zookeeper-unit': installZookeeperUnitHandler,
-  'stop-for-swap': withNodeFactsRecorded(stopServiceForSwapHandler, ({ masters }) => masters),
+  'lay-empty-zookeeper': layEmptyZookeeperHandler,
+  'give-zookeeper-unit': giveZookeeperUnitHandler,
+  'stop-for-swap': withNodeFactsRecorded(stopForSwapHandler, ({ masters }) => masters),
   'swap-data': swapDataHandler,
-  'start-after-swap': startServiceAfterSwapHandler,
+  'start-after-swap': startAfterSwapHandler,
   'mark-agent-gone': markAgentGoneHandler,
   'destroy-volumes': destroyVolumesHandler,
-  unreserve: unreserveResourcesHandler,
+  unreserve: unreserveHandler,
   'delete-service-znodes': deleteServiceZnodesHandler,
   'free-disk': freeDiskHandler,
 }

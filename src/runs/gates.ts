@@ -5,12 +5,8 @@ import { filesCompleteCheck } from '../cluster/gates/files-complete.ts'
 import { clusterGateChecks } from '../cluster/gates/index.ts'
 import { mastersReachAgentCheck } from '../cluster/gates/registration.ts'
 import type { GateCheckerMap } from '../engine/ports.ts'
-import {
-  appGetsMarathonLbTrafficCheck,
-  appsDeployedAndHealthyCheck,
-  waitForCanaryApprovalCheck,
-} from '../operations/apps/deploy/gates.ts'
-import { sdkPlansCompleteCheck } from '../operations/frameworks/plans-complete-gate.ts'
+import { appsSettledCheck, getsTrafficCheck, operatorAgreesCheck } from '../operations/apps/deploy/gates.ts'
+import { plansCompleteCheck } from '../operations/frameworks/plans-complete-gate.ts'
 import {
   appsSpreadCheck,
   dockerSupportedCheck,
@@ -54,51 +50,51 @@ import { applicationsStoppedCheck } from '../operations/restore/applications/app
 import { calicoNetworkCheck } from '../operations/restore/etcd/calico-network-gate.ts'
 import { etcdRestoredCheck } from '../operations/restore/etcd/etcd-restored-gate.ts'
 import { iamAnswersCheck, iamRestoredCheck } from '../operations/restore/iam/gates.ts'
-import { subtreeMatchesBackupCheck } from '../operations/restore/subtree/subtree-matches-backup-gate.ts'
-import { mastersReadyForDataSwapCheck } from '../operations/restore/swap/ready-for-swap-gate.ts'
-import { restoredDataServedCheck } from '../operations/restore/swap/restored-data-serves-gate.ts'
+import { subtreeAsBackupCheck } from '../operations/restore/subtree/subtree-matches-backup-gate.ts'
+import { readyForSwapCheck } from '../operations/restore/swap/ready-for-swap-gate.ts'
+import { restoredDataServesCheck } from '../operations/restore/swap/restored-data-serves-gate.ts'
 import { volumesKeptCheck } from '../operations/restore/volumes/volumes-kept-gate.ts'
 import { appsRestartedCheck } from '../operations/restore/zookeeper/apps-restarted-gate.ts'
-import { rebuiltMemberSyncedCheck } from '../operations/restore/zookeeper/member-synced-gate.ts'
-import { membersReadyForRestoreCheck } from '../operations/restore/zookeeper/members-ready-gate.ts'
+import { memberIsFilledCheck } from '../operations/restore/zookeeper/member-synced-gate.ts'
+import { membersReadyCheck } from '../operations/restore/zookeeper/members-ready-gate.ts'
 import type { Check } from '../plan/checks.ts'
-import { agentsAndAppsMatchBaselineCheck } from './rollout/as-before-gate.ts'
+import { asBeforeCheck } from './rollout/as-before-gate.ts'
 import { healthyBeforeTurnCheck, hookPassesCheck, stillHealthyCheck } from './rollout/still-healthy-gates.ts'
 import {
   appsNoWorseCheck,
-  canDrainAndNoteTasksCheck,
+  canDrainCheck,
   canLoseTasksCheck,
   tasksReturnCheck,
-  tasksSurviveAndNoteCheck,
+  tasksSurviveCheck,
 } from './rollout/task-gates.ts'
 import { tasksKeptCheck } from './rollout/tasks-kept-gate.ts'
 
 export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   ...clusterGateChecks,
   'apps-no-worse': appsNoWorseCheck,
-  'as-before': agentsAndAppsMatchBaselineCheck,
-  'can-drain': canDrainAndNoteTasksCheck,
+  'as-before': asBeforeCheck,
+  'can-drain': canDrainCheck,
   'can-lose-tasks': canLoseTasksCheck,
-  'tasks-survive': tasksSurviveAndNoteCheck,
+  'tasks-survive': tasksSurviveCheck,
   'tasks-kept': tasksKeptCheck,
   'still-healthy': stillHealthyCheck,
   'healthy-before-turn': healthyBeforeTurnCheck,
   'hook-passes': hookPassesCheck,
-  'apps-settled': appsDeployedAndHealthyCheck,
-  'plans-complete': sdkPlansCompleteCheck,
-  'gets-traffic': appGetsMarathonLbTrafficCheck,
-  'operator-agrees': waitForCanaryApprovalCheck,
+  'apps-settled': appsSettledCheck,
+  'plans-complete': plansCompleteCheck,
+  'gets-traffic': getsTrafficCheck,
+  'operator-agrees': operatorAgreesCheck,
   'applications-stopped': applicationsStoppedCheck,
   'volumes-kept': volumesKeptCheck,
   'apps-restarted': appsRestartedCheck,
-  'subtree-as-backup': subtreeMatchesBackupCheck,
-  'restored-data-serves': restoredDataServedCheck,
+  'subtree-as-backup': subtreeAsBackupCheck,
+  'restored-data-serves': restoredDataServesCheck,
   'etcd-restored': etcdRestoredCheck,
   'calico-network': calicoNetworkCheck,
   'old-masters-silent': oldMastersSilentCheck,
   'iam-answers': iamAnswersCheck,
   'iam-restored': iamRestoredCheck,
-  'members-ready': membersReadyForRestoreCheck,
+  'members-ready': membersReadyCheck,
   'member-can-stop': memberCanStopCheck,
   'members-serve': membersServeCheck,
   'members-can-upgrade': membersCanUpgradeCheck,
@@ -127,8 +123,8 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'machine-registered': machineRegisteredCheck,
   'apps-spread': appsSpreadCheck,
   'kafka-in-sync': kafkaInSyncCheck,
-  'ready-for-swap': mastersReadyForDataSwapCheck,
-  'member-is-filled': rebuiltMemberSyncedCheck,
+  'ready-for-swap': readyForSwapCheck,
+  'member-is-filled': memberIsFilledCheck,
   'agents-returned': agentsReturnedCheck,
   'marathon-knows-tasks': marathonKnowsTasksCheck,
   'marathon-recovered': marathonRecoveredCheck,

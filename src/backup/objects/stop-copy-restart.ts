@@ -29,7 +29,7 @@ const keepCopySeconds = 6 * 3600
 const giveUpAfterMs = 120_000
 const requestTimeoutMs = 60_000
 
-export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
+export const copyStoppedHandler: ActionHandler<'copy-stopped'> = {
   async probe({ node, service }, ctx, { run, part: partId, attempt }) {
     const host = await ctx.hosts.host(node)
     if ((await getNodeStepState(host, { run, part: partIdForAttempt(partId, attempt) })).state === 'running')
@@ -73,7 +73,7 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
 }
 
 /** Starts the stopped service again. Always runs after the copy, even if the copy failed. */
-export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
+export const startAgainHandler: ActionHandler<'start-again'> = {
   /** Always run the step, because the timer must be disarmed too. Starting and disarming are both idempotent. */
   probe: async () => 'absent',
 

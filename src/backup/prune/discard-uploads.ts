@@ -7,7 +7,7 @@ import type { BackupListing } from '../../store/catalog.ts'
 import type { ClusterNameAndId } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
 
-export const abortStaleUploadsHandler: ActionHandler<'discard-uploads'> = {
+export const discardUploadsHandler: ActionHandler<'discard-uploads'> = {
   probe: async (action, ctx) => ((await findStaleUploads(action, ctx)).length > 0 ? 'absent' : 'in-place'),
 
   async perform(action, ctx) {

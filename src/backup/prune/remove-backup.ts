@@ -26,7 +26,7 @@ async function probeBackupFolder(
   return 'in-place'
 }
 
-export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
+export const removeBackupHandler: ActionHandler<'remove-backup'> = {
   probe: probeBackupFolder,
 
   async perform({ backup, rules, store: storeLocation }, ctx, { log }) {
@@ -61,7 +61,7 @@ export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
   },
 }
 
-export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
+export const removeLeftoverHandler: ActionHandler<'remove-leftover'> = {
   async probe({ backup, store: storeLocation }, ctx) {
     const store = await openStoreNamedInPlan(ctx, storeLocation)
     return (await hasRemains(store, getBackupFolder(ctx.file.cluster, backup))) ? 'absent' : 'in-place'

@@ -63,7 +63,7 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
 }
 
 /** Passes once Mesos lists a reinstalled agent by the id on its disk, and by no other. */
-export const reinstalledAgentJoinedCheck: GateCheck<'agent-joined'> = async ({ node }, ctx) => {
+export const agentJoinedCheck: GateCheck<'agent-joined'> = async ({ node }, ctx) => {
   const wanted = 'registered with the id on its disk'
   const agentIdOnDisk = (
     await runAsRootOnNode(ctx, node, agentIdScript, { purpose: "reading the agent's id", timeoutMs: 15_000 })
@@ -82,7 +82,7 @@ export const reinstalledAgentJoinedCheck: GateCheck<'agent-joined'> = async ({ n
  * Passes once Mesos no longer waits for the agent to register again. If it is marked gone before that, no framework
  * learns that its tasks have ended, so none replaces them (MESOS-9739).
  */
-export const agentNotAwaitingReregistrationCheck: GateCheck<'agent-not-awaited'> = async ({ id }, ctx) => {
+export const agentNotAwaitedCheck: GateCheck<'agent-not-awaited'> = async ({ id }, ctx) => {
   const expectedText = 'unreachable, ten minutes after the change of leader'
   const { agents } = await fetchAgents(ctx)
   return agents.some(candidate => candidate.id === id && isAwaitingReregistration(candidate))
@@ -90,7 +90,7 @@ export const agentNotAwaitingReregistrationCheck: GateCheck<'agent-not-awaited'>
     : { well: true, saw: 'it does not', wanted: expectedText }
 }
 
-export const agentDrainStateCheck: GateCheck<'agent-standing'> = async (check, ctx) => {
+export const agentStandingCheck: GateCheck<'agent-standing'> = async (check, ctx) => {
   const { node, is: expectedState } = check
   const { mesos: mesosClient, id, agentStatus } = await fetchAgentStatus(ctx, check)
   if (agentStatus === expectedState) return { well: true, saw: agentStatus, wanted: expectedState }

@@ -25,7 +25,7 @@ import {
 } from '../discovery/unreachable-agents.ts'
 import type { GateCheck } from './checker.ts'
 
-export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
+export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   { wanted: wantedNames },
   ctx,
   _signal,

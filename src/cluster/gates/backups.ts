@@ -30,7 +30,7 @@ export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ct
 /** If two machines' clocks differ by more than this, the age of a backup can't be determined. */
 const maxSkewSeconds = 300
 
-export const freshBackupCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ctx, _signal, _again, runInfo) =>
+export const backupFreshCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ctx, _signal, _again, runInfo) =>
   runInfo?.run === undefined ? checkNewestBackup(ctx, atMost) : checkOwnBackup(ctx, runInfo.run, atMost)
 
 async function checkNewestBackup(ctx: ClusterContext, maxAgeSeconds: number): Promise<CheckVerdict> {

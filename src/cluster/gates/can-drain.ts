@@ -17,7 +17,7 @@ type Machine = { readonly hostname?: string | undefined; readonly ip?: string | 
 const isMachineOf = ({ hostname, address }: MesosAgent, machine: Machine): boolean =>
   machine.ip === address && machine.hostname?.toLowerCase() === hostname?.toLowerCase()
 
-export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, _signal, _isRetry, run) => {
+export const checkCanDrain: GateCheck<'can-drain'> = async (check, ctx, _signal, _isRetry, run) => {
   const wanted = 'no maintenance schedule, and a connected scheduler for every task'
   const leader = await findLeadingMaster(ctx)
   const mesos = createNodeServiceHttpClient(ctx, leader, 'mesos')

@@ -34,7 +34,7 @@ const isInKeptFile = ({ suggestion }: UnitProblem): boolean =>
   'fileToEdit' in suggestion &&
   !suggestion.fileToEdit.startsWith(`${dcosInstallDir}/`)
 
-export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
+export const attributesKeptCheck: GateCheck<'attributes-kept'> = async (
   { node, version, reinstalls, onlyIdentity: checksOnlyIdentity },
   ctx,
 ) => {

@@ -78,5 +78,5 @@ export async function checkNodesPassDcosChecks(
   return { ...verdict, ...(warning && { warning }) }
 }
 
-export const mastersPassDcosChecksCheck: GateCheck<'node-checks'> = ({ masters, except }, ctx) =>
+export const nodeChecksCheck: GateCheck<'node-checks'> = ({ masters, except }, ctx) =>
   checkNodesPassDcosChecks(ctx, masters, { lacksMaster: except !== undefined })

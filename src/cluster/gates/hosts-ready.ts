@@ -31,7 +31,7 @@ const staysReadyMs = 10 * 60_000
 export const wasHostJustReady = (ctx: ClusterContext, agent: NodeName): boolean =>
   performance.now() - (getReadyTimes(ctx).get(agent) ?? Number.NEGATIVE_INFINITY) < staysReadyMs
 
-export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ masters: masterNames }, ctx) => {
+export const hostsReadyCheck: GateCheck<'hosts-ready'> = async ({ masters: masterNames }, ctx) => {
   // Without a leader, the sample would only be empty.
   await findLeadingMaster(ctx)
   const { agents: sampledAgents, sampleNote } = await sampleAgents(ctx)
@@ -114,7 +114,7 @@ async function findHostProblems(
   return [...plannedRebootProblems, ...stepProblems, ...healthProblems]
 }
 
-export const upgradeScriptReachableCheck: GateCheck<'script-reachable'> = (
+export const scriptReachableCheck: GateCheck<'script-reachable'> = (
   { nodes: plannedNodes, script },
   ctx,
   _signal,

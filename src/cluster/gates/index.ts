@@ -3,57 +3,52 @@
 import type { GateCheckerMap } from '../../engine/ports.ts'
 import type { Check } from '../../plan/checks.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import {
-  agentDrainStateCheck,
-  agentNotAwaitingReregistrationCheck,
-  agentRegisteredCheck,
-  reinstalledAgentJoinedCheck,
-} from './agent-registered.ts'
-import { allAgentsRegisteredCheck } from './agents-registered.ts'
-import { freshBackupCheck, storeWritableCheck } from './backups.ts'
-import { agentCanStartCheck, mastersCanStartCheck, servicesCanStartCheck } from './can-start.ts'
+import { agentJoinedCheck, agentNotAwaitedCheck, agentRegisteredCheck, agentStandingCheck } from './agent-registered.ts'
+import { agentsRegisteredCheck } from './agents-registered.ts'
+import { backupFreshCheck, storeWritableCheck } from './backups.ts'
+import { attributesKeptCheck, mastersCanStartCheck, servicesCanStartCheck } from './can-start.ts'
 import { databasesHealthyCheck, etcdRunsCheck } from './databases-healthy.ts'
-import { mastersPassDcosChecksCheck } from './dcos-checks.ts'
-import { hostsReadyForUpgradeCheck, upgradeScriptReachableCheck } from './hosts-ready.ts'
-import { nodeHealthyCheck, sameVersionCheck } from './installed-version.ts'
+import { nodeChecksCheck } from './dcos-checks.ts'
+import { hostsReadyCheck, scriptReachableCheck } from './hosts-ready.ts'
+import { nodeIsWellCheck, oneVersionCheck } from './installed-version.ts'
 import { marathonAnswersCheck, marathonConnectedCheck } from './marathon.ts'
 import { mastersCanLeadCheck } from './masters-can-lead.ts'
 import { oneMesosLeaderCheck, registrarRecoveredCheck } from './mesos-masters.ts'
 import { noDeploymentsCheck } from './no-deployments.ts'
 import { noRunningStepCheck } from './no-running-step.ts'
-import { otherMastersHealthyCheck, otherMembersInSyncCheck } from './other-masters-healthy.ts'
+import { othersAreWellCheck, othersCanFillCheck } from './other-masters-healthy.ts'
 import { overlaySubnetsCheck } from './overlay-subnets.ts'
 import { serviceAnswersCheck } from './service-answers.ts'
-import { exhibitorAllServingCheck, offlineBackupPossibleCheck, zookeeperQuorumCheck } from './zookeeper-quorum.ts'
+import { allServingCheck, zookeeperAtRestCheck, zookeeperQuorumCheck } from './zookeeper-quorum.ts'
 
 const checks = {
-  'all-serving': exhibitorAllServingCheck,
+  'all-serving': allServingCheck,
   'one-mesos-leader': oneMesosLeaderCheck,
   'registrar-recovered': registrarRecoveredCheck,
   'zookeeper-quorum': zookeeperQuorumCheck,
-  'zookeeper-at-rest': offlineBackupPossibleCheck,
+  'zookeeper-at-rest': zookeeperAtRestCheck,
   'no-deployments': noDeploymentsCheck,
-  'agents-registered': allAgentsRegisteredCheck,
-  'one-version': sameVersionCheck,
-  'others-are-well': otherMastersHealthyCheck,
+  'agents-registered': agentsRegisteredCheck,
+  'one-version': oneVersionCheck,
+  'others-are-well': othersAreWellCheck,
   'masters-can-lead': mastersCanLeadCheck,
-  'node-is-well': nodeHealthyCheck,
-  'attributes-kept': agentCanStartCheck,
+  'node-is-well': nodeIsWellCheck,
+  'attributes-kept': attributesKeptCheck,
   'masters-can-start': mastersCanStartCheck,
   'services-can-start': servicesCanStartCheck,
   'agent-registered': agentRegisteredCheck,
-  'agent-not-awaited': agentNotAwaitingReregistrationCheck,
-  'agent-joined': reinstalledAgentJoinedCheck,
+  'agent-not-awaited': agentNotAwaitedCheck,
+  'agent-joined': agentJoinedCheck,
   'databases-healthy': databasesHealthyCheck,
-  'node-checks': mastersPassDcosChecksCheck,
+  'node-checks': nodeChecksCheck,
   'etcd-runs': etcdRunsCheck,
   'overlay-subnets': overlaySubnetsCheck,
-  'agent-standing': agentDrainStateCheck,
-  'hosts-ready': hostsReadyForUpgradeCheck,
-  'script-reachable': upgradeScriptReachableCheck,
+  'agent-standing': agentStandingCheck,
+  'hosts-ready': hostsReadyCheck,
+  'script-reachable': scriptReachableCheck,
   'store-writable': storeWritableCheck,
-  'backup-fresh': freshBackupCheck,
-  'others-can-fill': otherMembersInSyncCheck,
+  'backup-fresh': backupFreshCheck,
+  'others-can-fill': othersCanFillCheck,
   'no-running-step': noRunningStepCheck,
   'marathon-connected': marathonConnectedCheck,
   'marathon-answers': marathonAnswersCheck,

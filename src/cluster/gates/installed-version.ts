@@ -17,7 +17,7 @@ import type { GateCheck } from './checker.ts'
 import { dcosChecksTopic, runDcosChecks, suggestForFailedChecks } from './dcos-checks.ts'
 import { checkEveryNode, formatNOfNNodes, nameDifference } from './every-node.ts'
 
-export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, version, packages }, ctx) => {
+export const nodeIsWellCheck: GateCheck<'node-is-well'> = async ({ node, role, version, packages }, ctx) => {
   const expectedText = `DC/OS ${version}, services running, DC/OS' own checks passing`
   const nodeStatus = await fetchNodeStatus(ctx, node)
   const problems: string[] = []
@@ -48,9 +48,9 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, 
   }
 }
 
-export const sameVersionCheck: GateCheck<'one-version'> = async (oneVersionCheck, ctx, _signal, _again, runInfo) => {
-  const undroppedNodes = oneVersionCheck.nodes.filter(node => !runInfo?.dropped.has(node))
-  return (await compareNodeVersions({ ...oneVersionCheck, nodes: undroppedNodes }, ctx)).verdict
+export const oneVersionCheck: GateCheck<'one-version'> = async (check, ctx, _signal, _again, runInfo) => {
+  const undroppedNodes = check.nodes.filter(node => !runInfo?.dropped.has(node))
+  return (await compareNodeVersions({ ...check, nodes: undroppedNodes }, ctx)).verdict
 }
 
 /** Returns the verdict and the number of distinct versions, which is 0 if a node could not report its own. */

@@ -13,19 +13,13 @@ import { mergeFailures } from './every-node.ts'
 import { checkMembersHaveSameData } from './members-agree.ts'
 import { registrarRecoveredCheck } from './mesos-masters.ts'
 import { findNodeOutage } from './service-answers.ts'
-import { exhibitorAllServingCheck, zookeeperQuorumCheck } from './zookeeper-quorum.ts'
+import { allServingCheck, zookeeperQuorumCheck } from './zookeeper-quorum.ts'
 
 /**
  * Checks that a master can safely go down. Before the step's first attempt, that master must be healthy too. In a retry
  * or a restart only the others count, since the step may be what starts that master again.
  */
-export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
-  { node, others },
-  ctx,
-  signal,
-  isRetry,
-  run,
-) => {
+export const othersAreWellCheck: GateCheck<'others-are-well'> = async ({ node, others }, ctx, signal, isRetry, run) => {
   const wanted = 'all other masters healthy'
   if (isRetry && run && (await findNodeOutage(ctx, node, true)) === 'whole')
     return { well: true, saw: `${node} is down, and has to come back first`, wanted }
@@ -47,7 +41,7 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   const exhibitorAndZkVerdicts = mayRepairNode(isRetry, run)
     ? []
     : await Promise.all([
-        exhibitorAllServingCheck({ ask: 'all-serving', masters: allMasters }, ctx, signal),
+        allServingCheck({ ask: 'all-serving', masters: allMasters }, ctx, signal),
         zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: allMasters }, ctx, signal),
       ])
   const failure = mergeFailures([...exhibitorAndZkVerdicts, ...failedPeerVerdicts], wanted)
@@ -91,7 +85,7 @@ async function findProblemsOfOthers(
 }
 
 /** Passes if the other ZooKeeper servers have all data and can do without this one. */
-export const otherMembersInSyncCheck: GateCheck<'others-can-fill'> = async ({ node, others }, ctx) => {
+export const othersCanFillCheck: GateCheck<'others-can-fill'> = async ({ node, others }, ctx) => {
   const wanted = `${others.join(' and ')} in sync`
   const [zookeeperStatuses, runningStepVerdict] = await Promise.all([
     fetchZookeeperMembers(ctx, [...others, node]),

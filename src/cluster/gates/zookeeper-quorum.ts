@@ -78,7 +78,7 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   return { well: false, ...(unknown && { unknown }), saw: problemTexts.join('; '), wanted, ...(remedy && { remedy }) }
 }
 
-export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ masters: allMasters, except }, ctx) => {
+export const allServingCheck: GateCheck<'all-serving'> = async ({ masters: allMasters, except }, ctx) => {
   const masters = allMasters.filter(master => master !== except)
   const expected = `${masters.length} of ${masters.length} serving, one leader`
   const [allServers, isRollingConfig] = await queryNodesUntilOneAnswers(masters, async queriedMaster => {
@@ -141,7 +141,7 @@ const findNodeName = ({ nodes: nodesByName }: Pick<ClusterContext, 'nodes'>, ser
   [...nodesByName.values()].find(candidate => candidate.address === serverAddress)?.name ?? serverAddress
 
 /** Passes if ZooKeeper has no quorum, and a member's files are readable. */
-export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async ({ masters }, ctx) => {
+export const zookeeperAtRestCheck: GateCheck<'zookeeper-at-rest'> = async ({ masters }, ctx) => {
   const expectedText = 'no quorum, and a master whose files can be read'
   const quorumStatus = await probeQuorum(ctx)
   if (quorumStatus === 'serves') {

@@ -26,7 +26,7 @@ export const destroyVolumesHandler: ActionHandler<'destroy-volumes'> = {
   },
 }
 
-export const unreserveResourcesHandler: ActionHandler<'unreserve'> = {
+export const unreserveHandler: ActionHandler<'unreserve'> = {
   probe: (action, ctx) => probeReserved(ctx, action, () => true),
   async perform(action, ctx) {
     await free(ctx, action, () => true, unreserveResources)

@@ -23,7 +23,7 @@ const servicePlanSchema = z.object({
   phases: z.array(z.object({ steps: z.array(z.object({ name: z.string(), status: z.string() })) })),
 })
 
-export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }, ctx) => {
+export const plansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }, ctx) => {
   const expectedText = 'its plans are complete'
   const { scheduler: client, serviceCli } = await findScheduler(ctx, app)
   const planNames = await fetchServiceJson(client, '/v1/plans', z.array(z.string()))
@@ -93,7 +93,7 @@ export const addSdkPlanStateToStallErrors = (putAppHandler: ActionHandler<'put-a
   perform: (action, ctx, stepContext) =>
     putAppHandler.perform(action, ctx, stepContext).catch(async error => {
       if (!(error instanceof DeploymentStalledError && 'package' in action.source)) throw error
-      const planVerdict = await sdkPlansCompleteCheck(
+      const planVerdict = await plansCompleteCheck(
         { ask: 'plans-complete', app: action.id },
         ctx,
         stepContext.signal,

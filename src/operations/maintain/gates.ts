@@ -28,7 +28,7 @@ import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { MissingTask } from '../../plan/facts/task-ledger.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { CheckVerdict, Lane, NodeName } from '../../plan/types.ts'
-import { sdkPlansCompleteCheck } from '../frameworks/plans-complete-gate.ts'
+import { plansCompleteCheck } from '../frameworks/plans-complete-gate.ts'
 import { fetchWorkloads } from './fetch-workloads.ts'
 import { findMachineDifferences } from './same-machine-gate.ts'
 import { listObstacles, type Obstacle } from './workloads.ts'
@@ -119,7 +119,7 @@ export async function checkCapacity(
   ]
   for (const { schedulerAppId: app, countByAgentId } of workloads) {
     if (app === undefined || !countByAgentId.has(id)) continue
-    const verdict = await sdkPlansCompleteCheck({ ask: 'plans-complete', app }, ctx, signal)
+    const verdict = await plansCompleteCheck({ ask: 'plans-complete', app }, ctx, signal)
     if (!verdict.well) obstacles.push({ name: app, message: `in ${app}, ${verdict.saw}`, suggestion: verdict.remedy })
   }
   if (!obstacles[0])

@@ -9,7 +9,7 @@ import type { NodeService } from '../../plan/actions/node.ts'
 const restartServiceScript = readScript(import.meta, 'scripts/restart-service.sh')
 const restartAllScript = readScript(import.meta, 'scripts/restart-all-services.sh')
 
-export const restartNodeServicesHandler: ActionHandler<'restart-node'> = {
+export const restartNodeHandler: ActionHandler<'restart-node'> = {
   probe: probeNodeScript,
 
   /**

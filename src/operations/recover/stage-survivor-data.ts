@@ -43,7 +43,7 @@ async function openSavedCopy(
   }
 }
 
-export const stageSurvivorDataHandler: ActionHandler<'lay-survivor-data'> = {
+export const laySurvivorDataHandler: ActionHandler<'lay-survivor-data'> = {
   probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, action, stepContext),
 
   /** Chooses again, because survivors with a quorum may have written more since the plan. */

@@ -32,7 +32,7 @@ import { getReasonBackupIsNotGood } from '../../store/newest-good.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { type Store, StoreError } from '../../store/store.ts'
 
-export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backup'> = {
+export const takeSecondBackupHandler: ActionHandler<'take-second-backup'> = {
   // A backup that already exists still has to be verified, so it is never `in-place`.
   async probe(action, ctx, stepContext) {
     const backupName = getRecordedName(stepContext, stepContext.part)
@@ -166,7 +166,7 @@ async function checkBackup(ctx: ClusterContext, store: Store, backupName: string
   return `backup ${backupName}: ${catalogEntry.manifest.objects.length} objects, read back and verified`
 }
 
-export const copyUpgradeBackupToStoresHandler: ActionHandler<'copy-backup'> = {
+export const copyBackupHandler: ActionHandler<'copy-backup'> = {
   // Always run the copy: it skips stores that already have the backup, so it is safe to repeat.
   probe: async () => 'absent',
 

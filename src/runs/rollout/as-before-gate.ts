@@ -17,7 +17,7 @@ import { readLedger } from './ledger.ts'
 import { noRun } from './progress.ts'
 import { isPinned, judgeMissingTasks } from './task-gates.ts'
 
-export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
+export const asBeforeCheck: GateCheck<'as-before'> = async (
   { baseline, followsScaling, idsMayChange },
   ctx,
   _signal,

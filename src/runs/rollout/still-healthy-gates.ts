@@ -5,7 +5,7 @@ import { oncePerContext } from '../../cluster/context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
 import { createSharedAnswers, maxSharedAgeMs } from '../../cluster/discovery/request-cache.ts'
-import { allAgentsRegisteredCheck } from '../../cluster/gates/agents-registered.ts'
+import { agentsRegisteredCheck } from '../../cluster/gates/agents-registered.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { checkNodesPassDcosChecks } from '../../cluster/gates/dcos-checks.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
@@ -94,7 +94,7 @@ export const rolloutConditions: Readonly<Record<string, Condition>> = {
     const known = repairsNodes ? [...(run.memory?.agents.keys() ?? [])] : plannedAgents
     const names = known.filter(name => name !== node && !excusedNodes.has(name))
     const check = { ask: 'agents-registered', wanted: isMastersTurn && !repairsNodes ? 'all-known' : names } as const
-    return allAgentsRegisteredCheck(check, ctx, signal, false, run)
+    return agentsRegisteredCheck(check, ctx, signal, false, run)
   },
 
   /** One that was drained since may be switched off. */

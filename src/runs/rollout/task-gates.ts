@@ -8,7 +8,7 @@ import { normalizeServiceName, serviceZnodePrefix } from '../../cluster/dcos/ser
 import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
 import { maxSharedAgeMs } from '../../cluster/discovery/request-cache.ts'
 import { identifyTask } from '../../cluster/discovery/task-snapshot.ts'
-import { canDrainCheck } from '../../cluster/gates/can-drain.ts'
+import { checkCanDrain } from '../../cluster/gates/can-drain.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
 import { checkTasksSurvive } from '../../cluster/gates/tasks.ts'
@@ -200,8 +200,8 @@ async function checkBeforeTasksEnd(
 export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = (check, ctx, signal, isRetry, run = noRun) =>
   checkBeforeTasksEnd(ctx, run, signal, check, lacking => checkCapacity(ctx, check, lacking, { signal, isRetry }))
 
-export const canDrainAndNoteTasksCheck: GateCheck<'can-drain'> = (check, ctx, signal, isRetry, run = noRun) => {
-  const ask = () => canDrainCheck(check, ctx, signal, isRetry, run)
+export const canDrainCheck: GateCheck<'can-drain'> = (check, ctx, signal, isRetry, run = noRun) => {
+  const ask = () => checkCanDrain(check, ctx, signal, isRetry, run)
   const [agent] = check.agents
   if (!check.countsTasks || !agent) return ask()
   return checkBeforeTasksEnd(ctx, run, signal, agent, async () =>
@@ -224,7 +224,7 @@ async function askIncompleteApps(
   })
 }
 
-export const tasksSurviveAndNoteCheck: GateCheck<'tasks-survive'> = async (check, ctx, signal, _again, run = noRun) => {
+export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (check, ctx, signal, _again, run = noRun) => {
   const { verdict, mayEnd } = await checkTasksSurvive(ctx, check)
   // The ledger must see that a job has finished before the agent stops, or it blames the run for the job's end.
   const wasAwaited = (task: WatchedTask): boolean => task.node === check.node && task.endsAfter !== undefined

@@ -7,7 +7,7 @@ import { planBackup } from '../../../src/backup/create/plan.ts'
 import { takeBackupHandler } from '../../../src/backup/create/take-backup.ts'
 import { discoverCluster } from '../../../src/cluster/discovery/discover.ts'
 import { planBackupBeforeFrameworkChange } from '../../../src/operations/frameworks/plan-cleanup.ts'
-import { backUpAfterMastersUpgradedHandler } from '../../../src/operations/upgrade/backups.ts'
+import { takeSecondBackupHandler } from '../../../src/operations/upgrade/backups.ts'
 import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { contextOf } from '../../unit/operations/restore/restore-backup.ts'
@@ -67,7 +67,7 @@ test("an upgrade's second backup keeps them, although it is planned only when it
   const { ctx, store } = setUp()
   const perform = vi.spyOn(takeBackupHandler, 'perform').mockRejectedValue(new Error('far enough'))
 
-  const taking = backUpAfterMastersUpgradedHandler.perform(
+  const taking = takeSecondBackupHandler.perform(
     { do: 'take-second-backup', store: store.where, encryption },
     ctx,
     contextOf(),

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { vi } from 'vitest'
 import { planPrune } from '../../../src/backup/prune/plan.ts'
-import { removeExpiredBackupHandler } from '../../../src/backup/prune/remove-backup.ts'
+import { removeBackupHandler } from '../../../src/backup/prune/remove-backup.ts'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { createRunName } from '../../../src/engine/runs.ts'
 import { formatChecksumsFile, type Manifest, serializeManifest } from '../../../src/store/manifest.ts'
@@ -115,7 +115,7 @@ export async function pruneOnce(ctx: ClusterContext): Promise<void> {
   const { plan } = await planPrune(ctx, new Date())
   for (const part of plan.stages.flatMap(({ parts }) => parts))
     if (part.kind === 'step' && part.action.do === 'remove-backup')
-      await removeExpiredBackupHandler.perform(part.action, ctx, context)
+      await removeBackupHandler.perform(part.action, ctx, context)
 }
 
 export const startFakeClock = () => vi.useFakeTimers({ toFake: ['Date'], now: new Date('2026-03-01T02:00:00Z') })

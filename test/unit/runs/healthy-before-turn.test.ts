@@ -1,6 +1,6 @@
 // What is asked of an agent right before its turn.
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { hostsReadyForUpgradeCheck } from '../../../src/cluster/gates/hosts-ready.ts'
+import { hostsReadyCheck } from '../../../src/cluster/gates/hosts-ready.ts'
 import { healthyBeforeTurnCheck } from '../../../src/runs/rollout/still-healthy-gates.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 
@@ -13,7 +13,7 @@ test('its host is inspected again once the first checks are ten minutes old', as
   const now = vi.spyOn(performance, 'now').mockReturnValue(0)
   onTestFinished(() => now.mockRestore())
   const fake = fakeContext()
-  const first = await hostsReadyForUpgradeCheck({ ask: 'hosts-ready', masters: ['m1', 'm2', 'm3'] }, fake.ctx, signal)
+  const first = await hostsReadyCheck({ ask: 'hosts-ready', masters: ['m1', 'm2', 'm3'] }, fake.ctx, signal)
   expect(first.well).toBe(true)
   fake.node('a1').swap = 'install_progress'
 

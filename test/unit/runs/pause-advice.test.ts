@@ -7,7 +7,7 @@ import { buildRemoveBackupPlan } from '../../../runbooks/sign-or-remove-backups.
 import { suggest } from '../../../src/base/text/suggestion.ts'
 import { whoami } from '../../../src/cli/whoami.ts'
 import { invalidateRequestCache } from '../../../src/cluster/discovery/request-cache.ts'
-import { allAgentsRegisteredCheck } from '../../../src/cluster/gates/agents-registered.ts'
+import { agentsRegisteredCheck } from '../../../src/cluster/gates/agents-registered.ts'
 import { readProcessStart } from '../../../src/cluster/lock/process-alive.ts'
 import type { RunEvent, RunStopReason } from '../../../src/engine/events.ts'
 import { createJournal } from '../../../src/engine/journal-file.ts'
@@ -174,7 +174,7 @@ test('the drained old id of an agent that is back with a new one does not count 
   invalidateRequestCache(fake.ctx)
 
   expect((await maintain(fake)).notes.join()).not.toContain('Skipped')
-  const { saw } = await allAgentsRegisteredCheck(
+  const { saw } = await agentsRegisteredCheck(
     { ask: 'agents-registered', wanted: 'all-known' },
     fake.ctx,
     new AbortController().signal,

@@ -10,7 +10,7 @@ import {
   getSkewCorrectedBackupTime,
 } from '../../../src/cluster/discovery/backup-time.ts'
 import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
-import { freshBackupCheck } from '../../../src/cluster/gates/backups.ts'
+import { backupFreshCheck } from '../../../src/cluster/gates/backups.ts'
 import { formatBackupStatus, getBackupStatus } from '../../../src/health/status/backup-status.ts'
 import { dayMs, nightlyStore } from '../../simulation/backups/nightly-store.ts'
 
@@ -55,7 +55,7 @@ describe.each([hourMs, 30 * dayMs])('in a store whose clock is %i ms behind', be
     const [, second, third] = [take(late), take(late), take(late)]
 
     const status = await getBackupStatus(ctx, Promise.resolve([]))
-    const fresh = await freshBackupCheck({ ask: 'backup-fresh', atMost: 60 }, ctx, new AbortController().signal, false)
+    const fresh = await backupFreshCheck({ ask: 'backup-fresh', atMost: 60 }, ctx, new AbortController().signal, false)
     const list = flat(formatBackupTable(await (await getBackupCatalog(ctx)).all(), new Date()))
 
     expect(status).toMatchObject({ newest: { backup: third }, passedOver: [] })
@@ -171,8 +171,8 @@ test("while this host's clock is behind, good backups are not blamed", async () 
 })
 
 describe("a run's last check", () => {
-  const ask = (ctx: Parameters<typeof freshBackupCheck>[1], run: string) =>
-    freshBackupCheck({ ask: 'backup-fresh', atMost: 3 * 86_400 }, ctx, new AbortController().signal, false, {
+  const ask = (ctx: Parameters<typeof backupFreshCheck>[1], run: string) =>
+    backupFreshCheck({ ask: 'backup-fresh', atMost: 3 * 86_400 }, ctx, new AbortController().signal, false, {
       run,
       dropped: new Set(),
       held: new Set(),

@@ -44,7 +44,7 @@ export const scaleAppHandler: ActionHandler<'scale-app'> = {
   },
 }
 
-export const rollBackAppVersionHandler: ActionHandler<'return-to-version'> = {
+export const returnToVersionHandler: ActionHandler<'return-to-version'> = {
   async probe(action, ctx) {
     const { isThere, underWay: deploymentIds } = await readState(action, ctx)
     if (!isThere) return 'absent'

@@ -18,7 +18,7 @@ import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { atThisGate } from '../../../plan/override.ts'
 
-export const appsDeployedAndHealthyCheck: GateCheck<'apps-settled'> = async ({ apps, pods }, ctx) => {
+export const appsSettledCheck: GateCheck<'apps-settled'> = async ({ apps, pods }, ctx) => {
   const { marathon } = await findMarathonLeader(ctx)
   const unhealthyTexts = await describeUnhealthyApps(marathon, { apps, pods })
   const expected = 'all instances healthy, no deployment running'
@@ -34,7 +34,7 @@ export const appsDeployedAndHealthyCheck: GateCheck<'apps-settled'> = async ({ a
 
 type Tasks = Awaited<ReturnType<typeof fetchRunningTasks>>
 
-export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
+export const getsTrafficCheck: GateCheck<'gets-traffic'> = async (
   { app, instances, drained: oldAppId, balancers: balancerAppIds },
   ctx,
 ) => {
@@ -92,7 +92,7 @@ async function readTraffic(lbClient: HttpService, newTasks: Tasks, oldTasks: Tas
 const findTaskServers = (servers: readonly HaproxyServer[], { host, ports }: Tasks[number]): readonly HaproxyServer[] =>
   servers.filter(haproxyServer => ports.some(taskPort => isHaproxyServerForTask(haproxyServer, host, taskPort)))
 
-export const waitForCanaryApprovalCheck: GateCheck<'operator-agrees'> = async ({ app, canary, instances, of }) => ({
+export const operatorAgreesCheck: GateCheck<'operator-agrees'> = async ({ app, canary, instances, of }) => ({
   well: false,
   saw: `${instances} of ${of} instances run the new version, as ${canary}`,
   wanted: 'your decision',

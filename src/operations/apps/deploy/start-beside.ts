@@ -16,7 +16,7 @@ import { loadDesiredApp } from './load-definition.ts'
 import { formatAppChangedSincePlanMessage, getDefinitionVersion, rollBackStalledDeploymentAndThrow } from './put-app.ts'
 import { buildTemporaryBlueGreenDefinition, labelAsNewerForMarathonLb } from './side-by-side.ts'
 
-export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
+export const startBesideHandler: ActionHandler<'start-beside'> = {
   async probe(action, ctx) {
     const { id, beside: oldAppId, was: oldVersionAtPlan } = action
     const { settings: marathonSettings, old, current: newLiveApp, desiredSpec, underWay } = await readState(action, ctx)

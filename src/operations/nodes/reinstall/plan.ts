@@ -25,7 +25,7 @@ import { fetchBasicHostFacts } from '../../../cluster/discovery/host-facts.ts'
 import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
 import { discoverRolloutSettings } from '../../../cluster/discovery/rollout-settings.ts'
 import { findUnreachableAgents } from '../../../cluster/discovery/unreachable-agents.ts'
-import { otherMastersHealthyCheck } from '../../../cluster/gates/other-masters-healthy.ts'
+import { othersAreWellCheck } from '../../../cluster/gates/other-masters-healthy.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
@@ -123,7 +123,7 @@ async function assertOthersHealthy(ctx: ClusterContext, node: NodeName, others: 
   if (others.length === 0)
     throw refusedError(`${node} is the only master: there is no other one to copy from.`, recoverSuggestion)
   const { signal } = new AbortController()
-  const { well, saw } = await otherMastersHealthyCheck({ ask: 'others-are-well', node, others }, ctx, signal, true)
+  const { well, saw } = await othersAreWellCheck({ ask: 'others-are-well', node, others }, ctx, signal, true)
   if (well) return
   throw refusedError(
     `${node} can be reinstalled only while all other masters are healthy: ${saw}.`,

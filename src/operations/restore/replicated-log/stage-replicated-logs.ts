@@ -17,7 +17,7 @@ import {
 const toStagingRequest = ({ masters, source, room }: ActionOf<'lay-log-image'>) =>
   ({ what: 'replicated-log', masters, room, image: source?.sha256 ?? 'empty', epoch: undefined }) as const
 
-export const stageReplicatedLogsHandler: ActionHandler<'lay-log-image'> = {
+export const layLogImageHandler: ActionHandler<'lay-log-image'> = {
   probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, toStagingRequest(action), stepContext),
 
   async perform(action, ctx, stepContext) {

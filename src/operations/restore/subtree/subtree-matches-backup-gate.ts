@@ -10,7 +10,7 @@ import { readBackedUpSubtree } from './read-subtree.ts'
 import { compareSubtree } from './reconcile-subtree.ts'
 import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
-export const subtreeMatchesBackupCheck: GateCheck<'subtree-as-backup'> = async (check, ctx) => {
+export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check, ctx) => {
   const { wanted } = await readBackedUpSubtree(ctx, check)
   const { difference } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, toRestoreModeAndCutoff(check)))
   const expectedText = `${check.into} as in the backup`

@@ -16,10 +16,7 @@ import { resolveSwappedServiceAndFolders } from './swap-targets.ts'
 
 const freeSpaceScript = readScript(import.meta, 'scripts/free-space.sh')
 
-export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
-  { what, masters, version, room },
-  ctx,
-) => {
+export const readyForSwapCheck: GateCheck<'ready-for-swap'> = async ({ what, masters, version, room }, ctx) => {
   const [runningStepsVerdict, ...problemPerMaster] = await Promise.all([
     checkNoRunningSteps(ctx, listMasterNames(ctx), 'pass'),
     ...masters.map(node => findProblem(ctx, node, what, version, room)),

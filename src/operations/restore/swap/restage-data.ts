@@ -4,10 +4,10 @@ import type { ActionHandler, ClusterContext } from '../../../cluster/context/clu
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { ActionData } from '../../../plan/types.ts'
-import { stageEtcdDataHandler } from '../etcd/stage-etcd-data.ts'
-import { stageReplicatedLogsHandler } from '../replicated-log/stage-replicated-logs.ts'
-import { stageEmptyZookeeperHandler } from '../zookeeper/stage-empty-zookeeper.ts'
-import { isZookeeperImageAction, stageRestoredZookeeperDataHandler } from '../zookeeper/stage-zookeeper-data.ts'
+import { layEtcdImageHandler } from '../etcd/stage-etcd-data.ts'
+import { layLogImageHandler } from '../replicated-log/stage-replicated-logs.ts'
+import { layEmptyZookeeperHandler } from '../zookeeper/stage-empty-zookeeper.ts'
+import { isZookeeperImageAction, layZookeeperImageHandler } from '../zookeeper/stage-zookeeper-data.ts'
 
 type StageAction = ActionOf<(typeof stageActionKinds)[number]>
 
@@ -22,10 +22,10 @@ export async function restageIncompleteData(ctx: ClusterContext, stepContext: St
     await handler.perform(action, ctx, stepContext)
   }
   for (const stageAction of (stepContext.finished?.() ?? []).filter(isStageAction)) {
-    if (isZookeeperImageAction(stageAction)) await ensureStaged(stageAction, stageRestoredZookeeperDataHandler)
-    else if (stageAction.do === 'lay-log-image') await ensureStaged(stageAction, stageReplicatedLogsHandler)
-    else if (stageAction.do === 'lay-etcd-image') await ensureStaged(stageAction, stageEtcdDataHandler)
-    else await ensureStaged(stageAction, stageEmptyZookeeperHandler)
+    if (isZookeeperImageAction(stageAction)) await ensureStaged(stageAction, layZookeeperImageHandler)
+    else if (stageAction.do === 'lay-log-image') await ensureStaged(stageAction, layLogImageHandler)
+    else if (stageAction.do === 'lay-etcd-image') await ensureStaged(stageAction, layEtcdImageHandler)
+    else await ensureStaged(stageAction, layEmptyZookeeperHandler)
   }
 }
 

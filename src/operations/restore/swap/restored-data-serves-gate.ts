@@ -17,7 +17,7 @@ type RestoredDataServes = Extract<Check, { ask: 'restored-data-serves' }>
 
 const restoredEpochScript = readScript(import.meta, 'scripts/restored-epoch.sh')
 
-export const restoredDataServedCheck: GateCheck<'restored-data-serves'> = async (check, ctx) => {
+export const restoredDataServesCheck: GateCheck<'restored-data-serves'> = async (check, ctx) => {
   const { what: dataKind, masters, image: imageId } = check
   const epochTexts = await Promise.all(masters.map(node => readRestoredEpoch(ctx, node, dataKind, imageId)))
   const lacking = masters.filter((_, masterIndex) => epochTexts[masterIndex] === undefined)

@@ -11,7 +11,7 @@ import { startServiceAfterSwapScript } from './scripts.ts'
 import { getSwapRestartTimerName } from './stop-for-swap.ts'
 import { formatSwapStartResult, getDefaultSwappedServiceAndFolders, getSwappedServiceUnitName } from './swap-targets.ts'
 
-export const startServiceAfterSwapHandler: ActionHandler<'start-after-swap'> = {
+export const startAfterSwapHandler: ActionHandler<'start-after-swap'> = {
   async probe({ what: dataKind, masters }, ctx, { run }) {
     const swapStates = await readSwapStates(ctx, masters, dataKind, run)
     const isSettled = swapStates.every(({ isServiceActive, hasGuardUnit }) => isServiceActive && !hasGuardUnit)

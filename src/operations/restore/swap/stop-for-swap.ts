@@ -10,7 +10,7 @@ import { restageIncompleteData } from './restage-data.ts'
 import { stopServiceForSwapScript, tryStartScript } from './scripts.ts'
 import { getSwappedServiceUnitName } from './swap-targets.ts'
 
-export const stopServiceForSwapHandler: ActionHandler<'stop-for-swap'> = {
+export const stopForSwapHandler: ActionHandler<'stop-for-swap'> = {
   /** Once every master has its commit mark, there is nothing left to stop. */
   async probe({ what: dataKind, masters }, ctx, { run: runName }) {
     const swapStates = await readSwapStates(ctx, masters, dataKind, runName)

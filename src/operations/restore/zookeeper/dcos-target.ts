@@ -12,7 +12,7 @@ import { fetchZookeeperMntrCounters } from '../../../cluster/discovery/zookeeper
 import { stopNote } from '../../../plan/notes.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
-import { mastersReadyForDataSwapCheck } from '../swap/ready-for-swap-gate.ts'
+import { readyForSwapCheck } from '../swap/ready-for-swap-gate.ts'
 import { formatRestoreVersionNote, getMastersDcosVersion, requireMatchingDcosVersion } from '../versions.ts'
 import type { ClusterKindRestoreStrategy, RestoreNotesAndPlanBuilder, TreeOrigin } from './target.ts'
 
@@ -75,7 +75,7 @@ async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, requ
       suggest`see:  dcosctl check one-version`,
     )
   const spaceQuery = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room: requiredKib } as const
-  const { well: isReady, saw } = await mastersReadyForDataSwapCheck(spaceQuery, ctx, AbortSignal.timeout(60_000))
+  const { well: isReady, saw } = await readyForSwapCheck(spaceQuery, ctx, AbortSignal.timeout(60_000))
   if (isReady) return version
   const { root } = zookeeperDataLocation
   throw refusedError(

@@ -24,7 +24,7 @@ import { type Note, stopNote } from '../../../plan/notes.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { isBackupFromOtherMembers } from '../other-members.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
-import { formatTemporarySystemdUnitNote, membersReadyForRestoreCheck } from './members-ready-gate.ts'
+import { formatTemporarySystemdUnitNote, membersReadyCheck } from './members-ready-gate.ts'
 import type { ClusterKindRestoreStrategy, RestoreNotesAndPlanBuilder, TreeOrigin } from './target.ts'
 
 const hasNoUnit = (ctx: ClusterContext, node: NodeName): boolean => getManagerOfMember(ctx, node).needsStandInUnit
@@ -40,7 +40,7 @@ export const ensembleRestoreStrategy: ClusterKindRestoreStrategy = {
   async planRebuild(ctx, rebuildOptions) {
     assertSudoIsOn(ctx, 'A rebuild')
     const { node, minKib } = rebuildOptions
-    const readiness = await membersReadyForRestoreCheck(
+    const readiness = await membersReadyCheck(
       { ask: 'members-ready', members: [node], room: minKib },
       ctx,
       AbortSignal.timeout(60_000),

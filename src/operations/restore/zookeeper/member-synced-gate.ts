@@ -11,7 +11,7 @@ import { findQuorumProblem } from '../../../plan/facts/zookeeper-members.ts'
 import { atThisGate } from '../../../plan/override.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
-export const rebuiltMemberSyncedCheck: GateCheck<'member-is-filled'> = async ({ node, others }, ctx) => {
+export const memberIsFilledCheck: GateCheck<'member-is-filled'> = async ({ node, others }, ctx) => {
   const memberStatuses = await fetchZookeeperMembers(ctx, [node, ...others])
   const leader = memberStatuses.find(({ state }) => state === 'leads')?.name
   const joinProblem =

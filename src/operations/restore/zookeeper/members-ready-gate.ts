@@ -19,10 +19,7 @@ import type { NamedProblem } from '../../../cluster/gates/every-node.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { describeLackOfSpace, judgeReadiness } from '../swap/ready-for-swap-gate.ts'
 
-export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async (
-  { members, room, listsMayDiffer = false },
-  ctx,
-) => {
+export const membersReadyCheck: GateCheck<'members-ready'> = async ({ members, room, listsMayDiffer = false }, ctx) => {
   const problems = await Promise.all(
     members.map(node => findObstacle(ctx, node, room, listsMayDiffer).catch(errorMessage)),
   )
@@ -73,7 +70,7 @@ async function findObstacle(
 export const formatTemporarySystemdUnitNote = (membersWithoutUnit: readonly NodeName[]): string =>
   `ZooKeeper on ${membersWithoutUnit.join(', ')} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot. Don't start it by hand during the restore.`
 
-export const installZookeeperUnitHandler: ActionHandler<'give-zookeeper-unit'> = {
+export const giveZookeeperUnitHandler: ActionHandler<'give-zookeeper-unit'> = {
   // Always reinstall the unit: one from an earlier restore may start an older version.
   probe: async () => 'absent',
 

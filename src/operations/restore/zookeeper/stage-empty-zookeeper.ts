@@ -7,7 +7,7 @@ import { type FileToStage, probeStagedDataOnMasters, stageDataOnMasters } from '
 const toStagingRequest = ({ node, room }: ActionOf<'lay-empty-zookeeper'>) =>
   ({ what: 'zookeeper', masters: [node], room, image: 'empty', epoch: undefined }) as const
 
-export const stageEmptyZookeeperHandler: ActionHandler<'lay-empty-zookeeper'> = {
+export const layEmptyZookeeperHandler: ActionHandler<'lay-empty-zookeeper'> = {
   probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, toStagingRequest(action), stepContext),
 
   async perform(action, ctx, stepContext) {

@@ -57,7 +57,7 @@ export function keepTreeForStaging(
 export const isZookeeperImageAction = (action: Action): action is ZookeeperImageAction =>
   action.do === 'lay-zookeeper-image' || action.do === 'lay-kept-zookeeper'
 
-export const stageRestoredZookeeperDataHandler: ActionHandler<ZookeeperImageAction['do']> = {
+export const layZookeeperImageHandler: ActionHandler<ZookeeperImageAction['do']> = {
   probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, identifyImage(action), stepContext),
 
   async perform(action, ctx, stepContext) {

@@ -22,7 +22,7 @@ const generateScript = readScript(import.meta, 'scripts/generate.sh')
 const listOutdatedScript = readScript(import.meta, 'scripts/list-outdated.sh')
 const serveScript = readScript(import.meta, 'scripts/serve.sh')
 
-export const removeOthersWritePermissionHandler: ActionHandler<'protect-served-files'> = {
+export const protectServedFilesHandler: ActionHandler<'protect-served-files'> = {
   probe: async ({ genconf }, ctx) =>
     (await runOnBootstrapHost(ctx, findUnprotectedScript, { genconf })) ? 'absent' : 'in-place',
 
@@ -36,7 +36,7 @@ export const removeOthersWritePermissionHandler: ActionHandler<'protect-served-f
  * Saves the running configuration from a master, because config.yaml on the bootstrap host may already have been
  * edited.
  */
-export const saveRunningConfigHandler: ActionHandler<'keep-config'> = {
+export const keepConfigHandler: ActionHandler<'keep-config'> = {
   probe: async ({ genconf, name }, ctx) =>
     (await runOnBootstrapHost(ctx, '[ ! -e "$file" ] || echo there', { file: `${genconf}/${name}` }))
       ? 'in-place'
@@ -94,7 +94,7 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
   },
 }
 
-export const serveBundleToNewNodesHandler: ActionHandler<'serve-bundle'> = {
+export const serveBundleHandler: ActionHandler<'serve-bundle'> = {
   probe: async ({ genconf, bundle }, ctx) =>
     (await runOnBootstrapHost(ctx, listOutdatedScript, { genconf, bundle })).trim() ? 'absent' : 'in-place',
 

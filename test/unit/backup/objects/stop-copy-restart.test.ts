@@ -1,10 +1,7 @@
 // A service stopped for its copy: the three answers of a look, a copy that counts only when the node says so, and the close that starts it.
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import {
-  startServiceAfterCopyHandler,
-  stopCopyAndRestartServiceHandler,
-} from '../../../../src/backup/objects/stop-copy-restart.ts'
+import { copyStoppedHandler, startAgainHandler } from '../../../../src/backup/objects/stop-copy-restart.ts'
 import type { Host, RunScriptOptions, ScriptResult } from '../../../../src/clients/ssh/host.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
@@ -72,13 +69,11 @@ const context = {
 test('nothing was begun: absent; a copy beside a running service: in place; a copy beside a stopped one: to be done again', async () => {
   const fake = fakeContext()
 
-  expect(await stopCopyAndRestartServiceHandler.probe(action, nodeWhere(fake).ctx, context)).toBe('absent')
-  expect(await stopCopyAndRestartServiceHandler.probe(action, nodeWhere(fake, { copied: true }).ctx, context)).toBe(
-    'in-place',
+  expect(await copyStoppedHandler.probe(action, nodeWhere(fake).ctx, context)).toBe('absent')
+  expect(await copyStoppedHandler.probe(action, nodeWhere(fake, { copied: true }).ctx, context)).toBe('in-place')
+  expect(await copyStoppedHandler.probe(action, nodeWhere(fake, { copied: true, active: false }).ctx, context)).toBe(
+    'absent',
   )
-  expect(
-    await stopCopyAndRestartServiceHandler.probe(action, nodeWhere(fake, { copied: true, active: false }).ctx, context),
-  ).toBe('absent')
 })
 
 test('the timer is armed before the service is stopped, and how long it was down is the evidence', async () => {
@@ -86,7 +81,7 @@ test('the timer is armed before the service is stopped, and how long it was down
   const { ctx, ran } = nodeWhere(fake)
   fake.node('m2').steps.becomes = { exit: 0, output: 'down for 3 s\n' }
 
-  const evidence = await stopCopyAndRestartServiceHandler.perform(action, ctx, context)
+  const evidence = await copyStoppedHandler.perform(action, ctx, context)
 
   expect(evidence).toBe('ZooKeeper on m2 was stopped for 3 s')
   expect(ran).toEqual(['arm'])
@@ -99,7 +94,7 @@ test('a service that somebody started meanwhile makes the copy worth nothing', a
   const fake = fakeContext()
   fake.node('m2').steps.becomes = { exit: 21, output: 'dcos-exhibitor was started by somebody else\ndown for 3 s\n' }
 
-  const copying = stopCopyAndRestartServiceHandler.perform(action, nodeWhere(fake).ctx, context)
+  const copying = copyStoppedHandler.perform(action, nodeWhere(fake).ctx, context)
 
   await expect(copying).rejects.toThrow(
     'the copy on m2 ended with exit 21: dcos-exhibitor was started by somebody else',
@@ -111,12 +106,12 @@ test('the close ends a copy that is still at work before it starts the service, 
   const { ctx, ran } = nodeWhere(fake)
   fake.node('m2').steps.becomes = { exit: 0, output: '', ends: 'for-ever' }
   const left = new AbortController()
-  const copying = stopCopyAndRestartServiceHandler.perform(action, ctx, { ...context, signal: left.signal })
+  const copying = copyStoppedHandler.perform(action, ctx, { ...context, signal: left.signal })
   await expect.poll(() => fake.node('m2').steps.begun.size).toBe(1)
   left.abort()
   await copying.catch(() => {})
 
-  const evidence = await startServiceAfterCopyHandler.perform(close, ctx, {
+  const evidence = await startAgainHandler.perform(close, ctx, {
     ...context,
     part: 'zookeeper/start',
     stepsToAwait: [{ part: context.part, attempt: 1 }],

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { freshBackupCheck } from '../../../../src/cluster/gates/backups.ts'
+import { backupFreshCheck } from '../../../../src/cluster/gates/backups.ts'
 import { formatPrivateKeyFile, formatSshPublicKey, sshKeyFingerprint } from '../../../../src/formats/ssh-key.ts'
 import { copyBackup } from '../../../../src/store/copy-backup.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
@@ -60,7 +60,7 @@ test('what only looks names signers too, and exits with 0', async () => {
 
   for (const line of ['backup prune --plan', 'backup copy --plan', 'backup list', 'backup show latest'])
     expect(second.type(line), line).toMatchObject({ status: 0, stdout: expect.stringContaining('`signers`') })
-  const { remedy } = await freshBackupCheck({ ask: 'backup-fresh', atMost: 60 }, second.ctx, AbortSignal.any([]))
+  const { remedy } = await backupFreshCheck({ ask: 'backup-fresh', atMost: 60 }, second.ctx, AbortSignal.any([]))
   expect(remedy).toContain('`signers`')
 })
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { discoverEnsembleFacts } from '../../../../src/cluster/discovery/ensemble.ts'
 import { describeKnownDataLossBug } from '../../../../src/cluster/ensemble/releases.ts'
-import { otherMembersInSyncCheck } from '../../../../src/cluster/gates/other-masters-healthy.ts'
+import { othersCanFillCheck } from '../../../../src/cluster/gates/other-masters-healthy.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { planZookeeperRebuild } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
 import { type FakeEnsemble, type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
@@ -50,7 +50,7 @@ test('a member without which the others have no quorum is not stopped for a rebu
   const check = { ask: 'others-can-fill', node: 'zk2', others: ['zk1', 'zk3'] } as const
 
   await expect(planZookeeperRebuild(ctx, 'zk2', [])).rejects.toThrow('without it, the others have no quorum')
-  expect(await otherMembersInSyncCheck(check, ctx, new AbortController().signal)).toMatchObject({
+  expect(await othersCanFillCheck(check, ctx, new AbortController().signal)).toMatchObject({
     well: false,
     saw: 'without zk2, the others have no quorum',
   })

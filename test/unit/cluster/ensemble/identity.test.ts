@@ -8,7 +8,7 @@ import { runsAsBeforeScript } from '../../../../src/cluster/ensemble/running-ser
 import { inspectMember } from '../../../../src/cluster/ensemble/server.ts'
 import { parseZooCfg, parseZooCfgServers } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
 import { matchesZooCfgServerLine } from '../../../../src/operations/init/ensemble.ts'
-import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready-gate.ts'
+import { membersReadyCheck } from '../../../../src/operations/restore/zookeeper/members-ready-gate.ts'
 import { type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 type Change = (zk2: FakeMember) => unknown
@@ -31,7 +31,7 @@ async function expectOnlyReadable(words: string, ...changes: readonly Change[]):
 
   expect(setup).toMatchObject({ myid: 2, dataDir: '/data', dataLogDir: '/data' })
   await expect(refuseIfSettingsChanged(ctx)).rejects.toThrow(words)
-  expect(await membersReadyForRestoreCheck(ready, ctx, new AbortController().signal)).toMatchObject({
+  expect(await membersReadyCheck(ready, ctx, new AbortController().signal)).toMatchObject({
     well: false,
     saw: expect.stringContaining(words),
   })

@@ -9,7 +9,7 @@ import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
 import { inspectAllMembers } from '../../../../src/operations/restore/zookeeper/ensemble-target.ts'
-import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready-gate.ts'
+import { membersReadyCheck } from '../../../../src/operations/restore/zookeeper/members-ready-gate.ts'
 import { fenced, page } from '../../../repo/manual/pages.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { formatVerbosePlan } from '../../plan/plan-text.ts'
@@ -47,7 +47,7 @@ test('a restore names every member that it could not stop, or not start again', 
   member(5).process = undefined
   const members = ctx.file.masters.map(({ name }) => name)
 
-  const { well, saw } = await membersReadyForRestoreCheck(
+  const { well, saw } = await membersReadyCheck(
     { ask: 'members-ready', members, room: 100 },
     ctx,
     new AbortController().signal,
@@ -72,11 +72,7 @@ test.each([
   Object.assign(getEnsembleMember(ctx, 'zk1'), { unit: undefined, start })
 
   expect(
-    await membersReadyForRestoreCheck(
-      { ask: 'members-ready', members: ['zk1'], room: 1 },
-      ctx,
-      new AbortController().signal,
-    ),
+    await membersReadyCheck({ ask: 'members-ready', members: ['zk1'], room: 1 }, ctx, new AbortController().signal),
   ).toMatchObject({ well })
 })
 

@@ -20,7 +20,7 @@ import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
 import { withBatchClient } from '../../../../src/cluster/discovery/zookeeper-batch-client.ts'
-import { offlineBackupPossibleCheck } from '../../../../src/cluster/gates/zookeeper-quorum.ts'
+import { zookeeperAtRestCheck } from '../../../../src/cluster/gates/zookeeper-quorum.ts'
 import { lockForChanges, lockForReading, takeReadLockOnMasterDisks } from '../../../../src/cluster/lock/acquire.ts'
 import { hasRunReleasedDiskLock } from '../../../../src/cluster/lock/release.ts'
 import {
@@ -33,7 +33,7 @@ import { ClusterBusyError, ClusterLockedError } from '../../../../src/cluster/lo
 import { lockZookeeperAndDisks, relockZookeeperAndDisks } from '../../../../src/cluster/lock/zookeeper-and-disks.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { applicationsStoppedCheck } from '../../../../src/operations/restore/applications/applications-stopped-gate.ts'
-import { restoredDataServedCheck } from '../../../../src/operations/restore/swap/restored-data-serves-gate.ts'
+import { restoredDataServesCheck } from '../../../../src/operations/restore/swap/restored-data-serves-gate.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { planAndStartBackup } from '../../../../src/runs/backup-command/back-up.ts'
 import { startRun } from '../../../../src/runs/start.ts'
@@ -399,7 +399,7 @@ describe('where SASL is required', unless(securedUnavailable), () => {
     const ask = (ctx: ClusterContext, epoch: number) => {
       writeFileSync(join(folder, 'laid'), `image=a epoch=${epoch}\n`)
       const gate = { ask: 'restored-data-serves', what: 'zookeeper', masters: ['zk1'], image: 'a', sample } as const
-      return restoredDataServedCheck(gate, ctx, contextOf().signal)
+      return restoredDataServesCheck(gate, ctx, contextOf().signal)
     }
 
     expect(await ask(open(), 0)).toMatchObject({ well: true, saw: expect.stringContaining('no znode was compared') })
@@ -454,7 +454,7 @@ describe('where SASL is required', unless(securedUnavailable), () => {
 
     expect(plan).toMatchObject({ lock: 'reading-without-zookeeper', title: expect.stringContaining("can't be asked") })
     expect(
-      await offlineBackupPossibleCheck({ ask: 'zookeeper-at-rest', masters: ['zk1'] }, ctx, contextOf().signal),
+      await zookeeperAtRestCheck({ ask: 'zookeeper-at-rest', masters: ['zk1'] }, ctx, contextOf().signal),
     ).toMatchObject({ well: true })
     expect(backup.manifest.objects.at(-1)?.content).toMatchObject({
       tlsRefused: true,

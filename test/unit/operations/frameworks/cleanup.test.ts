@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import {
   destroyVolumesHandler,
-  unreserveResourcesHandler,
+  unreserveHandler,
 } from '../../../../src/operations/frameworks/free-reserved-resources.ts'
 import { assertNotInMarathon, findRemovableFramework } from '../../../../src/operations/frameworks/plan-cleanup.ts'
 import type { FrameworkSummary } from '../../../../src/operations/frameworks/summarize-frameworks.ts'
@@ -122,16 +122,14 @@ describe('the steps on an agent', () => {
   test('free the volumes, then the rest, and touch nobody else', async () => {
     const fake = leftBehind()
     expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toBe('absent')
-    await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow(
-      'persistent volume',
-    )
+    await expect(unreserveHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow('persistent volume')
 
     await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
     expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toBe('in-place')
-    expect(await unreserveResourcesHandler.probe(unreserving, fake.ctx, stepContext)).toBe('absent')
+    expect(await unreserveHandler.probe(unreserving, fake.ctx, stepContext)).toBe('absent')
 
-    await unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)
-    expect(await unreserveResourcesHandler.probe(unreserving, fake.ctx, stepContext)).toBe('in-place')
+    await unreserveHandler.perform(unreserving, fake.ctx, stepContext)
+    expect(await unreserveHandler.probe(unreserving, fake.ctx, stepContext)).toBe('in-place')
     expect(fake.agent('a1').reserved).toEqual(others)
   })
 
@@ -139,7 +137,7 @@ describe('the steps on an agent', () => {
     const fake = leftBehind()
     for (const _time of ['once', 'twice']) {
       await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
-      await unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)
+      await unreserveHandler.perform(unreserving, fake.ctx, stepContext)
     }
     expect(fake.agent('a1').reserved).toEqual(others)
   })
@@ -150,9 +148,7 @@ describe('the steps on an agent', () => {
 
     await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
 
-    await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow(
-      'persistent volume',
-    )
+    await expect(unreserveHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow('persistent volume')
     expect(JSON.stringify(fake.agent('a1').reserved)).toContain('volume-2')
   })
 
@@ -165,7 +161,7 @@ describe('the steps on an agent', () => {
     fake.frameworks.push({ id: 'F9', name: 'kafka', roles: ['kafka-role'], ...now })
 
     await expect(destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)).rejects.toThrow(message)
-    await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow(message)
+    await expect(unreserveHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow(message)
     expect(fake.agent('a1').reserved).toBe(before)
   })
 
@@ -182,6 +178,6 @@ describe('the steps on an agent', () => {
 
     const doubt = { unclear: expect.stringContaining('68f22737-S0 is not registered') }
     expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toEqual(doubt)
-    expect(await unreserveResourcesHandler.probe(unreserving, fake.ctx, stepContext)).toEqual(doubt)
+    expect(await unreserveHandler.probe(unreserving, fake.ctx, stepContext)).toEqual(doubt)
   })
 })

@@ -6,7 +6,7 @@ import type { ClusterContext } from '../../../../src/cluster/context/cluster-con
 import { discoverFrameworks } from '../../../../src/operations/frameworks/discover-frameworks.ts'
 import {
   destroyVolumesHandler,
-  unreserveResourcesHandler,
+  unreserveHandler,
 } from '../../../../src/operations/frameworks/free-reserved-resources.ts'
 import { formatFrameworkList } from '../../../../src/operations/frameworks/list-text.ts'
 import { planFrameworkCleanup } from '../../../../src/operations/frameworks/plan-cleanup.ts'
@@ -64,7 +64,7 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
       const plan = await planFrameworkCleanup(ctx, name, 'removed', volumeIds)
       for (const { action } of listSteps(plan).flatMap(each => [each, each])) {
         if (action.do === 'destroy-volumes') await destroyVolumesHandler.perform(action, ctx, step)
-        if (action.do === 'unreserve') await unreserveResourcesHandler.perform(action, ctx, step)
+        if (action.do === 'unreserve') await unreserveHandler.perform(action, ctx, step)
       }
       return plan
     }

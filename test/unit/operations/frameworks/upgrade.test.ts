@@ -7,7 +7,7 @@ import { beforeEach, describe, expect, test } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
 import { formatPackageList, listInstalledPackages } from '../../../../src/operations/frameworks/list-packages.ts'
 import { type PackageUpgradeFlags, planPackageUpgrade } from '../../../../src/operations/frameworks/plan-upgrade.ts'
-import { sdkPlansCompleteCheck } from '../../../../src/operations/frameworks/plans-complete-gate.ts'
+import { plansCompleteCheck } from '../../../../src/operations/frameworks/plans-complete-gate.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { type JsonObject, objectAt } from '../../../lab/services/json.ts'
@@ -282,7 +282,7 @@ describe('the deployment', () => {
 })
 
 describe('the plans of a service', () => {
-  const ask = () => sdkPlansCompleteCheck({ ask: 'plans-complete', app: '/kafka' }, cluster.ctx, contextOf().signal)
+  const ask = () => plansCompleteCheck({ ask: 'plans-complete', app: '/kafka' }, cluster.ctx, contextOf().signal)
 
   test('are complete beside one that only a person starts', async () => {
     cluster.plans['backup-s3'] = { steps: ['WAITING'] }

@@ -220,7 +220,7 @@ describe('gates', () => {
   })
 
   test("an agent with a task of an SDK service waits for the service's plans", async () => {
-    vi.spyOn(sdk, 'sdkPlansCompleteCheck').mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
+    vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
     const fake = clusterWithKafka()
     expect(await canLose(fake)).toMatchObject({ well: false, saw: 'in /kafka, it recovers' })
     expect(await canLose(fake, 'a3')).toMatchObject({ well: true })
@@ -228,7 +228,7 @@ describe('gates', () => {
   })
 
   test('the override of an app does not hide an SDK service that recovers', async () => {
-    vi.spyOn(sdk, 'sdkPlansCompleteCheck').mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
+    vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
     const fake = clusterWithKafka()
     fake.frameworks.push({ id: 'G', name: 'batch', roles: [], connected: true, tasks: tasksOn(fake, ['a1']) })
     expect(await canLose(fake)).toMatchObject({

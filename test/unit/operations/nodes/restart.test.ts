@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { serviceAnswersCheck } from '../../../../src/cluster/gates/service-answers.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
-import { restartNodeServicesHandler } from '../../../../src/operations/nodes/restart-node-services.ts'
+import { restartNodeHandler } from '../../../../src/operations/nodes/restart-node-services.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -114,14 +114,12 @@ describe('the step', () => {
 
   test('restarts the node once, and a resume sees that', async () => {
     const { ctx, node } = fakeContext()
-    expect(await restartNodeServicesHandler.probe(action, ctx, stepContext())).toBe('absent')
+    expect(await restartNodeHandler.probe(action, ctx, stepContext())).toBe('absent')
 
-    expect(await restartNodeServicesHandler.perform(action, ctx, stepContext())).toBe(
-      'the DC/OS services of m1 were restarted',
-    )
+    expect(await restartNodeHandler.perform(action, ctx, stepContext())).toBe('the DC/OS services of m1 were restarted')
 
     expect(node('m1').steps.script).toContain('systemctl restart')
-    expect(await restartNodeServicesHandler.probe(action, ctx, stepContext())).toBe('in-place')
+    expect(await restartNodeHandler.probe(action, ctx, stepContext())).toBe('in-place')
   })
 
   // As on real DC/OS, `systemctl restart` fails, because one unit waits for the others.
@@ -163,7 +161,7 @@ describe('the step', () => {
       output: '',
     })
 
-    expect(await restartNodeServicesHandler.probe(action, ctx, stepContext({ run: 'r2' }))).toMatchObject({
+    expect(await restartNodeHandler.probe(action, ctx, stepContext({ run: 'r2' }))).toMatchObject({
       unclear: expect.stringContaining('No second script was started'),
     })
   })
@@ -171,14 +169,14 @@ describe('the step', () => {
   test('that was cut off fails, and its next try starts the services again first', async () => {
     const { ctx, node } = fakeContext()
     node('m1').steps.becomes = { exit: 1, output: 'Job for dcos-exhibitor.service failed\n' }
-    await expect(restartNodeServicesHandler.perform(action, ctx, stepContext())).rejects.toThrow(
+    await expect(restartNodeHandler.perform(action, ctx, stepContext())).rejects.toThrow(
       'Job for dcos-exhibitor.service failed',
     )
 
     node('m1').steps.becomes = { exit: 0, output: '' }
     const again = stepContext({ attempt: 2 })
-    expect(await restartNodeServicesHandler.probe(action, ctx, again)).toBe('absent')
-    await restartNodeServicesHandler.perform(action, ctx, again)
+    expect(await restartNodeHandler.probe(action, ctx, again)).toBe('absent')
+    await restartNodeHandler.perform(action, ctx, again)
 
     expect(node('m1').steps.begun.size).toBe(2)
   })

@@ -5,10 +5,7 @@ import { hashUpgradeScriptPackageIds } from '../../../../src/cluster/dcos/upgrad
 import { listPreparedBundles } from '../../../../src/operations/upgrade/bundle/bootstrap-host.ts'
 import { planUpgradeFinish } from '../../../../src/operations/upgrade/bundle/plan-finish.ts'
 import { planUpgradePrepare, type UpgradePrepareFlags } from '../../../../src/operations/upgrade/bundle/plan-prepare.ts'
-import {
-  removeOthersWritePermissionHandler,
-  serveBundleToNewNodesHandler,
-} from '../../../../src/operations/upgrade/bundle/steps.ts'
+import { protectServedFilesHandler, serveBundleHandler } from '../../../../src/operations/upgrade/bundle/steps.ts'
 import { planUpgrade } from '../../../../src/operations/upgrade/plan.ts'
 import type { Action, ActionOf } from '../../../../src/plan/actions.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
@@ -185,8 +182,7 @@ describe('the plan', needs, () => {
 describe('the folders that the installer leaves with mode 0777', needs, () => {
   const asRoot = unless(process.getuid?.() === 0 ? undefined : 'needs root')
   const protection = ({ genconf }: FakeBootstrap) => ({ do: 'protect-served-files', genconf }) as const
-  const protect = (host: FakeBootstrap) =>
-    removeOthersWritePermissionHandler.perform(protection(host), host.ctx, context)
+  const protect = (host: FakeBootstrap) => protectServedFilesHandler.perform(protection(host), host.ctx, context)
   const writable = (host: FakeBootstrap) => host.sh('find genconf/serve ! -type l -perm /022').stdout
   const runInstaller = (host: FakeBootstrap) => host.sh('bash installer.sh')
   /** Runs `script` once, at the last moment at which others can write to that folder. */
@@ -203,11 +199,11 @@ describe('the folders that the installer leaves with mode 0777', needs, () => {
 
     const plan = await planned(host)
     expect(writable(host)).toBe(before)
-    expect(await removeOthersWritePermissionHandler.probe(protection(host), host.ctx, context)).toBe('absent')
+    expect(await protectServedFilesHandler.probe(protection(host), host.ctx, context)).toBe('absent')
     await carryOut(host, plan)
 
     expect(writable(host)).toBe('')
-    expect(await removeOthersWritePermissionHandler.probe(protection(host), host.ctx, context)).toBe('in-place')
+    expect(await protectServedFilesHandler.probe(protection(host), host.ctx, context)).toBe('in-place')
   })
 
   test('are closed again before the exchange, which still refuses them', async () => {
@@ -215,13 +211,13 @@ describe('the folders that the installer leaves with mode 0777', needs, () => {
     for (const name of ['m1', 'm2', 'm3'])
       Object.assign(host.node(name), { packages: hashUpgradeScriptPackageIds(script) })
     host.sh('bash installer.sh --generate-node-upgrade-script 2.1.1')
-    await expect(serveBundleToNewNodesHandler.perform(exchange, host.ctx, context)).rejects.toThrow(
+    await expect(serveBundleHandler.perform(exchange, host.ctx, context)).rejects.toThrow(
       /can write to .* chmod -R go-w/,
     )
 
     await carryOut(host, await planUpgradeFinish(host.ctx))
 
-    expect(await serveBundleToNewNodesHandler.probe(exchange, host.ctx, context)).toBe('in-place')
+    expect(await serveBundleHandler.probe(exchange, host.ctx, context)).toBe('in-place')
   })
 
   test('are still refused by the other steps of a plan without that step', async () => {
@@ -268,7 +264,7 @@ describe('the folders that the installer leaves with mode 0777', needs, () => {
 
     await expect(protect(host)).rejects.toThrow(`${theirs} belongs to neither root nor you`)
 
-    expect(await removeOthersWritePermissionHandler.probe(protection(host), host.ctx, context)).toBe('absent')
+    expect(await protectServedFilesHandler.probe(protection(host), host.ctx, context)).toBe('absent')
     await expect(planned(host)).rejects.toThrow(`${theirs} belongs to neither root nor you`)
   })
 })
@@ -357,12 +353,12 @@ describe('serving', needs, () => {
     host.program('mv', '/bin/mv "$@"; kill -9 $PPID')
 
     for (let moves = 1; moves <= 8; moves++) {
-      expect(await serveBundleToNewNodesHandler.probe(exchange, host.ctx, context)).toBe('absent')
-      await expect(serveBundleToNewNodesHandler.perform(exchange, host.ctx, context)).rejects.toThrow('exit 137')
+      expect(await serveBundleHandler.probe(exchange, host.ctx, context)).toBe('absent')
+      await expect(serveBundleHandler.perform(exchange, host.ctx, context)).rejects.toThrow('exit 137')
       expect(host.served()).toEqual(of('new').fill('old', Math.floor(moves / 2)))
     }
 
-    expect(await serveBundleToNewNodesHandler.probe(exchange, host.ctx, context)).toBe('in-place')
+    expect(await serveBundleHandler.probe(exchange, host.ctx, context)).toBe('in-place')
     expect(of('old')).toEqual(old)
   })
 

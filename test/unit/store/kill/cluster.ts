@@ -4,13 +4,10 @@ import { Readable } from 'node:stream'
 import { pack } from 'tar-stream'
 import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
 import {
-  abortStaleUploadsHandler,
+  discardUploadsHandler,
   findUploadsOutsideIncompleteBackups,
 } from '../../../../src/backup/prune/discard-uploads.ts'
-import {
-  removeExpiredBackupHandler,
-  removeIncompleteBackupHandler,
-} from '../../../../src/backup/prune/remove-backup.ts'
+import { removeBackupHandler, removeLeftoverHandler } from '../../../../src/backup/prune/remove-backup.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Store } from '../../../../src/store/store.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
@@ -52,15 +49,15 @@ export async function work(what: Work, store: Store, run: string, { large = fals
     if ((await takeBackupHandler.probe(action, ctx, stepContext)) !== 'in-place')
       await takeBackupHandler.perform(action, ctx, stepContext)
   } else {
-    const action: Parameters<typeof removeExpiredBackupHandler.probe>[0] = {
+    const action: Parameters<typeof removeBackupHandler.probe>[0] = {
       do: 'remove-backup',
       store: store.where,
       backup: run,
       rules: { keep: { last: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0 }, zone: 'UTC' },
       because: 'not among the last 1',
     }
-    if ((await removeExpiredBackupHandler.probe(action, ctx, stepContext)) !== 'in-place')
-      await removeExpiredBackupHandler.perform(action, ctx, stepContext)
+    if ((await removeBackupHandler.probe(action, ctx, stepContext)) !== 'in-place')
+      await removeBackupHandler.perform(action, ctx, stepContext)
   }
 }
 
@@ -69,12 +66,12 @@ export async function clear(store: Store, backup: string): Promise<void> {
   const { ctx } = fakeContext({ store })
   const context = { run: 'x', part: 'x', attempt: 1, token: 0, signal: new AbortController().signal, log: () => {} }
   const action = { do: 'remove-leftover', store: store.where, backup, olderThan: 0 } as const
-  await removeIncompleteBackupHandler.perform(action, ctx, context)
+  await removeLeftoverHandler.perform(action, ctx, context)
   const keys = (await findUploadsOutsideIncompleteBackups(store, cluster, await listBackups(store, cluster))).map(
     ({ key }) => key,
   )
   const uploads = { do: 'discard-uploads', store: store.where, keys, olderThan: 0 } as const
-  await abortStaleUploadsHandler.perform(uploads, ctx, context)
+  await discardUploadsHandler.perform(uploads, ctx, context)
 }
 
 /** Random, so that compression leaves enough for two parts of an upload. */

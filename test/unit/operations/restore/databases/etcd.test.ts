@@ -5,11 +5,11 @@ import { describe, expect, test } from 'vitest'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { etcdRestoredCheck } from '../../../../../src/operations/restore/etcd/etcd-restored-gate.ts'
 import { getEtcdRequiredKib, planEtcdRestore } from '../../../../../src/operations/restore/etcd/plan-etcd.ts'
-import { stageEtcdDataHandler } from '../../../../../src/operations/restore/etcd/stage-etcd-data.ts'
+import { layEtcdImageHandler } from '../../../../../src/operations/restore/etcd/stage-etcd-data.ts'
 import { runOnEachMaster, runSwapScript } from '../../../../../src/operations/restore/swap/masters.ts'
 import { swapDataScript } from '../../../../../src/operations/restore/swap/scripts.ts'
-import { startServiceAfterSwapHandler } from '../../../../../src/operations/restore/swap/start-after-swap.ts'
-import { stopServiceForSwapHandler } from '../../../../../src/operations/restore/swap/stop-for-swap.ts'
+import { startAfterSwapHandler } from '../../../../../src/operations/restore/swap/start-after-swap.ts'
+import { stopForSwapHandler } from '../../../../../src/operations/restore/swap/stop-for-swap.ts'
 import { swapDataHandler } from '../../../../../src/operations/restore/swap/swap-data.ts'
 import { getSwapDataFolder, getSwapStateFolder } from '../../../../../src/operations/restore/swap/swap-targets.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
@@ -28,11 +28,10 @@ function stepsOf(ctx: ClusterContext, { stages }: DcosPlan) {
   const swap = { what: 'etcd', masters: lay.masters, backAfter: 60 } as const
   const steps = {
     lay,
-    stage: () => stageEtcdDataHandler.perform(lay, ctx, step),
-    stop: () =>
-      stopServiceForSwapHandler.perform({ do: 'stop-for-swap', ...swap }, ctx, { ...step, finished: () => [lay] }),
+    stage: () => layEtcdImageHandler.perform(lay, ctx, step),
+    stop: () => stopForSwapHandler.perform({ do: 'stop-for-swap', ...swap }, ctx, { ...step, finished: () => [lay] }),
     swap: () => swapDataHandler.perform({ do: 'swap-data', ...swap }, ctx, step),
-    start: () => startServiceAfterSwapHandler.perform({ do: 'start-after-swap', ...swap }, ctx, step),
+    start: () => startAfterSwapHandler.perform({ do: 'start-after-swap', ...swap }, ctx, step),
     check: () =>
       etcdRestoredCheck({ ask: 'etcd-restored', masters: lay.masters }, ctx, step.signal, false, {
         run: step.run,
@@ -141,7 +140,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
     const steps = stepsOf(cluster.ctx, await cluster.plan())
     const laid = `${getSwapStateFolder('etcd', step.run)}/laid`
     await steps.stage()
-    expect(await stageEtcdDataHandler.probe(steps.lay, cluster.ctx, step)).toBe('in-place')
+    expect(await layEtcdImageHandler.probe(steps.lay, cluster.ctx, step)).toBe('in-place')
     await m1.sh(`rm -r ${beside} ${laid}`)
     for (const each of [steps.stop, steps.swap, steps.start]) await each()
     await cluster.untilHealthy()
@@ -172,7 +171,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
     m1.program('/opt/mesosphere/bin/etcdctl', '')
     await expect(steps.stage()).rejects.toThrow('etcdctl has made no member')
 
-    expect(await stageEtcdDataHandler.probe(steps.lay, cluster.ctx, step)).toBe('absent')
+    expect(await layEtcdImageHandler.probe(steps.lay, cluster.ctx, step)).toBe('absent')
   })
 
   test('is refused for a backup of another version of DC/OS', async () => {

@@ -7,8 +7,8 @@ import {
   prepareSwapCommitScript,
   swapDataScript,
 } from '../../../../../src/operations/restore/swap/scripts.ts'
-import { startServiceAfterSwapHandler } from '../../../../../src/operations/restore/swap/start-after-swap.ts'
-import { stopServiceForSwapHandler } from '../../../../../src/operations/restore/swap/stop-for-swap.ts'
+import { startAfterSwapHandler } from '../../../../../src/operations/restore/swap/start-after-swap.ts'
+import { stopForSwapHandler } from '../../../../../src/operations/restore/swap/stop-for-swap.ts'
 import { swapDataHandler } from '../../../../../src/operations/restore/swap/swap-data.ts'
 import { until } from '../../../../lab/deadline.ts'
 import { contextOf, masters, type SwapMasters, swapMasters } from './swap-masters.ts'
@@ -26,7 +26,7 @@ const close = (stepContext: typeof first) => ({
   stepsToAwait: ['swap/stop', 'swap/data'].map(part => ({ part, attempt: 1 })),
 })
 
-const stop = ({ ctx }: SwapMasters) => stopServiceForSwapHandler.perform(steps.stop, ctx, first)
+const stop = ({ ctx }: SwapMasters) => stopForSwapHandler.perform(steps.stop, ctx, first)
 const swapped = ({ ctx }: SwapMasters, which: readonly string[] = masters) =>
   runOnEachMaster(which, node => runSwapScript(ctx, node, what, first, swapDataScript, { newEpoch: 'none' }))
 const prepared = ({ ctx }: SwapMasters) =>
@@ -41,7 +41,7 @@ async function readyForMarks(): Promise<SwapMasters> {
 const mark = ({ ctx }: SwapMasters, master: string, stepContext = first) =>
   runSwapScript(ctx, master, what, stepContext, commitSwapScript, { maxSeconds: 30 })
 const start = ({ ctx }: SwapMasters, stepContext = second) =>
-  startServiceAfterSwapHandler.perform(steps.start, ctx, close(stepContext))
+  startAfterSwapHandler.perform(steps.start, ctx, close(stepContext))
 const dataOfAll = (swap: SwapMasters) => masters.map(master => swap.data(master).join())
 
 test('a swap that nothing cuts off leaves the new data everywhere, and keeps the old', async () => {
@@ -53,7 +53,7 @@ test('a swap that nothing cuts off leaves the new data everywhere, and keeps the
 
   expect(dataOfAll(swap)).toEqual(['new,new', 'new,new', 'new,new'])
   for (const master of masters) expect(swap.has(master, 'old/replicated_log/says')).toBe(true)
-  expect(await startServiceAfterSwapHandler.probe(steps.start, swap.ctx, close(second))).toBe('in-place')
+  expect(await startAfterSwapHandler.probe(steps.start, swap.ctx, close(second))).toBe('in-place')
 })
 
 test('without any mark all get their old data back', async () => {
@@ -69,7 +69,7 @@ test('an image that a master has lost is copied again before anything is stopped
   swap.loseImage('m2')
   const image = { do: 'lay-log-image', masters, source: null, room: 1 } as const
 
-  await stopServiceForSwapHandler.perform(steps.stop, swap.ctx, { ...first, finished: () => [image] })
+  await stopForSwapHandler.perform(steps.stop, swap.ctx, { ...first, finished: () => [image] })
 
   for (const master of masters) expect(swap.has(master, 'laid')).toBe(true)
 })
@@ -96,7 +96,7 @@ describe.runIf(process.getuid?.() === 0)('a restore that 0.1.0 began and did not
     await start(swap)
     expect(dataOfAll(swap)).toEqual([then, then, then])
 
-    await stopServiceForSwapHandler.perform(steps.stop, swap.ctx, second)
+    await stopForSwapHandler.perform(steps.stop, swap.ctx, second)
     await swapDataHandler.perform(steps.swap, swap.ctx, second)
     await start(swap)
     expect(dataOfAll(swap)).toEqual(['new,new', 'new,new', 'new,new'])
@@ -152,7 +152,7 @@ test('while the one master that has its mark is away no other is started, though
 test('what was found to be old everywhere may be swapped, and go back, once more', async () => {
   const swap = await readyForMarks()
   await start(swap)
-  await stopServiceForSwapHandler.perform(steps.stop, swap.ctx, second)
+  await stopForSwapHandler.perform(steps.stop, swap.ctx, second)
   await runOnEachMaster(masters, node =>
     runSwapScript(swap.ctx, node, what, second, swapDataScript, { newEpoch: 'none' }),
   )
