@@ -1,8 +1,7 @@
 // Compares a saved plan with the plan that the same options produce now. Titles and other display texts are ignored.
 
 import type { Action } from './actions.ts'
-import { getCheckTraits } from './check-traits.ts'
-import type { Check } from './checks.ts'
+import { type Check, getCheckTraits } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
 import {
   flattenPart,

@@ -253,7 +253,10 @@ test('units and folders of DC/OS are named in src/cluster/dcos/ alone', () => {
   const named = files
     .filter(({ path }) => path.startsWith('src/') && !path.startsWith('src/cluster/dcos/'))
     .flatMap(({ path }) => {
-      const code = readFileSync(join(root, path), 'utf8').replaceAll(/^\s*(\/\/|\/?\*).*$|^import .*$|https:\S*/gm, '')
+      const code = readFileSync(join(root, path), 'utf8').replaceAll(
+        /^\s*(\/\/|\/?\*).*$|^(import|export \*) .*$|https:\S*/gm,
+        '',
+      )
       return [...code.matchAll(/\bdcos-[a-z]+|\/opt\/mesosphere|\/var\/lib\/dcos\b/g)].map(
         ([name]) => `${path}: ${name}`,
       )
