@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { appActionSchemas } from './actions/app.ts'
 import { backupActionSchemas } from './actions/backup.ts'
+import type { ActionTraits } from './actions/declare.ts'
 import { maintenanceActionSchemas } from './actions/maintenance.ts'
 import { memberActionSchemas } from './actions/member.ts'
 import { membershipActionSchemas } from './actions/membership.ts'
@@ -27,3 +28,14 @@ export type Action = Immutable<z.infer<typeof actionSchema>>
 export type ActionOf<D extends Action['do']> = Extract<Action, { do: D }>
 
 export type ZookeeperImageAction = ActionOf<'lay-zookeeper-image' | 'lay-kept-zookeeper'>
+
+const traitsByName: ReadonlyMap<string, ActionTraits<never>> = new Map(
+  actionSchema.options.map(({ shape, traits }) => [shape.do.value, traits]),
+)
+
+export const getActionTraits = (name: string): ActionTraits<Action> => traitsByName.get(name) ?? {}
+
+export const describeAction = (action: Action, isVerbose: boolean): readonly string[] =>
+  (getActionTraits(action.do).describe?.(action) ?? []).flatMap(line =>
+    typeof line === 'string' ? line : isVerbose ? line.verboseText : [],
+  )

@@ -265,5 +265,7 @@ test('there is a sample of every action and every check', () => {
   const [actions, checks] = [everyAction.map(action => action.do), everyCheck.map(({ ask }) => ask)]
 
   expect(new Set(actions)).toEqual(new Set(actionSchema.options.flatMap(({ shape }) => [...shape.do.values])))
+  // A helper with the name of a handler would count as one.
+  expect(new Set(Object.keys(actionHandlers))).toEqual(new Set(actions))
   expect(new Set(checks)).toEqual(new Set(checkSchema.options.flatMap(({ shape }) => [...shape.ask.values])))
 })

@@ -20,7 +20,7 @@ import type { RestoredDataKind } from '../../plan/actions/restore.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
-import { createNodeScriptHandler } from './node-steps.ts'
+import { handleWithNodeScript } from './node-steps.ts'
 
 export const etcdDatabaseFile = `${etcdDataLocation.root}/default.etcd/member/snap/db`
 
@@ -103,7 +103,7 @@ async function buildSaveScript(
   })
 }
 
-export const saveMasterDataHandler: ActionHandler<'save-master-data'> = createNodeScriptHandler(buildSaveScript)
+export const saveMasterDataHandler: ActionHandler<'save-master-data'> = handleWithNodeScript(buildSaveScript)
 
 /**
  * Returns the state in a snapshot that an abandoned recovery has put in place, and on which no server has started. No log

@@ -19,7 +19,7 @@ import type { ActionOf } from '../../plan/actions.ts'
 import type { ActionData, NodeName } from '../../plan/types.ts'
 
 /** The script must be safe to repeat. Its last line of output is the step's evidence. */
-export const createNodeScriptHandler = <A extends ActionData & { readonly node: NodeName }>(
+export const handleWithNodeScript = <A extends ActionData & { readonly node: NodeName }>(
   buildScript: (action: A, ctx: ClusterContext, runId: string) => string | Promise<string>,
 ): EngineActionHandler<A, ClusterContext> => ({
   probe: probeNodeScript,
@@ -42,14 +42,14 @@ export const buildHoldScript = ({ hadClusterId }: ActionOf<'hold-master'>, clust
     units: [...heldServices.map(heldService => `${dcosUnits[heldService]}.service`), setupUnit].join(' '),
   })
 
-export const holdMasterHandler: ActionHandler<'hold-master'> = createNodeScriptHandler((action, { file }, runId) =>
+export const holdMasterHandler: ActionHandler<'hold-master'> = handleWithNodeScript((action, { file }, runId) =>
   buildHoldScript(action, file.cluster.id, runId),
 )
 
 export const buildReleaseScript = ({ services }: ActionOf<'release-services'>): string =>
   withVariables(readScript(import.meta, 'scripts/release.sh'), { holds: services.map(getHoldFile).join(' ') })
 
-export const releaseServicesHandler: ActionHandler<'release-services'> = createNodeScriptHandler(buildReleaseScript)
+export const releaseServicesHandler: ActionHandler<'release-services'> = handleWithNodeScript(buildReleaseScript)
 
 const databases = { iam: iamDataLocation, etcd: etcdDataLocation } as const
 
@@ -63,11 +63,11 @@ export const buildPrepareFoldersScript = ({ startsEmpty }: ActionOf<'prepare-dat
     moveAsideScript: readScript(import.meta, 'scripts/move-aside.sh'),
   })
 
-export const prepareDataFoldersHandler: ActionHandler<'prepare-data-folders'> = createNodeScriptHandler(
+export const prepareDataFoldersHandler: ActionHandler<'prepare-data-folders'> = handleWithNodeScript(
   (action, _, runId) => buildPrepareFoldersScript(action, runId),
 )
 
-const resetScriptHandler = createNodeScriptHandler<ActionOf<'reset-cluster-id'>>((_, { file: clusterFile }, runId) =>
+const resetScriptHandler = handleWithNodeScript<ActionOf<'reset-cluster-id'>>((_, { file: clusterFile }, runId) =>
   withVariables(readScript(import.meta, 'scripts/reset-cluster-id.sh'), {
     clusterIdFile: `/${clusterIdFile}`,
     clusterId: clusterFile.cluster.id,

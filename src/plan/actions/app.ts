@@ -12,6 +12,7 @@ import {
   zxidSchema,
 } from '../values.ts'
 import { pinnedBackupObjectSchema } from './backup.ts'
+import { declareAction } from './declare.ts'
 
 const lines = z.array(singleLineSchema)
 const count = z.int().min(0)
@@ -52,8 +53,7 @@ export const appActionSchemas = [
    * Creates or updates an app. The plan omits the definition, which may contain secrets. `was` is the app's Marathon
    * version at planning time (null if it did not exist), which detects changes by others.
    */
-  z.strictObject({
-    do: z.literal('put-app'),
+  declareAction('put-app', {
     ...app,
     source: definitionSource,
     was: singleLineSchema.nullable(),
@@ -66,23 +66,21 @@ export const appActionSchemas = [
    * Removes an app. `was` is its Marathon version at planning time, or null for an app that `start-beside` of the same
    * run created.
    */
-  z.strictObject({ do: z.literal('remove-app'), ...app, was: singleLineSchema.nullable() }),
+  declareAction('remove-app', { ...app, was: singleLineSchema.nullable() }),
   /**
    * Creates a Marathon group, or changes its settings. `within` is the number of seconds to wait for Marathon to accept
    * the change.
    */
-  z.strictObject({
-    do: z.literal('put-group'),
+  declareAction('put-group', {
     id: appIdSchema,
     enforceRole: z.boolean().exactOptional(),
     dependencies: z.array(appIdSchema).readonly().exactOptional(),
     within: z.number(),
   }),
   /** Removes a group, but only if it holds no app or pod. */
-  z.strictObject({ do: z.literal('remove-group'), id: appIdSchema, within: z.number() }),
+  declareAction('remove-group', { id: appIdSchema, within: z.number() }),
   /** Starts the new version of `beside` as a separate app. `was` is the current version of `beside`. */
-  z.strictObject({
-    do: z.literal('start-beside'),
+  declareAction('start-beside', {
     ...app,
     beside: appIdSchema,
     instances: count,
@@ -90,11 +88,10 @@ export const appActionSchemas = [
     was: singleLineSchema,
   }),
   /** Scales an app. `was` is its expected Marathon version, or null if any version may be scaled. */
-  z.strictObject({ do: z.literal('scale-app'), ...app, instances: count, was: singleLineSchema.nullable() }),
+  declareAction('scale-app', { ...app, instances: count, was: singleLineSchema.nullable() }),
   /** Rolls an app back to a version that Marathon has stored. */
-  z.strictObject({ do: z.literal('return-to-version'), ...app, version: appVersionSchema }),
-  z.strictObject({
-    do: z.literal('cancel-deployment'),
+  declareAction('return-to-version', { ...app, version: appVersionSchema }),
+  declareAction('cancel-deployment', {
     deployment: mesosIdSchema,
     how: z.enum(['roll-back', 'stop']),
     changes: z.array(z.strictObject({ kind: app.kind, id: app.id })),
@@ -104,21 +101,21 @@ export const appActionSchemas = [
    * Creates or updates a Metronome job. `was` holds the digests of the job and its schedules at planning time, and is
    * empty if the job did not exist.
    */
-  z.strictObject({ do: z.literal('put-job'), id: appIdSchema, source: pinnedBackupObjectSchema, was: lines }),
-  z.strictObject({ do: z.literal('remove-job'), id: appIdSchema, was: lines }),
+  declareAction('put-job', { id: appIdSchema, source: pinnedBackupObjectSchema, was: lines }),
+  declareAction('remove-job', { id: appIdSchema, was: lines }),
   /** Deletes the data on these persistent volumes. */
-  z.strictObject({
-    do: z.literal('destroy-volumes'),
+  declareAction('destroy-volumes', {
     ...reservedByFramework,
     volumes: z.array(z.strictObject({ id: singleLineSchema, mib: z.number() })).min(1),
+  }).withTraits({ describe: action => action.volumes.map(({ id, mib }) => `${id} (${mib} MiB)`) }),
+  declareAction('unreserve', { ...reservedByFramework }).withTraits({
+    describe: action => [`${action.only ? 'only its own, in the ' : ''}role ${action.roles.join(', ')}`],
   }),
-  z.strictObject({ do: z.literal('unreserve'), ...reservedByFramework }),
   /**
    * Deletes the znodes of a removed service. Those created after the zxid `upTo` are kept, because they were not shown
    * when the plan was made.
    */
-  z.strictObject({
-    do: z.literal('delete-service-znodes'),
+  declareAction('delete-service-znodes', {
     framework: singleLineSchema,
     path: znodePathSchema,
     upTo: zxidSchema,

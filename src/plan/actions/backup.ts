@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { backupObjectKinds, backupPurposeSchema } from '../backup-objects.ts'
 import type { Immutable } from '../types.ts'
 import { nodeNameSchema, sha256Schema, singleLineSchema, storeNameSchema, storeObjectNameSchema } from '../values.ts'
+import { declareAction, detail, type Line } from './declare.ts'
 
 const names = z.array(nodeNameSchema)
 const lines = z.array(singleLineSchema)
@@ -83,10 +84,21 @@ export type RemovalImpact = (typeof removalImpacts)[number]
 
 const encryption = z.union([z.literal('none'), lines])
 
+export const describeSource = ({
+  store: storeLocation,
+  backup,
+  object,
+  sha256,
+}: PinnedBackupObject): readonly Line[] => [`${object} of ${backup} in ${storeLocation}`, detail(`sha256 ${sha256}`)]
+
+const describeEncryption = (recipients: 'none' | readonly string[]): string =>
+  recipients === 'none'
+    ? 'not encrypted'
+    : `encrypted for ${recipients.length} age ${recipients.length === 1 ? 'recipient' : 'recipients'}`
+
 export const backupActionSchemas = [
   /** Takes a backup, which gets the name of the run. */
-  z.strictObject({
-    do: z.literal('take-backup'),
+  declareAction('take-backup', {
     store: singleLineSchema,
     encryption,
     // The backup method.
@@ -96,14 +108,26 @@ export const backupActionSchemas = [
     absent: z.array(z.strictObject({ what: singleLineSchema, why: z.string() })).default([]),
     /** If set, an object that can't be copied is left out, unless it is ZooKeeper or the replicated logs. */
     mayLack: z.literal(true).exactOptional(),
+  }).withTraits({
+    describe: action => [
+      describeEncryption(action.encryption),
+      ...action.objects.map(({ name: objectName, what: objectKind, from, orElse = [] }) =>
+        detail(`${objectName} from ${[from, ...orElse].join(objectKind === 'node-facts' ? ', ' : ', or ')}`),
+      ),
+      ...action.absent.map(({ what, why }) => `not included: ${what}: ${why}`),
+    ],
   }),
   /** Takes another backup, whose name and source nodes are chosen when the step runs. */
-  z.strictObject({ do: z.literal('take-second-backup'), store: singleLineSchema, encryption }),
+  declareAction('take-second-backup', { store: singleLineSchema, encryption }).withTraits({
+    describe: action => [
+      describeEncryption(action.encryption),
+      detail('what `dcosctl backup` takes; its sources are chosen then'),
+    ],
+  }),
   /**
    * Copies a backup to these stores. `takenBy` is the step that named the backup, if it does not have the run's name.
    */
-  z.strictObject({
-    do: z.literal('copy-backup'),
+  declareAction('copy-backup', {
     to: z.array(storeNameSchema),
     takenBy: storeObjectNameSchema.exactOptional(),
   }),
@@ -111,30 +135,29 @@ export const backupActionSchemas = [
    * Stops the service, copies its files on the node's disk and starts it again. A timer on the node
    * starts it in any case.
    */
-  z.strictObject({ do: z.literal('copy-stopped'), node: nodeNameSchema, service }),
-  z.strictObject({ do: z.literal('start-again'), node: nodeNameSchema, service }),
+  declareAction('copy-stopped', { node: nodeNameSchema, service }),
+  declareAction('start-again', { node: nodeNameSchema, service }),
   /** Removes a backup, after checking again that the manifest is ours and that no rule keeps it. */
-  z.strictObject({
-    do: z.literal('remove-backup'),
+  declareAction('remove-backup', {
     store: singleLineSchema,
     backup: singleLineSchema,
     rules: retention,
     because: z.string(),
-  }),
-  z.strictObject({ do: z.literal('sign-backup'), ...namedBackup }),
+  }).withTraits({ describe: action => [action.because] }),
+  declareAction('sign-backup', { ...namedBackup }),
   /** Removes a backup regardless of the retention rules, unless that now has more `impact`. */
-  z.strictObject({
-    do: z.literal('remove-named-backup'),
+  declareAction('remove-named-backup', {
     ...namedBackup,
     impact: z.enum(removalImpacts).exactOptional(),
   }),
   /** Removes a partial backup that a killed run left, if it was last written at least `olderThan` seconds ago. */
-  z.strictObject({
-    do: z.literal('remove-leftover'),
+  declareAction('remove-leftover', {
     store: singleLineSchema,
     backup: singleLineSchema,
     olderThan: z.number(),
   }),
   /** Discards unfinished uploads that belong to complete backups. */
-  z.strictObject({ do: z.literal('discard-uploads'), store: singleLineSchema, keys: lines, olderThan: z.number() }),
+  declareAction('discard-uploads', { store: singleLineSchema, keys: lines, olderThan: z.number() }).withTraits({
+    describe: action => action.keys,
+  }),
 ] as const

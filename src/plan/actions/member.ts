@@ -12,6 +12,7 @@ import {
   zookeeperVersionSchema,
   zxidSchema,
 } from '../values.ts'
+import { declareAction, describeCommand, detail, type Line } from './declare.ts'
 
 /** A release of ZooKeeper: a URL without credentials, or an absolute path on the control host. */
 const pinnedArchiveSchema = z.strictObject({ source: singleLineSchema, sha512: sha512Schema })
@@ -62,27 +63,56 @@ export const memberTrialSchema = z.strictObject({
 })
 export type MemberTrial = Immutable<z.infer<typeof memberTrialSchema>>
 
+const describeArchive = ({ source, sha512 }: PinnedArchive): readonly Line[] => [
+  source,
+  detail(`sha512 ${sha512.slice(0, 32)}…`),
+]
+
 export const memberActionSchemas = [
-  z.strictObject({ do: z.literal('restart-member'), node }),
+  declareAction('restart-member', { node }).withTraits({ recordsFacts: true }),
   /** Stops the only server if it has come back with an older zxid, so that no client builds on that. */
-  z.strictObject({ do: z.literal('write-snapshot'), node }),
-  z.strictObject({ do: z.literal('stop-empty-server'), node, zxid: zxidSchema }),
+  declareAction('write-snapshot', { node }),
+  declareAction('stop-empty-server', { node, zxid: zxidSchema }),
   /** Edits zoo.cfg, and restarts the server. Its data may move meanwhile. */
-  z.strictObject({
-    do: z.literal('configure-member'),
+  declareAction('configure-member', {
     node,
     changes: settingChangesSchema,
     move: dataMoveSchema.exactOptional(),
+  }).withTraits({
+    describe: action => [
+      action.move
+        ? 'stop the server, copy its data, edit zoo.cfg, and start it'
+        : 'edit zoo.cfg, and restart the server',
+      ...action.changes.map(({ key, to }) => detail(to === null ? `remove ${key}` : `set ${key}=${to}`)),
+    ],
+    recordsFacts: true,
   }),
   /** Copies the archive to the member, verifies it there, and unpacks it beside the programs in use. */
-  z.strictObject({ do: z.literal('stage-archive'), node, ...staging }),
+  declareAction('stage-archive', { node, ...staging }).withTraits({
+    describe: action => [
+      ...describeArchive(action.archive),
+      `verify it, and unpack it into ${action.programs.to.folder}`,
+    ],
+  }),
   /** Runs a step on the member that stops nothing, and leaves nothing behind. */
-  z.strictObject({ do: z.literal('rehearse-member'), node, staging: z.strictObject(staging).exactOptional() }),
+  declareAction('rehearse-member', { node, staging: z.strictObject(staging).exactOptional() }).withTraits({
+    describe: action =>
+      action.staging ? [...describeArchive(action.staging.archive), 'unpack it; then clean up'] : [],
+  }),
   /** Stops the server, switches its programs, and starts it. */
-  z.strictObject({ do: z.literal('switch-programs'), node, programs: programSwitchSchema }),
+  declareAction('switch-programs', { node, programs: programSwitchSchema }).withTraits({
+    describe: action => {
+      const { home, isLink, from: oldPrograms, to: target } = action.programs
+      return [
+        'stop ZooKeeper, switch its programs, and start it',
+        isLink ? `the link ${home} gets the target ${target.folder}` : `${home} gets the programs in ${target.folder}`,
+        `the programs of ${oldPrograms.version} are kept in ${oldPrograms.folder}`,
+      ]
+    },
+    recordsFacts: true,
+  }),
   /** Stops the server, runs the operator's command as root, and starts it. A restart has no versions. */
-  z.strictObject({
-    do: z.literal('run-install-command'),
+  declareAction('run-install-command', {
     node,
     from: zookeeperVersionSchema.exactOptional(),
     to: zookeeperVersionSchema.exactOptional(),
@@ -91,8 +121,18 @@ export const memberActionSchemas = [
     timeLimit: z.int().min(1).exactOptional(),
     /** Set for the only server, which is stopped if the step fails and it comes back with an older zxid. */
     keptZxid: zxidSchema.exactOptional(),
+  }).withTraits({
+    describe: action => describeCommand(action, 'stop ZooKeeper, ', ', and start it'),
+    recordsFacts: true,
   }),
   /** Appends lines to zoo.cfg. With `logback`, also writes a logback.xml beside it if there is none. */
-  z.strictObject({ do: z.literal('add-settings'), node, lines: zooCfgLines, logback: z.boolean() }),
-  z.strictObject({ do: z.literal('remove-settings'), node, lines: zooCfgLines }),
+  declareAction('add-settings', { node, lines: zooCfgLines, logback: z.boolean() }).withTraits({
+    describe: action => [
+      ...action.lines.map(settingLine => `add ${settingLine}`),
+      ...(action.logback ? ['write a logback.xml that prints from INFO on, if there is none'] : []),
+    ],
+  }),
+  declareAction('remove-settings', { node, lines: zooCfgLines }).withTraits({
+    describe: action => action.lines.map(settingLine => `remove ${settingLine}`),
+  }),
 ] as const

@@ -1,8 +1,9 @@
 // Schemas of the actions that add servers to an ensemble, and remove them.
 import { z } from 'zod'
-import { serverListSchema } from '../server-lines.ts'
+import { formatServerList, serverListSchema } from '../server-lines.ts'
 import type { Immutable } from '../types.ts'
 import { hostNameSchema, installCommandSchema, nodeNameSchema, nodePathSchema } from '../values.ts'
+import { declareAction, describeCommand, detail } from './declare.ts'
 
 const node = nodeNameSchema
 const nodes = z.array(node)
@@ -38,28 +39,32 @@ export type InstallationCopy = Immutable<z.infer<typeof installationCopySchema>>
 
 export const membershipActionSchemas = [
   /** Runs the operator's command on a machine without data, and stops the server that a package starts. */
-  z.strictObject({
-    do: z.literal('install-zookeeper'),
+  declareAction('install-zookeeper', {
     node,
     command: installCommandSchema,
     timeLimit: z.int().min(1),
+  }).withTraits({ describe: describeCommand }),
+  declareAction('copy-installation', { node, donor: node, copy: installationCopySchema }).withTraits({
+    describe: action =>
+      [
+        ...Map.groupBy([...action.copy.files, ...action.copy.unitFiles], filePath => filePath.replace(/\/[^/]*$/, '')),
+      ].map(([folder, filePaths]) => `${folder}: ${filePaths.map(path => path.slice(folder.length + 1)).join(', ')}`),
   }),
-  z.strictObject({ do: z.literal('copy-installation'), node, donor: node, copy: installationCopySchema }),
   /** Writes the server's list and its myid, and restarts it. With `donor`, this is its first start. */
-  z.strictObject({
-    do: z.literal('set-server-list'),
+  declareAction('set-server-list', {
     node,
     list: serverListSchema,
     donor: node.exactOptional(),
     onlyIfLeading: z.boolean().exactOptional(),
-  }),
+  }).withTraits({ describe: action => formatServerList(action.list).map(detail) }),
   /** ZooKeeper's own request, sent to one of `nodes`. */
-  z.strictObject({ do: z.literal('reconfig'), nodes, from: serverListSchema, to: serverListSchema }),
+  declareAction('reconfig', { nodes, from: serverListSchema, to: serverListSchema }).withTraits({
+    describe: action => formatServerList(action.to).map(detail),
+  }),
   /** Stops and disables the server, and renames its myid. */
-  z.strictObject({ do: z.literal('retire-server'), node }),
+  declareAction('retire-server', { node }),
   /** `null` removes the member. Later plans give its `freedId` to no other. */
-  z.strictObject({
-    do: z.literal('edit-cluster-file'),
+  declareAction('edit-cluster-file', {
     node,
     edit: memberEditSchema.nullable(),
     freedId: id.exactOptional(),

@@ -1,6 +1,8 @@
 // Schemas of the actions that restart, install, drain and clean up nodes of DC/OS.
 
 import { z } from 'zod'
+import { formatShortList } from '../../base/text/format.ts'
+import { formatTimeLimit } from '../format-time-limit.ts'
 import type { Immutable } from '../types.ts'
 import {
   diskPathOrDockerIdSchema,
@@ -11,6 +13,7 @@ import {
   versionSchema,
   webUrlSchema,
 } from '../values.ts'
+import { declareAction, detail } from './declare.ts'
 
 const count = z.int().min(0)
 
@@ -43,17 +46,28 @@ export type DiskPruneLimits = Immutable<z.infer<typeof diskLimits>>
 
 const agent = { node: nodeNameSchema, id: mesosIdSchema }
 
+/** Lists the items, biggest first: `a1: 12, 2100 MiB: redis:5, nginx:1.19, mysql:8 and 9 more`. */
+function describeItems({
+  node,
+  items,
+}: {
+  readonly node: string
+  readonly items: readonly { readonly name: string; readonly bytes: number; readonly says?: string | undefined }[]
+}): string {
+  const labelsBiggestFirst = items.toSorted((a, b) => b.bytes - a.bytes).map(({ name, says = name }) => says)
+  const totalMib = Math.ceil(items.reduce((totalBytes, { bytes }) => totalBytes + bytes, 0) / 2 ** 20)
+  return `${node}: ${items.length}, ${totalMib} MiB: ${formatShortList(labelsBiggestFirst, ', ', 3)}`
+}
+
 export const nodeActionSchemas = [
   /** Restarts the node's DC/OS services, or one of them. Does not reboot the machine. */
-  z.strictObject({
-    do: z.literal('restart-node'),
+  declareAction('restart-node', {
     node: nodeNameSchema,
     role: nodeRoleSchema,
     service: nodeServiceSchema.exactOptional(),
-  }),
+  }).withTraits({ recordsFacts: true }),
   /** Moves the old DC/OS aside, and runs this dcos_install.sh. */
-  z.strictObject({
-    do: z.literal('install-node'),
+  declareAction('install-node', {
     node: nodeNameSchema,
     address: z.ipv4(),
     role: z.enum(['master', 'slave', 'slave_public']),
@@ -64,30 +78,35 @@ export const nodeActionSchemas = [
     resolvers: z.array(z.ipv4()),
     /** Set if the script was compared with a backup, because there are no masters to compare it with. */
     inRecovery: z.literal(true).exactOptional(),
+  }).withTraits({
+    describe: action => [`script ${action.url} ${action.role}`, detail(`sha256 ${action.sha256}`)],
+    recordsFacts: true,
   }),
   /** Decommissions the dead members of CockroachDB at this master's address, if a new one has replaced them. */
-  z.strictObject({ do: z.literal('retire-iam-member'), node: nodeNameSchema, address: z.ipv4() }),
+  declareAction('retire-iam-member', { node: nodeNameSchema, address: z.ipv4() }).withTraits({
+    describe: action => [`only if it is dead, a new member has ${action.address}, and no copy is missing`],
+  }),
   /** Ends the agent's tasks, giving each at most `grace` seconds. Null means no limit. */
-  z.strictObject({ do: z.literal('drain-agent'), ...agent, grace: z.number().nullable() }),
+  declareAction('drain-agent', { ...agent, grace: z.number().nullable() }).withTraits({
+    describe: action =>
+      action.grace === null ? [] : [`tasks get at most ${formatTimeLimit(action.grace)} to end by themselves`],
+  }),
   /** Deactivates an agent: its tasks keep running, but no new ones start. */
-  z.strictObject({
-    do: z.literal('deactivate-agent'),
+  declareAction('deactivate-agent', {
     ...agent,
     /** Set in a restore or a recovery, which also deactivates an agent that is unreachable. */
     keepsVolumes: z.literal(true).exactOptional(),
   }),
-  z.strictObject({ do: z.literal('activate-agent'), ...agent }),
-  z.strictObject({
-    do: z.literal('mark-agent-gone'),
+  declareAction('activate-agent', { ...agent }),
+  declareAction('mark-agent-gone', {
     id: mesosIdSchema,
     /** The agent's host, which must have a different agent id by now. Null if the host is unknown. */
     host: z.strictObject({ node: nodeNameSchema, address: z.ipv4() }).nullable(),
     /** The operator accepted that the agent may come back. */
     mayReturn: z.boolean(),
-  }),
+  }).withTraits({ describe: action => (action.mayReturn ? [] : ['only if its host still has another id']) }),
   /** Frees disk space by deleting the listed items, but only those that are still unused. */
-  z.strictObject({
-    do: z.literal('free-disk'),
+  declareAction('free-disk', {
     kind: z.enum(deletableDiskItemKinds),
     limits: diskLimits,
     nodes: z
@@ -95,5 +114,5 @@ export const nodeActionSchemas = [
         z.strictObject({ node: nodeNameSchema, address: z.ipv4(), items: z.array(deletableDiskItemSchema).min(1) }),
       )
       .min(1),
-  }),
+  }).withTraits({ describe: action => action.nodes.map(describeItems) }),
 ] as const

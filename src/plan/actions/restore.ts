@@ -1,6 +1,8 @@
 // Schemas of the actions that restore data.
 
 import { z } from 'zod'
+import { formatShortList } from '../../base/text/format.ts'
+import { formatTimeLimit } from '../format-time-limit.ts'
 import { type Immutable, restoreModeSchema } from '../types.ts'
 import {
   nodeNameSchema,
@@ -10,7 +12,8 @@ import {
   znodePathSchema,
   zxidSchema,
 } from '../values.ts'
-import { pinnedBackupObjectSchema } from './backup.ts'
+import { describeSource, pinnedBackupObjectSchema } from './backup.ts'
+import { declareAction, detail } from './declare.ts'
 
 const names = z.array(nodeNameSchema)
 const lines = z.array(singleLineSchema)
@@ -86,51 +89,86 @@ const zookeeperImageFields = {
   room,
 }
 
+const onlyOne = ([first, ...others]: readonly string[]): string | undefined => (others.length === 0 ? first : undefined)
+
+export function describeEdits(edits: ZnodeEdits | undefined): readonly string[] {
+  if (!edits) return []
+  const editedPaths = [...edits.set.map(({ path }) => path), ...edits.leaveOut, ...edits.keep]
+  return [`with changes that applications need, in ${formatShortList(editedPaths)}`]
+}
+
 export const restoreActionSchemas = [
-  z.strictObject({ do: z.literal('restore-subtree'), ...subtreeRestoreFields }),
+  declareAction('restore-subtree', { ...subtreeRestoreFields }).withTraits({
+    describe: action => {
+      const { source: backupObject, at: zxid, path: znodePath, into, how } = action
+      return [
+        `${znodePath}${into === znodePath ? '' : ` to ${into}`}, ${how}`,
+        `from ${backupObject.object} of ${backupObject.backup} in ${backupObject.store}`,
+        detail(`sha256 ${backupObject.sha256}`),
+        ...(zxid === null ? [] : [`the state at ${zxid}`]),
+        ...describeEdits(action.edits),
+      ]
+    },
+  }),
   /** Copies one snapshot of the backup's state to every master, beside its data. */
-  z.strictObject({
-    do: z.literal('lay-zookeeper-image'),
+  declareAction('lay-zookeeper-image', {
     source: pinnedBackupObjectSchema,
     /**
      * The last transaction that may be partly in the backup's snapshot, or null if that must be read from the files.
      */
     fuzzEnd: zxidSchema.nullable(),
     ...zookeeperImageFields,
+  }).withTraits({
+    describe: action => [...describeSource(action.source), `the state at ${action.at}`, ...describeEdits(action.edits)],
   }),
   /** The same from the data that an earlier run has set aside on a node. `sha256` is of its znodes. */
-  z.strictObject({
-    do: z.literal('lay-kept-zookeeper'),
+  declareAction('lay-kept-zookeeper', {
     source: z.strictObject({ run: runNameSchema, node: nodeNameSchema, sha256: sha256Schema }),
     ...zookeeperImageFields,
+  }).withTraits({
+    describe: action => [`the state at ${action.at}, from ${action.source.node}`, ...describeEdits(action.edits)],
   }),
   /** Copies the backup's replicated logs to every master, beside its own. Without `source`, it stages empty logs. */
-  z.strictObject({ do: z.literal('lay-log-image'), masters: names, source: pinnedBackupObjectSchema.nullable(), room }),
+  declareAction('lay-log-image', { masters: names, source: pinnedBackupObjectSchema.nullable(), room }).withTraits({
+    describe: action => (action.source ? describeSource(action.source) : []),
+  }),
   /** Builds a new etcd member from the snapshot on every master, beside its data. */
-  z.strictObject({ do: z.literal('lay-etcd-image'), masters: names, source: pinnedBackupObjectSchema, room }),
+  declareAction('lay-etcd-image', { masters: names, source: pinnedBackupObjectSchema, room }).withTraits({
+    describe: action => describeSource(action.source),
+  }),
   /** Dumps the IAM database into a file on the master, for root alone. */
-  z.strictObject({ do: z.literal('save-iam'), node: nodeNameSchema }),
+  declareAction('save-iam', { node: nodeNameSchema }),
   /** Replaces the IAM database of the whole cluster. With `unsaved`, it does so even if that can't be dumped first. */
-  z.strictObject({
-    do: z.literal('restore-iam'),
+  declareAction('restore-iam', {
     node: nodeNameSchema,
     source: pinnedBackupObjectSchema,
     unsaved: z.literal(true).exactOptional(),
-  }),
+  }).withTraits({ describe: action => describeSource(action.source) }),
   /** Writes the backup's keys of etcd's v2 API through this master. */
-  z.strictObject({ do: z.literal('restore-etcd-v2-keys'), node: nodeNameSchema, source: pinnedBackupObjectSchema }),
+  declareAction('restore-etcd-v2-keys', { node: nodeNameSchema, source: pinnedBackupObjectSchema }),
   /** Restarts Calico on all nodes. If this master's etcd lacks Docker's network, an agent creates it again. */
-  z.strictObject({ do: z.literal('restart-calico'), node: nodeNameSchema }),
+  declareAction('restart-calico', { node: nodeNameSchema }).withTraits({
+    describe: () => ['only those that are running'],
+  }),
   /** Makes Bouncer and Admin Router on a master use the database's signing key. Stopped units stay stopped. */
-  z.strictObject({ do: z.literal('reload-iam'), node: nodeNameSchema }),
+  declareAction('reload-iam', { node: nodeNameSchema }).withTraits({ describe: () => ['only those that are running'] }),
   /** Prepares an empty data folder for one ZooKeeper server. */
-  z.strictObject({ do: z.literal('lay-empty-zookeeper'), node: nodeNameSchema, room }),
+  declareAction('lay-empty-zookeeper', { node: nodeNameSchema, room }),
   /** Creates a systemd unit for a server that was started by hand, without stopping it. */
-  z.strictObject({ do: z.literal('give-zookeeper-unit'), node: nodeNameSchema }),
+  declareAction('give-zookeeper-unit', { node: nodeNameSchema }),
   /** Stops the services that use the data. A timer on each master starts them again. */
-  z.strictObject({ do: z.literal('stop-for-swap'), ...swap, backAfter }),
+  declareAction('stop-for-swap', { ...swap, backAfter }).withTraits({
+    describe: action => [
+      `${onlyOne(action.masters) ?? 'each node'} starts it again after ${formatTimeLimit(action.backAfter)}, even if dcosctl can't`,
+    ],
+    recordsFacts: true,
+  }),
   /** Moves the prepared data into place on every master, or on none. */
-  z.strictObject({ do: z.literal('swap-data'), ...swap, backAfter }),
+  declareAction('swap-data', { ...swap, backAfter }).withTraits({
+    describe: action => [
+      `${onlyOne(action.masters) ? '' : 'on all nodes or on none; '}the old data is kept next to it`,
+    ],
+  }),
   /** Starts the services, with the new data everywhere if any master has it in place, and otherwise with the old. */
-  z.strictObject({ do: z.literal('start-after-swap'), ...swap }),
+  declareAction('start-after-swap', { ...swap }),
 ] as const

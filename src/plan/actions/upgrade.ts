@@ -11,6 +11,7 @@ import {
   versionSchema,
   webUrlSchema,
 } from '../values.ts'
+import { declareAction, detail } from './declare.ts'
 import { nodeRoleSchema } from './node.ts'
 
 /** The upgrade script, pinned when the plan is made. Nodes refuse a script with a different digest. */
@@ -26,17 +27,17 @@ export type PinnedUpgradeScript = Immutable<z.infer<typeof upgradeScriptSchema>>
 
 export const upgradeActionSchemas = [
   /** Removes the write permission of group and others from genconf/serve and all below it. */
-  z.strictObject({ do: z.literal('protect-served-files'), genconf: bootstrapHostPathSchema }),
+  declareAction('protect-served-files', { genconf: bootstrapHostPathSchema }).withTraits({
+    describe: action => [`chmod go-w in ${action.genconf}/serve, without following links`],
+  }),
   /** Copies the configuration that this master runs to genconf. */
-  z.strictObject({
-    do: z.literal('keep-config'),
+  declareAction('keep-config', {
     master: nodeNameSchema,
     genconf: bootstrapHostPathSchema,
     name: storeObjectNameSchema,
-  }),
+  }).withTraits({ describe: action => [`as ${action.genconf}/${action.name}`] }),
   /** Generates an upgrade bundle, which gets the name of the run. `master` then tries to download its script. */
-  z.strictObject({
-    do: z.literal('generate-bundle'),
+  declareAction('generate-bundle', {
     master: nodeNameSchema,
     genconf: bootstrapHostPathSchema,
     installer: bootstrapHostPathSchema,
@@ -49,14 +50,29 @@ export const upgradeActionSchemas = [
       .exactOptional(),
     from: versionSchema,
     to: versionSchema,
+  }).withTraits({
+    describe: action => [
+      `with ${action.installer}, if it is DC/OS ${action.to}`,
+      detail(`sha256 ${action.installerSha256}`),
+    ],
   }),
-  z.strictObject({ do: z.literal('serve-bundle'), genconf: bootstrapHostPathSchema, bundle: runNameSchema }),
-  z.strictObject({
-    do: z.literal('upgrade-node'),
+  declareAction('serve-bundle', { genconf: bootstrapHostPathSchema, bundle: runNameSchema }).withTraits({
+    describe: action => [`dcos_install.sh and its index files in ${action.genconf}/serve`],
+  }),
+  declareAction('upgrade-node', {
     node: nodeNameSchema,
     role: nodeRoleSchema,
     script: upgradeScriptSchema,
+  }).withTraits({
+    describe: action => [`script ${action.script.url}`, detail(`sha256 ${action.script.sha256}`)],
+    recordsFacts: true,
   }),
   /** Downloads the script and checks that its packages are served, in a step on the node. Installs nothing. */
-  z.strictObject({ do: z.literal('rehearse-node'), node: nodeNameSchema, script: upgradeScriptSchema }),
+  declareAction('rehearse-node', { node: nodeNameSchema, script: upgradeScriptSchema }).withTraits({
+    describe: action => [
+      `download ${action.script.url}`,
+      detail(`sha256 ${action.script.sha256}`),
+      'ask whether its packages are served and fit on the disk; then clean up',
+    ],
+  }),
 ] as const

@@ -1,11 +1,10 @@
 // A plan as people read it: what golden plans of upgrades do not show.
 
 import { describe, expect, test } from 'vitest'
-import type { Action } from '../../../src/plan/actions.ts'
+import { type Action, describeAction } from '../../../src/plan/actions.ts'
 import { gate, lane, rolling, stage, step } from '../../../src/plan/builders.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
-import { describeAction } from '../../../src/plan/describe.ts'
 import { changeNote, lossNote, type Note, stopNote, toNoteFields, wayBackNote } from '../../../src/plan/notes.ts'
 import { formatPlanWarnings } from '../../../src/plan/summary.ts'
 import type { LanePart, PlanPart } from '../../../src/plan/types.ts'

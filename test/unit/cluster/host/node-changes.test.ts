@@ -202,7 +202,7 @@ test('a node is recorded before a step changes it', async () => {
     m1.write('own.env', 'MESOS_QUORUM=5\n')
     return 'done'
   }
-  const handler = withNodeFactsRecorded<'restart-node'>({ probe: async () => 'absent', perform }, ({ node }) => [node])
+  const handler = withNodeFactsRecorded({ probe: async () => 'absent', perform })
 
   await handler.perform({ do: 'restart-node', node: 'm1', role: 'master' }, ctx, undefined as never)
 
