@@ -31,6 +31,7 @@ export interface BackupPlanOptions {
   readonly encryption: 'none' | readonly string[]
   /** Allows a backup with missing parts. Never set before a change, which needs a complete backup. */
   readonly mayLack?: true
+  readonly lossAccepted?: { readonly by: string; readonly reason: string }
   readonly purpose?: BackupPurpose
   readonly lockFallback?: BackupLockFallback | undefined
   /** Set for a cluster that is not reached over SSH, whose backup has no known_hosts. */
@@ -257,6 +258,7 @@ export function buildBackupSteps(
       encryption,
       absent,
       ...(mayBeIncomplete && { mayLack: mayBeIncomplete }),
+      ...(options.lossAccepted && { lossAccepted: options.lossAccepted }),
       objects: [...objects, ...nodeFactsObjects(objects), ...controlHostObjects(options)],
     }),
     gate(

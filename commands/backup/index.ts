@@ -10,7 +10,7 @@ export default class Backup extends BaseCommand {
 Without a terminal, as in cron, only warnings and failures are printed. The result is sent to everyone listed under \`notify\` in the cluster file.
 
 ${formatExitCodeHelp({
-  CHECK_FAILED: 'it is kept, but incomplete, unsigned or empty; or a store lacks a backup',
+  CHECK_FAILED: 'it is kept, but incomplete, unsigned or far smaller than before; or a store lacks a backup',
   FAILED: 'there is no new backup; earlier ones are unchanged',
   SKIPPED: 'skipped because another run is active',
   REFUSED: 'refused before it began; there is no new backup',
@@ -21,6 +21,10 @@ ${formatExitCodeHelp({
     {
       description: 'Take a backup every night at four:',
       command: "<%= config.bin %> backup schedule --cron '0 4 * * *'",
+    },
+    {
+      description: 'Say that a sharp loss of znodes, apps or jobs is meant:',
+      command: "<%= config.bin %> backup --accept loss --reason 'we removed the old topics'",
     },
     {
       description: 'Stop a ZooKeeper follower for a few seconds while it is copied, as `dcos-zk backup` does:',
@@ -44,7 +48,7 @@ ${formatExitCodeHelp({
         'write only to this store: main, or a name under `copies` (default: the first that works, then all others)',
       helpValue: 'NAME',
     }),
-    ...buildAcceptRiskFlags(['no-majority-lock', 'single-master-outage']),
+    ...buildAcceptRiskFlags(['loss', 'no-majority-lock', 'single-master-outage']),
     unattended: Flags.boolean({
       description: 'for cron: never ask, and skip if the previous backup is still running',
     }),

@@ -91,7 +91,12 @@ async function planAndRunRecovery(
     allowAcceptedMachines(mainCtx, acceptedRisks)
     const { ctx, store, manifest, accepted: trustRisks } = await findBackup(mainCtx, backupName, flags, acceptedRisks)
     const { backup } = manifest
-    const backupCheck = await checkBackupForRecovery(ctx, manifest, { identity, store, accepted: acceptedRisks })
+    const backupCheck = await checkBackupForRecovery(ctx, manifest, {
+      identity,
+      store,
+      accepted: acceptedRisks,
+      isLatest: backupName === 'latest',
+    })
     const request = { identity, scriptUrl: flags['script-url'], damaged: backupCheck.damaged, accepted: acceptedRisks }
     const recoveryPlan = await planRecovery(ctx, manifest, {
       ...request,

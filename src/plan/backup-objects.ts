@@ -9,8 +9,12 @@ const from = z.string()
 /** The znode with the most data. Missing in older backups. */
 const largestZnode = z.object({ path: z.string(), bytes: count }).exactOptional()
 
-/** The number of the applications' znodes directly below the root, without ephemeral ones. Missing before 0.9. */
-const topLevelZnodes = count.exactOptional()
+/** See `LastingZnodeCounts`. 0.9 has only `topLevelZnodes`, and older releases have none. */
+const lastingZnodeCounts = {
+  lastingZnodes: count.exactOptional(),
+  expiringZnodes: count.exactOptional(),
+  topLevelZnodes: count.exactOptional(),
+}
 
 /** Set if ZooKeeper's members had different data, and no majority agreed with this copy. */
 const noMajority = z.literal(true).exactOptional()
@@ -67,7 +71,7 @@ export const backupObjectKinds = [
     /** Why it is unknown whether the files make the tree that the server had. */
     notComparedWithServer: z.string().exactOptional(),
     largestZnode,
-    topLevelZnodes,
+    ...lastingZnodeCounts,
     noMajority,
     oddMembers,
   }),
@@ -77,7 +81,8 @@ export const backupObjectKinds = [
     znodes: count,
     claim: z.enum(['exact', 'except', 'fuzzy']),
     largestZnode,
-    topLevelZnodes,
+    ephemerals: count.exactOptional(),
+    ...lastingZnodeCounts,
     noMajority,
     oddMembers,
   }),
@@ -112,7 +117,11 @@ export const backupObjectKinds = [
     { name: 'marathon/groups.json', of: 'marathon' },
   ),
   defineObjectKind('marathon-info', { from, version: z.string() }, { name: 'marathon/info.json', of: 'marathon' }),
-  defineObjectKind('metronome-jobs', { from }, { name: 'metronome/jobs.json', of: 'metronome' }),
+  defineObjectKind(
+    'metronome-jobs',
+    { from, jobs: count.exactOptional() },
+    { name: 'metronome/jobs.json', of: 'metronome' },
+  ),
   defineObjectKind('iam-database', { from }, { name: 'iam/iam.sql', of: 'iam', onAnyMaster: true }),
   defineObjectKind('etcd', { from }, { name: 'etcd/etcd.tar.gz', of: 'etcd', onAnyMaster: true }),
   defineObjectKind('bootstrap-genconf', { from }, { name: 'bootstrap/genconf.tar', of: 'genconf' }),

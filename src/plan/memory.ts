@@ -24,11 +24,18 @@ export type WatchedTask = Immutable<z.infer<typeof watchedTaskSchema>>
 /** Null removes an entry. */
 const changesOf = <T extends z.ZodType>(value: T) => z.array(z.tuple([z.string(), value.nullable()])).exactOptional()
 
+/** An app or a job is `lost-…` if it went with the old version of its scheduler, or together with most others. */
+const presenceSchema = z.enum(['present', 'deleted', 'lost-with-version', 'lost-with-most'])
+export type Presence = z.infer<typeof presenceSchema>
+
 export const memoryChangesSchema = z.object({
   /** The tasks that have served and are still wanted, by their names. */
   tasks: changesOf(watchedTaskSchema),
-  /** An app is `lost-…` if it went with Marathon's old version, or together with most others. */
-  apps: changesOf(z.enum(['present', 'deleted', 'lost-with-version', 'lost-with-most'])),
+  apps: changesOf(presenceSchema),
+  /** Metronome's jobs. */
+  jobs: changesOf(presenceSchema),
+  /** Metronome's `version`, as of its last answer. */
+  metronome: changesOf(z.string()),
   /** When a task has last crashed in this place, in seconds since 1970. */
   crashes: changesOf(z.number()),
   /** Marathon's, as of its last answer. */
@@ -48,6 +55,8 @@ const topics = memoryChangesSchema.keyof().options
 export const copyMemory = (memory?: RunMemory): RunMemory => ({
   tasks: new Map(memory?.tasks),
   apps: new Map(memory?.apps),
+  jobs: new Map(memory?.jobs),
+  metronome: new Map(memory?.metronome),
   crashes: new Map(memory?.crashes),
   versions: new Map(memory?.versions),
   agents: new Map(memory?.agents),

@@ -3,12 +3,12 @@
 import { formatShortList } from '../base/text/format.ts'
 import type { ComponentAbsentFromBackup } from '../plan/facts/facts.ts'
 import { getComponentsThatFailedToCopy } from './gaps.ts'
+import { describeLosses, isEmptiedTree, listUnacceptedLosses, type SharpLoss } from './loss.ts'
 import type { Manifest } from './manifest.ts'
 import { parseFailedObjectNames } from './merge-verification.ts'
-import { type BackupDateWithClockVerdict, type DatedBackup, dateBackupByName } from './order.ts'
+import { type BackupDateWithClockVerdict, dateBackupByName } from './order.ts'
 import {
   checkRestorableIfIntact,
-  emptyTreeText,
   getBackupDcosVersions,
   getObjectsForRestore,
   getRestoreKindsForBackup,
@@ -30,13 +30,8 @@ export interface ManifestWithIntegrityInfo {
   /** When the store received its manifest, by the store's own clock. */
   readonly written?: Date
   readonly dating?: BackupDateWithClockVerdict
-  /** For a backup of an empty tree: the last earlier one that has znodes. */
-  readonly lastWithZnodes?: BackupInStore | undefined
-}
-
-/** `store` is the name of the store that has the backup, if that is not the one at hand. */
-export interface BackupInStore extends DatedBackup {
-  readonly store?: string
+  /** What makes it suspect. By default, that is what its manifest says. */
+  readonly losses?: readonly SharpLoss[]
 }
 
 export interface RunningAndBackupDcosVersions {
@@ -46,19 +41,24 @@ export interface RunningAndBackupDcosVersions {
   readonly backupVersions?: readonly string[] | undefined
 }
 
-/** The reason why a backup does not count as good. Only the operator may remove such a backup, unless it is `empty`. */
+/** The reason why a backup does not count as good. Only the operator may remove such a backup, unless it is suspect. */
 export interface BackupProblem {
-  readonly kind: 'damaged' | 'untrusted' | 'dated-in-future' | 'never-verified' | 'archived' | 'empty'
+  readonly kind: 'damaged' | 'untrusted' | 'dated-in-future' | 'never-verified' | 'archived' | 'empty' | 'suspect'
   /** A few words, the same for all backups with the same problem. */
   readonly brief: string
   readonly why: string
 }
+
+/** True if nothing is wrong with the backup itself, but the cluster had lost much when it was taken. */
+export const isSuspect = (problem: Pick<BackupProblem, 'kind'> | undefined): boolean =>
+  problem?.kind === 'empty' || problem?.kind === 'suspect'
 
 export type RestoreVerdicts = readonly (RestoreVerdict & { readonly what: RestoreKind })[]
 
 export interface BackupAssessment extends BackupDateWithClockVerdict {
   /** The backup's problem, or undefined if the backup is good. */
   readonly problem: BackupProblem | undefined
+  readonly losses: readonly SharpLoss[]
   /** Objects that the listing shows to be missing, or of another size. */
   readonly lost: readonly DamagedObject[]
   /** The names of the objects in `lost`, and of those that failed a verification. */
@@ -76,6 +76,7 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
 ): E & BackupAssessment {
   const { manifest, signed, verification, written, dating = dateBackupByName(manifest.backup) } = backupInfo
   const { running: runningVersions = [], backupVersions = getBackupDcosVersions(manifest) } = liveAndBackupVersions
+  const { losses = listUnacceptedLosses(manifest) } = backupInfo
   const lostOrResizedObjects = lostObjects(backupInfo)
   const failedVerifyNames = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
   const damagedObjectNames = [...new Set([...lostOrResizedObjects.map(({ object }) => object), ...failedVerifyNames])]
@@ -90,7 +91,8 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
   return {
     ...backupInfo,
     ...dating,
-    problem: findProblem(backupInfo, lostOrResizedObjects),
+    problem: findProblem(backupInfo, lostOrResizedObjects) ?? toSuspicion(losses),
+    losses,
     lost: lostOrResizedObjects,
     damaged: damagedObjectNames,
     gaps: getComponentsThatFailedToCopy(manifest),
@@ -117,7 +119,7 @@ export const isFlawedButRestorable = ({
   signed,
   damaged: damagedObjectNames,
 }: BackupAssessment & ManifestWithIntegrityInfo): boolean =>
-  problem !== undefined && problem.kind !== 'empty' && signed.by === 'trusted' && damagedObjectNames.length === 0
+  problem !== undefined && !isSuspect(problem) && signed.by === 'trusted' && damagedObjectNames.length === 0
 
 function lostObjects({ manifest, sizes }: ManifestWithIntegrityInfo): readonly DamagedObject[] {
   return manifest.objects.flatMap(({ name: object, bytes: wantedBytes }): readonly DamagedObject[] => {
@@ -130,7 +132,7 @@ function lostObjects({ manifest, sizes }: ManifestWithIntegrityInfo): readonly D
 }
 
 function findProblem(evidence: ManifestWithIntegrityInfo, losses: readonly DamagedObject[]): BackupProblem | undefined {
-  const { manifest, signed, verification, written, dating, lastWithZnodes } = evidence
+  const { manifest, signed, verification, written, dating } = evidence
   if (signed.by === 'bad-signature')
     return { kind: 'damaged', brief: 'badly signed', why: formatSignatureStatus(signed) }
   if (losses.length > 0) return createDamageProblem(formatShortList(losses.map(formatDamagedObject)))
@@ -146,15 +148,12 @@ function findProblem(evidence: ManifestWithIntegrityInfo, losses: readonly Damag
   }
   if (!manifest.levels.stored && Object.keys(verification?.reached ?? {}).length === 0)
     return { kind: 'never-verified', brief: 'never verified', why: 'it was never read back from the store' }
-  if (lastWithZnodes) {
-    const { backup, store } = lastWithZnodes
-    return {
-      kind: 'empty',
-      brief: 'empty',
-      why: `it ${emptyTreeText}, unlike ${backup}${store ? ` in store ${store}` : ''}`,
-    }
-  }
   return undefined
+}
+
+function toSuspicion(losses: readonly SharpLoss[]): BackupProblem | undefined {
+  const kind = losses.some(isEmptiedTree) ? 'empty' : 'suspect'
+  return losses.length > 0 ? { kind, brief: kind, why: `it ${describeLosses(losses)}` } : undefined
 }
 
 export const createDamageProblem = (why: string): BackupProblem => ({ kind: 'damaged', brief: 'damaged', why })

@@ -35,7 +35,9 @@ export interface BackupWriterOptions {
 }
 
 /** The manifest's fields that describe the backup itself rather than its objects. */
-export type BackupMetadata = Pick<Manifest, 'dcosctl' | 'started' | 'finished' | 'host' | 'way' | 'absent'>
+export type BackupMetadata = Pick<Manifest, 'dcosctl' | 'started' | 'finished' | 'host' | 'way' | 'absent'> & LossFields
+
+export type LossFields = Pick<Manifest, 'losses' | 'lossAccepted' | 'notCompared'>
 
 export interface BackupWriter {
   /**
@@ -98,7 +100,17 @@ export function createBackupWriter({
     async commit(backupMetadata) {
       const sortedObjects = [...objectsByName.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
       const checksumsFileBytes = Buffer.from(formatChecksumsFile(sortedObjects))
-      const { dcosctl, started, finished, host, way: backupMethod, absent } = backupMetadata
+      const {
+        dcosctl,
+        started,
+        finished,
+        host,
+        way: backupMethod,
+        absent,
+        losses,
+        lossAccepted,
+        notCompared,
+      } = backupMetadata
       const manifest: Manifest = {
         format: 'dcosctl-backup',
         version: 1,
@@ -113,6 +125,9 @@ export function createBackupWriter({
         levels: { decoded: true, stored: shouldReadBack },
         objects: sortedObjects,
         absent: [...absent],
+        ...(losses && { losses }),
+        ...(lossAccepted && { lossAccepted }),
+        ...(notCompared !== undefined && { notCompared }),
         sums: sha256Hex(checksumsFileBytes),
       }
       // Throws for an invalid manifest, before anything is written.

@@ -1,14 +1,12 @@
 // The backups in a store, assessed and sorted. The store is listed once, and everything else is read on demand.
+
 import { errorMessage } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
-import {
-  assessBackup,
-  type BackupAssessment,
-  type BackupInStore,
-  type ManifestWithIntegrityInfo,
-} from './assessment.ts'
+import { assessBackup, type BackupAssessment, type ManifestWithIntegrityInfo } from './assessment.ts'
 import { type BackupFolder, type FinishedBackupFolder, isFinishedBackupFolder, listBackupFolders } from './folders.ts'
+import { type ByPart, findLoss, isOfOlderRelease, measureBackup, type NormalSize, type SharpLoss } from './loss.ts'
 import { type Manifest, manifestFileName, maxManifestBytes, signatureFileName } from './manifest.ts'
+import { readNormalSizeRecord } from './normal-size-record.ts'
 import {
   compareBackupsOldestFirst,
   type DatedBackup,
@@ -42,6 +40,8 @@ interface StoredEvidence
   readonly verified: VerificationRecordWithSignature | undefined
   /** The time at which a restore last read this backup. */
   readonly restoredAt: Date | undefined
+  /** The sizes that a restore has made normal since this backup. */
+  readonly sizesAfterRestore?: ByPart<NormalSize> | undefined
 }
 
 export type AssessedBackup = StoredEvidence & BackupAssessment
@@ -79,8 +79,8 @@ export interface BackupCatalog {
   /** Yields this cluster's backups, newest first. Each backup is read only when it is reached. */
   newestFirst(): AsyncGenerator<CatalogEntryOfThisCluster>
   all(): Promise<BackupListing>
-  /** Returns the backups of a tree that was not empty, oldest first. */
-  listWithZnodes(): Promise<readonly BackupInStore[]>
+  /** Returns the backups that have a record of a verification, without reading the others. */
+  verified(): Promise<readonly AssessedBackup[]>
 }
 
 /** A cache of backups' manifests and valid signatures. They never change, so they are kept while a command runs. */
@@ -97,8 +97,6 @@ export interface CatalogOptions {
   readonly cache?: BackupMetadataCache | undefined
   /** Returns the backups that this host has completed there, and that no prune has begun to delete. */
   listWrittenHere?(): Promise<readonly (string | undefined)[]>
-  /** Returns the backups with znodes in the cluster's other stores. Only asked about the backup of an empty tree. */
-  listWithZnodesElsewhere?(): Promise<readonly BackupInStore[]>
   /** Lists a backup that can't be read as damaged, for a caller that reads it again and reports the cause. */
   readonly goesOnIfUnreadable?: true
 }
@@ -143,26 +141,16 @@ export async function openCatalog(
     return evidencePromise
   }
 
-  let withZnodesHere: Promise<readonly BackupInStore[]> | undefined
-  let withZnodesElsewhere: Promise<readonly BackupInStore[]> | undefined
-  const listWithZnodes = (): Promise<readonly BackupInStore[]> => {
-    withZnodesHere ??= mapParallel(finishedFolders, maxConcurrentStoreRequests, read).then(all =>
-      all.flatMap(other =>
-        other.kind === 'whole' && isBackupWithZnodes(other.manifest)
-          ? { ...dateBackupByName(other.backup), manifest: other.manifest }
-          : [],
-      ),
-    )
-    return withZnodesHere
-  }
-
-  async function findLastWithZnodes(manifest: Manifest): Promise<BackupInStore | undefined> {
-    const isEarlier = (other: BackupInStore) =>
-      compareBackupsOldestFirst(other, { ...dateBackupByName(manifest.backup), manifest }) < 0
-    const lastHere = (await listWithZnodes()).findLast(isEarlier)
-    if (lastHere) return lastHere
-    withZnodesElsewhere ??= catalogOptions.listWithZnodesElsewhere?.()
-    return (await withZnodesElsewhere)?.findLast(isEarlier)
+  /** 0.9 recorded no verdict, but failed the backup of an emptied tree. Such a backup stays suspect. */
+  async function findUnrecordedLosses(manifest: Manifest): Promise<{ losses?: readonly SharpLoss[] }> {
+    if (!isOfOlderRelease(manifest) || !isBackupOfEmptyTree(manifest)) return {}
+    const dated = (other: Manifest) => ({ ...dateBackupByName(other.backup), manifest: other })
+    const lastWithZnodes = (await mapParallel(finishedFolders, maxConcurrentStoreRequests, read))
+      .flatMap(other => (other.kind === 'whole' && isBackupWithZnodes(other.manifest) ? other.manifest : []))
+      .findLast(other => compareBackupsOldestFirst(dated(other), dated(manifest)) < 0)
+    const before = lastWithZnodes && measureBackup(lastWithZnodes).znodes
+    const loss = before && findLoss('znodes', { atMost: 0 }, { ...before, backup: lastWithZnodes.backup })
+    return loss ? { losses: [loss] } : {}
   }
 
   async function entryOf(folder: FinishedBackupFolder): Promise<CatalogEntry> {
@@ -172,14 +160,13 @@ export async function openCatalog(
     const trustsRef = referenceBackup?.kind === 'whole' && referenceBackup.signed.by === 'trusted'
     return assessBackup({
       ...evidence,
-      lastWithZnodes: isBackupOfEmptyTree(evidence.manifest) ? await findLastWithZnodes(evidence.manifest) : undefined,
+      ...(await findUnrecordedLosses(evidence.manifest)),
       dating: determineBackupDate(evidence, trustsRef ? referenceBackup : undefined, futureDated.has(evidence.backup)),
     })
   }
 
   return {
     leftovers: foldersWithoutManifest,
-    listWithZnodes,
 
     async get(backupName) {
       const folder = finishedFolders.find(finishedFolder => finishedFolder.backup === backupName)
@@ -200,6 +187,11 @@ export async function openCatalog(
             ...(await mapParallel(unread.splice(-readCount), maxConcurrentStoreRequests, item => entryOf(item.folder))),
           )
       }
+    },
+
+    async verified() {
+      const folders = finishedFolders.filter(({ hasVerificationRecord }) => hasVerificationRecord)
+      return (await mapParallel(folders, maxConcurrentStoreRequests, entryOf)).filter(entry => entry.kind === 'whole')
     },
 
     async all() {
@@ -262,17 +254,19 @@ async function readEvidence(
     const { manifest } = manifestRead
     metadataCache.manifests.set(name, manifest)
     if (manifest.cluster.id !== cluster.id) return { kind: 'foreign', clusterId: manifest.cluster.id }
-    const [signatureStatus, verified, restoredAt] = await Promise.all([
+    const [signatureStatus, verified, restoredAt, sizesAfterRestore] = await Promise.all([
       sizeByObjectName.has(signatureFileName)
         ? (metadataCache.signatures.get(name) ?? checkBackupSignature(store, cluster.name, manifest, signers))
         : ({ by: 'nobody' } as const),
       backupFolder.hasVerificationRecord ? readVerificationRecord(store, cluster, name, signers) : undefined,
       backupFolder.restoreRecordAt && readLastRestoreTime(store, cluster.name, name, backupFolder.restoreRecordAt),
+      backupFolder.hasNormalSizeRecord ? readNormalSizeRecord(store, cluster, name, signers) : undefined,
     ])
     if (signatureStatus.by === 'trusted') metadataCache.signatures.set(name, signatureStatus)
     const verification = verified?.signed.by === 'trusted' ? verified : undefined
     const listingFields = { backup: name, written, sizes: sizeByObjectName, hasArchivedObjects }
-    return { kind: 'whole', ...listingFields, manifest, signed: signatureStatus, verified, verification, restoredAt }
+    const records = { verified, verification, restoredAt, sizesAfterRestore }
+    return { kind: 'whole', ...listingFields, manifest, signed: signatureStatus, ...records }
   } catch (error) {
     if (isObjectArchivedError(error)) return { kind: 'archived' }
     throw error

@@ -13,6 +13,7 @@ export interface BackupFolder {
   /** Set if this account may not list it. It then counts as finished, so that nothing deletes it. */
   readonly isClosed?: true
   readonly hasVerificationRecord: boolean
+  readonly hasNormalSizeRecord: boolean
   /** True if it has no manifest, although a record shows that it had one, and no deletion of it has begun. */
   readonly hasLostManifest: boolean
   /** When the record of a restore was written. */
@@ -40,6 +41,10 @@ export const getVerificationRecordKey = (clusterName: string, backupName: string
 export const getRestoreRecordKey = (clusterName: string, backupName: string): string =>
   `${getVerificationRecordKey(clusterName, backupName)}.restored`
 
+/** Returns the key of the record that a restore has set the normal size after this backup. It is deleted in the same way. */
+export const getNormalSizeRecordKey = (clusterName: string, backupName: string): string =>
+  `${getVerificationRecordKey(clusterName, backupName)}.size`
+
 /** Returns the key of the record that the deletion of a verified backup has begun. It is deleted in the same way. */
 export const getDeletionRecordKey = (clusterName: string, backupName: string): string =>
   `${getVerificationRecordKey(clusterName, backupName)}.deleting`
@@ -55,7 +60,7 @@ export const getFurtherSignaturePrefix = (clusterName: string, backupName: strin
 export async function listBackupFolders(store: Store, cluster: string): Promise<readonly BackupFolder[]> {
   const folderByBackupName = new Map<
     string,
-    Omit<BackupFolder, 'hasVerificationRecord' | 'hasLostManifest' | 'restoreRecordAt'> & {
+    Omit<BackupFolder, 'hasVerificationRecord' | 'hasNormalSizeRecord' | 'hasLostManifest' | 'restoreRecordAt'> & {
       readonly sizeByObjectName: Map<string, number>
     }
   >()
@@ -90,6 +95,7 @@ export async function listBackupFolders(store: Store, cluster: string): Promise<
     .map(folder => ({
       ...folder,
       hasVerificationRecord: hasRecord(getVerificationRecordKey(cluster, folder.backup)),
+      hasNormalSizeRecord: hasRecord(getNormalSizeRecordKey(cluster, folder.backup)),
       hasLostManifest:
         folder.written === undefined &&
         [getVerificationRecordKey, getRestoreRecordKey].some(getKey => hasRecord(getKey(cluster, folder.backup))) &&

@@ -53,6 +53,25 @@ const backupObjectSchema = z.object({
   content: objectContentSchema,
 })
 
+export const countedPartSchema = z.enum(['znodes', 'apps', 'jobs'])
+
+/** What a part is compared with: its size in the last backup in which it was not suspect. */
+export const normalSizeSchema = z.object({
+  backup: backupIdSchema,
+  /** The store that has this backup, if it is another one. */
+  store: singleLineSchema.exactOptional(),
+  /** Set if the size was measured after a restore, and is not that of the backup. */
+  isAfterRestore: z.literal(true).exactOptional(),
+  atLeast: sizeSchema,
+  atMost: sizeSchema,
+  zxid: z
+    .string()
+    .regex(/^0x[0-9a-f]{1,16}$/)
+    .exactOptional(),
+})
+
+const lossSchema = z.object({ part: countedPartSchema, has: sizeSchema, had: sizeSchema, normal: normalSizeSchema })
+
 /** Fields of later releases are ignored. A change of meaning raises `version`. */
 const manifestSchema = z.object({
   format: z.literal('dcosctl-backup'),
@@ -70,6 +89,11 @@ const manifestSchema = z.object({
   objects: z.array(backupObjectSchema).min(1),
   /** What is missing in this backup, and why. */
   absent: z.array(z.object({ what: z.string().min(1), why: z.string().min(1) })),
+  /** The parts that had shrunk sharply when the backup was taken. They make it suspect, unless `lossAccepted` is set. */
+  losses: z.array(lossSchema).max(countedPartSchema.options.length).exactOptional(),
+  lossAccepted: z.object({ by: singleLineSchema, reason: singleLineSchema }).exactOptional(),
+  /** Why it could not be compared with earlier backups. Then later ones are not compared with it. */
+  notCompared: singleLineSchema.exactOptional(),
   /** SHA-256 of SHA256SUMS. */
   sums: digestSchema,
 })

@@ -1,8 +1,10 @@
 // Defines the order of backups. Pure. A backup's name says when it was taken, but a wrong clock falsifies that. So two
 // more sources are used: the time at which the store received it, and ZooKeeper's zxid, which only grows, even across a
 // restore. Neither is enough alone: a copy arrives late, and a wiped ZooKeeper counts from 0.
+
+import { findPossibleLosses } from './loss.ts'
 import { type Manifest, parseBackupIdTime } from './manifest.ts'
-import { hasBackupShrunkSharply } from './shrunk.ts'
+import { getBackupZxid } from './restorable.ts'
 
 /** The tolerated difference between the clocks of two machines. */
 export const maxClockSkewMs = 15 * 60 * 1000
@@ -125,7 +127,7 @@ export function determineBackupDate(
   const hasNewerZxid = backupZxid !== undefined && referenceZxid !== undefined && backupZxid > referenceZxid
   const hasOlderZxid = backupZxid !== undefined && referenceZxid !== undefined && backupZxid < referenceZxid
   if (witness.backup > backup.backup) {
-    if (!hasNewerZxid || hasBackupShrunkSharply(backup.manifest, witness.manifest)) return byName
+    if (!hasNewerZxid || findPossibleLosses(witness.manifest, backup.manifest).length > 0) return byName
     // The clock may have been right: an upgrade that pauses before its backup takes it later than its name says.
     const isClockWrong = isAfter(backup.written.getTime(), new Date(backup.manifest.finished))
     return { ...byName, takenAt: afterBoth(backup, witness), ...(isClockWrong && { misdated: 'too-early' }) }
@@ -133,13 +135,4 @@ export function determineBackupDate(
   const isNamedTooLate = isAheadOfStoreClock(backup) ? witness.written > backup.written && !hasNewerZxid : hasOlderZxid
   if (!isNamedTooLate) return byName
   return { ...byName, takenAt: new Date(Math.min(backup.written.getTime(), nameMs(witness) - 1)), misdated: 'too-late' }
-}
-
-/** Returns the zxid of the ZooKeeper state in the backup. */
-export function getBackupZxid({ objects }: Manifest): bigint | undefined {
-  const [zxidHex] = objects.flatMap(({ content }) => {
-    if (content.kind === 'zookeeper-files') return [content.exactAt]
-    return content.kind === 'zookeeper-znodes' ? [content.zxid ?? content.last] : []
-  })
-  return typeof zxidHex === 'string' && /^0x[0-9a-f]+$/.test(zxidHex) ? BigInt(zxidHex) : undefined
 }

@@ -14,6 +14,8 @@ import {
 } from '../plan/facts/cluster-kind.ts'
 import { type BackupObject, type BackupObjectOfKind, hasObjectKind, type Manifest } from './manifest.ts'
 
+type WithObjects = Pick<Manifest, 'objects'>
+
 /** The values of `restore --only`. */
 export type RestoreKind = 'zookeeper' | 'path' | 'replicated-log' | 'marathon' | 'metronome' | 'etcd' | 'iam'
 
@@ -66,38 +68,47 @@ export const getEnsembleMembers = ({
 }: Manifest): readonly { readonly name: string; readonly address: string }[] | undefined =>
   objects.find(candidate => hasObjectKind(candidate, 'cluster-file'))?.content.members
 
+/** Returns the zxid of the ZooKeeper state in the backup. */
+export function getBackupZxid({ objects }: WithObjects): bigint | undefined {
+  const [zxidHex] = objects.flatMap(({ content }) => {
+    if (content.kind === 'zookeeper-files') return [content.exactAt]
+    return content.kind === 'zookeeper-znodes' ? [content.zxid ?? content.last] : []
+  })
+  return typeof zxidHex === 'string' && /^0x[0-9a-f]+$/.test(zxidHex) ? BigInt(zxidHex) : undefined
+}
+
 /** Returns the connection string, if the backup was taken by that alone. */
-export const getBackupConnectionString = ({ objects }: Manifest): string | undefined =>
+export const getBackupConnectionString = ({ objects }: WithObjects): string | undefined =>
   objects.find(candidate => hasObjectKind(candidate, 'cluster-file'))?.content.connect
 
-export function parseBackupConnectionString(manifest: Manifest): ConnectionString | undefined {
+export function parseBackupConnectionString(manifest: WithObjects): ConnectionString | undefined {
   const parsedConnectionString = parseConnectionString(getBackupConnectionString(manifest) ?? '')
   return 'servers' in parsedConnectionString ? parsedConnectionString : undefined
 }
 
 /** Returns the chroot that the backup's paths are below. Empty if there is none. */
-export const getBackupChroot = (manifest: Manifest): string => parseBackupConnectionString(manifest)?.chroot ?? ''
+export const getBackupChroot = (manifest: WithObjects): string => parseBackupConnectionString(manifest)?.chroot ?? ''
 
 /** True if the tree had no lasting znode of an application. That is what a scheduled backup finds after a loss. */
-export const isBackupOfEmptyTree = (manifest: Manifest): boolean =>
+export const isBackupOfEmptyTree = (manifest: WithObjects): boolean =>
   hasNoZnodeToRestore(manifest) || findZookeeperContent(manifest)?.topLevelZnodes === 0
 
 /** More than ZooKeeper and dcosctl's lock have together. */
 const maxOwnZnodes = 20
 
 /** True if the tree is known to have had znodes of an application. Before 0.9, a manifest has only the total. */
-export function isBackupWithZnodes(manifest: Manifest): boolean {
+export function isBackupWithZnodes(manifest: WithObjects): boolean {
   const content = findZookeeperContent(manifest)
   if (content?.topLevelZnodes !== undefined || getBackupConnectionString(manifest))
     return !isBackupOfEmptyTree(manifest)
   return (content?.znodes ?? (content?.kind === 'zookeeper-files' ? content.znodesInSnapshot : 0)) > maxOwnZnodes
 }
 
-const findZookeeperContent = ({ objects }: Manifest) =>
+export const findZookeeperContent = ({ objects }: WithObjects) =>
   objects.find(object => hasObjectKind(object, 'zookeeper-files') || hasObjectKind(object, 'zookeeper-znodes'))?.content
 
 /** True if a backup by connection string has only its chroot, or the znodes of a new server. */
-export function hasNoZnodeToRestore(manifest: Manifest): boolean {
+export function hasNoZnodeToRestore(manifest: WithObjects): boolean {
   const znodesContent = manifest.objects.find(candidate => hasObjectKind(candidate, 'zookeeper-znodes'))?.content
   const chroot = parseBackupConnectionString(manifest)?.chroot
   if (!znodesContent || chroot === undefined) return false

@@ -18,6 +18,7 @@ import {
 } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { readWrittenBackupsStateFile, updateWrittenBackupsStateFile } from '../../cluster/discovery/written-backups.ts'
+import { isSuspect } from '../../store/assessment.ts'
 import { type AssessedBackup, type BackupListing, lostManifestReason } from '../../store/catalog.ts'
 import { copyBackup } from '../../store/copy-backup.ts'
 import type { Manifest } from '../../store/manifest.ts'
@@ -187,7 +188,9 @@ const getProblemsByBackup = ({ assessed, damaged }: BackupListing): ReadonlyMap<
   new Map([
     // A copy only writes signed bytes, so it can mend a backup that has lost its manifest.
     ...damaged.flatMap(({ backup, why }) => (why === lostManifestReason ? [] : [[backup, 'damaged'] as const])),
-    ...assessed.flatMap(({ backup, problem }) => (problem ? [[backup, problem.brief] as const] : [])),
+    ...assessed.flatMap(({ backup, problem }) =>
+      problem && !isSuspect(problem) ? [[backup, problem.brief] as const] : [],
+    ),
   ])
 
 async function copyMissingToStore(

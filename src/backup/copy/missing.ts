@@ -5,7 +5,7 @@ import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { decideRetention, followsRules, type PruneRules } from '../prune/retention.ts'
 
 /**
- * Returns the backups that `sourceListing` has and `targetListing` lacks, newest first. Skips backups that have a problem, are archived, or
+ * Returns the backups that `sourceListing` has and `targetListing` lacks, newest first. Skips backups that have a problem of their own, are archived, or
  * would be deleted by the next prune of `targetListing`.
  */
 export function findMissingBackups(
@@ -21,7 +21,8 @@ export function findMissingBackups(
   )
   const targetNames = new Set([...intactInTarget, ...targetListing.archived].map(targetBackup => targetBackup.backup))
   const missingBackups = sourceListing.assessed.filter(
-    sourceBackup => !sourceBackup.problem && !targetNames.has(sourceBackup.backup) && !sourceBackup.hasArchivedObjects,
+    sourceBackup =>
+      followsRules(sourceBackup) && !targetNames.has(sourceBackup.backup) && !sourceBackup.hasArchivedObjects,
   )
   const missingNames = new Set(missingBackups.map(({ backup }) => backup))
   const mergedBackups = [...targetListing.assessed.filter(({ backup }) => !missingNames.has(backup)), ...missingBackups]

@@ -1,5 +1,7 @@
 // Plans a backup, and shows what it waits for.
 
+import { truncateMessage, usageError } from '../../base/errors.ts'
+import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { whoami } from '../../cli/whoami.ts'
@@ -10,11 +12,21 @@ import type { WaitingCallback } from '../../cluster/discovery/discover-in-outage
 import { refuseWhileRecoveryIsUnfinished } from '../../cluster/discovery/held-masters.ts'
 import { describePlainMesos } from '../../cluster/discovery/plain-mesos.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { withExtent } from '../../plan/risks.ts'
+import { lossRiskName } from '../../store/loss.ts'
 import { type BackupMethodFlags, planBackupByMethod } from './backup-method.ts'
 import { addSigningKeyNoteToPlan } from './signature-notes.ts'
 import { formatWarningLines, type Warn } from './warnings.ts'
 
 const printWarning: Warn = (warning, traits) => writeStderr(`${formatWarningLines(warning, traits)}\n`)
+
+const acceptedLossNote = 'Later backups and checks are compared with this backup, however much smaller it is.'
+
+function toReason(reason = ''): string {
+  const line = withoutLineBreaks(reason).trim()
+  if (line === '') throw usageError(`--accept ${lossRiskName} needs a --reason that is not empty.`)
+  return truncateMessage(line)
+}
 
 export async function planBackup(
   ctx: ClusterContext,
@@ -31,13 +43,19 @@ export async function planBackup(
     if (flags.progress === 'plain' && conditionText !== lastAwaitedCondition) writeStderr(`${waitingText}\n`)
     lastAwaitedCondition = conditionText
   }
-  const plan = planBackupByMethod(ctx, { store: store.where, encryption, mayLack: true }, flags, whoami().user, waiting)
+  const lossAccepted = flags.accept?.includes(lossRiskName) && { by: whoami().user, reason: toReason(flags.reason) }
+  const options = { store: store.where, encryption, mayLack: true, ...(lossAccepted && { lossAccepted }) } as const
+  const plan = planBackupByMethod(ctx, options, flags, whoami().user, waiting)
   const [backupPlan] = await Promise.all([plan, refuseWhileRecoveryIsUnfinished(ctx)]).finally(() => statusLine.close())
   // Also in a scheduled backup: it is good, but a restore would be refused.
   const changedSettings = findChangedSettings(ctx)
   if (changedSettings) warn(formatChangedSettings(changedSettings), { next: changedSettings.suggestions })
   return addSigningKeyNoteToPlan(ctx, {
     ...backupPlan,
-    notes: [...backupPlan.notes, ...describePlainMesos(ctx.setupAtLogin)],
+    notes: [...backupPlan.notes, ...describePlainMesos(ctx.setupAtLogin), ...(lossAccepted ? [acceptedLossNote] : [])],
+    accepted: [
+      ...backupPlan.accepted,
+      ...(lossAccepted ? [withExtent({ what: lossRiskName, ...lossAccepted }, { extent: 'unknown' })] : []),
+    ],
   })
 }

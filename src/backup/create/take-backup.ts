@@ -1,9 +1,11 @@
 // Takes a backup: copies all its objects, then writes the manifest.
 // Without a manifest nothing counts as a backup. A retry first removes what a killed attempt left.
+
 import { hostname } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
 import { planZookeeperBackupObject } from '../../../runbooks/backup.ts'
-import { errorMessage, OperationError } from '../../base/errors.ts'
+import { errorMessage, OperationError, truncateMessage } from '../../base/errors.ts'
+import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { formatBytes } from '../../base/text/format.ts'
 import { toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { dcosctlVersion } from '../../base/version.ts'
@@ -13,6 +15,7 @@ import type { ActionHandler, ClusterContext } from '../../cluster/context/cluste
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import { timeoutExitCode } from '../../cluster/dcos/programs.ts'
 import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
+import { findNormalSizesInStores, getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
@@ -22,12 +25,13 @@ import { backupObjectKinds } from '../../plan/backup-objects.ts'
 import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
 import { formatIncompleteFiles } from '../../plan/facts/member-comparison.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
-import { type BackupWriter, createBackupWriter } from '../../store/backup-writer.ts'
+import { type BackupWriter, createBackupWriter, type LossFields } from '../../store/backup-writer.ts'
 import { apiBackupLacksContainerAndTtlNote, gapWarningPrefix } from '../../store/gaps.ts'
+import { describeLosses, findLosses, measureBackup, shrinkLimit } from '../../store/loss.ts'
 import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
-import { StoreError } from '../../store/store.ts'
+import { type Store, StoreError } from '../../store/store.ts'
 import { listIncompleteSources, NoCompleteFilesError } from '../objects/choose-zookeeper-member.ts'
 import { openObjectSource } from '../objects/open-and-decode.ts'
 import { describeReplicatedLogProblems, listObjectWarnings } from '../read/restorable-text.ts'
@@ -46,7 +50,8 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
     return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signedStatus)}` }
   },
 
-  async perform({ way, objects, absent, encryption, mayLack = false, store: storeAddress }, ctx, { run, signal, log }) {
+  async perform(action, ctx, { run, signal, log }) {
+    const { way, objects, absent, encryption, mayLack = false, store: storeAddress, lossAccepted } = action
     // Look for gzip while the members are compared. The copy reports a failed login itself.
     for (const { from } of objects.filter(({ what }) => what === 'zookeeper-files'))
       ctx.hosts
@@ -58,6 +63,7 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
     await deleteIncompleteBackup(store, getBackupFolder(cluster, run))
     const startedAt = await getSkewCorrectedBackupTime(ctx)
     const signingKeyStatus = await ctx.signing.ownOrNewKey()
+    const compare = beginComparison(ctx, store, startedAt)
     const backupWriter = createBackupWriter({
       store,
       cluster,
@@ -68,7 +74,7 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
     })
     try {
       let totalBytes = 0
-      let copiedObjectCount = 0
+      const copiedObjects: BackupObject[] = []
       const omittedComponents = [...absent]
       const copy = (object: PlannedBackupObject) =>
         copyBackupObject(ctx, backupWriter, object, { run, signal, log, mayLack })
@@ -87,7 +93,7 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
           log(`${gapWarningPrefix}${copiedOrAbsent.what}: ${copiedOrAbsent.why}`, 'warning')
           continue
         }
-        copiedObjectCount++
+        copiedObjects.push(copiedOrAbsent)
         totalBytes += copiedOrAbsent.bytes
         log(`${copiedOrAbsent.name}: ${formatBytes(copiedOrAbsent.bytes)}`)
         const copied = { objects: [copiedOrAbsent] }
@@ -97,6 +103,9 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         for (const warning of [...listObjectWarnings(copied), ...logProblems])
           log(toStoredSuggestion(warning), 'warning')
       }
+      const verdict = await compare(copiedObjects, lossAccepted)
+      // `dcosctl backup` fails for it afterwards. Another run goes on.
+      if (verdict.losses && !mayLack) log(`Backup ${run} is suspect: it ${describeLosses(verdict.losses)}.`, 'warning')
       signal.throwIfAborted()
       const finishedAt = (await getSkewCorrectedBackupTime(ctx)).toISOString()
       await backupWriter.commit({
@@ -104,6 +113,7 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         started: startedAt.toISOString(),
         finished: finishedAt,
         host: hostname(),
+        ...verdict,
         way,
         absent: way === 'api' ? [...omittedComponents, apiBackupLacksContainerAndTtlNote] : omittedComponents,
       })
@@ -111,11 +121,26 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         signingKeyStatus.kind === 'usable'
           ? `signed by ${sshKeyFingerprint(signingKeyStatus.key.publicKey)}`
           : `NOT SIGNED: ${signingKeyStatus.path}: ${signingKeyStatus.reason}`
-      return `backup ${run}: ${copiedObjectCount} objects, ${formatBytes(totalBytes)}, ${signatureStatusText}`
+      return `backup ${run}: ${copiedObjects.length} objects, ${formatBytes(totalBytes)}, ${signatureStatusText}`
     } catch (error) {
       throw await discardAfterError(backupWriter, error)
     }
   },
+}
+
+/** Reads the normal sizes while the objects are copied. The result compares the new objects with them. */
+function beginComparison(ctx: ClusterContext, store: Store, now: Date) {
+  const findNormal = async () => {
+    const catalog = await getBackupCatalog({ ...ctx, store: async () => store }, { now, goesOnIfUnreadable: true })
+    return findNormalSizesInStores(ctx, catalog)
+  }
+  const normalOrReason = findNormal().catch(error => truncateMessage(withoutLineBreaks(errorMessage(error))))
+  return async (objects: BackupObject[], lossAccepted: LossFields['lossAccepted']): Promise<LossFields> => {
+    const normal = await normalOrReason
+    if (typeof normal === 'string') return lossAccepted ? { lossAccepted } : { notCompared: normal }
+    const losses = findLosses(measureBackup({ objects }), normal.sizes, ctx.file.checks.limits[shrinkLimit.id])
+    return { ...(losses.length > 0 && { losses }), ...(lossAccepted && { lossAccepted }) }
+  }
 }
 
 /** These are small, and their time is spent waiting for a node. */

@@ -209,7 +209,7 @@ function toObjectSource(
       transactions: summary.transactionCount,
       notes: summary.notes.map(note => formatDamageNotes([note])),
       largestZnode: largestZnodeToManifestField(summary.largestZnode),
-      topLevelZnodes: summary.topLevelZnodes,
+      ...summary.counts,
       ...disagreementFields,
     }
   })

@@ -30,7 +30,7 @@ export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, plannedObj
       dataBytes,
       ephemerals,
       largestZnode: largestZnodeToManifestField(largest),
-      topLevelZnodes: dump.topLevelZnodes,
+      ...dump.counts,
       method,
       ...consistencyFields(consistency),
       ...disagreementFields,

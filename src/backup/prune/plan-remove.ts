@@ -19,13 +19,14 @@ import {
   hasRemains,
 } from '../../store/backup-folder.ts'
 import type { BackupListing } from '../../store/catalog.ts'
+import { shrinkLimit } from '../../store/loss.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { allRestoreKinds } from '../../store/restorable.ts'
-import { backupShrinkCheckIdAndDefault } from '../../store/shrunk.ts'
 import { resolveBackupName } from '../read/find-backup.ts'
 import { formatBackupDetails } from '../read/report.ts'
 import { restoreTargetLabels } from '../read/restorable-text.ts'
 import { findProtectedRestorePoints, findUpgradeRestorePoints } from './restore-points.ts'
+import { followsRules } from './retention.ts'
 
 /**
  * Plans the removal of one backup. `preview` describes it, and `warning` is empty if other backups can replace it.
@@ -134,7 +135,7 @@ function assessRemoval(
   // every one, so it counts only if it is the sole candidate.
   const way = [
     ...findUpgradeRestorePoints(backups, new Date()),
-    ...findProtectedRestorePoints(goodBackups, file.checks.limits[backupShrinkCheckIdAndDefault.id]),
+    ...findProtectedRestorePoints(backups.filter(followsRules), file.checks.limits[shrinkLimit.id]),
   ].find(({ candidates }) => candidates[0] === target && (newestWarnings.length === 0 || candidates.length === 1))
   if (way) return asLastWayBack(`prune keeps it (${way.reason})`)
   return { impact: newestWarnings.length > 0 ? 'newest' : 'none', warnings: newestWarnings }

@@ -10,8 +10,8 @@ import type { RetentionRules } from '../../plan/actions/backup.ts'
 import { createDamageProblem, formatDamagedObject } from '../../store/assessment.ts'
 import { type AssessedBackup, type BackupMetadataCache, createBackupMetadataCache } from '../../store/catalog.ts'
 import { getRestoreRecordKey } from '../../store/folders.ts'
+import { shrinkLimit } from '../../store/loss.ts'
 import { readManifest } from '../../store/read-manifest.ts'
-import { backupShrinkCheckIdAndDefault } from '../../store/shrunk.ts'
 import { isFaultOfOneObject, type Store } from '../../store/store.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
@@ -46,7 +46,7 @@ export const getPruneRules = (
   today,
   keep: retentionRules.keep,
   zone: retentionRules.zone,
-  shrinkLimit: file.checks.limits[backupShrinkCheckIdAndDefault.id],
+  shrinkLimit: file.checks.limits[shrinkLimit.id],
 })
 
 /** A listing serves one deletion for each this many backups in it. Otherwise a prune's time would grow with their square. */

@@ -1,17 +1,12 @@
 // Finds the restore points that must survive a prune, whatever the retention rules say. Pure.
 import { isZookeeperObjectKind } from '../../plan/backup-objects.ts'
-import { getRestoreVerdict, mayBeRestorable } from '../../store/assessment.ts'
+import { getRestoreVerdict, isSuspect, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { getComponentsThatFailedToCopy, lacksMasterFiles } from '../../store/gaps.ts'
+import { type CountedPart, countedParts, findPossibleLosses, isEmptiedTree, measureBackup } from '../../store/loss.ts'
 import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
-import { compareBackupsOldestFirst, getBackupZxid } from '../../store/order.ts'
-import {
-  allRestoreKinds,
-  getBackupDcosVersions,
-  isBackupOfEmptyTree,
-  isBackupWithZnodes,
-} from '../../store/restorable.ts'
-import { type BackupCountKind, findBackupShrinkage, getBackupZnodeAndAppCounts } from '../../store/shrunk.ts'
+import { compareBackupsOldestFirst } from '../../store/order.ts'
+import { allRestoreKinds, getBackupDcosVersions, getBackupZxid } from '../../store/restorable.ts'
 import { restoreTargetLabels } from '../read/restorable-text.ts'
 
 export interface ProtectedRestorePoint {
@@ -65,24 +60,31 @@ function forEachPart(newestFirst: readonly AssessedBackup[]): readonly Protected
   }))
 }
 
+/** Protects the backup that a suspect one was compared with, and the last one before any loss, even an accepted one. */
 function beforeLosses(
   goodBackups: readonly AssessedBackup[],
   shrinkLimit: number | undefined,
 ): readonly ProtectedRestorePoint[] {
-  const backupsByCountKind: Record<BackupCountKind, AssessedBackup[]> = { znodes: [], apps: [] }
-  return goodBackups.flatMap(currentBackup => {
-    const countKinds = [...getBackupZnodeAndAppCounts(currentBackup.manifest).keys()]
-    const restorePoints = countKinds.flatMap(figure => {
-      const last = backupsByCountKind[figure].slice(-1).map(({ manifest }) => manifest)
-      const isLoss = findBackupShrinkage(currentBackup.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
-      // In a small tree, ZooKeeper's own znodes can outnumber all that was lost.
-      const isEmptied =
-        figure === 'znodes' && isBackupOfEmptyTree(currentBackup.manifest) && last.some(isBackupWithZnodes)
-      const keepReason = `the last before ${currentBackup.backup}, which is ${isLoss ? 'much smaller' : 'empty'}`
-      return isLoss || isEmptied ? { reason: keepReason, candidates: backupsByCountKind[figure].toReversed() } : []
+  const earlierByPart: Record<CountedPart, AssessedBackup[]> = { znodes: [], apps: [], jobs: [] }
+  return goodBackups.flatMap(current => {
+    const sizes = measureBackup(current.manifest)
+    return countedParts.flatMap(part => {
+      if (!sizes[part]) return []
+      const earlier = earlierByPart[part]
+      const sinceLast = earlier
+        .slice(-1)
+        .flatMap(last => findPossibleLosses(current.manifest, last.manifest, shrinkLimit))
+      const restorePoints = [...current.losses, ...sinceLast]
+        .filter(loss => loss.part === part)
+        .map(loss => ({
+          reason: `the last before ${current.backup}, which is ${isEmptiedTree(loss) ? 'empty' : 'much smaller'}`,
+          candidates: earlier
+            .slice(0, earlier.findIndex(({ backup }) => backup === loss.normal.backup) + 1)
+            .toReversed(),
+        }))
+      earlier.push(current)
+      return restorePoints
     })
-    for (const figure of countKinds) backupsByCountKind[figure].push(currentBackup)
-    return restorePoints
   })
 }
 
@@ -127,7 +129,7 @@ export function findUpgradeRestorePoints(
     const untilText = keepUntil?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${upgradeEndText}`
     const rollbackCandidates = trusted.filter(
       backup =>
-        !backup.problem &&
+        (!backup.problem || isSuspect(backup.problem)) &&
         compareBackupsOldestFirst(backup, preUpgrade) <= 0 &&
         versionsOf(backup) === versionsOf(preUpgrade) &&
         mayBeRestorable(backup, 'zookeeper'),

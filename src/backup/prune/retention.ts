@@ -1,6 +1,8 @@
 // Decides which backups to keep, by the retention rules and by built-in protections. Used by `prune` and `copy`. Pure.
+
 import { parsePeriod, spellOutPeriod } from '../../cluster/config/retention-period.ts'
 import type { RetentionRules } from '../../plan/actions/backup.ts'
+import { isSuspect } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { compareBackupsOldestFirst, type DatedBackup, maxClockSkewMs } from '../../store/order.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
@@ -13,7 +15,7 @@ export interface PruneRules extends RetentionRules {
   readonly today?: Date
 }
 
-export const followsRules = ({ problem }: AssessedBackup): boolean => !problem || problem.kind === 'empty'
+export const followsRules = ({ problem }: AssessedBackup): boolean => !problem || isSuspect(problem)
 
 /** Returns why a backup is kept although nothing is wrong with it. Such a backup does not count for the rules. */
 export function findDoubt(
@@ -53,7 +55,7 @@ export function decideRetention(
       { backup: one.backup, isKept: true, because: `${findDoubt(one, rules.today)}` },
     ]),
   )
-  // Backups of an emptied tree expire too, but must not push out the others. So those are judged again, by themselves.
+  // Suspect backups expire too, but must not push out the others. So those are judged again, by themselves.
   for (const judged of [goodBackups, goodBackups.filter(({ problem }) => !problem)])
     for (const decision of applyRetention(judged, rules, isIncomplete)) decisionByBackup.set(decision.backup, decision)
   const reliedOn = new Set<AssessedBackup>()

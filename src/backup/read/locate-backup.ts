@@ -9,7 +9,7 @@ import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import { findNewestCatalogEntry } from '../../store/catalog.ts'
 import { isBackupId, manifestFileName } from '../../store/manifest.ts'
-import { findNewestGoodBackup } from '../../store/newest-good.ts'
+import { findNewestGoodBackup, getNewestIntactBackup } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst, type DatedBackup } from '../../store/order.ts'
 import { storeHasObject, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 
@@ -36,7 +36,12 @@ export async function findStoreThatHasBackup(
   if (!copy) return { backup: backupNameOrLatest, store }
   const reason = copy.mainStoreError === undefined ? 'lacks it' : `can't be read (${errorMessage(copy.mainStoreError)})`
   printNote(`Using ${copy.backup} from store ${copy.store}, as with --store ${copy.store}: ${mainStoreName} ${reason}.`)
-  return { backup: copy.backup, store: copy.store, isMainDown: copy.mainStoreError !== undefined }
+  // What `latest` means beside a suspect backup depends on the command.
+  return {
+    backup: copy.isSuspect ? backupNameOrLatest : copy.backup,
+    store: copy.store,
+    isMainDown: copy.mainStoreError !== undefined,
+  }
 }
 
 const printNote = (noteText: string): void => writeStderr(`${wrapReportLine(noteText).join('\n')}\n`)
@@ -44,6 +49,7 @@ const printNote = (noteText: string): void => writeStderr(`${wrapReportLine(note
 interface Elsewhere {
   readonly backup: string
   readonly store: string
+  readonly isSuspect?: boolean
   readonly mainStoreError: unknown
 }
 
@@ -56,7 +62,9 @@ async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefine
       )
       if (!lookup)
         printNote(`Warning: store ${storeName} may have a newer backup, but can't be read: ${errorMessage(error)}.`)
-      return lookup?.newest ? [{ store: storeName, backup: lookup.newest.backup, takenAt: lookup.newest.takenAt }] : []
+      const newest = lookup && getNewestIntactBackup(lookup)
+      if (!newest) return []
+      return [{ store: storeName, backup: newest.backup, takenAt: newest.takenAt, isSuspect: newest !== lookup.newest }]
     }),
   ])
   const isMissingInMain = async (copyBackup: DatedBackup) =>

@@ -6,7 +6,7 @@ import { prefixSuggestion, type Suggestion, suggest, toStoredSuggestion } from '
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
-import { type BackupAssessment, isFlawedButRestorable } from '../../store/assessment.ts'
+import { type BackupAssessment, isFlawedButRestorable, isSuspect } from '../../store/assessment.ts'
 import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
 import { closedFolderReason } from '../../store/catalog.ts'
 import type { ObjectContent } from '../../store/content.ts'
@@ -16,6 +16,7 @@ import { getHighestVerifiedLevel, parseFailedObjectNames } from '../../store/mer
 import { isAheadOfStoreClock } from '../../store/order.ts'
 import { formatSignatureStatus, suggestTrustingSigner } from '../../store/signed.ts'
 import {
+  describeAcceptedLoss,
   describeIncompleteReplicatedLogs,
   describeRestorability,
   explainRestoresColumn,
@@ -63,12 +64,12 @@ export const backupAssessmentToJson = ({
   ...(misdated && { misdated }),
 })
 
-/** Returns lines about damage, an emptied tree and wrong clocks. Signatures are reported separately. */
+/** Returns lines about damage, losses and wrong clocks. Signatures are reported separately. */
 function formatProblems(entry: AssessedBackup): readonly string[] {
   const { backup: backupName, problem, misdated: isMisdated, finished: finishedAt } = entry
   const problemLines = [
     ...(problem?.kind === 'damaged' ? [`Damaged: ${backupName}: ${problem.why}`] : []),
-    ...(problem?.kind === 'empty' ? [`Does not count: ${backupName}: ${problem.why}`] : []),
+    ...(problem && isSuspect(problem) ? [`Suspect: ${backupName}: ${problem.why}`] : []),
     ...(isMisdated
       ? [`Wrongly dated: ${backupName}: a clock was wrong. The store received it at ${finishedAt.slice(0, 16)}Z`]
       : []),
@@ -191,7 +192,8 @@ export function formatBackupDetails(assessedBackup: AssessedBackup): string {
     ),
     ...verifiedLines(assessedBackup),
     ...formatProblems(assessedBackup),
-    ...describeRestorability(assessedBackup),
+    ...describeAcceptedLoss(manifest),
+    ...describeRestorability(assessedBackup, assessedBackup.verification?.reached.opened !== undefined),
     ...suggestTrustingSigner(signed).map(advice => prefixSuggestion('Note: ', advice)),
     ...describeIncompleteReplicatedLogs(manifest),
   ]

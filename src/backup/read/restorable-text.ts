@@ -2,9 +2,17 @@
 
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
-import { parseStoredSuggestion, type Suggestion, suggest, toSingleLineSuggestion } from '../../base/text/suggestion.ts'
+import {
+  parseStoredSuggestion,
+  type ShellCommand,
+  type Suggestion,
+  shell,
+  suggest,
+  toSingleLineSuggestion,
+} from '../../base/text/suggestion.ts'
 import { selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
 import type { BackupAssessment, ManifestWithIntegrityInfo, RestoreVerdicts } from '../../store/assessment.ts'
+import { describeLosses } from '../../store/loss.ts'
 import type { BackupObject, Manifest } from '../../store/manifest.ts'
 import {
   checkDcosVersionAllowsRestore,
@@ -42,7 +50,7 @@ export function describeWhatCannotBeRestored(restoreVerdicts: RestoreVerdicts): 
 
 const limitsOf = (restoreVerdict: RestoreVerdict): readonly string[] => [
   ...limitOf(restoreVerdict),
-  ...(restoreVerdict.but === undefined ? [] : [`can be restored, but ${restoreVerdict.but}`]),
+  ...(restoreVerdict.but === undefined ? [] : [restoreVerdict.but]),
 ]
 
 function limitOf(restoreVerdict: RestoreVerdict): readonly string[] {
@@ -58,16 +66,32 @@ function limitOf(restoreVerdict: RestoreVerdict): readonly string[] {
   }
 }
 
-export function describeRestorability({ restores, problem, gaps }: BackupAssessment): readonly string[] {
+/** @param isOpened only then is it known that the backup can be restored, and that somebody has its key */
+export function describeRestorability(
+  { restores, problem, gaps, manifest }: BackupAssessment & Pick<ManifestWithIntegrityInfo, 'manifest'>,
+  isOpened: boolean,
+): readonly Suggestion[] {
   const limitations = describeWhatCannotBeRestored(restores)
   if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limitations
   if (problem?.kind === 'untrusted')
     return [...limitations, 'A restore refuses it until it has a signature that you trust, or you accept the risk.']
-  const gapsText = gaps.length > 0 ? `, but it lacks ${formatShortList(gaps.map(({ what }) => what))}` : ''
+  const lacking = formatShortList(gaps.map(({ what }) => what))
+  if (!isOpened)
+    return [
+      ...limitations,
+      ...(gaps.length > 0 ? [`It lacks ${lacking}.`] : []),
+      suggest`It was not opened. Test ${manifest.encryption === 'none' ? 'it' : 'it and your key'}:  ${formatOpenCommand(manifest)}`,
+    ]
+  const gapsText = gaps.length > 0 ? `, but it lacks ${lacking}` : ''
   return limitations.length === 0
     ? [`Everything in it can be restored now${gapsText}.`]
     : [...limitations, `Everything else in it can be restored${gapsText}.`]
 }
+
+export const formatOpenCommand = ({ backup, encryption }: Pick<Manifest, 'backup' | 'encryption'>): ShellCommand =>
+  encryption === 'none'
+    ? shell`dcosctl backup verify ${backup} --open`
+    : shell`dcosctl backup verify ${backup} --open --age-identity FILE`
 
 /**
  * Returns `all`, `parts`, `nothing`, `untrusted` or, if no master answers, the DC/OS version that the backup can be restored into.
@@ -102,6 +126,14 @@ export const describeReplicatedLogProblems = (manifest: Pick<Manifest, 'objects'
   ...describeWhatCannotBeRestored([{ what: 'replicated-log', ...checkReplicatedLogsRestorable(manifest) }]),
   ...describeIncompleteReplicatedLogs(manifest),
 ]
+
+/** Returns who has made this backup's sizes the normal ones, and why. */
+export function describeAcceptedLoss(manifest: Manifest | undefined): readonly string[] {
+  if (!manifest?.lossAccepted) return []
+  const { losses, lossAccepted } = manifest
+  const size = losses ? `It ${describeLosses(losses)}. That` : 'Its size'
+  return [toPrintableLine(`${size} is normal now. ${lossAccepted.by} has accepted it: ${lossAccepted.reason}`)]
+}
 
 /** Returns what the copy of these objects has warned of. */
 export const listObjectWarnings = ({

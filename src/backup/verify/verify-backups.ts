@@ -9,19 +9,22 @@ import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { parseDuration } from '../../cluster/config/duration.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
-import { listStoreNames, runInEveryStore } from '../../cluster/context/stores.ts'
-import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { getStoreName, listStoreNames, runInEveryStore } from '../../cluster/context/stores.ts'
+import { findNormalSizesInStores, getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { refuseWhileRunIsActive } from '../../cluster/lock/session.ts'
 import { ClusterBusyError } from '../../cluster/lock/zookeeper/errors.ts'
 import { assessBackup } from '../../store/assessment.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import type { BackupListing } from '../../store/catalog.ts'
+import { describeLosses, listUnacceptedLosses } from '../../store/loss.ts'
 import { isBackupId } from '../../store/manifest.ts'
 import { WrongIdentityError } from '../../store/open-object.ts'
+import { isBackupOfEmptyTree } from '../../store/restorable.ts'
 import { isFaultOfOneObject } from '../../store/store.ts'
 import type { VerificationLevel } from '../../store/verified.ts'
 import { ensureSigningKey } from '../create/signature-notes.ts'
 import { noBackupError, resolveBackupName } from '../read/find-backup.ts'
+import { suggestAboutLosses } from '../read/loss-advice.ts'
 import { describeRestorability } from '../read/restorable-text.ts'
 import { readBackupDcosVersions } from '../read/version-of-backup.ts'
 import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
@@ -171,10 +174,11 @@ export async function verifyBackups(
   const reportSections = [
     ...verifyResults.map(result => {
       if (result.short === otherKeyText && result.findings.length === 0) return formatVerification(result)
-      if (result.assessment && result.findings.length === 0)
-        return [formatVerification(result), ...describeRestorability(result.assessment).flatMap(wrapReportLine)].join(
-          '\n',
-        )
+      if (result.assessment && result.findings.length === 0) {
+        const isOpened = result.reached === 'opened' || result.reached === 'drilled'
+        const verdict = describeRestorability(result.assessment, isOpened)
+        return [formatVerification(result), ...verdict.flatMap(wrapReportLine)].join('\n')
+      }
       return flags.all ? `${result.backup}:\n${formatVerification(result)}` : formatVerification(result)
     }),
     ...archivedNames.map(archivedName => `${archivedName} is archived, and was not verified.`),
@@ -199,7 +203,31 @@ export async function verifyBackups(
     ...unreadable.map(({ backup, why }) => `${backup} can't be read: ${why}.`),
     ...(whyShort ? [`${newestName} did not reach the level ${verifyRequest.level}: ${whyShort}.`] : []),
   ]
-  return { text: reportSections.join('\n'), json, error: verificationError(store.where, verifyResults, notVerified) }
+  const error =
+    verificationError(store.where, verifyResults, notVerified) ?? (await findOpenLossError(ctx, verifyResults))
+  return { text: reportSections.join('\n'), json, error }
+}
+
+/** Fails for a suspect backup as long as `check` does. An empty one of 0.9 has no verdict in its manifest. */
+async function findOpenLossError(
+  ctx: ClusterContext,
+  results: readonly AssessedVerificationResult[],
+): Promise<DcosctlError | undefined> {
+  const suspects = results.flatMap(({ manifest }) =>
+    manifest && (listUnacceptedLosses(manifest).length > 0 || isBackupOfEmptyTree(manifest)) ? manifest.backup : [],
+  )
+  if (suspects.length === 0) return undefined
+  const { openLosses } = await findNormalSizesInStores(ctx)
+  const losses = openLosses.filter(loss =>
+    suspects.some(backup => backup === loss.backup || backup > loss.normal.backup),
+  )
+  const [first] = losses
+  if (!first) return undefined
+  return new DcosctlError('CHECK_FAILED', {
+    what: `Backup ${first.backup} is suspect: it ${describeLosses(losses.filter(({ backup }) => backup === first.backup))}.`,
+    state: 'No damage was found: it holds what the cluster had then.',
+    next: suggestAboutLosses(losses, { store: getStoreName(ctx) }),
+  })
 }
 
 const otherKeyText = 'encrypted for another key'

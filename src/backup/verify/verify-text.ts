@@ -7,7 +7,7 @@ import { suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
-import type { BackupAssessment } from '../../store/assessment.ts'
+import type { BackupAssessment, ManifestWithIntegrityInfo } from '../../store/assessment.ts'
 import { formatSignatureStatus, suggestTrustingSigner } from '../../store/signed.ts'
 import type { EtcdDrillResult } from './drill-etcd.ts'
 import type { BackupVerificationResult } from './verify-one.ts'
@@ -120,7 +120,7 @@ function trustError(storeLocation: string, results: readonly BackupVerificationR
 
 export interface AssessedVerificationResult extends BackupVerificationResult {
   /** The backup's assessment. Undefined if the manifest can't be read. */
-  readonly assessment: BackupAssessment | undefined
+  readonly assessment: (BackupAssessment & ManifestWithIntegrityInfo) | undefined
 }
 
 export function verificationToJson(verificationResult: AssessedVerificationResult) {
@@ -128,6 +128,7 @@ export function verificationToJson(verificationResult: AssessedVerificationResul
   return {
     ...otherFields,
     restores: assessment?.restores ?? [],
+    losses: assessment?.losses ?? [],
     well: otherFields.findings.length === 0 && otherFields.signed?.by === 'trusted',
     ...(zookeeper
       ? {

@@ -33,6 +33,13 @@ export async function isMetronomeLeader(metronome: HttpService): Promise<boolean
   return status === 200 && headers['x-leader'] === undefined
 }
 
+/** Returns an empty string for Metronome 0.2, which does not say. @throws UnexpectedResponseError */
+export async function fetchMetronomeVersion(metronome: HttpService): Promise<string> {
+  const response = await metronome.request({ path: '/info' })
+  if (response.status === 404) return ''
+  return parseJsonResponse(metronome, '/info', response, z.object({ version: z.string() })).version
+}
+
 export const fetchAllJobs = (metronome: HttpService): Promise<readonly MetronomeJob[]> =>
   fetchLargeServiceJson(metronome, metronomeJobsPath, metronomeJobsSchema)
 

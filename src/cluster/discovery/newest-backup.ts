@@ -2,9 +2,10 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
-import type { BackupInStore } from '../../store/assessment.ts'
 import { type AssessedBackup, type BackupCatalog, type CatalogOptions, openCatalog } from '../../store/catalog.ts'
-import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
+import { findNewestGoodBackup, getNewestIntactBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
+import { findNormalSizes, type NormalSizes } from '../../store/normal-size.ts'
+import { getChroot } from '../config/connect.ts'
 import { type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
 import type { BackupStoreContext, ClusterContext } from '../context/cluster-context.ts'
 import { getContextForStore, getStoreName, listStoreNames, withStoreTimeLimit } from '../context/stores.ts'
@@ -26,12 +27,10 @@ export function getBackupCatalog(
     const record = (await readWrittenBackupsStateFile(ctx).catch(() => undefined))?.stores[(await store()).where]
     return [record?.newest, record?.lost, ...(record?.lostBefore ?? [])]
   }
-  const listWithZnodesElsewhere = () => listBackupsWithZnodesInOtherStores(ctx)
   const open = async () =>
     openCatalog(await store(), file.cluster, {
       ...options,
       listWrittenHere,
-      listWithZnodesElsewhere,
       signers: await signing.trusted(),
     })
   if (options || !cache || !isLongerResponseCachingEnabled({ cache })) return open()
@@ -39,25 +38,36 @@ export function getBackupCatalog(
   return getOrCreate(pendingListings, store, () => open().finally(() => pendingListings.delete(store)))
 }
 
-/** Leaves out a store that does not answer: a backup reports that by itself. */
-async function listBackupsWithZnodesInOtherStores(ctx: BackupStoreContext): Promise<readonly BackupInStore[]> {
-  const listIn = async (store: string) => {
-    const catalog = await openCatalog(await getContextForStore(ctx, store).store(), ctx.file.cluster, { signers: [] })
-    return (await catalog.listWithZnodes()).map(found => ({ ...found, store }))
+/**
+ * Finds the cluster's normal sizes in this store or, if that has no backup, in another one. Another store that does not
+ * answer is left out: a backup reports that by itself.
+ * @throws StoreError
+ */
+export async function findNormalSizesInStores(ctx: BackupStoreContext, catalog?: BackupCatalog): Promise<NormalSizes> {
+  const chroot = getChroot(ctx.file)
+  const here = await findNormalSizes(catalog ?? (await getBackupCatalog(ctx)), chroot)
+  if (here.newest !== undefined) return here
+  const findIn = async (store: string): Promise<NormalSizes> => {
+    const found = await findNormalSizes(await getBackupCatalog(getContextForStore(ctx, store)), chroot)
+    const sizes = Object.entries(found.sizes).map(([part, size]) => [part, { store, ...size }])
+    return { ...found, sizes: Object.fromEntries(sizes) }
   }
   const otherStores = listStoreNames(ctx).filter(name => name !== getStoreName(ctx))
-  return (await Promise.all(otherStores.map(name => withStoreTimeLimit(listIn(name)).catch(() => [])))).flat()
+  const elsewhere = await Promise.all(otherStores.map(name => withStoreTimeLimit(findIn(name)).catch(() => here)))
+  return elsewhere.reduce((best, other) => ((other.newest ?? '') > (best.newest ?? '') ? other : best), here)
 }
 
 /**
- * Finds the newest good backup in the store.
- * @param isWanted selects which good backups to consider
+ * Finds the newest backup in the store that is good or only suspect.
+ * @param isWanted selects which of them to consider
  * @throws StoreError
  */
-export const findNewestBackup = async (
+export async function findNewestBackup(
   ctx: ClusterContext,
-  isWanted?: (candidate: AssessedBackup) => boolean,
-): Promise<NewestGoodBackupResult> => findNewestGoodBackup(await getBackupCatalog(ctx), isWanted)
+  isWanted: (candidate: AssessedBackup) => boolean = () => true,
+): Promise<Pick<NewestGoodBackupResult, 'newest'>> {
+  return { newest: getNewestIntactBackup(await findNewestGoodBackup(await getBackupCatalog(ctx), isWanted), isWanted) }
+}
 
 /**
  * Returns the last good backup that finished before `cutoffIsoTime` (ISO 8601). Used only for hints, so a slow or

@@ -1,10 +1,12 @@
 // Checks that the store is writable, and that a good backup is recent enough.
+
 import { errorMessage } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { atThisGate } from '../../plan/override.ts'
 import type { CheckVerdict } from '../../plan/types.ts'
+import { isSuspect } from '../../store/assessment.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
-import { findNewestGoodBackup, getReasonBackupIsNotGood } from '../../store/newest-good.ts'
+import { findNewestGoodBackup, getNewestIntactBackup, getReasonBackupIsNotGood } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst, dateBackupByName } from '../../store/order.ts'
 import { suggestTrustingSigner } from '../../store/signed.ts'
 import { StoreError } from '../../store/store.ts'
@@ -34,11 +36,12 @@ export const backupFreshCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ct
   runInfo?.run === undefined ? checkNewestBackup(ctx, atMost) : checkOwnBackup(ctx, runInfo.run, atMost)
 
 async function checkNewestBackup(ctx: ClusterContext, maxAgeSeconds: number): Promise<CheckVerdict> {
-  const { newest: newestGood, passedOver } = await findNewestGoodBackup(await getBackupCatalog(ctx))
+  const found = await findNewestGoodBackup(await getBackupCatalog(ctx))
+  const { passedOver } = found
   const hasKey = (await ctx.signing.ownKey()).kind === 'usable'
   const newestAcceptedBackup =
     passedOver.flatMap(({ assessed }) => assessed ?? []).find(candidate => isUnsignedForLackOfKey(candidate, hasKey)) ??
-    newestGood
+    getNewestIntactBackup(found)
   const [firstSkipped] = passedOver
   const noBackupText = firstSkipped ? `no backup that counts; ${firstSkipped.backup}: ${firstSkipped.why}` : 'no backup'
   const verdict = checkBackupAge(newestAcceptedBackup ?? noBackupText, maxAgeSeconds, new Date())
@@ -56,7 +59,7 @@ async function checkOwnBackup(ctx: ClusterContext, backupId: string, maxAgeSecon
   const ownOrReason = await findOwnBackup(backupCatalog, backupId, (await ctx.signing.ownKey()).kind === 'usable')
   const ownBackupVerdict = checkBackupAge(ownOrReason, maxAgeSeconds, skewCorrectedNow)
   if (ownBackupVerdict.well) return ownBackupVerdict
-  const { newest } = await findNewestGoodBackup(backupCatalog)
+  const newest = getNewestIntactBackup(await findNewestGoodBackup(backupCatalog))
   const hasLaterBackup =
     newest &&
     compareBackupsOldestFirst(newest, typeof ownOrReason === 'string' ? dateBackupByName(backupId) : ownOrReason) > 0
@@ -64,7 +67,7 @@ async function checkOwnBackup(ctx: ClusterContext, backupId: string, maxAgeSecon
 }
 
 /**
- * Returns the run's backup, or why it does not count. One that is empty, or that the store dates differently, still
+ * Returns the run's backup, or why it does not count. One that is suspect, or that the store dates differently, still
  * holds what the cluster has now; `backup` reports its problem afterwards.
  */
 async function findOwnBackup(
@@ -75,7 +78,7 @@ async function findOwnBackup(
   const catalogEntry = await backupCatalog.get(backupId)
   if (!catalogEntry || catalogEntry.kind === 'foreign') return `${backupId} is not in the store`
   const problem = getReasonBackupIsNotGood(catalogEntry)
-  if (catalogEntry.kind === 'whole' && (problem?.kind === 'dated-in-future' || problem?.kind === 'empty'))
+  if (catalogEntry.kind === 'whole' && (problem?.kind === 'dated-in-future' || isSuspect(problem)))
     return { ...catalogEntry, finished: catalogEntry.manifest.finished }
   if (catalogEntry.kind === 'whole' && (!problem || isUnsignedForLackOfKey(catalogEntry, hasKey))) return catalogEntry
   return `${backupId}: ${problem?.why}`

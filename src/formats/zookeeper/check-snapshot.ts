@@ -4,11 +4,11 @@ import { createGunzip } from 'node:zlib'
 import { writeAndWait } from '../write-to-stream.ts'
 import type { Compression } from './choose-files.ts'
 import { DamagedFileError } from './damage.ts'
+import { LastingZnodeTracker } from './lasting-znodes.ts'
 import { DECOMPRESS_CHUNK_BYTES } from './read-chunks.ts'
 import { decompressSnappyStream } from './snappy.ts'
 import { decodeSnapshot, type SnapshotTrailer } from './snapshot.ts'
 import { MaxZxidTracker } from './snapshot-znode.ts'
-import { TopLevelZnodeTracker } from './top-level-znodes.ts'
 import { LargestZnodeTracker } from './znode-sizes.ts'
 
 export interface VerifiedSnapshot {
@@ -18,7 +18,7 @@ export interface VerifiedSnapshot {
   /** The latest modification time of any znode, in ms by the leaders' clocks. */
   readonly latestMtimeMs: number
   readonly largestZnodes: LargestZnodeTracker
-  readonly topLevelZnodes: TopLevelZnodeTracker
+  readonly lasting: LastingZnodeTracker
 }
 
 /** Verifies a snapshot and summarizes it. @throws DamagedFileError if anything is wrong */
@@ -26,16 +26,16 @@ export async function checkSnapshot(snapshotStream: AsyncIterable<Uint8Array>): 
   const zxidTracker = new MaxZxidTracker()
   let latestMtimeMs = 0
   const largestZnodes = new LargestZnodeTracker()
-  const topLevelZnodes = new TopLevelZnodeTracker()
+  const lasting = new LastingZnodeTracker()
   for await (const part of decodeSnapshot(snapshotStream)) {
     if (part.kind === 'sealed')
-      return { seal: part.seal, maxStatZxid: zxidTracker.zxid, latestMtimeMs, largestZnodes, topLevelZnodes }
+      return { seal: part.seal, maxStatZxid: zxidTracker.zxid, latestMtimeMs, largestZnodes, lasting }
     if (part.kind !== 'znodes') continue
     for (const znode of part.znodes) {
       const { mtime } = znode
       if (mtime > latestMtimeMs) latestMtimeMs = mtime
       largestZnodes.add(znode)
-      topLevelZnodes.add(znode)
+      lasting.add(znode)
       zxidTracker.see(znode)
     }
   }

@@ -8,8 +8,8 @@ import type { ZookeeperDataFiles } from './data-files.ts'
 import { DigestTracker, type DigestVerdict, getEmptyTreeDigest } from './digest-tracker.ts'
 import { LogChainReader, type TransactionLogContinuity } from './follow-logs.ts'
 import { estimateSnapshotEndTime } from './inspect.ts'
+import { type LastingZnodeCounts, LastingZnodeTracker } from './lasting-znodes.ts'
 import { applyTransaction } from './replay.ts'
-import type { TopLevelZnodeTracker } from './top-level-znodes.ts'
 import type { TxnBody } from './transaction.ts'
 import { createInitialZookeeperTree, type ZnodeTree } from './tree.ts'
 import { type LargestZnode, LargestZnodeTracker } from './znode-sizes.ts'
@@ -23,8 +23,7 @@ export interface ZookeeperArchiveSummary {
    */
   readonly znodesInLogs: number | undefined
   readonly largestZnode: LargestZnode
-  /** The number of the applications' lasting znodes directly below the root. */
-  readonly topLevelZnodes: number
+  readonly counts: LastingZnodeCounts
   /** The first transaction after the snapshot. `lastZxid` is the last one that is reached without a gap. */
   readonly firstZxid: bigint | undefined
   readonly lastZxid: bigint
@@ -89,7 +88,7 @@ async function decodeInOrder(
   let logReader: LogChainReader | undefined
   let digestTracker: DigestTracker | undefined
   let treeFromLogs: ZnodeTree | undefined
-  let topLevelZnodes: TopLevelZnodeTracker | undefined
+  let lasting = new LastingZnodeTracker()
   for await (const { file, mtimeMs, chunks: entryChunks } of files) {
     const { snapshots, logs } = parseDataFileNames([file])
     const [snapshotFile] = snapshots
@@ -105,7 +104,7 @@ async function decodeInOrder(
         const snapshotEndTimeMs = estimateSnapshotEndTime(mtimeMs, verifiedSnapshot)
         const tree = snapshotFile.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
         treeFromLogs = tree
-        topLevelZnodes = verifiedSnapshot.topLevelZnodes
+        lasting = verifiedSnapshot.lasting
         const snapshotDigest = seal.treeDigest === undefined ? undefined : { zxid: digestZxid, digest: seal.treeDigest }
         digestTracker = new DigestTracker(
           snapshotDigest ?? (maxStatZxid === 0n ? getEmptyTreeDigest(snapshotFile.zxid) : undefined),
@@ -116,7 +115,7 @@ async function decodeInOrder(
           onRecord: transaction => digestTracker?.see(transaction),
           onTransaction(transaction) {
             largestZnodes.apply(transaction.change)
-            topLevelZnodes?.apply(transaction.change)
+            lasting.apply(transaction.change)
             if (tree) applyTransaction(tree, transaction, '3.4', withoutData(transaction.change))
           },
         })
@@ -153,7 +152,7 @@ async function decodeInOrder(
     znodesInSnapshot,
     znodesInLogs: treeFromLogs?.znodes.size,
     largestZnode: largestZnodeTracker.largest,
-    topLevelZnodes: topLevelZnodes?.count ?? 0,
+    counts: lasting.counts,
     firstZxid: logsResult?.firstZxid,
     lastZxid,
     transactionCount: logsResult?.recordCount ?? 0,

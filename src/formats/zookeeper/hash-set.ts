@@ -18,6 +18,25 @@ export class HashSet {
     return this.#slots[this.#slotOf(hash || 1)] !== 0
   }
 
+  get size(): number {
+    return this.#hashCount
+  }
+
+  delete(hash: number): void {
+    const slots = this.#slots
+    const slotMask = slots.length - 1
+    const freed = this.#slotOf(hash || 1)
+    if (slots[freed] === 0) return
+    slots[freed] = 0
+    this.#hashCount--
+    // A search ends at a free slot, so the hashes behind this one are placed again.
+    for (let index = (freed + 1) & slotMask; slots[index] !== 0; index = (index + 1) & slotMask) {
+      const moved = slots[index] ?? 0
+      slots[index] = 0
+      slots[this.#slotOf(moved)] = moved
+    }
+  }
+
   /** Empties the set and frees its memory. */
   clear(): void {
     this.#slots = new Uint32Array(SMALLEST)

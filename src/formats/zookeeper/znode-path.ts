@@ -4,12 +4,12 @@ import type { ByteString } from './jute.ts'
 /** dcosctl's own subtree. It holds the cluster lock, so it must never be restored. */
 export const dcosctlZnodePath = '/dcosctl'
 
-/** True for a path directly below `/` that belongs to neither dcosctl nor, without a chroot, ZooKeeper. */
+/** True for a path below `/` that belongs to neither dcosctl nor, without a chroot, ZooKeeper. */
+export const isApplicationPath = (path: ByteString, chroot: string): boolean =>
+  path.length > 1 && !isAtOrBelow(path, dcosctlZnodePath) && (chroot !== '' || !isAtOrBelow(path, '/zookeeper'))
+
 export const isTopLevelApplicationPath = (path: ByteString, chroot: string): boolean =>
-  path.length > 1 &&
-  path.lastIndexOf('/') === 0 &&
-  path !== dcosctlZnodePath &&
-  (chroot !== '' || path !== '/zookeeper')
+  path.lastIndexOf('/') === 0 && isApplicationPath(path, chroot)
 
 /** The root counts as its own parent. */
 export const getParentZnodePath = (path: ByteString): ByteString => path.slice(0, path.lastIndexOf('/')) || '/'

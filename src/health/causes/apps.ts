@@ -3,39 +3,53 @@
 import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
+import { shrinkLimit } from '../../store/loss.ts'
+import { describeSuspectBackups, lossIds } from '../losses.ts'
 import { getQueryValueIfAnswered } from '../status/cluster-status.ts'
 import { volumesCauseId } from '../volumes.ts'
-import { describeZnodeLoss, znodesLostCauseId } from '../znodes-lost.ts'
 import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
 import { findSymptoms } from './symptoms.ts'
 
+/** Names even one missing app, until the next backup. */
+function describeMissingApps({
+  masters,
+  apps: appsQuery,
+  backup: backupStatusQuery,
+  volumes,
+}: ClusterEvidence): readonly CauseFoundByRule[] {
+  const liveAppCount = getQueryValueIfAnswered(appsQuery)?.all
+  const backedUpApps = getQueryValueIfAnswered(backupStatusQuery)?.apps
+  if (!backedUpApps || liveAppCount === undefined || liveAppCount >= backedUpApps.count) return []
+  const says = `Marathon has ${liveAppCount} of the ${backedUpApps.count} apps that it had in backup ${backedUpApps.backup}.`
+  if (volumes?.hasUnknown)
+    return [{ says, next: ['see to the persistent volumes first: an app that you create again gets empty ones'] }]
+  const restore = shell`dcosctl restore ${backedUpApps.backup}`
+  const { cannotRestore: refusedRestoreWays = [] } = backedUpApps
+  if (liveAppCount > 0 || refusedRestoreWays.includes('path')) {
+    if (!refusedRestoreWays.includes('marathon'))
+      return [
+        { says, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} --only marathon`] },
+      ]
+    const suggestions = [suggest`look for a backup that can, in each store:  dcosctl backup list`]
+    return [{ says: `${says} That backup can't restore them.`, next: suggestions }]
+  }
+  // Restore Marathon's znodes so that it adopts the old tasks. Recreated apps would run beside them.
+  const masterNames = masters.map(({ name }) => name)
+  const suggestions = [
+    suggest`unless they were meant to go, stop Marathon:  ${buildSudoExecCommand(masterNames, shell`systemctl stop ${dcosUnits.marathon}`)}`,
+    suggest`then restore its znodes:  ${restore} --only path:/marathon --how overwrite`,
+    suggest`then start it:  ${buildSudoExecCommand(masterNames, shell`systemctl start ${dcosUnits.marathon}`)}`,
+  ]
+  return [{ says, next: suggestions }]
+}
+
 const appsLostRule: DiagnosisRule = {
-  id: 'apps-lost',
-  find({ masters, apps: appsQuery, backup: backupStatusQuery, volumes }) {
-    const liveAppCount = getQueryValueIfAnswered(appsQuery)?.all
-    const backedUpApps = getQueryValueIfAnswered(backupStatusQuery)?.apps
-    if (!backedUpApps || liveAppCount === undefined || liveAppCount >= backedUpApps.count) return []
-    const says = `Marathon has ${liveAppCount} of the ${backedUpApps.count} apps that it had in backup ${backedUpApps.backup}.`
-    if (volumes?.hasUnknown)
-      return [{ says, next: ['see to the persistent volumes first: an app that you create again gets empty ones'] }]
-    const restore = shell`dcosctl restore ${backedUpApps.backup}`
-    const { cannotRestore: refusedRestoreWays = [] } = backedUpApps
-    if (liveAppCount > 0 || refusedRestoreWays.includes('path')) {
-      if (!refusedRestoreWays.includes('marathon'))
-        return [
-          { says, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} --only marathon`] },
-        ]
-      const suggestions = [suggest`look for a backup that can, in each store:  dcosctl backup list`]
-      return [{ says: `${says} That backup can't restore them.`, next: suggestions }]
-    }
-    // Restore Marathon's znodes so that it adopts the old tasks. Recreated apps would run beside them.
-    const masterNames = masters.map(({ name }) => name)
-    const suggestions = [
-      suggest`unless they were meant to go, stop Marathon:  ${buildSudoExecCommand(masterNames, shell`systemctl stop ${dcosUnits.marathon}`)}`,
-      suggest`then restore its znodes:  ${restore} --only path:/marathon --how overwrite`,
-      suggest`then start it:  ${buildSudoExecCommand(masterNames, shell`systemctl start ${dcosUnits.marathon}`)}`,
-    ]
-    return [{ says, next: suggestions }]
+  id: lossIds.apps,
+  find(evidence) {
+    const [missing] = describeMissingApps(evidence)
+    const loss = evidence.losses?.apps
+    if (!missing) return loss ? [loss] : []
+    return [{ ...missing, next: [...missing.next, ...(loss?.next.slice(-1) ?? [])] }]
   },
 }
 
@@ -100,29 +114,23 @@ export const deploymentStuckRule: DiagnosisRule = {
     }),
 }
 
-export const znodesLostRule = {
-  id: znodesLostCauseId,
-  find: ({ backup, znodes, zxid }: Pick<ClusterEvidence, 'backup' | 'znodes' | 'zxid'>): readonly CauseFoundByRule[] =>
-    describeZnodeLoss({ znodes, zxid }, getQueryValueIfAnswered(backup)?.newest),
-} satisfies DiagnosisRule
+type LossEvidence = Pick<ClusterEvidence, 'backup' | 'losses'>
 
-export const backupShrunkRule = {
-  id: 'backup-shrunk',
-  find({ backup: backupStatusQuery }: Pick<ClusterEvidence, 'backup'>): readonly CauseFoundByRule[] {
-    const { shrunk } = getQueryValueIfAnswered(backupStatusQuery) ?? {}
-    if (!shrunk) return []
-    const message = `The newest backup may hold damage: it has ${shrunk.says}, the last one without it.`
-    return [
-      {
-        says: message,
-        next: [
-          suggest`see what is missing:  dcosctl backup diff ${shrunk.before}`,
-          suggest`then, when nothing is, take a backup:  dcosctl backup`,
-        ],
-      },
-    ]
+const createLossRule = (part: 'znodes' | 'jobs'): DiagnosisRule<LossEvidence> => ({
+  id: lossIds[part],
+  find: ({ losses }) => [losses?.[part] ?? []].flat(),
+})
+
+export const znodesLostRule = createLossRule('znodes')
+
+/** What the cluster still lacks has its own cause. */
+export const backupShrunkRule: DiagnosisRule<LossEvidence> = {
+  id: shrinkLimit.id,
+  find({ backup, losses }) {
+    const openLosses = getQueryValueIfAnswered(backup)?.normal?.openLosses ?? []
+    return [describeSuspectBackups(openLosses.filter(({ part }) => !losses?.[part])) ?? []].flat()
   },
-} satisfies DiagnosisRule
+}
 
 /**
  * Reports that the cluster and the newest backup have fewer apps than the backup before. Apps are also removed on
@@ -132,8 +140,16 @@ const appsLostEarlierRule: DiagnosisRule = {
   id: 'apps-lost-earlier',
   find({ apps: appsQuery, backup: backupStatusQuery }) {
     const live = getQueryValueIfAnswered(appsQuery)?.all
-    const { apps: newApps, appsBefore: oldApps, shrunk } = getQueryValueIfAnswered(backupStatusQuery) ?? {}
-    if (shrunk || !newApps || !oldApps || live === undefined || live < newApps.count || live >= oldApps.count) return []
+    const { apps: newApps, appsBefore: oldApps, normal } = getQueryValueIfAnswered(backupStatusQuery) ?? {}
+    if (
+      normal?.openLosses.length ||
+      !newApps ||
+      !oldApps ||
+      live === undefined ||
+      live < newApps.count ||
+      live >= oldApps.count
+    )
+      return []
     return [
       {
         says: `Marathon has ${live} of the ${oldApps.count} apps that it had in backup ${oldApps.backup}. The newest backup lacks the rest, too.`,
@@ -146,7 +162,12 @@ const appsLostEarlierRule: DiagnosisRule = {
   },
 }
 
-export const dataLossRules: readonly DiagnosisRule[] = [appsLostRule, znodesLostRule, backupShrunkRule]
+export const dataLossRules: readonly DiagnosisRule[] = [
+  appsLostRule,
+  createLossRule('jobs'),
+  znodesLostRule,
+  backupShrunkRule,
+]
 
 export const appCauseRules: readonly DiagnosisRule[] = [
   { id: volumesCauseId, find: ({ volumes }) => volumes?.causes ?? [] },

@@ -9,6 +9,7 @@ import type { RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts
 import type { NodeDiagnostics, SystemdUnitDiagnostics } from '../../cluster/host/node-diagnostics.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { LastBackupRecord } from '../../runs/backup-command/record.ts'
+import type { CountedPart } from '../../store/loss.ts'
 import type { HealthCheckResult } from '../checklist/health-check.ts'
 import {
   type ClusterQueryResults,
@@ -69,14 +70,15 @@ export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence,
     readonly backupCron: string | undefined
     readonly hasBackupStore: boolean
   }
-  /** The number of znodes in ZooKeeper. */
-  readonly znodes?: number | undefined
-  readonly zxid?: string | undefined
+  readonly losses?: LiveLosses | undefined
   /** The znode counts of ZooKeeper's members, compared with each other. */
   readonly memberComparison?: MemberComparisonResult | undefined
   /** The outcome of the last backup on this host. */
   readonly lastTry?: LastBackupRecord['ended'] | undefined
 }
+
+/** The sharp losses that the cluster has now. */
+export type LiveLosses = { readonly [P in CountedPart]?: CauseFoundByRule | undefined }
 
 export type CauseFoundByRule = Pick<DiagnosedCause, 'says' | 'next'> &
   Partial<Pick<DiagnosedCause, 'nodes' | 'explains'>>

@@ -32,7 +32,12 @@ import { outdatedAgentsRule, stepStillRunningRule } from './running-steps-and-ou
 import { serviceCauseRules, zookeeperCauseRules, zookeeperMembersDisagreeRule } from './services.ts'
 import { findDependentSymptoms, findSymptoms } from './symptoms.ts'
 import { otherUnitRules } from './units.ts'
-import { backupCauseRules, backupLostRule, mixedMasterVersionsRule } from './upgrades-and-backups.ts'
+import {
+  backupCauseRules,
+  backupLostRule,
+  mixedMasterVersionsRule,
+  storeUnreadableRule,
+} from './upgrades-and-backups.ts'
 
 const isPending = (response: QueryResult<unknown>): boolean => 'trouble' in response && response.isPending === true
 
@@ -163,7 +168,9 @@ export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCa
 }
 
 type EnsembleEvidence = HostEvidence &
-  Pick<ClusterEvidence, 'backup' | 'memberComparison' | 'znodes' | 'zxid' | 'steps' | 'activeRunName'>
+  Pick<ClusterEvidence, 'backup' | 'memberComparison' | 'losses' | 'steps' | 'activeRunName'> & {
+    readonly hasBackupStore?: boolean
+  }
 
 export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly DiagnosedCause[] {
   const { apply, diagnoseBesideRun, addFailedChecks } = startDiagnosis(evidence)
@@ -171,7 +178,10 @@ export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly Diagnosed
   // The data is not compared beside a run: a restore changes the tree on purpose.
   if (evidence.run) return diagnoseBesideRun(hostRules, zookeeperCauseRules)
   const znodeDataRules = [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule]
-  return addFailedChecks(apply([...hostRules, ...zookeeperCauseRules, unexplainedOnMembersRule, ...znodeDataRules]))
+  const causes = addFailedChecks(
+    apply([...hostRules, ...zookeeperCauseRules, unexplainedOnMembersRule, ...znodeDataRules]),
+  )
+  return [...causes, ...apply(evidence.hasBackupStore ? [storeUnreadableRule] : [])]
 }
 
 /** Converts findings made outside `diagnoseCluster` into causes that explain no symptom. */

@@ -19,21 +19,27 @@ export const mixedMasterVersionsRule: DiagnosisRule = {
   },
 }
 
-const storeUnusable: DiagnosisRule = {
+export const storeUnreadableRule: DiagnosisRule<Pick<ClusterEvidence, 'backup'>> = {
   id: 'store-unusable',
-  find({ backup, localHost: localSetup }) {
+  find({ backup }) {
     if ('value' in backup || backup.isPending) return []
-    if (!localSetup.hasBackupStore)
-      return [{ says: 'There are no backups: the cluster file has no store.', next: storeSetupSuggestions }]
-    return [
-      {
-        says: `The backups can't be read: ${backup.trouble}`,
-        next: backup.remedy
-          ? [backup.remedy, suggest`then take a backup:  dcosctl backup`]
-          : [suggest`see what to do:  dcosctl backup list`],
-      },
-    ]
+    const next = backup.remedy
+      ? [backup.remedy, suggest`then take a backup:  dcosctl backup`]
+      : [suggest`see what to do:  dcosctl backup list`]
+    return [{ says: `The backups can't be read: ${backup.trouble}`, next }]
   },
+}
+
+const storeUnusable: DiagnosisRule = {
+  id: storeUnreadableRule.id,
+  find: (evidence, symptoms) =>
+    storeUnreadableRule
+      .find(evidence, symptoms)
+      .map(cause =>
+        evidence.localHost.hasBackupStore
+          ? cause
+          : { says: 'There are no backups: the cluster file has no store.', next: storeSetupSuggestions },
+      ),
 }
 
 const ruleForStores = (ruleId: string, storeProblemKinds: readonly string[]): DiagnosisRule => ({

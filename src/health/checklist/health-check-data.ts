@@ -14,6 +14,7 @@ import {
   listMasterNames,
 } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
+import { withStoreTimeLimit } from '../../cluster/context/stores.ts'
 import { exhibitorEndpoint } from '../../cluster/dcos/exhibitor.ts'
 import { fetchNextBoot } from '../../cluster/discovery/boot.ts'
 import { surveyElection } from '../../cluster/discovery/election-survey.ts'
@@ -23,7 +24,7 @@ import { fetchHostFacts, findWhyNodeCannotRunSteps } from '../../cluster/discove
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { isPortOpenWithoutLogin, readAdminRouterCertExpiry } from '../../cluster/discovery/master-ports.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
-import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { findNormalSizesInStores, getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { withSurvey } from '../../cluster/discovery/request-cache.ts'
 import { maxSampledAgents, sampleAgents } from '../../cluster/discovery/sample-agents.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
@@ -40,7 +41,7 @@ import { keepItemsSupportedByCluster } from '../../plan/facts/cluster-kind.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
 import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
-import { findEarlierBackupsForShrinkCheck, findNewestGoodBackup } from '../../store/newest-good.ts'
+import { findNewestGoodBackup, getNewestIntactBackup } from '../../store/newest-good.ts'
 import { getLocalScheduleStatus } from '../status/backup-status.ts'
 import { captureQueryResultOrError } from '../status/cached-query.ts'
 import type { QueryFailure } from '../status/cluster-status.ts'
@@ -149,8 +150,12 @@ export function createHealthCheckDataSource(
     fetchApps: memoize(async () => fetchAppStatuses(await getMarathonClient())),
     getDeployments: memoize(async () => fetchDeployments(await getMarathonClient())),
     fetchQueue: memoize(async () => fetchLaunchQueue(await getMarathonClient())),
-    /** The newest backup, preferably a good one, followed by earlier ones to compare it with. */
-    getNewestBackups: memoize(async () => newestBackups(await loadBackupCatalog())),
+    /** The newest backup, preferably an intact one. */
+    getNewestBackup: memoize(async () => findNewestReadable(await loadBackupCatalog())),
+    getNormalSizes: memoize(() =>
+      withStoreTimeLimit(loadBackupCatalog().then(catalog => findNormalSizesInStores(ctx, catalog))),
+    ),
+    getVerifiedBackups: async () => (await loadBackupCatalog()).verified(),
     /** Damaged backups that are newer than the newest good one. */
     findDamagedBackups: async () =>
       (await findNewestGoodBackup(await loadBackupCatalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
@@ -188,10 +193,9 @@ const readOnlyEndpoints = {
   exhibitor: { port: exhibitorEndpoint.ports[0], path: '/exhibitor/v1/config/get-state' },
 } as const
 
-async function newestBackups(catalog: BackupCatalog): Promise<readonly AssessedBackup[]> {
-  const { newest, passedOver } = await findNewestGoodBackup(catalog)
-  const newestReadable = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
-  return newestReadable ? [newestReadable, ...(await findEarlierBackupsForShrinkCheck(catalog, newestReadable))] : []
+async function findNewestReadable(catalog: BackupCatalog): Promise<AssessedBackup | undefined> {
+  const found = await findNewestGoodBackup(catalog)
+  return getNewestIntactBackup(found) ?? found.passedOver.find(({ assessed }) => assessed)?.assessed
 }
 
 function memoize<T>(fetchValue: () => Promise<T>): () => Promise<T> {

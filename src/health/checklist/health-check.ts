@@ -22,6 +22,8 @@ export interface HealthCheck {
   readonly severity: Severity
   /** True if the check runs without `--all`. Upgrades wait for the same checks. */
   readonly isBasic?: true
+  /** True if the check also runs without `--all`, but is listed there only if it fails. No run waits for it. */
+  readonly findsLoss?: true
   /** Set if the check only runs when requested by name, with its own timeout. */
   readonly onRequest?: { readonly timeoutMs: number }
   /** True if the check compares with earlier readings on this host. `--since` runs these checks. */

@@ -2,9 +2,6 @@
 
 import { findAndDescribeLostBackups } from '../../backup/copy/lost-backups.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { withStoreTimeLimit } from '../../cluster/context/stores.ts'
-import { findNewestBackup } from '../../cluster/discovery/newest-backup.ts'
-import type { CauseFoundByRule } from '../causes/cause.ts'
 import { toDiagnosedCauses } from '../causes/diagnose.ts'
 import { findCauseOfCheck, isDiagnosedCheck } from '../causes/failed-checks.ts'
 import { fullDiskCauseIds } from '../causes/hosts.ts'
@@ -13,9 +10,8 @@ import {
   backupScheduleBrokenRule,
   describeBackupScheduleProblem,
 } from '../causes/upgrades-and-backups.ts'
-import { getBackedUpZnodeTreeSize, getLocalScheduleStatus } from '../status/backup-status.ts'
+import { getLocalScheduleStatus } from '../status/backup-status.ts'
 import { type DiagnosedCause, unexplainedCauseId } from '../status/cluster-status.ts'
-import { describeZnodeLoss, readLiveZnodeTreeSize, znodesLostCauseId } from '../znodes-lost.ts'
 import type { HealthCheck, HealthCheckResult } from './health-check.ts'
 
 interface ExplainedResults {
@@ -59,24 +55,16 @@ function addCause(checkResult: HealthCheckResult, diagnosedCauses: readonly Diag
 }
 
 /**
- * Finds lost znodes, lost backups and a broken backup schedule, and returns them as causes. They don't affect the exit
+ * Finds lost backups and a broken backup schedule, and returns them as causes. They don't affect the exit
  * code, because the cluster is healthy.
  */
-export async function findUnnoticedLossAndBackupFailures(ctx: ClusterContext): Promise<readonly DiagnosedCause[]> {
-  const [znodeLossCauses, lostBackupCauses, backupScheduleStatus] = await Promise.all([
-    findZnodeLoss(ctx).catch(() => []),
+export async function findUnnoticedBackupFailures(ctx: ClusterContext): Promise<readonly DiagnosedCause[]> {
+  const [lostBackupCauses, backupScheduleStatus] = await Promise.all([
     findAndDescribeLostBackups(ctx),
     getLocalScheduleStatus(ctx.file).catch(() => undefined),
   ])
   return [
-    ...toDiagnosedCauses(znodesLostCauseId, znodeLossCauses),
     ...toDiagnosedCauses(backupLostRule.id, lostBackupCauses),
     ...toDiagnosedCauses(backupScheduleBrokenRule.id, describeBackupScheduleProblem(backupScheduleStatus)),
   ]
-}
-
-async function findZnodeLoss(ctx: ClusterContext): Promise<readonly CauseFoundByRule[]> {
-  if (!ctx.file.store) return []
-  const [live, { newest }] = await Promise.all([readLiveZnodeTreeSize(ctx), withStoreTimeLimit(findNewestBackup(ctx))])
-  return describeZnodeLoss(live, newest && getBackedUpZnodeTreeSize(newest))
 }

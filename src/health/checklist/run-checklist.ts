@@ -23,7 +23,7 @@ import type { reportWhetherUpgradeCanStart } from '../../runs/before-upgrade.ts'
 import { formatCauseSection, listSuggestedCommandsForCauses } from '../causes/format-causes.ts'
 import { toCheckCommandJson } from '../json.ts'
 import { getHealthStrategyForClusterKind } from '../strategy.ts'
-import { waitBeforeRecheck } from './ask-in-parallel.ts'
+import { askHealthChecks, waitBeforeRecheck } from './ask-in-parallel.ts'
 import {
   failedChecksError,
   formatAdviceForNonFatalFindings,
@@ -31,12 +31,12 @@ import {
   formatFailedChecksPage,
   withoutRepeatedLoginErrors,
 } from './format-results.ts'
-import type { CheckHistory, HealthCheck } from './health-check.ts'
+import type { CheckHistory, HealthCheck, HealthCheckResult } from './health-check.ts'
 import type { HealthCheckDataSource } from './health-check-data.ts'
 import { metricsHistoryFile } from './history.ts'
 import { formatChecksAsJunit, formatChecksAsPrometheus } from './machine-formats.ts'
 import { takeMetricsReading } from './metrics-readings.ts'
-import { findUnnoticedLossAndBackupFailures, runChecksWithDiagnosis } from './name-causes.ts'
+import { findUnnoticedBackupFailures, runChecksWithDiagnosis } from './name-causes.ts'
 import { runHealthChecks, selectHealthChecks } from './select-checks.ts'
 
 export interface CheckFlags extends ConfigFlag {
@@ -88,17 +88,25 @@ export async function runCheckCommand(
     if (name === undefined && hasBasicChecks) startAgentLoginsInBackground(ctx)
     const shouldDiagnose = name === undefined && hasBasicChecks && format === 'text'
     const pendingLosses =
-      name === undefined && hasBasicChecks && !all && format === 'text' ? findUnnoticedLossAndBackupFailures(ctx) : []
-    const { checks: results, causes } = shouldDiagnose
+      name === undefined && hasBasicChecks && !all && format === 'text' ? findUnnoticedBackupFailures(ctx) : []
+    const pendingLossResults = name === undefined && hasBasicChecks && !all ? runLossChecks(ctx) : undefined
+    const { checks: chosenResults, causes } = shouldDiagnose
       ? await runChecksWithDiagnosis(ctx, runnable, executeChecks)
       : { checks: await executeChecks(runnable), causes: [] }
+    const hasFailed = chosenResults.some(({ healthy, severity }) => !healthy && severity === 'error')
+    // If checks failed, wait only a second for the backup store.
+    const unlessSlow = <T>(pending: Promise<readonly T[]> | readonly T[]) =>
+      hasFailed ? Promise.race([pending, pause(1000, [], { ref: false })]) : pending
+    const [lossResults, silentLosses] = await Promise.all([
+      unlessSlow(pendingLossResults ?? []),
+      unlessSlow(pendingLosses),
+    ])
+    const results = [...chosenResults, ...lossResults.filter(({ unknown }) => !(unknown && hasFailed))]
     if (flags.record) await recordFreeSpace(ctx, [...ctx.nodes.keys()], process.env)
 
     const resultsWithoutCause = results.filter(({ cause }) => cause === undefined)
     const [suggestions, failureReason] = await strategy.explainFailures(ctx, resultsWithoutCause)
     const error = failedChecksError(clusterIdentity.name, results, failOnSeverity, suggestions, failureReason, causes)
-    // If checks failed, wait only a second for the backup store.
-    const silentLosses = await (error ? Promise.race([pendingLosses, pause(1000, [], { ref: false })]) : pendingLosses)
     const warningLines = all || error ? [] : formatAdviceForNonFatalFindings(results, failOnSeverity, '\nWhat to do:')
     // The table would only repeat the cause, and push it off a terminal.
     const shouldHideCheckTable =
@@ -131,6 +139,13 @@ export async function runCheckCommand(
       error,
     }
   })
+}
+
+/** Returns the checks for losses that fail, or could not be answered. */
+async function runLossChecks(ctx: ClusterContext): Promise<readonly HealthCheckResult[]> {
+  if (!ctx.file.store) return []
+  const lossChecks = selectHealthChecks(undefined, true, false, ctx.file.kind).filter(({ findsLoss }) => findsLoss)
+  return (await askHealthChecks(ctx, lossChecks)).filter(({ healthy, severity }) => !healthy && severity !== 'note')
 }
 
 /**

@@ -1,21 +1,18 @@
 // Checks that a recent backup exists and contains everything needed for a restore.
 
+import { formatOpenCommand } from '../../backup/read/restorable-text.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { prefixSuggestion, suggest } from '../../base/text/suggestion.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { getRestoreVerdict } from '../../store/assessment.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
 import { getFailedAndExcludedComponents } from '../../store/gaps.ts'
 import {
   checkReplicatedLogsRestorable,
   formatRepairLogsCommand,
-  getBackupChroot,
   getMastersWithIncompleteLogs,
 } from '../../store/restorable.ts'
-import { backupShrinkCheckIdAndDefault, findBackupShrinkage } from '../../store/shrunk.ts'
-import { getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
-import { getBackedUpZnodeTreeSize } from '../status/backup-status.ts'
-import { describeZnodeLoss, getLargestZnodeTreeSize, znodesLostCauseId } from '../znodes-lost.ts'
 
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'
 
@@ -27,6 +24,8 @@ const noBackupFinding = (expectedText: string): HealthFinding => ({
   remedy: suggest`take a backup:  dcosctl backup`,
   severity: 'note',
 })
+
+const toKeyList = (recipients: readonly string[] = []): string => [...new Set(recipients)].toSorted().join()
 
 /** The parts that every backup should contain. */
 const requiredParts = [
@@ -44,10 +43,9 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'If you lose the cluster, you lose everything that changed since the newest good backup.',
     source: `${documentation} (our own limit)`,
     limit: { usual: 24, unit: 'hours' },
-    async ask({ runGate, findUndeleteHint, getNewestBackups }, maxAgeHours) {
+    async ask({ runGate, findUndeleteHint, getNewestBackup }, maxAgeHours) {
       const freshness = await runGate({ ask: 'backup-fresh', atMost: maxAgeHours * 3600 })
-      const undeleteHint =
-        freshness.well || (await getNewestBackups()).length > 0 ? undefined : await findUndeleteHint()
+      const undeleteHint = freshness.well || (await getNewestBackup()) ? undefined : await findUndeleteHint()
       if (!undeleteHint || !freshness.remedy) return freshness
       return {
         ...freshness,
@@ -81,9 +79,9 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     severity: 'warning',
     why: 'To restore a cluster you need ZooKeeper, the replicated logs of Mesos and the apps of Marathon, and to restore its users the IAM database. To install a master again, you need config.yaml and ip-detect.',
     source: documentation,
-    async ask({ getNewestBackups }) {
+    async ask({ getNewestBackup }) {
       const wanted = 'everything that the cluster has, and genconf, in the newest backup'
-      const [newestBackup] = await getNewestBackups()
+      const newestBackup = await getNewestBackup()
       if (!newestBackup) return noBackupFinding(wanted)
       const mesosLogsVerdict = checkReplicatedLogsRestorable(newestBackup.manifest)
       const missingPartLabels = [
@@ -112,9 +110,9 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     severity: 'warning',
     why: 'A master whose disk lost the end of its log votes all the same, and Mesos calls it recovered. If the other masters are lost, what is missing there is lost. The newest backup says which logs it found incomplete.',
     source: 'https://mesos.apache.org/documentation/latest/replicated-log-internals/',
-    async ask({ getNewestBackups }) {
+    async ask({ getNewestBackup }) {
       const expectedText = 'none in the logs that the newest backup has read'
-      const [newestBackup] = await getNewestBackups()
+      const newestBackup = await getNewestBackup()
       if (!newestBackup) return noBackupFinding(expectedText)
       const [firstIncompleteLog, ...otherIncompleteLogs] = getMastersWithIncompleteLogs(newestBackup.manifest)
       if (!firstIncompleteLog) return { well: true, saw: 'none was seen', wanted: expectedText }
@@ -128,68 +126,49 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     },
   },
   {
-    id: backupShrinkCheckIdAndDefault.id,
-    title: 'Backups: the newest is not much smaller than the last one',
-    category: 'backups',
-    severity: 'warning',
-    why: 'If half of the znodes or apps are gone since the backup before, they may have been deleted by mistake. The last backup that has them is not pruned.',
-    source: `${documentation} (our own limit)`,
-    limit: { usual: backupShrinkCheckIdAndDefault.usual, unit: '% less' },
-    async ask({ getNewestBackups }, maxShrinkPercent) {
-      const [newest, ...earlierBackups] = await getNewestBackups()
-      const [previousBackup] = earlierBackups
-      const wanted = `at most ${maxShrinkPercent} % fewer znodes and apps than in the backup before`
-      if (!newest) return noBackupFinding(wanted)
-      if (!previousBackup) return { well: true, saw: 'there is only one backup', wanted }
-      const earlierManifests = earlierBackups.map(({ manifest }) => manifest)
-      const shrinks = findBackupShrinkage(newest.manifest, earlierManifests, maxShrinkPercent)
-      const [firstShrink] = shrinks
-      if (!firstShrink) return { well: true, saw: `${newest.backup} has as much as ${previousBackup.backup}`, wanted }
-      const remedy = suggest`see what is missing:  dcosctl backup diff ${firstShrink.earlierBackup} ${newest.backup}`
-      return { well: false, saw: `${newest.backup} has ${shrinks.map(({ says }) => says).join(', ')}`, wanted, remedy }
-    },
-  },
-  {
-    id: znodesLostCauseId,
-    title: 'ZooKeeper: it has not lost much since the newest backup',
-    category: 'zookeeper',
-    severity: 'warning',
-    why: 'Servers that have lost their data folders start empty, and look healthy. This warns if 30 % of the znodes are gone and these are at least 100, or if more than half are gone and the zxid is lower than in the backup.',
-    source: `${documentation} (our own limit)`,
-    async ask({ getNewestBackups, fetchSrvr }) {
-      const wanted = 'about as many znodes as in the newest backup, or more'
-      const [[newestBackup], serverAnswers] = await Promise.all([getNewestBackups(), fetchSrvr()])
-      if (!newestBackup) return noBackupFinding(wanted)
-      if (getBackupChroot(newestBackup.manifest) !== '') {
-        const saw = "can't tell: servers count all their znodes, and the backup only those of its chroot"
-        return { well: false, unknown: true, severity: 'note', saw, wanted }
-      }
-      const liveTreeSize = getLargestZnodeTreeSize(getSuccessfulAnswerValues(serverAnswers))
-      const savedSize = getBackedUpZnodeTreeSize(newestBackup)
-      if (liveTreeSize.znodes === undefined || savedSize.znodes === undefined) {
-        const noZnodeCountReason =
-          savedSize.znodes === undefined ? `${savedSize.backup} has no znodes` : 'no server says how many znodes it has'
-        return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${noZnodeCountReason}`, wanted }
-      }
-      const [znodeLoss] = describeZnodeLoss(liveTreeSize, savedSize)
-      if (znodeLoss) return { well: false, saw: znodeLoss.says, wanted, next: znodeLoss.next }
-      return { well: true, saw: `${liveTreeSize.znodes} znodes, ${savedSize.znodes} in ${savedSize.backup}`, wanted }
-    },
-  },
-  {
     id: 'backup-encrypted',
     title: 'Backups: the newest is encrypted',
     category: 'backups',
     severity: 'warning',
     why: 'A backup contains all secrets of the cluster: passwords in apps, keys, and in DC/OS Enterprise the secret store with its key.',
     source: `${documentation} (our advice)`,
-    async ask({ getNewestBackups }) {
+    async ask({ getNewestBackup }) {
       const wanted = 'backups encrypted with age'
-      const [newest] = await getNewestBackups()
+      const newest = await getNewestBackup()
       if (!newest) return noBackupFinding(wanted)
       if (newest.manifest.encryption !== 'none') return { well: true, saw: `${newest.backup} is encrypted`, wanted }
       const suggestion = 'list your age public keys under `encryption` in the cluster file'
       return { well: false, saw: `${newest.backup} is not encrypted`, wanted, remedy: suggestion }
+    },
+  },
+  {
+    id: 'backup-opened',
+    title: 'Backups: one was opened with a present key',
+    category: 'backups',
+    severity: 'warning',
+    why: 'Backups are encrypted with public keys, so they succeed even if nobody has a private key any more. Only opening one proves that somebody has. The proof lasts until that backup is pruned, or the keys under `encryption` change.',
+    source: `${documentation} (our advice)`,
+    async ask({ ctx, getNewestBackup, getVerifiedBackups }) {
+      const wanted = 'a backup for the keys under `encryption` that was opened'
+      const { encryption: recipients = 'none' } = ctx.file
+      if (recipients === 'none') return { well: true, saw: 'backups need no key', wanted }
+      const newest = await getNewestBackup()
+      if (!newest) return noBackupFinding(wanted)
+      const isForRecipients = ({ manifest }: AssessedBackup) =>
+        manifest.objects.some(
+          ({ content }) => content.kind === 'cluster-file' && toKeyList(content.recipients) === toKeyList(recipients),
+        )
+      const opened = (await getVerifiedBackups()).findLast(
+        one => one.verification?.reached.opened && isForRecipients(one),
+      )
+      const openedOn = opened?.verification?.reached.opened?.slice(0, 10)
+      if (opened) return { well: true, saw: `${opened.backup} was opened on ${openedOn}`, wanted }
+      const open = formatOpenCommand({ backup: 'latest', encryption: 'age' })
+      const steps = isForRecipients(newest)
+        ? [suggest`open one:  ${open}`]
+        : [suggest`take a backup for these keys:  dcosctl backup`, suggest`then open it:  ${open}`]
+      const saw = 'no backup in the store was opened with the present keys'
+      return { well: false, saw, wanted, next: steps }
     },
   },
   {

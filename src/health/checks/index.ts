@@ -17,6 +17,7 @@ import { backupHealthChecks } from './backups.ts'
 import { quickHealthChecks } from './default-checks.ts'
 import { electionHealthChecks } from './election.ts'
 import { hostHealthChecks, masterLatencyHealthCheck } from './hosts.ts'
+import { lossHealthChecks } from './losses.ts'
 import { maintenanceHealthChecks } from './maintenance.ts'
 import { marathonHealthChecks } from './marathon.ts'
 import {
@@ -61,6 +62,7 @@ const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   ]),
   ...markAllAsRequiringFeature('marathon', marathonHealthChecks),
   ...backupHealthChecks,
+  ...lossHealthChecks,
   ...backupStoreHealthChecks,
   ...markAllAsRequiringFeature('dcos', [...securityHealthChecks, ...trendHealthChecks]),
 ]

@@ -143,9 +143,9 @@ export const znodeSizeHealthCheck: HealthCheck = {
   why: 'ZooKeeper disconnects clients that send 1 MB or more at once. The owner of a znode that large, often Marathon, can no longer save it. This is an error at twice the limit, otherwise a warning. The sizes come from the newest backup.',
   source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html#Unsafe+Options (half of jute.maxbuffer)',
   limit: { usual: 512, unit: 'KB' },
-  async ask({ getNewestBackups }, maxZnodeKib) {
+  async ask({ getNewestBackup }, maxZnodeKib) {
     const expected = `at most ${maxZnodeKib} KB in each znode`
-    const [newestBackup] = await getNewestBackups()
+    const newestBackup = await getNewestBackup()
     const [largestZnode] = (newestBackup?.manifest.objects ?? [])
       .flatMap(({ content }) =>
         content.kind === 'zookeeper-files' || content.kind === 'zookeeper-znodes' ? (content.largestZnode ?? []) : [],

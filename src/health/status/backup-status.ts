@@ -8,7 +8,7 @@ import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { findNormalSizesInStores, getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { lastBackupFileName } from '../../cluster/discovery/written-backups.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { readLastBackupRecord } from '../../runs/backup-command/record.ts'
@@ -18,14 +18,11 @@ import { findScheduleProblems } from '../../schedule/show.ts'
 import { assessBackup, isFlawedButRestorable, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { findVersionedBucketUndeleteHint, type VersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
-import { findEarlierBackupsForShrinkCheck, findNewestGoodBackup } from '../../store/newest-good.ts'
-import { getBackupZxid } from '../../store/order.ts'
-import {
-  backupShrinkCheckIdAndDefault,
-  findBackupShrinkage,
-  getBackupZnodeAndAppCounts,
-  getBackupZnodeCount,
-} from '../../store/shrunk.ts'
+import { countAllZnodes, measureBackup } from '../../store/loss.ts'
+import { findNewestGoodBackup } from '../../store/newest-good.ts'
+import type { NormalSizes } from '../../store/normal-size.ts'
+import { compareBackupsOldestFirst } from '../../store/order.ts'
+import { getBackupZxid } from '../../store/restorable.ts'
 
 /** The two ways to restore lost apps: through Marathon, and as znodes (needed if all apps are gone). */
 const appRestores = ['marathon', 'path'] as const
@@ -49,8 +46,8 @@ export interface BackupStatus {
   } | null
   /** What the newest good backup has warned of, and the standing warnings of the last one on this host. */
   readonly backupWarnings?: readonly string[]
-  /** Set if the newest backup contains far less than the one before it. */
-  readonly shrunk?: { readonly before: string; readonly says: string } | undefined
+  /** The sizes that the cluster is compared with, and the losses that nobody has accepted. */
+  readonly normal?: NormalSizes
   /** The number of apps in the newest backup, preferably a good one. */
   readonly apps: {
     readonly backup: string
@@ -82,15 +79,18 @@ export async function getBackupStatus(
 ): Promise<BackupStatus> {
   const catalog = await getBackupCatalog(ctx)
   const { newest, passedOver } = await findNewestGoodBackup(catalog)
+  const normal = await findNormalSizesInStores(ctx, catalog)
   const skippedBackups = passedOver.map(({ backup: backupName, brief, why: detailedReason, assessed }) => ({
     backup: backupName,
     why: brief,
     details: detailedReason,
-    ...(assessed && isFlawedButRestorable(assessed) && ({ isRestorable: true } as const)),
+    ...(assessed &&
+      (isFlawedButRestorable(assessed) || assessed.problem?.kind === 'suspect') &&
+      ({ isRestorable: true } as const)),
   }))
   const readableBackups = passedOver.flatMap(({ assessed }) => assessed ?? [])
   const backupForCount = newest ?? readableBackups.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
-  const backupAndAppCount = findAppCount(backupForCount ? [backupForCount] : [])
+  const backupAndAppCount = findAppCount(backupForCount)
   const { standing } = ctx.stateFolder === undefined ? { standing: [] } : await readWarningRecord(ctx.stateFolder)
   const warnings = [
     ...new Set([...(newest ? listObjectWarnings(newest.manifest) : []).map(toStoredSuggestion), ...standing]),
@@ -100,15 +100,19 @@ export async function getBackupStatus(
   if (!newest)
     return {
       newest: null,
+      normal,
       ...warningsField,
       apps: backupAndAppCount,
       passedOver: skippedBackups,
       deletedHint: await findVersionedBucketUndeleteHint(await ctx.store()),
     }
   const { manifest } = newest
-  const [running, earlierBackups] = await Promise.all([liveVersions, findEarlierBackupsForShrinkCheck(catalog, newest)])
-  const manifests = earlierBackups.map(earlierBackup => earlierBackup.manifest)
-  const [shrinkage] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id])
+  const isEarlierWithApps = (other: AssessedBackup) =>
+    compareBackupsOldestFirst(other, newest) < 0 && measureBackup(other.manifest).apps !== undefined
+  const [running, earlier] = await Promise.all([
+    liveVersions,
+    backupAndAppCount && !manifest.lossAccepted ? findNewestGoodBackup(catalog, isEarlierWithApps) : undefined,
+  ])
   const { restores } = assessBackup(newest, { running })
   const restoreLimitations = describeWhatCannotBeRestored(
     restores.filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)),
@@ -117,9 +121,9 @@ export async function getBackupStatus(
   return {
     newest: { ...getBackedUpZnodeTreeSize(newest), host: manifest.host, limits: restoreLimitations, isOutdated },
     ...warningsField,
-    shrunk: shrinkage && { before: shrinkage.earlierBackup, says: shrinkage.says },
+    normal,
     apps: backupAndAppCount,
-    appsBefore: findAppCount(earlierBackups),
+    appsBefore: findAppCount(earlier?.newest),
     passedOver: skippedBackups,
   }
 }
@@ -141,15 +145,11 @@ async function describeLocalTrouble({ file, signing, stateFolder }: ClusterConte
 const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>
   appRestores.filter(restoreMethod => !mayBeRestorable(backup, restoreMethod))
 
-/** Returns the app count of the first backup that contains Marathon's apps. */
-function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
-  for (const backup of backups) {
-    const appCount = getBackupZnodeAndAppCounts(backup.manifest).get('apps')
-    if (appCount === undefined) continue
-    const refusedWays = findRefused(backup)
-    return { backup: backup.backup, count: appCount, ...(refusedWays.length > 0 && { cannotRestore: refusedWays }) }
-  }
-  return null
+function findAppCount(backup: AssessedBackup | undefined): BackupStatus['apps'] {
+  const count = backup && measureBackup(backup.manifest).apps?.atMost
+  if (!backup || count === undefined) return null
+  const refusedWays = findRefused(backup)
+  return { backup: backup.backup, count, ...(refusedWays.length > 0 && { cannotRestore: refusedWays }) }
 }
 
 export function formatBackupStatus(
@@ -204,23 +204,7 @@ export function formatScheduleStatus(scheduleStatus: BackupScheduleStatus): read
 export const formatLabeledParagraph = (label: string, rawLines: readonly string[]): readonly string[] =>
   rawLines.flatMap((line, i) => wrapText((i === 0 ? label : '').padEnd(9) + line, defaultWrapColumns, ' '.repeat(9)))
 
-export interface ZnodeTreeSize {
-  readonly znodes?: number | undefined
-  /** The last zxid, in hexadecimal with `0x`. */
-  readonly zxid?: string | undefined
-}
-
-export interface BackedUpZnodeTreeSize extends ZnodeTreeSize {
-  readonly backup: string
-  readonly finished: string
-}
-
-export function getBackedUpZnodeTreeSize({ backup, finished, manifest }: AssessedBackup): BackedUpZnodeTreeSize {
+function getBackedUpZnodeTreeSize({ backup, finished, manifest }: AssessedBackup) {
   const zxid = getBackupZxid(manifest)
-  return {
-    backup,
-    finished,
-    znodes: getBackupZnodeCount(manifest),
-    zxid: zxid === undefined ? undefined : formatHex(zxid),
-  }
+  return { backup, finished, znodes: countAllZnodes(manifest), zxid: zxid === undefined ? undefined : formatHex(zxid) }
 }

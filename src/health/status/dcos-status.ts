@@ -20,7 +20,6 @@ import { diagnoseCluster } from '../causes/diagnose.ts'
 import { listSuggestedCommandsForCauses } from '../causes/format-causes.ts'
 import { areMastersHealthy } from '../causes/symptoms.ts'
 import { findVolumeProblems } from '../volumes.ts'
-import { readLiveZnodeTreeSize } from '../znodes-lost.ts'
 import { longMaxAgeMs, mapQueryResult, type Query, QueryCache, shortMaxAgeMs } from './cached-query.ts'
 import {
   type AgentsSummary,
@@ -61,7 +60,6 @@ export async function getClusterStatus(
     frameworksSummary: query('frameworks', () => getFrameworksSummary(ctx, appsPromise)).then(getQueryValueIfAnswered),
     unhealthyEtcd: query('etcd', () => findMasterWithUnhealthyEtcd(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
     leftovers: queryLeftovers(ctx, query, commonFactPromises.lock),
-    tree: query('tree', () => readLiveZnodeTreeSize(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
     lastTry: query('last try', () => readLastBackupRecord(backupRecordPath, identity.id)).then(getQueryValueIfAnswered),
     volumes: query('volumes', () => findVolumeProblems(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
     lostLogs: query('lost logs', () => findMastersWithLostReplicatedLogs(ctx)).then(getQueryValueIfAnswered),
@@ -90,7 +88,7 @@ export async function getClusterStatus(
     ...queryResults,
     ...collectedFacts.evidence,
     ...collectedFacts.leftovers,
-    ...collectedFacts.tree,
+    losses: collectedFacts.losses,
     frameworks: frameworksSummary?.frameworks,
     volumes: collectedFacts.volumes,
     unhealthyEtcdNode: unhealthyEtcd,

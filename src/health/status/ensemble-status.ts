@@ -10,7 +10,6 @@ import { collectNodeEvidence } from '../causes/collect-evidence.ts'
 import { fullDiagnosis, startChecksForDiagnosis } from '../causes/complete-diagnosis.ts'
 import { diagnoseEnsemble } from '../causes/diagnose.ts'
 import { listSuggestedCommandsForCauses } from '../causes/format-causes.ts'
-import { getLargestZnodeTreeSize } from '../znodes-lost.ts'
 import { mapQueryResult, QueryCache, shortMaxAgeMs } from './cached-query.ts'
 import { type ClusterStatus, getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
 import { awaitFields, queryCommonFacts } from './facts.ts'
@@ -45,7 +44,7 @@ export async function getEnsembleStatus(
     })
   // Each member is asked separately, so that a hung one doesn't hide the others.
   const queryStepsOn = (name: string) => query(`steps ${name}`, () => findRunningSteps(ctx, [name]), shortMaxAgeMs)
-  const { rows, steps, compared, lock, backup, stores, nightly } = await awaitFields({
+  const { rows, steps, compared, lock, backup, losses, stores, nightly } = await awaitFields({
     rows: Promise.all(ctx.file.masters.map(queryMember)),
     steps: Promise.all(listMembersThatRunSteps(ctx).map(queryStepsOn)),
     ...queryCommonFacts(ctx, query, Promise.resolve([])),
@@ -55,7 +54,8 @@ export async function getEnsembleStatus(
   const diagnosis = await completeDiagnosis({
     masters: rows.map(({ name, server }) => ({ name, zookeeper: mapQueryResult(server, ({ mode }) => mode) })),
     nodes: new Map(rows.flatMap(({ name, host }) => (host ? [[name, host]] : []))),
-    ...getLargestZnodeTreeSize(liveServerStates),
+    losses,
+    hasBackupStore: ctx.file.store !== undefined,
     backup,
     memberComparison: compared,
     run,

@@ -7,10 +7,11 @@ import { withExtent } from '../../plan/risks.ts'
 import { type Acceptance, type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import { formatDamagedObject } from '../../store/assessment.ts'
 import type { ObjectContent } from '../../store/content.ts'
+import { countedParts } from '../../store/loss.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
 import { findRestoreAlternatives, type RestoreAttempt } from '../restore/alternatives.ts'
-import { checkBackupRestorable } from '../restore/bad-backup.ts'
+import { checkBackupRestorable, refuseToGuessLatest } from '../restore/bad-backup.ts'
 import type { RestoreOptions } from '../restore/options.ts'
 import { damagedBackupRisk } from './acceptances.ts'
 
@@ -21,6 +22,8 @@ const optionalKinds: readonly ObjectContent['kind'][] = ['etcd', 'iam-database',
 interface CheckOptions extends Pick<RestoreOptions, 'identity'> {
   readonly accepted: readonly Acceptance[]
   readonly store: string | undefined
+  /** The operator has named no backup. */
+  readonly isLatest?: boolean
 }
 
 export interface CheckedBackup {
@@ -34,7 +37,7 @@ export interface CheckedBackup {
 export async function checkBackupForRecovery(
   ctx: ClusterContext,
   manifest: Manifest,
-  { identity, store: storeName, accepted }: CheckOptions,
+  { identity, store: storeName, accepted, isLatest }: CheckOptions,
 ): Promise<CheckedBackup> {
   const { backup } = manifest
   // A backup that can't restore ZooKeeper is of no use to a recovery either.
@@ -44,6 +47,7 @@ export async function checkBackupForRecovery(
     store: storeName,
     formatCommand: backupId => shell`dcosctl recover ${backupId} ${toFlags({ 'age-identity': identity })}`,
   }
+  if (isLatest) refuseToGuessLatest(manifest, countedParts, restoreRequest)
   const used = manifest.objects.filter(({ content }) => [...requiredKinds, ...optionalKinds].includes(content.kind))
   const damageFindings = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
   const damagedObjectNames = new Set(damageFindings.map(({ object }) => object))

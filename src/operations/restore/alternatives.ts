@@ -13,7 +13,7 @@ import {
 import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/dcos-versions.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { PlanCommandLineOptions } from '../../plan/types.ts'
-import { assessBackup, mayBeRestorable } from '../../store/assessment.ts'
+import { assessBackup, isSuspect, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
@@ -97,7 +97,7 @@ export async function findRestoreAlternatives(
   const newerFlawed = backupCandidates.find(
     ({ backup }) =>
       backup.problem &&
-      backup.problem.kind !== 'empty' &&
+      !isSuspect(backup.problem) &&
       (!newestGood || compareBackupsOldestFirst(backup, newestGood.backup) > 0),
   )
   const suggestRestoring = (backupDescription: string, { store: alternativeStore, backup }: Candidate): Suggestion =>

@@ -9,8 +9,22 @@ import { suggestInStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { formatDamagedObject, getRestoreVerdict } from '../../store/assessment.ts'
+import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
+import {
+  type CountedPart,
+  describeLosses,
+  findPossibleLosses,
+  isEmptiedTree,
+  isOfOlderRelease,
+  listUnacceptedLosses,
+  measureBackup,
+  type SharpLoss,
+  shrinkLimit,
+} from '../../store/loss.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import { findNewestGoodBackup } from '../../store/newest-good.ts'
 import { WrongIdentityError } from '../../store/open-object.ts'
+import { compareBackupsOldestFirst } from '../../store/order.ts'
 import {
   emptyTreeText,
   getObjectsForRestore,
@@ -18,7 +32,6 @@ import {
   isBackupOfEmptyTree,
   lacksZookeeperMajority,
 } from '../../store/restorable.ts'
-import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/shrink-warning.ts'
 import { suggestsTrustingSigner } from '../../store/signed.ts'
 import { StoreError } from '../../store/store.ts'
 import { type DamagedObject, findDamagedObjects } from '../../store/verify-backup.ts'
@@ -75,15 +88,14 @@ export async function checkBackupRestorable(
   // Refuse only if all needed objects are lost: one copy of the replicated logs is enough.
   if (lostObjects.length > 0 && lostObjects.length === neededObjectNames.length)
     throw await withRestoreAlternatives(ctx, restoreAttempt, damageError(manifest, lostObjects), manifest.backup)
-  // Compare with earlier backups, ignoring store errors: a problem with another backup must not stop the restore of
-  // this one.
-  const shrinkages = await ignoreMissing(
-    findShrinkageSinceEarlierBackups(backupCatalog, catalogEntry, ctx.file.checks.limits),
-    error => error instanceof StoreError,
-  )
+  const losses = (await findLossesToWarnOf(ctx, backupCatalog, catalogEntry)).filter(loss => !isEmptiedTree(loss))
   return omitFalse(
     isBackupOfEmptyTree(manifest) && emptyTreeWarning,
-    ...(shrinkages ?? []).map(shrinkage => toStoredSuggestion(formatShrinkWarning(manifest.backup, shrinkage))),
+    ...losses.map(loss =>
+      toStoredSuggestion(
+        suggest`Backup ${manifest.backup} is far smaller than an earlier one: it ${describeLosses([loss])}. See what is missing:  dcosctl backup diff ${loss.normal.backup} ${manifest.backup}`,
+      ),
+    ),
     catalogEntry.problem?.kind === 'damaged' && `The backup is damaged: ${catalogEntry.problem.why}.`,
     catalogEntry.misdated !== undefined && 'The time in the name of the backup is wrong. See:  dcosctl backup list',
     (kind === 'zookeeper' || kind === 'path') &&
@@ -92,6 +104,41 @@ export async function checkBackupRestorable(
     ...getObjectsForRestore(manifest, kind).flatMap(object =>
       hasObjectKind(object, 'zookeeper-znodes') ? describeUnprovenZnodes(object.content).join(' ') || [] : [],
     ),
+  )
+}
+
+/** An older release has recorded no verdict. A problem with another backup must not stop the restore of this one. */
+async function findLossesToWarnOf(
+  ctx: ClusterContext,
+  catalog: BackupCatalog,
+  backup: AssessedBackup,
+): Promise<readonly SharpLoss[]> {
+  if (!isOfOlderRelease(backup.manifest)) return backup.losses
+  const isEarlier = (other: AssessedBackup) =>
+    compareBackupsOldestFirst(other, backup) < 0 && measureBackup(other.manifest).znodes !== undefined
+  const found = await ignoreMissing(findNewestGoodBackup(catalog, isEarlier), error => error instanceof StoreError)
+  if (!found?.newest) return []
+  return findPossibleLosses(backup.manifest, found.newest.manifest, ctx.file.checks.limits[shrinkLimit.id])
+}
+
+/**
+ * Refuses to take `latest` for a backup that has lost much of what is to be restored.
+ * @throws DcosctlError REFUSED
+ */
+export function refuseToGuessLatest(
+  manifest: Manifest,
+  restoredParts: readonly CountedPart[],
+  { store, formatCommand }: Pick<RestoreAttempt, 'store' | 'formatCommand'>,
+): void {
+  const losses = listUnacceptedLosses(manifest).filter(({ part }) => restoredParts.includes(part))
+  if (losses.length === 0) return
+  const before = new Map(losses.map(({ normal }) => [normal.backup, normal.store ?? store]))
+  throw refusedError(
+    `Say which backup you mean. The latest, ${manifest.backup}, is suspect: it ${describeLosses(losses)}.`,
+    ...[...before].map(([backup, storeName]) =>
+      suggestInStore(storeName, suggest`the one from before the loss:  ${formatCommand(backup)}`),
+    ),
+    suggestInStore(store, suggest`or the one from after it:  ${formatCommand(manifest.backup)}`),
   )
 }
 

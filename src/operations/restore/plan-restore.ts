@@ -20,7 +20,12 @@ import { type Acceptance, listSteps, type RestoreMode } from '../../plan/types.t
 import { clusterFeatureByRestoreKind } from '../../store/restorable.ts'
 import { type RestoreRequest, toRestoreAttempt } from './alternatives.ts'
 import { type ApplicationFlags, rejectApplicationChoices, toApplicationChoices } from './applications/options.ts'
-import { checkBackupRestorable, explainRestoreFailure, withRestoreAlternatives } from './bad-backup.ts'
+import {
+  checkBackupRestorable,
+  explainRestoreFailure,
+  refuseToGuessLatest,
+  withRestoreAlternatives,
+} from './bad-backup.ts'
 import { planEtcdRestore } from './etcd/plan-etcd.ts'
 import { planIamRestore } from './iam/plan-iam.ts'
 import { planMetronomeRestore } from './jobs/plan-metronome.ts'
@@ -37,6 +42,7 @@ import { withDifferentEnsembleWarning } from './other-members.ts'
 import { describeWhatIsNotRestored } from './outcome.ts'
 import { planMarathonRestore } from './plan-marathon.ts'
 import { planReplicatedLogRebuild, planReplicatedLogRestore } from './replicated-log/plan-replicated-log.ts'
+import { listRestoredParts } from './restored-parts.ts'
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
 import { acceptableRisks, loadTrustedBackup, unsavedIamAcceptFlagValue } from './trusted-backup.ts'
 import { planZookeeperRebuild } from './zookeeper/plan-rebuild.ts'
@@ -187,6 +193,7 @@ async function planFromBackup(
     const failure = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
     throw failure instanceof DcosctlError ? await withRestoreAlternatives(backupOwnerContext, attempt, failure) : error
   })
+  if (request.backup === 'latest' && request.at === null) refuseToGuessLatest(backup, listRestoredParts(scope), attempt)
   const warnings = await checkBackupRestorable(backupOwnerContext, attempt, backup)
   const iamAcceptances = allAcceptances.filter(({ what }) => scope.kind === 'iam' && what === unsavedIamAcceptFlagValue)
   const planner = getRestoreStrategyForClusterKind(ctx).plannerOverrides?.[scope.kind] ?? restorePlanners[scope.kind]

@@ -108,6 +108,8 @@ export const backupActionSchemas = [
     absent: z.array(z.strictObject({ what: singleLineSchema, why: z.string() })).default([]),
     /** If set, an object that can't be copied is left out, unless it is ZooKeeper or the replicated logs. */
     mayLack: z.literal(true).exactOptional(),
+    /** Makes the sizes in this backup the normal ones, however much has gone. */
+    lossAccepted: z.strictObject({ by: singleLineSchema, reason: singleLineSchema }).exactOptional(),
   }).withTraits({
     describe: action => [
       describeEncryption(action.encryption),

@@ -1,6 +1,6 @@
 // The ledger of what must run: each task that has served and is still wanted, followed to its successor on any node.
 
-import type { RunMemory, WatchedTask } from '../memory.ts'
+import type { Presence, RunMemory, WatchedTask } from '../memory.ts'
 import type { NodeName } from '../types.ts'
 import type { TaskOutcome, TaskRecord } from './tasks.ts'
 
@@ -221,16 +221,28 @@ function pairWithSuccessors(
   )
 }
 
-/** People delete apps. Only a new version of Marathon, or the loss of most apps at once, suggests something else. */
 function followApps(before: RunMemory, { instancesByApp, marathonVersion }: TaskSnapshot, { isIgnored }: LedgerRules) {
-  const apps = new Map([...before.apps].filter(([id]) => !isIgnored(id)))
-  const present = [...apps].flatMap(([id, state]) => (state === 'present' ? id : []))
-  const gone = present.filter(id => !instancesByApp.has(id))
   const hasNewVersion = (before.versions.get('marathon') ?? marathonVersion) !== marathonVersion
+  return followPresence(
+    [...before.apps].filter(([id]) => !isIgnored(id)),
+    instancesByApp,
+    hasNewVersion,
+  )
+}
+
+/** People delete apps and jobs. Only a new version of the scheduler, or the loss of most at once, suggests something else. */
+export function followPresence(
+  before: Iterable<readonly [string, Presence]>,
+  listed: Pick<ReadonlySet<string>, 'has'>,
+  hasNewVersion: boolean,
+): Map<string, Presence> {
+  const after = new Map(before)
+  const present = [...after].flatMap(([id, state]) => (state === 'present' ? id : []))
+  const gone = present.filter(id => !listed.has(id))
   const isMost = gone.length >= 2 && gone.length > present.length / 2
-  for (const id of gone) apps.set(id, isMost ? 'lost-with-most' : hasNewVersion ? 'lost-with-version' : 'deleted')
-  for (const id of instancesByApp.keys()) if (apps.has(id)) apps.set(id, 'present')
-  return apps
+  for (const id of gone) after.set(id, isMost ? 'lost-with-most' : hasNewVersion ? 'lost-with-version' : 'deleted')
+  for (const id of after.keys()) if (listed.has(id)) after.set(id, 'present')
+  return after
 }
 
 /** Keeps the last crash of each place until a later task there has lasted, since a new leader forgets ended tasks. */

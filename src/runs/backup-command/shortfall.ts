@@ -9,22 +9,22 @@ import {
 } from '../../backup/copy/copy.ts'
 import { findAndDescribeLostBackups, type StoreProblem } from '../../backup/copy/lost-backups.ts'
 import type { Warn } from '../../backup/create/warnings.ts'
+import { suggestAboutLosses } from '../../backup/read/loss-advice.ts'
 import { describeBackupWarnings, describeOddMembers } from '../../backup/read/restorable-text.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { type Suggestion, suggest, toStoredSuggestion, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { getContextForStore, suggestInStore } from '../../cluster/context/stores.ts'
+import { getContextForStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { recordPendingCopyToMainStore } from '../../cluster/discovery/written-backups.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
-import type { BackupAssessment, ManifestWithIntegrityInfo } from '../../store/assessment.ts'
+import { type BackupAssessment, isSuspect, type ManifestWithIntegrityInfo } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
+import { describeLosses } from '../../store/loss.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
-import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/shrink-warning.ts'
-import type { BackupShrinkage } from '../../store/shrunk.ts'
 import { getRunError } from '../reports/explain-outcome.ts'
 import type { BackupRunResult, StoreFailoverResult } from './fail-over.ts'
 
@@ -48,13 +48,9 @@ export async function assessAndCopyBackup(
 ): Promise<BackupOutcome> {
   const runError = getRunError(runResult)
   if (runError) return { result: runResult, runError, warningTexts: [] }
-  const { backup, losses: shrinkages = [] } = await assessNewBackup(clusterFile, environment, runResult)
+  const backup = await readNewBackup(clusterFile, environment, runResult)
   const warnings = backup
-    ? [
-        ...describeBackupWarnings(backup.manifest),
-        ...describeOddMembers(backup.manifest.objects),
-        ...shrinkages.map(loss => formatShrinkWarning(backup.backup, loss)),
-      ]
+    ? [...describeBackupWarnings(backup.manifest), ...describeOddMembers(backup.manifest.objects)]
     : []
   for (const warning of warnings) warn(warning, { repeats: true })
   const gapError = await copyBackupAndReportGaps(clusterFile, environment, backup, runResult.stores)
@@ -62,24 +58,18 @@ export async function assessAndCopyBackup(
 }
 
 /**
- * Reads the new backup from the store, and finds what has shrunk since earlier ones. Returns an empty result if the
- * store does not answer, since the run has already reported that the backup exists.
+ * Reads the new backup from the store. Returns undefined if the store does not answer, since the run has already
+ * reported that the backup exists.
  */
-async function assessNewBackup(
+async function readNewBackup(
   clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
   { run: runName, stores: failover }: BackupRunResult,
-): Promise<{ readonly backup?: AssessedBackup; readonly losses?: readonly BackupShrinkage[] }> {
-  const readAndAssessBackup = async (ctx: ClusterContext) => {
-    const catalog = await getBackupCatalog(getContextForStore(ctx, failover.used))
-    const catalogEntry = await catalog.get(runName)
-    if (catalogEntry?.kind !== 'whole') return {}
-    return {
-      backup: catalogEntry,
-      losses: await findShrinkageSinceEarlierBackups(catalog, catalogEntry, clusterFile.checks.limits).catch(() => []),
-    }
-  }
-  return withClusterFromFile(clusterFile, readAndAssessBackup, environment).catch(() => ({}))
+): Promise<AssessedBackup | undefined> {
+  const readEntry = async (ctx: ClusterContext) =>
+    (await getBackupCatalog(getContextForStore(ctx, failover.used))).get(runName)
+  const entry = await withClusterFromFile(clusterFile, readEntry, environment).catch(() => undefined)
+  return entry?.kind === 'whole' ? entry : undefined
 }
 
 /**
@@ -97,11 +87,15 @@ export async function copyBackupAndReportGaps(
       'The backup was taken, but the store no longer answers. Whether it lacks something is unknown, and it is in no other store.'
     return incompleteBackupError([noAnswerMessage], [suggest`look at it:  dcosctl backup list`])
   }
-  const { manifest, problem, lastWithZnodes } = newBackup
+  const { manifest, losses: dataLosses } = newBackup
+  const problem = isSuspect(newBackup.problem) ? undefined : newBackup.problem
   const missingDataSentences = [
     ...describeBackupGaps(manifest),
     ...(lacksZookeeperMajority(manifest)
       ? [`${manifest.backup} may lack data: the ZooKeeper servers disagree, and no majority has the same.`]
+      : []),
+    ...(manifest.notCompared
+      ? [`${manifest.backup} was not compared with earlier ones: ${manifest.notCompared}.`]
       : []),
     ...(problem ? [`${manifest.backup} does not count: ${problem.why}.`] : []),
   ]
@@ -114,6 +108,7 @@ export async function copyBackupAndReportGaps(
   const failed = describeFailedCopies(results)
   const problemTexts = [
     ...missingDataSentences.map(missingDataSentence => `Backup ${missingDataSentence}`),
+    ...(dataLosses.length > 0 ? [`Backup ${manifest.backup} is suspect: it ${describeLosses(dataLosses)}.`] : []),
     ...describeFailedStores(stores),
     ...(stores.failedStores.length > 0 ? [`Backup ${manifest.backup} went to ${stores.used} instead.`] : []),
     ...failed.what,
@@ -125,18 +120,10 @@ export async function copyBackupAndReportGaps(
     ...(problem?.kind === 'untrusted'
       ? [suggest`repair the signing key, then sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]
       : []),
-    ...(missingDataSentences.length > (problem?.kind === 'untrusted' || problem?.kind === 'empty' ? 1 : 0)
+    ...(missingDataSentences.length > (problem?.kind === 'untrusted' ? 1 : 0)
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
       : []),
-    ...(problem?.kind === 'empty' && lastWithZnodes
-      ? [
-          suggestInStore(
-            lastWithZnodes.store ?? stores.used,
-            suggest`see what is missing:  dcosctl backup diff ${lastWithZnodes.backup}`,
-          ),
-          suggest`if it is meant to be empty, delete the backups that have znodes:  dcosctl backup remove NAME --reason '…'`,
-        ]
-      : []),
+    ...suggestAboutLosses(dataLosses, { store: stores.used }),
     ...(failed.what.length + stores.failedStores.length > 0
       ? [...suggestions, suggest`then copy it:  dcosctl backup copy`]
       : []),

@@ -1,4 +1,4 @@
-// Asks all that must stay true during a rollout of DC/OS: of masters, agents, tasks, apps, and the operator's hook.
+// Asks all that must stay true during a rollout of DC/OS: of masters, agents, tasks, apps, jobs, and the operator's hook.
 
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
@@ -18,6 +18,7 @@ import { listMasterConditions } from '../../plan/rollout-conditions.ts'
 import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
 import { checkFinishedAgents } from './finished-agents.ts'
 import { askCheckHook } from './hooks.ts'
+import { checkJobs } from './jobs-gate.ts'
 import { getRolloutProgress, noRun, type RolloutProgress } from './progress.ts'
 import { checkTasksAndApps } from './task-gates.ts'
 
@@ -108,7 +109,10 @@ export const rolloutConditions: Readonly<Record<string, Condition>> = {
     return checkNodesPassDcosChecks(ctx, running.flat(), { maxAgeMs })
   },
 
-  'the tasks': question => checkTasksAndApps(question.ctx, question.run, question),
+  'the tasks': async question =>
+    (
+      await Promise.all([checkTasksAndApps, checkJobs].map(check => check(question.ctx, question.run, question)))
+    ).flat(),
 
   async 'hooks.check'({ ctx, signal, run, node, isDown, nodesOut: others }) {
     const nodesOut = [...new Set([...others, ...(node !== undefined && isDown ? [node] : [])])]

@@ -23,6 +23,7 @@ import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
+import { pausesRollout } from './deleted-apps.ts'
 import { describeMissingTasks, type LedgerView, readLedger } from './ledger.ts'
 import { getRolloutProgress, noRun } from './progress.ts'
 
@@ -59,11 +60,8 @@ export async function checkTasksAndApps(
     maxAgeMs,
   })
   const tasksVerdict = judgeMissingTasks(view, 'every task that must return runs')
-  // Masters must not stay on two versions, and a restore can take them back until the first agent stops.
   const lost = [...view.ledger.apps].filter(
-    ([id, state]) =>
-      (state === 'lost-with-most' || (state === 'lost-with-version' && !isMastersTurn)) &&
-      !run.accepted?.has(nameLostApp(id)),
+    ([id, state]) => pausesRollout(state, isMastersTurn) && !run.accepted?.has(nameLostApp(id)),
   )
   if (lost.length === 0) return [tasksVerdict]
   const deleted = lost.map(([id]) => id)

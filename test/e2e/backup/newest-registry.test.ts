@@ -89,7 +89,7 @@ describe(`a backup of the registry of ${bestMesos()} Mesos`, unless(labUnavailab
     const repair = `dcosctl restore --only replicated-log --node ${first}`
     expect(stderr).toContain(repair)
     const shown = await operator.dcosctl(['backup', 'show'])
-    expect(shown.stdout).toContain('Everything in it can be restored now.')
+    expect(shown.stdout).not.toMatch(/can't be restored|are older than|may be outdated/)
     expect(shown.stdout).toContain(repair)
   })
 

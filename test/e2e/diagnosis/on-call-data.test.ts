@@ -68,7 +68,7 @@ const incidents: readonly Incident[] = [
   },
   {
     name: 'a script deleted a subtree, and the newest backup lacks it, too',
-    cause: /^The newest backup may hold damage/,
+    cause: /^ZooKeeper has .*down\s+from/s,
     async happens(scene) {
       await change(scene, "create /carts '' $(seq -f 'create /carts/c%g x' 200)")
       await backUp(scene)

@@ -92,7 +92,7 @@ describe('on hardened nodes', unless(labUnavailable({ s3: false })), () => {
     expect((await succeeds('status')).stdout).toContain('ZooKeeper 3 of 3; Mesos 3 of 3')
     expect(await succeeds('backup')).toMatchObject({ stdout: '', stderr: '' })
     expect((await succeeds('backup', 'list')).stdout).toMatch(/ all +stored/)
-    expect((await succeeds('backup', 'show', 'latest')).stdout).toContain('Everything in it can be restored now.')
+    expect((await succeeds('backup', 'show', 'latest')).stdout).not.toMatch(/can't be restored|It lacks|it lacks/)
     await succeeds('backup', 'verify', '--drill-on', 'm1')
     await succeeds('restore', 'latest', '--only', 'path:/marathon/state', '--how', 'overwrite', '--confirm', 'lab')
 

@@ -100,7 +100,7 @@ describe('on a small cluster', unless(labUnavailable({ s3: false })), () => {
     const ofLab = [
       ...['number-of-masters', 'zookeeper-own-disk', 'distribution', 'docker-answers', 'znode-size'],
       ...['agent-attributes', 'backup-fresh', 'backup-complete', 'replicated-logs-whole'],
-      ...['backup-shrunk', 'znodes-lost', 'backup-encrypted', 'certificate'],
+      ...['backup-encrypted', 'backup-shrunk', 'znodes-lost', 'apps-lost', 'jobs-lost', 'certificate'],
     ]
     await until('apps run', 60, async () => (await appsOf(lab)).every(app => app.tasks.length === app.instances))
     expect(await findings()).toEqual(ofLab)

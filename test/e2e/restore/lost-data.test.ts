@@ -14,16 +14,16 @@ test('a ZooKeeper that came back empty is reported', unless(labUnavailable({ s3:
   onTestFinished(() => site.close())
   const ensemble = await startEnsemble(site.lab, ['zk1'], { version: '3.8.6' })
   const operator = await site.operatorFor('zk1')
-  async function type(...args: readonly string[]) {
+  async function type(expectedExit: number, ...args: readonly string[]) {
     const { exit, stdout, stderr } = await operator.dcosctl(args, { timeout: 240 })
-    expect(exit, stdout + stderr).toBe(0)
-    return { stdout: stdout.replaceAll(/\s+/g, ' '), stderr: stderr.replaceAll(/\s+/g, ' ') }
+    expect(exit, stdout + stderr).toBe(expectedExit)
+    return (stdout + stderr).replaceAll(/\s+/g, ' ')
   }
   const looks = [['check'], ['check', '--all'], ['status']]
   await writeTo(ensemble, create('/app'), ...Array.from({ length: 500 }, (_, at) => create(`/app/n${at}`)))
   await succeeds(operator, 'backup')
   const full = operator.runs().at(-1) ?? ''
-  for (const look of looks) expect((await type(...look)).stdout).not.toContain('it had')
+  for (const look of looks) expect(await type(0, ...look)).not.toContain('down from')
 
   await ensemble.stop(['zk1'])
   await onNode(site.lab, 'zk1', 'rm -rf /var/lib/zookeeper/version-2')
@@ -31,22 +31,22 @@ test('a ZooKeeper that came back empty is reported', unless(labUnavailable({ s3:
   await ensemble.untilServing()
 
   for (const look of looks) {
-    const { stdout } = await type(...look)
-    expect(stdout).toMatch(/ZooKeeper has \d znodes; at .* it had 5\d\d\. Its zxid is lower/)
-    expect(stdout).toContain(`dcosctl restore ${full} --only zookeeper --plan`)
+    const says = await type(look[0] === 'check' ? 3 : 0, ...look)
+    expect(says).toContain(`ZooKeeper has 0 znodes, down from 501 in ${full}. Its zxid is lower`)
+    expect(says).toContain(`dcosctl restore ${full} --only zookeeper --plan`)
   }
-  expect((await operator.dcosctl(['check', 'znodes-lost', '--fail-on', 'warning'])).exit).toBe(3)
   expect((await operator.dcosctl(['backup', 'diff', full])).stdout).toContain('/app')
-  const empty = await operator.dcosctl(['backup', '--quiet'], { timeout: 240 })
-  expect(empty).toMatchObject({ exit: 3, stderr: expect.stringContaining('does not count') })
+  expect(await type(3, 'backup', '--quiet')).toContain('is suspect: it holds no znode')
 
   // An application that finds nothing creates its root again.
   await writeTo(ensemble, create('/app'))
-  const smaller = new RegExp(`far smaller than an earlier one: it has \\d+ znodes, 5\\d\\d in ${full}`)
-  expect(await type('backup', '--quiet')).toEqual({ stdout: '', stderr: expect.stringMatching(smaller) })
-  expect((await type('restore', 'latest', '--only', 'zookeeper', '--plan')).stdout).toMatch(smaller)
-  expect((await type('status')).stdout).toContain('The newest backup may hold damage')
+  const smaller = `1 znode, down from 501 in ${full}`
+  expect(await type(3, 'backup', '--quiet')).toContain(smaller)
+  expect(await type(10, 'restore', 'latest', '--only', 'zookeeper', '--plan')).toContain(smaller)
+  expect(await type(0, 'status')).toContain(smaller)
 
   await succeeds(operator, ...restoreAll(full))
   expect((await servedTree(ensemble, 'zk1', '/app')).has('/app/n499')).toBe(true)
+  await type(0, 'check')
+  await type(0, 'backup', '--quiet')
 })

@@ -79,6 +79,8 @@ const testsByGuarantee = {
     ['backup/verify/drill', 'a server that serves something else'],
     [nights, 'is not verified by a key that does not open it'],
     ['backup/verify/not-reached', 'does not hide the other backups'],
+    ['health/what-was-seen', 'only of what was opened'],
+    ['health/what-was-seen', 'backup-opened'],
   ],
   19: [
     ['../simulation/backups/histories', 'no prune loses a kind of data'],

@@ -97,7 +97,7 @@ test('a gap is named also beside another limit', () => {
   ] as const
   const gaps = [{ what: 'etcd', why: 'it is down' }]
 
-  expect(describeRestorability({ restores, gaps, problem: undefined } as never).at(-1)).toBe(
+  expect(describeRestorability({ restores, gaps, problem: undefined } as never, true).at(-1)).toBe(
     'Everything else in it can be restored, but it lacks etcd.',
   )
 })

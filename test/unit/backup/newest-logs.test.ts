@@ -134,7 +134,7 @@ test('if every log is outdated, the best one is kept, and the backup says what i
     'still has weight 4 of role keeper',
   ]
   expect(content).toMatchObject({ from: 'm1', behind })
-  const limit = `The replicated logs can be restored, but are older than the registry that the leader had: the copy ${behind.join(', ')}.`
+  const limit = `The replicated logs are older than the registry that the leader had: the copy ${behind.join(', ')}.`
   expect(limits).toEqual([limit])
   expect(said).toContain(limit)
 })
@@ -197,5 +197,5 @@ test('without a leader and a majority, nobody knows whether the log is new', asy
     from: 'm1',
     notCompared: expect.stringContaining('no Mesos master is known to lead'),
   })
-  expect(limits).toEqual([expect.stringContaining('The replicated logs can be restored, but may be outdated')])
+  expect(limits).toEqual([expect.stringContaining('The replicated logs may be outdated')])
 })

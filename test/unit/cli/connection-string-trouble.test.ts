@@ -58,7 +58,7 @@ describe('one server without SSH', { ...unless(ensembleUnavailable), timeout: 4 
     const env = await setUp('lost', ['/lost', '/lost/a'])
     const good = await backUp(env)
     await write(app, toDelete('/lost/a'))
-    const empty = JSON.parse(await expectRun('backup --json', 3, 'does not count', env)).run
+    const empty = JSON.parse(await expectRun('backup --json', 3, 'is suspect', env)).run
 
     const list = await expectRun('backup list', 0, 'holds no znode of an application', env)
     expect(list).toMatch(new RegExp(`${empty}.* nothing`))

@@ -318,13 +318,20 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'm2 has 5 znodes fewer',
     'restore --only zookeeper --node m2',
   ],
-  'znodes-lost': [
-    { znodes: 1582, backup: { value: { ...backups, newest: { ...newest, znodes: 3095 } } } },
-    'it had 3095',
-    `backup diff ${backup}`,
-  ],
+  'znodes-lost': [{ losses: { znodes: { says: 'down from 3095', next: ['see it'] } } }, 'down from 3095', 'see it'],
+  'jobs-lost': [{ losses: { jobs: { says: 'down from 4', next: ['see it'] } } }, 'down from 4', 'see it'],
   'backup-shrunk': [
-    { backup: { value: { ...backups, shrunk: { before: 'OLD', says: '2 apps, 9 in OLD' } } } },
+    {
+      backup: {
+        value: {
+          ...backups,
+          normal: {
+            sizes: {},
+            openLosses: [{ backup, part: 'apps', has: 2, had: 9, normal: { backup: 'OLD', atLeast: 9, atMost: 9 } }],
+          },
+        },
+      },
+    },
     '9 in OLD',
     'backup diff OLD',
   ],

@@ -86,10 +86,6 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
       ],
     }),
   },
-  'backup-shrunk': { backup: manifestOf({}, 4), backupBefore: manifestOf({ backup: '2026-11-19T020000Z-11aa' }) },
-  'znodes-lost': {
-    backup: manifestOf({ objects: [object('zookeeper/m2.tar.zst', 'zookeeper-files', { znodes: 9000 })] }),
-  },
   'backup-present': { stores: [{ name: 'main', problem: { kind: 'lost', says: 'gone', next: ['mount it'] } }] },
   'backup-copied': {
     stores: [...healthy.stores, { name: 'offsite', problem: { kind: 'behind', says: 'old', next: ['copy'] } }],
@@ -123,8 +119,13 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'zookeeper-files': mntr({ zk_open_file_descriptor_count: 4000 }),
 }
 
-/** Those that compare members have their examples in test/unit/clients/zookeeper/diverged-members.test.ts. */
-const checklist = getHealthChecksForClusterKind('dcos').filter(({ isBasic, onRequest }) => !isBasic && !onRequest)
+/**
+ * Those that compare members have their examples in test/unit/clients/zookeeper/diverged-members.test.ts, losses in
+ * losses.test.ts, and backup-opened in what-was-seen.test.ts.
+ */
+const checklist = getHealthChecksForClusterKind('dcos').filter(
+  ({ id, isBasic, onRequest, findsLoss }) => !isBasic && !onRequest && !findsLoss && id !== 'backup-opened',
+)
 
 test('every check of the list has an example of what makes it fail', () => {
   expect(Object.keys(broken).toSorted()).toEqual(checklist.map(({ id }) => id).toSorted())

@@ -36,7 +36,6 @@ export interface Seen extends Pick<HealthCheckDataSource, 'masters' | 'past'> {
   readonly bootProblem?: string
   readonly certificate: Date | string
   readonly backup: Manifest | undefined
-  readonly backupBefore?: Manifest
 }
 type AnswerOf<K extends keyof HealthCheckDataSource> = HealthCheckDataSource[K] extends (
   ...args: never[]
@@ -230,7 +229,9 @@ export function observed(seen: Seen): HealthCheckDataSource {
     fetchApps: async () => seen.apps,
     getDeployments: async () => seen.deployments,
     fetchQueue: async () => seen.queued,
-    getNewestBackups: async () => [backup ?? [], seen.backupBefore ?? []].flat().map(one => assessed(one)),
+    getNewestBackup: async () => backup && assessed(backup),
+    getNormalSizes: () => Promise.reject(new Error('losses have tests of their own')),
+    getVerifiedBackups: () => Promise.reject(new Error('so has backup-opened')),
     findDamagedBackups: async () => seen.damagedBackups,
     getStores: async () => seen.stores,
     getSchedule: async () => seen.nightly,

@@ -29,9 +29,11 @@ test('a healthy cluster has only findings that are true of it', async () => {
       "warning backup-fresh: no backup",
       "note backup-complete: there is no backup",
       "note replicated-logs-whole: there is no backup",
+      "note backup-encrypted: there is no backup",
       "note backup-shrunk: there is no backup",
       "note znodes-lost: there is no backup",
-      "note backup-encrypted: there is no backup",
+      "note apps-lost: there is no backup",
+      "note jobs-lost: there is no backup",
       "warning certificate: m1, m2, m3: nothing listens on port 443",
     ]
   `)

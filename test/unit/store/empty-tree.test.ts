@@ -1,12 +1,15 @@
 // Which backups are of an emptied tree: by the copied files, and beside the manifests of older releases.
+
 import { expect, test } from 'vitest'
 import { findProtectedRestorePoints } from '../../../src/backup/prune/restore-points.ts'
 import { formatBackupTable } from '../../../src/backup/read/report.ts'
 import { decodeZookeeperArchive } from '../../../src/formats/zookeeper/decode-archive.ts'
+import { HashSet } from '../../../src/formats/zookeeper/hash-set.ts'
 import { CONTAINER_OWNER } from '../../../src/formats/zookeeper/tree.ts'
 import { getRestoreVerdict } from '../../../src/store/assessment.ts'
 import { bytesToStream } from '../../../src/store/bytes.ts'
 import { openCatalog } from '../../../src/store/catalog.ts'
+import fc from '../../utils/fast-check.ts'
 import { trusted } from '../../utils/signing.ts'
 import { logFile, snapshotFile, string } from '../formats/zookeeper/write-files.ts'
 import { contentOf } from './content-of.ts'
@@ -16,13 +19,16 @@ const stat = { czxid: 1n, mzxid: 1n, pzxid: 1n, ctime: 0, mtime: 0, version: 0, 
 const own = ['', '/zookeeper', '/zookeeper/quota', '/zookeeper/quota/app', '/dcosctl', '/dcosctl/token']
 const deleteType = 2
 
-test.each<[string, Record<string, bigint>, string[], number]>([
-  ['only a quota and the lock', {}, [], 0],
-  ['an application', { '/app': 0n, '/app/a': 0n }, ['/app/a'], 1],
-  ['an application that the logs delete', { '/app': 0n, '/app/a': 0n }, ['/app/a', '/app'], 0],
-  ['an ephemeral znode', { '/controller': 7n }, [], 0],
-  ['a container', { '/locks': CONTAINER_OWNER }, [], 1],
-])('files with %s', async (_, ownerByPath, deleted, topLevelZnodes) => {
+test.each<[string, Record<string, bigint>, string[], number[]]>([
+  ['only a quota and the lock', {}, [], [0, 0, 0]],
+  ['an application', { '/app': 0n, '/app/a': 0n, '/app/b': 0n }, ['/app/a'], [1, 2, 0]],
+  ['an application that the logs delete', { '/app': 0n, '/app/a': 0n }, ['/app/a', '/app'], [0, 0, 0]],
+  ['a deletion that the snapshot has already', { '/app': 0n }, ['/app/a', '/app/b'], [1, 1, 0]],
+  ['an ephemeral znode', { '/controller': 7n }, [], [0, 0, 0]],
+  ['an ephemeral znode that is deleted', { '/app': 0n, '/app/a': 7n }, ['/app/a'], [1, 1, 0]],
+  ['names like our own', { '/zookeepers': 0n, '/dcos': 0n }, [], [2, 2, 0]],
+  ['a container', { '/locks': CONTAINER_OWNER }, [], [1, 1, 1]],
+])('files with %s', async (_, ownerByPath, deleted, [topLevelZnodes, lastingZnodes, expiringZnodes]) => {
   const owners = [...own.map(path => [path, 0n] as const), ...Object.entries(ownerByPath)]
   const znodes = owners.map(([path, ephemeralOwner]) => ({ ...stat, path, ephemeralOwner, data: null, aclId: -1n }))
   const records = ['/dcosctl/token', ...deleted].map((path, index) => ({
@@ -34,7 +40,10 @@ test.each<[string, Record<string, bigint>, string[], number]>([
   }))
   const files = { 'snapshot.1': snapshotFile({ sessions: [], acls: [], znodes }), 'log.2': logFile(records, 64) }
 
-  expect(await decodeZookeeperArchive(tarOf(files), { fuzzEnd: 1n })).toMatchObject({ topLevelZnodes, notes: [] })
+  expect(await decodeZookeeperArchive(tarOf(files), { fuzzEnd: 1n })).toMatchObject({
+    counts: { topLevelZnodes, lastingZnodes, expiringZnodes },
+    notes: [],
+  })
 })
 
 test.each([
@@ -69,3 +78,17 @@ test.each([
       })
   },
 )
+
+test('the set of paths counts like a Set, also where hashes crowd', () => {
+  const changes = fc.array(
+    fc.tuple(fc.boolean(), fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1020, max: 1026 })),
+  )
+  fc.assert(
+    fc.property(changes, steps => {
+      const [set, oracle] = [new HashSet(), new Set<number>()]
+      for (const [isAdded, round, slot] of steps)
+        for (const one of [set, oracle]) one[isAdded ? 'add' : 'delete'](round * 1024 + slot)
+      expect([set.size, [...oracle].every(hash => set.has(hash))]).toEqual([oracle.size, true])
+    }),
+  )
+})

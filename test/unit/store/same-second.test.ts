@@ -21,5 +21,5 @@ test('the backup of an emptied tree is not good, also if its name sorts before t
 
   const catalog = await openCatalog(store, cluster, { signers: trusted })
 
-  expect(await catalog.get(empty)).toMatchObject({ problem: { kind: 'empty' }, lastWithZnodes: { backup: full } })
+  expect(await catalog.get(empty)).toMatchObject({ problem: { kind: 'empty' }, losses: [{ normal: { backup: full } }] })
 })

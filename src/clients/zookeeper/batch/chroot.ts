@@ -59,6 +59,7 @@ function skipRequestFields(opCode: number, requestReader: JuteReader): void {
       requestReader.boolean()
       return
     case opCodes.getAcl:
+    case opCodes.getAllChildrenNumber:
     case opCodes.sync:
       return
     default:

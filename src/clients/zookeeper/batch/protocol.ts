@@ -26,6 +26,7 @@ export const opCodes = {
   createTtl: 21,
   multiRead: 22,
   auth: 100,
+  getAllChildrenNumber: 104,
   addWatch: 106,
   closeSession: -11,
 } as const

@@ -1,8 +1,10 @@
 // Copies all of ZooKeeper through its API, as lines like those of `inspect zookeeper --json`. The first line names the
 // zxid, which is known only at the end, so the lines are buffered.
+
 import { OperationError } from '../../../base/errors.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import type { LastingZnodeCounts } from '../../../formats/zookeeper/lasting-znodes.ts'
 import { type ZnodeTotals, znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { dcosctlZnodePath } from '../../../formats/zookeeper/znode-path.ts'
 import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'
@@ -19,8 +21,7 @@ export interface ZnodeApiDump extends ZnodeTotals {
   /** The number of znodes that were deleted so soon after the zxid that their ACL could not be checked again. */
   readonly uncheckedCount: number
   readonly largest: LargestZnode
-  /** The number of the applications' lasting znodes directly below the root. */
-  readonly topLevelZnodes: number
+  readonly counts: LastingZnodeCounts
   /** Streams the copy. It can be called only once. */
   bytes(): AsyncGenerator<Uint8Array>
 }
@@ -61,7 +62,7 @@ export async function dumpAllZnodesThroughApi(
       const { totals, largest } = znodeCopy.summarize()
       const facts = { claim, method: mayWatch ? 'watch' : 'reread', uncheckedCount: result.unchecked, largest } as const
       return toDump(
-        { ...facts, ...totals, topLevelZnodes: znodeCopy.countTopLevel(client.chroot) },
+        { ...facts, ...totals, counts: znodeCopy.countLasting(client.chroot) },
         client.chroot,
         znodeCopy.takeLines(),
       )

@@ -5,11 +5,14 @@ import { OperationError } from '../../../base/errors.ts'
 import type { Suggestion } from '../../../base/text/suggestion.ts'
 import { ByteSpan } from '../../../formats/zookeeper/byte-range.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import type { LastingZnodeCounts } from '../../../formats/zookeeper/lasting-znodes.ts'
 import { type ZnodeTotals, znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import {
   dcosctlZnodePath,
   getParentZnodePath,
+  isApplicationPath,
   isTopLevelApplicationPath,
+  listAncestors,
 } from '../../../formats/zookeeper/znode-path.ts'
 import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'
 import { type Znode, type ZnodeHandle, ZnodeTable } from '../../../formats/zookeeper/znode-table.ts'
@@ -150,13 +153,21 @@ export class ZnodeCopy {
     return { totals, largest: largestZnode }
   }
 
-  /** Counts the applications' znodes directly below the root, without the ephemeral ones. */
-  countTopLevel(chroot: string): number {
+  /** The API shows containers like other znodes, so each one that has an ephemeral znode below it may be one. */
+  countLasting(chroot: string): LastingZnodeCounts {
     const table = this.#znodeTable
-    let count = 0
-    for (const handle of table.handles())
-      if (table.ephemeralOwner(handle) === 0n && isTopLevelApplicationPath(table.key(handle), chroot)) count++
-    return count
+    const aboveEphemerals = new Set<ByteString>()
+    let [lastingZnodes, topLevelZnodes] = [0, 0]
+    for (const handle of table.handles()) {
+      const path = table.key(handle)
+      if (!isApplicationPath(path, chroot)) continue
+      if (table.ephemeralOwner(handle) !== 0n) for (const ancestor of listAncestors(path)) aboveEphemerals.add(ancestor)
+      else {
+        lastingZnodes++
+        if (isTopLevelApplicationPath(path, chroot)) topLevelZnodes++
+      }
+    }
+    return { lastingZnodes, expiringZnodes: aboveEphemerals.size, topLevelZnodes }
   }
 
   /** Streams one line for each znode, once. The stream does not keep the table in memory. */

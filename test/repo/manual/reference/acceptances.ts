@@ -53,6 +53,7 @@ const meanings: Readonly<Record<string, string>> = {
   'lose-newer-data': 'Everything comes from the backup, although masters have newer data.',
   'lose-newer-users':
     'The users come from the backup, because CockroachDB does not answer. If most masters still have the database, start CockroachDB on them, and you need not accept this.',
+  loss: 'The cluster is meant to have lost most of its znodes, apps or jobs. Its size in this backup becomes the normal one.',
   'missing-kafka-replicas':
     'You have not named all Kafka brokers, or not all their `log.dirs`. Messages that exist only there are lost.',
   'new-master-list': 'dcosctl changes `master_list` on the agents, which the vendor of DC/OS does not support.',

@@ -29,9 +29,15 @@ export function formatChecksPage(): string {
   )
 }
 
-function describeCheck({ id, title, severity, limit, isBasic, onRequest }: HealthCheck): readonly string[] {
+function describeCheck({ id, title, severity, limit, isBasic, findsLoss, onRequest }: HealthCheck): readonly string[] {
   const ifNotBasic = onRequest ? 'by name' : '`--all`'
-  return [code(id), title, severity, isBasic ? 'always' : ifNotBasic, limit ? `${limit.usual} ${limit.unit}` : '']
+  return [
+    code(id),
+    title,
+    severity,
+    isBasic || findsLoss ? 'always' : ifNotBasic,
+    limit ? `${limit.usual} ${limit.unit}` : '',
+  ]
 }
 
 export const formatLintRulesPage = (): string =>

@@ -103,10 +103,10 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/came-back-empty',
     rule: 'A ZooKeeper that came back empty is reported.',
-    file: 'src/health/znodes-lost.ts',
-    find: '&& !(isZxidLower && hasShrunk)',
+    file: 'src/store/loss.ts',
+    find: ' || hasStartedAgain',
     replace: '',
-    tests: ['test/unit/health/znodes-lost.test.ts'],
+    tests: ['test/unit/store/loss.test.ts'],
   },
   {
     name: 'members/unknown',

@@ -44,8 +44,10 @@ test.each([
   })
 })
 
-test('a loss after a night without Marathon is noticed', () => {
-  expect(unpack('marathon-down').dcosctl('check', 'backup-shrunk', '--json').stdout).toMatch(/0 apps, 2 in \S+-936e/)
+test('a loss that an older release has backed up raises no alarm', () => {
+  const { stdout } = unpack('marathon-down').dcosctl('check', 'backup-shrunk', '--json')
+
+  expect(JSON.parse(stdout).checks).toMatchObject([{ healthy: true }])
 })
 
 test('without their ZooKeeper archives, every command names what is lost', () => {

@@ -43,13 +43,17 @@ test.each(['3.4.14-hot-partial-snapshot', '3.4.14-hot', '3.4.14-stopped', '3.4.1
     expect(filesUnder(root)).toEqual(before)
     const zxid = BigInt(wanted.summary.zxid)
     const contents = await decodeZookeeperArchive(inPieces(archive), { fuzzEnd: zxid })
+    const lasting = wanted.znodes
+      .map(line => JSON.parse(line))
+      .filter(({ path, stat }) => /^\/(?!zookeeper(\/|$))./.test(path) && stat.ephemeralOwner === '0x0')
     expect(contents).toMatchObject({
       exactAt: zxid,
       lastZxid: zxid,
       transactionCount: wanted.summary.txnsReplayed,
-      topLevelZnodes: wanted.znodes
-        .map(line => JSON.parse(line))
-        .filter(({ path, stat }) => /^\/(?!zookeeper$)[^/]+$/.test(path) && stat.ephemeralOwner === '0x0').length,
+      counts: {
+        topLevelZnodes: lasting.filter(({ path }) => path.lastIndexOf('/') === 0).length,
+        lastingZnodes: lasting.length,
+      },
       hasGap: false,
     })
     const file = join(scratch(), 'files.tar')

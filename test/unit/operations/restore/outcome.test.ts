@@ -48,7 +48,9 @@ test('etcd and IAM can be restored only if they are intact, and into the same ve
   expect(verdicts('2.2.1')).toEqual(['yes', 'yes'])
   expect(verdicts('2.1.1')).toEqual(['no', 'no'])
   expect(verdicts('2.2.1', 'etcd.zst')).toEqual(['no', 'yes'])
-  expect(describeRestorability(assess(manifest, '2.1.1'))[0]).toContain("etcd and the IAM database can't be restored")
+  expect(describeRestorability(assess(manifest, '2.1.1'), true)[0]).toContain(
+    "etcd and the IAM database can't be restored",
+  )
 })
 
 test('a backup of a DC/OS without them restores all', async () => {
@@ -56,7 +58,9 @@ test('a backup of a DC/OS without them restores all', async () => {
 
   expect(formatRestoresColumn(assessed)).toBe('untrusted')
   expect(formatRestoresColumn({ ...assessed, problem: undefined })).toBe('all')
-  expect(describeRestorability({ ...assessed, problem: undefined })).toEqual(['Everything in it can be restored now.'])
+  expect(describeRestorability({ ...assessed, problem: undefined }, true)).toEqual([
+    'Everything in it can be restored now.',
+  ])
 })
 
 test('a backup that is not trusted is not called restorable', async () => {

@@ -67,7 +67,7 @@ test.each([
   const json = await runBackup(output, flags)
 
   const backupWarnings = ["The replicated logs can't be restored: not in the backup."]
-  expect(json).toEqual({ run, status: 'finished', store: 'main', backupWarnings, disagreement })
+  expect(json).toEqual({ run, status: 'finished', store: 'main', backupWarnings, losses: [], disagreement })
 })
 
 const facts = factsOf({ masters: 3, agents: 1 })

@@ -123,7 +123,7 @@ describe('a night', unless(ensembleUnavailable), () => {
           .then(site.empty)
           .then(() => site.night()),
       exit: 3,
-      says: /does not count: it holds no znode/,
+      says: /is suspect: it holds no znode/,
     },
     {
       broken: 'the data, of which only a new ephemeral znode is left',
@@ -132,7 +132,7 @@ describe('a night', unless(ensembleUnavailable), () => {
         await site.addEphemeral()
       },
       exit: 3,
-      says: /does not count: it holds no znode/,
+      says: /is suspect: it holds no znode/,
     },
     {
       broken: "the signing key's mode",
@@ -215,7 +215,7 @@ describe('a night', unless(ensembleUnavailable), () => {
     expect((await site.night()).stderr).toContain('dcosctl backup diff 20')
 
     expect((await site.start('status')).stdout).toContain('The last backup from this host ended with exit 3')
-    expect((await site.start('check', 'znodes-lost')).stdout).toContain("can't tell")
+    expect((await site.start('check', 'znodes-lost')).stdout).toContain('ZooKeeper has 0 znodes, down from 3')
   })
 
   test('of an emptied tree fails also if the earlier backups are in another store', async () => {

@@ -1,0 +1,108 @@
+// Checks that neither the cluster nor its newest backup has lost much.
+
+import { errorMessage } from '../../base/errors.ts'
+import { formatCount } from '../../base/text/format.ts'
+import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
+import { type CountedPart, shrinkLimit } from '../../store/loss.ts'
+import type { NormalSizes } from '../../store/normal-size.ts'
+import type { CauseFoundByRule } from '../causes/cause.ts'
+import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
+import type { HealthCheckDataSource } from '../checklist/health-check-data.ts'
+import { compareWithNormal, describeSuspectBackups, lossIds } from '../losses.ts'
+
+const wanted = 'no sharp loss since the last backup that is not suspect'
+
+const common = {
+  severity: 'error',
+  findsLoss: true,
+  source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our own limit)',
+} as const
+
+const toFailure = ({ says, next }: CauseFoundByRule): HealthFinding => ({
+  well: false,
+  saw: says,
+  wanted,
+  next,
+})
+
+const cannotTell = (reason: string, severity: 'note' | 'warning'): HealthFinding => ({
+  well: false,
+  unknown: true,
+  severity,
+  saw: `can't tell: ${reason}`,
+  wanted,
+})
+
+/** Without a backup there is only a note, because `backup-fresh` warns. Other checks fail for what does not answer. */
+const withNormalSizes =
+  (ask: (normal: NormalSizes, source: HealthCheckDataSource) => Promise<HealthFinding>): HealthCheck['ask'] =>
+  async source => {
+    try {
+      const normal = source.ctx.file.store && (await source.getNormalSizes())
+      if (normal?.newest !== undefined) return await ask(normal, source)
+      return { well: false, severity: 'note', saw: 'there is no backup', wanted }
+    } catch (error) {
+      return cannotTell(errorMessage(error), 'warning')
+    }
+  }
+
+const askAbout = (part: CountedPart): HealthCheck['ask'] =>
+  withNormalSizes(async (normal, { ctx }) => {
+    const [compared, before] = [await compareWithNormal(ctx, part, normal), normal.sizes[part]]
+    if (!compared || !before)
+      return part === 'jobs'
+        ? { well: true, saw: `${normal.newest} has no jobs`, wanted }
+        : cannotTell(`${normal.newest} has not counted its ${part}`, 'note')
+    const { size, cause } = compared
+    if (cause) return toFailure(cause)
+    if (size.isInDoubt) return cannotTell('the server does not count the lasting znodes; the next backup does', 'note')
+    const count = `${size.atLeast < size.atMost ? 'up to ' : ''}${formatCount(size.atMost, part.slice(0, -1))}`
+    return {
+      well: true,
+      saw: `${count}, ${before.atMost} ${before.isAfterRestore ? 'after the last restore' : `in ${before.backup}`}`,
+      wanted,
+    }
+  })
+
+const appsRule = 'This fails if all of at least two are gone, or more than half and at least five.'
+
+export const lossHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
+  {
+    ...common,
+    id: shrinkLimit.id,
+    title: 'Backups: the newest is not suspect',
+    category: 'backups',
+    why: 'A backup that has lost most of the znodes, apps or jobs is suspect. So are all later ones, until the data is back or you accept the loss. The last backup from before is not pruned.',
+    limit: { usual: shrinkLimit.usual, unit: '% less' },
+    ask: withNormalSizes(async ({ newest, openLosses }) => {
+      const cause = describeSuspectBackups(openLosses)
+      return cause ? toFailure(cause) : { well: true, saw: `no loss is open in ${newest}`, wanted }
+    }),
+  },
+  {
+    ...common,
+    id: lossIds.znodes,
+    title: 'ZooKeeper: it has not lost most of its znodes',
+    category: 'zookeeper',
+    why: 'Servers that have lost their data folders start empty, and look healthy. This fails if the tree is empty, or if at least ten lasting znodes are gone and that is more than the limit of backup-shrunk.',
+    ask: askAbout('znodes'),
+  },
+  {
+    ...common,
+    id: lossIds.apps,
+    needs: 'marathon',
+    title: 'Marathon: it has not lost most of its apps',
+    category: 'apps',
+    why: `A Marathon without apps looks healthy. ${appsRule}`,
+    ask: askAbout('apps'),
+  },
+  {
+    ...common,
+    id: lossIds.jobs,
+    needs: 'dcos',
+    title: 'Metronome: it has not lost most of its jobs',
+    category: 'apps',
+    why: `Nobody misses a job until it should have run. ${appsRule}`,
+    ask: askAbout('jobs'),
+  },
+]
