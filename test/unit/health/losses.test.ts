@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { shell, toStoredSuggestion } from '../../../src/base/text/suggestion.ts'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
-import { freshBackupCheck } from '../../../src/cluster/gates/backups.ts'
+import { backupFreshCheck } from '../../../src/cluster/gates/backups.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/checklist/select-checks.ts'
 import { getClusterStatus } from '../../../src/health/status/dcos-status.ts'
 import { getEnsembleStatus } from '../../../src/health/status/ensemble-status.ts'
@@ -94,7 +94,7 @@ test.each([
   vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(circumstances.finished) + 60_000 })
   onTestFinished(() => void vi.useRealTimers())
 
-  const verdict = await freshBackupCheck(
+  const verdict = await backupFreshCheck(
     { ask: 'backup-fresh', atMost: 3600 },
     ctx,
     AbortSignal.any([]),
