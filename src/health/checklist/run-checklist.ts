@@ -141,11 +141,15 @@ export async function runCheckCommand(
   })
 }
 
-/** Returns the checks for losses that fail, or could not be answered. */
+/** Returns the checks for losses that fail, or could not be answered. A store that can't be read is named once. */
 async function runLossChecks(ctx: ClusterContext): Promise<readonly HealthCheckResult[]> {
   if (!ctx.file.store) return []
   const lossChecks = selectHealthChecks(undefined, true, false, ctx.file.kind).filter(({ findsLoss }) => findsLoss)
-  return (await askHealthChecks(ctx, lossChecks)).filter(({ healthy, severity }) => !healthy && severity !== 'note')
+  const results = await askHealthChecks(ctx, lossChecks)
+  return results.filter(
+    ({ healthy, severity, saw }, index) =>
+      !healthy && severity !== 'note' && results.findIndex(other => other.saw === saw) === index,
+  )
 }
 
 /**

@@ -1,6 +1,6 @@
 // Checks that neither the cluster nor its newest backup has lost much.
 
-import { errorMessage } from '../../base/errors.ts'
+import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { type CountedPart, shrinkLimit } from '../../store/loss.ts'
@@ -42,7 +42,8 @@ const withNormalSizes =
       if (normal?.newest !== undefined) return await ask(normal, source)
       return { well: false, severity: 'note', saw: 'there is no backup', wanted }
     } catch (error) {
-      return cannotTell(errorMessage(error), 'warning')
+      const remedy = findErrorSuggestion(error)
+      return { ...cannotTell(errorMessage(error), 'warning'), ...(remedy && { remedy }) }
     }
   }
 

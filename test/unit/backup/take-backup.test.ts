@@ -1,5 +1,6 @@
 // Taking a backup from a fake cluster into a real directory: what is looked at, copied again, given up, and left behind.
 // @module-tag slow
+
 import { readdir } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
@@ -15,6 +16,7 @@ import { signatureFileName } from '../../../src/store/manifest.ts'
 import { type Store, StoreError } from '../../../src/store/store.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
+import { normalIn } from '../store/counted-backup.ts'
 import { listBackups } from '../store/list-backups.ts'
 
 const run = '2026-11-20T020000Z-7f3a'
@@ -328,4 +330,19 @@ test("the nodes' files are copied side by side, and none is still being written 
   await expect(take(fake, [nodeFiles, filesOfM3]).perform()).rejects.toThrow()
 
   expect([hasM3Ended, await filesLeft()]).toEqual([true, []])
+})
+
+test('a backup that could not be compared with earlier ones says so, and is not what later ones go by', async () => {
+  const store = createDirectoryStore(root)
+  const list: Store['list'] = prefix => {
+    if (prefix.includes(run)) return store.list(prefix)
+    throw new StoreError('denied', root, 'it may not be listed')
+  }
+  const { fake } = setUp([filesOfM2], { ...store, list })
+
+  await take(fake, [registry]).perform()
+
+  const { whole } = await listBackups(store, fake.ctx.file.cluster)
+  expect(whole).toMatchObject([{ notCompared: expect.stringContaining('may not be listed') }])
+  expect((await normalIn(store, fake.ctx.file.cluster)).newest).toBeUndefined()
 })

@@ -20,6 +20,7 @@ export interface Counted extends Omit<LossFields, 'losses'> {
   readonly apps?: number | 'failed'
   readonly jobs?: number
   readonly chroot?: string
+  readonly purpose?: string
   readonly zxid?: string
   readonly signedBy?: PrivateSshKey
 }
@@ -32,7 +33,7 @@ export const normalIn = async (store: Store, cluster: ClusterNameAndId, chroot =
   findNormalSizes(await openCatalog(store, cluster, { signers: trusted }), chroot)
 
 export async function takeCounted(store: Store, cluster: ClusterNameAndId, day: number, counted: Counted) {
-  const { znodes, older, apps, jobs, chroot, zxid = '0x1', signedBy = ownKey, ...fields } = counted
+  const { znodes, older, apps, jobs, chroot, purpose, zxid = '0x1', signedBy = ownKey, ...fields } = counted
   const writer = createBackupWriter({
     store,
     cluster,
@@ -48,6 +49,7 @@ export async function takeCounted(store: Store, cluster: ClusterNameAndId, day: 
     tree && contentOf('zookeeper-files', { ...tree, exactAt: zxid }),
     typeof apps === 'number' && contentOf('marathon-groups', { apps }),
     jobs !== undefined && contentOf('metronome-jobs', { jobs }),
+    purpose !== undefined && contentOf('cluster-file', { purpose }),
     chroot !== undefined && contentOf('cluster-file', { connect: `zk1:2181${chroot}` }),
   ].flatMap(content => content || [])
   const objects = await Promise.all(

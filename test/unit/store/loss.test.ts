@@ -1,6 +1,8 @@
 // Which shrinking is a loss, what a backup is compared with, and what ends a loss.
+
 import { describe, expect, test } from 'vitest'
 import { findMissingBackups } from '../../../src/backup/copy/missing.ts'
+import { findUpgradeRestorePoints } from '../../../src/backup/prune/restore-points.ts'
 import { decideRetention } from '../../../src/backup/prune/retention.ts'
 import { parseOnlyFlag } from '../../../src/operations/restore/options.ts'
 import { listRestoredParts } from '../../../src/operations/restore/restored-parts.ts'
@@ -187,6 +189,14 @@ test('prune keeps the backup that each part is compared with, and lets the suspe
   const { decisions } = decideRetention((await list()).assessed, rules, new Date())
 
   expect(decisions.flatMap(({ backup, isKept }) => (isKept ? backup : []))).toEqual([10, 12, 15].map(nameOn))
+})
+
+test('a suspect backup from before an upgrade is its way back', async () => {
+  const { list } = await nights(full, { ...tenth, purpose: 'before-upgrade' }, tenth)
+
+  const [wayBack] = findUpgradeRestorePoints((await list()).assessed, new Date('2026-11-13'))
+
+  expect(wayBack?.candidates[0]?.backup).toBe(nameOn(11))
 })
 
 test('a suspect backup is copied to another store', async () => {
