@@ -7,7 +7,7 @@ import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../src/plan/facts/facts.ts'
-import { type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
+import { type Note, stopNote, toPlanNotes } from '../src/plan/notes.ts'
 import type { AcceptedRisk, DuringBlock, GateTiming, NodeName, PlanPart } from '../src/plan/types.ts'
 import { type BackupPlanOptions, buildBackupSteps, planBackupObjects } from './backup.ts'
 import {
@@ -42,7 +42,7 @@ export function buildStopAndCopyBackupPlan(
     onFailure: 'end',
     cluster: clusterFacts.cluster,
     title: `Back up ${clusterFacts.cluster.name} to ${options.store}, stopping one service at a time`,
-    ...toNoteFields(
+    notes: toPlanNotes(
       omitFalse<Note>(
         stopNote(
           `ZooKeeper on ${zookeeperFollowerName} and then the Mesos master on ${mesosStandbyName} are stopped for a few seconds, while their files are copied on the node itself and all other masters are healthy. Each node starts its service again after 5 min, even if dcosctl can't.`,

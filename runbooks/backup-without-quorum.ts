@@ -17,7 +17,7 @@ import {
   type MemberZxidOnDisk,
 } from '../src/plan/facts/member-on-disk.ts'
 import { compareNamesNaturally } from '../src/plan/facts/ranks.ts'
-import { stopNote, toNoteFields } from '../src/plan/notes.ts'
+import { alsoInReport, stopNote, toPlanNotes } from '../src/plan/notes.ts'
 import { type AcceptedRisk, type GateTiming, isAccepted } from '../src/plan/types.ts'
 import { type BackupPlanOptions, buildBackupSteps, formatLockFallbackNote } from './backup.ts'
 
@@ -75,16 +75,15 @@ export function buildNoQuorumBackupPlan(
     onFailure: 'end',
     cluster,
     title: `Back up ${cluster.name} to ${options.store} from the ${nodeNoun}s' disks: ${zookeeperProblemText}`,
-    ...toNoteFields([
+    notes: toPlanNotes([
       ...(tlsProblem === undefined ? [] : [`${tlsProblem}.`]),
       ...(newestDataMember ? [formatSourceChoice(newestDataMember, otherReadableMembers)] : []),
       ...unreadableMembers.map(({ name, why }) => `${name} can't be read: ${why}`),
-      ...notIncludedNotes,
+      ...notIncludedNotes.map(alsoInReport),
       `The last transactions may not have been committed. The manifest says whether a majority of the ${nodeNoun}s has them.`,
       lockFallback ? formatLockFallbackNote(lockFallback) : lockNote,
       stopNote('Nothing is started or stopped.'),
     ]),
-    ...(notIncludedNotes.length > 0 && { reportNotes: notIncludedNotes }),
     accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check what can be copied', [

@@ -21,7 +21,7 @@ import {
   sortMembersByAgreement,
 } from '../src/plan/facts/member-comparison.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
-import { type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
+import { alsoInReport, type Note, stopNote, toPlanNotes } from '../src/plan/notes.ts'
 import type { GateTiming, NodeName, PlanPart } from '../src/plan/types.ts'
 import { storeWritableGate, zookeeperQuorumGate } from './gates.ts'
 
@@ -145,13 +145,12 @@ function buildOnlinePlan(
     onFailure: 'end',
     cluster,
     title: `Back up ${cluster.name} to ${options.store}`,
-    ...toNoteFields([
+    notes: toPlanNotes([
       ...describeMethod(options),
-      ...reportNotes,
+      ...reportNotes.map(alsoInReport),
       ...disagreementNotes,
       ...(lockFallback ? [formatLockFallbackNote(lockFallback)] : []),
     ]),
-    ...(reportNotes.length > 0 && { reportNotes }),
     accepted: [],
     stages: nonEmptyStages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(liveNodes, timing, unreachedNames)]),

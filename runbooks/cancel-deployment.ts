@@ -4,7 +4,7 @@ import { formatShortList } from '../src/base/text/format.ts'
 import type { ActionOf } from '../src/plan/actions.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { changeNote, lossNote, toNoteFields } from '../src/plan/notes.ts'
+import { changeNote, toPlanNotes, uncomparedLossNote } from '../src/plan/notes.ts'
 
 export function buildCancelDeploymentPlan(
   clusterNameAndId: DcosPlan['cluster'],
@@ -21,10 +21,10 @@ export function buildCancelDeploymentPlan(
     onFailure: 'end',
     cluster: clusterNameAndId,
     title,
-    ...toNoteFields([
+    notes: toPlanNotes([
       action.how === 'stop'
         ? changeNote('The new definitions stay, and old and new instances keep running side by side.')
-        : lossNote(
+        : uncomparedLossNote(
             'Marathon returns to the definitions from before it. An app that this deployment has created is deleted, with its volumes.',
           ),
     ]),

@@ -17,7 +17,7 @@ import {
   type MembershipMove,
 } from '../src/plan/facts/membership-moves.ts'
 import { isVoter, listNames } from '../src/plan/facts/server-list.ts'
-import { type Note, toNoteFields } from '../src/plan/notes.ts'
+import { type Note, toPlanNotes } from '../src/plan/notes.ts'
 import type { ServerList } from '../src/plan/server-lines.ts'
 import type { Gate, NodeName, PlanPart, Stage, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
@@ -73,7 +73,7 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
       ...buildCommonMemberPlanFields(options),
       runbook: 'change-membership',
       title: options.title,
-      ...toNoteFields(options.notes),
+      notes: toPlanNotes(options.notes),
       stages: nonEmptyStages(
         stage('preflight', 'Check the hosts', [
           ...(stoppingNodes.length > 0 ? [gate('ready', 'ZooKeeper can be stopped', stopCheck, timeouts.cluster)] : []),

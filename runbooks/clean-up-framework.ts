@@ -2,7 +2,7 @@
 
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { toNoteFields } from '../src/plan/notes.ts'
+import { toPlanNotes } from '../src/plan/notes.ts'
 import type { GateTiming, NodeName } from '../src/plan/types.ts'
 import { type BackupBeforeChange, buildBackupSteps } from './backup.ts'
 import { type BasePlanOptions, resumablePlanFields } from './common.ts'
@@ -39,7 +39,7 @@ export function buildFrameworkCleanupPlan(
   return {
     ...resumablePlanFields('clean-up-framework', cluster),
     title: `Delete what ${name} left behind in ${cluster.name}`,
-    ...toNoteFields(notes),
+    notes: toPlanNotes(notes),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check ZooKeeper and Mesos', [

@@ -6,7 +6,7 @@ import type { Action } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { changeNote, type Note, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
+import { alsoInReport, changeNote, type Note, toPlanNotes, wayBackNote } from '../src/plan/notes.ts'
 import type { Gate, NodeName, PlanPart } from '../src/plan/types.ts'
 import {
   buildCommonMemberPlanFields,
@@ -44,7 +44,7 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
     return {
       ...commonPlanFields,
       title: `Check ${cluster.name}, where no setting changes`,
-      ...toNoteFields(options.notes),
+      notes: toPlanNotes(options.notes),
       stages: nonEmptyStages(stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, timeouts)])),
     }
   const buildSettingsGate = (gateId: string, gateTitle: string, { node, changes }: MemberChanges): Gate<Check> =>
@@ -81,11 +81,10 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
     { canaries: 'members' },
     {
       ...commonPlanFields,
-      reportNotes: dataMoveNotes,
       title: `Configure ZooKeeper on ${formatFullList(memberNames)} of ${cluster.name}`,
-      ...toNoteFields([
+      notes: toPlanNotes([
         ...describeChanges(memberChanges).map(changeNote),
-        ...dataMoveNotes.map(changeNote),
+        ...dataMoveNotes.map(changeNote).map(alsoInReport),
         ...options.notes,
         configManagementNote,
         ...buildMemberRolloutNotes(options),

@@ -7,7 +7,7 @@ import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builde
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
 import { toLoss } from '../src/plan/losses.ts'
-import { changeNote, lossNote, type Note, toNoteFields } from '../src/plan/notes.ts'
+import { alsoInReport, changeNote, lossNote, type Note, toPlanNotes } from '../src/plan/notes.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { AcceptedRisk, GateTiming, RestoreMode } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
@@ -90,11 +90,10 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       ? []
       : [noDeploymentsGate(timeouts.cluster, [...new Set(apps.flatMap(({ id, dependsOn }) => [id, ...dependsOn]))])]
   const changedApps = [...appsToDeploy, ...appsToRemove].filter(({ status }) => status !== 'same')
-  const reportNotes = describeKeptChanges(comparedApps, mode, sourceLabel)
   return {
     ...resumablePlanFields(runbook, cluster),
     title,
-    ...toNoteFields([
+    notes: toPlanNotes([
       ...omitFalse<Note>(
         !hasWork && before.length + after.length + removedGroups.length === 0 && changeNote('There is nothing to do.'),
       ),
@@ -104,7 +103,6 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       ),
       ...options.remarks,
     ]),
-    ...(reportNotes.length > 0 && { reportNotes }),
     accepted: options.risks,
     stages: nonEmptyStages(
       stage('preflight', 'Check that Marathon is idle', idleGate(changedApps)),
@@ -225,7 +223,7 @@ function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode
   return omitFalse<Note>(
     missingApps.length > 0 && changeNote(`Will create: ${formatIdsWithInstances(missingApps)}.`),
     ...(mode === 'merge' ? [] : changedApps.map(describeUpdate).map(changeNote)),
-    ...describeKeptChanges(comparedApps, mode, sourceName),
+    ...describeKeptChanges(comparedApps, mode, sourceName).map(alsoInReport),
     appsToRemove.length > 0 &&
       lossNote(
         `Will delete, with all tasks: ${formatShortList(appsToRemove.map(app => `${app.id} (${formatCount(app.instancesNow, 'instance')})`))}.`,

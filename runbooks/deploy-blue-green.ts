@@ -4,7 +4,7 @@ import type { AppDefinitionSource } from '../src/plan/actions/app.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { changeNote, toNoteFields } from '../src/plan/notes.ts'
+import { changeNote, toPlanNotes } from '../src/plan/notes.ts'
 import type { Gate, GateTiming } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
 
@@ -135,7 +135,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
   return {
     ...resumablePlanFields('roll-back-app', cluster),
     title: `Return ${id} of ${cluster.name} to the version before`,
-    ...toNoteFields([
+    notes: toPlanNotes([
       changeNote(`Version ${version}, instances: ${instances}.`),
       `Connections to ${nextAppId} are not waited for: its instances get the time to stop that the app sets.`,
     ]),

@@ -6,7 +6,7 @@ import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentStatus } from '../src/plan/facts/agent-status.ts'
 import type { Loss } from '../src/plan/losses.ts'
-import { changeNote, type KeyNote, lossNote, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
+import { changeNote, type KeyNote, listNote, lossNote, toPlanNotes, wayBackNote } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime, resumablePlanFields } from './common.ts'
@@ -51,11 +51,12 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions, watched?: DcosPl
     ...resumablePlanFields('drain-agents', cluster),
     title: `Drain ${agentNamesText} of ${cluster.name}`,
     accepted: [],
-    summary: {
-      title: endingLines.length === 0 ? `No task runs on ${agentNamesText}` : `These tasks on ${agentNamesText} end`,
-      lines: [...endingLines, ...(options.hasOthers ? [] : ['NO OTHER AGENT is active: nothing can start elsewhere'])],
-    },
-    ...toNoteFields([
+    notes: toPlanNotes([
+      listNote(
+        'loss',
+        endingLines.length === 0 ? `No task runs on ${agentNamesText}` : `These tasks on ${agentNamesText} end`,
+        [...endingLines, ...(options.hasOthers ? [] : ['NO OTHER AGENT is active: nothing can start elsewhere'])],
+      ),
       ...(options.reason === null ? [] : [`Reason: ${options.reason}`]),
       buildDrainLossNote(options),
       wayBackNote("Mesos can't cancel a drain. The agents get no tasks until you activate them."),
@@ -130,7 +131,7 @@ export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPla
     ...resumablePlanFields('activate-agents', cluster),
     title: `Activate ${agentNamesText} of ${cluster.name}`,
     accepted: [],
-    ...toNoteFields([
+    notes: toPlanNotes([
       `Now: ${agents.map(({ name, status }) => `${name} ${status}`).join(', ')}.`,
       ...(options.agentsWithoutSsh ?? []).map(
         name => `${name} does not answer over SSH. If it is off, switch it on first: Mesos may not have noticed yet.`,

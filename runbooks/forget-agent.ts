@@ -3,7 +3,7 @@
 import type { Action } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { toNoteFields } from '../src/plan/notes.ts'
+import { toPlanNotes } from '../src/plan/notes.ts'
 import type { GateTiming } from '../src/plan/types.ts'
 import type { BasePlanOptions } from './common.ts'
 import { mesosRegistryWritableGates } from './gates.ts'
@@ -38,7 +38,7 @@ export function buildForgetAgentPlan(options: ForgetAgentOptions): DcosPlan {
     onFailure: 'end',
     cluster,
     title: `Remove agent ${goneAction.id} from ${cluster.name}`,
-    ...toNoteFields(notes),
+    notes: toPlanNotes(notes),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that Mesos can save the change', [

@@ -8,7 +8,7 @@ import {
 } from '../src/plan/actions/node.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { type Note, toNoteFields } from '../src/plan/notes.ts'
+import { type Note, noUndoNote, toPlanNotes } from '../src/plan/notes.ts'
 import type { NodeName } from '../src/plan/types.ts'
 
 export interface FreeDiskOptions {
@@ -48,7 +48,7 @@ export function buildFreeDiskPlan({ cluster, limits, nodes, notes, mayLackZookee
     onFailure: 'pause',
     cluster,
     title: `Free disk space on the nodes of ${cluster.name}`,
-    ...toNoteFields(notes),
+    notes: toPlanNotes([...notes, noUndoNote]),
     accepted: [],
     stages: nonEmptyStages(stage('delete', 'Delete unused files', deleteSteps)),
   }

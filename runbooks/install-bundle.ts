@@ -3,7 +3,7 @@
 import type { Action, ActionOf } from '../src/plan/actions.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { changeNote, type Note, toNoteFields } from '../src/plan/notes.ts'
+import { changeNote, type Note, toPlanNotes } from '../src/plan/notes.ts'
 import type { Step } from '../src/plan/types.ts'
 import { getReleaseNotesForUpgrade } from './upgrade-notes.ts'
 
@@ -37,7 +37,7 @@ export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan 
       from === to
         ? `Prepare a new configuration of DC/OS ${to} for ${cluster.name}`
         : `Prepare the upgrade of ${cluster.name} from DC/OS ${from} to ${to}`,
-    ...toNoteFields(
+    notes: toPlanNotes(
       omitFalse<Note>(
         changeNote('No node is changed. New nodes get the old bundle until the upgrade is over.'),
         changedKeys.length > 0 && changeNote(`config.yaml changes these settings: ${changedKeys.join(', ')}.`),

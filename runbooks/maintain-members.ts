@@ -5,7 +5,7 @@ import type { Action } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
+import { type Note, stopNote, toPlanNotes } from '../src/plan/notes.ts'
 import type { Gate, NodeName, PlanPart } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
 import {
@@ -53,7 +53,7 @@ export function buildMemberMaintenancePlan(maintenance: MaintenanceWork, options
       ...buildCommonMemberPlanFields(options),
       runbook: 'maintain-nodes',
       title: formatMaintenanceTitle(maintenance, options.cluster.name),
-      ...toNoteFields([
+      notes: toPlanNotes([
         ...buildMaintenanceWorkNotes(maintenance),
         ...buildMemberRolloutNotes(options),
         ...describeBrokers(options),

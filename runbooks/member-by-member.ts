@@ -7,7 +7,7 @@ import type { Action } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { changeNote, type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
+import { changeNote, type Note, stopNote, toPlanNotes } from '../src/plan/notes.ts'
 import {
   type AcceptedRisk,
   type Gate,
@@ -247,7 +247,7 @@ export function buildMemberRestartPlan(
       ...buildCommonMemberPlanFields(options),
       runbook: 'restart-members',
       title: `Restart ZooKeeper on ${formatFullList(memberNames)} of ${options.cluster.name}`,
-      ...toNoteFields([...planNotes, ...buildMemberRolloutNotes(options)]),
+      notes: toPlanNotes([...planNotes, ...buildMemberRolloutNotes(options)]),
       stages: nonEmptyStages(
         stage('preflight', 'Check the hosts', [
           membersReadyGate(memberNames, 0, options.timeouts),

@@ -2,6 +2,7 @@
 import type { RetentionRules } from '../src/plan/actions/backup.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { type Note, noUndoNote, toPlanNotes } from '../src/plan/notes.ts'
 
 export interface PruneBackupsPlanOptions {
   readonly cluster: DcosPlan['cluster']
@@ -16,7 +17,7 @@ export interface PruneBackupsPlanOptions {
   /** The age in seconds after which the partial files of an interrupted backup are deleted. */
   readonly leftoversAfterSeconds: number
   /** Notes that explain which backups are kept, and why. */
-  readonly notes: readonly string[]
+  readonly notes: readonly Note[]
 }
 
 export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPlan {
@@ -34,7 +35,7 @@ export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPla
     onFailure: 'end',
     cluster,
     title: `Prune the backups of ${cluster.name} in ${store}`,
-    notes,
+    notes: toPlanNotes([...notes, noUndoNote]),
     accepted: [],
     stages: nonEmptyStages(
       stage(

@@ -5,7 +5,7 @@ import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { type Note, toNoteFields } from '../src/plan/notes.ts'
+import { type Note, toPlanNotes } from '../src/plan/notes.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { Gate, Step } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
@@ -65,7 +65,7 @@ export const buildWriteSnapshotPlan = (
   notes: readonly Note[],
 ): DcosPlan => ({
   ...resumablePlanFields('write-snapshot', cluster),
-  ...toNoteFields(notes),
+  notes: toPlanNotes(notes),
   accepted: [],
   title: `Have ZooKeeper on ${node} in ${cluster.name} write its tree to disk`,
   stages: nonEmptyStages(
@@ -101,7 +101,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, pr
   const swapBlock = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', { masters: rebuiltNodeAsList, timeouts })
   return {
     ...resumablePlanFields(runbook, cluster),
-    ...toNoteFields(notes),
+    notes: toPlanNotes(notes),
     accepted,
     title: `Rebuild ZooKeeper on ${node} in ${cluster.name} from ${sourceNodeNamesText}`,
     stages: nonEmptyStages(

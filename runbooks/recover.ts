@@ -6,7 +6,7 @@ import type { Action, ActionOf } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { getNoteText, type Note, toNoteFields } from '../src/plan/notes.ts'
+import { listNote, type Note, toPlanNotes, uncomparedLossNote } from '../src/plan/notes.ts'
 import type { GateTiming, NodeName, Stage } from '../src/plan/types.ts'
 import type { VolumeGuard } from '../src/plan/volumes.ts'
 import { nodesInParallel } from './common.ts'
@@ -108,9 +108,16 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
     onFailure: 'pause',
     cluster,
     title,
-    summary: { title: 'What comes back', lines: summaryNotes.map(getNoteText) },
-    ...toNoteFields([...summaryNotes, ...notes]),
-    notes: notes.map(getNoteText),
+    notes: toPlanNotes([
+      listNote(
+        'change',
+        'What comes back',
+        summaryNotes.filter(note => typeof note === 'string'),
+      ),
+      ...summaryNotes.filter(note => typeof note !== 'string'),
+      ...notes,
+      uncomparedLossNote('Everything that has changed since the recovered data was saved.'),
+    ]),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check the masters', [

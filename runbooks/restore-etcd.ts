@@ -5,7 +5,7 @@ import type { Action, ActionOf } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { toNoteFields } from '../src/plan/notes.ts'
+import { toPlanNotes } from '../src/plan/notes.ts'
 import type { Gate, GateTiming, Stage } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
 import { zookeeperQuorumGate } from './gates.ts'
@@ -25,7 +25,7 @@ export function buildRestoreEtcdPlan(options: RestoreEtcdOptions): DcosPlan {
   return {
     ...resumablePlanFields('restore-etcd', cluster),
     title: `Restore etcd of ${cluster.name} from ${stageAction.source.backup}`,
-    ...toNoteFields(notes),
+    notes: toPlanNotes(notes),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that every master is ready', [

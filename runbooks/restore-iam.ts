@@ -5,7 +5,7 @@ import type { Action } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { toNoteFields } from '../src/plan/notes.ts'
+import { toPlanNotes } from '../src/plan/notes.ts'
 import type { Gate, NodeName, Step } from '../src/plan/types.ts'
 import { type BasePlanOptions, resumablePlanFields } from './common.ts'
 import type { ReplaceMasterDataOptions } from './restore-zookeeper.ts'
@@ -25,7 +25,7 @@ export function buildRestoreIamPlan(options: RestoreIamOptions): DcosPlan {
   return {
     ...resumablePlanFields('restore-iam', cluster),
     title: `Restore the IAM database of ${cluster.name} from ${source.backup}`,
-    ...toNoteFields(notes),
+    notes: toPlanNotes(notes),
     accepted,
     stages: nonEmptyStages(stage('iam', 'Restore the IAM database', buildRestoreIamParts(options))),
   }

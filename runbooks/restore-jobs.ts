@@ -5,7 +5,7 @@ import type { PinnedBackupObject } from '../src/plan/actions/backup.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
-import { changeNote, lossNote, type Note, toNoteFields } from '../src/plan/notes.ts'
+import { changeNote, type Note, toPlanNotes, uncomparedLossNote } from '../src/plan/notes.ts'
 import type { AcceptedRisk, RestoreMode } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
 
@@ -40,7 +40,7 @@ export function buildRestoreJobsPlan(comparedJobs: readonly ComparedJob[], optio
   return {
     ...resumablePlanFields('restore-metronome', cluster),
     title: `Restore all Metronome jobs on ${cluster.name} from ${source.backup} (${how})`,
-    ...toNoteFields(describeChanges(comparedJobs, jobsToCreateOrUpdate, removed, how)),
+    notes: toPlanNotes(describeChanges(comparedJobs, jobsToCreateOrUpdate, removed, how)),
     accepted,
     stages: nonEmptyStages(
       stage(
@@ -82,7 +82,7 @@ function describeChanges(
     buildNote(
       restoreMode === 'mirror' ? 'Will delete' : 'Not in the backup, and kept (--how mirror would delete them)',
       formatJobIds(filterByStatus('surplus')),
-      restoreMode === 'mirror' ? lossNote : undefined,
+      restoreMode === 'mirror' ? uncomparedLossNote : undefined,
     ),
     buildNote('Same as in the backup', formatJobIds(filterByStatus('same'))),
     buildNote('Will run on schedule again', formatJobIds(restoredScheduledJobs)),

@@ -3,7 +3,7 @@
 import type { ActionOf } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { toNoteFields } from '../src/plan/notes.ts'
+import { toPlanNotes } from '../src/plan/notes.ts'
 import {
   mesosHealthyGates,
   oneMesosLeaderGate,
@@ -80,7 +80,7 @@ export function buildRebuildReplicatedLogsPlan(
 }
 
 const commonPlanFields = ({ cluster, notes, accepted }: RestoreReplicatedLogsOptions) =>
-  ({ format: 1, lock: 'changing', onFailure: 'pause', cluster, ...toNoteFields(notes), accepted }) as const
+  ({ format: 1, lock: 'changing', onFailure: 'pause', cluster, notes: toPlanNotes(notes), accepted }) as const
 
 const restoredGate = ({ masters, stageAction, timeouts }: RestoreReplicatedLogsOptions) =>
   gate(

@@ -4,7 +4,7 @@ import type { SubtreeRestore } from '../src/plan/actions/restore.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { type Note, toNoteFields } from '../src/plan/notes.ts'
+import { type Note, toPlanNotes } from '../src/plan/notes.ts'
 import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
 import type { VolumeGuard } from '../src/plan/volumes.ts'
 import { resumablePlanFields } from './common.ts'
@@ -30,7 +30,7 @@ export function buildRestoreSubtreePlan(
   return {
     ...resumablePlanFields('restore', cluster),
     title: `Restore ${restoredPathText} of ${cluster.name} from ${source.backup}`,
-    ...toNoteFields(previewNotes),
+    notes: toPlanNotes(previewNotes),
     accepted: acceptedRisks,
     stages: nonEmptyStages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, timing)]),

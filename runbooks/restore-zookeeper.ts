@@ -5,7 +5,7 @@ import type { Action, ZookeeperImageAction } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check, StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { toNoteFields } from '../src/plan/notes.ts'
+import { toPlanNotes } from '../src/plan/notes.ts'
 import type { Gate, GateTiming, NodeName, Stage, Step } from '../src/plan/types.ts'
 import type { VolumeGuard } from '../src/plan/volumes.ts'
 import type { BasePlanOptions } from './common.ts'
@@ -105,7 +105,7 @@ const buildCommonZookeeperRestoreFields = ({
     action.do === 'lay-zookeeper-image'
       ? `Restore ZooKeeper of ${cluster.name} from ${action.source.backup}`
       : `Undo restore ${action.source.run} of ${cluster.name}`,
-  ...toNoteFields(notes),
+  notes: toPlanNotes(notes),
   accepted,
 })
 

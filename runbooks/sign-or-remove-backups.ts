@@ -3,6 +3,7 @@
 import type { PinnedBackupReference, RemovalImpact } from '../src/plan/actions/backup.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { noUndoNote } from '../src/plan/notes.ts'
 import { withExtent } from '../src/plan/risks.ts'
 
 interface CommonOptions {
@@ -37,7 +38,7 @@ function buildPlan(
     onFailure: 'end',
     cluster,
     title: `${stageTitle} of ${cluster.name} in ${store}`,
-    notes: [],
+    notes: act === 'remove-named-backup' ? [noUndoNote] : [],
     accepted: [operatorReasonRecord],
     stages: nonEmptyStages(
       stage(

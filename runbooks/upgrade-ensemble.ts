@@ -6,7 +6,7 @@ import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { changeNote, type Note, toNoteFields } from '../src/plan/notes.ts'
+import { alsoInReport, changeNote, type Note, toPlanNotes } from '../src/plan/notes.ts'
 import type { Gate, GateTiming, NodeName, PlanPart, RollingPart, Stage, Step } from '../src/plan/types.ts'
 import { nodesInParallel } from './common.ts'
 import { storeWritableGate } from './gates.ts'
@@ -52,7 +52,7 @@ export interface EnsembleUpgradeOptions extends MemberRolloutOptions {
   readonly requiredKib: number
   readonly notes: readonly Note[]
   /** Notes that the final report repeats. */
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Note[]
 }
 
 export function buildEnsembleUpgradePlan(
@@ -72,13 +72,12 @@ export function buildEnsembleUpgradePlan(
       ...buildCommonMemberPlanFields(options),
       runbook: 'upgrade-ensemble',
       title: `Upgrade ${describeVersionStep(options)}`,
-      ...toNoteFields([
+      notes: toPlanNotes([
         ...options.notes,
-        ...options.warnings,
+        ...options.warnings.map(alsoInReport),
         ...(members.some(({ zooCfgLines }) => zooCfgLines.length > 0) ? [configManagementNote] : []),
         ...buildMemberRolloutNotes(options),
       ]),
-      ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
       stages: nonEmptyStages(
         stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
         stage('backup', 'Take a backup', [...backupSteps, ...copyBackupSteps(options.copies)]),
@@ -118,8 +117,7 @@ export const buildNothingToUpgradePlan = (options: EnsembleUpgradeOptions): Dcos
   lock: 'none',
   onFailure: 'end',
   title: `Check ${options.cluster.name}, whose members all run ${options.to} already`,
-  notes: options.warnings,
-  ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
+  notes: options.warnings.map(alsoInReport),
   stages: [stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, options.timeouts, options.to)])],
 })
 
@@ -202,7 +200,7 @@ export function buildEnsembleRehearsalPlan(options: EnsembleUpgradeOptions, stor
     keepGoing: true,
     accepted: [],
     title: `Rehearse the upgrade of ${describeVersionStep(options)}`,
-    notes: options.accepted.map(({ what }) => `The upgrade will need --accept ${what}.`),
+    notes: options.accepted.map(({ what }) => ({ text: `The upgrade will need --accept ${what}.` })),
     stages: nonEmptyStages(
       stage('cluster', 'Check the ensemble and the store', [
         ...preflightGates(options, singleAttempt),
@@ -268,13 +266,12 @@ export function buildEnsembleRollbackPlan(
       ...buildCommonMemberPlanFields(options),
       runbook: 'roll-back-ensemble',
       title: `Roll back ${formatFullList(memberNames)} of ${cluster.name}`,
-      ...toNoteFields([
+      notes: toPlanNotes([
         changeNote(`This undoes the upgrade of run ${runName}.`),
         ...notes,
-        ...warnings,
+        ...warnings.map(alsoInReport),
         ...buildMemberRolloutNotes(options),
       ]),
-      ...(warnings.length > 0 && { reportNotes: warnings }),
       stages: nonEmptyStages(
         stage('preflight', 'Check the hosts', [
           membersReadyGate(memberNames, 0, timeouts),

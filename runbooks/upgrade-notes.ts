@@ -1,6 +1,7 @@
 // Builds the notes that the operator reads before approving an upgrade or a restart.
 
 import { formatShortList } from '../src/base/text/format.ts'
+import { suggest } from '../src/base/text/suggestion.ts'
 import type { PinnedUpgradeScript } from '../src/plan/actions/upgrade.ts'
 import { omitFalse } from '../src/plan/builders.ts'
 import { describeDeactivatedAgents } from '../src/plan/facts/agent-status.ts'
@@ -13,7 +14,7 @@ import {
   sortLeadersLast,
 } from '../src/plan/facts/ranks.ts'
 import { formatCancelRebootCommand, formatScheduledReboot } from '../src/plan/facts/scheduled-reboot.ts'
-import { type KeyNote, lossNote, type Note, stopNote, wayBackNote } from '../src/plan/notes.ts'
+import { type KeyNote, type Note, stopNote, uncomparedLossNote, wayBackNote } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 
 export const formatUpgradeTitle = (
@@ -47,7 +48,7 @@ export function buildUpgradeNotes(
       masters.length > 1 &&
       "If the upgrade pauses between two masters, don't deploy or change anything in Marathon until all masters run the same version.",
     alreadyUpgraded.length < masters.length + agents.length &&
-      lossNote('Files that you added under /opt/mesosphere are lost: the upgrade replaces the whole folder.'),
+      uncomparedLossNote('Files that you added under /opt/mesosphere are lost: the upgrade replaces the whole folder.'),
     marathon.packages.length > 0 &&
       `Packages from the catalog are not upgraded: ${formatShortList(marathon.packages)}. Make sure that they support DC/OS ${script.to}; if not, upgrade them first.`,
     ...getReleaseNotesForUpgrade(script.from, script.to),
@@ -60,7 +61,9 @@ export const hasTwoVersions = (masters: readonly MasterFacts[]): boolean =>
 /** @param backup the newest one that has all masters on `from`, if it is known */
 export const buildEarlierBackupNote = (from: string, backup: string | undefined): KeyNote =>
   wayBackNote(
-    `This run's first backup will hold two versions. To go back to ${from}, use ${backup ? `backup ${backup}.` : "the backup of the earlier run, which has that run's name:  dcosctl backup list"}`,
+    backup
+      ? `This run's first backup will hold two versions. To go back to ${from}, use backup ${backup}.`
+      : suggest`This run's first backup will hold two versions. To go back to ${from}, use the backup of the earlier run, which has that run's name:  dcosctl backup list`,
   )
 
 export const buildReconfigureNotes = ({ masters, agents }: ClusterFacts): readonly Note[] => [
@@ -68,7 +71,7 @@ export const buildReconfigureNotes = ({ masters, agents }: ClusterFacts): readon
   ...buildMasterOrderNotes(masters, masters.length === 1, 'restarted'),
   ...buildDeactivatedAgentNotes(agents, 'restarted'),
   'DC/OS only supports changes to dns_search, resolvers, the proxies, docker_remove_delay, gc_delay, telemetry_enabled, enable_mesos_input_plugin, and to a stricter security mode (dcosctl does not support strict mode yet). Anything else, such as other masters or another storage of Exhibitor, can destroy the cluster.',
-  lossNote('Files that you added under /opt/mesosphere are lost: DC/OS replaces the whole folder.'),
+  uncomparedLossNote('Files that you added under /opt/mesosphere are lost: DC/OS replaces the whole folder.'),
 ]
 
 const buildRebootNotes = (masters: readonly MasterFacts[]): readonly string[] =>

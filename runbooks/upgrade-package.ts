@@ -1,11 +1,12 @@
 // Upgrades one package, such as Kafka: takes a backup, deploys the new scheduler, waits for its rollout.
 
+import { suggest } from '../src/base/text/suggestion.ts'
 import type { CosmosPackageSource } from '../src/plan/actions/app.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../src/plan/facts/facts.ts'
 import { toLoss } from '../src/plan/losses.ts'
-import { changeNote, lossNote, type Note, toNoteFields, wayBackNote } from '../src/plan/notes.ts'
+import { changeNote, listNote, lossNote, type Note, toPlanNotes, wayBackNote } from '../src/plan/notes.ts'
 import type { AcceptedRisk, GateTiming } from '../src/plan/types.ts'
 import { buildBackupSteps } from './backup.ts'
 import { resumablePlanFields } from './common.ts'
@@ -47,13 +48,18 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
   return {
     ...resumablePlanFields('upgrade-package', { name: facts.cluster.name, id: facts.cluster.id }),
     title: `Upgrade ${id} in ${facts.cluster.name} from ${name} ${oldPackageVersion} to ${version}`,
-    ...(ignoredOptions.length > 0 && {
-      summary: {
-        title: `${name} ${version} does not have these of your options, so they lose their effect`,
-        lines: ignoredOptions,
-      },
-    }),
-    ...toNoteFields(buildNotes(options)),
+    notes: toPlanNotes([
+      ...(ignoredOptions.length > 0
+        ? [
+            listNote(
+              'loss',
+              `${name} ${version} does not have these of your options, so they lose their effect`,
+              ignoredOptions,
+            ),
+          ]
+        : []),
+      ...buildNotes(options),
+    ]),
     accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', `Check the cluster and ${id}`, [
@@ -106,7 +112,7 @@ function buildNotes(upgradeOptions: PackageUpgradeOptions): readonly Note[] {
     ...extraNotes,
     'The backup contains its old definition, its options and its state in ZooKeeper, but not the data on its volumes.',
     canGoBack
-      ? wayBackNote(`To go back:  dcosctl restore BACKUP --only marathon:${id} --how overwrite`)
+      ? wayBackNote(suggest`To go back:  dcosctl restore BACKUP --only ${`marathon:${id}`} --how overwrite`)
       : wayBackNote(`Point of no return: ${source.package.version} allows no downgrade to ${oldPackageVersion}.`),
   )
 }

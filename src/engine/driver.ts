@@ -111,7 +111,14 @@ export function createStepContext(
     recordName: chosenName => record({ event: 'step-named', part, name: chosenName }),
     nameOf: stepId => state.names.get(stepId),
     signal: stepAbortSignal,
-    log: (text, logLevel) => emit({ event: 'said', part, text, ...(logLevel === 'warning' && { isWarning: true }) }),
+    log: (text, logLevel) =>
+      emit({
+        event: 'said',
+        part,
+        text,
+        ...(logLevel && { isWarning: true }),
+        ...(logLevel === 'gap' && { isGap: true }),
+      }),
   }
 }
 

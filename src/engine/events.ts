@@ -1,5 +1,7 @@
 // The events of a run. `RunEvent`s go to the journal, `RunProgressEvent` only to renderers.
 import { z } from 'zod'
+import { isObject } from '../base/same-json.ts'
+import type { Suggestion } from '../base/text/suggestion.ts'
 import { memoryChangesSchema } from '../plan/memory.ts'
 import { createPlanSchema } from '../plan/schema.ts'
 import {
@@ -77,7 +79,13 @@ export const runEventSchema = z.discriminatedUnion('event', [
    * exists.
    */
   z.object({ event: z.literal('step-named'), part, name: text }),
-  z.object({ event: z.literal('step-finished'), part, found: stepPresence, evidence: text }),
+  z.object({
+    event: z.literal('step-finished'),
+    part,
+    found: stepPresence,
+    evidence: text,
+    outcome: text.exactOptional(),
+  }),
   z.object({ event: z.literal('step-failed'), part, error: text }),
   /**
    * The cleanup step of a `during` block ran early (on resume, pause, abandon or error). The block starts again unless
@@ -112,9 +120,30 @@ export const runEventSchema = z.discriminatedUnion('event', [
 ])
 export type RunEvent = Immutable<z.infer<typeof runEventSchema>>
 
+/** Converts each suggestion in an event, between the form that the code uses and the one that is stored. */
+export function mapSuggestions(event: unknown, convert: (suggestion: unknown) => unknown): unknown {
+  if (!isObject(event)) return event
+  const convertIn = (fields: unknown): unknown =>
+    isObject(fields)
+      ? {
+          ...fields,
+          ...(fields.remedy !== undefined && { remedy: convert(fields.remedy) }),
+          ...(Array.isArray(fields.stillRuns) && { stillRuns: fields.stillRuns.map(convert) }),
+        }
+      : fields
+  if ('stop' in event) return { ...event, stop: convertIn(event.stop) }
+  return 'verdict' in event ? { ...event, verdict: convertIn(event.verdict) } : event
+}
+
 /** Events that are displayed but never journaled. */
 export type RunProgressEvent =
-  | { readonly event: 'said'; readonly part: PartId; readonly text: string; readonly isWarning?: true }
+  | {
+      readonly event: 'said'
+      readonly part: PartId
+      readonly text: Suggestion
+      readonly isWarning?: true
+      readonly isGap?: true
+    }
   | {
       readonly event: 'gate-asked'
       readonly part: PartId

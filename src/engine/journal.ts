@@ -2,9 +2,9 @@
 
 import { createHash } from 'node:crypto'
 import { DcosctlError } from '../base/errors.ts'
-import { suggest } from '../base/text/suggestion.ts'
-import { type JournaledEvent, type RunEvent, runEventSchema } from './events.ts'
-import { migrateJournal } from './migrate-journal.ts'
+import { isSuggestion, suggest, toSuggestionValue } from '../base/text/suggestion.ts'
+import { type JournaledEvent, mapSuggestions, type RunEvent, runEventSchema } from './events.ts'
+import { migrateEvent, migrateJournal } from './migrate-journal.ts'
 
 const version = 1
 
@@ -48,7 +48,8 @@ export class UnknownJournalFormatError extends DcosctlError {
 
 /** Returns the record as a JSON line. Its `sum` field is the SHA-256 of the line without that field. */
 export function encodeJournalRecord(record: JournalRecord): string {
-  const jsonWithoutChecksum = JSON.stringify({ v: version, seq: record.seq, at: record.at, event: record.event })
+  const event = mapSuggestions(record.event, each => (isSuggestion(each) ? toSuggestionValue(each) : each))
+  const jsonWithoutChecksum = JSON.stringify({ v: version, seq: record.seq, at: record.at, event })
   return `${jsonWithoutChecksum.slice(0, -1)},"sum":"${sha256Hex(jsonWithoutChecksum)}"}\n`
 }
 
@@ -111,7 +112,7 @@ function decodeRecord(
   if (!('at' in record) || typeof record.at !== 'string') throw damageError('it has no time')
 
   const storedEvent = 'event' in record ? record.event : undefined
-  const event = runEventSchema.safeParse(storedEvent)
+  const event = runEventSchema.safeParse(migrateEvent(storedEvent))
   if (!event.success)
     throw new UnknownJournalFormatError(
       journalPath,

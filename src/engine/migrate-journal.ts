@@ -1,9 +1,20 @@
 // Gives the records of an older journal today's shape. The file stays as it is.
 import { z } from 'zod'
+import { isObject } from '../base/same-json.ts'
 import { type MemoryChanges, nameFrameworkTask, type WatchedTask } from '../plan/memory.ts'
 import { addRolloutGates, addWatchedApps, isRolloutGateId } from '../plan/migrate/running-plan.ts'
+import { parseSuggestionText } from '../plan/migrate/suggestion.ts'
 import { listSteps, type Plan } from '../plan/types.ts'
-import type { RunEvent } from './events.ts'
+import { mapSuggestions, type RunEvent } from './events.ts'
+
+/** Gives one event today's fields, before it is validated. */
+export function migrateEvent(event: unknown): unknown {
+  if (!isObject(event) || event.event !== 'step-finished')
+    return mapSuggestions(event, each => (typeof each === 'string' ? parseSuggestionText(each) : each))
+  // Up to 0.9.0, only the evidence said which data a swap had started.
+  const [, outcome] = / runs on .*, with the (new|old) data$/.exec(String(event.evidence)) ?? []
+  return outcome ? { outcome, ...event } : event
+}
 
 interface EventRecord {
   readonly event: RunEvent

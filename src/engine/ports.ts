@@ -47,21 +47,30 @@ export interface StepContext {
    * handler should then stop following the step on the node and throw; that step finishes on its own.
    */
   readonly signal: AbortSignal
-  /** Shows a progress message to the operator. It is not journaled, and only a warning stays on the screen. */
-  log(message: string, logLevel?: 'warning'): void
+  /**
+   * Shows a progress message to the operator. It is not journaled, and only a warning stays on the screen. A `gap` is a
+   * warning that the run's result does not repeat, because a backup's manifest has it.
+   */
+  log(message: Suggestion, logLevel?: 'warning' | 'gap'): void
 }
 
-export interface EngineActionHandler<A extends ActionData, W> {
+/** The evidence for people. `outcome` is a word for code, if the step can end in several ways. */
+export interface StepResult {
+  readonly evidence: string
+  readonly outcome?: string
+}
+
+export interface EngineActionHandler<A extends ActionData, W, R = string> {
   /** Checks on the cluster whether the action is already done, without changing anything. */
   probe(action: A, ctx: W, stepContext: StepContext): Promise<StepProbeResult>
   /**
    * Performs the action and returns evidence for the journal. Throws `StepInDoubtError` when only a person can tell
    * whether it worked.
    */
-  perform(action: A, ctx: W, stepContext: StepContext): Promise<string>
+  perform(action: A, ctx: W, stepContext: StepContext): Promise<R>
 }
 export type ActionHandlerMap<A extends ActionData, W> = {
-  readonly [D in A['do']]: EngineActionHandler<Extract<A, { do: D }>, W>
+  readonly [D in A['do']]: EngineActionHandler<Extract<A, { do: D }>, W, string | StepResult>
 }
 
 /** Nodes that a run skips: those that are gone for good, and those that an operator has put on hold. */

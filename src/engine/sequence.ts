@@ -6,7 +6,7 @@ import type { RunStopReason } from './events.ts'
 import { waitForGates } from './gate.ts'
 import { runPartsUntilOneStops } from './keep-going.ts'
 import { runOptionalStep } from './optional-step.ts'
-import type { StepContext } from './ports.ts'
+import type { StepContext, StepResult } from './ports.ts'
 import { listRemainingParts } from './resume-point.ts'
 import { getPartOrThrow } from './state.ts'
 import { performAction, probeWhetherStepIsDone, runStep } from './step.ts'
@@ -92,9 +92,9 @@ async function runAndRecordClose(
   const { id: closeStepId, title } = duringBlock.close
   if (getPartOrThrow(driver.state.steps, closeStepId).is !== 'started')
     await driver.tryToRecord({ event: 'step-started', part: closeStepId })
-  let closeEvidenceText: string
+  let closeResult: StepResult
   try {
-    closeEvidenceText = await performClose(driver, duringBlock)
+    closeResult = await performClose(driver, duringBlock)
   } catch (error) {
     const closeFailureMessage = `${title} failed, so it may still be stopped: ${errorMessage(error)}`
     if (!(await driver.tryToRecord({ event: 'step-failed', part: closeStepId, error: errorMessage(error) })))
@@ -103,14 +103,14 @@ async function runAndRecordClose(
   }
   const didRecordSucceed = await driver.tryToRecord(
     cleanupTiming === 'as planned'
-      ? { event: 'step-finished', part: closeStepId, found: 'absent', evidence: closeEvidenceText }
-      : { event: 'brought-back', part: duringBlock.id, evidence: closeEvidenceText },
+      ? { event: 'step-finished', part: closeStepId, found: 'absent', ...closeResult }
+      : { event: 'brought-back', part: duringBlock.id, evidence: closeResult.evidence },
   )
   if (!didRecordSucceed)
     driver.emit({
       event: 'said',
       part: closeStepId,
-      text: `${title}: ${closeEvidenceText}; the journal could not be written`,
+      text: `${title}: ${closeResult.evidence}; the journal could not be written`,
       isWarning: true,
     })
   return undefined
@@ -120,7 +120,7 @@ async function runAndRecordClose(
  * Performs the cleanup step of a `during` block. Checks first whether it is already done only if all inner steps have
  * ended, since a running one could undo that a moment later.
  */
-async function performClose(driver: RunDriver, { open: openStep, parts, close }: DuringBlock): Promise<string> {
+async function performClose(driver: RunDriver, { open: openStep, parts, close }: DuringBlock): Promise<StepResult> {
   const startedStepAttempts = [openStep, ...parts].flatMap(({ kind, id }) => {
     const { is, attempt } = kind === 'step' ? getPartOrThrow(driver.state.steps, id) : { is: 'not-started', attempt: 0 }
     return is === 'not-started' ? [] : [{ part: id, attempt }]
@@ -132,7 +132,7 @@ async function performClose(driver: RunDriver, { open: openStep, parts, close }:
   }
   if (startedStepAttempts.every(({ part }) => getPartOrThrow(driver.state.steps, part).is === 'finished')) {
     const probeResult = await probeWhetherStepIsDone(driver, close, signal)
-    if (probeResult && 'result' in probeResult && probeResult.result === 'in-place') return 'was in place'
+    if (probeResult && 'result' in probeResult && probeResult.result === 'in-place') return { evidence: 'was in place' }
   }
   driver.activeSteps.add(close.id)
   try {

@@ -9,7 +9,12 @@ import { visitParts, visitPlan } from './plan-parts.ts'
 type StepState = (
   | { readonly is: 'not-started' }
   | { readonly is: 'started' }
-  | { readonly is: 'finished'; readonly found: StepAbsentOrInPlace; readonly evidence: string }
+  | {
+      readonly is: 'finished'
+      readonly found: StepAbsentOrInPlace
+      readonly evidence: string
+      readonly outcome?: string
+    }
   | { readonly is: 'failed'; readonly error: string }
   /** An operator has to say whether it is done (`run resolve`). */
   | { readonly is: 'in-doubt'; readonly reason: string }
@@ -201,8 +206,14 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
     if (duringBlock?.open.id === stepId) duringStateById.set(duringBlock.id, 'open')
   }
 
-  function stepEnded(stepId: PartId, probeFinding: StepAbsentOrInPlace, evidenceText: string): void {
-    steps.set(stepId, { is: 'finished', found: probeFinding, evidence: evidenceText, attempt: getAttempt(stepId) })
+  function stepEnded(stepId: PartId, probeFinding: StepAbsentOrInPlace, evidenceText: string, outcome?: string): void {
+    steps.set(stepId, {
+      is: 'finished',
+      found: probeFinding,
+      evidence: evidenceText,
+      ...(outcome && { outcome }),
+      attempt: getAttempt(stepId),
+    })
     const duringBlock = duringBlockById.get(stepId)
     if (duringBlock) duringStateById.set(duringBlock.id, duringBlock.close.id === stepId ? 'finished' : 'open')
   }
@@ -269,7 +280,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         chosenNameByStepId.set(event.part, event.name)
         break
       case 'step-finished':
-        stepEnded(event.part, event.found, event.evidence)
+        stepEnded(event.part, event.found, event.evidence, event.outcome)
         break
       case 'step-failed':
         steps.set(event.part, { is: 'failed', error: event.error, attempt: getAttempt(event.part) + 1 })

@@ -8,7 +8,7 @@ import type { RunStopReason } from './events.ts'
 import { waitForGates } from './gate.ts'
 import { runPartsUntilOneStops } from './keep-going.ts'
 import { listGatesBeforeStep } from './plan-parts.ts'
-import type { EngineActionHandler, EnginePorts, StepContext, StepProbeResult } from './ports.ts'
+import type { EngineActionHandler, EnginePorts, StepContext, StepProbeResult, StepResult } from './ports.ts'
 import { getPartOrThrow } from './state.ts'
 
 /** The time that an action handler gets to stop following a step after an abort. */
@@ -88,7 +88,7 @@ async function performAndRecord(
     const stepContext = createStepContext(driver, stepId, driver.detachSignal)
     const actionResult = await awaitUntilDetached(driver, performAction(driver, action, stepContext))
     if (!actionResult) return driver.halted(stepId)
-    await driver.record({ event: 'step-finished', part: stepId, found: 'absent', evidence: actionResult.value })
+    await driver.record({ event: 'step-finished', part: stepId, found: 'absent', ...actionResult.value })
     return undefined
   } catch (error) {
     const haltReason = driver.halted(stepId)
@@ -104,9 +104,14 @@ async function performAndRecord(
   }
 }
 
-export function performAction(driver: RunDriver, action: ActionData, stepContext: StepContext): Promise<string> {
+export async function performAction(
+  driver: RunDriver,
+  action: ActionData,
+  stepContext: StepContext,
+): Promise<StepResult> {
   const pendingAction = getHandler(driver, action).perform(action, driver.ports.ctx, stepContext)
-  return pendingAction.finally(() => driver.ports.stepEnded())
+  const result = await pendingAction.finally(() => driver.ports.stepEnded())
+  return typeof result === 'string' ? { evidence: result } : result
 }
 
 /**
@@ -131,7 +136,7 @@ async function awaitUntilDetached<T>(
 function getHandler<A extends ActionData>(
   { ports }: { readonly ports: EnginePorts<A> },
   action: A,
-): EngineActionHandler<A, unknown> {
+): EngineActionHandler<A, unknown, string | StepResult> {
   const actionType: A['do'] = action.do
   return ports.performers[actionType]
 }

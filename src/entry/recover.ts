@@ -19,6 +19,7 @@ import { planRecovery } from '../operations/recover/plan-recovery.ts'
 import { type ApplicationFlags, toApplicationChoices } from '../operations/restore/applications/options.ts'
 import { isBackupTrustRisk, loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
 import { isOnlyShown } from '../plan/expected-plan.ts'
+import { addNotesFirst } from '../plan/notes.ts'
 import type { Acceptance } from '../plan/types.ts'
 import { willPromptForConfirmation } from '../runs/confirm.ts'
 import type { PlanRunFlags, showOrRunPlan } from '../runs/plan-and-run.ts'
@@ -106,8 +107,7 @@ async function planAndRunRecovery(
     })
     if (!flags.plan) await retryAfterReleasingStaleLock(mainCtx, () => refuseWhileRunIsActiveOrPaused(mainCtx))
     const plan = {
-      ...recoveryPlan,
-      notes: [...backupCheck.warnings, ...(addressEdit ? [addressEdit.planNote] : []), ...recoveryPlan.notes],
+      ...addNotesFirst(recoveryPlan, [...backupCheck.warnings, ...(addressEdit ? [addressEdit.planNote] : [])]),
       accepted: [...trustRisks, ...backupCheck.accepted, ...recoveryPlan.accepted],
     }
     // The file is written before the run starts, because `run resume` finds the masters by it.

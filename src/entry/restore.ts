@@ -15,6 +15,7 @@ import { withCluster } from '../cluster/open.ts'
 import { parseOnlyFlag } from '../operations/restore/options.ts'
 import { planRestore, type RestoreFlags } from '../operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
+import { addNotes } from '../plan/notes.ts'
 import { formatPlanWarnings } from '../plan/summary.ts'
 import { willPromptForConfirmation } from '../runs/confirm.ts'
 import { type PlanRunFlags, showOrRunPlan } from '../runs/plan-and-run.ts'
@@ -91,7 +92,7 @@ export function showOrRunRestorePlan(
     const otherStoreNames = listStoreNames(ctx).filter(storeName => storeName !== (store ?? mainStoreName))
     await Promise.allSettled(otherStoreNames.map(name => withStoreTimeLimit(recordRestore(name), otherStoresTimeoutMs)))
   }
-  return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, retentionNote] }, flags, recordRestoreInStores)
+  return showOrRunPlan(command, ctx, addNotes(plan, [retentionNote]), flags, recordRestoreInStores)
 }
 
 const otherStoresTimeoutMs = 5000

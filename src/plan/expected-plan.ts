@@ -8,7 +8,7 @@ import { hookNames, isAccepted, listChecks, listSteps } from './types.ts'
 
 /** A plan from a file. */
 export interface ApprovedPlan extends DcosPlan {
-  /** The losses that it does not show even if it has them, because its release did not record them. */
+  /** Set if its release did not record warnings as losses, nor these others. */
   readonly unrecorded?: { readonly losses: readonly string[]; readonly mostOthers?: true }
 }
 
@@ -46,13 +46,12 @@ export function listDeviations(expectedPlan: ApprovedPlan, newPlan: DcosPlan): r
 export function listUnapproved(saved: ApprovedPlan, fresh: DcosPlan, hasCounts = false): readonly string[] {
   const taskLosses = [...listNewOutages(saved, fresh), ...listNewTaskLosses(saved, fresh)]
   const approved = listLosses(saved)
-  const wasRecorded = ({ what, items, isUnknown }: Loss): boolean => {
+  const wasRecorded = ({ what, items, isUnknown, isWarning }: Loss): boolean => {
     if (!saved.unrecorded || approved.some(other => other.what === what)) return true
-    if (saved.unrecorded.losses.includes(what)) return false
+    if (isWarning || saved.unrecorded.losses.includes(what)) return false
     return !saved.unrecorded.mostOthers || (hasCounts && !items && !isUnknown && !what.startsWith('--accept'))
   }
   const acceptedByBoth = fresh.accepted.filter(({ what }) => isAccepted(saved.accepted, what))
-  const savedTexts = listUncountedLosses(saved)
   return [
     ...taskLosses,
     // The checks name the same tasks more exactly.
@@ -60,9 +59,6 @@ export function listUnapproved(saved: ApprovedPlan, fresh: DcosPlan, hasCounts =
       approved,
       listLosses({ ...fresh, accepted: taskLosses.length > 0 ? [] : acceptedByBoth }).filter(wasRecorded),
     ),
-    ...(saved.release !== undefined && saved.release === fresh.release ? listUncountedLosses(fresh) : [])
-      .filter(text => !savedTexts.includes(text))
-      .map(text => `this is not in the plan: ${text}`),
     ...(saved.plannedStops ?? [])
       .filter(({ after }) => !fresh.plannedStops?.some(stop => stop.after === after))
       .map(({ after }) => `--pause-after ${after} is in the plan, and would not be now`),
@@ -92,18 +88,15 @@ function listNewExcuses({ watched: saved }: DcosPlan, { watched: fresh }: DcosPl
 }
 
 /** Returns a sentence about what `listUnapproved` has left out. */
-export function describeUncompared({ release, unrecorded }: ApprovedPlan, fresh: DcosPlan): string | undefined {
-  if (release === fresh.release) return undefined
-  return unrecorded?.mostOthers
+export function describeUncompared({ release, unrecorded }: ApprovedPlan): string | undefined {
+  if (!unrecorded) return undefined
+  return unrecorded.mostOthers
     ? "An early release saved this plan. It has no window, and most of its losses and its hooks' programs were not compared."
     : `dcosctl ${release} saved this plan, so losses without names or numbers were not compared.`
 }
 
-const listLosses = ({ keyNotes = [], accepted }: DcosPlan): readonly Loss[] =>
-  [...keyNotes, ...accepted].flatMap(({ losses = [] }) => losses)
-
-const listUncountedLosses = ({ keyNotes = [] }: DcosPlan): readonly string[] =>
-  keyNotes.flatMap(({ topic, text, losses }) => (topic === 'loss' && !losses ? text : []))
+const listLosses = ({ notes, accepted }: DcosPlan): readonly Loss[] =>
+  [...notes, ...accepted].flatMap(({ losses = [] }) => losses)
 
 /** Returns the apps and frameworks that may fall below their capacity, each with whether it may stop altogether. */
 const listOutages = (plan: DcosPlan): ReadonlyMap<string, boolean> =>

@@ -11,6 +11,8 @@ export const lossSchema = z.strictObject({
   items: z.array(z.string()).readonly().exactOptional(),
   count: z.int().min(0).exactOptional(),
   isUnknown: z.literal(true).exactOptional(),
+  /** Set if it may happen, and the plan only warns of it. */
+  isWarning: z.literal(true).exactOptional(),
   /** For znodes: the zxid that created the newest of them. Equally many could otherwise be other ones. */
   newestCzxid: zxidSchema.exactOptional(),
 })

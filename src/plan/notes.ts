@@ -1,51 +1,67 @@
-// Lets a planner mark the notes that belong in the summary of its plan.
+// The notes of a plan: what each says, and where it is shown.
 
-import type { Loss } from './losses.ts'
+import {
+  CommandSuggestion,
+  fromSuggestionValue,
+  type Suggestion,
+  type SuggestionValue,
+  toStoredSuggestion,
+  toSuggestionValue,
+} from '../base/text/suggestion.ts'
+import { type Extent, type Loss, toLoss } from './losses.ts'
 
 /** The rows of a summary that notes can fill, in their order. */
 export const noteTopics = ['loss', 'change', 'stop', 'way-back'] as const
 export type NoteTopic = (typeof noteTopics)[number]
 
-export interface KeyNote {
-  readonly topic: NoteTopic
-  readonly text: string
+export interface PlanNote extends SuggestionValue {
+  /** Its row in the summary. Without one, it stands below the stages. */
+  readonly topic?: NoteTopic
+  /** The list below its text. Such a note leads its row. */
+  readonly items?: readonly string[]
+  /** What a saved plan is compared by. The text decides nothing. */
   readonly losses?: readonly Loss[]
+  /** Set if the report of the run shows it, `also` or `only`. */
+  readonly report?: 'also' | 'only'
 }
 
-export type Note = string | KeyNote
+export type KeyNote = PlanNote & { readonly topic: NoteTopic }
 
-/** A saved plan is compared by `losses`, or without them by the text. So give them for a text that has names or numbers. */
-export const lossNote = (text: string, losses?: readonly Loss[]): KeyNote => ({
-  topic: 'loss',
-  text,
-  ...(losses && { losses }),
-})
-/** For what clients write to ZooKeeper, which grows all the time. */
+/** What a planner may give as a note. */
+export type Note = Suggestion | PlanNote
+
+const toPlanNote = (note: Note): PlanNote =>
+  typeof note === 'string' || note instanceof CommandSuggestion ? toSuggestionValue(note) : note
+
+export const toPlanNotes = (notes: readonly Note[]): readonly PlanNote[] => notes.map(toPlanNote)
+
+export const getNoteText = (note: Note): string => toStoredSuggestion(fromSuggestionValue(toPlanNote(note)))
+
+export const lossNote = (text: string, losses: readonly Loss[]): KeyNote => ({ topic: 'loss', text, losses })
+/** For a loss that follows from the plan's steps, and for what clients write to ZooKeeper, which grows all the time. */
 export const uncomparedLossNote = (text: string): KeyNote => lossNote(text, [])
-export const changeNote = (noteText: string): KeyNote => ({ topic: 'change', text: noteText })
-export const stopNote = (noteText: string): KeyNote => ({ topic: 'stop', text: noteText })
-export const wayBackNote = (noteText: string): KeyNote => ({ topic: 'way-back', text: noteText })
+/** For a danger that depends on the cluster. A saved plan that has not warned of this `subject` is refused. */
+export const warningNote = (text: string, subject: string, extent: Extent = 1): KeyNote =>
+  lossNote(text, [{ ...toLoss(`the warning of ${subject}`, extent), isWarning: true }])
+export const changeNote = (text: string): KeyNote => ({ topic: 'change', text })
+export const stopNote = (text: string): KeyNote => ({ topic: 'stop', text })
+export const wayBackNote = (note: Suggestion): KeyNote => ({ topic: 'way-back', ...toSuggestionValue(note) })
+export const noUndoNote: KeyNote = wayBackNote("dcosctl can't undo a deletion.")
+export const listNote = (topic: NoteTopic, text: string, items: readonly string[]): KeyNote => ({ topic, text, items })
 
-export const getNoteText = (note: Note): string => (typeof note === 'string' ? note : note.text)
+export const alsoInReport = (note: Note): PlanNote => ({ ...toPlanNote(note), report: 'also' })
+export const onlyInReport = (note: Note): PlanNote => ({ ...toPlanNote(note), report: 'only' })
 
-/** Returns the fields of a plan: the texts of all notes, and the marked ones again. */
-export function toNoteFields(notes: readonly Note[]): {
-  readonly notes: readonly string[]
-  readonly keyNotes?: readonly KeyNote[]
-} {
-  const keyNotes = notes.filter(note => typeof note !== 'string')
-  return { notes: notes.map(getNoteText), ...(keyNotes.length > 0 && { keyNotes }) }
+interface WithNotes {
+  readonly notes: readonly PlanNote[]
 }
 
-export function addNotes<P extends ReturnType<typeof toNoteFields>>(plan: P, added: readonly KeyNote[]): P {
-  if (added.length === 0) return plan
-  return { ...plan, notes: [...plan.notes, ...added.map(getNoteText)], keyNotes: [...(plan.keyNotes ?? []), ...added] }
-}
+export const addNotes = <P extends WithNotes>(plan: P, added: readonly Note[]): P =>
+  added.length === 0 ? plan : { ...plan, notes: [...plan.notes, ...toPlanNotes(added)] }
 
-/** Adds a note that the plan shows, and that the report of its run repeats. */
-export const addReportNote = <
-  P extends { readonly notes: readonly string[]; readonly reportNotes?: readonly string[] },
->(
-  plan: P,
-  note: string,
-): P => ({ ...plan, notes: [...plan.notes, note], reportNotes: [...(plan.reportNotes ?? []), note] })
+export const addNotesFirst = <P extends WithNotes>(plan: P, added: readonly Note[]): P => ({
+  ...plan,
+  notes: [...toPlanNotes(added), ...plan.notes],
+})
+
+export const addReportNote = <P extends WithNotes>(plan: P, note: Note): P => addNotes(plan, [alsoInReport(note)])

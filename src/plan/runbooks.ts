@@ -2,7 +2,6 @@
 
 import type { z } from 'zod'
 import { type ShellCommand, type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
-import { changeNote, type KeyNote, lossNote, type NoteTopic, wayBackNote } from './notes.ts'
 import { singleLineSchema } from './values.ts'
 
 interface FailureTexts {
@@ -18,10 +17,6 @@ interface RunbookTraits {
   readonly runNoun?: string
   /** The consequences of abandoning a run, for an operator who can't wait for it. */
   readonly abandonNote?: string
-  /** The row that shows the `summary` field of its plans, if not that of the changes. */
-  readonly summaryTopic?: NoteTopic
-  /** What the summary of each of its plans says besides the plan's own notes. */
-  readonly fixedNotes?: readonly KeyNote[]
   /** Suggestions after a run has finished. */
   readonly followUpSuggestions?: readonly Suggestion[]
   /** What its swap does, unless it restores the data of all masters. */
@@ -64,8 +59,6 @@ const backupFailureTexts: FailureTexts = {
   again: shell`dcosctl backup`,
 }
 
-const noUndoNote = wayBackNote("dcosctl can't undo a deletion.")
-
 const runbooks = {
   backup: { failure: backupFailureTexts, isBackup: true, allowsBackup: true },
   prune: {
@@ -74,7 +67,6 @@ const runbooks = {
       state: 'Some backups may have been deleted already; all others are unchanged. The next prune continues.',
       again: shell`dcosctl backup prune`,
     },
-    fixedNotes: [noUndoNote],
     allowsBackup: true,
   },
   'sign-backup': {
@@ -90,7 +82,6 @@ const runbooks = {
       state: 'Unless the deletion had begun, the backup is unchanged.',
       again: shell`dcosctl backup remove NAME --reason '…'`,
     },
-    fixedNotes: [noUndoNote],
   },
 
   restore: { failure: 'pauses' },
@@ -108,7 +99,6 @@ const runbooks = {
   recover: {
     failure: 'pauses',
     runNoun: 'recovery',
-    fixedNotes: [lossNote('Everything that has changed since the recovered data was saved.')],
     endsOutage: true,
     replacesMasters: true,
     holdsServices: true,
@@ -135,8 +125,6 @@ const runbooks = {
   },
   upgrade: {
     failure: 'pauses',
-    summaryTopic: 'loss',
-    fixedNotes: [changeNote('DC/OS on each node of the plan that lacks the new version.')],
     installsDcosVersion: true,
     mastersGoTogether: true,
     hasRolloutGates: true,
@@ -146,8 +134,6 @@ const runbooks = {
   },
   reconfigure: {
     failure: 'pauses',
-    summaryTopic: 'loss',
-    fixedNotes: [changeNote('The configuration of DC/OS on each node of the plan.')],
     hasRolloutGates: true,
     abandonNote:
       'If this is urgent, abandon it: each node keeps the configuration that it has now, and `dcosctl upgrade` does the rest later.',
@@ -171,7 +157,6 @@ const runbooks = {
   // These two plans have no `rolling` if Mesos had lost all agents.
   'restart-nodes': {
     failure: 'pauses',
-    summaryTopic: 'loss',
     isAlwaysNodeByNode: true,
     hasRolloutGates: true,
     repairsNodes: true,
@@ -189,10 +174,9 @@ const runbooks = {
       state: 'No other service was touched.',
       again: shell`dcosctl status`,
     },
-    summaryTopic: 'loss',
   },
-  'reinstall-node': { failure: 'pauses', summaryTopic: 'loss', hasRolloutGates: true, repairsNodes: true },
-  'drain-agents': { failure: 'pauses', summaryTopic: 'loss', ignoresRolloutSettings: true },
+  'reinstall-node': { failure: 'pauses', hasRolloutGates: true, repairsNodes: true },
+  'drain-agents': { failure: 'pauses', ignoresRolloutSettings: true },
   'activate-agents': { failure: 'pauses' },
   'forget-agent': {
     failure: {
@@ -201,7 +185,7 @@ const runbooks = {
       again: shell`dcosctl agent forget ID`,
     },
   },
-  'free-disk': { failure: 'pauses', fixedNotes: [noUndoNote] },
+  'free-disk': { failure: 'pauses' },
 
   'apply-apps': { failure: 'pauses' },
   'roll-back-app': { failure: 'pauses' },
@@ -212,7 +196,7 @@ const runbooks = {
       again: shell`dcosctl status`,
     },
   },
-  'upgrade-package': { failure: 'pauses', summaryTopic: 'loss' },
+  'upgrade-package': { failure: 'pauses' },
   'clean-up-framework': { failure: 'pauses' },
 } satisfies Record<string, RunbookTraits>
 

@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { lossSchema } from './losses.ts'
 import { migratePlan } from './migrate/plan.ts'
-import { type KeyNote, noteTopics } from './notes.ts'
+import { noteTopics, type PlanNote } from './notes.ts'
 import { storedRunbookNameSchema } from './runbooks.ts'
 import {
   type ActionData,
@@ -21,6 +21,7 @@ import {
   requiredLockKindSchema,
   type Stage,
   type Step,
+  suggestionValueSchema,
   watchedAtStartSchema,
 } from './types.ts'
 import { containerNameSchema, nodeNameSchema, nodePathSchema, singleLineSchema } from './values.ts'
@@ -32,11 +33,13 @@ type Fields<T> = { readonly [K in keyof T]-?: z.ZodType }
 
 const count = z.int().min(0)
 
-const keyNoteSchema = z.strictObject({
-  topic: z.enum(noteTopics),
-  text: z.string(),
+const noteSchema = z.strictObject({
+  ...suggestionValueSchema.shape,
+  topic: z.enum(noteTopics).exactOptional(),
+  items: z.array(z.string()).exactOptional(),
   losses: z.array(lossSchema).exactOptional(),
-} satisfies Fields<KeyNote>)
+  report: z.enum(['also', 'only']).exactOptional(),
+} satisfies Fields<PlanNote>)
 
 export function createPlanSchema<A extends ActionData, C extends CheckData>(
   actionSchema: z.ZodType<A>,
@@ -97,13 +100,10 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     cluster: z.strictObject({ name: nodeNameSchema, id: singleLineSchema }),
     title: singleLineSchema,
     confirmWith: singleLineSchema.exactOptional(),
-    summary: z.strictObject({ title: singleLineSchema, lines: z.array(z.string()) }).exactOptional(),
     estimates: z
       .array(z.strictObject({ of: singleLineSchema, nodes: count, each: count, run: singleLineSchema.exactOptional() }))
       .exactOptional(),
-    notes: z.array(z.string()),
-    keyNotes: z.array(keyNoteSchema).exactOptional(),
-    reportNotes: z.array(z.string()).exactOptional(),
+    notes: z.array(noteSchema),
     accepted: z.array(acceptedRiskSchema),
     hooks: z.partialRecord(z.enum(hookNames), z.string()).exactOptional(),
     until: z.iso.datetime().exactOptional(),

@@ -1,11 +1,10 @@
 // Prints the summary with which a plan begins.
 
-import { parseStoredSuggestion } from '../base/text/suggestion.ts'
+import { fromSuggestionValue } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import type { DcosPlan } from './dcos-plan.ts'
 import { describePlanEstimate } from './estimate.ts'
-import { type NoteTopic, noteTopics } from './notes.ts'
-import { getRunbookTraits } from './runbooks.ts'
+import { type NoteTopic, noteTopics, type PlanNote } from './notes.ts'
 
 const maxSummaryLines = 20
 const labelColumns = 10
@@ -30,7 +29,7 @@ export function formatPlanSummary(plan: DcosPlan): readonly string[] {
   const headingLines = [...titleAndCluster.flatMap(heading => wrapText(heading, defaultWrapColumns)), '']
   const timeEstimate = describePlanEstimate(plan)
   const summaryRows = [
-    ...noteTopics.map(noteTopic => buildRow(plan, noteTopic)),
+    ...noteTopics.map(noteTopic => buildRow(plan.notes, noteTopic)),
     { label: 'Takes', paragraphs: timeEstimate ? [wrapCell(timeEstimate.totalText)] : [] },
   ]
   const lineCountPerRow = fitRows(summaryRows, maxSummaryLines - headingLines.length)
@@ -43,32 +42,26 @@ export function formatPlanSummary(plan: DcosPlan): readonly string[] {
   ]
 }
 
-/** Returns what is said even if the plan is not printed: its losses, and its `summary` field. */
-export function formatPlanWarnings(plan: DcosPlan): readonly string[] {
-  const lossNotes = plan.keyNotes?.filter(({ topic }) => topic === 'loss') ?? []
-  return noteTopics.flatMap(noteTopic => formatRow(buildRow({ ...plan, keyNotes: lossNotes }, noteTopic)))
+/** Returns what is said even if the plan is not printed: its losses, and its lists. */
+export function formatPlanWarnings({ notes }: DcosPlan): readonly string[] {
+  const warnings = notes.filter(({ topic, items }) => topic === 'loss' || items)
+  return noteTopics.flatMap(noteTopic => formatRow(buildRow(warnings, noteTopic)))
 }
 
-function buildRow(plan: DcosPlan, noteTopic: NoteTopic): Row {
-  const { summaryTopic = 'change', fixedNotes = [] } = getRunbookTraits(plan)
-  const keyNotes = [...(plan.keyNotes ?? []), ...fixedNotes]
-  const noteTexts = new Set(keyNotes.filter(note => note.topic === noteTopic).map(({ text }) => text))
+function buildRow(allNotes: readonly PlanNote[], noteTopic: NoteTopic): Row {
+  const notes = allNotes.filter(({ topic }) => topic === noteTopic)
+  const texts = new Set(notes.flatMap(note => (note.items ? [] : String(fromSuggestionValue(note)))))
   return {
     label: labels[noteTopic],
-    paragraphs: [
-      ...(noteTopic === summaryTopic ? wrapSummaryField(plan) : []),
-      ...[...noteTexts].map(noteText => wrapCell(String(parseStoredSuggestion(noteText)))),
-    ],
+    paragraphs: [...notes.flatMap(wrapList), ...[...texts].map(text => wrapCell(text))],
   }
 }
 
-/** Keeps the title with its first line, and leaves out the lines that have a row of their own. */
-function wrapSummaryField({ summary, keyNotes = [] }: DcosPlan): readonly Paragraph[] {
-  if (!summary) return []
-  const [firstBullet, ...others] = summary.lines
-    .filter(summaryLine => !keyNotes.some(({ text }) => text === summaryLine))
-    .map(summaryLine => wrapCell(`- ${summaryLine}`, '  '))
-  return firstBullet ? [[...wrapCell(`${summary.title}:`), ...firstBullet], ...others] : [wrapCell(`${summary.title}.`)]
+/** Keeps the text of a list with its first item. */
+function wrapList({ text, items }: PlanNote): readonly Paragraph[] {
+  if (!items) return []
+  const [firstBullet, ...others] = items.map(item => wrapCell(`- ${item}`, '  '))
+  return firstBullet ? [[...wrapCell(`${text}:`), ...firstBullet], ...others] : [wrapCell(`${text}.`)]
 }
 
 /** Returns how many lines of each row fit. Each gets its first paragraph, and earlier rows get the room that is left. */

@@ -1,22 +1,23 @@
 // Prints a plan in at most 80 columns, fit for a change ticket.
 
 import { formatCount } from '../base/text/format.ts'
-import { parseStoredSuggestion } from '../base/text/suggestion.ts'
+import { fromSuggestionValue } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import { type Action, describeAction } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
 import { describePlanEstimate } from './estimate.ts'
 import { formatTimeLimit } from './format-time-limit.ts'
-import { getNoteText } from './notes.ts'
+import type { PlanNote } from './notes.ts'
 import { collapseNameRanges } from './ranges.ts'
 import { formatPlanSummary } from './summary.ts'
 import { flattenPart, type Gate, type Lane, type LanePart, type RollingPart, type Stage } from './types.ts'
 
 /** @param isVerbose adds each check with its time limit, digests, the objects of a backup, and the estimate's basis */
 export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: boolean }): string {
-  const textsShownInSummary = new Set([...(plan.keyNotes ?? []).map(getNoteText), ...(plan.summary?.lines ?? [])])
-  const notesNotInSummary = [...new Set(plan.notes)].filter(note => !textsShownInSummary.has(note))
+  const toText = (note: PlanNote) => String(fromSuggestionValue(note))
+  const textsInSummary = new Set(plan.notes.flatMap(note => (note.topic ? [toText(note), ...(note.items ?? [])] : [])))
+  const otherTexts = new Set(plan.notes.filter(({ report }) => report !== 'only').map(toText))
   return [
     ...formatPlanSummary(plan),
     ...plan.stages.flatMap((stage, stageIndex) => stageLines(stage, stageIndex + 1, isVerbose)),
@@ -27,7 +28,7 @@ export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: 
     ),
     ...section(
       'Notes',
-      notesNotInSummary.map(note => String(parseStoredSuggestion(note))),
+      [...otherTexts].filter(text => !textsInSummary.has(text)),
     ),
     ...section('Time', isVerbose ? describePlanEstimate(plan)?.detailLines : []),
   ].join('\n')

@@ -1,10 +1,10 @@
 // The types of a plan: plain data, printed, journaled whole, and executed exactly.
 
 import { z } from 'zod'
-import { type CommandSuggestion, parseStoredSuggestion } from '../base/text/suggestion.ts'
+import { type CommandSuggestion, fromSuggestionValue } from '../base/text/suggestion.ts'
 import { parseKafkaBrokers } from './kafka-brokers.ts'
 import { lossSchema } from './losses.ts'
-import type { KeyNote } from './notes.ts'
+import type { PlanNote } from './notes.ts'
 import type { RunbookName, StoredRunbookName } from './runbooks.ts'
 import {
   appIdSchema,
@@ -259,16 +259,10 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly title: string
   /** The text that the operator must type to confirm, if the cluster's name is not specific enough. */
   readonly confirmWith?: string
-  /** The key facts for deciding whether to run the plan, shown before the stages. */
-  readonly summary?: { readonly title: string; readonly lines: readonly string[] }
   /** Time estimates, for display only. */
   readonly estimates?: readonly RollingTimeEstimate[]
   /** Notes for the operator, such as expected fail-overs, the point of no return, and what will be lost. */
-  readonly notes: readonly string[]
-  /** The notes and lines of `summary` that the printed plan begins with, each with its row. */
-  readonly keyNotes?: readonly KeyNote[]
-  /** The notes that the final report repeats, such as data that a backup leaves out. */
-  readonly reportNotes?: readonly string[]
+  readonly notes: readonly PlanNote[]
   readonly accepted: readonly Acceptance[]
   /** The program of each hook that the run executes. Its command is read from the cluster file: no plan can bring one. */
   readonly hooks?: { readonly [H in HookName]?: string }
@@ -319,7 +313,12 @@ export const listChecks = <C extends CheckData>(plan: Pick<Plan<ActionData, C>, 
     .flatMap(flattenPart)
     .flatMap(part => (part.kind === 'gate' ? [part.check] : []))
 
-export const storedSuggestionSchema = z.string().transform(parseStoredSuggestion)
+export const suggestionValueSchema = z.object({
+  text: z.string(),
+  args: z.array(z.string()).exactOptional(),
+  abandonsRun: z.literal(true).exactOptional(),
+})
+export const storedSuggestionSchema = suggestionValueSchema.transform(fromSuggestionValue)
 
 const verdictFieldsSchema = z.object({
   well: z.boolean(),

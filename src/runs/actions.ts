@@ -5,14 +5,16 @@ import { withRecordingOfBackupRemoval } from '../backup/copy/remove.ts'
 import { getExportsById } from '../base/exports-by-id.ts'
 import type { ActionHandler, ClusterContext } from '../cluster/context/cluster-context.ts'
 import { recordNodeFacts } from '../cluster/discovery/node-records.ts'
-import type { ActionHandlerMap } from '../engine/ports.ts'
+import type { ActionHandlerMap, StepResult } from '../engine/ports.ts'
 import { retryOnDeploymentLimit } from '../operations/apps/deploy/deployment-limit.ts'
 import { addSdkPlanStateToStallErrors } from '../operations/frameworks/plans-complete-gate.ts'
 import { type Action, getActionTraits } from '../plan/actions.ts'
 import * as code from './action-files.ts'
 
+type AnyHandler = ActionHandler<Action['do'], string | StepResult>
+
 /** Records the facts of an action's nodes before it takes their services down. */
-export const withNodeFactsRecorded = (handler: ActionHandler<Action['do']>): ActionHandler<Action['do']> => ({
+export const withNodeFactsRecorded = (handler: AnyHandler): AnyHandler => ({
   ...handler,
   async perform(action, ctx, stepContext) {
     const nodes = 'masters' in action ? action.masters : 'node' in action ? [action.node] : []

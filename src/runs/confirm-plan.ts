@@ -17,10 +17,10 @@ export async function confirmPlan(
   confirmFlag: string | undefined,
   warnings: readonly string[] = [],
 ): Promise<void> {
-  const { confirmWith: textToType, cluster, summary } = plan
+  const { confirmWith: textToType, cluster, notes } = plan
   if (textToType !== undefined && confirmFlag === cluster.name)
     throw refusedError(
-      `${summary?.title}: ${summary?.lines.join('; ')}.`,
+      notes.flatMap(({ text, items }) => (items ? `${text}: ${items.join('; ')}.` : [])).join(' '),
       suggest`if you mean that:  --confirm ${textToType}`,
     ).withMissingFlags({ name: 'confirm', value: textToType })
   await confirmByTypingName(

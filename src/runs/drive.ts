@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path'
 import { isVerbose, runAndLogOperation } from '../base/debug-log.ts'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import { startDebugLogFile } from '../base/files/debug-log-file.ts'
-import { suggest } from '../base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 import { canRedrawTerminal, writeStderr } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
@@ -51,7 +51,7 @@ export interface RunResult {
   readonly outcome: RunOutcome
   readonly state: RunState
   /** What its steps and gates have warned of, in this process. */
-  readonly warnings?: readonly string[]
+  readonly warnings?: readonly Suggestion[]
   /** Set if the run had already ended, and only its lock had to be released. */
   readonly onlyReleased?: true
   /** True if the process got SIGTERM or SIGHUP, as opposed to Ctrl-C. */
@@ -73,7 +73,7 @@ export async function executeRunAndReleaseLock(
   const restoreWaitIndicator = flags.quiet && !canRedrawTerminal(process.stderr) ? undefined : hideWaitIndicator()
   const closeDebugLog = startDebugLogFile(dirname(journal.path))
   let renderer: RunRenderer | undefined
-  const warnings = new Set<string>()
+  const warnings = new Map<string, Suggestion>()
   const runAndRender = async (): Promise<RunOutcome> => {
     const until = getWindowEnd(journal, flags.until)
     if (until !== undefined && !flags.quiet && flags.progress !== 'jsonl')
@@ -83,7 +83,8 @@ export async function executeRunAndReleaseLock(
     const displayPorts = createEnginePorts(ctx, journal, lock.handle, interrupts, renderer)
     const emit: typeof displayPorts.emit = event => {
       const warning = findWarning(event)
-      if (warning !== undefined) warnings.add(warning)
+      if (warning !== undefined && !('isGap' in event))
+        warnings.set(warning, event.event === 'said' ? event.text : warning)
       displayPorts.emit(event)
     }
     const ports = withWindow({ ...displayPorts, emit }, journal, until)
@@ -112,7 +113,7 @@ export async function executeRunAndReleaseLock(
       run: runState.run,
       outcome,
       state: runState,
-      warnings: [...warnings],
+      warnings: [...warnings.values()],
       wasTerminated: interrupts.reason !== undefined,
     }
   } finally {

@@ -123,7 +123,7 @@ function applySavedLimits(savedPlan: ApprovedPlan, freshPlan: DcosPlan): DcosPla
     ...limitZnodeDeletionsToSavedPlan(savedPlan, freshPlan),
     ...(savedPlan.until && { until: savedPlan.until }),
   }
-  const note = describeUncompared(savedPlan, freshPlan)
+  const note = describeUncompared(savedPlan)
   return note === undefined ? plan : addReportNote(plan, note)
 }
 

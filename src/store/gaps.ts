@@ -14,9 +14,6 @@ export const apiBackupLacksContainerAndTtlNote: ComponentAbsentFromBackup = {
   why: "ZooKeeper's API shows them like persistent ones",
 }
 
-/** Begins the line by which a step announces a gap. */
-export const gapWarningPrefix = 'not included: '
-
 /**
  * Why a backup lacks something. `not-needed`: the cluster has no such thing, or it can be generated. `not-asked-for`:
  * the cluster file or `--way` excluded it.

@@ -6,6 +6,7 @@ import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { sortJsonKeys } from '../base/same-json.ts'
 import { sha256Hex } from './bytes.ts'
 import { type ObjectContent, type ObjectContentOfKind, objectContentSchema } from './content.ts'
+import { migrateManifest } from './migrate-manifest.ts'
 
 /** The size limit for a manifest. A real one has 10 KB with three masters, and 15 KB with nine. */
 export const maxManifestBytes = 1024 * 1024
@@ -163,13 +164,14 @@ export function parseManifest(manifestBytes: Uint8Array): Manifest {
     throw new ManifestError('its bytes do not have the digest that its last line says: it is damaged or was cut off')
   }
   const jsonText = `${new TextDecoder('utf-8', { fatal: true }).decode(bytesBeforeDigest).trimEnd().slice(0, -1)}}`
-  const parseResult = manifestSchema.safeParse(JSON.parse(jsonText))
+  const parseResult = manifestSchema.safeParse(migrateManifest(JSON.parse(jsonText)))
   if (!parseResult.success)
     throw new ManifestError(
       `it is whole, but not a manifest of version 1: ${withoutLineBreaks(z.prettifyError(parseResult.error))}`,
     )
-  storedBytesByManifest.set(parseResult.data, Buffer.from(manifestBytes))
-  return parseResult.data
+  const manifest = parseResult.data
+  storedBytesByManifest.set(manifest, Buffer.from(manifestBytes))
+  return manifest
 }
 
 function lastLines(manifestSha256: string): string {

@@ -121,7 +121,10 @@ const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
   ['src/formats/', ['src/base/shell/', 'node:', 'zod', 'tar-stream', 'croner', 'yaml']],
   ['src/plan/', ['zod', 'src/base/line-breaks.ts', 'src/base/same-json.ts', ...pureText]],
   ['runbooks/', ['src/plan/', ...pureText]],
-  ['src/engine/', ['src/plan/', 'src/base/errors.ts', 'src/base/text/suggestion.ts', 'node:', 'zod']],
+  [
+    'src/engine/',
+    ['src/plan/', 'src/base/errors.ts', 'src/base/same-json.ts', 'src/base/text/suggestion.ts', 'node:', 'zod'],
+  ],
   [
     'src/cli/progress/',
     ['src/plan/', 'src/engine/', 'src/base/errors.ts', 'src/base/debug-log.ts', 'src/base/text/', 'node:', 'listr2'],

@@ -421,7 +421,7 @@ export const everyPart: DcosPlan = {
   onFailure: 'pause',
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
   title: 'Everything at once',
-  notes: ['A note.'],
+  notes: [{ text: 'A note.' }],
   accepted: [{ what: 'undocumented-path', by: 'ann', reason: 'tried in the lab' }],
   stages: [
     stage(

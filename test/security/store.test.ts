@@ -36,6 +36,7 @@ import { circumstances } from '../unit/store/sample-backup.ts'
 import { fakeMarathon, withServices } from '../utils/fake-apps.ts'
 import { fakeContext } from '../utils/fake-world.ts'
 import { notInstalled, unless } from '../utils/needs.ts'
+import { noteTexts } from '../utils/plan-notes.ts'
 import { scratch } from '../utils/scratch.ts'
 import { ownKey, strangersKey } from '../utils/signing.ts'
 
@@ -251,7 +252,7 @@ describe('prune', () => {
   const now = new Date('2026-11-25T12:00:00Z')
   const removed = async (ctx: Awaited<ReturnType<typeof orchard>>['ctx']) => {
     const { plan } = await planPrune(ctx, now)
-    return { notes: plan.notes.join('\n'), steps: plan.stages.flatMap(({ parts }) => parts.map(({ id }) => id)) }
+    return { notes: noteTexts(plan).join('\n'), steps: plan.stages.flatMap(({ parts }) => parts.map(({ id }) => id)) }
   }
 
   test.each(['nobody', strangersKey] as const)(

@@ -33,6 +33,7 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hasDivergedMembers } from '../../plan/facts/member-comparison.ts'
 import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import { addNotes } from '../../plan/notes.ts'
 import { withExtent } from '../../plan/risks.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import { getBackupStrategyForClusterKind } from './backup-strategy.ts'
@@ -96,7 +97,7 @@ export async function planBackupByMethod(
     // The ZooKeeper members have different data, so stop none of them: while a member of the majority is down, a member
     // with different data could become the leader.
     const plan = buildOnlineBackupPlan(facts, { ...options, method: 'files', comparison }, timing.cluster)
-    return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
+    return addNotes(plan, ['No master is stopped while they disagree, in spite of --way stopped.'])
   }
   const strategy = getBackupStrategyForClusterKind(ctx)
   const method = flags.way === 'api' ? 'api' : strategy.defaultMethod

@@ -12,6 +12,7 @@ import type { WaitingCallback } from '../../cluster/discovery/discover-in-outage
 import { refuseWhileRecoveryIsUnfinished } from '../../cluster/discovery/held-masters.ts'
 import { describePlainMesos } from '../../cluster/discovery/plain-mesos.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { toPlanNotes } from '../../plan/notes.ts'
 import { withExtent } from '../../plan/risks.ts'
 import { lossRiskName } from '../../store/loss.ts'
 import { type BackupMethodFlags, planBackupByMethod } from './backup-method.ts'
@@ -52,7 +53,10 @@ export async function planBackup(
   if (changedSettings) warn(formatChangedSettings(changedSettings), { next: changedSettings.suggestions })
   return addSigningKeyNoteToPlan(ctx, {
     ...backupPlan,
-    notes: [...backupPlan.notes, ...describePlainMesos(ctx.setupAtLogin), ...(lossAccepted ? [acceptedLossNote] : [])],
+    notes: [
+      ...backupPlan.notes,
+      ...toPlanNotes([...describePlainMesos(ctx.setupAtLogin), ...(lossAccepted ? [acceptedLossNote] : [])]),
+    ],
     accepted: [
       ...backupPlan.accepted,
       ...(lossAccepted ? [withExtent({ what: lossRiskName, ...lossAccepted }, { extent: 'unknown' })] : []),

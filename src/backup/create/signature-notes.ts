@@ -3,11 +3,12 @@
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { formatSshPublicKey, sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addNotes } from '../../plan/notes.ts'
 import { parseSigner } from '../../store/signed.ts'
 
 export async function addSigningKeyNoteToPlan(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
   const signingKeyNote = await signatureNote(ctx)
-  return signingKeyNote === undefined ? plan : { ...plan, notes: [...plan.notes, signingKeyNote] }
+  return signingKeyNote === undefined ? plan : addNotes(plan, [signingKeyNote])
 }
 
 /** Returns the plan's note about the signing key, or undefined if none is needed. */

@@ -7,7 +7,6 @@ import { planZookeeperBackupObject } from '../../../runbooks/backup.ts'
 import { errorMessage, OperationError, truncateMessage } from '../../base/errors.ts'
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { formatBytes } from '../../base/text/format.ts'
-import { toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { dcosctlVersion } from '../../base/version.ts'
 import { ScriptFailedError } from '../../clients/ssh/errors.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -26,7 +25,7 @@ import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
 import { formatIncompleteFiles } from '../../plan/facts/member-comparison.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
 import { type BackupWriter, createBackupWriter, type LossFields } from '../../store/backup-writer.ts'
-import { apiBackupLacksContainerAndTtlNote, gapWarningPrefix } from '../../store/gaps.ts'
+import { apiBackupLacksContainerAndTtlNote } from '../../store/gaps.ts'
 import { describeLosses, findLosses, measureBackup, shrinkLimit } from '../../store/loss.ts'
 import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
@@ -84,13 +83,13 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
           if (incomplete.length === 0 || signal.aborted || error instanceof StoreError) throw error
           const gap = { what: "ZooKeeper's files", why: formatIncompleteFiles(incomplete) }
           omittedComponents.push(gap, apiBackupLacksContainerAndTtlNote)
-          log(`${gapWarningPrefix}${gap.what}: ${gap.why}`, 'warning')
+          log(`not included: ${gap.what}: ${gap.why}`, 'gap')
           return copy(planZookeeperBackupObject('api', { from: object.from, orElse: object.orElse ?? [] }))
         })
       for await (const copiedOrAbsent of copyInOrder(objects, copyOrReadThroughApi)) {
         if ('why' in copiedOrAbsent) {
           omittedComponents.push(copiedOrAbsent)
-          log(`${gapWarningPrefix}${copiedOrAbsent.what}: ${copiedOrAbsent.why}`, 'warning')
+          log(`not included: ${copiedOrAbsent.what}: ${copiedOrAbsent.why}`, 'gap')
           continue
         }
         copiedObjects.push(copiedOrAbsent)
@@ -100,8 +99,7 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         const logProblems = hasObjectKind(copiedOrAbsent, 'replicated-logs')
           ? describeReplicatedLogProblems(copied)
           : []
-        for (const warning of [...listObjectWarnings(copied), ...logProblems])
-          log(toStoredSuggestion(warning), 'warning')
+        for (const warning of [...listObjectWarnings(copied), ...logProblems]) log(warning, 'warning')
       }
       const verdict = await compare(copiedObjects, lossAccepted)
       // `dcosctl backup` fails for it afterwards. Another run goes on.

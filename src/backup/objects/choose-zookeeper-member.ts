@@ -1,7 +1,8 @@
 // Chooses the member that ZooKeeper is copied from: one with the data of the majority in its files, which has caught up.
 
 import { OperationError } from '../../base/errors.ts'
-import { prefixSuggestion, toStoredSuggestion } from '../../base/text/suggestion.ts'
+import type { Json } from '../../base/same-json.ts'
+import { prefixSuggestion, toSuggestionValue } from '../../base/text/suggestion.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { compareMembersZnodeByZnode, compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
@@ -25,7 +26,11 @@ export interface ZookeeperMemberToCopyFrom {
   /** Its answer in the comparison, if that was the last thing to happen. */
   readonly sample?: ZnodeCountSample | undefined
   /** Fields to add to the object's content in the manifest. */
-  readonly marks: { readonly noMajority?: true; readonly oddMembers?: NodeName[]; readonly warnings?: string[] }
+  readonly marks: {
+    readonly noMajority?: true
+    readonly oddMembers?: NodeName[]
+    readonly warnings?: Json[]
+  }
 }
 
 /** The members whose copy was no good. Each has a reason if its files don't make the tree that it serves. */
@@ -69,7 +74,7 @@ export async function chooseZookeeperMemberToCopyFrom(
     throw new NoCompleteFilesError(problem)
   const advice = prefixSuggestion(readsFiles ? `${problem}; ` : '', suggestRewritingFiles(incomplete, leader))
   const { warnings = [] }: ZookeeperMemberToCopyFrom['marks'] = chosen.marks
-  return { ...chosen, marks: { ...chosen.marks, warnings: [...warnings, toStoredSuggestion(advice)] } }
+  return { ...chosen, marks: { ...chosen.marks, warnings: [...warnings, toSuggestionValue(advice)] } }
 }
 
 async function chooseByComparison(
@@ -99,7 +104,7 @@ async function chooseByComparison(
   const isFromMajority = compared.hasMajority && compared.groups[0]?.includes(from)
   const oddMembers = [...findDivergedMembers(compared)]
   const disagreement = `ZooKeeper's members disagree: ${formatDisagreement(compared)}; `
-  const warnings = [toStoredSuggestion(prefixSuggestion(disagreement, suggestDisagreementFix(compared, leader)))]
+  const warnings = [toSuggestionValue(prefixSuggestion(disagreement, suggestDisagreementFix(compared, leader)))]
   return {
     from,
     leader,

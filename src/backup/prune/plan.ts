@@ -4,7 +4,7 @@ import { buildPruneBackupsPlan } from '../../../runbooks/prune.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatBytes, formatShortList } from '../../base/text/format.ts'
-import { parseStoredSuggestion, suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
+import { fromSuggestionValue, type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatAge, parseDuration } from '../../cluster/config/duration.ts'
@@ -139,7 +139,7 @@ async function respectObjectLocks(
   }
 }
 
-function notesOnKept(listing: BackupListing, now: Date): readonly string[] {
+function notesOnKept(listing: BackupListing, now: Date): readonly Suggestion[] {
   const { assessed, foreign } = listing
   const backupProblems = assessed
     .filter(backup => !followsRules(backup))
@@ -149,24 +149,24 @@ function notesOnKept(listing: BackupListing, now: Date): readonly string[] {
   const areFlawedSuperseded =
     newestGoodBackup &&
     assessed.every(backup => !isFlawedButRestorable(backup) || compareBackupsOldestFirst(newestGoodBackup, backup) > 0)
-  const notes = omitFalse(
+  const notes = omitFalse<Suggestion>(
     ...backupProblems.map(
       ({ backup: backupName, kind: problemKind, why: whyIgnored }) =>
         `${backupName} is ${problemKind === 'damaged' ? 'damaged. It is ' : ''}kept, and the rules ignore it: ${whyIgnored}`,
     ),
-    ...suggestTrustingSigners(listing).map(toStoredSuggestion),
+    ...suggestTrustingSigners(listing),
     backupProblems.some(({ kind }) => kind === 'untrusted') &&
-      "If one of them is yours, sign it (--all signs all that have no signature):  dcosctl backup sign NAME --reason '…'",
+      suggest`If one of them is yours, sign it (--all signs all that have no signature):  dcosctl backup sign NAME --reason '…'`,
     backupProblems.length > 0 &&
       (areFlawedSuperseded
-        ? "When you no longer need one of them, delete it:  dcosctl backup remove NAME --reason '…'"
-        : 'Delete none of them before you have a newer good backup:  dcosctl backup'),
+        ? suggest`When you no longer need one of them, delete it:  dcosctl backup remove NAME --reason '…'`
+        : suggest`Delete none of them before you have a newer good backup:  dcosctl backup`),
     backupProblems.some(({ kind }) => kind === 'dated-in-future') &&
-      'Compare the clocks of this host and the store:  timedatectl',
+      suggest`Compare the clocks of this host and the store:  timedatectl`,
     ...foreign.map(({ backup, clusterId }) => `${backup} is kept: it belongs to cluster ${clusterId}`),
-    ...describeBackupsKeptInDoubt(listing, now).map(toStoredSuggestion),
+    ...describeBackupsKeptInDoubt(listing, now),
   )
-  return notes.filter((note, index) => notes.lastIndexOf(note) === index)
+  return uniqueSuggestions(notes.toReversed()).toReversed()
 }
 
 export function formatPruneTable({ plan, decisions, takenAt, clockDependentBackups }: PrunePlan, now: Date): string {
@@ -177,8 +177,8 @@ export function formatPruneTable({ plan, decisions, takenAt, clockDependentBacku
     clockDependentBackups.has(backupName) ? `${because}; only if the store's clock agrees` : because,
   ])
   const leftoverTitles = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
-  const footerLines = [...leftoverTitles, ...plan.notes.map(parseStoredSuggestion)].flatMap(footerNote =>
-    wrapReportLine(typeof footerNote === 'string' ? `${footerNote}.` : footerNote),
+  const footerLines = [...leftoverTitles, ...plan.notes.filter(({ topic }) => !topic).map(fromSuggestionValue)].flatMap(
+    footerNote => wrapReportLine(typeof footerNote === 'string' ? `${footerNote}.` : footerNote),
   )
   const headline = `${plan.title}: ${clockDependentBackups.size > 0 ? 'up to ' : ''}${tableRows.filter(([keepOrDelete]) => keepOrDelete === 'delete').length} of ${tableRows.length} will be deleted.`
   return [

@@ -3,7 +3,6 @@
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
 import {
-  parseStoredSuggestion,
   type ShellCommand,
   type Suggestion,
   shell,
@@ -11,6 +10,7 @@ import {
   toSingleLineSuggestion,
 } from '../../base/text/suggestion.ts'
 import { selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
+import { storedSuggestionSchema } from '../../plan/types.ts'
 import type { BackupAssessment, ManifestWithIntegrityInfo, RestoreVerdicts } from '../../store/assessment.ts'
 import { describeLosses } from '../../store/loss.ts'
 import type { BackupObject, Manifest } from '../../store/manifest.ts'
@@ -149,7 +149,7 @@ export const listObjectWarnings = ({
         ]
       : []),
     ...('warnings' in content && Array.isArray(content.warnings) ? content.warnings : []).map(warning =>
-      toSingleLineSuggestion(parseStoredSuggestion(String(warning))),
+      toSingleLineSuggestion(storedSuggestionSchema.safeParse(warning).data ?? String(warning)),
     ),
   ])
 

@@ -36,7 +36,7 @@ export class CommandSuggestion {
     return `${this.text}  ${addOperatorFlags(this.command)}`
   }
 
-  /** The string in JSON and in stored files. It has no `--config`, since it may be read on another host. */
+  /** The string in JSON output. It has no `--config`, since it may be read on another host. */
   toJSON(): string {
     return `${this.text}  ${this.command}`
   }
@@ -84,14 +84,26 @@ export function suggest(literals: readonly string[], ...values: readonly Command
   return new CommandSuggestion(leadInParts.join('') + leadInEnd, command)
 }
 
-/** Reads a suggestion from a journal, a plan or a status file, which store it as one string. */
-export function parseStoredSuggestion(storedText: string): Suggestion {
-  const [, leadInText, commandLine] = /^(.*?[:?]) {2}(\S.*)$/.exec(storedText) ?? []
-  if (leadInText === undefined || commandLine === undefined) return storedText
-  const parsed = new CommandSuggestion(leadInText, splitCommand(commandLine), leadInText.startsWith(abandonPrefix))
-  return parsed.toJSON() === storedText ? parsed : storedText
+/** A suggestion as journals, plans and manifests store it. */
+export interface SuggestionValue {
+  readonly text: string
+  readonly args?: readonly string[]
+  readonly abandonsRun?: true
 }
 
+export const toSuggestionValue = (suggestion: Suggestion): { text: string; args?: string[]; abandonsRun?: true } =>
+  typeof suggestion === 'string'
+    ? { text: suggestion }
+    : {
+        text: suggestion.text,
+        args: [...suggestion.command.args],
+        ...(suggestion.abandonsRun && { abandonsRun: true }),
+      }
+
+export const fromSuggestionValue = ({ text, args, abandonsRun }: SuggestionValue): Suggestion =>
+  args ? new CommandSuggestion(text, new ShellCommand(args), abandonsRun) : text
+
+/** Returns the text without the operator's flags. Nothing parses it again. */
 export const toStoredSuggestion = (suggestion: Suggestion): string =>
   typeof suggestion === 'string' ? suggestion : suggestion.toJSON()
 

@@ -82,7 +82,7 @@ export function describeRunEvent(
     case 'run-abandoned':
       return toRunLevelDescription(`! abandoned by ${event.by}: ${event.reason}`)
     case 'said':
-      return at(event.part, () => `    ${stripNode(event.part, event.text)}`)
+      return at(event.part, () => `    ${stripNode(event.part, String(event.text))}`)
     case 'waiting':
       return at(event.part, () => `    ${event.text}`)
     case 'stopping':

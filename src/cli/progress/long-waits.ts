@@ -63,7 +63,7 @@ export function withLongWaitNotices(renderer: RunRenderer, writeText: WriteText,
         break
       case 'said': {
         const stepWait = waitsByNode.get(node)?.get(event.part)
-        if (stepWait) stepWait.latestStatus = event.text
+        if (stepWait) stepWait.latestStatus = String(event.text)
         break
       }
       case 'gate-asked':

@@ -89,7 +89,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
       switch (event.event) {
         case 'said':
           recordCurrentPart(event.part)
-          statusByPart.set(event.part, { text: event.text, reportedAtMs: eventMs })
+          statusByPart.set(event.part, { text: String(event.text), reportedAtMs: eventMs })
           return
         case 'gate-asked': {
           recordCurrentPart(event.part)
@@ -99,7 +99,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
           return
         }
         case 'waiting':
-          statusByPart.set(event.part, { text: event.text, reportedAtMs: eventMs })
+          statusByPart.set(event.part, { text: String(event.text), reportedAtMs: eventMs })
           return
         case 'stopping':
           stopRequestedMessage = event.text

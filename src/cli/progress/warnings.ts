@@ -13,7 +13,7 @@ export function findWarning(event: TimestampedRunEvent): string | undefined {
     case 'brought-back':
       return `started again: ${event.evidence}`
     case 'said':
-      return event.isWarning ? event.text : undefined
+      return event.isWarning ? String(event.text) : undefined
     default:
       return undefined
   }

@@ -196,4 +196,4 @@ async function queryExhibitorOverTls(
 }
 
 /** The code that carries out one kind of step. */
-export type ActionHandler<D extends Action['do']> = EngineActionHandler<ActionOf<D>, ClusterContext>
+export type ActionHandler<D extends Action['do'], R = string> = EngineActionHandler<ActionOf<D>, ClusterContext, R>

@@ -14,7 +14,7 @@ import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchVolumes, readLiveSchedulerZnodes, withWholeFolders } from '../../cluster/discovery/volumes.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { toLoss, volumesLoss } from '../../plan/losses.ts'
-import { addNotes, lossNote, uncomparedLossNote, wayBackNote } from '../../plan/notes.ts'
+import { addNotes, alsoInReport, lossNote, uncomparedLossNote, wayBackNote } from '../../plan/notes.ts'
 import { listActions, type NodeName } from '../../plan/types.ts'
 import { toSingleLine } from '../../plan/values.ts'
 
@@ -31,8 +31,7 @@ async function addListing(plan: DcosPlan, heading: string, owners: string, listi
   if (gap !== undefined) lines.push(toSingleLine(`- Those of ${owners} could not all be listed: ${gap}`))
   if (lines.length === 0) return plan
   const loss = toLoss(volumesLoss, gap === undefined ? volumes.map(({ id }) => id) : 'unknown')
-  const noted = addNotes(plan, [lossNote(heading, [loss]), ...lines.map(uncomparedLossNote)])
-  return { ...noted, reportNotes: [...(plan.reportNotes ?? []), heading, ...lines] }
+  return addNotes(plan, [lossNote(heading, [loss]), ...lines.map(uncomparedLossNote)].map(alsoInReport))
 }
 
 /** @param deletedIds by default those that the plan's steps remove */

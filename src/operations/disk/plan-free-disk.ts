@@ -7,7 +7,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { addReportNote, lossNote, type Note } from '../../plan/notes.ts'
+import { addReportNote, type Note, uncomparedLossNote } from '../../plan/notes.ts'
 import { type DiskMeasurements, getDiskPruneLimits } from './measure-disks.ts'
 import { isDeletableKindOnMount, maxDeletableItemsPerKind, type NodeDisksAndDeletableItems } from './node-disks.ts'
 
@@ -46,10 +46,11 @@ export function planFreeDisk(
     nodes: plannedNodes,
     mayLackZookeeper: mountFilter !== undefined && willDeleteKind('zookeeper'),
     notes: omitFalse<Note>(
-      lossNote('Only what is listed here is deleted, and only if it is still unused and unchanged by then.'),
+      uncomparedLossNote('Only what is listed here is deleted, and only if it is still unused and unchanged by then.'),
       willDeleteKind('images') &&
         'Docker downloads an image again when a task needs it. Layers that images share are counted more than once.',
-      willDeleteKind('sandboxes') && lossNote('Sandboxes contain the output of finished tasks. No backup contains it.'),
+      willDeleteKind('sandboxes') &&
+        uncomparedLossNote('Sandboxes contain the output of finished tasks. No backup contains it.'),
       willDeleteKind('packages') &&
         `The active packages, those of the version before, and all from the last ${diskConfig.packagesAfter} are kept.`,
       willDeleteKind('journal') && `The journal of the last ${diskConfig.journalAfter} is kept.`,

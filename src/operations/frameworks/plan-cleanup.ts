@@ -5,7 +5,6 @@ import { buildFrameworkCleanupPlan, type FrameworkToCleanUp } from '../../../run
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format.ts'
-import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
@@ -23,7 +22,7 @@ import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../../plan/facts/facts.ts'
 import { znodeDeletionLoss } from '../../plan/losses.ts'
-import { addReportNote, lossNote, type Note, wayBackNote } from '../../plan/notes.ts'
+import { addReportNote, lossNote, type Note, uncomparedLossNote, warningNote, wayBackNote } from '../../plan/notes.ts'
 import { withExtent } from '../../plan/risks.ts'
 import { chooseReservations } from './choose-reservations.ts'
 import { type DiscoveredFrameworks, discoverFrameworks } from './discover-frameworks.ts'
@@ -203,17 +202,20 @@ function buildNotes({ name, state, znodes }: RemovableFramework, freed: readonly
   const inferredRoles = [...new Set(freed.flatMap(({ role, isOwnerInferred }) => (isOwnerInferred ? role : [])))]
   return omitFalse<Note>(
     volumes.length > 0 &&
-      lossNote(`The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`),
+      uncomparedLossNote(
+        `The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`,
+      ),
     ...(znodes
       ? [
           lossNote(`${znodes.path} is deleted.`, [znodeDeletionLoss(znodes.znodes, znodes.newestCzxid)]),
           wayBackNote(`The backup that is taken first contains its znodes (${formatServiceZnodeSummary(znodes)}).`),
-          wayBackNote(`To get them back:  dcosctl restore BACKUP --only ${shellQuoteIfNeeded(`path:${znodes.path}`)}`),
+          wayBackNote(suggest`To get them back:  dcosctl restore BACKUP --only ${`path:${znodes.path}`}`),
         ]
       : []),
     state !== 'removed' &&
-      lossNote(
+      warningNote(
         `Mesos can't tell whether ${name} was removed for good. If its scheduler comes back, it has lost everything.`,
+        'a scheduler that may come back',
       ),
     inferredRoles.length > 0 &&
       `No label says that ${name} made all reservations in the role ${inferredRoles.join(', ')}. They are freed because no other framework is known there.`,

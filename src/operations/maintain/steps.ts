@@ -41,7 +41,7 @@ export const runCommandHandler: ActionHandler<'run-command'> = {
     if (!zookeeperUnitName && !(await hasScriptStarted(ctx, node, stepContext)))
       await noteCommandStart(ctx, node, stepContext)
     const script = withVariables(runCommandScript, { ...getCommandVariables(action), unit: zookeeperUnitName })
-    const log: StepContext['log'] = (outputLine, logLevel) => stepContext.log(maskSecrets(outputLine), logLevel)
+    const log: StepContext['log'] = (outputLine, logLevel) => stepContext.log(maskSecrets(String(outputLine)), logLevel)
     const result = await runOrReattachNodeScript(ctx, { node, script, label: 'command' }, { ...stepContext, log })
     if (result.state === 'ended' && result.exit === 0) return 'the command has ended with exit 0'
     // The script's own last line only repeats the exit code.

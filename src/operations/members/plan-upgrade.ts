@@ -19,7 +19,7 @@ import { anonymousVolumesRisk } from '../../cluster/ensemble/container/refusals.
 import { type ProgramSwitch, programSwitchSchema } from '../../plan/actions/member.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { changeNote, getNoteText, type Note, wayBackNote } from '../../plan/notes.ts'
+import { changeNote, getNoteText, type Note, toPlanNotes, wayBackNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { getReleaseFolderName, loadArchive } from './archive.ts'
@@ -116,9 +116,9 @@ async function gatherOptions(
     warnings:
       'archive' in upgradeRequest
         ? mergeByMember(serversToUpgrade, server => warnOfOldFolderInUse(ctx, server, to)).map(getNoteText)
-        : omitFalse(
+        : omitFalse<Note>(
             upToDateNodes.length > 0 &&
-              `Your command is not run on ${formatFullList(upToDateNodes)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${upToDateNodes.length === inspectedServers.length ? '--members' : upToDateNodes.join(' ')} --install-command '…' --reason '…'`,
+              suggest`Your command is not run on ${formatFullList(upToDateNodes)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${upToDateNodes.length === inspectedServers.length ? '--members' : upToDateNodes} --install-command '…' --reason '…'`,
           ),
     requiredKib: Math.max(...inspectedServers.map(({ largestSnapshotKib }) => largestSnapshotKib)),
     notes: omitFalse(
@@ -156,11 +156,9 @@ function mergeByMember(
   listNotesForServer: (server: InspectedServer) => readonly Note[],
 ): readonly Note[] {
   const memberNotes = servers.flatMap(server => listNotesForServer(server).map(note => ({ note, node: server.node })))
-  return [...Map.groupBy(memberNotes, ({ note }) => getNoteText(note))].map(([noteText, group]) => {
-    const mergedText =
-      group.length === servers.length ? noteText : `On ${formatFullList(group.map(({ node }) => node))}: ${noteText}`
-    const firstNote = group[0]?.note
-    return typeof firstNote === 'object' ? { ...firstNote, text: mergedText } : mergedText
+  return [...Map.groupBy(memberNotes, ({ note }) => getNoteText(note)).values()].flatMap(group => {
+    const prefix = group.length === servers.length ? '' : `On ${formatFullList(group.map(({ node }) => node))}: `
+    return toPlanNotes(group.slice(0, 1).map(({ note }) => note)).map(note => ({ ...note, text: prefix + note.text }))
   })
 }
 

@@ -80,7 +80,10 @@ export async function runMaskedScript(
   stepContext: StepContext,
   mask = (line: string): string => line,
 ): Promise<void> {
-  const ended = await runOrReattachNodeScript(ctx, job, { ...stepContext, log: line => stepContext.log(mask(line)) })
+  const ended = await runOrReattachNodeScript(ctx, job, {
+    ...stepContext,
+    log: line => stepContext.log(mask(String(line))),
+  })
   if (ended.state === 'ended' && ended.exit === 0) return
   if (ended.state === 'lost')
     throw new OperationError(`${ended.reason}, so ZooKeeper may be down on ${job.node}. A resume repeats the step`)

@@ -1,7 +1,7 @@
 // Finds damage in a backup before a recovery reads it, and names backups that would do.
 
 import { refusedError } from '../../base/errors.ts'
-import { shell, suggest, toFlags } from '../../base/text/suggestion.ts'
+import { type Suggestion, shell, suggest, toFlags } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { withExtent } from '../../plan/risks.ts'
 import { type Acceptance, type AcceptedRisk, isAccepted } from '../../plan/types.ts'
@@ -29,7 +29,7 @@ interface CheckOptions extends Pick<RestoreOptions, 'identity'> {
 export interface CheckedBackup {
   /** The names of the damaged objects, which the recovery does without. */
   readonly damaged: ReadonlySet<string>
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Suggestion[]
   readonly accepted: readonly AcceptedRisk[]
 }
 

@@ -1,6 +1,7 @@
 // Says what a recovery brings back, and what it does not. Pure.
 
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import { omitFalse } from '../../plan/builders.ts'
@@ -60,7 +61,7 @@ export function describeMasters(facts: RecoveryFacts, nodesToInstall: readonly N
       `The backup does not list its packages, so only the version of the installer is checked, not its configuration.`,
     nodesNotInBackup.length > 0 && `The backup has no files of ${formatFullList(nodesNotInBackup)}.`,
     skippedFiles.length > 0 &&
-      `Not put back: ${formatShortList(skippedFiles)}. Get them with:  dcosctl backup extract ${backup.name} nodes --to FOLDER`,
+      suggest`Not put back: ${formatShortList(skippedFiles)}. Get them with:  dcosctl backup extract ${backup.name} nodes --to FOLDER`,
     stopNote(
       'DC/OS stops on all masters. Its services stay stopped until their data is back, also on a pause or after a reboot. Agents and their tasks are not stopped.',
     ),

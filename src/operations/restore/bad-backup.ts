@@ -2,7 +2,7 @@
 
 import { describeUnprovenZnodes } from '../../backup/read/unproven-znodes.ts'
 import { DcosctlError, ignoreMissing, refusedError } from '../../base/errors.ts'
-import { suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { suggestInStore } from '../../cluster/context/stores.ts'
@@ -74,7 +74,7 @@ export async function checkBackupRestorable(
   ctx: ClusterContext,
   restoreAttempt: RestoreAttempt,
   manifest: Manifest,
-): Promise<readonly string[]> {
+): Promise<readonly Suggestion[]> {
   const emptyTreeWarning = `${manifest.backup} ${emptyTreeText}. It may have been taken after the loss.`
   if (hasNoZnodeToRestore(manifest) && restoreAttempt.kind === 'zookeeper')
     throw await withRestoreAlternatives(ctx, restoreAttempt, refusedError(emptyTreeWarning), manifest.backup)
@@ -89,15 +89,15 @@ export async function checkBackupRestorable(
   if (lostObjects.length > 0 && lostObjects.length === neededObjectNames.length)
     throw await withRestoreAlternatives(ctx, restoreAttempt, damageError(manifest, lostObjects), manifest.backup)
   const losses = (await findLossesToWarnOf(ctx, backupCatalog, catalogEntry)).filter(loss => !isEmptiedTree(loss))
-  return omitFalse(
+  return omitFalse<Suggestion>(
     isBackupOfEmptyTree(manifest) && emptyTreeWarning,
-    ...losses.map(loss =>
-      toStoredSuggestion(
+    ...losses.map(
+      loss =>
         suggest`Backup ${manifest.backup} is far smaller than an earlier one: it ${describeLosses([loss])}. See what is missing:  dcosctl backup diff ${loss.normal.backup} ${manifest.backup}`,
-      ),
     ),
     catalogEntry.problem?.kind === 'damaged' && `The backup is damaged: ${catalogEntry.problem.why}.`,
-    catalogEntry.misdated !== undefined && 'The time in the name of the backup is wrong. See:  dcosctl backup list',
+    catalogEntry.misdated !== undefined &&
+      suggest`The time in the name of the backup is wrong. See:  dcosctl backup list`,
     (kind === 'zookeeper' || kind === 'path') &&
       lacksZookeeperMajority(manifest) &&
       `The backup ${getRestoreVerdict(catalogEntry, 'path').but ?? 'may lack data'}.`,

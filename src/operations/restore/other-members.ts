@@ -5,6 +5,7 @@ import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { formatChroot } from '../../formats/zookeeper/chroot.ts'
 import { formatConnectionString, formatZookeeperAddress } from '../../formats/zookeeper/connection-string.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addNotesFirst, listNote } from '../../plan/notes.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { getBackupChroot, getEnsembleMembers, parseBackupConnectionString } from '../../store/restorable.ts'
 
@@ -26,16 +27,13 @@ export function withDifferentEnsembleWarning(plan: DcosPlan, manifest: Manifest,
   if (!isBackupFromOtherMembers(manifest, clusterFile)) return plan
   const [backupChroot, chroot] = [getBackupChroot(manifest), getChroot(clusterFile)].map(formatChroot)
   return {
-    ...plan,
-    summary: {
-      title: 'The backup is from other members',
-      lines: [
+    ...addNotesFirst(plan, [
+      listNote('change', 'The backup is from other members', [
         `taken from: ${formatPlace(getEnsembleMembers(manifest), parseBackupConnectionString(manifest)) || 'DC/OS'}`,
         `restored into: ${formatPlace(clusterFile.masters, clusterFile.connect)}`,
         ...(backupChroot === chroot ? [] : [`paths were below ${backupChroot}, and are restored below ${chroot}`]),
-        ...(plan.summary?.lines ?? []),
-      ],
-    },
+      ]),
+    ]),
     // Make the operator confirm with a member's name too: the old and the new ensemble have the same cluster name, so
     // that they share backups.
     confirmWith: `${clusterFile.cluster.name}@${clusterFile.masters[0]?.name}`,

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path'
 import { DcosctlError, refusedError, usageError } from '../../base/errors.ts'
-import { suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import { requireAccepted } from '../../cli/require-accepted.ts'
@@ -13,7 +13,7 @@ import { getContextForOtherCluster, getContextForStore, listCopyStoreNames } fro
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isOnlyShown, type PlanFlags } from '../../plan/expected-plan.ts'
 import { formatManualRebuild } from '../../plan/facts/member-comparison.ts'
-import { addNotes, wayBackNote } from '../../plan/notes.ts'
+import { addNotes, addNotesFirst, onlyInReport, wayBackNote } from '../../plan/notes.ts'
 import { withExtent } from '../../plan/risks.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import { type Acceptance, listSteps, type RestoreMode } from '../../plan/types.ts'
@@ -206,15 +206,14 @@ async function planFromBackup(
     throw await explainRestoreFailure(backupOwnerContext, attempt, backup, error)
   })
   const notRestoredNotes = backupOwnerContext === ctx ? describeWhatIsNotRestored(backup, scope.kind, request) : []
-  const reportNotes = [...(basePlan.reportNotes ?? []), ...notRestoredNotes.map(toStoredSuggestion)]
   const noUndoNote = wayBackNote(
     `dcosctl can't undo this restore. To keep a way back, first run \`dcosctl backup\`, and then name ${backup.backup}, not latest.`,
   )
   const hasNoUndo = !getRunbookTraits(basePlan).keepsZookeeperData && listSteps(basePlan).length > 0
-  const plan = addNotes(
-    { ...basePlan, notes: [...warnings, ...basePlan.notes], ...(reportNotes.length > 0 && { reportNotes }) },
-    hasNoUndo ? [noUndoNote] : [],
-  )
+  const plan = addNotes(addNotesFirst(basePlan, warnings), [
+    ...notRestoredNotes.map(onlyInReport),
+    ...(hasNoUndo ? [noUndoNote] : []),
+  ])
   return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...request, backup: backup.backup } }
 }
 
@@ -253,5 +252,5 @@ async function planRebuildFromOtherMasters(
   const rebuildPlan = await planNodeRebuild(ctx, node, accepted)
   if (backupName === null) return rebuildPlan
   const unusedBackupNote = `The backup you named (${backupName}) is not used: ${node} gets its data from the other ${getMasterOrMemberNoun(ctx)}s.`
-  return { ...rebuildPlan, notes: [unusedBackupNote, ...rebuildPlan.notes] }
+  return addNotesFirst(rebuildPlan, [unusedBackupNote])
 }

@@ -10,6 +10,7 @@ import { listTopLevelZnodes } from '../../cluster/discovery/top-znodes.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import { formatChroot } from '../../formats/zookeeper/chroot.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { addNotes, listNote } from '../../plan/notes.ts'
 import { getBackupChroot } from '../../store/restorable.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
@@ -25,10 +26,9 @@ const withServersShown =
     const plan = await createPlanner(topLevelZnodeNames)(ctx, manifest, options)
     const serverStatusLines = await Promise.all(ctx.file.masters.map(server => describeServer(ctx, server)))
     const summaryRows = [...serverStatusLines, describeTop(formatChroot(getChroot(ctx.file)), topLevelZnodeNames)]
-    return {
-      ...plan,
-      summary: { title: "Make sure that these are the right servers: dcosctl can't identify them", lines: summaryRows },
-    }
+    return addNotes(plan, [
+      listNote('change', "Make sure that these are the right servers: dcosctl can't identify them", summaryRows),
+    ])
   }
 
 /** Plans `--only path:…`. The run creates a missing chroot for its lock, and a merge would then leave it open and empty. */

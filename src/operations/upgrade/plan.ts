@@ -6,7 +6,7 @@ import { buildEarlierBackupNote, hasTwoVersions } from '../../../runbooks/upgrad
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
-import { suggest, toStoredSuggestion } from '../../base/text/suggestion.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
@@ -89,7 +89,7 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, ope
     prepared &&
     compareNamesNaturally(prepared.to, script.to) > 0 &&
     suggest`This script is not that of the bundle which was prepared last. For that one:  dcosctl upgrade --to ${prepared.to} --plan`
-  return addSigningKeyNoteToPlan(ctx, hint ? addReportNote(plan, toStoredSuggestion(hint)) : plan)
+  return addSigningKeyNoteToPlan(ctx, hint ? addReportNote(plan, hint) : plan)
 }
 
 /** A store that can't be read is left to the checks. */

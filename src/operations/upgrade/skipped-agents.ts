@@ -5,7 +5,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { fetchAgents } from '../../cluster/discovery/mesos-leader.ts'
 import { findUnreachableAgents, getLostAgentName, isDrainedAndOff } from '../../cluster/discovery/unreachable-agents.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { addNotes, changeNote } from '../../plan/notes.ts'
+import { addReportNote, changeNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 /**
@@ -21,5 +21,5 @@ export async function addSkippedAgentsNote(
   const skippedNames = [...offlineNames, ...lostAgents.filter(isDrainedAndOff).map(getLostAgentName)]
   if (skippedNames.length === 0) return plan
   const skippedNote = `Skipped, because out of service and unreachable: ${formatShortList(skippedNames)}.`
-  return { ...addNotes(plan, [changeNote(skippedNote)]), reportNotes: [...(plan.reportNotes ?? []), skippedNote] }
+  return addReportNote(plan, changeNote(skippedNote))
 }

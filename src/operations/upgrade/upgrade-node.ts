@@ -62,7 +62,7 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     const scriptVariables = { base: dcosctlDataDirOnNode, role, ...getDownloadVariables(script) }
     const scriptText = withVariables(stepContext.mayRepair ? repairScript : upgradeScript, scriptVariables)
     const log: typeof stepContext.log = (line, level) => {
-      if (!harmlessLine.test(line)) stepContext.log(line, level)
+      if (!harmlessLine.test(String(line))) stepContext.log(line, level)
     }
     const nodeScript = { node, script: scriptText, label: scriptLabel }
     const result = await runOrReattachNodeScript(ctx, nodeScript, { ...stepContext, log })

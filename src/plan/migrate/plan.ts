@@ -1,5 +1,7 @@
 // Gives the JSON of an older plan today's fields, before it is validated.
+import { z } from 'zod'
 import { isObject } from '../../base/same-json.ts'
+import { parseSuggestionText } from './suggestion.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -7,8 +9,15 @@ type Fields = Readonly<Record<string, unknown>>
 export function migratePlan(json: unknown): unknown {
   if (!isObject(json)) return json
   // `--plan --json` prints `obstacles` too.
-  const { kind: _kind, obstacles: _obstacles, ...plan } = json
-  return { ...plan, lock: json.lock ?? inferLock(json), stages: migrateParts(json.stages) }
+  const {
+    kind: _kind,
+    obstacles: _obstacles,
+    summary: _summary,
+    keyNotes: _keyNotes,
+    reportNotes: _reportNotes,
+    ...plan
+  } = json
+  return { ...plan, lock: json.lock ?? inferLock(json), notes: mergeNotes(json), stages: migrateParts(json.stages) }
 }
 
 /** Up to 0.2.0, a plan had only `kind`: changing or reading. */
@@ -18,6 +27,39 @@ function inferLock({ kind, runbook, stages }: Fields): unknown {
     return 'reading-without-zookeeper'
   if (runbook === 'restore-zookeeper') return 'changing-without-zookeeper'
   return runbook === 'prune' || runbook === 'sign-backup' || runbook === 'remove-named-backup' ? 'none' : kind
+}
+
+/** Up to 0.9.0, a plan had its notes as texts, and three more lists that repeated some of them. */
+const oldNotesSchema = z.object({
+  runbook: z.string(),
+  notes: z.array(z.string()),
+  keyNotes: z.array(z.looseObject({ text: z.string() })).default([]),
+  reportNotes: z.array(z.string()).default([]),
+  summary: z.object({ title: z.string(), lines: z.array(z.string()) }).optional(),
+})
+
+const runbooksWithSummaryOfLosses = [
+  'upgrade',
+  'reconfigure',
+  'restart-nodes',
+  'restart-service',
+  'reinstall-node',
+  'drain-agents',
+  'upgrade-package',
+]
+
+function mergeNotes(plan: Fields): unknown {
+  const old = oldNotesSchema.safeParse(plan).data
+  if (!old) return plan.notes
+  const { runbook, notes, keyNotes, reportNotes, summary } = old
+  const keyTexts = new Set(keyNotes.map(({ text }) => text))
+  const topic = runbooksWithSummaryOfLosses.includes(runbook) ? 'loss' : 'change'
+  return [
+    ...(summary ? [{ topic, text: summary.title, items: summary.lines.filter(line => !keyTexts.has(line)) }] : []),
+    ...keyNotes.map(note => ({ ...note, ...parseSuggestionText(note.text) })),
+    ...notes.filter(text => !keyTexts.has(text)).map(parseSuggestionText),
+    ...reportNotes.map(text => ({ ...parseSuggestionText(text), report: 'only' })),
+  ]
 }
 
 /** To rename a check or one of its fields, add a row. */

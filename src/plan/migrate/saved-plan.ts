@@ -2,28 +2,38 @@
 import type { DcosPlan } from '../dcos-plan.ts'
 import type { ApprovedPlan } from '../expected-plan.ts'
 import { restartedTasksLoss, volumesLoss } from '../losses.ts'
-import { listActions, type PlanCommandLineOptions, restoreModeSchema } from '../types.ts'
+import { listActions, planCommandLineOptionsSchema } from '../types.ts'
 
 const recordedSince09 = [volumesLoss, restartedTasksLoss]
 
 export function migrateSavedPlan(plan: DcosPlan): ApprovedPlan {
   // Plans name their release since 0.8.0. Before, they recorded at most the losses that are only counted.
+  if (plan.release?.startsWith('0.9.')) return { ...plan, unrecorded: { losses: [] } }
   if (plan.release?.startsWith('0.8.')) return { ...plan, unrecorded: { losses: recordedSince09 } }
   if (plan.release !== undefined) return plan
-  const madeFrom = plan.madeFrom ?? inferOptions(plan)
+  const madeFrom = plan.madeFrom ?? planCommandLineOptionsSchema.safeParse(inferOptions(plan)).data
   return { ...plan, ...(madeFrom && { madeFrom }), unrecorded: { losses: recordedSince09, mostOthers: true } }
 }
 
-/** A plan of 0.1.0 has its options only in its actions, and in a title like `Restore /shop of Marathon … (merge)`. */
-function inferOptions({ title, stages }: DcosPlan): PlanCommandLineOptions | undefined {
-  const how = restoreModeSchema.safeParse(/\((\w+)\)$/.exec(title)?.[1]).data ?? 'merge'
-  const group = /^Restore (\/\S*) of Marathon/.exec(title)?.[1]
-  for (const action of listActions({ stages })) {
-    if (action.do === 'upgrade-node') return { command: 'upgrade', scriptUrl: action.script.url }
-    const source = 'source' in action && typeof action.source === 'object' ? action.source : null
-    const { backup = null, identity = null } = source && 'backup' in source ? source : {}
-    const restore = { command: 'restore', backup, identity, at: null, into: null, how, node: null } as const
+const appsOrJobsTitle = /^Restore (?:all apps|the jobs|(\/\S*)) of (Marathon|Metronome) on \S+ from (\S+) \((\w+)\)$/
+
+/** A plan of 0.1.0 has its options only in its actions and its title. A restore of apps or jobs may have no actions. */
+function inferOptions(plan: DcosPlan): unknown {
+  const actions = listActions(plan)
+  const [source] = actions.flatMap(action =>
+    'source' in action && typeof action.source === 'object' && action.source && 'backup' in action.source
+      ? action.source
+      : [],
+  )
+  const { backup = null, identity = null } = source ?? {}
+  const restore = { command: 'restore', backup, identity, at: null, into: null, how: 'merge', node: null }
+  const [, group, service, backupInTitle, how] = appsOrJobsTitle.exec(plan.title) ?? []
+  if (service)
+    return { ...restore, backup: backupInTitle, how, only: service.toLowerCase() + (group ? `:${group}` : '') }
+  for (const action of actions)
     switch (action.do) {
+      case 'upgrade-node':
+        return { command: 'upgrade', scriptUrl: action.script.url }
       case 'lay-zookeeper-image':
         return { ...restore, only: 'zookeeper', at: action.at }
       case 'lay-log-image':
@@ -32,11 +42,6 @@ function inferOptions({ title, stages }: DcosPlan): PlanCommandLineOptions | und
         const { path, at, into } = action
         return { ...restore, only: `path:${path}`, at, how: action.how, into: into === path ? null : into }
       }
-      case 'put-job':
-        return { ...restore, only: 'metronome' }
-      case 'put-app':
-        if (backup) return { ...restore, only: group ? `marathon:${group}` : 'marathon' }
     }
-  }
   return undefined
 }

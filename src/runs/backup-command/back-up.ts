@@ -6,7 +6,6 @@ import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
 import type { BackupWarnings, Warn } from '../../backup/create/warnings.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { trackWait } from '../../base/text/pending-waits.ts'
-import { parseStoredSuggestion } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import { ZooKeeperError } from '../../clients/zookeeper/session/errors.ts'
@@ -19,8 +18,8 @@ import { getContextForStore, listCopyStoreNames, listStoreNames } from '../../cl
 import { reuseZookeeperSession } from '../../cluster/discovery/zookeeper-session.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addNotes } from '../../plan/notes.ts'
 import { listBackupFolders } from '../../store/folders.ts'
-import { gapWarningPrefix } from '../../store/gaps.ts'
 import { abandonCrashedBackups } from '../abandon-crashed-backups.ts'
 import type { RunDisplayFlags, RunResult } from '../drive.ts'
 import { pauseUntilSignal } from '../interruption.ts'
@@ -94,8 +93,7 @@ export async function backUp(
       return attemptBackup()
     })
 
-    for (const warning of runResult.warnings ?? [])
-      if (!warning.startsWith(gapWarningPrefix)) warn(parseStoredSuggestion(warning), { wasShown: !flags.quiet })
+    for (const warning of runResult.warnings ?? []) warn(warning, { wasShown: !flags.quiet })
     const backupOutcome = await assessAndCopyBackup(file, environment, runResult, warn)
     return { ...backupOutcome, error: await notifier.sendResult({ ...backupOutcome, warningTexts: listWarnings() }) }
   } catch (error) {
@@ -179,7 +177,7 @@ export async function previewBackup(
     const readiness = formatPlanReadiness(plan, answers)
     if (flags.store !== undefined) return { plan, readiness }
     const copyNotes = listCopyStoreNames(ctx).map(copyStore => `Afterwards it is copied to ${copyStore}.`)
-    return { plan: { ...plan, notes: [...plan.notes, ...copyNotes] }, readiness }
+    return { plan: addNotes(plan, copyNotes), readiness }
   })
 }
 

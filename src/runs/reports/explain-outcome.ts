@@ -9,6 +9,7 @@ import {
   type Suggestion,
   shell,
   suggest,
+  toStoredSuggestion,
   uniqueSuggestions,
 } from '../../base/text/suggestion.ts'
 import type { RunOutcome, RunStopReason } from '../../engine/events.ts'
@@ -269,8 +270,8 @@ const formatNodes = (nodeNames: readonly string[]): string =>
 /** Describes the state of the nodes, in one sentence for each `rolling` that has started. */
 function describeNodeStates(runState: RunState): string {
   const { plan, rollings: rollingStates } = runState
-  const swapOutcomeText = describeSwapOutcome(runState)
-  if (swapOutcomeText) return swapOutcomeText
+  const swapOutcomeLines = describeSwapOutcome(runState)
+  if (swapOutcomeLines.length > 0) return swapOutcomeLines.map(toStoredSuggestion).join('\n')
   const { holdsServices, changesMembers } = getRunbookTraits(plan)
   if (holdsServices || changesMembers) return describeDoneSteps(runState)
   const rollingParts = listRollingParts(plan)

@@ -128,7 +128,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
 
       await signOldBackups()
       expect(await host.dcosctl(['run', 'list'])).toMatchObject({ exit: 0 })
-      expect(await host.dcosctl(['restore', backup(), '--only', 'zookeeper', '--confirm', 'lab'])).toMatchObject({
+      expect(await host.dcosctl(['restore', backup(), '--only', 'marathon', '--confirm', 'lab'])).toMatchObject({
         exit: 11,
       })
       expect(await host.dcosctl(['check', 'one-version'])).toMatchObject({ exit: 3 })

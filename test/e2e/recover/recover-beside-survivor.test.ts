@@ -7,6 +7,7 @@ import { until } from '../../lab/deadline.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { bestMesos } from '../../lab/real-mesos/install.ts'
 import { unless } from '../../utils/needs.ts'
+import { firstList } from '../../utils/plan-notes.ts'
 import { putApp } from '../helpers/lab-apps.ts'
 import { leadersOf, mastersOf } from '../helpers/lab-cluster.ts'
 import { untilWell } from '../helpers/operator.ts'
@@ -39,7 +40,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     const recover = 'recover latest --accept empty-machine --accept lose-newer-users --reason fire'
     await type(`recover latest ${fingerprints}`, 10)
     const plan = JSON.parse((await operator.dcosctl(`${recover} --plan --json`.split(' '))).stdout)
-    expect(plan.summary.lines[0]).toContain('from m3')
+    expect(firstList(plan)?.items?.[0]).toContain('from m3')
 
     let typed = drive(operator, `${recover} --confirm lab`.split(' '))
     for (const { id } of plan.stages.slice(1)) {

@@ -2,6 +2,7 @@
 
 import { PassThrough } from 'node:stream'
 import { DcosctlError, OperationError } from '../../../src/base/errors.ts'
+import { reportTexts } from '../../utils/plan-notes.ts'
 import { type Answer, dcosctl } from './commands.ts'
 import { connect } from './connect.ts'
 import { checkDropped, checkEnd } from './invariants.ts'
@@ -135,7 +136,7 @@ async function judge(
       simulation.cluster.agents.find(agent => agent.node.idOnDisk === lostId) ?? simulation.machineNamed(node) ?? [],
   )
   const skippedNames =
-    /^Skipped, .*?: (.*)\.$/m.exec(state.plan.reportNotes?.join('\n') ?? '')?.[1]?.split(/, | and /) ?? []
+    /^Skipped, .*?: (.*)\.$/m.exec(reportTexts(state.plan).join('\n') ?? '')?.[1]?.split(/, | and /) ?? []
   const skipped = simulation.cluster.agents.filter(({ node }) =>
     skippedNames.some(name => name === node.idOnDisk || simulation.machineNamed(name)?.node.address === node.address),
   )

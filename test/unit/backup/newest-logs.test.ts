@@ -62,7 +62,7 @@ async function taken() {
       attempt: 1,
       token: 0,
       signal: new AbortController().signal,
-      log: text => said.push(text),
+      log: text => said.push(String(text)),
     },
   )
   const [manifest] = (await listBackups(store, fake.ctx.file.cluster)).whole

@@ -68,7 +68,7 @@ function take(fake: FakeContext, objects: readonly PlannedBackupObject[], more: 
     attempt: 1,
     token: 0,
     signal: new AbortController().signal,
-    log: text => said.push(text),
+    log: text => said.push(String(text)),
     ...more,
   }
   return {

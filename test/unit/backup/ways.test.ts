@@ -6,6 +6,7 @@ import { planBackupByMethod } from '../../../src/backup/create/backup-method.ts'
 import { SshConnectionLostError } from '../../../src/clients/ssh/errors.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
+import { noteTexts, reportTexts } from '../../utils/plan-notes.ts'
 
 const options = { store: '/backups', encryption: 'none' as const }
 const file = { patience: { cluster: { within: '2s', every: '1s', steady: '0s' } } }
@@ -14,7 +15,7 @@ const file = { patience: { cluster: { within: '2s', every: '1s', steady: '0s' } 
 async function planned({ ctx }: FakeContext, way?: string) {
   const waitedFor = new Set<string>()
   const plan = await planBackupByMethod(ctx, options, { way }, 'ana', what => waitedFor.add(what))
-  return { ...contentsOf(plan), notes: (plan.reportNotes ?? []).join('\n'), waitedFor: [...waitedFor] }
+  return { ...contentsOf(plan), notes: reportTexts(plan).join('\n'), waitedFor: [...waitedFor] }
 }
 
 function contentsOf({ stages }: DcosPlan) {
@@ -141,7 +142,7 @@ test('a master that went away after it was looked at is left out, and the others
     'ana',
   )
 
-  expect(plan.notes.join('\n')).toContain('m2 is not used as a source: ZooKeeper is not running on m2')
+  expect(noteTexts(plan).join('\n')).toContain('m2 is not used as a source: ZooKeeper is not running on m2')
   expect(asked).toBe(4)
 })
 
@@ -181,7 +182,7 @@ test("a bootstrap host that can't be reached costs only genconf", async () => {
 })
 
 test('the plan of a backup through the API does not say that ZooKeeper is copied as files', async () => {
-  const { notes } = await planBackupByMethod(fakeContext().ctx, options, { way: 'api' }, 'ana')
+  const notes = noteTexts(await planBackupByMethod(fakeContext().ctx, options, { way: 'api' }, 'ana'))
 
   expect(notes[0]).toBe('Nothing is stopped: ZooKeeper is read through its API.')
   expect(notes.join('\n')).not.toContain('files are copied')

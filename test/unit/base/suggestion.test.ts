@@ -5,7 +5,7 @@ import {
   abandonsRun,
   addStoreFlag,
   afterAbandoningRun,
-  parseStoredSuggestion,
+  fromSuggestionValue,
   setSuggestedConfig,
   shell,
   suggest,
@@ -15,7 +15,10 @@ import {
   whileSuggestingStore,
 } from '../../../src/base/text/suggestion.ts'
 import { formatBulletPoints } from '../../../src/base/text/wrap.ts'
+import { parseSuggestionText } from '../../../src/plan/migrate/suggestion.ts'
 import fc from '../../utils/fast-check.ts'
+
+const parseStoredSuggestion = (text: string) => fromSuggestionValue(parseSuggestionText(text))
 
 afterEach(() => setSuggestedConfig(undefined))
 

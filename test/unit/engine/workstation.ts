@@ -6,7 +6,13 @@
 import { cleanUpAndAbandonRun, executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import { LockLostError } from '../../../src/engine/errors.ts'
 import type { RunEvent, RunOutcome, TimestampedRunEvent } from '../../../src/engine/events.ts'
-import type { ActionHandlerMap, EngineActionHandler, EnginePorts, GateCheckerMap } from '../../../src/engine/ports.ts'
+import type {
+  ActionHandlerMap,
+  EngineActionHandler,
+  EnginePorts,
+  GateCheckerMap,
+  StepResult,
+} from '../../../src/engine/ports.ts'
 import { type RunState, replayRunEvents } from '../../../src/engine/state.ts'
 import type { Plan } from '../../../src/plan/types.ts'
 import { checkers, choose, type FakeCluster, performers, type Toy, type ToyCheck } from './fake-cluster.ts'
@@ -149,7 +155,11 @@ export class Workstation {
     const watched = <A extends Toy>({
       probe: look,
       perform,
-    }: EngineActionHandler<A, FakeCluster>): EngineActionHandler<A, FakeCluster> => ({
+    }: EngineActionHandler<A, FakeCluster, string | StepResult>): EngineActionHandler<
+      A,
+      FakeCluster,
+      string | StepResult
+    > => ({
       probe: async (action, ctx, stepContext) => {
         await this.point(`look ${stepContext.part}`)
         return look(action, ctx, stepContext)

@@ -46,10 +46,8 @@ describe('a saved plan still holds', () => {
 
 describe('the new plan is the one that runs, so that a saved one still holds', () => {
   test('when titles, notes or names of stages were reworded', () => {
-    const words = /"(title|notes)":("[^"]*"|\[[^\]]*\])/g
-    const reworded = edited(text =>
-      text.replace(words, (_, key) => `"${key}":${key === 'notes' ? '[]' : '"Other words"'}`),
-    )
+    const words = /"(title|text)":"[^"]*"/g
+    const reworded = edited(text => text.replace(words, '"$1":"Other words"'))
 
     expect(
       listPlanDifferences(

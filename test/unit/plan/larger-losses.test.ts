@@ -1,5 +1,6 @@
 // Enlarges each kind of risk after its approval, with the code that plans it.
 import { describe, expect, test } from 'vitest'
+import { dcosctlVersion } from '../../../src/base/version.ts'
 import { requireAccepted } from '../../../src/cli/require-accepted.ts'
 import { parseRegistry } from '../../../src/clients/mesos/registry.ts'
 import { listIdentityRisks } from '../../../src/operations/recover/identify-masters.ts'
@@ -11,13 +12,15 @@ import { type DcosPlan, parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { listDeviations, listUnapproved } from '../../../src/plan/expected-plan.ts'
 import { listLargerLosses, toLoss, znodeDeletionLoss } from '../../../src/plan/losses.ts'
 import { migrateSavedPlan } from '../../../src/plan/migrate/saved-plan.ts'
-import { lossNote, toNoteFields, uncomparedLossNote } from '../../../src/plan/notes.ts'
+import { lossNote, type Note, toPlanNotes, uncomparedLossNote, warningNote } from '../../../src/plan/notes.ts'
 import type { Risk } from '../../../src/plan/risks.ts'
 import { assess, backup, change, empty, stopped } from '../operations/restore/applications/recordings.ts'
 
-type PlanFields = Partial<Pick<DcosPlan, 'accepted' | 'keyNotes'>>
+type PlanFields = Partial<Pick<DcosPlan, 'accepted' | 'notes'>>
 
-const planWith = ({ accepted = [], keyNotes = [] }: PlanFields, release: string | null = '0.8.0') =>
+const withNotes = (notes: readonly Note[]): PlanFields => ({ notes: toPlanNotes(notes) })
+
+const planWith = ({ accepted = [], notes = [] }: PlanFields, release: string | null = dcosctlVersion) =>
   migrateSavedPlan(
     parsePlan({
       format: 1,
@@ -26,8 +29,7 @@ const planWith = ({ accepted = [], keyNotes = [] }: PlanFields, release: string 
       onFailure: 'pause',
       cluster: { name: 'orchard', id: 'c1' },
       title: 'Restore',
-      notes: [],
-      keyNotes,
+      notes,
       accepted,
       stages: [],
       ...(release && { release }),
@@ -168,11 +170,9 @@ const kinds = {
       ),
     ),
   'users of the IAM, and keys of etcd': (size: number) =>
-    toNoteFields(
-      describeNamedDifferences(compareByName(new Map(), new Map(names(size).map(name => [name, 1]))), 'user'),
-    ),
-  znodes: (size: number) => toNoteFields([lossNote('Deleted.', [znodeDeletionLoss(size, '0x5')])]),
-  'a loss that has only words': (size: number) => toNoteFields(names(size).map(name => lossNote(`${name} is lost.`))),
+    withNotes(describeNamedDifferences(compareByName(new Map(), new Map(names(size).map(name => [name, 1]))), 'user')),
+  znodes: (size: number) => withNotes([lossNote('Deleted.', [znodeDeletionLoss(size, '0x5')])]),
+  'a warning': (size: number) => withNotes(names(size).map(name => warningNote('Look out.', name))),
 }
 
 describe.each(Object.entries(kinds))('%s', (_, ofSize) => {
@@ -203,6 +203,11 @@ test.each([
 })
 
 test('what clients write before a whole restore is no difference', () => {
-  const planSaying = (text: string) => planWith(toNoteFields([uncomparedLossNote(text)]))
+  const planSaying = (text: string) => planWith(withNotes([uncomparedLossNote(text)]))
   expect(listDeviations(planSaying('1 changed'), planSaying('9 changed'))).toEqual([])
+})
+
+test('a warning is not held against a plan of 0.9.0, which has only its words', () => {
+  const now = planWith(withNotes([warningNote('Look out.', 'a danger')]))
+  expect(listDeviations(planWith({}, '0.9.0'), now)).toEqual([])
 })

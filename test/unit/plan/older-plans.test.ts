@@ -4,6 +4,7 @@ import { gate, lane, rolling, step } from '../../../src/plan/builders.ts'
 import { listPlanDifferences } from '../../../src/plan/compare.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
+import { migrateSavedPlan } from '../../../src/plan/migrate/saved-plan.ts'
 import { everyPart } from '../../security/every-part.ts'
 
 const old = {
@@ -38,6 +39,41 @@ test.each([
   ['prune', { runbook: 'prune', kind: 'reading' }, 'none'],
 ])('an older plan for a %s gets the lock that it had', (_, plan, lock) => {
   expect(parsePlan({ ...old, ...plan }).lock).toBe(lock)
+})
+
+test('the four lists of notes of an older plan become one', () => {
+  const losses = [{ what: 'the deletion of apps', count: 1 }]
+  const plan = parsePlan({
+    ...old,
+    runbook: 'upgrade',
+    lock: 'changing',
+    summary: { title: '1 task will end', lines: ['db on a1', 'An app is lost.'] },
+    notes: ['An app is lost.', 'See more:  dcosctl status'],
+    keyNotes: [{ topic: 'loss', text: 'An app is lost.', losses }],
+    reportNotes: ['Look at a1.'],
+  })
+
+  expect(plan.notes).toEqual([
+    { topic: 'loss', text: '1 task will end', items: ['db on a1'] },
+    { topic: 'loss', text: 'An app is lost.', losses },
+    { text: 'See more:', args: ['dcosctl', 'status'] },
+    { text: 'Look at a1.', report: 'only' },
+  ])
+})
+
+test.each([
+  ['the jobs of Metronome', 'metronome'],
+  ['all apps of Marathon', 'marathon'],
+  ['/shop of Marathon', 'marathon:/shop'],
+])('a restore of %s that 0.1.0 saved with nothing to do can be planned again', (what, only) => {
+  const backup = '2026-11-20T020000Z-7f3a'
+  const title = `Restore ${what} on orchard from ${backup} (mirror)`
+
+  expect(migrateSavedPlan(parsePlan({ ...old, runbook: 'restore', kind: 'changing', title })).madeFrom).toMatchObject({
+    backup,
+    only,
+    how: 'mirror',
+  })
 })
 
 test('a plan without any lock is refused', () => {

@@ -2,6 +2,7 @@
 import { expect } from 'vitest'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { formatPlan } from '../../../src/plan/text.ts'
+import { firstList, noteTexts } from '../../utils/plan-notes.ts'
 
 export const formatShortPlan = (plan: DcosPlan): string => formatPlan(plan, { isVerbose: false })
 export const formatVerbosePlan = (plan: DcosPlan): string => formatPlan(plan, { isVerbose: true })
@@ -29,7 +30,8 @@ export function expectReadablePlan(plan: DcosPlan): void {
       )
       .filter(sentence => sentence.endsWith('.'))
     expect(sentences.filter((sentence, index) => sentences.indexOf(sentence) !== index)).toEqual([])
-    for (const note of [...plan.notes, ...(plan.summary?.lines ?? [])]) expect(toProse(text)).toContain(toProse(note))
+    for (const note of [...noteTexts(plan), ...(firstList(plan)?.items ?? [])])
+      expect(toProse(text)).toContain(toProse(note))
   }
 }
 

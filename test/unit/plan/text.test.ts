@@ -5,7 +5,15 @@ import { type Action, describeAction } from '../../../src/plan/actions.ts'
 import { gate, lane, rolling, stage, step } from '../../../src/plan/builders.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
-import { changeNote, lossNote, type Note, stopNote, toNoteFields, wayBackNote } from '../../../src/plan/notes.ts'
+import {
+  changeNote,
+  listNote,
+  type Note,
+  stopNote,
+  toPlanNotes,
+  uncomparedLossNote,
+  wayBackNote,
+} from '../../../src/plan/notes.ts'
 import { formatPlanWarnings } from '../../../src/plan/summary.ts'
 import type { LanePart, PlanPart } from '../../../src/plan/types.ts'
 import { expectReadablePlan, formatShortPlan, formatVerbosePlan, getSummary } from './plan-text.ts'
@@ -32,7 +40,7 @@ test('what was accepted is said with who and why, and what is to know', () => {
   const shown = formatVerbosePlan(
     planOf([], {
       accepted: [{ what: 'undocumented path 2.0.0 to 2.2.1', by: 'ann@control-1', reason: 'tried in the lab' }],
-      notes: ['Each master that leads costs a fail-over.'],
+      notes: [{ text: 'Each master that leads costs a fail-over.' }],
     }),
   )
 
@@ -86,7 +94,7 @@ describe('lines', () => {
   const long = `Upgrade ${Array.from({ length: 30 }, (_, index) => `node-${index}`).join(' ')}`
 
   test('fit 80 columns, and no word is lost', () => {
-    const shown = formatVerbosePlan(planOf([step('upgrade', long, action)], { notes: [long] }))
+    const shown = formatVerbosePlan(planOf([step('upgrade', long, action)], { notes: [{ text: long }] }))
 
     for (const line of shown.split('\n')) if (!line.includes('sha256')) expect(line.length).toBeLessThanOrEqual(80)
     expect(shown.match(/node-29/g)).toHaveLength(2)
@@ -122,10 +130,10 @@ test('what an action will do is said: the script and its digest; the store, its 
 })
 
 describe('the summary', () => {
-  const restoreWith = (notes: readonly Note[]) => planOf([], { runbook: 'restore', ...toNoteFields(notes) })
+  const restoreWith = (notes: readonly Note[]) => planOf([], { runbook: 'restore', notes: toPlanNotes(notes) })
 
   test('of a very long plan has every row in 20 lines, losses first, and continues below', () => {
-    const notes = [wayBackNote, stopNote, changeNote, lossNote].flatMap((mark, row) =>
+    const notes = [wayBackNote, stopNote, changeNote, uncomparedLossNote].flatMap((mark, row) =>
       Array.from({ length: 50 }, (_, index) => mark(`Item ${row}-${index} is ${'very '.repeat(20)}long.`)),
     )
     const plan = restoreWith([...notes, ...notes, 'Said once.', 'Said once.'])
@@ -135,7 +143,7 @@ describe('the summary', () => {
   })
 
   test('loses no word of a note that is longer than a screen', () => {
-    const text = formatShortPlan(restoreWith([lossNote('word '.repeat(500)), stopNote('All stops.')]))
+    const text = formatShortPlan(restoreWith([uncomparedLossNote('word '.repeat(500)), stopNote('All stops.')]))
 
     expect(getSummary(text).split('\n')).toHaveLength(20)
     expect(getSummary(text)).toContain('All stops.')
@@ -147,9 +155,9 @@ describe('the summary', () => {
   })
 
   test('shrinks to the losses and the servers where the plan is not printed', () => {
-    const plan = restoreWith([stopNote('All stops.'), lossNote('Two tasks end.'), 'A remark.'])
+    const plan = restoreWith([stopNote('All stops.'), uncomparedLossNote('Two tasks end.'), 'A remark.'])
 
-    expect(formatPlanWarnings({ ...plan, summary: { title: 'Servers', lines: ['zk1'] } })).toEqual([
+    expect(formatPlanWarnings({ ...plan, notes: [...plan.notes, listNote('change', 'Servers', ['zk1'])] })).toEqual([
       'Lost      Two tasks end.',
       'Changes   Servers:',
       '          - zk1',

@@ -6,6 +6,7 @@ import { buildRestoreJobsPlan, type ComparedJob } from '../../../runbooks/restor
 import type { PinnedBackupObject } from '../../../src/plan/actions/backup.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
+import { noteTexts } from '../../utils/plan-notes.ts'
 import { checkAndFormatPlan } from '../plan/plan-text.ts'
 
 const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
@@ -83,7 +84,7 @@ test('where nothing differs there is nothing to do, and nothing is asked', () =>
   const plan = planOf('mirror', [app('/a', 'same')])
 
   expect(plan.stages).toEqual([])
-  expect(plan.notes[0]).toBe('There is nothing to do.')
+  expect(noteTexts(plan)[0]).toBe('There is nothing to do.')
 })
 
 test('a canary reads as it did before: nothing of the old version is stopped before the operator has decided', async () => {

@@ -21,6 +21,7 @@ import {
 } from '../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
+import { reportTexts } from '../../utils/plan-notes.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 const hooks = { beforeNode: 'balancer leave', afterNode: 'balancer join', check: 'alarms' }
@@ -67,7 +68,7 @@ describe.each(Object.entries(ways))('%s', (_, run) => {
     expect(() => applyWindow(plan, undefined, morning)).toThrow('has ended at 2027-01-16 05:00 UTC')
     const lifted = applyWindow(plan, 'none', morning)
     expect(lifted.until).toBeUndefined()
-    expect(lifted.reportNotes).toEqual([expect.stringContaining("--until has replaced the saved plan's window")])
+    expect(reportTexts(lifted)).toEqual([expect.stringContaining("--until has replaced the saved plan's window")])
   })
 
   test('refuses a hook that is gone or runs another program, but not other arguments', async () => {
@@ -86,8 +87,8 @@ describe.each(Object.entries(ways))('%s', (_, run) => {
     const fake = cluster({ hooks })
     const { release: _release, hooks: _hooks, ...older } = await planUpgrade(fake)
 
-    expect((await run(fake, await save(older))).reportNotes).toEqual([expect.stringContaining('An early release')])
-    expect((await run(fake, await save(await planUpgrade(fake)))).reportNotes).toBeUndefined()
+    expect(reportTexts(await run(fake, await save(older)))).toEqual([expect.stringContaining('An early release')])
+    expect(reportTexts(await run(fake, await save(await planUpgrade(fake))))).toEqual([])
   })
 
   test('does not pass over the copy to a store that was added since', async () => {

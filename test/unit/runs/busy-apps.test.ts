@@ -7,6 +7,7 @@ import { buildRunReport, formatRunDetails } from '../../../src/runs/reports/form
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { fakeRun } from '../../utils/fake-run.ts'
 import { type FakeTask, fakeContext } from '../../utils/fake-world.ts'
+import { firstList, noteTexts } from '../../utils/plan-notes.ts'
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2027-01-04T12:00:00Z') }))
 afterEach(() => void vi.useRealTimers())
@@ -103,7 +104,7 @@ describe('a task that a restart would end, or that Mesos has lost', () => {
   test('needs no acceptance in an ignored group', async () => {
     const { add, plan } = cluster({ ignoredGroups: ['/preview'] })
     add('/preview/shop', ['a1'], { isDocker: true })
-    await expect(plan()).resolves.not.toHaveProperty('summary')
+    expect(firstList(await plan())).toBeUndefined()
 
     add('/shop', ['a1'], { isDocker: true })
     await expect(plan()).rejects.toThrow('1 task would end')
@@ -241,9 +242,9 @@ test('a replica whose health check has no result in Mesos gives no capacity, alt
 
 test('the plan says which agent is the canary if the first one is drained', async () => {
   const { fake, plan } = cluster()
-  expect((await plan()).notes.join()).not.toContain('no canary')
+  expect(noteTexts(await plan()).join()).not.toContain('no canary')
   fake.agent('a1').deactivated = true
-  expect((await plan()).notes).toContain('A drained agent is no canary, so agents go one at a time up to a2.')
+  expect(noteTexts(await plan())).toContain('A drained agent is no canary, so agents go one at a time up to a2.')
 })
 
 test('scaling down lowers what is wanted, and an instance that has never served is not missed', async () => {
@@ -262,7 +263,7 @@ test('the plan names what is down, and that is watched as soon as it has recover
   const { begin, start, end } = cluster()
   end('/web', 'a1')
   const run = await begin()
-  expect(run.state.plan.notes.join()).toContain('/web (1 of 3)')
+  expect(noteTexts(run.state.plan).join()).toContain('/web (1 of 3)')
   expect(await run.beforeAgent()).toMatchObject({ well: true })
   start('/web', 'a1')
   await run.beforeAgent()
@@ -296,7 +297,7 @@ describe.each([
     start('/flaky', 'a1')
     const run = await begin()
     if (knownTo !== 'Mesos') forget()
-    expect(run.state.plan.notes.join()).toContain('/flaky (1 of 1)')
+    expect(noteTexts(run.state.plan).join()).toContain('/flaky (1 of 1)')
     pass(seconds)
     await run.beforeAgent()
     end('/flaky', 'a1')

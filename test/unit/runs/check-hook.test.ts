@@ -9,6 +9,7 @@ import { describePlanReadiness } from '../../../src/runs/readiness.ts'
 import { stillHealthyCheck } from '../../../src/runs/rollout/still-healthy-gates.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
+import { noteTexts } from '../../utils/plan-notes.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 async function restartWith(check: string) {
@@ -111,7 +112,7 @@ test('the plan names its program, and --plan does not run it', async () => {
   const plan = await getRolloutStrategy(ctx).planMaintenance(ctx, flags, 'ann')
 
   expect(await describePlanReadiness(plan, ctx)).toContain('hooks.check was not asked')
-  expect(plan.notes).toContain('hooks.check runs `touch …` on this host, for up to 5m.')
+  expect(noteTexts(plan)).toContain('hooks.check runs `touch …` on this host, for up to 5m.')
   expect(listChecks(plan)).toContainEqual({ ask: 'hook-passes' })
   expect(() => readFileSync(ran)).toThrow('ENOENT')
 })

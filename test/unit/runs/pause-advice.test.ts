@@ -24,6 +24,7 @@ import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { sampleChecks } from '../../security/every-part.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { unless } from '../../utils/needs.ts'
+import { noteTexts } from '../../utils/plan-notes.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 const run = '2026-11-20T020000Z-7f3a'
@@ -173,7 +174,7 @@ test('the drained old id of an agent that is back with a new one does not count 
   Object.assign(fake.agent('a1'), { id: 'new-S7' })
   invalidateRequestCache(fake.ctx)
 
-  expect((await maintain(fake)).notes.join()).not.toContain('Skipped')
+  expect(noteTexts(await maintain(fake)).join()).not.toContain('Skipped')
   const { saw } = await agentsRegisteredCheck(
     { ask: 'agents-registered', wanted: 'all-known' },
     fake.ctx,

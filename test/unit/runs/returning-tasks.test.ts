@@ -11,6 +11,7 @@ import { chooseNextNode } from '../../../src/runs/rollout/choose-node.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { fakeRun } from '../../utils/fake-run.ts'
 import { type FakeTask, fakeContext } from '../../utils/fake-world.ts'
+import { summaryNotes } from '../../utils/plan-notes.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -308,7 +309,7 @@ describe('a paused run of an older release', () => {
 
 test('the plan tells the total', async () => {
   const planned = await cluster('volume').plan({ plan: true, accept: [] })
-  expect(planned.keyNotes).toContainEqual({
+  expect(summaryNotes(planned)).toContainEqual({
     topic: 'loss',
     text: 'store loses 3 of 3 tasks, on a1 to a3. They hold volumes.',
     losses: [],

@@ -16,6 +16,7 @@ import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
+import { noteTexts } from '../../utils/plan-notes.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 // Some health checks bypass SSH, and would go to the real network.
@@ -98,7 +99,7 @@ describe('a hook', () => {
     ['KEY=$(echo s3same x) /opt/lb', 'KEY= …'],
     ['KEY="$(echo "a s3same x")" /opt/lb', 'KEY= …'],
   ])('%s is shown as %s', async (beforeNode, shown) => {
-    const { notes } = await planUpgrade(cluster({ hooks: { beforeNode } }))
+    const notes = noteTexts(await planUpgrade(cluster({ hooks: { beforeNode } })))
     expect(notes.join()).toContain(`\`${shown}\``)
   })
 

@@ -75,6 +75,15 @@ test('objects of a kind that a newer version added are kept as they were written
   expect(serializeManifest(parseManifest(bytes))).toEqual(bytes)
 })
 
+test("the command in an older backup's warning is read as a value", () => {
+  const content = contentOf('zookeeper-files', { warnings: ['m2 lags', 'rebuild it:  dcosctl restore'] })
+  const bytes = serializeManifest({ ...manifest, objects: manifest.objects.map(object => ({ ...object, content })) })
+
+  expect(parseManifest(bytes).objects[0]?.content).toMatchObject({
+    warnings: ['m2 lags', { text: 'rebuild it:', args: ['dcosctl', 'restore'] }],
+  })
+})
+
 test('any changed, lost or added byte is found', () => {
   const bytes = serializeManifest(manifest)
   for (let at = 0; at < bytes.length; at++) {

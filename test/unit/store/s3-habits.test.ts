@@ -8,6 +8,7 @@ import { bytesToStream } from '../../../src/store/bytes.ts'
 import type { S3Options } from '../../../src/store/s3-options.ts'
 import { verifyBackupAgainstManifest } from '../../../src/store/verify-backup.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
+import { noteTexts } from '../../utils/plan-notes.ts'
 import { managedKey } from '../../utils/s3-double/creation.ts'
 import type { Habit } from '../../utils/s3-double/habits.ts'
 import { type S3Double, type S3DoubleOptions, startS3Double } from '../../utils/s3-double/s3-double.ts'
@@ -66,7 +67,7 @@ test('a backup in Glacier is listed as archived and kept, and reading it says wh
 
   expect(formatBackupTable(await examine(), new Date())).toContain(`Archived: ${oldest}`)
   expect(decisions.filter(({ isKept }) => !isKept)).toMatchObject([{ backup: backupAt(days[1]) }])
-  expect(plan.notes).toEqual([
+  expect(noteTexts(plan)).toEqual([
     expect.stringMatching(/^Before anything is deleted/),
     `Prune keeps backups that are archived: ${oldest}`,
     expect.stringContaining('dcosctl backup remove NAME'),
@@ -166,7 +167,7 @@ test.for([
 test('prune says so if neither the server nor the cluster file tells of locks', async () => {
   const { prune } = await threeBackups({ buckets: locking, habits: ['default retention', 'locks are hidden'] })
 
-  expect((await prune()).plan.notes).toContainEqual(expect.stringContaining('allow s3:GetObjectRetention'))
+  expect(noteTexts((await prune()).plan)).toContainEqual(expect.stringContaining('allow s3:GetObjectRetention'))
 })
 
 test('GetObject and ListBucket are enough to list and verify', async () => {

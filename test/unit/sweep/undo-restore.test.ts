@@ -7,6 +7,7 @@ import { sortKeptCopies } from '../../../src/operations/restore/zookeeper/kept-d
 import * as lockZnodes from '../../../src/operations/restore/zookeeper/lock-znodes.ts'
 import { planUndoOfRestore } from '../../../src/operations/restore/zookeeper/plan-undo.ts'
 import { unless } from '../../utils/needs.ts'
+import { noteTexts } from '../../utils/plan-notes.ts'
 import { ensembleUnavailable } from '../clients/zookeeper/ensemble.ts'
 import { realServer } from '../operations/restore/subtree/real-tree.ts'
 import { Faults, runOf } from './faults.ts'
@@ -80,7 +81,9 @@ describe('a restore', unless(ensembleUnavailable), () => {
     const plan = await planUndo()
     const undo = runOf(plan, second)
 
-    expect(plan.notes.join('\n')).toMatch(/data that m2 had.*m1 ends at 0x500000001.*later writes can't be used. m3/s)
+    expect(noteTexts(plan).join('\n')).toMatch(
+      /data that m2 had.*m1 ends at 0x500000001.*later writes can't be used. m3/s,
+    )
     expect(await undo.start(open())).toMatchObject({ run: 'finished' })
     expect(world.serves('today', 'last-write', 'yesterday')).toEqual(Array(3).fill('today,last-write'))
     expect(world.master('m1').read(`${dataDir}/version-2/currentEpoch`)).toBe(String(7 + 256 + 256))

@@ -4,15 +4,15 @@ import { refusedError } from '../../../base/errors.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { isZooFlagOn, type ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../../plan/actions/member.ts'
-import { changeNote, type KeyNote, lossNote, wayBackNote } from '../../../plan/notes.ts'
+import { changeNote, type KeyNote, uncomparedLossNote, wayBackNote } from '../../../plan/notes.ts'
 
 const ttlKeys: readonly string[] = ['extendedTypesEnabled', 'emulate353TTLNodes']
 
 /** Each pattern matches `KEY=NEW_VALUE`. A removed key has no value. */
 const consequences: readonly (readonly [RegExp, KeyNote])[] = [
-  [/^forceSync=no/, lossNote('A power cut can then lose writes that were acknowledged.')],
-  [/^autopurge\.\w+=[1-9]/, lossNote('Purging deletes old snapshots and logs, from the restart on.')],
-  [/^reconfigEnabled=true/i, lossNote('ZooKeeper then rewrites zoo.cfg, without its comments.')],
+  [/^forceSync=no/, uncomparedLossNote('A power cut can then lose writes that were acknowledged.')],
+  [/^autopurge\.\w+=[1-9]/, uncomparedLossNote('Purging deletes old snapshots and logs, from the restart on.')],
+  [/^reconfigEnabled=true/i, uncomparedLossNote('ZooKeeper then rewrites zoo.cfg, without its comments.')],
   [new RegExp(`^(${ttlKeys.join('|')})=true`, 'i'), wayBackNote('No rollback turns znodes with a TTL off again.')],
   [/^localSessionsUpgradingEnabled=(false)?$/i, changeNote('A local session can then create no ephemeral znode.')],
   [/^skipACL=yes/, changeNote('Every client may then read and change every znode.')],

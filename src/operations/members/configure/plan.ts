@@ -14,7 +14,7 @@ import type { RunState } from '../../../engine/state.ts'
 import { settingValueSchema } from '../../../plan/actions/member.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { type DcosPlan, parsePlan } from '../../../plan/dcos-plan.ts'
-import { changeNote, lossNote, type Note } from '../../../plan/notes.ts'
+import { alsoInReport, changeNote, type Note } from '../../../plan/notes.ts'
 import { listSteps, type NodeName } from '../../../plan/types.ts'
 import { type NodeSelection, resolveNodeSelection } from '../../nodes/choose-nodes.ts'
 import {
@@ -59,12 +59,11 @@ export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, 
     unchangedNodes.length > 0 &&
       `Not restarted, since zoo.cfg has these settings already: ${formatFullList(unchangedNodes)}. An edit by hand still needs \`dcosctl node restart\`.`,
   )
-  const plan = await planChanges(ctx, memberChanges, {
-    notes: [...warnings.map(changeNote), ...(reason ? [`Reason: ${reason}`] : [])],
+  return planChanges(ctx, memberChanges, {
+    notes: [...warnings.map(changeNote).map(alsoInReport), ...(reason ? [`Reason: ${reason}`] : [])],
     acceptRisk: createRiskAcceptanceChecker(flags, userName),
     wantsBackup: true,
   })
-  return { ...plan, reportNotes: [...(plan.reportNotes ?? []), ...warnings] }
 }
 
 async function compareWithDisk(ctx: ClusterContext, node: NodeName, requested: WantedSettings): Promise<MemberChanges> {
@@ -175,7 +174,7 @@ async function planChanges(
       backup: takesBackup ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
       notes: [
         ...consequenceNotes,
-        ...(await listPlannedWarnings(ctx, memberChanges)).map(text => lossNote(text)),
+        ...(await listPlannedWarnings(ctx, memberChanges)),
         ...(await describeEditedSettings(ctx, servingNodes)),
         ...notes,
         describeRoles(membersWithRoles),

@@ -6,13 +6,14 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import { fetchNextBoot } from '../../../cluster/discovery/boot.ts'
 import { hasAutopurge, isTemporaryFolder } from '../../../cluster/ensemble/setting-risks.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { type KeyNote, warningNote } from '../../../plan/notes.ts'
 import { applyChanges } from './compatibility.ts'
 
 /** Returns only those that the change brings. */
 export async function listPlannedWarnings(
   ctx: ClusterContext,
   memberChanges: readonly MemberChanges[],
-): Promise<readonly string[]> {
+): Promise<readonly KeyNote[]> {
   const warnings = await Promise.all(
     memberChanges.map(async member => {
       const settings = ctx.setupAtLogin?.get(member.node)?.settings ?? new Map()
@@ -24,7 +25,13 @@ export async function listPlannedWarnings(
       return texts.map(text => ({ node: member.node, message: `Warning: on ${member.node} afterwards, ${text}` }))
     }),
   )
-  return mergeNodeProblems(warnings.flat()).map(text => `${text}.`)
+  return mergeNodeProblems(warnings.flat()).map(text =>
+    warningNote(
+      `${text}.`,
+      'what follows from the settings',
+      warnings.flat().map(({ node }) => node),
+    ),
+  )
 }
 
 async function describeNewFolders(ctx: ClusterContext, { node, move }: MemberChanges): Promise<string | false> {

@@ -18,7 +18,7 @@ import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { isOnlyShown, type PlanFlags } from '../../../plan/expected-plan.ts'
 import { causesOutage, type Membership } from '../../../plan/facts/membership-moves.ts'
 import { listNames } from '../../../plan/facts/server-list.ts'
-import { changeNote, getNoteText, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
+import { alsoInReport, changeNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { riskNote } from '../../../plan/risks.ts'
 import { describeListEdits, formatHost, hasGroups, listVoters, type ServerList } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -132,7 +132,7 @@ export async function planChanges(
     ),
     ...listEditTexts.map(changeNote),
     ...(await describeEditedSettings(ctx, restartedNodes, listKeyPattern)),
-    ...followUpNotes,
+    ...followUpNotes.map(alsoInReport),
     ...newMachines.map(
       ({ node: newNode, copy }) =>
         copy.requiredFiles.length > 0 &&
@@ -165,8 +165,7 @@ export async function planChanges(
     editsByNode: new Map([...editsByNode, ...(standaloneNode ? [[standaloneNode, { id: 1 }] as const] : [])]),
     backupSteps: [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))],
   })
-  const reportNotes = followUpNotes.map(getNoteText)
-  const planWithEstimates = await addMemberTimeEstimate({ ...plan, reportNotes }, rolloutOptions)
+  const planWithEstimates = await addMemberTimeEstimate(plan, rolloutOptions)
   return addSigningKeyNoteToPlan(ctx, await prepareClusterFileEdits(ctx, planWithEstimates))
 }
 

@@ -8,7 +8,7 @@ import type { ZnodeEdits } from '../../../plan/actions/restore.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { StoppedApplication } from '../../../plan/checks.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { type KeyNote, lossNote, toNoteFields } from '../../../plan/notes.ts'
+import { addNotes, onlyInReport, type PlanNote, toPlanNotes, warningNote } from '../../../plan/notes.ts'
 import { matchAcceptances, riskNote } from '../../../plan/risks.ts'
 import { type Acceptance, type AcceptedRisk, isAccepted } from '../../../plan/types.ts'
 import type {
@@ -52,8 +52,7 @@ export interface ZookeeperRestoreFacts {
 }
 
 export interface ApplicationsAssessment {
-  readonly notes: readonly string[]
-  readonly keyNotes?: readonly KeyNote[]
+  readonly notes: readonly PlanNote[]
   readonly followUps: readonly string[]
   readonly edits: ZnodeEdits | undefined
   /** The applications that must still be stopped when the restore writes. */
@@ -114,11 +113,11 @@ export function assessApplications(
   )
   const appsToStop = affectedApps.filter(({ toStop }) => toStop.length > 0)
   return {
-    ...toNoteFields([
+    notes: toPlanNotes([
       ...stillRunningRisks.map(riskNote),
       ...applicationFindings.flatMap(({ notes = [] }) => notes),
       ...installationsByApp.flatMap(({ application, unusedCopyRoots }) =>
-        describeCopies(application, unusedCopyRoots).map(text => lossNote(text)),
+        describeCopies(application, unusedCopyRoots).map(text => warningNote(text, 'an exact copy', unusedCopyRoots)),
       ),
       ...(restoreFacts.deletions
         ? warnOfUnknownApplications(restoreFacts.root, restoreFacts.deletions, knownRoots)
@@ -147,13 +146,9 @@ export function assessApplications(
 /** Adds the notes to the plan, and what to do afterwards also to the report of its run. */
 export const addApplicationNotes = (
   plan: DcosPlan,
-  { notes, keyNotes, followUps }: Pick<ApplicationsAssessment, 'notes' | 'keyNotes' | 'followUps'>,
-): DcosPlan => ({
-  ...plan,
-  notes: [...plan.notes, ...notes, ...followUps.map(followUp => `Afterwards: ${followUp}`)],
-  ...(keyNotes && { keyNotes: [...(plan.keyNotes ?? []), ...keyNotes] }),
-  ...(followUps.length > 0 && { reportNotes: [...(plan.reportNotes ?? []), ...followUps] }),
-})
+  { notes, followUps }: Pick<ApplicationsAssessment, 'notes' | 'followUps'>,
+): DcosPlan =>
+  addNotes(plan, [...notes, ...followUps.map(followUp => `Afterwards: ${followUp}`), ...followUps.map(onlyInReport)])
 
 function findInstallations(
   application: Application,

@@ -3,7 +3,7 @@
 import { refusedError } from '../../../base/errors.ts'
 import { formatShortList } from '../../../base/text/format.ts'
 import { shell, suggest } from '../../../base/text/suggestion.ts'
-import { lossNote } from '../../../plan/notes.ts'
+import { uncomparedLossNote } from '../../../plan/notes.ts'
 import type { Application, ApplicationFindings, ApplicationOptions, RestoredInstallation } from './application.ts'
 import { advanceKafkaCounters } from './kafka/counters.ts'
 import { type KafkaLogDirReport, refuseOldReplicaReport } from './kafka/replica-report.ts'
@@ -106,7 +106,9 @@ function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): 
     findMigration(kafka),
     describeNewClusterId(kafka),
     describeListedFolders(logDirReports),
-    ...(options.isExact ? [{ notes: [lossNote(exactBytesNote)] }] : [counterFindings, leaveOutPendingRequests(kafka)]),
+    ...(options.isExact
+      ? [{ notes: [uncomparedLossNote(exactBytesNote)] }]
+      : [counterFindings, leaveOutPendingRequests(kafka)]),
     topicFindings,
     settingFindings,
     { followUps: [`Start the brokers of ${nameKafka(root)}. Restart any that were running.`] },

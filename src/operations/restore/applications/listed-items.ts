@@ -6,7 +6,7 @@ import { capitalize } from '../../../base/text/one-line.ts'
 import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { omitFalse } from '../../../plan/builders.ts'
-import { lossNote } from '../../../plan/notes.ts'
+import { warningNote } from '../../../plan/notes.ts'
 import { type Risk, riskNote } from '../../../plan/risks.ts'
 import type { Application, ApplicationFindings, ApplicationZnodes, RestoredInstallation } from './application.ts'
 import { getRestoredZnode, getZnodeName, hasMarkers, listMatchingPaths } from './znodes.ts'
@@ -111,7 +111,7 @@ function assessInstallation(row: ApplicationRow, installation: RestoredInstallat
   if (loss === undefined) {
     const bringsBack = listItemPaths(row, backup).some(path => covers(path) && !live.has(path))
     const note = `${row.name} at ${root} gets back ${row.itemNoun}s that it lacks now. If their znodes were lost by accident, it must be stopped until then, and those that are newer than the backup stay lost. ${row.ifRemoved} ${capitalize(keepFiles)}.`
-    return { notes: omitFalse(bringsBack && lossNote(note)) }
+    return { notes: omitFalse(bringsBack && warningNote(note, 'items that come back', [root])) }
   }
   const merge = shell`--only ${`path:${root}`} --how merge`
   const suggestions = omitFalse<Suggestion>(

@@ -12,7 +12,7 @@ import {
 import { omitFalse } from '../../../plan/builders.ts'
 import { taskLossRisk } from '../../../plan/facts/tasks.ts'
 import { toLoss } from '../../../plan/losses.ts'
-import { changeNote, lossNote, type Note, wayBackNote } from '../../../plan/notes.ts'
+import { changeNote, lossNote, type Note, warningNote, wayBackNote } from '../../../plan/notes.ts'
 import type { Risk } from '../../../plan/risks.ts'
 
 type CurrentRegistry = RegistrySummary | { readonly reason: string }
@@ -70,7 +70,10 @@ export function previewLogRestore(
       settled.length > 0 ? [`${logName}: the last write was under way when the backup was taken. It is kept.`] : [],
     ),
     !preparedLogs.has('overlay_replicated_log') &&
-      lossNote('The backup has no overlay log. It starts empty, and the overlay network assigns its subnets again.'),
+      warningNote(
+        'The backup has no overlay log. It starts empty, and the overlay network assigns its subnets again.',
+        'an empty overlay log',
+      ),
   )
 }
 

@@ -12,7 +12,7 @@ import { isAtOrBelow, pathToByteString } from '../../../formats/zookeeper/znode-
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { toLoss, znodeDeletionLoss } from '../../../plan/losses.ts'
-import { changeNote, lossNote, type Note } from '../../../plan/notes.ts'
+import { changeNote, lossNote, type Note, warningNote } from '../../../plan/notes.ts'
 import { formatSessions } from '../applications/znodes.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { getDiffEntryPath, isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
@@ -115,7 +115,12 @@ function describeLosses(previewInput: SubtreePreviewInput): readonly Note[] {
       !supportsContainerZnodes(oldestZookeeperVersion) &&
       `${formatCount(containerCreateCount, 'container')} will become persistent znodes: ZooKeeper ${oldestZookeeperVersion ?? 'of an unknown version'} has no containers.`,
     desired.ttlZnodeCount > 0 && `${formatCount(desired.ttlZnodeCount, 'TTL znode')} will become persistent znodes.`,
-    large.length > 0 && lossNote(`Too large for the servers unless you raise jute.maxbuffer: ${formatPaths(large)}.`),
+    large.length > 0 &&
+      warningNote(
+        `Too large for the servers unless you raise jute.maxbuffer: ${formatPaths(large)}.`,
+        'large znodes',
+        large,
+      ),
     'Restored znodes get new versions, zxids and times.',
   )
 }

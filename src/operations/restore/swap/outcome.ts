@@ -1,38 +1,35 @@
 // Explains after a restore which data is in use, and where the old data is.
 
 import { basename } from 'node:path/posix'
-import { suggest, toStoredSuggestion } from '../../../base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
 import type { RunState } from '../../../engine/state.ts'
 import { type RestoredDataKind, restoredDataKindSchema } from '../../../plan/actions/restore.ts'
 import { getRunbookTraits } from '../../../plan/runbooks.ts'
 import { type DuringBlock, listTopLevelParts } from '../../../plan/types.ts'
-import {
-  getDefaultSwappedServiceAndFolders,
-  getSwapDataFolder,
-  wasStartedWithNewData,
-  wasStartedWithOldData,
-} from './swap-targets.ts'
+import { getDefaultSwappedServiceAndFolders, getSwapDataFolder } from './swap-targets.ts'
 
-/** Returns the explanation, or undefined if the run swaps no data. */
-export function describeSwapOutcome(runState: RunState): string | undefined {
+/** Returns the lines of the explanation, or none if the run swaps no data. */
+export function describeSwapOutcome(runState: RunState): readonly Suggestion[] {
   const { plan, blocks, run } = runState
   const duringBlock = listTopLevelParts(plan).find(topLevelPart => topLevelPart.kind === 'during')
   const step = duringBlock?.kind === 'during' ? duringBlock.parts.find(part => part.kind === 'step') : undefined
   const dataKind = step?.kind === 'step' && 'what' in step.action ? asReplacedData(step.action.what) : undefined
-  if (duringBlock?.kind !== 'during' || !step || !dataKind) return undefined
-  if (blocks.get(duringBlock.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
-  if (!isRestored(runState, duringBlock, step.id)) return 'The old data is in use, unchanged.'
+  if (duringBlock?.kind !== 'during' || !step || !dataKind) return []
+  if (blocks.get(duringBlock.id) === 'open') return ['Services that were stopped for the restore may still be stopped.']
+  if (!isRestored(runState, duringBlock, step.id)) return ['The old data is in use, unchanged.']
   const { swapEffect: swapPurpose, keepsZookeeperData } = getRunbookTraits(plan)
   if (keepsZookeeperData)
     return [
       `The restored data is in use. Each server keeps the old data in ${basename(getSwapDataFolder(dataKind, run))}*, in ZooKeeper's folders.`,
-      toStoredSuggestion(suggest`To undo this restore:  dcosctl run rollback ${run}`),
-    ].join('\n')
+      suggest`To undo this restore:  dcosctl run rollback ${run}`,
+    ]
   const workDirCaveat =
     dataKind === 'replicated-log' ? ' (replicated_log is below mesos_master_work_dir, if config.yaml has one)' : ''
   const oldDataFolder = `${getSwapDataFolder(dataKind, run)}/old${workDirCaveat}`
   if (swapPurpose === 'empties-log') {
-    return `The old logs are in ${oldDataFolder}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`
+    return [
+      `The old logs are in ${oldDataFolder}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`,
+    ]
   }
   if (swapPurpose === 'rebuilds-master' || swapPurpose === 'rebuilds-member') {
     const [membersOrMasters, oldDataLocationText] =
@@ -44,7 +41,7 @@ export function describeSwapOutcome(runState: RunState): string | undefined {
     return [
       `ZooKeeper on ${rebuiltNodeName} ${copyStatus} from the other ${membersOrMasters}. The old data is in ${oldDataLocationText} on ${rebuiltNodeName}.`,
       'Delete that folder once `dcosctl check` is healthy. Never put the old data back: writes that ZooKeeper has confirmed since could be lost.',
-    ].join('\n')
+    ]
   }
   const { unit, folders, root: dataRoot } = getDefaultSwappedServiceAndFolders(dataKind)
   const rollbackMovesText =
@@ -59,7 +56,7 @@ export function describeSwapOutcome(runState: RunState): string | undefined {
   return [
     `The restored data is in use. The old data is kept on each master, in ${oldDataFolder}.`,
     `To go back and lose everything written since, stop ${unit} on all masters, move the restored data away, and move ${rollbackMovesText}. Then start ${unit} again.`,
-  ].join('\n')
+  ]
 }
 
 /**
@@ -72,8 +69,8 @@ function isRestored(
   swapStepId: string,
 ): boolean {
   const startStepState = steps.get(close.id)
-  const output = startStepState?.is === 'finished' ? startStepState.evidence : ''
-  return wasStartedWithNewData(output) || (!wasStartedWithOldData(output) && steps.get(swapStepId)?.is === 'finished')
+  const started = startStepState?.is === 'finished' ? startStepState.outcome : undefined
+  return started ? started === 'new' : steps.get(swapStepId)?.is === 'finished'
 }
 
 const asReplacedData = (value: unknown): RestoredDataKind | undefined => restoredDataKindSchema.safeParse(value).data

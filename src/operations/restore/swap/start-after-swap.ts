@@ -3,15 +3,15 @@
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import { disarmRestartTimer } from '../../../clients/ssh/restart-timer.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import type { StepContext } from '../../../engine/ports.ts'
+import type { StepContext, StepResult } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { fenceAndReadSwapState, readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
 import { startServiceAfterSwapScript } from './scripts.ts'
 import { getSwapRestartTimerName } from './stop-for-swap.ts'
-import { formatSwapStartResult, getDefaultSwappedServiceAndFolders, getSwappedServiceUnitName } from './swap-targets.ts'
+import { getDefaultSwappedServiceAndFolders, getSwappedServiceUnitName } from './swap-targets.ts'
 
-export const startAfterSwapHandler: ActionHandler<'start-after-swap'> = {
+export const startAfterSwapHandler: ActionHandler<'start-after-swap', StepResult> = {
   async probe({ what: dataKind, masters }, ctx, { run }) {
     const swapStates = await readSwapStates(ctx, masters, dataKind, run)
     const isSettled = swapStates.every(({ isServiceActive, hasGuardUnit }) => isServiceActive && !hasGuardUnit)
@@ -29,7 +29,8 @@ export const startAfterSwapHandler: ActionHandler<'start-after-swap'> = {
         getSwapRestartTimerName(getSwappedServiceUnitName(ctx, what, node), stepContext.run),
       )
     })
-    return formatSwapStartResult(getSwappedServiceUnitName(ctx, what, ...masters), masters, newOrOld)
+    const unit = getSwappedServiceUnitName(ctx, what, ...masters)
+    return { evidence: `${unit} runs on ${masters.join(', ')}, with the ${newOrOld} data`, outcome: newOrOld }
   },
 }
 

@@ -98,16 +98,3 @@ export const getSwapStateFolder = (dataKind: RestoredDataKind, runId: string): s
 /** Returns the folder for the new and old data. It is on the data's file system, and owned by the service's user. */
 export const getSwapDataFolder = (dataKind: RestoredDataKind, run: string, { root } = swapTargets[dataKind]): string =>
   `${root}/.dcosctl-restore-${escapeUnitName(run)}`
-
-/**
- * The endings of the start step's result text. They are stored in the journal, and record which data the service runs
- * with.
- */
-const resultSuffixes = { new: 'with the new data', old: 'with the old data' } as const
-export const formatSwapStartResult = (
-  serviceUnitName: string,
-  masters: readonly string[],
-  newOrOld: keyof typeof resultSuffixes,
-): string => `${serviceUnitName} runs on ${masters.join(', ')}, ${resultSuffixes[newOrOld]}`
-export const wasStartedWithOldData = (startEvidence: string): boolean => startEvidence.endsWith(resultSuffixes.old)
-export const wasStartedWithNewData = (startEvidence: string): boolean => startEvidence.endsWith(resultSuffixes.new)

@@ -9,9 +9,10 @@ import { formatVolume, type SilentAgent, type UnknownVolume } from '../../../clu
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import {
+  addNotesFirst,
   changeNote,
-  getNoteText,
   type KeyNote,
+  onlyInReport,
   stopNote,
   uncomparedLossNote,
   wayBackNote,
@@ -42,7 +43,7 @@ export interface VolumeDecision extends VolumeGuard {
   /** The ids of the agents that must stay deactivated. */
   readonly keptOn: readonly string[]
   readonly notes: readonly KeyNote[]
-  readonly reportNotes: readonly string[]
+  readonly reportNotes: readonly Suggestion[]
   readonly accepted: readonly AcceptedRisk[]
 }
 
@@ -170,14 +171,14 @@ export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, ch
           `The restored data has no scheduler for the volumes of ${listServices(orphaned)}. They stay on ${listNodes(orphaned)}.`,
         ),
     ),
-    reportNotes: omitFalse(
+    reportNotes: omitFalse<Suggestion>(
       ...loss.reportNotes,
       waiting.length > 0 && waitingText,
       kept.length > 0 &&
         `Only the deactivation of ${listNodes(kept)} keeps the volumes of ${listServices(kept)}. No task starts there.`,
       away.length > 0 && awayText,
       regained.length > 0 && regainedText,
-      waiting.length + keptOn.length > 0 && 'See what you can do about that:  dcosctl status',
+      waiting.length + keptOn.length > 0 && suggest`See what you can do about that:  dcosctl status`,
     ),
   }
 }
@@ -201,12 +202,8 @@ export function addVolumeNotes(
 ): DcosPlan {
   if (!decision?.notes.length) return plan
   const { notes, accepted } = decision
-  const reportNotes = [...decision.reportNotes, ...(plan.reportNotes ?? [])]
   return {
-    ...plan,
-    notes: [...notes.map(getNoteText), ...plan.notes],
-    keyNotes: [...notes, ...(plan.keyNotes ?? [])],
+    ...addNotesFirst(plan, [...notes, ...decision.reportNotes.map(onlyInReport)]),
     accepted: [...plan.accepted.filter(({ what }) => what !== loseVolumesRisk), ...accepted],
-    ...(reportNotes.length > 0 && { reportNotes }),
   }
 }

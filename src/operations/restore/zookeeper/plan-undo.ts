@@ -14,7 +14,7 @@ import type { RunState } from '../../../engine/state.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperImageAction } from '../../../plan/actions.ts'
 import { type DcosPlan, parsePlan } from '../../../plan/dcos-plan.ts'
-import { changeNote, lossNote, type Note } from '../../../plan/notes.ts'
+import { changeNote, type Note, warningNote } from '../../../plan/notes.ts'
 import { listActions, listChecks } from '../../../plan/types.ts'
 import type { VolumeGuard } from '../../../plan/volumes.ts'
 import type { RestoreOptions } from '../options.ts'
@@ -161,7 +161,9 @@ async function chooseKeptCopy(
             : `The copy on ${node} ends at ${formatHex(zxid)}, and would lose an election.`,
         ),
       ),
-      ...faults.map(fault => lossNote(`A copy that may have had later writes can't be used. ${fault}.`)),
+      ...faults.map(fault =>
+        warningNote(`A copy that may have had later writes can't be used. ${fault}.`, 'an unusable copy'),
+      ),
     ],
   }
 }

@@ -7,6 +7,7 @@ import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../../base/
 import type { CommandReport } from '../../../cli/base-command.ts'
 import { visitParts } from '../../../engine/plan-parts.ts'
 import type { RunState } from '../../../engine/state.ts'
+import { getNoteText } from '../../../plan/notes.ts'
 import { offersOverride } from '../../../plan/override.ts'
 import { collapseNameRanges } from '../../../plan/ranges.ts'
 import type { NodeName, PartId, PlanPart } from '../../../plan/types.ts'
@@ -80,7 +81,7 @@ export interface RehearsalResult {
 export function reportRehearsal(runState: RunState): CommandReport<RehearsalResult> {
   const { run: runName, plan } = runState
   const problems = findProblems(runState)
-  const notes = plan.notes.flatMap(planNote => wrapText(planNote, defaultWrapColumns))
+  const notes = plan.notes.flatMap(planNote => wrapText(getNoteText(planNote), defaultWrapColumns))
   if (runState.status.is === 'finished') {
     const successText = `The rehearsal found no problem on ${formatCount(runState.steps.size, 'node')}. Run ${runName}.`
     return {

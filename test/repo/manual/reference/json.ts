@@ -130,6 +130,10 @@ const answers: readonly Answer[] = [
     fields: {
       title: 'what the run does, in one line',
       ...cluster,
+      'notes[].text': 'what you should know',
+      'notes[].topic': 'its row in the summary, if it has one',
+      'notes[].items[]': 'the list that belongs to it',
+      'notes[].args[]': 'the command that it leads to, each word as you would type it',
       'stages[].title': 'its stages, in their order',
       'accepted[].what': 'a [risk](acceptances.md) that was accepted',
       'accepted[].by': 'who accepted it',

@@ -74,8 +74,8 @@ export const approvedMutations: readonly Mutation[] = [
     name: 'approved/extent',
     rule: 'An accepted risk is compared by its extent.',
     file: 'src/plan/expected-plan.ts',
-    find: '[...keyNotes, ...accepted]',
-    replace: 'keyNotes',
+    find: '[...notes, ...accepted]',
+    replace: 'notes',
     tests: losses,
   },
   {

@@ -17,7 +17,7 @@ export const connectionStringMutations: readonly Mutation[] = [
     rule: 'A restore without a host to identify shows the servers, also with --confirm.',
     file: 'src/entry/restore.ts',
     find: 'if (planWarningLines.length > 0 && !flags.plan',
-    replace: 'if (plan.summary && flags.plan',
+    replace: 'if (plan.notes.length && flags.plan',
     tests: withServers,
   },
   {

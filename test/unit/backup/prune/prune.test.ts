@@ -8,6 +8,7 @@ import { formatPruneTable, planPrune } from '../../../../src/backup/prune/plan.t
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
+import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { deleteBackup } from '../../../../src/store/backup-folder.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
@@ -20,6 +21,7 @@ import {
   writeVerificationRecord,
 } from '../../../../src/store/verified.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey, trusted } from '../../../utils/signing.ts'
 import { keys } from '../../store/conformance.ts'
@@ -59,8 +61,10 @@ const actionsOf = async (ctx: ClusterContext): Promise<readonly Action[]> =>
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'step' ? part.action : []))
 
+const notesOnKept = ({ notes }: DcosPlan) => noteTexts({ notes: notes.filter(({ topic }) => topic !== 'way-back') })
+
 /** As the engine does: looks, and performs what is absent. */
-async function carryOut(action: Action, ctx: ClusterContext): Promise<string> {
+async function carryOut(action: Action, ctx: ClusterContext): Promise<unknown> {
   switch (action.do) {
     case 'remove-backup': {
       const { probe: look, perform } = actionHandlers[action.do]
@@ -81,7 +85,7 @@ async function carryOut(action: Action, ctx: ClusterContext): Promise<string> {
 
 async function prune(ctx: ClusterContext): Promise<readonly string[]> {
   const evidence: string[] = []
-  for (const action of await actionsOf(ctx)) evidence.push(await carryOut(action, ctx))
+  for (const action of await actionsOf(ctx)) evidence.push(String(await carryOut(action, ctx)))
   return evidence
 }
 
@@ -162,7 +166,7 @@ describe('the newest backup that counts', () => {
     const { plan } = await planPrune(worldOf(store, { last: 1 }), now)
     await prune(worldOf(store, { last: 1 }))
 
-    expect(plan.notes).toEqual([
+    expect(notesOnKept(plan)).toEqual([
       expect.stringMatching(/^Before anything is deleted/),
       expect.stringContaining(`${newest} is damaged. It is kept, and the rules ignore it`),
       expect.stringContaining('dcosctl backup remove NAME'),
@@ -252,7 +256,9 @@ describe('what killed runs left', () => {
   test('is left alone while it is younger, and named as well', async () => {
     await leftoverOf(23)
 
-    const { stages, notes } = await today(worldOf(store))
+    const plan = await today(worldOf(store))
+    const { stages } = plan
+    const notes = notesOnKept(plan)
 
     expect(stages).toEqual([])
     expect(notes).toEqual([
@@ -353,7 +359,7 @@ describe('in a bucket', () => {
     const { plan } = await planPrune(ctx, now)
     await prune(ctx)
 
-    expect(plan.notes).toEqual([
+    expect(notesOnKept(plan)).toEqual([
       expect.stringMatching(/^Before anything is deleted/),
       expect.stringMatching(/^bucket backups keeps old versions: .* cost money until a lifecycle rule/),
     ])

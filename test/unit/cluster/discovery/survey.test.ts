@@ -12,6 +12,7 @@ import { fetchZookeeperState } from '../../../../src/cluster/discovery/zookeeper
 import { reuseZookeeperSession, withZookeeperSession } from '../../../../src/cluster/discovery/zookeeper-session.ts'
 import { openLockSession } from '../../../../src/cluster/lock/session.ts'
 import { createNoActiveRunAssertion } from '../../../../src/runs/backup-command/when-not-busy.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 import { fakeEnsemble } from '../ensemble/fake-ensemble.ts'
 
 const names = ['zk1', 'zk2', 'zk3']
@@ -67,7 +68,7 @@ describe('a survey', () => {
     await askAll(withSurvey(ctx, survey))
     member(2).process = undefined
 
-    expect((await plan(ctx, survey)).notes.join()).toContain('zk2 is not used as a source')
+    expect(noteTexts(await plan(ctx, survey)).join()).toContain('zk2 is not used as a source')
   })
 
   test.each<[string, (ctx: ClusterContext, survey: ContextCache) => Promise<unknown>]>([

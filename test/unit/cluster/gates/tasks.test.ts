@@ -6,6 +6,7 @@ import { planTaskLoss } from '../../../../src/operations/upgrade/task-loss.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { executorPid, type FakeStart, settingsFile } from '../../../utils/fake-start.ts'
 import { type FakeContext, type FakeTask, fakeContext } from '../../../utils/fake-world.ts'
+import { firstList, noteTexts } from '../../../utils/plan-notes.ts'
 import { verdictOf } from './verdict.ts'
 
 const agentId = '68f22737-S0'
@@ -79,7 +80,7 @@ describe('before an agent goes down', () => {
       'ann',
     )
 
-    expect(plan.summary).toBeUndefined()
+    expect(firstList(plan)).toBeUndefined()
   })
 
   test('an upgrade needs a longer recovery time-out than a restart', async () => {
@@ -128,13 +129,14 @@ describe('the plan', () => {
       'batch: job on a1 (the framework does not checkpoint)',
     ]
 
-    expect((await plan(withJob(), { plan: true })).summary).toEqual({
-      title: '1 task will end, which needs --accept task-loss',
-      lines,
+    expect(firstList(await plan(withJob(), { plan: true }))).toEqual({
+      topic: 'loss',
+      text: '1 task will end, which needs --accept task-loss',
+      items: lines,
     })
     await expect(plan(withJob())).rejects.toThrow(`1 task would end: ${lines[1]}`)
     expect(await plan(withJob(), { accept: ['task-loss'] })).toMatchObject({
-      summary: { title: '1 task will end', lines },
+      notes: expect.arrayContaining([{ topic: 'loss', text: '1 task will end', items: lines }]),
       accepted: [{ what: 'task-loss', by: 'ann', reason: 'r' }],
     })
   })
@@ -151,10 +153,13 @@ describe('the plan', () => {
       script === unitStartsScript ? { exit: 1, stdout: '', stderr: 'Connection timed out' } : run(script, options),
     )
 
-    expect((await plan(fake)).summary).toEqual({ title: 'Tasks may end on a1, which could not be asked', lines: [] })
+    expect(firstList(await plan(fake))).toMatchObject({
+      text: 'Tasks may end on a1, which could not be asked',
+      items: [],
+    })
     fake.frameworks.push({ id: 'F2', name: 'cron', roles: [], connected: true, checkpoint: false, tasks: [task('t')] })
-    const { summary } = await plan({ ...fake, ctx: { ...fake.ctx, cache: new Map() } }, { plan: true })
-    expect(summary?.lines.at(-1)).toBe('More may end on a1, which could not be asked')
+    const summary = firstList(await plan({ ...fake, ctx: { ...fake.ctx, cache: new Map() } }, { plan: true }))
+    expect(summary?.items?.at(-1)).toBe('More may end on a1, which could not be asked')
   })
 
   test('for a hung agent alone needs the acceptance too, if Mesos has a leader to ask', async () => {
@@ -164,9 +169,9 @@ describe('the plan', () => {
     const service = 'agent'
 
     await expect(plan(hung, { service })).rejects.toThrow('1 task would end: batch: job on a1')
-    expect((await plan(hung, { service, accept: ['task-loss'] })).summary?.title).toBe('1 task will end')
-    expect((await plan(withJob(), { service })).summary).toBeUndefined()
-    expect((await plan(leaderless, { service })).notes.at(-1)).toContain("can't tell whether tasks will end")
+    expect(firstList(await plan(hung, { service, accept: ['task-loss'] }))?.text).toBe('1 task will end')
+    expect(firstList(await plan(withJob(), { service }))).toBeUndefined()
+    expect(noteTexts(await plan(leaderless, { service })).at(-1)).toContain("can't tell whether tasks will end")
   })
 
   test('that was saved accepts the tasks that it named, and no others', async () => {

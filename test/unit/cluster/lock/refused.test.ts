@@ -206,7 +206,10 @@ describe('where only a SASL user may write below /', unless(securedUnavailable),
 
     const backup = await takeBackup(ctx, plan)
 
-    expect(plan).toMatchObject({ lock: 'none', notes: expect.arrayContaining([expect.stringMatching(/^No lock/)]) })
+    expect(plan).toMatchObject({
+      lock: 'none',
+      notes: expect.arrayContaining([expect.objectContaining({ text: expect.stringMatching(/^No lock/) })]),
+    })
     expect(backup.manifest.objects[0]?.content).toMatchObject({ withoutLock: expect.stringMatching(/NoAuth.*sudo/) })
     expect(formatBackupDetails(backup)).toContain('Taken without a lock')
     expect(await check(ctx)).toMatchObject({ healthy: false, severity: 'note' })

@@ -16,6 +16,7 @@ import { volumesLoss } from '../../../../src/plan/losses.ts'
 import { formatPlanSummary } from '../../../../src/plan/summary.ts'
 import { fakeMarathon, withServices } from '../../../utils/fake-apps.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { noteTexts, reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { backupWith } from '../restore/restore-backup.ts'
 import { web } from './side-by-side/balanced-cluster.ts'
@@ -72,8 +73,8 @@ function cluster(more: Parameters<typeof fakeContext>[0] = {}) {
   return { fake, marathon, deployments, ctx, prune }
 }
 
-const lossOf = ({ keyNotes = [] }: DcosPlan) =>
-  keyNotes.flatMap(({ losses = [] }) => losses).find(({ what }) => what === volumesLoss)
+const lossOf = ({ notes }: DcosPlan) =>
+  notes.flatMap(({ losses = [] }) => losses).find(({ what }) => what === volumesLoss)
 const lostIds = (plan: DcosPlan) => lossOf(plan)?.items
 const deleting = 'Deleting an app destroys its persistent volumes, with their data:'
 
@@ -89,7 +90,7 @@ describe('a deleted app', () => {
       Way back  None for the volumes: no backup has their data.
       "
     `)
-    expect(plan.reportNotes).toEqual([deleting, '- /shop/db on a1: WORK_DIR/volumes/roles/shop/shop_db#data#1'])
+    expect(reportTexts(plan)).toEqual([deleting, '- /shop/db on a1: WORK_DIR/volumes/roles/shop/shop_db#data#1'])
   })
 
   test('by a mirror, as is a pod, has no way back for its data', async () => {
@@ -136,8 +137,8 @@ describe('a deleted app', () => {
 
     const plan = await prune([resident('/shop/db'), resident('/shop/kept')])
 
-    expect(plan.notes.join()).toContain('Will delete, with all tasks: /shop/web')
-    expect([lossOf(plan), plan.reportNotes]).toEqual([undefined, undefined])
+    expect(noteTexts(plan).join()).toContain('Will delete, with all tasks: /shop/web')
+    expect([lossOf(plan), reportTexts(plan)]).toEqual([undefined, []])
     expect(fetchVolumes).not.toHaveBeenCalled()
   })
 
@@ -154,7 +155,7 @@ describe('a deleted app', () => {
 
     const plan = await prune()
 
-    expect(plan.reportNotes?.slice(1)).toEqual([
+    expect(reportTexts(plan).slice(1)).toEqual([
       expect.stringContaining('shop_db#data#1'),
       "- Those of /shop/db could not all be listed: Mesos can't reach S9.",
     ])
@@ -167,7 +168,7 @@ describe('a deleted app', () => {
 
     const plan = await prune()
 
-    expect(plan.reportNotes).toEqual([
+    expect(reportTexts(plan)).toEqual([
       deleting,
       expect.stringMatching(/^- Those of \/shop\/db could not all be listed/),
     ])
@@ -209,7 +210,7 @@ describe('a forgotten agent', () => {
 
     const plan = await planForgetAgent(ctx, fake.agent('a1').id, accepted)
 
-    expect(plan.reportNotes).toEqual([forgetting, '- /shop/db on a1: shop_db#data#1', '- the role shop on a1: theirs'])
+    expect(reportTexts(plan)).toEqual([forgetting, '- /shop/db on a1: shop_db#data#1', '- the role shop on a1: theirs'])
     expect(lostIds(plan)).toEqual(['shop_db#data#1', 'theirs'])
   })
 
@@ -217,13 +218,13 @@ describe('a forgotten agent', () => {
     const znodes = [instance('S9', '/shop/db', 'shop_db#data#9'), instance('S1', '/shop/kept', 'shop_kept#data#2')]
     vi.mocked(readLiveSchedulerZnodes).mockResolvedValue(znodes)
 
-    expect((await forgetUnreachable()).reportNotes).toEqual([forgetting, '- /shop/db on S9: shop_db#data#9'])
+    expect(reportTexts(await forgetUnreachable())).toEqual([forgetting, '- /shop/db on S9: shop_db#data#9'])
   })
 
   test('without volumes causes no sentence', async () => {
     vi.mocked(readLiveSchedulerZnodes).mockResolvedValue([])
 
-    expect((await forgetUnreachable()).notes.join()).not.toContain('volume')
+    expect(noteTexts(await forgetUnreachable()).join()).not.toContain('volume')
   })
 
   test('may have some while ZooKeeper does not answer', async () => {
@@ -231,7 +232,7 @@ describe('a forgotten agent', () => {
 
     const plan = await forgetUnreachable()
 
-    expect(plan.reportNotes).toEqual([forgetting, '- Those of S9 could not all be listed: no server answers'])
+    expect(reportTexts(plan)).toEqual([forgetting, '- Those of S9 could not all be listed: no server answers'])
     expect(lossOf(plan)).toMatchObject({ isUnknown: true })
   })
 })

@@ -7,6 +7,7 @@ import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { listActions } from '../../../../src/plan/types.ts'
 import { fakeMarathon, withServices } from '../../../utils/fake-apps.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const app = (id: string): string => JSON.stringify({ id, cmd: 'serve' })
@@ -87,7 +88,7 @@ test('a file that says that the group is empty counts', async () => {
 test('if nothing would be deleted, the plan and its result only name the skipped file and the unknown group', async () => {
   const plan = await prune({ ...billing, 'values.yaml': 'replicas: 2' }, [], '/new')
 
-  expect(plan.reportNotes).toEqual([
+  expect(reportTexts(plan)).toEqual([
     expect.stringMatching(/no app, pod or group in \S+values\.yaml/),
     expect.stringContaining('neither Marathon nor a file has the group /new'),
   ])

@@ -21,6 +21,7 @@ import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { formatVerbosePlan } from '../../plan/plan-text.ts'
 import { containers, runs, UsedNode } from './used-node.ts'
@@ -351,6 +352,8 @@ test('with a mount, only what lies on that disk is planned', () => {
     { node: 'm1', ...parseNodeDisks(lines.join('\n')) },
     { node: 'a2', error: 'refused' },
   ]
-  expect(planFreeDisk(fakeContext().ctx, { nodes })?.reportNotes).toEqual([expect.stringMatching(/reached: a2/)])
+  expect(reportTexts(planFreeDisk(fakeContext().ctx, { nodes }) ?? { notes: [] })).toEqual([
+    expect.stringMatching(/reached: a2/),
+  ])
   expect(() => plan('/srv')).toThrow('only on /var/lib/mesos, /')
 })

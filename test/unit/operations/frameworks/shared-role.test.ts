@@ -15,6 +15,7 @@ import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { JsonObject } from '../../../lab/services/json.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { unless } from '../../../utils/needs.ts'
+import { reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
 import { toDelete, write } from '../../clients/zookeeper/walk/write-load.ts'
@@ -87,7 +88,7 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
       await expect(cleanUp('/data/kafka', 'volume-c')).rejects.toThrow(/volume-c belongs to .?data.+cassandra/)
       const plan = await cleanUp('/data/kafka')
 
-      expect([left(), plan.reportNotes]).toEqual([neighbours, undefined])
+      expect([left(), reportTexts(plan)]).toEqual([neighbours, []])
     })
 
     test('the list has each service with its own volumes, and no framework for the role', async () => {
@@ -187,7 +188,7 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
       const plan = await cleanUp('/data/kafka', 'mine')
 
       expect(left()).toEqual([...reservedFor('data'), ...theirs])
-      expect(plan.reportNotes).toEqual([expect.stringMatching(/role data stay.*on 2 agents, 1 volume/)])
+      expect(reportTexts(plan)).toEqual([expect.stringMatching(/role data stay.*on 2 agents, 1 volume/)])
     })
 
     test("the disk below a destroyed volume stays reserved if Mesos adds it to a neighbour's", async () => {

@@ -11,6 +11,7 @@ import { plansCompleteCheck } from '../../../../src/operations/frameworks/plans-
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { type JsonObject, objectAt } from '../../../lab/services/json.ts'
+import { firstList, noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { contextOf } from '../restore/restore-backup.ts'
 import { password, withPackages } from './with-packages.ts'
@@ -109,18 +110,18 @@ describe('the plan', () => {
 
     const made = await plan()
 
-    expect(made.summary).toEqual({
-      title: `kafka ${next} does not have these of your options, so they lose their effect`,
-      lines: ['service.password'],
+    expect(firstList(made)).toMatchObject({
+      text: `kafka ${next} does not have these of your options, so they lose their effect`,
+      items: ['service.password'],
     })
-    expect(made.notes).not.toContain('It keeps its stored options.')
+    expect(noteTexts(made)).not.toContain('It keeps its stored options.')
     expect(JSON.stringify(made)).not.toContain(password)
   })
 
   test('takes the newest direct step, and has no option in it', async () => {
     const made = await plan()
 
-    expect([made.title, ...made.notes.slice(0, 4)]).toMatchInlineSnapshot(`
+    expect([made.title, ...noteTexts(made).slice(0, 4)]).toMatchInlineSnapshot(`
       [
         "Upgrade /kafka in orchard from kafka 2.3.0-1.1.0 to 2.4.0-1.1.1",
         "Changes in its definition: env.PACKAGE_VERSION, mem (32 to 48).",
@@ -159,21 +160,21 @@ describe('the plan', () => {
     expect(made.stages.at(-1)?.parts.at(-1)).toMatchObject({
       check: { baseline: { apps: [{ id: '/kafka', running: 1 }] } },
     })
-    expect(made.notes).toContain('Point of no return: 3.6.0 allows no downgrade to 3.5.4.')
+    expect(noteTexts(made)).toContain('Point of no return: 3.6.0 allows no downgrade to 3.5.4.')
   })
 
   test('names what was changed in Marathon and gets lost, until options set it', async () => {
     await cluster.put('/kafka', { env: { ...objectAt(kafka(), 'env'), BROKER_COUNT: '5' } })
     const options = optionsFile(JSON.stringify({ service: { password, count: 5 } }))
 
-    expect((await plan()).notes.join()).toContain('lost unless you set it with --options: env.BROKER_COUNT.')
-    expect((await plan({ options })).notes.join()).not.toContain('BROKER_COUNT')
+    expect(noteTexts(await plan()).join()).toContain('lost unless you set it with --options: env.BROKER_COUNT.')
+    expect(noteTexts(await plan({ options })).join()).not.toContain('BROKER_COUNT')
   })
 
   test("says that it can't tell, once the installed version has left the repository", async () => {
     withdraw(installed)
 
-    expect((await plan()).notes.join()).toContain("dcosctl can't tell")
+    expect(noteTexts(await plan()).join()).toContain("dcosctl can't tell")
   })
 })
 

@@ -31,6 +31,7 @@ import { describeSettingsDrift } from '../../../../src/runs/settings-drift.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { printBootFacts } from '../../../utils/fake-node.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
+import { noteTexts, reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
 
@@ -452,7 +453,7 @@ describe('the plan', () => {
     const planned = await plan(fake, { command: 'true' })
     expect(firstLane(planned)).not.toMatch(/drain|activate/)
     expect(firstLane(planned)).toContain('can-lose-tasks healthy-before-turn still-healthy reboot-node')
-    expect(planned.notes.join()).toContain('ends the tasks on that agent: /web')
+    expect(noteTexts(planned).join()).toContain('ends the tasks on that agent: /web')
   })
 
   test('does not activate an agent that somebody had deactivated', async () => {
@@ -469,7 +470,7 @@ describe('the plan', () => {
     invalidateRequestCache(fake.ctx)
     const planned = await plan(fake)
     expect(rolloutOf(planned).lanes.map(({ node }) => node)).toEqual(['a2', 'a3', 'a4'])
-    expect(planned.notes).toContain('Skipped, because out of service and unreachable: a1.')
+    expect(noteTexts(planned)).toContain('Skipped, because out of service and unreachable: a1.')
     await expect(plan(fake, { agents: false, names: ['a1'] })).rejects.toThrow("a1 can't be reached")
   })
 
@@ -477,7 +478,7 @@ describe('the plan', () => {
     const fake = cluster()
     fake.lost.push({ id: 'S9', since: '2026-11-20T02:11:00Z', deactivated: true })
     const planned = await planNodeRestart(fake.ctx, { names: [], masters: false, agents: true, reason: 'test' }, 'ann')
-    expect(planned.reportNotes).toEqual([expect.stringMatching(/^Skipped, .*S9/)])
+    expect(reportTexts(planned)).toEqual([expect.stringMatching(/^Skipped, .*S9/)])
   })
 
   test('keeps its soak, and says so once the cluster file has another', async () => {
@@ -492,8 +493,8 @@ describe('the plan', () => {
   test('says that the reboot of its jump host cuts dcosctl off', async () => {
     const fake = cluster()
     Object.assign(fake.ctx.file.ssh, { jump: `core@${fake.node('a2').address}:22` })
-    expect((await plan(fake)).notes.join()).toContain('a2 is your jump host')
-    expect((await plan(fake, { reboot: 'never', command: 'true' })).notes.join()).not.toContain('jump host')
+    expect(noteTexts(await plan(fake)).join()).toContain('a2 is your jump host')
+    expect(noteTexts(await plan(fake, { reboot: 'never', command: 'true' })).join()).not.toContain('jump host')
   })
 
   test('needs an acceptance for the outage of an app', async () => {
@@ -666,13 +667,13 @@ test('an agent that Mesos has down for maintenance is refused by name, and named
   fake.maintenance.push(a4?.address ?? '')
 
   await expect(plan(fake, { names: ['a4'], agents: false })).rejects.toThrow('a4 is down for maintenance')
-  expect((await plan(fake, { names: [], agents: true })).reportNotes?.join()).toContain('in maintenance: a4')
+  expect(reportTexts(await plan(fake, { names: [], agents: true })).join()).toContain('in maintenance: a4')
 })
 
 test('the result names an agent that stays drained', async () => {
   const fake = cluster()
   Object.assign(fake.agent('a1'), { drain: 'DRAINED' })
-  expect((await plan(fake)).reportNotes?.join()).toContain('Not activated, because not active before: a1.')
+  expect(reportTexts(await plan(fake)).join()).toContain('Not activated, because not active before: a1.')
 })
 
 test("the start of a command is noted by the agent's clock, with which its tasks are compared", async () => {

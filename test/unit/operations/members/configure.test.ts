@@ -8,6 +8,7 @@ import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { noteTexts, reportTexts, summaryNotes } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
 
@@ -79,8 +80,8 @@ describe('the plan', () => {
         ?.parts.map(({ id }) => id.split('/').at(-1))
         .join(' '),
     ).toBe('as-planned can-lead files-complete can-stop configure serves has-settings same')
-    expect(planned.notes.slice(0, 2)).toEqual(['initLimit=20 (was 5) on zk2', 'initLimit=20 (new) on zk1'])
-    expect(planned.reportNotes?.join()).toContain('already: zk3')
+    expect(noteTexts(planned).slice(0, 2)).toEqual(['initLimit=20 (was 5) on zk2', 'initLimit=20 (new) on zk1'])
+    expect(reportTexts(planned).join()).toContain('already: zk3')
   })
 
   test('takes a member that is down first, without a trial or a backup before it', async () => {
@@ -93,7 +94,7 @@ describe('the plan', () => {
   })
 
   test.each(['snapcount', 'zookeeper.snapCount'])('warns of the unknown key %s', async key => {
-    expect((await ensemble().plan(`${key}=5`)).reportNotes?.join()).toContain('Did you mean snapCount?')
+    expect(reportTexts(await ensemble().plan(`${key}=5`)).join()).toContain('Did you mean snapCount?')
   })
 
   test('knows the keys of the data folders', () => {
@@ -102,9 +103,10 @@ describe('the plan', () => {
 
   test('names a loss that no trial shows, and refuses the loss of znodes', async () => {
     const { plan, append } = ensemble()
-    expect((await plan('forceSync=no')).keyNotes).toContainEqual({
+    expect(summaryNotes(await plan('forceSync=no'))).toContainEqual({
       topic: 'loss',
       text: expect.stringContaining('power cut'),
+      losses: [],
     })
     append('extendedTypesEnabled=true')
     await expect(plan('extendedTypesEnabled=false')).rejects.toThrow('deletes znodes')
@@ -157,7 +159,7 @@ describe('keys on which members must agree', () => {
     await expect(plan('extendedTypesEnabled=true', { masters: false, names: ['zk2'] })).rejects.toThrow(
       'would disagree',
     )
-    expect((await plan('extendedTypesEnabled=true')).notes.join()).toContain('No rollback turns')
+    expect(noteTexts(await plan('extendedTypesEnabled=true')).join()).toContain('No rollback turns')
   })
 
   test('can be repaired on the member that differs', async () => {
@@ -202,7 +204,7 @@ describe('a rollback', () => {
     const planned = await planEnsembleRollback(ctx, { ...state, status: { is: 'finished' } }, 'ann')
 
     expect(lanesOf(planned).map(({ node }) => node)).toEqual(['zk2', 'zk1'])
-    expect(planned.notes.join()).toContain('did not change zk3')
+    expect(noteTexts(planned).join()).toContain('did not change zk3')
   })
 
   test('does not overwrite a later change', async () => {

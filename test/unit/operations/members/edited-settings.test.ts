@@ -5,6 +5,7 @@ import { compareNodeFacts } from '../../../../src/cluster/host/fact-changes.ts'
 import { planConfigure } from '../../../../src/operations/members/configure/plan.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
 
@@ -82,7 +83,7 @@ async function ensemble(firstLines = '', { skewSeconds = 0, isRecorded = true } 
 test('the plan shows a harmless edit', async () => {
   const { edit, plan } = await ensemble()
   edit('maxClientCnxns=200')
-  expect((await plan()).notes.join()).toContain('maxClientCnxns in zoo.cfg: 200, was none')
+  expect(noteTexts(await plan()).join()).toContain('maxClientCnxns in zoo.cfg: 200, was none')
 })
 
 test.each([
@@ -113,7 +114,7 @@ test('an edit that can not be read is not taken for none, unless that server is 
 test('the next phase of TLS passes', async () => {
   const { edit, plan } = await ensemble('portUnification=true')
   edit('portUnification=true sslQuorum=true')
-  expect((await plan()).notes.join()).toContain('sslQuorum in zoo.cfg: true')
+  expect(noteTexts(await plan()).join()).toContain('sslQuorum in zoo.cfg: true')
 })
 
 test('an edit that was undone after a backup holds up nothing', async () => {
@@ -121,7 +122,7 @@ test('an edit that was undone after a backup holds up nothing', async () => {
   edit('sslQuorum=true')
   await backUp()
   edit('')
-  expect((await plan()).notes.join()).not.toContain('zoo.cfg has changed')
+  expect(noteTexts(await plan()).join()).not.toContain('zoo.cfg has changed')
 })
 
 test('a record from before the last start is no reason to refuse', async () => {
@@ -129,7 +130,7 @@ test('a record from before the last start is no reason to refuse', async () => {
   edit('sslQuorum=true')
   start()
   edit('sslQuorum=true maxClientCnxns=200')
-  expect((await plan()).notes.join()).toContain('maxClientCnxns in zoo.cfg: 200')
+  expect(noteTexts(await plan()).join()).toContain('maxClientCnxns in zoo.cfg: 200')
 })
 
 test('the undoing of an edit passes, also if no record is older than that edit', async () => {
@@ -159,7 +160,7 @@ test('node configure counts an edit that no server has read as no phase, and can
   edit('portUnification=true')
   await expect(configure('sslQuorum=true')).rejects.toThrow('disagree on TLS')
   edit('sslQuorum=true')
-  expect((await configure('sslQuorum=false')).notes.join()).toContain('sslQuorum in zoo.cfg: true')
+  expect(noteTexts(await configure('sslQuorum=false')).join()).toContain('sslQuorum in zoo.cfg: true')
 })
 
 test('a stopped member does not start with weights that split the ensemble', async () => {
@@ -216,7 +217,7 @@ test('a line that was only indented is no change', async () => {
 test('nor is one that has lost its indent', async () => {
   const { edit, plan } = await ensemble('\tsslQuorum=true')
   edit('sslQuorum=true')
-  expect((await plan()).notes.join()).not.toContain('zoo.cfg has changed')
+  expect(noteTexts(await plan()).join()).not.toContain('zoo.cfg has changed')
 })
 
 test('a value that an earlier release has hidden is no change', () => {

@@ -34,9 +34,11 @@ test('a plan warns of data in memory, and of the end of purging', async () => {
   const changes = [{ key: 'autopurge.purgeInterval', from: '1', to: null }]
 
   expect(
-    await listPlannedWarnings(ctx, [
-      { node: 'zk1', changes, move: { from, to: { ...from, dataLogDir: '/dev/shm/zk' } } },
-    ]),
+    (
+      await listPlannedWarnings(ctx, [
+        { node: 'zk1', changes, move: { from, to: { ...from, dataLogDir: '/dev/shm/zk' } } },
+      ])
+    ).map(({ text }) => text),
   ).toEqual([
     'Warning: on zk1 afterwards, a reboot or a cleaning job deletes the data in /dev/shm/zk.',
     'Warning: on zk1 afterwards, ZooKeeper deletes no old snapshots and logs.',

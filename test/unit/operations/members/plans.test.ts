@@ -28,6 +28,7 @@ import { suggestForPausedRun } from '../../../../src/runs/reports/explain-outcom
 import { listNodesThatRunMayHaveStopped } from '../../../../src/runs/reports/loose-ends.ts'
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { noteTexts, reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 import { formatShortPlan, formatVerbosePlan } from '../../plan/plan-text.ts'
@@ -321,7 +322,7 @@ describe('the trial start of a restart', () => {
     member(2).answer = has('9000000 100000 900000 100 10')
     member(3).answer = has('9000000 100000 9000000 100 10', 'it allows no namespaces')
 
-    const { notes } = await planMemberRestart(ctx, ['zk1', 'zk2', 'zk3'], { reason: 'x' }, 'ann')
+    const notes = noteTexts(await planMemberRestart(ctx, ['zk1', 'zk2', 'zk3'], { reason: 'x' }, 'ann'))
 
     expect(notes.filter(note => note.startsWith('The run will pause')).toSorted()).toEqual([
       expect.stringMatching(/on zk1: it has .* of memory available, and a trial needs/),
@@ -341,7 +342,9 @@ test('a restart runs an install command whatever the version, with its time limi
 })
 
 test('an upgrade says that it skips its command where the version is the same', async () => {
-  const { reportNotes } = await planEnsembleUpgrade(ensemble().ctx, { to: '3.8.6', installCommand: 'make' }, 'ann')
+  const reportNotes = reportTexts(
+    await planEnsembleUpgrade(ensemble().ctx, { to: '3.8.6', installCommand: 'make' }, 'ann'),
+  )
 
   expect(reportNotes).toEqual([expect.stringMatching(/not run on .* dcosctl node restart --members --install-command/)])
 })
@@ -569,7 +572,7 @@ describe('an upgrade', () => {
     const { ctx, member } = ensemble()
     member(3).files['/etc/zoo.cfg'] += '\nssl.keyStore.location=/opt/zk-3.8.6/conf/keys\nother=/opt/zk-3.8.66'
 
-    const { reportNotes } = await planEnsembleUpgrade(ctx, await fromArchive(), 'ann')
+    const reportNotes = reportTexts(await planEnsembleUpgrade(ctx, await fromArchive(), 'ann'))
 
     expect(reportNotes).toEqual([
       expect.stringMatching(/^On zk3: Don't delete \/opt\/zk-3.8.6 .* in ssl.keyStore.location\. /),
@@ -580,7 +583,7 @@ describe('an upgrade', () => {
     const { ctx } = ensemble()
     Object.assign(getEnsembleMember(ctx, 'zk3'), { dataDir: '/opt/zk-3.8.6/data' })
 
-    const { reportNotes } = await planEnsembleUpgrade(ctx, await fromArchive(), 'ann')
+    const reportNotes = reportTexts(await planEnsembleUpgrade(ctx, await fromArchive(), 'ann'))
 
     expect(reportNotes).toEqual([
       expect.stringMatching(/^On zk3: Don't delete \/opt\/zk-3.8.6 .* cluster file names it/),
@@ -603,7 +606,7 @@ describe('an upgrade', () => {
       new Set(['"do":"rehearse-member"']),
     )
     expect(plan.stages.at(-1)?.parts).toMatchObject([{ check: { members: [{ archive: {}, programs: {} }, {}, {}] } }])
-    expect(plan.notes).toEqual(['The upgrade will need --accept undocumented-path.'])
+    expect(noteTexts(plan)).toEqual(['The upgrade will need --accept undocumented-path.'])
   })
 })
 
@@ -824,9 +827,9 @@ describe('a rollback', () => {
   test('says which members an earlier run has upgraded', async () => {
     const { plan, member } = await paused()
 
-    expect((await plan()).reportNotes).toBeUndefined()
+    expect(reportTexts(await plan())).toEqual([])
     member(1).version = '3.9.5'
-    expect((await plan()).reportNotes).toEqual([expect.stringContaining('Still on 3.9.5, from another run: zk1.')])
+    expect(reportTexts(await plan())).toEqual([expect.stringContaining('Still on 3.9.5, from another run: zk1.')])
   })
 
   test('with two members down waits for a quorum only at its end', async () => {
@@ -850,7 +853,7 @@ describe('a rollback', () => {
     expect(lanesOf(await plan()).at(-1)).toMatch(/^zk1: remove-settings/)
     member(1).version = '3.5.10'
     expect(lanesOf(await plan()).join()).not.toContain('zk1')
-    expect((await plan()).reportNotes).toEqual([expect.stringContaining('Still on 3.5.10, from another run: zk1.')])
+    expect(reportTexts(await plan())).toEqual([expect.stringContaining('Still on 3.5.10, from another run: zk1.')])
   })
 
   test('asks the disk of such a member if it is down, and says if it can not', async () => {
@@ -869,8 +872,8 @@ describe('a rollback', () => {
     )
     const [upgraded, unknown] = [await planIfScriptEndsWith(1), await planIfScriptEndsWith(127)]
     expect([...lanesOf(upgraded), ...lanesOf(unknown)].join()).not.toContain('zk1')
-    expect(upgraded.reportNotes).toBeUndefined()
-    expect(unknown.reportNotes).toEqual([expect.stringContaining('The added settings stay on zk1')])
+    expect(reportTexts(upgraded)).toEqual([])
+    expect(reportTexts(unknown)).toEqual([expect.stringContaining('The added settings stay on zk1')])
   })
 
   test('leaves out a member that is back, and refuses one that has gone further', async () => {
@@ -886,7 +889,7 @@ describe('a rollback', () => {
     const { plan, host, ask } = await paused('3.5.10', '3.8.6')
     const reads = { ask: 'version-reads-data', node: 'zk2', version: '3.5.10' } as const
 
-    expect((await plan()).notes).toContainEqual(
+    expect(noteTexts(await plan())).toContainEqual(
       expect.stringMatching(/^A rollback is possible until you turn on snapshot.compression.method, or .* multi/),
     )
     expect(await ask(reads)).toMatchObject({ well: true })

@@ -60,7 +60,14 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
       ...{ run, dropped: new Set(), held: new Set() },
     })
   member(1).process = { ...usualProcess, words: usualProcess.words.toSpliced(1, 0, '-Da=b') }
-  await noteServerTraits(ctx, 'zk1', { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: expect.unreachable })
+  await noteServerTraits(ctx, 'zk1', {
+    run: 'r',
+    part: 'p',
+    attempt: 1,
+    token: 1,
+    signal,
+    log: () => expect.unreachable(),
+  })
   const lost = 'it has lost the JVM option -Da=b'
 
   expect(await ask(false)).toMatchObject({ well: true, saw: 'nothing has changed' })

@@ -21,6 +21,7 @@ import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { everyPart } from '../../../security/every-part.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey } from '../../../utils/signing.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
@@ -165,7 +166,7 @@ describe('agent forget', () => {
     await upgradedBefore()
     const fake = wiped()
     const plan = await planForgetAgent(fake.ctx, oldId, {})
-    expect(plan.notes[0]).toBe(`${explained}.`)
+    expect(noteTexts(plan)[0]).toBe(`${explained}.`)
 
     const action = actionOf(plan)
     expect(await markAgentGoneHandler.probe(action, fake.ctx, stepContext)).toBe('absent')
@@ -234,7 +235,7 @@ describe('agent forget', () => {
     await expect(planForgetAgent(fake.ctx, oldId, {})).rejects.toMatchObject({
       next: expect.arrayContaining([expect.stringContaining('--age-identity FILE')]),
     })
-    const { notes } = await planForgetAgent(fake.ctx, oldId, { identity })
+    const notes = noteTexts(await planForgetAgent(fake.ctx, oldId, { identity }))
     expect(notes[0]).toBe(`${explained}.`)
   })
 

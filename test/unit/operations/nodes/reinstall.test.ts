@@ -19,6 +19,7 @@ import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { FakeNode } from '../../../utils/fake-node.ts'
 import { type FakeContext, fakeContext, type Size } from '../../../utils/fake-world.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
 import { checkAndFormatPlan, formatShortPlan } from '../../plan/plan-text.ts'
@@ -71,7 +72,7 @@ describe('the plan', () => {
     expect(partsOf(plan).slice(0, 2)).toMatchObject(Array(2).fill({ noOverride: expect.stringContaining('last copy') }))
   })
 
-  test('of a master with CockroachDB retires a dead member, unless the expected plan lacks that step', async () => {
+  test('of a master with CockroachDB retires a dead member, and is refused if the expected plan lacks that step', async () => {
     const plan = await planOf(cluster({ m1: { hostSays: ['iam=0'] } }), 'm2')
     const olderPlan = await planOf(cluster(), 'm2')
     const holdTo = async (expected: DcosPlan) => {
@@ -84,7 +85,7 @@ describe('the plan', () => {
       '../../../fixtures/golden/reinstall, with CockroachDB.txt',
     )
     expect(stepsOf(await holdTo(plan))).toEqual(['install-node', 'retire-iam-member'])
-    expect((await holdTo(olderPlan)).stages).toEqual(olderPlan.stages)
+    await expect(holdTo(olderPlan)).rejects.toThrow('iam/retire is not in the plan')
   })
 
   test('of a wiped agent names its volumes, and forgets its id last', async () => {
@@ -119,7 +120,7 @@ describe('the plan', () => {
   test('halfway through a new configuration, names the masters with the other one, and expects that of the script', async () => {
     const plan = await planOf(cluster({ m3: running(theirs) }), 'm2')
 
-    expect(plan.notes).toContain('m2 gets another configuration than that of m3.')
+    expect(noteTexts(plan)).toContain('m2 gets another configuration than that of m3.')
     expect(JSON.stringify(plan)).toContain(running(ours).packages)
   })
 
@@ -130,7 +131,7 @@ describe('the plan', () => {
     const plan = await planOf(fake, 'a1')
 
     expect(stepsOf(plan)).toEqual(drain)
-    expect(plan.notes.at(-1)).toContain('dcosctl node activate a1')
+    expect(noteTexts(plan).at(-1)).toContain('dcosctl node activate a1')
   })
 })
 

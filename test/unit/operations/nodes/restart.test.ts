@@ -8,6 +8,7 @@ import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.t
 import { restartNodeHandler } from '../../../../src/operations/nodes/restart-node-services.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const reason = 'new certificates'
@@ -54,7 +55,7 @@ describe('the plan', () => {
   })
 
   test('the reason stands in it', async () => {
-    expect((await plan(fakeContext(), 'a1')).notes).toContain('Reason: new certificates')
+    expect(noteTexts(await plan(fakeContext(), 'a1'))).toContain('Reason: new certificates')
   })
 
   test('an agent that is not active can be restarted; all others have to be active', async () => {

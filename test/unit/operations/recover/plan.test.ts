@@ -16,6 +16,7 @@ import { getRunError, suggestForPausedRun } from '../../../../src/runs/reports/e
 import type { JsonObject } from '../../../lab/services/json.ts'
 import type { HttpFault } from '../../../utils/fake-node.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
 import { checkAndFormatPlan, formatShortPlan, formatVerbosePlan } from '../../plan/plan-text.ts'
 import { readRecordedTree } from '../restore/applications/recordings.ts'
@@ -305,7 +306,7 @@ test('the way back reinstalls only upgraded masters, and is refused once an agen
   const { of, notes } = await plan(masters, ['lose-newer-data'], { mesosLeads: true })
 
   expect(of('install-node')).toMatchObject([{ node: 'm1', version: '2.1.1' }])
-  expect(notes.join()).toContain('documents no downgrade')
+  expect(noteTexts({ notes }).join()).toContain('documents no downgrade')
   expect(await refusal(plan(masters, ['lose-newer-data'], { agents: [agent({ version: '2.2.1' })] }))).toContain(
     'upgraded already: a1',
   )
@@ -364,7 +365,7 @@ test("newly installed masters are taken over by their id, and their data is not 
     [],
     [{ node: 'a1' }],
   ])
-  expect(notes.join()).toMatch(/empty Marathon has registered as framework empty-0000.*has reached a1/s)
+  expect(noteTexts({ notes }).join()).toMatch(/empty Marathon has registered as framework empty-0000.*has reached a1/s)
 })
 
 test.each([
@@ -559,7 +560,9 @@ test('behind a load balancer, agents and survivors stay as they are', async () =
   const { of, notes } = await plan(masters, ['empty-machine', 'old-masters-gone'], { former, hasStaticList: false })
 
   expect([of('write-master-list').length, of('install-node').length]).toEqual([0, 2])
-  expect(notes[0]).toContain("Point the masters' load balancer at 127.0.0.11, 127.0.0.12 and 127.0.0.13")
+  expect(noteTexts({ notes }).join()).toContain(
+    "Point the masters' load balancer at 127.0.0.11, 127.0.0.12 and 127.0.0.13",
+  )
 })
 
 test("etcd's members are rewritten in the backup's ZooKeeper and in a survivor's", async () => {

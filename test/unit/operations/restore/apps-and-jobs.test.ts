@@ -5,6 +5,7 @@ import { restorePlanners } from '../../../../src/operations/restore/plan-restore
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { fakeMarathon, fakeMetronome, withServices } from '../../../utils/fake-apps.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 import { backupWith } from './restore-backup.ts'
 
 const options = (more: Partial<RestoreOptions> = {}): RestoreOptions => ({
@@ -67,7 +68,7 @@ describe('Marathon', () => {
       { do: 'remove-app', id: '/new', was: 'v3' },
     ])
     expect(JSON.stringify(made)).not.toMatch(/hunter2|swordfish|sleep/)
-    expect(made.notes).toContain('Will update: /shop/web: env; its task is replaced.')
+    expect(noteTexts(made)).toContain('Will update: /shop/web: env; its task is replaced.')
   })
 
   test('only one group of it is looked at, where that is asked; its settings are restored, too', async () => {
@@ -121,7 +122,7 @@ describe('Metronome', () => {
       { do: 'put-job', id: 'b', was: [expect.stringMatching(/^[0-9a-f]{64}$/)] },
       { do: 'remove-job', id: 'c' },
     ])
-    expect(made.notes).toContain('Will update: b (run.cmd, schedule nightly).')
+    expect(noteTexts(made)).toContain('Will update: b (run.cmd, schedule nightly).')
     expect(JSON.stringify(made)).not.toContain('secret-')
   })
 

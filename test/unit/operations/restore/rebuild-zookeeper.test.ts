@@ -4,6 +4,7 @@ import { planRestore, type RestoreFlags } from '../../../../src/operations/resto
 import { findRebuildSources } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
 import type { ZookeeperMemberStatus } from '../../../../src/plan/facts/zookeeper-members.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 
 const whole = expect.stringContaining('dcosctl restore latest --only zookeeper')
 
@@ -24,7 +25,7 @@ describe('it is planned', () => {
   })
 
   test('for the leader, and the plan says that the others elect another one', async () => {
-    const { notes } = await rebuild(fakeContext(), 'm1')
+    const notes = noteTexts(await rebuild(fakeContext(), 'm1'))
 
     expect(notes.join('\n')).toContain('m1 leads now, so they elect a new leader first')
   })
@@ -32,8 +33,8 @@ describe('it is planned', () => {
   test('without a backup; one that was named is said to be unused, and no store is opened for it', async () => {
     const fake = fakeContext()
 
-    expect((await rebuild(fake, 'm2')).notes.join('\n')).toContain('No backup is needed')
-    expect((await rebuild(fake, 'm2', {}, 'latest')).notes[0]).toContain('(latest) is not used')
+    expect(noteTexts(await rebuild(fake, 'm2')).join('\n')).toContain('No backup is needed')
+    expect(noteTexts(await rebuild(fake, 'm2', {}, 'latest'))[0]).toContain('(latest) is not used')
   })
 
   test('in a cluster whose other masters were upgraded already', async () => {

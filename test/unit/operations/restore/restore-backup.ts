@@ -44,5 +44,5 @@ export async function backupWith(
 
 export function contextOf(signal = new AbortController().signal): StepContext & { readonly said: string[] } {
   const said: string[] = []
-  return { run: 'r', part: 'apps/a', attempt: 1, token: 1, signal, said, log: text => said.push(text) }
+  return { run: 'r', part: 'apps/a', attempt: 1, token: 1, signal, said, log: text => said.push(String(text)) }
 }

@@ -12,6 +12,7 @@ import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { replanAndCompare } from '../../../../src/runs/saved-plan.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 import { entryFiles, type FakeBootstrap, fakeBootstrap } from './fake-bootstrap.ts'
 
 const needs = unless(notInstalled(['bash', 'xz', 'flock', 'timeout', 'sha256sum']))
@@ -37,7 +38,7 @@ const perform = <D extends Action['do']>({ ctx }: FakeBootstrap, action: ActionO
 /** Returns the evidence of the last step. */
 async function carryOut(host: FakeBootstrap, plan: DcosPlan, run = context.run): Promise<string> {
   let evidence = ''
-  for (const action of actionsOf(parsePlan(plan))) evidence = await perform(host, action, run)
+  for (const action of actionsOf(parsePlan(plan))) evidence = String(await perform(host, action, run))
   return evidence
 }
 
@@ -105,7 +106,7 @@ describe('the plan', needs, () => {
     const host = await fakeBootstrap()
     host.write('installer.sh', text)
 
-    expect((await planned(host)).notes).toContainEqual(expect.stringContaining('is a custom build'))
+    expect(noteTexts(await planned(host))).toContainEqual(expect.stringContaining('is a custom build'))
   })
 
   const zones = 'echo echo a >genconf/fault-domain-detect'
@@ -133,7 +134,9 @@ describe('the plan', needs, () => {
     host.configure(settings)
     host.sh(change)
 
-    const notes = (await planned(host)).notes.slice(1).filter(note => !note.startsWith('config.yaml changes'))
+    const notes = noteTexts(await planned(host))
+      .slice(1)
+      .filter(note => !note.startsWith('config.yaml changes'))
 
     expect(notes).toEqual(said.map(words => expect.stringContaining(words)))
   })
@@ -155,7 +158,7 @@ describe('the plan', needs, () => {
         losses: [{ what: '--accept changed-mesos_agent_work_dir', items: ['mesos_agent_work_dir'] }],
       },
     ])
-    expect(plan.notes.slice(1)).toEqual([
+    expect(noteTexts(plan).slice(1)).toEqual([
       'config.yaml changes these settings: exhibitor_admin_password, mesos_agent_work_dir.',
       expect.stringMatching(/^m3: kernel/),
       expect.stringMatching(/^a1: .* coreos/),
@@ -175,7 +178,7 @@ describe('the plan', needs, () => {
     })
     const plan = await planned(host, { accept: ['uncompared-config'], reason: 'compared by hand' })
     expect(plan.accepted).toMatchObject([{ what: 'uncompared-config' }])
-    expect(plan.notes[1]).toContain('has not checked which settings change')
+    expect(noteTexts(plan)[1]).toContain('has not checked which settings change')
   })
 })
 

@@ -8,10 +8,12 @@ import * as lock from '../../../../src/cluster/lock/lock-holder.ts'
 import { askHealthChecks } from '../../../../src/health/checklist/ask-in-parallel.ts'
 import { basicHealthChecks } from '../../../../src/health/checks/basic.ts'
 import { planUpgrade, type UpgradeFlags } from '../../../../src/operations/upgrade/plan.ts'
+import { getNoteText } from '../../../../src/plan/notes.ts'
 import { reportWhetherUpgradeCanStart } from '../../../../src/runs/before-upgrade.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { summaryNotes } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
 import { takeBackupAt } from '../../store/history.ts'
@@ -188,8 +190,8 @@ test('with masters on two versions, the way back is the last backup that has onl
   const fake = fakeContext({ store })
   fake.node('m1').script = scriptFor('2.1.1', '2.2.1')
   const readWayBack = async () =>
-    (await planUpgrade(fake.ctx, { scriptUrl: url }, 'ann')).keyNotes?.flatMap(({ topic, text }) =>
-      topic === 'way-back' ? text : [],
+    summaryNotes(await planUpgrade(fake.ctx, { scriptUrl: url }, 'ann')).flatMap(note =>
+      note.topic === 'way-back' ? getNoteText(note) : [],
     )
   expect(await readWayBack()).toEqual([expect.stringMatching(/first upgraded agent.*return the masters to 2\.1\.1/)])
 

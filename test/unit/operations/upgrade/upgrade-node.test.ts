@@ -40,7 +40,7 @@ function setUp(prepare: (node: FakeNode) => void = () => {}) {
     attempt,
     token: 7,
     signal: new AbortController().signal,
-    log: text => said.push(text),
+    log: text => said.push(String(text)),
   })
   return {
     fake,

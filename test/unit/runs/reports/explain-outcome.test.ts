@@ -9,6 +9,7 @@ import { suggest } from '../../../../src/base/text/suggestion.ts'
 import { formatErrorText } from '../../../../src/cli/failure.ts'
 import type { RunEvent, RunOutcome, RunStopReason } from '../../../../src/engine/events.ts'
 import { createInitialRunState, replayRunEvents } from '../../../../src/engine/state.ts'
+import { onlyInReport } from '../../../../src/plan/notes.ts'
 import { getRunError } from '../../../../src/runs/reports/explain-outcome.ts'
 import { buildRunReport } from '../../../../src/runs/reports/format-run.ts'
 import { factsOf, optionsFor } from '../../runbooks/facts.ts'
@@ -193,7 +194,7 @@ test.each([
   ['finished', /\.\nNew connection string/],
   ['abandoned', /of a run that finishes:\nNew connection string/],
 ] as const)('a run that is %s does not pass off what it has not done', (ending, words) => {
-  const plan = { ...buildUpgradePlan(facts, optionsFor(facts)), reportNotes: ['New connection string: a:2181'] }
+  const plan = { ...buildUpgradePlan(facts, optionsFor(facts)), notes: [onlyInReport('New connection string: a:2181')] }
   const state = replayRunEvents([{ ...started, plan }]) ?? expect.unreachable()
 
   expect(buildRunReport({ run, outcome: { run: ending }, state }).text).toMatch(words)

@@ -16,6 +16,7 @@ import { planMarathonRestore } from '../../../../../src/operations/restore/plan-
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import type { RestoreMode } from '../../../../../src/plan/types.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
+import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { exceptionsOf } from '../../../clients/marathon/exceptions.ts'
 import { SimulatedMarathon } from '../../../clients/marathon/in-process.ts'
@@ -71,7 +72,8 @@ test('everything that Marathon accepts is deployed, and then there is nothing to
     try {
       const first = await plan(sent)
       await run(first, ctx, contextOf(), 0)
-      if (first.notes.some(note => note.startsWith('Expect')) || stepsOf(await plan(sent)).length > 0) failed.push(name)
+      if (noteTexts(first).some(note => note.startsWith('Expect')) || stepsOf(await plan(sent)).length > 0)
+        failed.push(name)
     } catch {
       failed.push(name)
     }
@@ -129,8 +131,8 @@ test('a plan says what Marathon will refuse, and never sends what breaks it', as
   })
   await apply(db)
 
-  expect((await plan({ ...db, mem: 512 })).notes).toContainEqual(expect.stringMatching(/^Expect \/db to fail.* mem/))
-  expect((await plan({ ...db, cmd: 'other' })).notes.join()).not.toMatch(/Expect|empty ones/)
+  expect(noteTexts(await plan({ ...db, mem: 512 }))).toContainEqual(expect.stringMatching(/^Expect \/db to fail.* mem/))
+  expect(noteTexts(await plan({ ...db, cmd: 'other' })).join()).not.toMatch(/Expect|empty ones/)
   await expect(plan(app('/web', { check: { exec: { command: { argv: ['true'] } } } }))).rejects.toThrow('FOR EVERYBODY')
 })
 
@@ -199,7 +201,7 @@ test('an unchanged app is waited for while an earlier deployment runs, which is 
 test('an unchanged app that does not serve is a warning', async () => {
   const { marathon, plan, apply } = cluster()
   await apply(app('/web'))
-  expect((await plan(app('/web'))).reportNotes).toBeUndefined()
+  expect(reportTexts(await plan(app('/web')))).toEqual([])
   const large = app('/big', { cpus: 900 })
   await marathon.call('POST', '/v2/apps', large)
   await marathon.call('DELETE', `/v2/deployments/${marathon.state.deployments[0]?.id}?force=true`)
@@ -207,7 +209,7 @@ test('an unchanged app that does not serve is a warning', async () => {
   const planned = await plan([app('/web'), large])
 
   expect(planned.stages).toEqual([])
-  expect(planned.reportNotes).toEqual(['Warning: unchanged, but not healthy: /big runs 0 of 1.'])
+  expect(reportTexts(planned)).toEqual(['Warning: unchanged, but not healthy: /big runs 0 of 1.'])
 })
 
 test('a stuck deployment holds up only its own apps, and those that depend on them', async () => {
@@ -233,7 +235,7 @@ test('scaling leaves the label of a blue-green deployment, so that the tasks sta
   await apply(app('/site', { instances: 3 }))
 
   expect((await marathon.call('GET', '/v2/apps/site')).answer).toMatchObject({ app: { instances: 3, labels } })
-  expect((await plan(app('/site'))).notes).toContain('Will update: /site: instances 3 to 1; 2 instances will end.')
+  expect(noteTexts(await plan(app('/site')))).toContain('Will update: /site: instances 3 to 1; 2 instances will end.')
 })
 
 test('neither a restore nor an export takes a waiting canary for a wanted app', async () => {
@@ -244,7 +246,7 @@ test('neither a restore nor an export takes a waiting canary for a wanted app', 
   const planned = await (await restoring(marathon, new SimulatedMarathon(), 'merge')).plan()
 
   expect(titlesOf(planned)).toEqual(['Create /site'])
-  expect(planned.notes).toContainEqual(expect.stringMatching(/^Not restored: \/site-next/))
+  expect(noteTexts(planned)).toContainEqual(expect.stringMatching(/^Not restored: \/site-next/))
   expect(await exportApps(ctx, scratch(), '/')).toEqual([expect.stringMatching(/site.json$/)])
 })
 
@@ -255,7 +257,7 @@ test('the result of a merge names the changed apps that it has kept', async () =
 
   const planned = await (await restoring(from, into, 'merge')).plan()
 
-  expect(planned.reportNotes).toEqual([expect.stringMatching(/and kept.*\/site \(cmd\)/)])
+  expect(reportTexts(planned)).toEqual([expect.stringMatching(/and kept.*\/site \(cmd\)/)])
 })
 
 test('while 100 deployments wait, it names them, cancels none, and goes on when one has ended', async () => {
@@ -299,7 +301,7 @@ test.each([true, false])(
     const contents = ({ state }: SimulatedMarathon) =>
       new Set([...state.groups, ...state.apps.map(({ definition }) => definition)])
     expect(contents(into)).toEqual(contents(from))
-    expect((await plan()).notes).toContain('There is nothing to do.')
+    expect(noteTexts(await plan())).toContain('There is nothing to do.')
   },
 )
 

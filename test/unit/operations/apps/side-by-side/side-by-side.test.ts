@@ -8,6 +8,7 @@ import { type AppsApplyFlags, planAppsApply } from '../../../../../src/operation
 import { planAppRollback } from '../../../../../src/operations/apps/rollback.ts'
 import { getRunError } from '../../../../../src/runs/reports/explain-outcome.ts'
 import type { JsonObject } from '../../../../lab/services/json.ts'
+import { noteTexts } from '../../../../utils/plan-notes.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { BalancedCluster, Machine, web } from './balanced-cluster.ts'
 
@@ -38,7 +39,7 @@ test('blue-green ends in the new version under the same id, and stops no instanc
   expect(cluster.running).toEqual(newAlone)
   expect(cluster.cutOff).toEqual([])
   expect(cluster.fewest).toBe(3)
-  expect((await planFor(cluster)).notes[0]).toBe('There is nothing to do.')
+  expect(noteTexts(await planFor(cluster))[0]).toBe('There is nothing to do.')
 })
 
 test('killed anywhere and resumed, it ends the same', async () => {

@@ -23,6 +23,7 @@ import type { Check } from '../../../../../src/plan/checks.ts'
 import { type DcosPlan, parsePlan } from '../../../../../src/plan/dcos-plan.ts'
 import { gateChecks } from '../../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
+import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../../cluster/ensemble/fake-ensemble.ts'
 import { shellWith, writeFiles } from '../shell.ts'
@@ -67,7 +68,7 @@ describe('a removal', () => {
 
     expect(parsePlan(planned)).toEqual(planned)
     expect(stagesOf(planned)).toBe('preflight start backup restart-1-zk1 restart-1 retire-2-zk1 after')
-    expect(planned.notes.join('\n')).toMatch(
+    expect(noteTexts(planned).join('\n')).toMatch(
       /^- server.1=zk1.*string: zk1:2181,.*string: zk2:2181,.*Warning: 4 voters.*Ansible/s,
     )
   })
@@ -117,7 +118,7 @@ describe('a removal', () => {
     prints(1, '/dev/tcp', 'timeout: not found\n')
     await expect(plan()).rejects.toThrow('could not try whether it is dead')
     prints(1, '/dev/tcp', '/dev/tcp/zk5/3888: no answer\n/dev/tcp/192.0.2.5/3888: no answer\n')
-    expect((await plan()).reportNotes?.join()).toContain('if it comes back')
+    expect(reportTexts(await plan()).join()).toContain('if it comes back')
     prints(1, '/dev/tcp', '/dev/tcp/zk5/3888: Invalid argument\n/dev/tcp/192.0.2.5/3888: open\n')
     await expect(plan()).rejects.toThrow('still answers zk1')
   })
@@ -231,7 +232,7 @@ describe('a list that the operator has edited', () => {
     expect(await planRestart()).toBeUndefined()
     edit([1, 2, 3, 4], /server.5.*/, '')
     expect(stagesOf(await planRestart())).toBe('preflight start backup restart-1-zk5 restart-1 retire-2-zk5 after')
-    expect((await planRestart())?.notes.join()).toContain('Take zk5 out of Ansible or Puppet')
+    expect(noteTexts((await planRestart()) ?? { notes: [] }).join()).toContain('Take zk5 out of Ansible or Puppet')
   })
 
   test('with other roles holds up every other change', async () => {

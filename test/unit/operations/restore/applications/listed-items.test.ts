@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { toEditedZnodeData } from '../../../../../src/operations/restore/applications/edits.ts'
 import { planCounters } from '../../../../../src/operations/restore/subtree/counters.ts'
 import { editDesiredSubtree } from '../../../../../src/operations/restore/subtree/desired-subtree.ts'
+import { summaryNotes } from '../../../../utils/plan-notes.ts'
 import { assess, change, empty, type Restore, refusalOf, type Tree } from './recordings.ts'
 
 const put = (tree: Tree, path: string, more: { isEphemeral?: boolean; counter?: number }): Tree =>
@@ -263,7 +264,7 @@ test('an unknown application gets a line where znodes are deleted beside its ses
     ephemeralPaths: ['/shop/locks/1', '/busy/1', '/solr/overseer_elect/leader', '/metronome/leader/1'],
   }
 
-  expect(assess({ ...whole, from, live: [from], deletions }).keyNotes).toEqual([
+  expect(summaryNotes(assess({ ...whole, from, live: [from], deletions }))).toEqual([
     {
       topic: 'loss',
       text: expect.stringMatching(/^Znodes are deleted in \/shop, where.*Stop it first/),

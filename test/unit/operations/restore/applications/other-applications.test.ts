@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { dcosInstallations } from '../../../../../src/operations/restore/applications/index.ts'
 import { formatSessions } from '../../../../../src/operations/restore/applications/znodes.ts'
+import { summaryNotes } from '../../../../utils/plan-notes.ts'
 import { assess, change, empty, refusalOf, running, stopped } from './recordings.ts'
 
 const clickhouse = { root: '/ch', mode: 'mirror' } as const
@@ -39,7 +40,7 @@ const marathon = (...instances: readonly string[]) =>
   })
 
 test('a whole restore counts the instances that Marathon will kill and start', () => {
-  const { text, keyNotes } = assess({
+  const { text, notes } = assess({
     root: '/',
     mode: 'whole',
     from: marathon('a', 'deleted'),
@@ -47,7 +48,7 @@ test('a whole restore counts the instances that Marathon will kill and start', (
   })
 
   expect(text).toMatch(/2 instances were started.*\n1 instance has ended/)
-  expect(keyNotes).toEqual([
+  expect(summaryNotes({ notes })).toEqual([
     {
       topic: 'loss',
       text: expect.stringContaining('will kill their tasks'),
@@ -98,10 +99,10 @@ test('a task that was started again is killed too, and the apps that lose all in
     ...instance('idle', 5, 2, stopped),
   })
 
-  const { text, keyNotes } = assess({ root: '/', mode: 'whole', from, live: [live] })
+  const { text, notes } = assess({ root: '/', mode: 'whole', from, live: [live] })
 
   expect(text).toContain('These apps lose all their instances at once: /db, /new.')
-  expect(keyNotes?.flatMap(({ losses = [] }) => losses.map(({ count }) => count))).toEqual([1, 2])
+  expect(notes.flatMap(({ losses = [] }) => losses.map(({ count }) => count))).toEqual([1, 2])
 })
 
 test("where no agent can be asked, Marathon's newer volumes are known from its znodes, and need an acceptance", () => {

@@ -16,6 +16,7 @@ import {
 import { knownApplications } from '../../../../../src/operations/restore/applications/index.ts'
 import { parseKafkaReplicaReport } from '../../../../../src/operations/restore/applications/kafka/replica-report.ts'
 import { ApplicationZnodeCollector, toZnodeData } from '../../../../../src/operations/restore/applications/znodes.ts'
+import { noteTexts } from '../../../../utils/plan-notes.ts'
 
 export const recordingOf = (name: string): string =>
   join(import.meta.dirname, '../../../../fixtures/applications', `${name}.tar.gz`)
@@ -121,7 +122,7 @@ export function assess(restore: Restore): ApplicationsAssessment & { readonly te
     },
     accept.map(what => ({ what, by: 'ann', reason: 'test' })),
   )
-  return { ...found, text: [...found.notes, ...found.followUps].join('\n') }
+  return { ...found, text: [...noteTexts(found), ...found.followUps].join('\n') }
 }
 
 /** Returns the refusal with its advice. */

@@ -25,6 +25,7 @@ import { bytesToStream, readStreamToBuffer } from '../../../../../src/store/byte
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { unless } from '../../../../utils/needs.ts'
+import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { ownKey, signingInTests } from '../../../../utils/signing.ts'
 import { ensembleUnavailable } from '../../../clients/zookeeper/ensemble.ts'
@@ -116,7 +117,7 @@ describe('by path', unless(ensembleUnavailable), () => {
     expect(await read('/kafka/controller_epoch')).toBe('1001')
     expect(await read('/kafka/latest_producer_id_block')).toMatch(/"block_end":"1\d{9}"/)
     expect(JSON.parse(await read(`${topics}/orders/partitions/2/state`))).toMatchObject({ leader: 2, isr: [2] })
-    expect(planned.reportNotes?.join()).toContain('Start the brokers')
+    expect(reportTexts(planned).join()).toContain('Start the brokers')
   })
 
   test('a mirror leaves the live topics alone; a plan of an older release would not, and is refused', async () => {
@@ -164,7 +165,7 @@ describe('by path', unless(ensembleUnavailable), () => {
       'keep-kafka-messages': true,
     })
 
-    expect(planned.notes.join()).toContain('past the live 2002')
+    expect(noteTexts(planned).join()).toContain('past the live 2002')
     expect(await askWhetherStopped(planned, ctx)).toMatchObject({ well: true })
   })
 
@@ -199,7 +200,7 @@ describe('by path', unless(ensembleUnavailable), () => {
     await create(client, '/copy')
     await create(client, '/copy/lock', null, 1)
 
-    const { notes } = await plan(await open(), { only: 'path:/ch', into: '/copy' })
+    const notes = noteTexts(await plan(await open(), { only: 'path:/ch', into: '/copy' }))
 
     expect(notes.join()).toMatch(/Their sessions: 0x[0-9a-f]+ \(\/copy\/lock\)/)
   })

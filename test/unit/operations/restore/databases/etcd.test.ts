@@ -15,6 +15,7 @@ import { getSwapDataFolder, getSwapStateFolder } from '../../../../../src/operat
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import { etcdMissing } from '../../../../lab/etcd-programs.ts'
 import { unless } from '../../../../utils/needs.ts'
+import { noteTexts } from '../../../../utils/plan-notes.ts'
 import { contextOf } from '../swap/swap-masters.ts'
 import { archiveOf, etcdMasters, etcdRoot } from './etcd-masters.ts'
 import { optionsFor } from './folder-masters.ts'
@@ -72,7 +73,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
     await steps.all()
     await cluster.untilHealthy()
 
-    expect(plan.notes.slice(0, 5)).toEqual([
+    expect(noteTexts(plan).slice(0, 5)).toEqual([
       expect.stringContaining('3 keys at revision 4.'),
       'etcd now has 3 keys at revision 7.',
       'Added: 1 key (/deleted).',
@@ -111,7 +112,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
     await steps.all()
     await fresh.untilHealthy()
 
-    expect(plan.notes[1]).toMatch(/^The current etcd can't be read/)
+    expect(noteTexts(plan)[1]).toMatch(/^The current etcd can't be read/)
     expect(fresh.etcdctl('m3', ['get', '/new', '--print-value-only'])).toBe('new-secret\n')
     expect(await steps.check()).toMatchObject({ well: true })
   })
@@ -128,7 +129,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
     // Without a quorum, `systemctl start` fails while systemd keeps trying.
     m1.write('/run/dcos/units/dcos-etcd.start', `${m1.read('/run/dcos/units/dcos-etcd.start')}exit 1\n`)
 
-    expect(await steps.start()).toContain('with the old data')
+    expect(await steps.start()).toMatchObject({ outcome: 'old' })
 
     await cluster.untilHealthy()
     expect(cluster.keys('m1')).toBe('/changed new-secret /new new-secret /same old-secret')

@@ -16,6 +16,7 @@ import { reloadIamHandler, restoreIamHandler, saveIamHandler } from '../../../..
 import { planRestore } from '../../../../../src/operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import { until } from '../../../../lab/deadline.ts'
+import { noteTexts } from '../../../../utils/plan-notes.ts'
 import { contextOf } from '../swap/swap-masters.ts'
 import { folderMasters, optionsFor } from './folder-masters.ts'
 
@@ -55,7 +56,7 @@ async function setUp(version?: string) {
   const backup = await cluster.backUp('iam-database', Buffer.from(backedUp), version)
   const logged: string[] = []
   const stepOf = (part: string, more: Partial<StepContext> = {}) =>
-    contextOf(1, { part, log: line => logged.push(line), ...more })
+    contextOf(1, { part, log: line => logged.push(String(line)), ...more })
   const plan = () => planIamRestore(ctx, backup, optionsFor('iam'))
   return {
     ...cluster,
@@ -74,7 +75,7 @@ describe('the plan', () => {
   test('names the users that change, and shows no hash or key', async () => {
     const plan = await (await setUp()).plan()
 
-    expect(plan.notes.slice(1, 7)).toEqual([
+    expect(noteTexts(plan).slice(1, 7)).toEqual([
       'The database now has 3 users.',
       'Added: 1 user (bob).',
       'Lost: 1 user (dee).',

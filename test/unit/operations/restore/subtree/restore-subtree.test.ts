@@ -24,6 +24,7 @@ import { createDirectoryStore } from '../../../../../src/store/directory.ts'
 import type { Manifest } from '../../../../../src/store/manifest.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { unless } from '../../../../utils/needs.ts'
+import { noteTexts } from '../../../../utils/plan-notes.ts'
 import { ownKey } from '../../../../utils/signing.ts'
 import { ensembleUnavailable } from '../../../clients/zookeeper/ensemble.ts'
 import { fixture, truth } from '../../../formats/zookeeper/fixtures.ts'
@@ -159,7 +160,7 @@ describe(name, unless(why), () => {
     const earlier = await planned('/', { into: '/x', at: { zxid: end - 3n } })
     const late = await planned('/', { into: '/x', at: { time: new Date(to) } })
 
-    expect(earlier.notes[0]).toContain(`the state at 0x${(end - 3n).toString(16)}`)
+    expect(noteTexts(earlier)[0]).toContain(`the state at 0x${(end - 3n).toString(16)}`)
     expect(subtreeOf(late).at).toBe(of34.summary.zxid)
     const years = 365 * 86_400_000
     await expect(planned('/', { into: '/x', at: { time: new Date(to - years) } })).rejects.toThrow('states go from')
@@ -173,7 +174,7 @@ describe(name, unless(why), () => {
 
     expect(await perform(subtree)).toContain(' 0 sequence counters set')
 
-    expect(plan.notes.join('\n')).toMatch(/NOT restored: \d+ sequence counters?, behind by: \/skipping/)
+    expect(noteTexts(plan).join('\n')).toMatch(/NOT restored: \d+ sequence counters?, behind by: \/skipping/)
     expect([await look(subtree), (await ask(subtree)).well]).toEqual(['in-place', true])
     expect((await ask(subtreeOf(await planned('/', { into: '/skipping' })))).saw).toContain('reuse a sequence number')
   })
@@ -187,7 +188,7 @@ describe(name, unless(why), () => {
   })
 
   test('the plan names what a service has in memory, and what to stop first', async () => {
-    const { notes } = await planned('/marathon')
+    const notes = noteTexts(await planned('/marathon'))
 
     expect(notes.join('\n')).toMatch(/\/marathon is Marathon's apps.*systemctl stop dcos-marathon/)
   })

@@ -6,7 +6,6 @@ import { buildRestoreZookeeperPlan } from '../../../../../runbooks/restore-zooke
 import type { RunEvent } from '../../../../../src/engine/events.ts'
 import { replayRunEvents } from '../../../../../src/engine/state.ts'
 import { describeSwapOutcome } from '../../../../../src/operations/restore/swap/outcome.ts'
-import { formatSwapStartResult } from '../../../../../src/operations/restore/swap/swap-targets.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 
 const masters = ['m1', 'm2', 'm3']
@@ -39,18 +38,18 @@ function said(plan: DcosPlan, swap: 'cut off' | 'finished', data: 'new' | 'old')
   const during = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
   const inner = during?.parts.find(part => part.kind === 'step')
   if (!during || !inner) throw new Error('the plan swaps nothing')
-  const done = (part: string, evidence = 'done'): readonly RunEvent[] => [
+  const done = (part: string, outcome?: string): readonly RunEvent[] => [
     { event: 'step-started', part },
-    { event: 'step-finished', part, found: 'absent', evidence },
+    { event: 'step-finished', part, found: 'absent', evidence: 'done', ...(outcome && { outcome }) },
   ]
   const state = replayRunEvents([
     { event: 'run-started', run: 'r1', plan, by: { user: 'ann', host: 'control-1', pid: 7, token: 1 } },
     ...done(during.open.id),
     ...(swap === 'finished' ? done(inner.id) : [{ event: 'step-started', part: inner.id } as const]),
-    ...done(during.close.id, formatSwapStartResult('dcos-exhibitor.service', masters, data)),
+    ...done(during.close.id, data),
   ])
   if (!state) throw new Error('a run that was started has a state')
-  return describeSwapOutcome(state) ?? ''
+  return describeSwapOutcome(state).join('\n')
 }
 
 test('after a whole restore the restored data is in use, and the old is kept', () => {

@@ -11,6 +11,7 @@ import { getOpenRisks } from '../../../../../src/operations/restore/risks.ts'
 import { decideVolumes, type VolumeChoice } from '../../../../../src/operations/restore/volumes/decide.ts'
 import { assessVolumes } from '../../../../../src/operations/restore/volumes/survey.ts'
 import { type FakeContext, fakeContext } from '../../../../utils/fake-world.ts'
+import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { verdictOf } from '../../../cluster/gates/verdict.ts'
 import { contextOf } from '../restore-backup.ts'
@@ -144,7 +145,7 @@ describe('an agent that does not answer', () => {
       accepted: [{ losses: [{ isUnknown: true }] }],
     })
     for (const agent of fake.agents) agent.reserved = []
-    expect((await decide(fake, {}, without('.instance-'))).notes).toEqual([])
+    expect(noteTexts(await decide(fake, {}, without('.instance-')))).toEqual([])
   })
 
   test('fails the gate, until it is deactivated too', async () => {
@@ -180,7 +181,7 @@ describe('a kept volume', () => {
     )
     expect(await refusalOf(planNodeActivate(fake.ctx, [other.name]))).toBe('no refusal')
     const plan = await planNodeActivate(fake.ctx, [holder.name], { accept: ['lose-volumes'], reason: 'gone' })
-    expect(plan.reportNotes?.join()).toContain('/data/paused')
+    expect(reportTexts(plan).join()).toContain('/data/paused')
   })
 
   test('does so too while only ZooKeeper has its instance, and the running Marathon has not read it', async () => {
