@@ -1,6 +1,6 @@
 // Polls checks until they have been healthy for long enough, or pauses the run.
 import { errorMessage, findErrorSuggestion, truncateMessage } from '../base/errors.ts'
-import { formatTimeLimit } from '../plan/format-time-limit.ts'
+import { formatDuration } from '../base/text/durations.ts'
 import { atThisGate, fillInGateId, listFailures } from '../plan/override.ts'
 import type { ActionData, CheckData, CheckVerdict, Gate, PartId } from '../plan/types.ts'
 import { NoAnswerError, type PollCountdown, startPollCountdown } from './countdown.ts'
@@ -151,7 +151,7 @@ function wasStepStarted({ plan, steps }: RunState, gateId: PartId): boolean {
 
 function toGateStop({ id, title, patience }: Gate<CheckData>, verdict: CheckVerdict): RunStopReason {
   const { saw, wanted, remedy, isFinal } = verdict
-  const timeLimitSuffix = patience.within === 0 || isFinal ? '' : ` within ${formatTimeLimit(patience.within)}`
+  const timeLimitSuffix = patience.within === 0 || isFinal ? '' : ` within ${formatDuration(patience.within)}`
   const gateFailureText = `the check "${title}" did not pass${timeLimitSuffix}: ${saw} (expected: ${wanted})`
   return { part: id, why: 'gate', reason: gateFailureText, ...(remedy === undefined ? {} : { remedy }) }
 }

@@ -1,7 +1,7 @@
 // Chooses the lane to start next, or waits until one can be chosen.
 
 import { errorMessage } from '../base/errors.ts'
-import { formatTimeLimit } from '../plan/format-time-limit.ts'
+import { formatDuration } from '../base/text/durations.ts'
 import type { Lane, NodeName, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import { awaitUnlessAborted, sleepUnlessAborted, startPollCountdown } from './countdown.ts'
@@ -127,5 +127,5 @@ function pauseFor({ ports }: RunDriver, { patience }: RollingPart, cancelSleepSi
 }
 
 function describeNoChoice({ title, patience }: RollingPart, waitReason: string): string {
-  return `${title}: the next node can't start: ${waitReason}${patience.within === 0 ? '' : ` (waited ${formatTimeLimit(patience.within)})`}`
+  return `${title}: the next node can't start: ${waitReason}${patience.within === 0 ? '' : ` (waited ${formatDuration(patience.within)})`}`
 }

@@ -1,6 +1,6 @@
 // Runs a `rolling` part: canaries one at a time, a soak, then several lanes at once.
 
-import { formatTimeLimit } from '../plan/format-time-limit.ts'
+import { formatDuration } from '../base/text/durations.ts'
 import type { Lane, NodeName, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import { isBlockedByFailures, isCanaryPhase } from './budget.ts'
@@ -158,7 +158,7 @@ function findCanaryStop(rollingPart: RollingPart, state: RunState): RunStopReaso
 }
 
 async function soak(driver: RunDriver, { id, soak, soakGate }: RollingPart): Promise<RunStopReason | undefined> {
-  const text = `${soakGate ? 'watching the canaries' : 'waiting'} for ${formatTimeLimit(soak)} before the others follow`
+  const text = `${soakGate ? 'watching the canaries' : 'waiting'} for ${formatDuration(soak)} before the others follow`
   driver.emit({ event: 'waiting', part: id, text })
   const stopReason = soakGate && (await watchGate(driver, soakGate, soak))
   if (!soakGate) await sleepUnlessAborted(driver.ports.clock, soak * 1000, driver.stopSignal)

@@ -1,4 +1,5 @@
 // Estimates how long a node-by-node plan will take, and explains the estimate.
+import { formatDuration } from '../base/text/durations.ts'
 import { listTopLevelParts, type Plan, type RollingPart, type RollingTimeEstimate } from './types.ts'
 
 export const listRollingParts = (plan: Pick<Plan, 'stages'>): readonly RollingPart[] =>
@@ -24,9 +25,7 @@ export function estimateRollingSeconds(
 /** Formats a duration like `about 40 min`. Rounds to minutes, or to five minutes from an hour on. */
 export function formatApproximateDuration(seconds: number): string {
   const minutes = Math.max(1, Math.round(seconds / 60))
-  if (minutes < 60) return `about ${minutes} min`
-  const nearest5Min = Math.round(minutes / 5) * 5
-  return `about ${Math.floor(nearest5Min / 60)} h${nearest5Min % 60 === 0 ? '' : ` ${nearest5Min % 60} min`}`
+  return `about ${formatDuration(60 * (minutes < 60 ? minutes : Math.round(minutes / 5) * 5))}`
 }
 
 /** Returns the total and the sentences that explain it, or undefined if the plan has no estimate. */

@@ -1,5 +1,6 @@
 // Prints a plan in at most 80 columns, fit for a change ticket.
 
+import { formatDuration } from '../base/text/durations.ts'
 import { formatCount } from '../base/text/format.ts'
 import { fromSuggestionValue } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
@@ -7,7 +8,6 @@ import { type Action, describeAction } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
 import { describePlanEstimate } from './estimate.ts'
-import { formatTimeLimit } from './format-time-limit.ts'
 import type { PlanNote } from './notes.ts'
 import { collapseNameRanges } from './ranges.ts'
 import { formatPlanSummary } from './summary.ts'
@@ -89,7 +89,7 @@ function groupLanesThatLookAlike({ lanes }: RollingPart<Action, Check>): readonl
 function describeRolling(part: RollingPart): string {
   if (part.lanes.length === 1) return '1 node:'
   const leadersLastText = part.order === 'by-rank' ? ', leaders last' : ''
-  const soakText = part.soak > 0 ? `, ${formatTimeLimit(part.soak)} of soak` : ''
+  const soakText = part.soak > 0 ? `, ${formatDuration(part.soak)} of soak` : ''
   const canaryText =
     part.canaries > 0
       ? `the first ${part.canaries === 1 ? 'as a canary' : `${part.canaries} as canaries`}${soakText}, then `
@@ -121,7 +121,7 @@ function lanePartLines(part: LanePart<Action, Check>, indent: string, isVerbose:
 
 function describeGateLimits({ patience, noOverride: noOverrideReason }: Gate): string {
   const waitAndOverrideTexts = [
-    ...(patience.within === 0 ? [] : [`waits up to ${formatTimeLimit(patience.within)}`]),
+    ...(patience.within === 0 ? [] : [`waits up to ${formatDuration(patience.within)}`]),
     ...(noOverrideReason === undefined ? [] : ['no override']),
   ]
   return waitAndOverrideTexts.length === 0 ? '' : ` (${waitAndOverrideTexts.join('; ')})`

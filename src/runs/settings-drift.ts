@@ -1,7 +1,7 @@
 // Compares the settings that a run keeps in its plan with the cluster file as it is now.
 
 import { redactUrl } from '../base/redact-url.ts'
-import { formatDuration } from '../cluster/config/duration.ts'
+import { formatDuration } from '../base/text/durations.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { durationToSeconds, getGateTimeouts } from '../cluster/config/time-limits.ts'
 import { visitPlan } from '../engine/plan-parts.ts'

@@ -4,9 +4,10 @@ import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
+import { formatDuration } from '../base/text/durations.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
-import { formatAge, formatDuration } from '../cluster/config/duration.ts'
+import { formatAge } from '../cluster/config/duration.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import {
   explainNoGoodBackup,

@@ -83,9 +83,11 @@ export async function planBackupByMethod(
     () => probeQuorumAndReadOnlyMode(withSurvey(ctx, survey)),
     // A person can try again, so only an unattended backup waits for an outage to end.
     probe => probe.quorum === 'serves' || isTlsRefused(probe.quorum) || (probe.isReadOnly && !flags.unattended),
-    (_, secondsLeft) => {
-      survey.clear()
-      onWaiting('a ZooKeeper quorum', secondsLeft)
+    {
+      onRetry(_, secondsLeft) {
+        survey.clear()
+        onWaiting('a ZooKeeper quorum', secondsLeft)
+      },
     },
   )
   if (flags.way === 'stopped') {

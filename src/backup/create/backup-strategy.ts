@@ -63,7 +63,7 @@ const dcosBackups: BackupStrategy = {
       leaderWaitSeconds,
       attemptPlan,
       planOrOutage => 'value' in planOrOutage,
-      (_, secondsLeft) => onWaiting('a Mesos leader and a Marathon leader', secondsLeft),
+      { onRetry: (_, secondsLeft) => onWaiting('a Mesos leader and a Marathon leader', secondsLeft) },
     )
     // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
     const lastOutcome = 'value' in polledPlanOrOutage ? polledPlanOrOutage : await attemptPlan()

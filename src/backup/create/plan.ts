@@ -2,10 +2,10 @@
 
 import { truncateMessage, usageError } from '../../base/errors.ts'
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
+import { formatDuration } from '../../base/text/durations.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { formatDuration } from '../../cluster/config/duration.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findChangedSettings, formatChangedSettings } from '../../cluster/discovery/changed-settings.ts'
 import type { WaitingCallback } from '../../cluster/discovery/discover-in-outage.ts'

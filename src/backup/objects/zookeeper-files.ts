@@ -1,8 +1,8 @@
 // Backs up the ZooKeeper files of one master.
 // Each copy is exact at a zxid, which the manifest names together with whether it was committed.
 
-import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../base/errors.ts'
+import { pollUntil } from '../../base/poll.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { isKnownDiverged } from '../../cluster/discovery/diverged-members.ts'
 import { checkMemberFiles, type FilesVerdict, smallCopyBytes } from '../../cluster/discovery/member-files.ts'
@@ -216,24 +216,19 @@ function toObjectSource(
   return { sourceNode: from, plain: stream, content: getContent }
 }
 
-const commitTimeoutMs = 10_000
+const commitTimeoutSeconds = 10
 
 /**
  * Waits until the server reports `exactZxid` in the same epoch, which proves that it was committed. The end of one
  * server's log may hold proposals that a new leader rolls back.
  */
 async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactZxid: bigint): Promise<void> {
-  const commitDeadlineMs = performance.now() + commitTimeoutMs
-  for (;;) {
-    const { zxid } = await fetchZookeeperState(ctx, node)
-    if (zxid >> 32n !== exactZxid >> 32n) {
-      throw new OperationError(
-        `ZooKeeper had a new leader while ${node} was copied (epoch ${zxid >> 32n}, the copy is of ${exactZxid >> 32n})`,
-      )
-    }
-    if (zxid >= exactZxid) return
-    if (performance.now() > commitDeadlineMs)
-      throw new OperationError(`${node} has ${formatHex(exactZxid)} in its log but has applied only ${formatHex(zxid)}`)
-    await wait(200)
-  }
+  const ask = () => fetchZookeeperState(ctx, node)
+  const { zxid } = await pollUntil(commitTimeoutSeconds, ask, state => state.zxid >= exactZxid, { intervalMs: 200 })
+  if (zxid >> 32n !== exactZxid >> 32n)
+    throw new OperationError(
+      `ZooKeeper had a new leader while ${node} was copied (epoch ${zxid >> 32n}, the copy is of ${exactZxid >> 32n})`,
+    )
+  if (zxid < exactZxid)
+    throw new OperationError(`${node} has ${formatHex(exactZxid)} in its log but has applied only ${formatHex(zxid)}`)
 }

@@ -1,8 +1,10 @@
 // Builds the progress display of a node-by-node (`rolling`) part: totals, then a row per active or failed node.
+
+import { formatRoughDuration } from '../../base/text/durations.ts'
 import { hasLaneBegun } from '../../engine/lane-progress.ts'
 import { getPartOrThrow, type LaneState, type RollingState } from '../../engine/state.ts'
 import type { Lane, LanePart, NodeName, PartId, RollingPart } from '../../plan/types.ts'
-import { formatPartTimer, formatRoughDuration } from './durations.ts'
+import { formatPartTimer } from './durations.ts'
 import {
   describeUnfinishedPart,
   getPauseOrFailureReason,

@@ -1,7 +1,8 @@
 // When and how a line says that something takes long, inside a run and outside.
+
+import { formatRoughDuration } from '../../base/text/durations.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
-import { formatRoughDuration } from './durations.ts'
 
 /** Shorter waits are normal, as while a service starts. */
 export const firstNoticeMs = 30_000

@@ -1,6 +1,7 @@
 // Prints what a person follows, for logs and simple terminals: a line for each stage and node, and each warning.
 // `>` begins, `+` done, `.` takes long, `!` needs attention.
 
+import { formatDuration } from '../../base/text/durations.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
@@ -8,7 +9,6 @@ import { hasLaneBegun } from '../../engine/lane-progress.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
 import type { NodeName, PartId, Stage } from '../../plan/types.ts'
 import { describeDroppedNode } from './describe-event.ts'
-import { formatElapsed } from './durations.ts'
 import { withLongWaitNotices } from './long-waits.ts'
 import { getStageStatusMarks, isPartOver } from './marks.ts'
 import { createProgressTracker, type ProgressTracker } from './progress-tracker.ts'
@@ -60,7 +60,7 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
 
   function describeEndedStages(nowMs: number): readonly string[] {
     return [...unfinishedStages].filter(isStageOver).map(stage => {
-      const stageDurationText = formatElapsed((nowMs - stageStartMs) / 1000)
+      const stageDurationText = formatDuration((nowMs - stageStartMs) / 1000)
       unfinishedStages.delete(stage)
       stageStartMs = nowMs
       return getStageStatusMarks([stage], tracker)[0] === 'done'
@@ -71,7 +71,7 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
 
   return event => {
     const eventMs = Date.parse(event.at)
-    const since = (startMs = startedMs): string => formatElapsed((eventMs - startMs) / 1000)
+    const since = (startMs = startedMs): string => formatDuration((eventMs - startMs) / 1000)
     const eventNodeName = 'part' in event ? labels.get(event.part)?.lane?.node : undefined
     switch (event.event) {
       case 'lane-started': {

@@ -1,6 +1,7 @@
+import { formatDuration } from '../../base/text/durations.ts'
 import { getPartOrThrow } from '../../engine/state.ts'
 import type { Gate, LanePart, PartId, PlanPart, Step } from '../../plan/types.ts'
-import { formatElapsed, formatPartTimer } from './durations.ts'
+import { formatPartTimer } from './durations.ts'
 import { buildRollingProgressRow } from './lanes.ts'
 import {
   describeUnfinishedPart,
@@ -36,7 +37,7 @@ export function buildProgressScreenContent(
 ): ProgressScreenContent {
   const { state, runStartMs } = tracker
   const stageMarks = getStageStatusMarks(state.plan.stages, tracker)
-  const runElapsedText = formatElapsed((nowMs - runStartMs) / 1000)
+  const runElapsedText = formatDuration((nowMs - runStartMs) / 1000)
   const header = [state.plan.title, `run ${state.run}, started ${runElapsedText} ago`]
   // The last frame has no limit, and so has room for all warnings.
   const warnings = Number.isFinite(screenHeightInLines) ? tracker.warnings.slice(-maxLiveWarnings) : tracker.warnings
@@ -61,7 +62,7 @@ export function buildProgressScreenContent(
     const isCurrentStage = mark === 'under-way'
     return {
       mark,
-      lines: [mark === 'done' ? `${title} (${formatElapsed((tracker.msByStage.get(id) ?? 0) / 1000)})` : title],
+      lines: [mark === 'done' ? `${title} (${formatDuration((tracker.msByStage.get(id) ?? 0) / 1000)})` : title],
       rows: partRows(shownStageParts, tracker, { isCurrent: isCurrentStage, maxLaneLines: maxLinesForLanes, nowMs }),
     }
   })

@@ -1,11 +1,11 @@
 // Renders the report of a run as an HTML page, from its journal alone. Pure.
 
+import { formatRoughDuration } from '../../base/text/durations.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { toStoredSuggestion } from '../../base/text/suggestion.ts'
 import type { JournaledEvent } from '../../engine/events.ts'
 import type { RunState } from '../../engine/state.ts'
 import { describeRunEvent } from './describe-event.ts'
-import { formatRoughDuration } from './durations.ts'
 import { type Html, html, htmlDefinitionList, htmlPage, htmlTable } from './html.ts'
 import { describeNodeProgress } from './node-progress.ts'
 import { buildRunTimeline, createTimeScaleWithoutPauses, type RunPause, type RunTimeline } from './run-history.ts'

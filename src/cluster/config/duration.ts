@@ -1,4 +1,6 @@
-// Parses and prints durations such as `90s`, `10m`, `1h30m` and `2d`.
+// Parses durations such as `90s`, `10m`, `1h30m` and `2d`.
+
+import { formatDuration } from '../../base/text/durations.ts'
 
 const units = { d: 86_400, h: 3600, m: 60, s: 1 } as const
 
@@ -17,18 +19,6 @@ export function parseDuration(text: string): number | undefined {
     Number(minutes ?? 0) * units.m +
     Number(secondsPart ?? 0) * units.s
   )
-}
-
-/** Formats seconds for people: 90 becomes `1 min 30 s`. */
-export function formatDuration(seconds: number): string {
-  const wholeSeconds = Math.round(seconds)
-  const amountsWithUnits = [
-    [Math.floor(wholeSeconds / 3600), 'h'],
-    [Math.floor((wholeSeconds % 3600) / 60), 'min'],
-    [wholeSeconds % 60, 's'],
-  ] as const
-  const amountTexts = amountsWithUnits.filter(([amount]) => amount > 0).map(([amount, unit]) => `${amount} ${unit}`)
-  return amountTexts.length > 0 ? amountTexts.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
 }
 
 /** Formats the time since `pastTime` in its largest units: `3 d 2 h`, `1 h 5 min`. */

@@ -2,7 +2,7 @@
 
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
-import { formatRoughDuration } from '../../cli/progress/durations.ts'
+import { formatRoughDuration } from '../../base/text/durations.ts'
 import {
   AnotherStepRunningError,
   describeRunningStep,

@@ -38,7 +38,7 @@ export async function discoverWhenHealthy(
     timeoutSeconds,
     () => catchTransientOutage(discoverCluster(ctx)),
     factsOrOutage => 'value' in factsOrOutage,
-    (_, secondsLeft) => onWaiting('all masters to be healthy', secondsLeft),
+    { onRetry: (_, secondsLeft) => onWaiting('all masters to be healthy', secondsLeft) },
   )
   if ('value' in factsOrOutage) return factsOrOutage.value
   throw new DcosctlError('REFUSED', {

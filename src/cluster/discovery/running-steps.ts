@@ -2,10 +2,10 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { formatRoughDuration } from '../../base/text/durations.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { formatNodeProblems } from '../../base/text/node-problems.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { findRunningStep } from '../../clients/ssh/node-step.ts'
 import type { RunningStep } from '../../clients/ssh/step-state.ts'
 import { atThisGate } from '../../plan/override.ts'

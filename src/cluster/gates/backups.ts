@@ -1,6 +1,7 @@
 // Checks that the store is writable, and that a good backup is recent enough.
 
 import { errorMessage } from '../../base/errors.ts'
+import { formatDuration } from '../../base/text/durations.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { atThisGate } from '../../plan/override.ts'
 import type { CheckVerdict } from '../../plan/types.ts'
@@ -10,7 +11,6 @@ import { findNewestGoodBackup, getNewestIntactBackup, getReasonBackupIsNotGood }
 import { compareBackupsOldestFirst, dateBackupByName } from '../../store/order.ts'
 import { suggestTrustingSigner } from '../../store/signed.ts'
 import { StoreError } from '../../store/store.ts'
-import { formatDuration } from '../config/duration.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getSkewCorrectedBackupTime } from '../discovery/backup-time.ts'
 import { getBackupCatalog } from '../discovery/newest-backup.ts'

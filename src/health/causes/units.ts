@@ -1,8 +1,8 @@
 // Diagnosis rules that hold for any service: what its unit, its port and its journal show.
 
+import { formatRoughDuration } from '../../base/text/durations.ts'
 import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
-import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { etcdctlPath } from '../../cluster/dcos/programs.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { createContainerSuggestion } from '../../cluster/ensemble/container/location.ts'

@@ -1,10 +1,10 @@
 // Health checks for Marathon's apps, deployments and launch queue.
 
+import { formatDuration } from '../../base/text/durations.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { blueGreenReplacedVersionLabel } from '../../clients/marathon/blue-green-labels.ts'
 import { listAffectedIds } from '../../clients/marathon/marathon.ts'
-import { formatDuration } from '../../cluster/config/duration.ts'
 import { isUnpinnedImage } from '../../operations/apps/lint/rules/images.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { stuckDeploymentLimit } from '../status/stuck-deployments.ts'

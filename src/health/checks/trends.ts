@@ -1,8 +1,8 @@
 // Health checks that compare current metrics with earlier readings recorded on this host.
 
+import { formatDuration } from '../../base/text/durations.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
-import { formatDuration } from '../../cluster/config/duration.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import type { MetricsReading } from '../checklist/history.ts'

@@ -1,7 +1,7 @@
 // Formats the sections of `dcosctl status`, shared by the terminal and HTML pages.
 
+import { formatRoughDuration } from '../../base/text/durations.ts'
 import { formatCount, formatShortList } from '../../base/text/format.ts'
-import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { describeUnreachableAgent } from '../../cluster/discovery/unreachable-agents.ts'
 import { describeDeactivatedAgents, describeMaintenance } from '../../plan/facts/agent-status.ts'
 import { formatCauseSuffix } from '../causes/format-causes.ts'

@@ -1,10 +1,10 @@
 // Formats the table of `dcosctl disk`.
 
+import { formatRoughDuration } from '../../base/text/durations.ts'
 import { formatBytes, formatCount } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { colourize } from '../../base/text/terminal.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
-import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { formatTable } from '../../cli/table.ts'
 import type { DiskReport, ReportedDisk } from './report-disks.ts'
 

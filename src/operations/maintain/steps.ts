@@ -2,8 +2,9 @@
 
 import { readFile } from 'node:fs/promises'
 import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
-import { pollEagerlyUntil, pollUntil } from '../../base/poll.ts'
+import { pollUntil } from '../../base/poll.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
+import { formatDuration } from '../../base/text/durations.ts'
 import { getNodeStepState, removeNodeStep, startNodeStep } from '../../clients/ssh/node-step.ts'
 import { type ActionHandler, type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { noteCommandStart } from '../../cluster/context/command-start.ts'
@@ -23,11 +24,13 @@ import { isConnectionFailure } from '../../cluster/discovery/outage.ts'
 import { doesAgentAnswer } from '../../cluster/gates/agent-registered.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import { formatTimeLimit } from '../../plan/format-time-limit.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { getCommandVariables } from '../members/server-scripts.ts'
 import { sendCommandSecrets } from '../members/steps.ts'
 import { noteMachineState } from './same-machine-gate.ts'
+
+/** The whole rollout waits for these cheap questions, so they are asked four times a second at first. */
+const eagerly = { intervalMs: (attempt: number) => (attempt < 40 ? 250 : 1000) }
 
 const runCommandScript = readScript(import.meta, 'scripts/run-command.sh')
 const rebootScript = readScript(import.meta, 'scripts/reboot.sh')
@@ -115,10 +118,11 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
     await waitForBoot(action, oldBootId, ctx, stepContext)
     // Mesos may not have noticed the boot, so a run that is stopped here would leave an agent down unseen.
     if (!listMasterNames(ctx).includes(node))
-      await pollEagerlyUntil(
+      await pollUntil(
         agentStartSeconds,
         () => doesAgentAnswer(ctx, node),
         hasAnswered => hasAnswered || stepContext.signal.aborted,
+        eagerly,
       )
     return 'it has rebooted'
   },
@@ -162,14 +166,15 @@ async function waitForBoot(
       return { problem: 'systemd has refused it.', isFinal: true }
     return { problem: 'It has not gone down.', isFinal: false }
   }
-  const { problem, isFinal: isConclusive } = await pollEagerlyUntil(
+  const { problem, isFinal: isConclusive } = await pollUntil(
     timeLimit,
     () => checkBoot().catch(error => ({ problem: errorMessage(error), isFinal: false })),
     ({ isFinal }) => isFinal || stepContext.signal.aborted,
+    eagerly,
   )
   if (problem === undefined) return
   throw new DcosctlError('FAILED', {
-    what: isConclusive ? problem : `${node} is not back after ${formatTimeLimit(timeLimit)}. ${problem}`,
+    what: isConclusive ? problem : `${node} is not back after ${formatDuration(timeLimit)}. ${problem}`,
     next: [`look at the console of ${node}, and boot it. It is not rebooted a second time`],
   })
 }

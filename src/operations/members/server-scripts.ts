@@ -1,10 +1,10 @@
 // Gives the scripts that restart a member's server, and edit its zoo.cfg, their variables.
 
 import { readScript, type ScriptVariables, withVariables } from '../../base/shell/script.ts'
+import { formatDuration } from '../../base/text/durations.ts'
 import { wrapScriptAsUser } from '../../clients/ssh/other-user.ts'
 import type { DataMove, SettingChange } from '../../plan/actions/member.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import { formatTimeLimit } from '../../plan/format-time-limit.ts'
 
 const restartScript = readScript(import.meta, 'scripts/restart.sh')
 const printOutFileScript = readScript(import.meta, 'scripts/print-out-file.sh')
@@ -58,7 +58,7 @@ export const getCommandVariables = ({
   timeLimit = 0,
 }: OperatorCommand): ScriptVariables => ({
   ...{ command, from, to, timeLimit },
-  shownTimeLimit: formatTimeLimit(timeLimit),
+  shownTimeLimit: formatDuration(timeLimit),
   secretsFile: installSecretsFile,
 })
 

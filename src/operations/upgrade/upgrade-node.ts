@@ -2,9 +2,9 @@
 // Exit 0 of that script proves nothing, because its checks are broken since 1.12 (dcos/dcos). So
 // look at the version file; gates check the rest.
 
-import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
+import { pollUntil } from '../../base/poll.ts'
 import { redactUrl } from '../../base/redact-url.ts'
 import { readScript, type ScriptVariables, withVariables } from '../../base/shell/script.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -104,19 +104,12 @@ async function waitForBootRecovery(
   node: string,
   { signal, log }: StepContext,
 ): Promise<NodeStatus> {
-  const startedAtMs = performance.now()
-  let hasLoggedWaitWarning = false
-  for (;;) {
-    const nodeStatus = await fetchNodeStatus(ctx, node)
-    if (!nodeStatus.brokenSwap || performance.now() - startedAtMs > setupTimeoutMs) return nodeStatus
-    if (!hasLoggedWaitWarning)
-      log(
-        `the script was interrupted; waiting up to ${setupTimeoutMs / 1000} s for the boot to finish the installation`,
-        'warning',
-      )
-    hasLoggedWaitWarning = true
-    await wait(setupPollIntervalMs, undefined, { signal })
-  }
+  const isSettled = (status: NodeStatus) => !status.brokenSwap
+  const firstStatus = await fetchNodeStatus(ctx, node)
+  if (isSettled(firstStatus)) return firstStatus
+  const seconds = setupTimeoutMs / 1000
+  log(`the script was interrupted; waiting up to ${seconds} s for the boot to finish the installation`, 'warning')
+  return pollUntil(seconds, () => fetchNodeStatus(ctx, node), isSettled, { intervalMs: setupPollIntervalMs, signal })
 }
 
 const formatInterruptedInstall = (node: string, brokenSwapSymptom: string): string =>

@@ -1,7 +1,7 @@
 // How an action is declared: its name, its fields and its traits.
 
 import { z } from 'zod'
-import { formatTimeLimit } from '../format-time-limit.ts'
+import { formatDuration } from '../../base/text/durations.ts'
 import type { Immutable } from '../types.ts'
 
 /** A line of a description. Only `--verbose` shows a `detail`. */
@@ -29,7 +29,7 @@ export const describeCommand = (
   before = '',
   after = '',
 ): readonly Line[] => [
-  `${before}run this as root${timeLimit ? ` for up to ${formatTimeLimit(timeLimit)}` : ''}${after}:`,
+  `${before}run this as root${timeLimit ? ` for up to ${formatDuration(timeLimit)}` : ''}${after}:`,
   ...command
     .trimEnd()
     .split('\n')

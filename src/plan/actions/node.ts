@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import { formatShortList } from '../../base/text/format.ts'
-import { formatTimeLimit } from '../format-time-limit.ts'
+import { formatDuration } from '../../base/text/durations.ts'
 import type { Immutable } from '../types.ts'
 import {
   diskPathOrDockerIdSchema,
@@ -89,7 +89,7 @@ export const nodeActionSchemas = [
   /** Ends the agent's tasks, giving each at most `grace` seconds. Null means no limit. */
   declareAction('drain-agent', { ...agent, grace: z.number().nullable() }).withTraits({
     describe: action =>
-      action.grace === null ? [] : [`tasks get at most ${formatTimeLimit(action.grace)} to end by themselves`],
+      action.grace === null ? [] : [`tasks get at most ${formatDuration(action.grace)} to end by themselves`],
   }),
   /** Deactivates an agent: its tasks keep running, but no new ones start. */
   declareAction('deactivate-agent', {

@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import { formatShortList } from '../../base/text/format.ts'
-import { formatTimeLimit } from '../format-time-limit.ts'
+import { formatDuration } from '../../base/text/durations.ts'
 import { type Immutable, restoreModeSchema } from '../types.ts'
 import {
   nodeNameSchema,
@@ -159,7 +159,7 @@ export const restoreActionSchemas = [
   /** Stops the services that use the data. A timer on each master starts them again. */
   declareAction('stop-for-swap', { ...swap, backAfter }).withTraits({
     describe: action => [
-      `${onlyOne(action.masters) ?? 'each node'} starts it again after ${formatTimeLimit(action.backAfter)}, even if dcosctl can't`,
+      `${onlyOne(action.masters) ?? 'each node'} starts it again after ${formatDuration(action.backAfter)}, even if dcosctl can't`,
     ],
     recordsFacts: true,
   }),

@@ -1,8 +1,8 @@
 // Waits for another active run, or skips the backup, if you asked for that.
 import { setTimeout as pause } from 'node:timers/promises'
 import { DcosctlError, OperationError } from '../../base/errors.ts'
+import { formatDuration } from '../../base/text/durations.ts'
 import { trackWait } from '../../base/text/pending-waits.ts'
-import { formatDuration } from '../../cluster/config/duration.ts'
 import type { ContextCache } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'

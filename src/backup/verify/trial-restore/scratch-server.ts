@@ -1,8 +1,8 @@
 // The program and settings of a scratch ZooKeeper, which serves a backup and changes nothing.
 import { createHash, randomBytes, randomInt } from 'node:crypto'
 import type { Duplex } from 'node:stream'
-import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError, refusedError } from '../../../base/errors.ts'
+import { pollUntil } from '../../../base/poll.ts'
 import { Secret } from '../../../base/secret.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
 import { sendSrvrCommand, type ZookeeperServerState } from '../../../clients/zookeeper/session/four-letter.ts'
@@ -118,24 +118,19 @@ export async function waitUntilScratchServerServes(
   server: ScratchServer,
   bytesToLoad: number,
 ): Promise<RunningScratchServer> {
-  const startupDeadlineMs = performance.now() + startupTimeoutMs(bytesToLoad)
-  for (;;) {
-    const serverState = await srvrOf(server)
-    if (serverState) return { server, serverVersion: serverState.version ?? 'unknown', zxid: serverState.zxid }
-    const exitLogTail = await server.hasEnded()
-    // That says nothing against the backup.
-    if (exitLogTail?.includes('OutOfMemoryError'))
-      throw refusedError(
-        'The scratch ZooKeeper ran out of memory before it had loaded the backup.',
-        'drill on another host, with more free memory: --drill uses this one, and --drill-on the one that you name',
-      )
-    if (exitLogTail !== undefined) throw new ScratchServerExitedError(exitLogTail)
-    if (performance.now() > startupDeadlineMs)
-      throw new OperationError(
-        `the scratch ZooKeeper did not serve within ${Math.round(startupTimeoutMs(bytesToLoad) / 1000)} s`,
-      )
-    await wait(100)
-  }
+  const seconds = Math.round(startupTimeoutMs(bytesToLoad) / 1000)
+  const ask = async () => (await srvrOf(server)) ?? (await server.hasEnded())
+  const stateOrLogTail = await pollUntil(seconds, ask, answer => answer !== undefined, { intervalMs: 100 })
+  if (stateOrLogTail === undefined) throw new OperationError(`the scratch ZooKeeper did not serve within ${seconds} s`)
+  if (typeof stateOrLogTail !== 'string')
+    return { server, serverVersion: stateOrLogTail.version ?? 'unknown', zxid: stateOrLogTail.zxid }
+  // That says nothing against the backup.
+  if (stateOrLogTail.includes('OutOfMemoryError'))
+    throw refusedError(
+      'The scratch ZooKeeper ran out of memory before it had loaded the backup.',
+      'drill on another host, with more free memory: --drill uses this one, and --drill-on the one that you name',
+    )
+  throw new ScratchServerExitedError(stateOrLogTail)
 }
 
 /** Returns the server's answer to `srvr`, or undefined while it is not serving yet. */

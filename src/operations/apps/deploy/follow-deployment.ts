@@ -1,7 +1,8 @@
 // Waits for a Marathon deployment to end. The deployment continues even if dcosctl exits.
 
-import { setTimeout as wait } from 'node:timers/promises'
 import { errorMessage, OperationError } from '../../../base/errors.ts'
+import { pollUntil } from '../../../base/poll.ts'
+import { formatDuration } from '../../../base/text/durations.ts'
 import { findDeploymentsAffecting } from '../../../clients/marathon/apps.ts'
 import { fetchDeployments } from '../../../clients/marathon/marathon.ts'
 import { describeDeploymentProgress } from '../../../clients/marathon/unhealthy-apps.ts'
@@ -10,7 +11,6 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { formatTimeLimit } from '../../../plan/format-time-limit.ts'
 
 type OneApp = Pick<ActionOf<'put-app'>, 'kind' | 'id' | 'within'>
 
@@ -41,31 +41,32 @@ export async function waitForAppDeployments(
   { signal, log }: StepContext,
 ): Promise<void> {
   const { kind, id, within } = appKindIdAndTimeout
-  const startedAtMs = performance.now()
   let lastLoggedText = ''
   const logIfChanged = (statusText: string) => {
     if (statusText !== lastLoggedText) log(statusText)
     lastLoggedText = statusText
   }
-  for (;;) {
+  /** Returns undefined if Marathon does not answer. */
+  const listDeployments = async () => {
     signal.throwIfAborted()
-    let deploymentIds: readonly string[]
     try {
       const { marathon } = await findMarathonLeader(ctx)
-      deploymentIds = await findDeploymentsAffecting(marathon, kind, id)
-      if (deploymentIds.length === 0) return
-      const progressText = await describeDeploymentProgress(marathon, kind, id)
+      const ids = await findDeploymentsAffecting(marathon, kind, id)
+      const progressText = ids.length > 0 ? await describeDeploymentProgress(marathon, kind, id) : undefined
       if (progressText !== undefined) logIfChanged(`${id}: ${progressText}`)
+      return ids
     } catch (error) {
-      deploymentIds = []
       logIfChanged(`${id}: ${errorMessage(error)}`)
+      return undefined
     }
-    if (performance.now() - startedAtMs > within * 1000) {
-      const waitReasons = await getWaitReasons(ctx, deploymentIds).catch(() => [])
-      throw timeoutError(appKindIdAndTimeout, deploymentIds, [lastLoggedText, ...waitReasons].join('; '))
-    }
-    await wait(pollIntervalMs, undefined, { signal })
   }
+  const ids = await pollUntil(within, listDeployments, found => found?.length === 0, {
+    intervalMs: pollIntervalMs,
+    signal,
+  })
+  if (ids?.length === 0) return
+  const waitReasons = await getWaitReasons(ctx, ids ?? []).catch(() => [])
+  throw timeoutError(appKindIdAndTimeout, ids ?? [], [lastLoggedText, ...waitReasons].join('; '))
 }
 
 async function getWaitReasons(ctx: ClusterContext, deploymentIds: readonly string[]): Promise<readonly string[]> {
@@ -77,7 +78,7 @@ async function getWaitReasons(ctx: ClusterContext, deploymentIds: readonly strin
 const timeoutError = ({ id, within }: OneApp, deploymentIds: readonly string[], lastStatusText: string): Error =>
   deploymentIds.length > 0
     ? new DeploymentStalledError(
-        `the deployment ${deploymentIds.join(', ')} of ${id} has not ended within ${formatTimeLimit(within)} (${lastStatusText})`,
+        `the deployment ${deploymentIds.join(', ')} of ${id} has not ended within ${formatDuration(within)} (${lastStatusText})`,
         deploymentIds,
       )
     : new OperationError(`can't find out how the deployment of ${id} ended: ${lastStatusText}`)

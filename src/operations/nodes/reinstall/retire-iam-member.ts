@@ -22,12 +22,7 @@ export const retireIamMemberHandler: ActionHandler<'retire-iam-member'> = {
       return listOld(membership).find(({ state }) => state !== 'dead') && 'the old member does not count as dead yet'
     }
     const lookUntil = (isDone: (membership: IamMembership) => boolean) =>
-      pollUntil(
-        reportsSeconds,
-        () => fetchIamMembership(ctx),
-        isDone,
-        () => signal.throwIfAborted(),
-      )
+      pollUntil(reportsSeconds, () => fetchIamMembership(ctx), isDone, { signal })
 
     const membership = await lookUntil(seen => hasNoOld(seen) || !findObstacle(seen))
     if (hasNoOld(membership)) return `${node} has no dead member to retire`

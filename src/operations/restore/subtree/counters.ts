@@ -1,8 +1,8 @@
 // Plans and describes the restore of sequence counters. ZooKeeper has no request that sets one: it rises by one step
 // for each child that is created, so a high counter takes hours.
 
+import { formatRoughDuration } from '../../../base/text/durations.ts'
 import { formatBytes, formatCount, formatShortList } from '../../../base/text/format.ts'
-import { formatRoughDuration } from '../../../cli/progress/durations.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'

@@ -3,8 +3,8 @@
 import { buildWriteSnapshotPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { refusedError, toAcceptFlag } from '../../../base/errors.ts'
 import { pollUntil } from '../../../base/poll.ts'
+import { formatDuration } from '../../../base/text/durations.ts'
 import { prefixSuggestion, type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
-import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import {

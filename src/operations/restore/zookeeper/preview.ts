@@ -1,8 +1,7 @@
 // Counts and describes what a restore of all of ZooKeeper would change.
 
+import { formatDuration, formatRoughDuration } from '../../../base/text/durations.ts'
 import { formatFullList, formatShortList } from '../../../base/text/format.ts'
-import { formatRoughDuration } from '../../../cli/progress/durations.ts'
-import { formatDuration } from '../../../cluster/config/duration.ts'
 import {
   countChangedZnodes,
   type PathTally,

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { formatDuration, parseDuration } from '../../../../src/cluster/config/duration.ts'
+import { parseDuration } from '../../../../src/cluster/config/duration.ts'
 import {
   type ConfigProblem,
   listConfigLocations,
@@ -198,10 +198,3 @@ test.each([
 test.each(['', '10', 's', '10 s', '-1s', '1m1h', '10ms', '1e3s', 'soon'])('%j is no duration', text =>
   expect(parseDuration(text)).toBeUndefined(),
 )
-
-test.each([
-  [0, '0 s'],
-  [0.25, '0.3 s'],
-  [90, '1 min 30 s'],
-  [3600, '1 h'],
-])('%d s are said as %s', (seconds, said) => expect(formatDuration(seconds)).toBe(said))
