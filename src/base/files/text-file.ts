@@ -1,10 +1,11 @@
 // Decodes the text files that people write: UTF-8, or UTF-16 with a byte-order mark, as Notepad and PowerShell save it.
 
-import { isUtf8 } from 'node:buffer'
+import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import { OperationError } from '../errors.ts'
 import { readSmallFileBytes } from './small-file.ts'
 
-export type TextEncoding = 'utf-8' | 'utf-8-bom' | 'utf-16le' | 'utf-16be'
+/** What the file's byte-order mark names. Null if it has none, and so is UTF-8. */
+export type TextEncoding = ReturnType<typeof getBOMEncoding>
 
 interface EncodingProblem {
   readonly line: number
@@ -19,49 +20,25 @@ export interface DecodedText {
   readonly problem: EncodingProblem | undefined
 }
 
-const byteOrderMark = '\uFEFF'
-
 /** Returns the bytes from which `decodeText` got this text, provided that it found no problem. */
 export function encodeText(text: string, encoding: TextEncoding): Buffer {
-  if (encoding === 'utf-8') return Buffer.from(text)
-  if (encoding === 'utf-8-bom') return Buffer.from(byteOrderMark + text)
-  const utf16Bytes = Buffer.from(byteOrderMark + text, 'utf16le')
-  return encoding === 'utf-16le' ? utf16Bytes : utf16Bytes.swap16()
+  const bytes = Buffer.from(encoding ? `\uFEFF${text}` : text, encoding?.startsWith('utf-16') ? 'utf16le' : 'utf8')
+  return encoding === 'utf-16be' ? bytes.swap16() : bytes
 }
 
-function detectEncoding(bytes: Buffer): TextEncoding {
-  const hasBomOf = (candidate: TextEncoding) => encodeText('', candidate).every((byte, index) => bytes[index] === byte)
-  return (['utf-8-bom', 'utf-16le', 'utf-16be'] as const).find(hasBomOf) ?? 'utf-8'
-}
-
-export function decodeText(fileBytes: Buffer): DecodedText {
-  const encoding = detectEncoding(fileBytes)
-  const decodedText = new TextDecoder(encoding === 'utf-8-bom' ? 'utf-8' : encoding).decode(fileBytes)
-  return { text: decodedText, encoding, problem: findEncodingProblem(fileBytes, decodedText, encoding) }
-}
-
-function findEncodingProblem(bytes: Buffer, text: string, encoding: TextEncoding): EncodingProblem | undefined {
-  const buildProblem = (textBeforeProblem: string, reason: string) => ({
-    line: countLines(textBeforeProblem),
-    says: `${reason}; save the file as UTF-8`,
+export function decodeText(bytes: Buffer): DecodedText {
+  const [text, encoding] = [legacyHookDecode(bytes), getBOMEncoding(bytes)]
+  const problemAt = (character: string, cause: string) => ({
+    line: text.slice(0, text.indexOf(character)).split('\n').length,
+    says: `${cause}; save the file as UTF-8`,
   })
-  const nul = text.indexOf('\0')
-  if (nul >= 0) return buildProblem(text.slice(0, nul), 'it has zero bytes, like UTF-16 without a byte-order mark')
-  const isUtf16 = encoding.startsWith('utf-16')
-  if (!isUtf16 && isUtf8(bytes)) return undefined
-  // A file may really contain U+FFFD, so look for the first byte that decoding has changed.
-  const reencodedBytes = encodeText(text, encoding)
-  if (reencodedBytes.equals(bytes)) return undefined
-  let mismatchOffset = 0
-  while (mismatchOffset < bytes.length && bytes[mismatchOffset] === reencodedBytes[mismatchOffset]) mismatchOffset++
-  const validPrefix = new TextDecoder(isUtf16 ? encoding : 'utf-8').decode(bytes.subarray(0, mismatchOffset))
-  return buildProblem(validPrefix, isUtf16 ? 'a character is not UTF-16' : 'a character is not UTF-8 (perhaps Latin-1)')
-}
-
-function countLines(text: string): number {
-  let lineCount = 1
-  for (let newlineAt = text.indexOf('\n'); newlineAt >= 0; newlineAt = text.indexOf('\n', newlineAt + 1)) lineCount++
-  return lineCount
+  if (text.includes('\0'))
+    return { text, encoding, problem: problemAt('\0', 'it has zero bytes, like UTF-16 without a byte-order mark') }
+  // A file may really contain U+FFFD.
+  if (!text.includes('\uFFFD') || encodeText(text, encoding).equals(bytes))
+    return { text, encoding, problem: undefined }
+  const expected = encoding?.startsWith('utf-16') ? 'UTF-16' : 'UTF-8 (perhaps Latin-1)'
+  return { text, encoding, problem: problemAt('\uFFFD', `a character is not ${expected}`) }
 }
 
 /**

@@ -15,7 +15,7 @@ export type DcosSettings = ReadonlyMap<string, unknown>
 export function parseDcosSettings(configYamlBytes: Buffer): DcosSettings {
   try {
     const { text, encoding, problem } = decodeText(configYamlBytes)
-    if (encoding.startsWith('utf-16'))
+    if (encoding?.startsWith('utf-16'))
       throw new OperationError("it is UTF-16, which the installer can't read; save the file as UTF-8")
     if (problem) throw new YamlSyntaxError(problem.line, problem.says)
     const { value: rootValue } = loadLikePyYaml(text)
