@@ -1,20 +1,9 @@
 // Draws rows on a terminal with listr2's default renderer.
-// The engine runs the parts, not listr2: gates can repeat, and lanes start in any order. So the
-// tasks never run; each frame sets their titles, states and subtasks from the rows.
+// The engine runs the parts, not listr2: gates can repeat, and lanes start in any order. So the renderer has no tasks,
+// and `create` makes each frame from the rows.
 
 import { styleText } from 'node:util'
-import {
-  DefaultRenderer,
-  ListrDefaultRendererLogLevels as Icon,
-  Listr,
-  type ListrDefaultRendererOptions,
-  type ListrDefaultRendererTask,
-  ListrEventManager,
-  ListrLogger,
-  ListrTaskState,
-  ProcessOutput,
-  Spinner,
-} from 'listr2'
+import { DefaultRenderer, ListrEventManager, ListrLogger, ProcessOutput, Spinner } from 'listr2'
 import { bufferDebugLines } from '../../base/debug-log.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
@@ -54,12 +43,13 @@ export interface ProgressScreenOptions {
 }
 
 export class ProgressScreen extends DefaultRenderer {
-  readonly #tasks: ListrDefaultRendererTask[]
+  readonly #spinner: Spinner
   readonly #stream: NodeJS.WriteStream
   readonly #options: ProgressScreenOptions
   #lastColumnCount: number
   readonly #isFinal: boolean
   #isDrawn = false
+  #hasEnded = false
   #debugBuffer: ReturnType<typeof bufferDebugLines> | undefined
 
   /**
@@ -67,21 +57,19 @@ export class ProgressScreen extends DefaultRenderer {
    * width, and erased at the end.
    */
   constructor(terminalStream: NodeJS.WriteStream, options: ProgressScreenOptions, isFinalFrame: boolean) {
-    const listrTasks: ListrDefaultRendererTask[] = []
+    const spinner = new SlowSpinner()
     super(
-      listrTasks,
+      [],
       {
         formatOutput: isFinalFrame ? 'wrap' : 'truncate',
         lazy: isFinalFrame,
         clearOutput: !isFinalFrame,
-        spinner: new SlowSpinner(),
+        spinner,
         logger: new ListrLogger({ useIcons: true, processOutput: new Terminal(terminalStream, terminalStream) }),
-        icon: screenIcons,
-        color: createIconColours(options.hasColours),
       },
       new ListrEventManager(),
     )
-    this.#tasks = listrTasks
+    this.#spinner = spinner
     this.#stream = terminalStream
     this.#options = options
     this.#isFinal = isFinalFrame
@@ -91,13 +79,14 @@ export class ProgressScreen extends DefaultRenderer {
   override async render(): Promise<void> {
     await super.render()
     this.#isDrawn = true
-    this.#debugBuffer = bufferDebugLines()
+    if (this.#hasEnded) this.end()
+    else this.#debugBuffer ??= bufferDebugLines()
   }
 
   /** Stops drawing and prints the buffered debug lines. Safe to call more than once. */
   override end(): void {
-    if (this.#isDrawn) super.end()
-    this.#isDrawn = false
+    this.#hasEnded = true
+    this.#erase()
     this.#debugBuffer?.release()
   }
 
@@ -105,92 +94,51 @@ export class ProgressScreen extends DefaultRenderer {
     try {
       if (this.#stream.columns !== this.#lastColumnCount) this.#stream.write(emptyScreen)
       this.#lastColumnCount = this.#stream.columns
-      this.#printAbove(this.#debugBuffer?.take() ?? '')
-      super.update()
+      const debugLines = this.#debugBuffer?.take()
+      if (debugLines) this.#printAbove(debugLines)
+      else super.update()
     } catch (error) {
       this.#options.onError(error)
     }
   }
 
-  /**
-   * Prints text above the live display. Uses listr2's private log-update instance, because only that knows how many
-   * rows to erase.
-   */
-  #printAbove(debugLinesText: string): void {
-    if (debugLinesText === '') return
-    const listrLogUpdater: { clear(): void } = Reflect.get(this, 'updater')
-    listrLogUpdater.clear()
-    this.#stream.write(debugLinesText)
+  #erase(): void {
+    if (this.#isDrawn) super.end()
+    this.#isDrawn = false
   }
 
-  override create(renderOptions?: Parameters<DefaultRenderer['create']>[0]): string {
-    const { header: headerLines, rows, foot }: ProgressScreenContent = this.#options.getContent()
-    updateListrTasksFromRows(this.#tasks, rows, this.#isFinal ? this.#stream.columns - 6 : unlimitedWidth)
+  #printAbove(text: string): void {
+    this.#erase()
+    this.#stream.write(text)
+    this.render()
+      .then(() => this.#isDrawn && super.update())
+      .catch(this.#options.onError)
+  }
+
+  override create(): string {
+    const { header, rows, foot }: ProgressScreenContent = this.#options.getContent()
     const line = (text: string): string[] => this.format(toPrintableLine(text), '', 0)
     const wrapLine = (text: string): string[] => wrapText(toPrintableLine(text), this.#stream.columns - 2).flatMap(line)
-    return [...headerLines.flatMap(line), super.create(renderOptions), ...foot.flatMap(wrapLine)].join('\n')
+    return [...header.flatMap(line), ...rows.flatMap(row => this.#formatRow(row, 0)), ...foot.flatMap(wrapLine)].join(
+      '\n',
+    )
+  }
+
+  #formatRow({ mark, lines, rows }: ScreenRow, level: number): string[] {
+    const [stillIcon, colour] = icons[mark]
+    const icon = mark === 'under-way' && rows.length === 0 ? this.#spinner.fetch() : stillIcon
+    // listr2's own colours ask whether stdout is a terminal, but this screen is on stderr.
+    const shownIcon = this.#options.hasColours ? styleText(colour, icon, { validateStream: false }) : icon
+    const width = this.#isFinal ? this.#stream.columns - 6 - 2 * level : unlimitedWidth
+    const title = lines.flatMap(text => wrapText(toPrintableLine(text), width)).join('\n')
+    return [...this.format(title, shownIcon, level), ...rows.flatMap(row => this.#formatRow(row, level + 1))]
   }
 }
 
-const screenIcons: NonNullable<ListrDefaultRendererOptions['icon']> = {
-  [Icon.WAITING]: '·',
-  [Icon.FAILED_WITH_FAILED_SUBTASKS]: '✖',
-  [Icon.COMPLETED_WITH_FAILED_SUBTASKS]: '✔',
-  [Icon.CANCELLED]: '‖',
-}
-
-type Colour = Parameters<typeof styleText>[0]
-
-/** Our own icon colours, because listr2 checks whether stdout is a terminal, but this screen is on stderr. */
-const colours: { readonly [I in Icon]?: Colour } = {
-  [Icon.PENDING]: 'yellow',
-  [Icon.COMPLETED]: 'green',
-  [Icon.FAILED]: 'red',
-  [Icon.FAILED_WITH_FAILED_SUBTASKS]: 'red',
-  [Icon.CANCELLED]: 'yellow',
-  [Icon.WAITING]: 'dim',
-}
-
-const createIconColours = (hasColours: boolean): NonNullable<ListrDefaultRendererOptions['color']> =>
-  Object.fromEntries(
-    Object.values(Icon).map(iconKind => {
-      const colourName = hasColours ? colours[iconKind] : undefined
-      return [iconKind, (text = '') => (colourName ? styleText(colourName, text, { validateStream: false }) : text)]
-    }),
-  )
-
-const taskStateByMark: { readonly [M in StatusMark]: ListrTaskState } = {
-  'not-begun': ListrTaskState.WAITING,
-  'under-way': ListrTaskState.STARTED,
-  done: ListrTaskState.COMPLETED,
-  stopped: ListrTaskState.FAILED,
-  stands: ListrTaskState.CANCELLED,
-}
-
-/** Turns rows into tasks that are only displayed, never run. `maxColumns` shrinks by two per nesting level. */
-function updateListrTasksFromRows(
-  listrTasks: ListrDefaultRendererTask[],
-  rows: readonly ScreenRow[],
-  maxColumns: number,
-): void {
-  listrTasks.length = Math.min(listrTasks.length, rows.length)
-  rows.forEach(({ mark, lines, rows: childRows }, rowIndex) => {
-    const listrTask = listrTasks[rowIndex] ?? newTask()
-    listrTasks[rowIndex] = listrTask
-    listrTask.title = lines.flatMap(line => wrapText(toPrintableLine(line), maxColumns)).join('\n')
-    listrTask.state = taskStateByMark[mark]
-    listrTask.subtasks ??= []
-    updateListrTasksFromRows(listrTask.subtasks, childRows, maxColumns - 2)
-  })
-}
-
-function newTask(): ListrDefaultRendererTask {
-  const listr = new Listr<unknown, 'default', 'silent'>([{ title: '', task: () => undefined }], {
-    registerSignalListeners: false,
-    exitOnError: false,
-  })
-  const [listrTask] = listr.tasks
-  if (!listrTask) throw new Error('listr2 made no task')
-  listrTask.isEnabled = () => true
-  return listrTask
-}
+const icons = {
+  'not-begun': ['·', 'dim'],
+  'under-way': ['❯', 'yellow'],
+  done: ['✔', 'green'],
+  stopped: ['✖', 'red'],
+  stands: ['‖', 'yellow'],
+} as const satisfies Record<StatusMark, unknown>
