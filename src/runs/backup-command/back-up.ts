@@ -43,6 +43,16 @@ export interface BackupCommandOptions extends BackupMethodFlags, ScheduledBackup
   readonly store?: string | undefined
 }
 
+/** What all attempts of one backup share. */
+interface BackupJob {
+  readonly flags: BackupCommandOptions
+  readonly busyPolicy: ReturnType<typeof parseBusyPolicy>
+  readonly notifier: Awaited<ReturnType<typeof openBackupNotifier>>
+  readonly warn: Warn
+  /** What was asked while waiting for other runs. Planning uses these answers up. */
+  readonly survey: ContextCache
+}
+
 /**
  * Does everything that belongs to one backup, in order. `error` is undefined if a complete new backup is in every store.
  * @throws the error of a backup that never began
@@ -54,13 +64,9 @@ export async function backUp(
 ): Promise<BackupOutcome & { readonly error: DcosctlError | undefined }> {
   const { file, environment } = notifyOptions
   const busyPolicy = parseBusyPolicy(flags)
-  const startDelayMs = getStartDelaySeconds(flags, file.cluster.id) * 1000
-  const stopReason = await trackWait(
-    { subject: 'the delay of', target: '--start-within' },
-    pauseUntilSignal(startDelayMs),
-  )
+  const delay = pauseUntilSignal(getStartDelaySeconds(flags, file.cluster.id) * 1000)
+  const stopReason = await trackWait({ subject: 'the delay of', target: '--start-within' }, delay)
   const notifier = await openBackupNotifier(notifyOptions)
-  let lostAttempt: RunResult | undefined
   try {
     if (stopReason)
       throw new DcosctlError('INTERRUPTED', {
@@ -72,35 +78,44 @@ export async function backUp(
       await assertCanRunUnattended({ ...file, notify: {} }, environment)
       for (const warning of await findUnreadableFailureAddresses(file, environment)) warn(warning)
     }
-    const startUnlessStopped: typeof startRun = (...args) => notifier.unlessStopped().then(() => startRun(...args))
-
-    const runResult = await withClusterFromFile(file, async ctx => {
-      const usesOneStore = flags.store !== undefined || listCopyStoreNames(ctx).length === 0
-      if (!flags.unattended && usesOneStore) await requireCredentials(getContextForStore(ctx, flags.store))
-      await abandonCrashedBackups(ctx)
-      const survey: ContextCache = new Map()
-      const backUpNow = () => {
-        notifier.sendStart()
-        return backUpToFirstWorkingStore(ctx, flags.store, storeCtx =>
-          planAndStartBackup(storeCtx, { ...flags, survey }, warn, startUnlessStopped),
-        )
-      }
-      const attemptBackup = () =>
-        reuseZookeeperSession(ctx, () => runWhenNotBusy(busyPolicy, createNoActiveRunAssertion(ctx, survey), backUpNow))
-      const firstAttemptResult = await attemptBackup()
-      if (!hasLostReadLock(firstAttemptResult)) return firstAttemptResult
-      lostAttempt = firstAttemptResult
-      return attemptBackup()
-    })
-
+    const job: BackupJob = { flags, busyPolicy, notifier, warn, survey: new Map() }
+    const runResult = await withClusterFromFile(file, ctx => runBackup(ctx, job))
     for (const warning of runResult.warnings ?? []) warn(warning, { wasShown: !flags.quiet })
     const backupOutcome = await assessAndCopyBackup(file, environment, runResult, warn)
     return { ...backupOutcome, error: await notifier.sendResult({ ...backupOutcome, warningTexts: listWarnings() }) }
   } catch (error) {
-    throw await notifier.sendFailure(addLostAttempt(toUserFacingError(error), lostAttempt))
+    throw await notifier.sendFailure(toUserFacingError(error))
   } finally {
     notifier.close()
   }
+}
+
+async function runBackup(ctx: ClusterContext, job: BackupJob): Promise<RunResult> {
+  const { store, unattended } = job.flags
+  const usesOneStore = store !== undefined || listCopyStoreNames(ctx).length === 0
+  if (!unattended && usesOneStore) await requireCredentials(getContextForStore(ctx, store))
+  await abandonCrashedBackups(ctx)
+  const firstAttempt = await reuseZookeeperSession(ctx, () => attemptWhenNotBusy(ctx, job))
+  if (!hasLostReadLock(firstAttempt)) return firstAttempt
+  try {
+    return await reuseZookeeperSession(ctx, () => attemptWhenNotBusy(ctx, job))
+  } catch (error) {
+    throw addLostAttempt(toUserFacingError(error), firstAttempt)
+  }
+}
+
+const attemptWhenNotBusy = (ctx: ClusterContext, job: BackupJob): Promise<RunResult> =>
+  runWhenNotBusy(job.busyPolicy, createNoActiveRunAssertion(ctx, job.survey), () => attemptEachStore(ctx, job))
+
+function attemptEachStore(ctx: ClusterContext, { flags, notifier, warn, survey }: BackupJob): Promise<RunResult> {
+  notifier.sendStart()
+  const startUnlessStopped: typeof startRun = async (...args) => {
+    await notifier.unlessStopped()
+    return startRun(...args)
+  }
+  return backUpToFirstWorkingStore(ctx, flags.store, storeCtx =>
+    planAndStartBackup(storeCtx, { ...flags, survey }, warn, startUnlessStopped),
+  )
 }
 
 /**
@@ -140,8 +155,8 @@ const hasLostReadLock = ({ outcome, state }: RunResult): boolean =>
   state.plan.lock.startsWith('reading') && outcome.run === 'failed' && outcome.stop.why === 'claim-lost'
 
 /** If the second attempt can't begin, its error alone would read as if no backup had begun. */
-function addLostAttempt(error: Error, attempt: RunResult | undefined): Error {
-  if (attempt?.outcome.run !== 'failed' || !(error instanceof DcosctlError)) return error
+function addLostAttempt(error: Error, attempt: RunResult): Error {
+  if (attempt.outcome.run !== 'failed' || !(error instanceof DcosctlError)) return error
   const { run, outcome } = attempt
   const note = `This was the second attempt. The first, backup ${run}, was cut off: ${outcome.stop.reason.replace(/\.$/, '')}.`
   return error.withState([note, ...(error.state?.split('\n') ?? [])])
