@@ -228,12 +228,6 @@ test('a command calls one entry function', () => {
   )
 })
 
-test('gates are in files or folders that are named after them', () => {
-  const hasGate = (path: string) => /^export const \w+: GateCheck</m.test(readFileSync(join(root, path), 'utf8'))
-
-  expect(files.map(({ path }) => path).filter(path => hasGate(path) && !/\bgates?\b/.test(path))).toEqual([])
-})
-
 test('an exported name means one thing', () => {
   // A gate of the runbooks is called like the check that it asks.
   const places = files

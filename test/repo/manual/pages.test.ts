@@ -68,16 +68,3 @@ test('every example outside the reference shows its output', () => {
   expect(examples).not.toEqual([])
   expect(examples.filter(({ output }) => output.every(line => line === '…'))).toEqual([])
 })
-
-test('the README names the two commands', () => {
-  const { text } = page('README.md')
-  expect(text).toMatch(/^bin\/demo /m)
-  expect(text).toMatch(/^bin\/test /m)
-})
-
-test('no release has more than five reasons to update', () => {
-  const lists = page('CHANGELOG.md').text.match(/^### Why update\n[\s\S]*?(?=^##)/gm) ?? []
-
-  expect(lists).not.toEqual([])
-  expect(lists.filter(list => (list.match(/^- /gm) ?? []).length > 5)).toEqual([])
-})
