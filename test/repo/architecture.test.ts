@@ -114,7 +114,12 @@ test('a module uses only the modules below it', () => {
   expect(upwards).toEqual([])
 })
 
-const pureText = ['src/base/text/format.ts', 'src/base/text/suggestion.ts', 'src/base/text/wrap.ts']
+const pureText = [
+  'src/base/text/durations.ts',
+  'src/base/text/format.ts',
+  'src/base/text/suggestion.ts',
+  'src/base/text/wrap.ts',
+]
 
 /** Modules that work without the rest: what each may import beside itself. */
 const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
@@ -123,7 +128,15 @@ const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
   ['runbooks/', ['src/plan/', ...pureText]],
   [
     'src/engine/',
-    ['src/plan/', 'src/base/errors.ts', 'src/base/same-json.ts', 'src/base/text/suggestion.ts', 'node:', 'zod'],
+    [
+      'src/plan/',
+      'src/base/errors.ts',
+      'src/base/same-json.ts',
+      'src/base/text/durations.ts',
+      'src/base/text/suggestion.ts',
+      'node:',
+      'zod',
+    ],
   ],
   [
     'src/cli/progress/',
@@ -178,7 +191,6 @@ const ownMistakes = [
   'src/operations/restore/etcd/etcd-restored-gate.ts',
   'src/operations/restore/iam/plan-iam.ts',
   'src/cli/progress/run-page.ts',
-  'src/cli/progress/screen.ts',
   // Whoever reads the plan says where it stands.
   'src/plan/dcos-plan.ts',
   'src/runs/drive.ts',

@@ -1,8 +1,8 @@
 // Schemas of the actions that restart, install, drain and clean up nodes of DC/OS.
 
 import { z } from 'zod'
-import { formatShortList } from '../../base/text/format.ts'
 import { formatDuration } from '../../base/text/durations.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import type { Immutable } from '../types.ts'
 import {
   diskPathOrDockerIdSchema,

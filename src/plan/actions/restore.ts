@@ -1,8 +1,8 @@
 // Schemas of the actions that restore data.
 
 import { z } from 'zod'
-import { formatShortList } from '../../base/text/format.ts'
 import { formatDuration } from '../../base/text/durations.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type Immutable, restoreModeSchema } from '../types.ts'
 import {
   nodeNameSchema,

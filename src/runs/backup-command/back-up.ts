@@ -25,7 +25,7 @@ import type { RunDisplayFlags, RunResult } from '../drive.ts'
 import { pauseUntilSignal } from '../interruption.ts'
 import { askFirstChecks, formatPlanReadiness } from '../readiness.ts'
 import { startRun } from '../start.ts'
-import { backUpToFirstWorkingStore } from './fail-over.ts'
+import { type BackupRunResult, backUpToFirstWorkingStore } from './fail-over.ts'
 import { type BackupNotifyOptions, openBackupNotifier } from './notify-result.ts'
 import { getStartDelaySeconds, parseBusyPolicy, type ScheduledBackupOptions } from './options.ts'
 import { assessAndCopyBackup, type BackupOutcome } from './shortfall.ts'
@@ -90,7 +90,7 @@ export async function backUp(
   }
 }
 
-async function runBackup(ctx: ClusterContext, job: BackupJob): Promise<RunResult> {
+async function runBackup(ctx: ClusterContext, job: BackupJob): Promise<BackupRunResult> {
   const { store, unattended } = job.flags
   const usesOneStore = store !== undefined || listCopyStoreNames(ctx).length === 0
   if (!unattended && usesOneStore) await requireCredentials(getContextForStore(ctx, store))
@@ -104,10 +104,10 @@ async function runBackup(ctx: ClusterContext, job: BackupJob): Promise<RunResult
   }
 }
 
-const attemptWhenNotBusy = (ctx: ClusterContext, job: BackupJob): Promise<RunResult> =>
+const attemptWhenNotBusy = (ctx: ClusterContext, job: BackupJob): Promise<BackupRunResult> =>
   runWhenNotBusy(job.busyPolicy, createNoActiveRunAssertion(ctx, job.survey), () => attemptEachStore(ctx, job))
 
-function attemptEachStore(ctx: ClusterContext, { flags, notifier, warn, survey }: BackupJob): Promise<RunResult> {
+function attemptEachStore(ctx: ClusterContext, { flags, notifier, warn, survey }: BackupJob): Promise<BackupRunResult> {
   notifier.sendStart()
   const startUnlessStopped: typeof startRun = async (...args) => {
     await notifier.unlessStopped()

@@ -66,7 +66,7 @@ test('what is down on purpose is said with how it is brought back', () => {
 
   expect(lines.filter(line => /^[>?]/.test(line))).toEqual([
     '> Stop it',
-    '? Nothing is under way (waits up to 90 s)',
+    '? Nothing is under way (waits up to 1 min 30 s)',
     '> Start it again',
   ])
 })

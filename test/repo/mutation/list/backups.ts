@@ -110,8 +110,8 @@ export const backupMutations: readonly Mutation[] = [
     name: 'backup/committed',
     rule: 'A copy of ZooKeeper counts only once the server has applied all of it.',
     file: 'src/backup/objects/zookeeper-files.ts',
-    find: 'if (zxid >= exactZxid) return',
-    replace: 'return',
+    find: 'state => state.zxid >= exactZxid, { intervalMs: 200 })',
+    replace: '() => true).then(() => ({ zxid: exactZxid }))',
     tests: ['test/security/guards/backup-claims.test.ts'],
   },
   {

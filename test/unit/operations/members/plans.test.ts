@@ -337,7 +337,7 @@ test('a restart runs an install command whatever the version, with its time limi
   const plan = await planMemberRestart(ensemble().ctx, ['zk2'], { reason: 'x', installCommand: 'apt upgrade' }, 'ann')
 
   expect(lanesOf(parsePlan(plan))).toEqual(['zk2: can-lead files-complete can-stop install serves same'])
-  expect(formatShortPlan(plan)).toMatch(/as root for up to 60 min.*\n +\$ apt upgrade/)
+  expect(formatShortPlan(plan)).toMatch(/as root for up to 1 h.*\n +\$ apt upgrade/)
   expect(JSON.stringify(plan)).toContain('"onlyReports":false')
 })
 
