@@ -58,7 +58,10 @@ export function buildNoQuorumBackupPlan(
   const [newestDataMember, ...otherReadableMembers] = readableMembers
   const unreadableMembers = members.flatMap(member => (hasReadableMemberDisk(member) ? [] : [member]))
   const masterNames = members.map(({ name }) => name).toSorted(compareNamesNaturally)
-  const absent = [...absentComponents, ...unreadableMembers.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
+  const absent = [
+    ...absentComponents,
+    ...unreadableMembers.map(({ name, why }) => ({ what: `files of ${name}`, why, kind: 'master-files' }) as const),
+  ]
   const objects = keepItemsSupportedByCluster(facts, listOfflineObjects(readableMembers))
   const isLockRiskAccepted = isAccepted(options.accepted, 'no-majority-lock')
   const lockNote = isLockRiskAccepted

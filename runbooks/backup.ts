@@ -195,7 +195,11 @@ const filterUnreachable = (downMasters: readonly UnavailableMaster[]) =>
   downMasters.filter(({ isReached }) => !isReached)
 
 const listUnreachableFiles = (downMasters: readonly UnavailableMaster[]): readonly ComponentAbsentFromBackup[] =>
-  filterUnreachable(downMasters).map(({ name, reason }) => ({ what: `files of ${name}`, why: reason }))
+  filterUnreachable(downMasters).map(({ name, reason }) => ({
+    what: `files of ${name}`,
+    why: reason,
+    kind: 'master-files',
+  }))
 
 const leaderOnlyData: { readonly [L in LeaderService]: ComponentAbsentFromBackup } = {
   mesos: { what: 'Mesos registry, state and flags', why: 'no Mesos master leads with a recovered registry' },

@@ -28,6 +28,13 @@ const oddMembers = z.array(z.string()).exactOptional()
 export const backupPurposeSchema = z.enum(['before-upgrade'])
 export type BackupPurpose = z.infer<typeof backupPurposeSchema>
 
+/**
+ * Why a backup lacks something. `not-needed`: the cluster has no such thing, or it can be generated. `not-asked-for`: the
+ * cluster file or `--way` excluded it. `master-files`: those of one master could not be copied.
+ */
+export const omissionKindSchema = z.enum(['not-needed', 'not-asked-for', 'master-files'])
+export type OmissionKind = z.infer<typeof omissionKindSchema>
+
 /** The service that an object is read from: at its leader, or on the node where discovery found it. */
 export type BackupSourceService = 'mesos' | 'marathon' | 'metronome' | 'overlay' | 'iam' | 'etcd' | 'genconf'
 

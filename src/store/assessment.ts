@@ -1,11 +1,10 @@
 // Decides whether a backup is good, what it can restore, and why not. All commands use this. Pure.
 
 import { formatShortList } from '../base/text/format.ts'
-import type { ComponentAbsentFromBackup } from '../plan/facts/facts.ts'
 import { getComponentsThatFailedToCopy } from './gaps.ts'
 import { describeLosses, isEmptiedTree, listUnacceptedLosses, type SharpLoss } from './loss.ts'
 import type { Manifest } from './manifest.ts'
-import { parseFailedObjectNames } from './merge-verification.ts'
+import { listFailedObjects } from './merge-verification.ts'
 import { type BackupDateWithClockVerdict, dateBackupByName } from './order.ts'
 import {
   checkRestorableIfIntact,
@@ -63,7 +62,7 @@ export interface BackupAssessment extends BackupDateWithClockVerdict {
   readonly lost: readonly DamagedObject[]
   /** The names of the objects in `lost`, and of those that failed a verification. */
   readonly damaged: readonly string[]
-  readonly gaps: readonly ComponentAbsentFromBackup[]
+  readonly gaps: Manifest['absent']
   readonly restores: RestoreVerdicts
   /** The time at which the backup was completed, by the most reliable clock known. ISO 8601. */
   readonly finished: string
@@ -78,7 +77,7 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
   const { running: runningVersions = [], backupVersions = getBackupDcosVersions(manifest) } = liveAndBackupVersions
   const { losses = listUnacceptedLosses(manifest) } = backupInfo
   const lostOrResizedObjects = lostObjects(backupInfo)
-  const failedVerifyNames = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
+  const failedVerifyNames = verification?.failed ? listFailedObjects(verification.failed, manifest) : []
   const damagedObjectNames = [...new Set([...lostOrResizedObjects.map(({ object }) => object), ...failedVerifyNames])]
   const getVerdict = (restoreKind: RestoreKind): RestoreVerdict => {
     const neededObjectNames = getObjectsForRestore(manifest, restoreKind).map(({ name }) => name)

@@ -88,8 +88,8 @@ const manifestSchema = z.object({
   encryption: z.enum(['none', 'age']),
   levels: z.object({ decoded: z.literal(true), stored: z.boolean() }),
   objects: z.array(backupObjectSchema).min(1),
-  /** What is missing in this backup, and why. */
-  absent: z.array(z.object({ what: z.string().min(1), why: z.string().min(1) })),
+  /** What is missing in this backup, and why. A `kind` that this release does not know counts as a failure. */
+  absent: z.array(z.object({ what: z.string().min(1), why: z.string().min(1), kind: z.string().exactOptional() })),
   /** The parts that had shrunk sharply when the backup was taken. They make it suspect, unless `lossAccepted` is set. */
   losses: z.array(lossSchema).max(countedPartSchema.options.length).exactOptional(),
   lossAccepted: z.object({ by: singleLineSchema, reason: singleLineSchema }).exactOptional(),

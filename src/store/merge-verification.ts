@@ -3,13 +3,15 @@ import { checksumsFileName, type Manifest } from './manifest.ts'
 import { type VerificationLevel, type VerificationRecord, verificationLevels } from './verified.ts'
 import type { DamagedObject } from './verify-backup.ts'
 
+type Failure = Omit<NonNullable<VerificationRecord['failed']>, 'at'>
+
 export interface VerificationOutcome {
   readonly backup: string
   readonly clusterId: string
   readonly verifiedAt: string
   /** The highest level that succeeded, if any. */
   readonly reached: VerificationLevel | undefined
-  readonly failure: { readonly level: VerificationLevel; readonly why: string } | undefined
+  readonly failure: Failure | undefined
 }
 
 const rank = (verificationLevel: VerificationLevel): number => verificationLevels.indexOf(verificationLevel)
@@ -35,30 +37,27 @@ export function mergeVerificationResult(
     backup,
     clusterId,
     reached: Object.fromEntries(levelAndTimePairs.filter(([, levelVerifiedAt]) => levelVerifiedAt !== undefined)),
-    failed: newFailure ? { at, level: newFailure.level, why: newFailure.why.slice(0, maxReasonChars) } : keptFailure,
+    failed: newFailure ? { at, ...newFailure, why: newFailure.why.slice(0, maxReasonChars) } : keptFailure,
   }
 }
 
 /** The stored reason is cut to this length. The full text was shown when the failure happened. */
 const maxReasonChars = 2000
 
-/**
- * Encodes the damaged objects' names in the failure text, because released versions reject a record with a new field.
- */
-export const formatVerificationFindings = (damagedObjects: readonly DamagedObject[]): string =>
-  damagedObjects.map(({ object, fault, saw }) => `${object}: ${fault}: ${saw}`).join('; ')
-
-/**
- * Returns the manifest's objects that a failure text names. Returns all of them if the text was cut or names nothing
- * known.
- */
-export function parseFailedObjectNames(failureText: string, { objects: manifestObjects }: Manifest): readonly string[] {
-  const allObjectNames = manifestObjects.map(({ name }) => name)
-  const mentions = (objectName: string) => `; ${failureText}`.includes(`; ${objectName}: `)
-  const failedNames = allObjectNames.filter(mentions)
-  const isTextRecognized = failedNames.length > 0 || mentions(checksumsFileName) || failureText.includes(': surplus: ')
-  return isTextRecognized && failureText.length < maxReasonChars ? failedNames : allObjectNames
+/** Describes what a verification has found. A finding about the backup as a whole may concern any object. */
+export function describeFindings(
+  findings: readonly DamagedObject[],
+  manifest: Manifest | undefined,
+): Pick<Failure, 'why' | 'objects'> {
+  const why = findings.map(({ object, fault, saw }) => `${object}: ${fault}: ${saw}`).join('; ')
+  const objects =
+    manifest?.objects.flatMap(({ name }) => (findings.some(({ object }) => object === name) ? name : [])) ?? []
+  const isBesideObjects = findings.some(({ object, fault }) => object === checksumsFileName || fault === 'surplus')
+  return objects.length > 0 || isBesideObjects ? { why, objects } : { why }
 }
+
+export const listFailedObjects = ({ objects: failed }: Failure, { objects }: Manifest): readonly string[] =>
+  objects.map(({ name }) => name).filter(name => failed?.includes(name) ?? true)
 
 /** The highest level reached, and when. */
 export function getHighestVerifiedLevel({

@@ -4,6 +4,7 @@ import type { PrivateSshKey } from '../formats/ssh-key.ts'
 import { bytesToStream, readStreamToBuffer } from './bytes.ts'
 import { getVerificationRecordKey } from './folders.ts'
 import { isBackupId } from './manifest.ts'
+import { migrateVerificationRecord } from './migrate-manifest.ts'
 import type { ClusterNameAndId } from './read-manifest.ts'
 import { checkSignature, createBackupSignature, type SignatureStatus, type TrustedSigner } from './signed.ts'
 import { isUnreadableRecordError, type Store } from './store.ts'
@@ -23,7 +24,15 @@ const recordSchema = z.object({
   /** When each level was last reached. Levels that failed last time are missing. */
   reached: z.partialRecord(z.enum(verificationLevels), z.iso.datetime()),
   /** The last failure; null if the last verification succeeded. */
-  failed: z.object({ at: z.iso.datetime(), level: z.enum(verificationLevels), why: z.string() }).nullable(),
+  failed: z
+    .object({
+      at: z.iso.datetime(),
+      level: z.enum(verificationLevels),
+      why: z.string(),
+      /** The damaged objects. Without this, any of them may be. */
+      objects: z.array(z.string()).readonly().exactOptional(),
+    })
+    .nullable(),
 })
 export type VerificationRecord = z.output<typeof recordSchema>
 
@@ -70,7 +79,7 @@ export async function readVerificationRecord(
       maxRecordBytes,
     )
     const stored: object = JSON.parse(recordBytes.toString('utf8'))
-    const parsed = signedRecordSchema.safeParse(stored)
+    const parsed = signedRecordSchema.safeParse(migrateVerificationRecord(stored))
     if (!parsed.success || parsed.data.backup !== backupName || parsed.data.clusterId !== cluster.id) return undefined
     const { signature: signatureText, ...record } = parsed.data
     // The signature also covers the fields that this release does not know.

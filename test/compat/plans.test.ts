@@ -96,7 +96,7 @@ describe.each(releasedSites.filter(([, site]) => site in unsavedPlans))('the jou
     })
 
     expect(written.map(({ runbook }) => runbook)).toEqual(expect.arrayContaining([...(unsavedPlans[site] ?? [])]))
-    for (const plan of written) expect(listActions(parsePlan(plan))).toEqual(listActions(plan))
+    for (const plan of written) expect(listActions(parsePlan(plan))).toMatchObject(listActions(plan))
   })
 })
 

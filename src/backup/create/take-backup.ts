@@ -241,7 +241,7 @@ function omitOrThrow(
   mayOmitObject: boolean,
 ): ComponentAbsentFromBackup {
   if (objectKind === 'node-files' && (mayOmitObject || isTransientOutage(error)))
-    return { what: `files of ${from}`, why: errorMessage(error) }
+    return { what: `files of ${from}`, why: errorMessage(error), kind: 'master-files' }
   if (mayOmitObject && backupObjectKinds.some(({ kind, place }) => kind === objectKind && place))
     return { what: name, why: errorMessage(error) }
   throw error

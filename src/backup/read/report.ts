@@ -12,7 +12,7 @@ import { closedFolderReason } from '../../store/catalog.ts'
 import type { ObjectContent } from '../../store/content.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { getHighestVerifiedLevel, parseFailedObjectNames } from '../../store/merge-verification.ts'
+import { getHighestVerifiedLevel, listFailedObjects } from '../../store/merge-verification.ts'
 import { isAheadOfStoreClock } from '../../store/order.ts'
 import { formatSignatureStatus, suggestTrustingSigner } from '../../store/signed.ts'
 import {
@@ -211,7 +211,7 @@ export function formatBackupDetails(assessedBackup: AssessedBackup): string {
 /** True if the "Damaged" line already says everything that the verification record does. */
 function isCoveredByDamagedLine({ verification, signed, lost, manifest }: AssessedBackup): boolean {
   if (!verification?.failed || signed.by === 'bad-signature') return false
-  const names = parseFailedObjectNames(verification.failed.why, manifest)
+  const names = listFailedObjects(verification.failed, manifest)
   return lost.length === 0 || (names.length > 0 && names.every(name => lost.some(({ object }) => object === name)))
 }
 

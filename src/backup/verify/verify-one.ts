@@ -7,7 +7,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getExpectedClusterId } from '../../cluster/context/kind.ts'
 import { isZookeeperObjectKind } from '../../plan/backup-objects.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
-import { formatVerificationFindings, mergeVerificationResult } from '../../store/merge-verification.ts'
+import { describeFindings, mergeVerificationResult } from '../../store/merge-verification.ts'
 import { type DecryptStream, readBackupObject } from '../../store/open-object.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, type SignatureStatus } from '../../store/signed.ts'
@@ -262,7 +262,7 @@ async function withEarlierResults(
   const { cluster } = ctx.file
   const oldRecord = manifest && (await readVerificationRecord(store, cluster, backup, await ctx.signing.trusted()))
   const failedLevel = findLowestFailedLevel(findings, request.level)
-  const newFailure = failedLevel && { level: failedLevel, why: formatVerificationFindings(findings) }
+  const newFailure = failedLevel && { level: failedLevel, ...describeFindings(findings, manifest) }
   // Our signature must not vouch for a record of somebody we don't trust.
   const trustedOldRecord = oldRecord?.signed.by === 'trusted' ? oldRecord : undefined
   return mergeVerificationResult(trustedOldRecord, {

@@ -2,15 +2,17 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { readScript } from '../../base/shell/script.ts'
-import { componentNotInstalledReason } from '../../plan/facts/omissions.ts'
+import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
 
 export const detectOptionalMasterComponentsScript = readScript(import.meta, 'scripts/optional-components.sh')
+
+type Omission = Omit<ComponentAbsentFromBackup, 'what'>
 
 export interface OptionalMasterComponents {
   readonly metronome: boolean
   /** True if the IAM database can be backed up, or else the reason why not. */
-  readonly iam: true | string
-  readonly etcd: true | string
+  readonly iam: true | Omission
+  readonly etcd: true | Omission
 }
 
 /**
@@ -23,11 +25,11 @@ export function parseMasterComponents(scriptOutput: string): OptionalMasterCompo
     if (answer === undefined) throw new OperationError(`the script that looks what a master has did not say ${key}`)
     return answer === 'yes'
   }
-  const checkCopyable = (component: 'iam' | 'etcd', backupProgramName: string): true | string => {
+  const checkCopyable = (component: 'iam' | 'etcd', backupProgramName: string): true | Omission => {
     if (isReportedAsYes(`${component}-program`)) return true
     return isReportedAsYes(`${component}-data`)
-      ? `its data is on the masters, but there is no ${backupProgramName} to copy it`
-      : `${componentNotInstalledReason} (there is no ${backupProgramName})`
+      ? { why: `its data is on the masters, but there is no ${backupProgramName} to copy it` }
+      : { why: `this cluster has none (there is no ${backupProgramName})`, kind: 'not-needed' }
   }
   return {
     metronome: isReportedAsYes('metronome'),

@@ -4,13 +4,13 @@ import { errorMessage, refusedError } from '../../base/errors.ts'
 import type { ScriptVariables } from '../../base/shell/script.ts'
 import { formatBytes } from '../../base/text/format.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
+import type { OmissionKind } from '../../plan/backup-objects.ts'
 import type {
   ComponentAbsentFromBackup,
   OptionalComponent,
   OptionalComponentSources,
   ServiceWithLeader,
 } from '../../plan/facts/facts.ts'
-import { componentNotInstalledReason, genconfServeLabel, noBootstrapHostReason } from '../../plan/facts/omissions.ts'
 import { sortLeadersLast } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { bootstrapHostName, type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
@@ -40,7 +40,8 @@ export async function discoverComponentsToBackUp(
   const mesosLeader = rankedMasters.find(master => master.leads.includes('mesos'))?.name ?? leastLeadingMaster
   const sourceNodeByComponent: { [W in OptionalComponent]?: NodeName } = {}
   const omissions: ComponentAbsentFromBackup[] = []
-  const markAbsent = (componentLabel: string, reason: string) => omissions.push({ what: componentLabel, why: reason })
+  const markAbsent = (what: string, why: string, kind?: OmissionKind) =>
+    omissions.push({ what, why, ...(kind && { kind }) })
 
   // Each of `iam` and `etcd` is true, or the reason why the cluster lacks it.
   const { metronome, iam, etcd } = await runScriptAsRoot(ctx, mesosLeader, detectOptionalMasterComponentsScript).then(
@@ -48,21 +49,22 @@ export async function discoverComponentsToBackUp(
     error => (mayLack ? ({ metronome: true, iam: true, etcd: true } as const) : Promise.reject(error)),
   )
   if (metronome) sourceNodeByComponent.metronome = await findMetronomeNode(ctx, leastLeadingMaster)
-  else markAbsent('Metronome jobs', `${componentNotInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
+  else markAbsent('Metronome jobs', `this cluster has none (there is no ${dcosUnits.metronome}.service)`, 'not-needed')
   if (iam === true) sourceNodeByComponent.iam = leastLeadingMaster
-  else markAbsent('IAM database', iam)
+  else markAbsent('IAM database', iam.why, iam.kind)
   // The documentation says to back up etcd on the leading Mesos master.
   if (etcd === true) sourceNodeByComponent.etcd = mesosLeader
-  else markAbsent('etcd', etcd)
+  else markAbsent('etcd', etcd.why, etcd.kind)
   if (await hasOverlay(ctx, mesosLeader)) sourceNodeByComponent.overlay = mesosLeader
   else
     markAbsent(
       'overlay state',
-      `${componentNotInstalledReason} (the Mesos master answers 404 to /overlay-master/state)`,
+      'this cluster has none (the Mesos master answers 404 to /overlay-master/state)',
+      'not-needed',
     )
 
   const { bootstrap } = ctx.file
-  if (!bootstrap) markAbsent('bootstrap genconf', noBootstrapHostReason)
+  if (!bootstrap) markAbsent('bootstrap genconf', 'the cluster file names no bootstrap host', 'not-asked-for')
   else
     try {
       const genconfInfo = parseGenconfInfo(
@@ -72,7 +74,7 @@ export async function discoverComponentsToBackUp(
       sourceNodeByComponent.genconf = bootstrapHostName
       if (!bootstrap.serve && genconfInfo.serveFolderBytes > 0) {
         const serveAbsentReason = `${formatBytes(genconfInfo.serveFolderBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
-        markAbsent(genconfServeLabel, serveAbsentReason)
+        markAbsent('bootstrap genconf/serve', serveAbsentReason, 'not-needed')
       }
     } catch (error) {
       if (!mayLack) throw error

@@ -1,7 +1,7 @@
 // Schemas of the actions that take backups, and that sign and remove them.
 
 import { z } from 'zod'
-import { backupObjectKinds, backupPurposeSchema } from '../backup-objects.ts'
+import { backupObjectKinds, backupPurposeSchema, omissionKindSchema } from '../backup-objects.ts'
 import type { Immutable } from '../types.ts'
 import { nodeNameSchema, sha256Schema, singleLineSchema, storeNameSchema, storeObjectNameSchema } from '../values.ts'
 import { declareAction, detail, type Line } from './declare.ts'
@@ -105,7 +105,9 @@ export const backupActionSchemas = [
     way: way.default('files'),
     objects: z.array(backupObject),
     /** Components that this cluster lacks or that are left out on purpose, each with the reason. */
-    absent: z.array(z.strictObject({ what: singleLineSchema, why: z.string() })).default([]),
+    absent: z
+      .array(z.strictObject({ what: singleLineSchema, why: z.string(), kind: omissionKindSchema.exactOptional() }))
+      .default([]),
     /** If set, an object that can't be copied is left out, unless it is ZooKeeper or the replicated logs. */
     mayLack: z.literal(true).exactOptional(),
     /** Makes the sizes in this backup the normal ones, however much has gone. */

@@ -1,6 +1,6 @@
 // The facts that discovery collects about a cluster. Runbooks get only these and their options.
 
-import type { BackupSourceService } from '../backup-objects.ts'
+import type { BackupSourceService, OmissionKind } from '../backup-objects.ts'
 import type { AppTaskCountBaseline } from '../checks.ts'
 import type { NodeName } from '../types.ts'
 import type { AgentStatus } from './agent-status.ts'
@@ -33,6 +33,8 @@ export type OptionalComponent = Exclude<BackupSourceService, 'mesos' | 'marathon
 export interface ComponentAbsentFromBackup {
   readonly what: string
   readonly why: string
+  /** Without one, its copy has failed. */
+  readonly kind?: OmissionKind
 }
 
 export interface OptionalComponentSources {

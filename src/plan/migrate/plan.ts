@@ -1,6 +1,7 @@
 // Gives the JSON of an older plan today's fields, before it is validated.
 import { z } from 'zod'
 import { isObject } from '../../base/same-json.ts'
+import { addOmissionKinds } from './omissions.ts'
 import { parseSuggestionText } from './suggestion.ts'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -74,7 +75,8 @@ const keysWithParts = ['parts', 'lanes', 'soakGate'] as const
 function migrateParts(part: unknown): unknown {
   if (Array.isArray(part)) return part.map(migrateParts)
   if (!isObject(part)) return part
-  const { check } = part
+  const { check, action } = part
+  if (isObject(action)) return action.do === 'take-backup' ? { ...part, action: addOmissionKinds(action) } : part
   if (isObject(check)) return { ...part, check: checkMigrations.get(check.ask)?.(check) ?? check }
   const inner = keysWithParts.filter(key => key in part).map(key => [key, migrateParts(part[key])])
   return { ...part, ...Object.fromEntries(inner) }

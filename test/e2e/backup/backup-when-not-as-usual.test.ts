@@ -147,7 +147,11 @@ describe(title, unless(why), () => {
 
     expect(taken).toMatchObject({ exit: 3, stderr: expect.stringContaining(`files of ${leader}`) })
     expect(zookeeperOf(manifest)).toMatchObject({ committed: 'yes' })
-    expect(manifest.absent).toContainEqual({ what: `files of ${leader}`, why: expect.stringMatching(why) })
+    expect(manifest.absent).toContainEqual({
+      what: `files of ${leader}`,
+      why: expect.stringMatching(why),
+      kind: 'master-files',
+    })
     expect(await operator.dcosctl(['backup', 'verify', '--open'])).toMatchObject({ exit: 0 })
   })
 

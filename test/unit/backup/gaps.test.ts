@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest'
 import { decideRetention } from '../../../src/backup/prune/retention.ts'
 import { describeRestorability } from '../../../src/backup/read/restorable-text.ts'
+import { addOmissionKinds } from '../../../src/plan/migrate/omissions.ts'
 import { copyBackupAndReportGaps } from '../../../src/runs/backup-command/shortfall.ts'
 import { getComponentsThatFailedToCopy } from '../../../src/store/gaps.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
@@ -35,7 +36,7 @@ test('what releases left out on purpose is no gap', () => {
     gap,
   ]
 
-  expect(getComponentsThatFailedToCopy({ absent })).toEqual([gap])
+  expect(getComponentsThatFailedToCopy(addOmissionKinds({ absent }))).toEqual([gap])
 })
 
 test('a gap ends the backup with 3, and the backup is kept', async () => {

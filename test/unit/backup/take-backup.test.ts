@@ -50,7 +50,7 @@ function setUp(streams: readonly Buffer[] = [filesOfM2], store: Store = createDi
   return { fake, asked: () => asked }
 }
 
-const absent = [{ what: 'etcd', why: 'this cluster has none' }]
+const absent = [{ what: 'etcd', why: 'this cluster has none', kind: 'not-needed' } as const]
 
 function take(fake: FakeContext, objects: readonly PlannedBackupObject[], more: Partial<StepContext> = {}) {
   const said: string[] = []
@@ -221,7 +221,7 @@ describe('what goes away while the backup is taken', () => {
     expect(whole[0]?.objects.map(({ name }) => name)).toEqual(['mesos/registry.json.zst'])
     expect(whole[0]?.absent).toEqual([
       ...absent,
-      { what: 'files of m2', why: expect.stringContaining("can't be reached") },
+      { what: 'files of m2', why: expect.stringContaining("can't be reached"), kind: 'master-files' },
     ])
   })
 

@@ -97,7 +97,7 @@ export const manifestOf = (more: Partial<Manifest> = {}, apps = 12): Manifest =>
     object('mesos/m2.tar.zst', 'replicated-logs'),
     object('marathon/groups.json.zst', 'marathon-groups', { apps }),
   ],
-  absent: [{ what: 'etcd', why: 'this cluster has none (there is no dcos-etcdctl)' }],
+  absent: [{ what: 'etcd', why: 'this cluster has none (there is no dcos-etcdctl)', kind: 'not-needed' }],
   sums: '0'.repeat(64),
   ...more,
 })

@@ -15,7 +15,7 @@ export interface Topology {
 
 const holds: ClusterFacts['holds'] = {
   from: { metronome: 'm1', iam: 'm1' },
-  absent: [{ what: 'etcd', why: 'this cluster has none (there is no dcos-etcdctl)' }],
+  absent: [{ what: 'etcd', why: 'this cluster has none (there is no dcos-etcdctl)', kind: 'not-needed' }],
 }
 
 export function factsOf({ masters, agents, leads = {}, upgraded = [] }: Topology): ClusterFacts {

@@ -24,7 +24,7 @@ export const circumstances: BackupMetadata = {
   finished: '2026-11-20T02:00:09.120Z',
   host: 'control-1',
   way: 'files',
-  absent: [{ what: 'etcd', why: 'this cluster has none' }],
+  absent: [{ what: 'etcd', why: 'this cluster has none', kind: 'not-needed' }],
 }
 
 export function freshStore(): Store {

@@ -24,11 +24,11 @@ test('a cluster that has nothing of it lacks each by name, with why', async () =
 
   expect(from).toEqual({})
   expect(absent).toEqual([
-    { what: 'Metronome jobs', why: 'this cluster has none (there is no dcos-metronome.service)' },
-    { what: 'IAM database', why: 'this cluster has none (there is no iam-database-backup)' },
-    { what: 'etcd', why: 'this cluster has none (there is no dcos-etcdctl)' },
-    { what: 'overlay state', why: expect.stringContaining('404 to /overlay-master/state') },
-    { what: 'bootstrap genconf', why: 'the cluster file names no bootstrap host' },
+    { what: 'Metronome jobs', why: 'this cluster has none (there is no dcos-metronome.service)', kind: 'not-needed' },
+    { what: 'IAM database', why: 'this cluster has none (there is no iam-database-backup)', kind: 'not-needed' },
+    { what: 'etcd', why: 'this cluster has none (there is no dcos-etcdctl)', kind: 'not-needed' },
+    { what: 'overlay state', why: expect.stringContaining('404 to /overlay-master/state'), kind: 'not-needed' },
+    { what: 'bootstrap genconf', why: 'the cluster file names no bootstrap host', kind: 'not-asked-for' },
   ])
 })
 
@@ -99,6 +99,7 @@ describe('genconf', () => {
     expect(absent).toContainEqual({
       what: 'bootstrap genconf/serve',
       why: expect.stringMatching(/^1\.2 GiB .*`serve: true`/),
+      kind: 'not-needed',
     })
   })
 
