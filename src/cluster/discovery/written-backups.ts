@@ -19,8 +19,7 @@ const storeEntrySchema = z.object({
   lostBefore: z.array(backupNameSchema).optional(),
 })
 
-// The contents of written-backups.json. It is a separate file because released versions reject a last-backup.json with
-// extra fields.
+// The contents of written-backups.json.
 const writtenBackupsSchema = z.object({
   format: z.literal('dcosctl-written-backups'),
   version: z.literal(1),

@@ -96,7 +96,11 @@ testReleasesWith('maintenance', [
       const accept = ['--accept', 'single-master-outage', '--reason', 'a lab']
       await type(['upgrade', '--script-url', scriptUrl, ...accept, '--plan', '--out', 'plan.json'])
       host.install(inject('dcosctlFolder'))
-      await type(['upgrade', 'plan.json', ...confirm])
+      // The plan of 0.4.0 lacks the step that protects the served files.
+      if (release === '335216ac') {
+        await type(['upgrade', 'plan.json', ...confirm], 10)
+        await type(['upgrade', '--script-url', scriptUrl, ...accept, ...confirm])
+      } else await type(['upgrade', 'plan.json', ...confirm])
 
       expect(await versionOn(lab, 'a1')).toBe(newestVersion)
       const served = await onNode(lab, 'a1', `curl -fsS ${lab.description.bootstrapUrl}/dcos_install.sh`)
