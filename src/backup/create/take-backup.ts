@@ -84,7 +84,12 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
           const gap = { what: "ZooKeeper's files", why: formatIncompleteFiles(incomplete) }
           omittedComponents.push(gap, apiBackupLacksContainerAndTtlNote)
           log(`not included: ${gap.what}: ${gap.why}`, 'gap')
-          return copy(planZookeeperBackupObject('api', { from: object.from, orElse: object.orElse ?? [] }))
+          return copy(planZookeeperBackupObject('api', { from: object.from, orElse: object.orElse ?? [] })).catch(
+            (cause: unknown) => {
+              if (signal.aborted || cause instanceof StoreError) throw cause
+              throw new OperationError(`${gap.why}, and its znodes can't be read: ${errorMessage(cause)}`, { cause })
+            },
+          )
         })
       for await (const copiedOrAbsent of copyInOrder(objects, copyOrReadThroughApi)) {
         if ('why' in copiedOrAbsent) {

@@ -40,7 +40,8 @@ async function taken(
   { applied = lastZxid, opened = () => {} }: { applied?: bigint; opened?: (fake: FakeContext) => void } = {},
 ): Promise<ObjectContent | undefined> {
   const store = createDirectoryStore(scratch())
-  const fake = fakeContext({ store })
+  // The fake gives no session, so no copy through the API takes the place of the files.
+  const fake = fakeContext({ store, file: { patience: { cluster: { within: '0s', every: '0.01s', steady: '0s' } } } })
   fake.node('m2').zxid = applied
   fake.node('m2').streams.push({
     word: what === 'zookeeper-files' ? '/var/lib/dcos/exhibitor/zookeeper' : '/var/lib/dcos/mesos/master',
@@ -85,7 +86,11 @@ test("ZooKeeper's files are exact at the zxid that the member has applied", asyn
 test('the files of a young ZooKeeper, which has only logs so far, can be restored to each transaction', async () => {
   const { archive } = await hotCopy(unpackedFixture('no-snapshot'))
 
-  expect(await taken('zookeeper-files', archive)).toMatchObject({
+  const opened = ({ node }: FakeContext) => {
+    node('m2').znodes = 412
+  }
+
+  expect(await taken('zookeeper-files', archive, { opened })).toMatchObject({
     exactAt: '0x20000028f',
     fuzzEnd: '0x0',
     znodesInSnapshot: 3,
@@ -118,7 +123,7 @@ test('files that do not reach what the member had applied are not taken', async 
   const taking = taken('zookeeper-files', await zookeeperFiles(), { applied: lastZxid + 3n })
 
   await expect(taking).rejects.toThrow(
-    /files of m2 are not exact: .*logs up to 0x200000292.*saw logs up to 0x20000028f/,
+    /files on m2 lack data .*they end at zxid 0x20000028f, and it serves 0x200000292.*its znodes can't be read/,
   )
 })
 
@@ -130,7 +135,7 @@ test('files whose stream was cut off are not taken', async () => {
 
 test('files that were copied while ZooKeeper got a new leader are not taken', async () => {
   const opened = ({ node }: FakeContext) => {
-    node('m2').zxid = node('m2').zxid === lastZxid ? 0x300000001n : lastZxid
+    Object.assign(node('m2'), { zxid: 0x300000000n, znodes: 412 })
   }
   const taking = taken('zookeeper-files', await zookeeperFiles(), { opened })
 
@@ -159,5 +164,7 @@ test('logs that begin in a later epoch, with no snapshot, are refused unless the
     stdio: 'pipe',
   })
 
-  await expect(taken('zookeeper-files', archive)).rejects.toThrow("from 0x200000001 on don't make the znodes")
+  await expect(taken('zookeeper-files', archive)).rejects.toThrow(
+    /lack transactions before 0x200000001: they make \d+ znodes/,
+  )
 })
