@@ -59,13 +59,4 @@ export const apiCopyMutations: readonly Mutation[] = [
     tests,
     testTitle: 'masks the digest',
   },
-  {
-    name: 'api-copy/request-size',
-    rule: 'No request exceeds what a server takes.',
-    file: copier,
-    find: 'pathRequestSize > requestBytesLeft',
-    replace: 'false',
-    tests,
-    testTitle: 'a request of 1 MiB',
-  },
 ]

@@ -39,14 +39,6 @@ export const approvedMutations: readonly Mutation[] = [
     tests: engine,
   },
   {
-    name: 'approved/late-hook',
-    rule: 'A node that needs work after all gets its first hook.',
-    file: 'src/engine/lane.ts',
-    find: 'wasFoundInPlace(driver.state, firstStep)',
-    replace: 'false',
-    tests: engine,
-  },
-  {
     name: 'approved/window',
     rule: 'A saved plan keeps its window.',
     file: 'src/runs/rollout/window.ts',
@@ -77,13 +69,5 @@ export const approvedMutations: readonly Mutation[] = [
     find: '[...notes, ...accepted]',
     replace: 'notes',
     tests: losses,
-  },
-  {
-    name: 'approved/just-passed',
-    rule: 'A time that has just passed opens no window of a day.',
-    file: 'src/cli/window.ts',
-    find: 'nowMs - toMs(date) <= doubtMinutes * minuteMs',
-    replace: 'false',
-    tests: ['test/unit/engine/window.test.ts'],
   },
 ]

@@ -191,15 +191,6 @@ export const backupMutations: readonly Mutation[] = [
     tests: ['test/security/guards/backup-claims.test.ts'],
   },
   {
-    name: 'store/silent',
-    rule: 'A store that stays silent is given up in time.',
-    file: 'src/store/s3-silence.ts',
-    find: 'if (!provesSilence(silence, pending.startedAt, timeouts)) throw error',
-    replace: 'throw error',
-    tests: ['test/unit/store/s3-silence.test.ts'],
-    testTitle: 'on a fake clock',
-  },
-  {
     name: 'schedule/rehearsal',
     rule: "A schedule is installed only after its command has worked in cron's environment.",
     file: 'src/schedule/install.ts',

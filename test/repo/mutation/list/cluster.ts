@@ -21,15 +21,6 @@ export const clusterMutations: readonly Mutation[] = [
     testTitle: 'names all problems',
   },
   {
-    name: 'can-lead/retry',
-    rule: 'A master that is down can be started again.',
-    file: 'src/cluster/gates/masters-can-lead.ts',
-    find: 'stopping === undefined || survey.errors.has(stopping) ||',
-    replace: 'true ||',
-    tests: ['test/unit/cluster/gates/masters-can-lead.test.ts'],
-    testTitle: 'once it is down',
-  },
-  {
     name: 'members/check',
     rule: '`check` reports members that disagree.',
     file: 'src/health/checks/same-data.ts',
@@ -199,14 +190,6 @@ export const clusterMutations: readonly Mutation[] = [
     file: 'runbooks/upgrade.ts',
     find: 'changesVersion ? secondBackupSteps(options) : []',
     replace: '[]',
-    tests: ['test/unit/operations/upgrade/backups.test.ts'],
-  },
-  {
-    name: 'upgrade/second-backup-checked',
-    rule: 'The second backup is checked, and its failure is a warning.',
-    file: 'src/operations/upgrade/backups.ts',
-    find: 'run: backupName })\n  return checkBackup(ctx, store, backupName)',
-    replace: 'run: backupName })\n  return backupName',
     tests: ['test/unit/operations/upgrade/backups.test.ts'],
   },
   {

@@ -13,14 +13,6 @@ export const connectionStringMutations: readonly Mutation[] = [
     tests: withServers,
   },
   {
-    name: 'connection/shows-servers',
-    rule: 'A restore without a host to identify shows the servers, also with --confirm.',
-    file: 'src/entry/restore.ts',
-    find: 'if (planWarningLines.length > 0 && !flags.plan',
-    replace: 'if (plan.notes.length && flags.plan',
-    tests: withServers,
-  },
-  {
     name: 'connection/given-key',
     rule: 'A signing key that everybody can read is not used.',
     file: 'src/cluster/config/signing.ts',

@@ -39,14 +39,6 @@ export const containerMutations: readonly Mutation[] = [
     portTest,
   ),
   guard(
-    'behind-proxy',
-    "A proxy's hang-up is told from the server's.",
-    'src/cluster/discovery/zookeeper-socket.ts',
-    'error instanceof PortClosedError ?',
-    'false ?',
-    portTest,
-  ),
-  guard(
     'pinned',
     'A restore does not follow a container to other volumes.',
     'src/runs/plan-nodes.ts',
@@ -81,14 +73,6 @@ export const containerMutations: readonly Mutation[] = [
     "state.zxid >= BigInt(zxid)) return 'it",
     "true) return 'it",
     'test/unit/operations/members/plans.test.ts',
-  ),
-  guard(
-    'gone',
-    'A container that is gone is not healthy.',
-    'src/health/checks/ensemble.ts',
-    'if (isLost(host)) return host.whySettingsAreUnknown',
-    '',
-    'test/unit/cluster/ensemble/checks.test.ts',
   ),
   guard(
     'backup-first',

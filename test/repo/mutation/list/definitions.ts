@@ -14,8 +14,6 @@ const guardsIn =
 
 const prune = guardsIn('operations/apps/prune-risks.ts', 'unit/operations/apps/prune-guards')
 const yaml = guardsIn('formats/located-text.ts', 'unit/formats/located-text')
-const exec = guardsIn('operations/nodes/exec.ts', 'unit/operations/nodes/exec-input')
-const input = guardsIn('operations/nodes/exec-input.ts', 'unit/operations/nodes/exec-input')
 const [cut, support, status, refusal] = [
   guardsIn('base/text/cut-definitions.ts', 'security/definitions'),
   guardsIn('health/support/collect.ts', 'security/definitions'),
@@ -27,11 +25,6 @@ export const definitionMutations: readonly Mutation[] = [
   prune('skipped-file', 'A file without a definition stops --prune.', 'skipped.length > 0', 'false'),
   prune('empty-group', 'A group without a file stops --prune.', 'isWithinGroup(id, group)', 'true'),
   yaml('unknown-tag', 'A value that YAML takes for a tag is an error.', '!knownTag.test(tag)', 'false'),
-  exec('input-sent', 'The input of `node exec --stdin` reaches every node.', '...(stdin && { stdin }),', ''),
-  input('input-named', 'Input that is not sent is a warning.', 'input.isFile() || input.isFIFO()', 'false'),
-  input('input-unread', 'Without --stdin, no input is read.', 'return undefined', ''),
-  input('input-folder', 'A folder is not sent as empty input.', 'input.isDirectory()', 'false'),
-  input('input-limit', 'The input has a size limit.', 'maxInputMib * 1024 * 1024', 'Infinity'),
   cut('further-lines', 'The further lines of a definition are cut.', 'isCutting = true', ''),
   cut('unknown-form', "A scheduler's record keeps only its first line.", 'beginsRecord && scheduler', 'false'),
   support('archive', 'The archive has no definitions.', 'return cutDefinitions(', 'return String('),

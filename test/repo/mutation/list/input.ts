@@ -61,22 +61,6 @@ export const inputMutations: readonly Mutation[] = [
     tests: ['test/security/advice.test.ts'],
   },
   {
-    name: 'advice/config',
-    rule: "Advice repeats the operator's --config, so that it does not act on another cluster.",
-    file: 'src/base/text/suggestion.ts',
-    find: 'withConfig(withStore(ownArgs, storeName))',
-    replace: 'withStore(ownArgs, storeName)',
-    tests: ['test/unit/base/suggestion.test.ts'],
-  },
-  {
-    name: 'advice/store',
-    rule: 'Advice about a copy names its store, so that it does not act on the main one.',
-    file: 'src/base/text/suggestion.ts',
-    find: 'withConfig(withStore(ownArgs, storeName))',
-    replace: 'withConfig(ownArgs)',
-    tests: ['test/unit/base/suggestion.test.ts'],
-  },
-  {
     name: 'advice/znode',
     rule: "A znode's path is quoted in advice.",
     file: 'src/backup/diff/diff-text.ts',

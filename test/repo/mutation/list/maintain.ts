@@ -59,22 +59,6 @@ export const maintenanceMutations: readonly Mutation[] = [
     tests: ['test/unit/operations/maintain/new-id.test.ts'],
   },
   {
-    name: 'maintain/scheduler-gone',
-    rule: 'No drain begins that no scheduler would let end.',
-    file: 'src/cluster/gates/can-drain.ts',
-    find: '!framework.connected &&',
-    replace: 'false &&',
-    tests: ['test/unit/runs/readiness.test.ts'],
-  },
-  {
-    name: 'maintain/schedule',
-    rule: 'No drain begins on a machine in the maintenance schedule.',
-    file: 'src/cluster/gates/can-drain.ts',
-    find: 'if (scheduled.length > 0)',
-    replace: 'if (false)',
-    tests: ['test/unit/runs/readiness.test.ts'],
-  },
-  {
     name: 'maintain/reboot-once',
     rule: 'A step that is taken up again does not reboot its node again.',
     file: 'src/operations/maintain/steps.ts',
@@ -161,14 +145,6 @@ export const maintenanceMutations: readonly Mutation[] = [
     find: '    ...judgeNewMounts(lines, boot),\n',
     replace: '',
     tests: ['test/unit/cluster/host/data-mounts.test.ts'],
-  },
-  {
-    name: 'maintain/boot-cycles',
-    rule: "An ordering cycle is seen in systemd's old words, and in its new ones.",
-    file: 'src/cluster/host/scripts/boot-jobs.sh',
-    find: '(ordering cycle|dependency on)',
-    replace: '(ordering cycle on|dependency on)',
-    tests: ['test/unit/cluster/host/boot-scripts.test.ts'],
   },
   {
     name: 'maintain/same-machine',

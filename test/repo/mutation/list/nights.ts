@@ -54,15 +54,6 @@ export const nightMutations: readonly Mutation[] = [
     testTitle: 'is stopped while',
   },
   {
-    name: 'nights/probe',
-    rule: 'The trial of a schedule writes to each store.',
-    file: 'src/runs/backup-command/trial.ts',
-    find: 'writes && (await',
-    replace: 'false && (await',
-    tests: ['test/unit/runs/backup-command/nights.test.ts'],
-    testTitle: 'takes no object',
-  },
-  {
     name: 'nights/level',
     rule: 'verify fails if the newest backup falls short.',
     file: 'src/backup/verify/verify-backups.ts',

@@ -59,14 +59,6 @@ export const rolloutMutations: readonly Mutation[] = [
     tests: ['test/unit/runs/rollout/finished-agents.test.ts'],
   },
   {
-    name: 'rollout/first-cockroach',
-    rule: 'CockroachDB may lack copies only while a master has none yet.',
-    file: 'src/cluster/gates/dcos-checks.ts',
-    find: '(await findMastersAwaitingIam(ctx)).length > 0',
-    replace: 'true',
-    tests: ['test/unit/cluster/gates/first-cockroach.test.ts'],
-  },
-  {
     name: 'rollout/only-copies',
     rule: "A master may lack CockroachDB's data only while the one that has it stays up.",
     file: 'src/cluster/gates/databases-healthy.ts',

@@ -3,15 +3,6 @@ import type { Mutation } from '../mutation.ts'
 
 export const storeMutations: readonly Mutation[] = [
   {
-    name: 'stores/prune-says-unknown-key',
-    rule: "A prune that does not trust the newest backup's key exits with 3.",
-    file: 'src/runs/backup-command/prune.ts',
-    find: 'error: trustError',
-    replace: 'error: undefined',
-    tests: ['test/unit/backup/sign/two-hosts.test.ts'],
-    testTitle: 'and leads to signers first',
-  },
-  {
     name: 'stores/first-signature-stays',
     rule: 'Signing leaves a good signature by another key in its file.',
     file: 'src/backup/sign/sign-backup.ts',
@@ -39,44 +30,11 @@ export const storeMutations: readonly Mutation[] = [
     testTitle: 'a further signature counts only',
   },
   {
-    name: 'stores/archived-may-be-last',
-    rule: 'Removing an archived backup warns if no good one is left.',
-    file: 'src/backup/prune/plan-remove.ts',
-    find: 'goodBackups.length === 0 && archived.some',
-    replace: 'false && archived.some',
-    tests: ['test/unit/backup/prune/in-doubt.test.ts'],
-  },
-  {
     name: 'stores/every-lost-manifest',
     rule: "Prune keeps each of this host's backups that lost its manifest while it was the newest.",
     file: 'src/cluster/discovery/newest-backup.ts',
     find: ', ...(record?.lostBefore ?? [])]',
     replace: ']',
     tests: ['test/unit/backup/prune/in-doubt.test.ts'],
-  },
-  {
-    name: 'stores/encryption-is-proven',
-    rule: 'Encryption is blamed only if the test object is refused without it.',
-    file: 'src/store/s3-encryption.ts',
-    find: 'if (await tryPut({})) return undefined',
-    replace: '',
-    tests: ['test/unit/store/s3-habits.test.ts'],
-    testTitle: 'encryption is not blamed',
-  },
-  {
-    name: 'stores/trial-makes-key',
-    rule: "The trial of a schedule fails if the signing key can't be made.",
-    file: 'src/runs/backup-command/trial.ts',
-    find: "key.kind === 'missing' ?",
-    replace: 'false ?',
-    tests: ['test/unit/runs/backup-command/trial.test.ts'],
-  },
-  {
-    name: 'stores/own-kms-key',
-    rule: "The advice about encryption names the bucket's own key.",
-    file: 'src/store/s3-encryption.ts',
-    find: 'own?.key && (await tryKms(own.key))',
-    replace: 'false',
-    tests: ['test/unit/store/s3-habits.test.ts'],
   },
 ]

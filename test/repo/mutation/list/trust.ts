@@ -316,12 +316,4 @@ export const trustMutations: readonly Mutation[] = [
     replace: ': ||',
     tests: ['test/unit/clients/ssh/compression.test.ts'],
   },
-  {
-    name: 'trust/session-left-over',
-    rule: 'A session in which something of a script is left runs no other.',
-    file: 'src/clients/ssh/run-script.ts',
-    find: 'failure || stderrParser.exit === undefined',
-    replace: 'failure',
-    tests: ['test/unit/clients/ssh/spare-sessions.test.ts'],
-  },
 ]

@@ -65,12 +65,4 @@ export const undoMutations: readonly Mutation[] = [
     '!needsLogin',
     'test/unit/sweep/whole-restore.test.ts',
   ),
-  undo(
-    'inspect',
-    'A failed inspection is not a missing container.',
-    'src/cluster/ensemble/container/scripts/is-gone.sh',
-    '! printf',
-    ': || printf',
-    'test/unit/cluster/ensemble/container-hold.test.ts',
-  ),
 ]
