@@ -12,8 +12,8 @@ const toReach = [
   ...['replica ends', 'gets a new id', 'is deactivated', 'is scheduled', 'scheduler is away'],
 ]
 
-test('no invariant breaks in 50 seeds, which reach every kind of event', { tags: ['long'] }, async () => {
-  const lines = await expectNoFailure(1, 50)
+test('no invariant breaks in 75 seeds, which reach every kind of event', { tags: ['long'] }, async () => {
+  const lines = await expectNoFailure(1, 75)
 
   expect(toReach.filter(kind => !lines.some(line => line.startsWith(`reached ${kind}:`)))).toEqual([])
 })
