@@ -62,6 +62,9 @@ like() {
   touch -r "$1" "$2"
 }
 
+# True if the folder can be read, or is known to be gone. One that can't be read may well have all files.
+isSeen() { if [ -e "$1" ]; then ls "$1/."; else ls "${1%/*}/."; fi > /dev/null 2>&1; }
+
 # The first transaction is 1 on a single server, and 100000001 in an ensemble. After early elections it has a later
 # epoch, but so it seems if a log was lost: who sets anyEpoch has to tell them apart.
 link_snapshot() {
@@ -75,8 +78,7 @@ link_snapshot() {
     '1 '* | '100000001 '* | *00000001' any') newest=snapshot.0 empty=empty ;;
     *)
       warn "no complete snapshot in $snapshots, and no log in $logs that begins with the first transaction"
-      # A folder that can't be read lacks nothing.
-      if ls "$snapshots/." "$logs/." > /dev/null 2>&1; then lacksFirst=5; fi
+      if isSeen "$snapshots" && isSeen "$logs"; then lacksFirst=5; fi
       return 1
       ;;
   esac

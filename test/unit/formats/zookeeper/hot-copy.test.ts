@@ -122,7 +122,7 @@ describe('a young server, whose transactions are all in its logs', () => {
     const root = unpackedFixture('no-snapshot')
     spoil(root)
     const { exit, archive, stderr } = await hotCopy(root)
-    expect({ exit, bytes: archive.length }).toEqual({ exit: 3, bytes: 0 })
+    expect({ exit, bytes: archive.length }).toEqual({ exit: 5, bytes: 0 })
     expect(stderr).toMatch(/no complete snapshot in .*, and no log in .* that begins with the first transaction/)
     expect(staging(root)).toEqual([])
   })
