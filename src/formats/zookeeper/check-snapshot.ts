@@ -4,7 +4,7 @@ import { createGunzip } from 'node:zlib'
 import { writeAndWait } from '../write-to-stream.ts'
 import type { Compression } from './choose-files.ts'
 import { DamagedFileError } from './damage.ts'
-import { LastingZnodeTracker } from './lasting-znodes.ts'
+import type { LastingZnodeTracker } from './lasting-znodes.ts'
 import { DECOMPRESS_CHUNK_BYTES } from './read-chunks.ts'
 import { decompressSnappyStream } from './snappy.ts'
 import { decodeSnapshot, type SnapshotTrailer } from './snapshot.ts'
@@ -18,24 +18,24 @@ export interface VerifiedSnapshot {
   /** The latest modification time of any znode, in ms by the leaders' clocks. */
   readonly latestMtimeMs: number
   readonly largestZnodes: LargestZnodeTracker
-  readonly lasting: LastingZnodeTracker
 }
 
 /** Verifies a snapshot and summarizes it. @throws DamagedFileError if anything is wrong */
-export async function checkSnapshot(snapshotStream: AsyncIterable<Uint8Array>): Promise<VerifiedSnapshot> {
+export async function checkSnapshot(
+  snapshotStream: AsyncIterable<Uint8Array>,
+  lasting?: LastingZnodeTracker,
+): Promise<VerifiedSnapshot> {
   const zxidTracker = new MaxZxidTracker()
   let latestMtimeMs = 0
   const largestZnodes = new LargestZnodeTracker()
-  const lasting = new LastingZnodeTracker()
   for await (const part of decodeSnapshot(snapshotStream)) {
-    if (part.kind === 'sealed')
-      return { seal: part.seal, maxStatZxid: zxidTracker.zxid, latestMtimeMs, largestZnodes, lasting }
+    if (part.kind === 'sealed') return { seal: part.seal, maxStatZxid: zxidTracker.zxid, latestMtimeMs, largestZnodes }
     if (part.kind !== 'znodes') continue
     for (const znode of part.znodes) {
       const { mtime } = znode
       if (mtime > latestMtimeMs) latestMtimeMs = mtime
       largestZnodes.add(znode)
-      lasting.add(znode)
+      lasting?.add(znode)
       zxidTracker.see(znode)
     }
   }

@@ -88,7 +88,7 @@ async function decodeInOrder(
   let logReader: LogChainReader | undefined
   let digestTracker: DigestTracker | undefined
   let treeFromLogs: ZnodeTree | undefined
-  let lasting = new LastingZnodeTracker()
+  const lasting = new LastingZnodeTracker()
   for await (const { file, mtimeMs, chunks: entryChunks } of files) {
     const { snapshots, logs } = parseDataFileNames([file])
     const [snapshotFile] = snapshots
@@ -97,14 +97,13 @@ async function decodeInOrder(
       if (snapshot) throw new Error(`the archive has a second snapshot, ${file}`)
       snapshot = { file, zxid: snapshotFile.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
       try {
-        const verifiedSnapshot = await checkSnapshot(decompressSnapshot(entryChunks, snapshotFile.compression))
+        const verifiedSnapshot = await checkSnapshot(decompressSnapshot(entryChunks, snapshotFile.compression), lasting)
         const { seal, maxStatZxid, largestZnodes } = verifiedSnapshot
         const digestZxid = seal.digestZxid ?? 0n
         snapshot = { ...snapshot, znodes: seal.znodes, sizes: largestZnodes, latest: maxZxid(digestZxid, maxStatZxid) }
         const snapshotEndTimeMs = estimateSnapshotEndTime(mtimeMs, verifiedSnapshot)
         const tree = snapshotFile.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
         treeFromLogs = tree
-        lasting = verifiedSnapshot.lasting
         const snapshotDigest = seal.treeDigest === undefined ? undefined : { zxid: digestZxid, digest: seal.treeDigest }
         digestTracker = new DigestTracker(
           snapshotDigest ?? (maxStatZxid === 0n ? getEmptyTreeDigest(snapshotFile.zxid) : undefined),
