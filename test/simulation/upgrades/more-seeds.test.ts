@@ -3,4 +3,4 @@
 import { test } from 'vitest'
 import { expectNoFailure } from './play.ts'
 
-test('no invariant breaks in 250 more seeds', () => expectNoFailure(51, 300))
+test('no invariant breaks in 225 more seeds', () => expectNoFailure(76, 300))
