@@ -33,7 +33,7 @@ function latestVerification(backup: AssessedBackup): string | undefined {
   const { verified, verification } = backup
   if (!verified) return undefined
   const { failed, signed: recordSigned } = verified
-  // Signing a backup from version 0.1 does not sign its verification record.
+  // `backup sign` does not sign the verification record.
   const untrustedSuffix = recordSigned.by === 'nobody' ? ' (unsigned record)' : ", signed by somebody you don't trust"
   const recordSignerSuffix = recordSigned.by === 'trusted' ? '' : untrustedSuffix
   if (verification?.failed && isFlawedButRestorable(backup)) return `data intact ${verification.failed.at.slice(0, 10)}`

@@ -107,7 +107,7 @@ export async function checkBackupRestorable(
   )
 }
 
-/** An older release has recorded no verdict. A problem with another backup must not stop the restore of this one. */
+/** For a manifest without a verdict. A problem with another backup must not stop the restore of this one. */
 async function findLossesToWarnOf(
   ctx: ClusterContext,
   catalog: BackupCatalog,
