@@ -47,7 +47,7 @@ function describeLiveLoss(loss: SharpLoss, size: LiveSize): CauseFoundByRule {
   const zxidText = hasStartedAgain
     ? `. Its zxid is lower too (${size.zxid}, was ${loss.normal.zxid}): it may have come back empty`
     : ''
-  const bound = size.atLeast < size.atMost ? 'at most ' : ''
+  const bound = size.atLeast < size.atMost && !loss.isReplaced ? 'at most ' : ''
   return {
     says: `${owners[loss.part]} has ${bound}${formatLoss(loss)}${zxidText}`,
     next: suggestAboutLosses([loss], { hasStartedAgain }),

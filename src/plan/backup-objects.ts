@@ -14,6 +14,7 @@ const lastingZnodeCounts = {
   lastingZnodes: count.exactOptional(),
   expiringZnodes: count.exactOptional(),
   topLevelZnodes: count.exactOptional(),
+  topLevel: z.array(z.string()).exactOptional(),
 }
 
 /** Set if ZooKeeper's members had different data, and no majority agreed with this copy. */

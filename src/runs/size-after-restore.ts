@@ -11,7 +11,7 @@ import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
 import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
 import type { RunState } from '../engine/state.ts'
 import { parseOnlyFlag } from '../operations/restore/options.ts'
-import { listRestoredParts } from '../operations/restore/restored-parts.ts'
+import { leavesSomeOf, listRestoredParts } from '../operations/restore/restored-parts.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import { listSteps } from '../plan/types.ts'
 import {
@@ -39,7 +39,7 @@ export async function recordSizeAfterRestore(
   invalidateRequestCache(ctx)
   const notes = new Set<string>()
   const recordIn = (name: string) =>
-    withStoreTimeLimit(recordInStore(getContextForStore(ctx, name), run, parts, note => notes.add(note)))
+    withStoreTimeLimit(recordInStore(getContextForStore(ctx, name), { run, plan }, parts, note => notes.add(note)))
   const [inMain] = await Promise.allSettled(listStoreNames(ctx).map(recordIn))
   for (const note of notes) print(note)
   if (inMain?.status !== 'rejected') return
@@ -58,10 +58,19 @@ function listPartsOfPlan(plan: RunState['plan']): readonly CountedPart[] {
     : []
 }
 
+/** Returns how much a restore of only some of the part has deleted, or undefined for a restore of all of it. */
+function countDeletedByPartialRestore(plan: RunState['plan'], part: CountedPart): number | undefined {
+  const { madeFrom } = plan
+  if (madeFrom?.command !== 'restore' || !leavesSomeOf(part, parseOnlyFlag(madeFrom.only))) return undefined
+  if (part !== 'znodes') return listSteps(plan).filter(({ action }) => action.do === 'remove-app').length
+  const losses = plan.notes.flatMap(note => note.losses ?? [])
+  return losses.reduce((sum, { count = 0, newestCzxid }) => sum + (newestCzxid === undefined ? 0 : count), 0)
+}
+
 /** Writes only if there is a loss to end: one in the newest backup, or one that the restore has made. */
 async function recordInStore(
   ctx: ClusterContext,
-  run: string,
+  { run, plan }: Pick<RunState, 'run' | 'plan'>,
   parts: readonly CountedPart[],
   print: Print,
 ): Promise<void> {
@@ -74,11 +83,16 @@ async function recordInStore(
     if (!normal) continue
     // A scheduler may still be stopped. Then the next backup sets its size.
     const live = await measureLivePart(ctx, part, normal, otherZnodes).catch(() => undefined)
-    const loss = live && findLoss(part, live, normal, ctx.file.checks.limits[shrinkLimit.id])
+    const limit = ctx.file.checks.limits[shrinkLimit.id]
+    const loss = live && findLoss(part, live, normal, limit)
+    // Who restores the most urgent path first has not accepted the loss of the others.
+    const deleted = countDeletedByPartialRestore(plan, part)
+    const wasLostBefore = loss && findLoss(part, { ...live, atMost: live.atMost + (deleted ?? 0) }, normal, limit)
+    if (deleted !== undefined && (!live || wasLostBefore || (live.isInDoubt && deleted === 0))) continue
     const { atLeast = 0, atMost = 0, zxid } = live ?? {}
-    const { zxid: _, ...withoutZxid } = normal
+    const { zxid: _, topLevel: _before, ...withoutZxid } = normal
     // New servers may count from a lower zxid, which must not look like a loss.
-    const base = { ...withoutZxid, ...(zxid && { zxid }) }
+    const base = { ...withoutZxid, ...(zxid && { zxid }), ...(live?.topLevel && { topLevel: live.topLevel }) }
     if (!live || loss || live.isInDoubt) changed[part] = { ...base, atLeast, atMost, isAfterRestore: true }
     else if (openLosses.some(open => open.part === part)) changed[part] = base
     if (loss) notes.push(`From now on, this counts as normal: ${formatLoss(loss)}.`)

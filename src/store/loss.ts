@@ -26,7 +26,7 @@ export type SharpLoss = NonNullable<Manifest['losses']>[number]
 export type ByPart<T> = { readonly [P in CountedPart]?: T }
 
 /** Znodes count only if they belong to an application and outlive their session. Where that is unknown, the bounds differ. */
-export type PartSize = Pick<NormalSize, 'atLeast' | 'atMost' | 'zxid'>
+export type PartSize = Pick<NormalSize, 'atLeast' | 'atMost' | 'zxid' | 'topLevel'>
 
 export const exactSize = (count: number): PartSize => ({ atLeast: count, atMost: count })
 
@@ -53,7 +53,10 @@ export function findLoss(
   const [has, had] = [now.atMost, hasStartedAgain ? normal.atMost : normal.atLeast]
   const { ofMany, ofAll } = smallestLoss[part]
   const isMost = (had - has) * 100 > had * limitPercent && (had - has >= ofMany || hasStartedAgain || countsFew)
-  return isMost || (has === 0 && had >= ofAll) ? { part, has, had, normal } : undefined
+  if (isMost || (has === 0 && had >= ofAll)) return { part, has, had, normal }
+  const isReplaced = now.topLevel && normal.topLevel?.[0] && !normal.topLevel.some(name => now.topLevel?.includes(name))
+  // In a queue, they all come and go.
+  return isReplaced && had > 0 && limitPercent < 100 ? { part, has, had, normal, isReplaced: true } : undefined
 }
 
 export const findLosses = (now: ByPart<PartSize>, normal: ByPart<NormalSize>, limitPercent?: number): SharpLoss[] =>
@@ -85,9 +88,13 @@ const builtInZnodes = 4
 function measureTree(backup: WithObjects): PartSize | undefined {
   const content = findZookeeperContent(backup)
   if (!content) return undefined
-  const { lastingZnodes, expiringZnodes = 0, topLevelZnodes } = content
+  const { lastingZnodes, expiringZnodes = 0, topLevelZnodes, topLevel } = content
   if (lastingZnodes !== undefined)
-    return { atLeast: Math.max(0, lastingZnodes - expiringZnodes), atMost: lastingZnodes }
+    return {
+      atLeast: Math.max(0, lastingZnodes - expiringZnodes),
+      atMost: lastingZnodes,
+      ...(topLevel && { topLevel }),
+    }
   if (isBackupOfEmptyTree(backup)) return exactSize(0)
   // Before 0.10, a manifest has only the total. For a copy through the API, it also says how many were ephemeral.
   const total = countAllZnodes(backup)
@@ -134,8 +141,8 @@ export const isEmptiedTree = ({ part, has }: SharpLoss): boolean => part === 'zn
 const nameBackup = ({ backup, store }: NormalSize): string => `${backup}${store ? ` in store ${store}` : ''}`
 
 /** Returns words such as `100 znodes, down from 1000 in NAME`. */
-export const formatLoss = ({ part, has, had, normal }: SharpLoss): string =>
-  `${formatCount(has, part.slice(0, -1))}, down from ${had} ${normal.isAfterRestore ? 'after the last restore' : `in ${nameBackup(normal)}`}`
+export const formatLoss = ({ part, has, had, normal, isReplaced }: SharpLoss): string =>
+  `${isReplaced ? 'none of the top-level znodes that there were' : `${formatCount(has, part.slice(0, -1))}, down from ${had}`} ${normal.isAfterRestore ? 'after the last restore' : `in ${nameBackup(normal)}`}`
 
 /** Returns what a backup holds, as the rest of a sentence about it. */
 export const describeLosses = (losses: readonly SharpLoss[]): string =>

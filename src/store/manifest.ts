@@ -65,13 +65,22 @@ export const normalSizeSchema = z.object({
   isAfterRestore: z.literal(true).exactOptional(),
   atLeast: sizeSchema,
   atMost: sizeSchema,
+  /** The hashes of the applications' top-level znodes. */
+  topLevel: z.array(z.string()).exactOptional(),
   zxid: z
     .string()
     .regex(/^0x[0-9a-f]{1,16}$/)
     .exactOptional(),
 })
 
-const lossSchema = z.object({ part: countedPartSchema, has: sizeSchema, had: sizeSchema, normal: normalSizeSchema })
+const lossSchema = z.object({
+  part: countedPartSchema,
+  has: sizeSchema,
+  had: sizeSchema,
+  normal: normalSizeSchema,
+  /** Set if only the top-level znodes show it: none of the earlier ones is left. */
+  isReplaced: z.literal(true).exactOptional(),
+})
 
 /** Fields of later releases are ignored. A change of meaning raises `version`. */
 const manifestSchema = z.object({

@@ -14,6 +14,7 @@ import type { ActionHandler, ClusterContext } from '../../cluster/context/cluste
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import { timeoutExitCode } from '../../cluster/dcos/programs.ts'
 import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
+import { rememberIncomplete } from '../../cluster/discovery/incomplete-members.ts'
 import { findNormalSizesInStores, getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
@@ -87,7 +88,10 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
           return copy(planZookeeperBackupObject('api', { from: object.from, orElse: object.orElse ?? [] })).catch(
             (cause: unknown) => {
               if (signal.aborted || cause instanceof StoreError) throw cause
-              throw new OperationError(`${gap.why}, and its znodes can't be read: ${errorMessage(cause)}`, { cause })
+              throw new OperationError(
+                `${gap.why}, and its znodes can't be read: ${errorMessage(cause).replace(/\.$/, '')}. Restart no member before \`dcosctl check\` is healthy`,
+                { cause },
+              )
             },
           )
         })
@@ -127,6 +131,8 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
       return `backup ${run}: ${copiedObjects.length} objects, ${formatBytes(totalBytes)}, ${signatureStatusText}`
     } catch (error) {
       throw await discardAfterError(backupWriter, error)
+    } finally {
+      if (!signal.aborted) await rememberIncomplete(ctx, listIncompleteSources(ctx)).catch(() => {})
     }
   },
 }

@@ -3,8 +3,9 @@ import { OperationError } from '../../base/errors.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { fetchAllJobs } from '../../clients/metronome/metronome.ts'
 import type { BatchClient } from '../../clients/zookeeper/batch/client.ts'
-import { countDescendants, countLastingZnodes } from '../../clients/zookeeper/walk/count-znodes.ts'
+import { countDescendants, countLastingZnodes, listTopLevelPaths } from '../../clients/zookeeper/walk/count-znodes.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { describeTopLevel } from '../../formats/zookeeper/lasting-znodes.ts'
 import { type CountedPart, exactSize, findLoss, type NormalSize, type PartSize, shrinkLimit } from '../../store/loss.ts'
 import { getChroot } from '../config/connect.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
@@ -38,7 +39,7 @@ const maxVisits = 10_000
 
 /**
  * Asks the server with the most znodes: a loss on one server is a disagreement instead. Its count includes the znodes
- * of sessions, so the tree is walked if these could hide a loss.
+ * of sessions, so the tree is walked, or `mntr` is asked for them.
  * @param otherZnodes how many such znodes there were lately
  */
 async function measureLiveTree(ctx: ClusterContext, normal: NormalSize, otherZnodes: number): Promise<LiveSize> {
@@ -60,16 +61,22 @@ async function measureLiveTree(ctx: ClusterContext, normal: NormalSize, otherZno
     hasChroot && !/^3\.[0-5]\./.test(server.version ?? '3.4.') ? await onServer(countDescendants) : undefined
   const atMost = inChroot ?? Math.max(0, server.znodes - ownZnodes.atLeast)
   const isCounted = !hasChroot || inChroot !== undefined
-  if (isCounted && !isLoss(Math.max(0, atMost - otherZnodes - ownZnodes.atMost))) return { atLeast: 0, atMost, zxid }
-
-  const walked = await onServer(client => countLastingZnodes(client, normal.atMost, maxVisits))
+  const looksFine = isCounted && !isLoss(Math.max(0, atMost - otherZnodes - ownZnodes.atMost))
+  // New sessions may hide a loss even then. It is enough to see half of the tree, and no use to begin with a large one.
+  const enough = !looksFine ? normal.atMost : isLoss(maxVisits) ? 0 : Math.floor(normal.atMost / 2) + 1
+  const [walked, topLevelPaths] =
+    (await onServer(client =>
+      Promise.all([countLastingZnodes(client, enough, maxVisits), listTopLevelPaths(client)]),
+    )) ?? []
+  const topLevel = topLevelPaths && describeTopLevel(topLevelPaths).topLevel
+  const seen = { zxid, ...(topLevel && { topLevel }) }
   const { lasting = 0, aboveEphemerals = 0, isComplete = false } = walked ?? {}
   const atLeast = lasting - aboveEphemerals
-  if (isComplete) return { atLeast, atMost: lasting, zxid }
-  if (!isLoss(lasting) || isLoss(atMost)) return { atLeast, atMost, zxid }
+  if (isComplete) return { atLeast, atMost: lasting, ...seen }
+  if (!isLoss(lasting) || isLoss(atMost)) return { atLeast, atMost, ...seen }
   const counters = hasChroot ? undefined : await fetchZookeeperMntrCounters(ctx, server.name).catch(() => undefined)
   const [total, ephemerals] = ['zk_znode_count', 'zk_ephemerals_count'].map(name => Number(counters?.get(name)))
   const counted = (total ?? Number.NaN) - (ephemerals ?? Number.NaN) - ownZnodes.atLeast
-  if (Number.isNaN(counted)) return { atLeast, atMost, zxid, isInDoubt: true }
-  return { atLeast, atMost: Math.max(0, counted), zxid }
+  if (Number.isNaN(counted)) return { atLeast, atMost, ...seen, ...(!looksFine && { isInDoubt: true }) }
+  return { atLeast, atMost: Math.max(0, counted), ...seen }
 }

@@ -31,6 +31,8 @@ const writtenBackupsSchema = z.object({
   stores: z.record(z.string(), storeEntrySchema),
   /** Backups that were written to another store and still need to be copied to the main store. */
   awaited: z.array(backupNameSchema),
+  /** The members whose files lacked data when a backup last looked. */
+  incompleteMembers: z.array(z.string()).optional(),
 })
 type WrittenBackups = z.output<typeof writtenBackupsSchema>
 

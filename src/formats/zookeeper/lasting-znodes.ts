@@ -1,4 +1,5 @@
 // Counts the applications' lasting znodes in a snapshot and its logs, without keeping the tree.
+import { hash } from 'node:crypto'
 import { type ByteSpan, findLastSlash } from './byte-range.ts'
 import { HashSet } from './hash-set.ts'
 import type { ByteString } from './jute.ts'
@@ -15,7 +16,18 @@ export interface LastingZnodeCounts {
   readonly expiringZnodes: number
   /** Those of them that are directly below the root. */
   readonly topLevelZnodes: number
+  /** A short hash of each of those, unless there are very many. */
+  readonly topLevel?: string[]
 }
+
+const maxListedTopLevel = 100
+
+export const describeTopLevel = (
+  paths: readonly ByteString[],
+): Pick<LastingZnodeCounts, 'topLevelZnodes' | 'topLevel'> => ({
+  topLevelZnodes: paths.length,
+  ...(paths.length <= maxListedTopLevel && { topLevel: paths.map(path => hash('sha256', path).slice(0, 8)).sort() }),
+})
 
 const ownRoots = [dcosctlZnodePath, '/zookeeper'].map(path => Buffer.from(path))
 const slash = 0x2f
@@ -59,23 +71,23 @@ export class LastingZnodeTracker {
     return {
       lastingZnodes: this.#lasting.size,
       expiringZnodes: this.#expiring.size,
-      topLevelZnodes: this.#topLevel.size,
+      ...describeTopLevel([...this.#topLevel]),
     }
   }
 
   /** Returns false for a path that belongs to no application. */
   #add(bytes: Uint8Array, start: number, end: number, expires: boolean): boolean {
     if (isOwnPath(bytes, start, end)) return false
-    const hash = hashPath(bytes, start, end)
-    this.#lasting.add(hash)
-    if (expires) this.#expiring.add(hash)
+    const pathHash = hashPath(bytes, start, end)
+    this.#lasting.add(pathHash)
+    if (expires) this.#expiring.add(pathHash)
     return true
   }
 
   #delete(path: ByteSpan): void {
-    const hash = hashPath(path.bytes, path.start, path.end)
-    this.#lasting.delete(hash)
-    this.#expiring.delete(hash)
+    const pathHash = hashPath(path.bytes, path.start, path.end)
+    this.#lasting.delete(pathHash)
+    this.#expiring.delete(pathHash)
     if (isTopLevel(path)) this.#topLevel.delete(path.latin1())
   }
 }

@@ -7,6 +7,7 @@ import {
   compareMembersZnodeByZnode,
   type MemberComparisonResult,
 } from '../../cluster/discovery/compare-members.ts'
+import { findStillIncomplete } from '../../cluster/discovery/incomplete-members.ts'
 import {
   formatDisagreement,
   formatIncompleteFiles,
@@ -33,7 +34,8 @@ export const membersHaveSameDataHealthCheck: HealthCheck = {
   isBasic: true,
   why: `A member that has lost transactions serves other data, and passes it on if it comes to lead. This compares the numbers of znodes at the same zxid and, since ZooKeeper 3.6, the tree digests. ${treeComparisonCheckId} compares every znode.`,
   async ask({ ctx, masters }) {
-    const comparison = await compareMemberCountsAndDigests(ctx, masters)
+    const compared = await compareMemberCountsAndDigests(ctx, masters)
+    const comparison = { ...compared, incomplete: compared.incomplete ?? (await findStillIncomplete(ctx)) }
     const finding = toFinding(comparison, 'no difference between')
     if (!finding.unknown) return finding
     const [agreeingMemberNames = []] = comparison.groups

@@ -15,3 +15,10 @@ export function listRestoredParts(scope: RestoreScope): readonly CountedPart[] {
     ...(overlaps('/metronome') ? (['jobs'] as const) : []),
   ]
 }
+
+/** True if the restore leaves some of the part as it is, and so says nothing about a loss there. */
+export function leavesSomeOf(part: CountedPart, scope: RestoreScope): boolean {
+  if (scope.kind === 'marathon') return scope.group !== '/'
+  const root = { znodes: '/', apps: '/marathon', jobs: '/metronome' }[part]
+  return scope.kind === 'path' && scope.path !== '/' && !isAtOrBelow(root, scope.path)
+}

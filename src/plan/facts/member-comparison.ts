@@ -92,7 +92,8 @@ export const formatIncompleteFiles = (members: readonly UncomparedMember[]): str
 /** The leader comes last, since the others get the whole tree from its memory. */
 export function suggestRewritingFiles(members: readonly UncomparedMember[], leaderName?: NodeName): Suggestion {
   const name = (members.find(member => member.name !== leaderName) ?? members[0])?.name ?? ''
-  return suggest`have the files of ${name} written anew, before it stops:  dcosctl restore --only zookeeper --node ${name}`
+  const others = members.length > 1 ? ', and then those of the others' : ''
+  return suggest`before ${name} stops, have its files written anew${others}:  dcosctl restore --only zookeeper --node ${name}`
 }
 
 export const treeComparisonCheckId = 'zookeeper-same-trees'

@@ -16,6 +16,15 @@ export const countDescendants = (client: BatchClient): Promise<number> =>
       (error: unknown) => (error instanceof NoNodeError ? 0 : Promise.reject(error)),
     )
 
+/** Returns the applications' znodes directly below the client's root, or undefined if that can't be listed. */
+export async function listTopLevelPaths(client: BatchClient): Promise<readonly ByteString[] | undefined> {
+  const reader = await ignoreMissing(
+    client.call(opCodes.getChildren, 'list /', writer => writer.string('/').boolean(false)),
+    error => error instanceof NoNodeError || error instanceof NoAuthError,
+  )
+  return reader?.vector(() => `/${reader.string()}`)?.filter(path => isApplicationPath(path, client.chroot))
+}
+
 export interface WalkedCount {
   /** The znodes that were seen, and are not ephemeral. */
   readonly lasting: number

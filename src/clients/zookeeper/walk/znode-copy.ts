@@ -5,7 +5,7 @@ import { OperationError } from '../../../base/errors.ts'
 import type { Suggestion } from '../../../base/text/suggestion.ts'
 import { ByteSpan } from '../../../formats/zookeeper/byte-range.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import type { LastingZnodeCounts } from '../../../formats/zookeeper/lasting-znodes.ts'
+import { describeTopLevel, type LastingZnodeCounts } from '../../../formats/zookeeper/lasting-znodes.ts'
 import { type ZnodeTotals, znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import {
   dcosctlZnodePath,
@@ -157,17 +157,18 @@ export class ZnodeCopy {
   countLasting(chroot: string): LastingZnodeCounts {
     const table = this.#znodeTable
     const aboveEphemerals = new Set<ByteString>()
-    let [lastingZnodes, topLevelZnodes] = [0, 0]
+    const topLevel: ByteString[] = []
+    let lastingZnodes = 0
     for (const handle of table.handles()) {
       const path = table.key(handle)
       if (!isApplicationPath(path, chroot)) continue
       if (table.ephemeralOwner(handle) !== 0n) for (const ancestor of listAncestors(path)) aboveEphemerals.add(ancestor)
       else {
         lastingZnodes++
-        if (isTopLevelApplicationPath(path, chroot)) topLevelZnodes++
+        if (isTopLevelApplicationPath(path, chroot)) topLevel.push(path)
       }
     }
-    return { lastingZnodes, expiringZnodes: aboveEphemerals.size, topLevelZnodes }
+    return { lastingZnodes, expiringZnodes: aboveEphemerals.size, ...describeTopLevel(topLevel) }
   }
 
   /** Streams one line for each znode, once. The stream does not keep the table in memory. */

@@ -84,7 +84,12 @@ async function tryMember(
     ? undefined
     : await checkMemberFiles(ctx, node, { served: liveState ?? { zxid: 0n }, signal })
   if (files?.answer === 'no')
-    return { kind: 'failed', reason: `would lose data: ${files.reason}`, losesData: true, lacksFiles: true }
+    return {
+      kind: 'failed',
+      reason: `would lose what its files lack (${files.reason})`,
+      losesData: true,
+      lacksFiles: true,
+    }
   const maxMinutes = hasEmptyData ? maxEmptyTrialMinutes : maxTrialMinutes
   const timeoutSignal = AbortSignal.timeout(maxMinutes * 60_000)
   const listChanges = (host: Host, trialFolder: string) => prepareChanges(ctx, memberTrial, host, trialFolder, signal)

@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, readdirSync, rmSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { onTestFinished } from 'vitest'
 import { withVariables } from '../../../../src/base/shell/script.ts'
 import { ScriptFailedError } from '../../../../src/clients/ssh/errors.ts'
@@ -82,10 +83,12 @@ export async function startMembers(options: Partial<EnsembleOptions> = {}) {
             ? { exit: 0, stdout: String(sh(script, runOptions)), stderr: '' }
             : faked.run(script, runOptions),
         stream: async (script, runOptions) =>
-          (async function* () {
-            seen.copies++
-            yield sh(script, runOptions)
-          })(),
+          Readable.from(
+            (async function* () {
+              seen.copies++
+              yield sh(script, runOptions)
+            })(),
+          ),
         async connect() {
           const socket = await member.connect(hangLimitMs)
           const write = socket.write.bind(socket)

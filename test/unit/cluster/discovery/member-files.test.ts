@@ -4,6 +4,7 @@ import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { compareMembersZnodeByZnode } from '../../../../src/cluster/discovery/compare-members.ts'
+import { findStillIncomplete } from '../../../../src/cluster/discovery/incomplete-members.ts'
 import { checkMemberFiles } from '../../../../src/cluster/discovery/member-files.ts'
 import { filesCompleteCheck } from '../../../../src/cluster/gates/files-complete.ts'
 import { membersHaveSameDataHealthCheck } from '../../../../src/health/checks/same-data.ts'
@@ -11,6 +12,7 @@ import { membersCanStartCheck } from '../../../../src/operations/members/trial/g
 import { planZookeeperRebuild } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
 import { writeSnapshotHandler } from '../../../../src/operations/restore/zookeeper/write-snapshot.ts'
 import { unless } from '../../../utils/needs.ts'
+import { scratch } from '../../../utils/scratch.ts'
 import { type EnsembleMember, ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
 import { backUp, stepContext } from './back-up-members.ts'
 import { type Application, type Damage, listDataFiles, readServedTree, startMembers } from './loopback-members.ts'
@@ -111,7 +113,7 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
       incomplete: [{ name: 'zk1' }, { name: 'zk2' }],
     })
     const scope = { ctx: damage('zk1', 'zk2').ctx, masters: all }
-    expect(await membersHaveSameDataHealthCheck.ask(scope as never)).toMatchObject({
+    expect(await membersHaveSameDataHealthCheck.ask(scope as never, 0)).toMatchObject({
       well: false,
       saw: expect.stringContaining('files on zk1 and zk2 lack data'),
       remedy: repair,
@@ -121,9 +123,16 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     expect(await backUp(damage('zk1', 'zk2'), all)).toMatchObject({
       tree: served,
       absent: [],
-      content: { kind: 'zookeeper-files', from: 'zk3', warnings: [repair] },
+      content: {
+        kind: 'zookeeper-files',
+        from: 'zk3',
+        warnings: [{ args: expect.arrayContaining(['restore', 'zk1']) }],
+      },
     })
-    const throughApi = await backUp(damage(...all), all)
+    const stateFolder = scratch()
+    const withState = ({ ctx, store }: ReturnType<typeof open>) => ({ ctx: { ...ctx, stateFolder }, store })
+    const throughApi = await backUp(withState(damage(...all)), all)
+    expect(await findStillIncomplete(withState(damage('zk2')).ctx)).toMatchObject([{ name: 'zk2' }])
     expect(throughApi).toMatchObject({ tree: served, content: { kind: 'zookeeper-znodes' } })
     expect(throughApi.absent).toEqual([
       expect.objectContaining({ why: expect.stringContaining('zk1, zk2 and zk3 lack data') }),
@@ -141,7 +150,7 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
       await membersCanStartCheck({ ask: 'members-can-start', members: [{ node: 'zk1' }] }, ctx, signal),
     ).toMatchObject({
       well: false,
-      saw: expect.stringContaining('would lose data'),
+      saw: expect.stringContaining('would lose what its files lack'),
       remedy: repair,
     })
   })

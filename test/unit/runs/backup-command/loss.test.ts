@@ -112,6 +112,33 @@ describe('a loss', unless(ensembleUnavailable), () => {
     for (const line of ['check', 'backup']) expect(await cron(line)).toMatchObject(failed('11 znodes, down from 100'))
   })
 
+  test('is not hidden by new sessions, nor ended by the restore of another path', async () => {
+    const { chroot, zookeeper, cron, desk, remove, backUp } = await openSite()
+    await create(zookeeper, '/other')
+    const full = await backUp()
+    await remove(0, 90)
+    await zookeeper.call(opCodes.delete, '/other', body => body.string('/other').int(-1))
+    const session = await server.pipe(undefined, chroot)
+    await Promise.all(Array.from({ length: 300 }, (_, index) => create(session, `/app/lock${index}`, null, 1)))
+
+    expect(await desk('check')).toMatchObject(failed('11 znodes, down from 102'))
+    expect(await desk(`restore ${full} --only path:/other --confirm zk`)).toMatchObject({ exit: 0 })
+    expect(await cron('backup')).toMatchObject(failed('12 znodes, down from 102'))
+  })
+
+  test('shows if none of the top-level znodes is left, however many others there are', async () => {
+    const { zookeeper, cron, remove, backUp } = await openSite()
+    const full = await backUp()
+    await remove(0, 100)
+    await zookeeper.call(opCodes.delete, '/app', body => body.string('/app').int(-1))
+    await Promise.all(
+      ['/junk', ...Array.from({ length: 90 }, (_, index) => `/junk/${index}`)].map(path => create(zookeeper, path)),
+    )
+
+    for (const line of ['check', 'backup'])
+      expect(await cron(line)).toMatchObject(failed(`none of the top-level znodes that there were in ${full}`))
+  })
+
   test('is not concluded from a walk that has stopped early', async () => {
     const { zookeeper } = await openSite()
 
