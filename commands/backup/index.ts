@@ -10,7 +10,7 @@ export default class Backup extends BaseCommand {
 Without a terminal, as in cron, only warnings and failures are printed. The result is sent to everyone listed under \`notify\` in the cluster file.
 
 ${formatExitCodeHelp({
-  CHECK_FAILED: 'it is kept, but incomplete, unsigned or far smaller than before; or a store lacks a backup',
+  CHECK_FAILED: 'it is kept, but incomplete, unsigned or suspect; or a store lacks one',
   FAILED: 'there is no new backup; earlier ones are unchanged',
   SKIPPED: 'skipped because another run is active',
   REFUSED: 'refused before it began; there is no new backup',

@@ -18,7 +18,7 @@ export const largeClusterUnavailable = missing({ zookeeper: '/usr/share/java/zoo
 
 /** The cluster has three masters, no Admin Router and no backup. Every other check must pass. */
 const failingChecks = `number-of-masters certificate znode-size backup-fresh backup-complete replicated-logs-whole
-  backup-shrunk znodes-lost backup-encrypted`.split(/\s+/)
+  backup-shrunk znodes-lost apps-lost jobs-lost backup-encrypted`.split(/\s+/)
 
 const checkAnswer = z.object({ checks: z.array(z.object({ id: z.string(), healthy: z.boolean(), saw: z.string() })) })
 

@@ -26,6 +26,7 @@ import { getNoteText } from '../../../../src/plan/notes.ts'
 import { suggestForPausedRun } from '../../../../src/runs/reports/explain-outcome.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
+import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
@@ -179,7 +180,7 @@ describe('a rebuild', () => {
 
   test('of a healthy member is refused, and that of the odd one says what is lost', async () => {
     await expect(rebuild(withCounts(28, 8, 28), 'm3')).rejects.toMatchObject({ next: [rebuildCommand('m2')] })
-    expect((await rebuild(withCounts(28, 8, 28), 'm2')).notes.join(' ')).toContain('What only m2 has is lost')
+    expect(noteTexts(await rebuild(withCounts(28, 8, 28), 'm2')).join(' ')).toContain('What only m2 has is lost')
   })
 
   test('of two odd members begins with the leader, from which the other would copy', async () => {

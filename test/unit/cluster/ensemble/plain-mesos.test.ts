@@ -42,7 +42,7 @@ test.each([true, false])('the plans of a backup and of a maintenance name it: %s
 
   const plans = [await planBackup(ctx, { quiet: true }), await planMemberMaintenance(ctx, flags, 'ana')]
 
-  expect(plans.map(({ notes }) => note.test(notes.join()))).toEqual([hasMesos, hasMesos])
+  expect(plans.map(({ notes }) => notes.some(({ text }) => note.test(text)))).toEqual([hasMesos, hasMesos])
 })
 
 test.each([true, false])('init names it: %s', async hasMesos => {
