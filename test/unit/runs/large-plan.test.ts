@@ -11,7 +11,7 @@ import { scratch } from '../../utils/scratch.ts'
 
 test('an upgrade of 10,000 agents opens', async () => {
   const path = join(hostOf('b3218cff').home, 'plans/upgrade.json')
-  const plan = await readPlanFile(path)
+  const { unrecorded: _unrecorded, ...plan } = await readPlanFile(path)
   const [, agents] = listRollingParts(plan)
   const lanes = Array.from({ length: 10_000 }, () => agents?.lanes[0])
   writeFileSync(

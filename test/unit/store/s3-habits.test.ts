@@ -71,6 +71,7 @@ test('a backup in Glacier is listed as archived and kept, and reading it says wh
     expect.stringMatching(/^Before anything is deleted/),
     `Prune keeps backups that are archived: ${oldest}`,
     expect.stringContaining('dcosctl backup remove NAME'),
+    "dcosctl can't undo a deletion.",
   ])
   await expect(verifyBackupAgainstManifest(store, 'orchard', oldest, { level: 'stored' })).rejects.toMatchObject({
     kind: 'archived',
