@@ -36,6 +36,8 @@ export type FilesVerdict = (
 ) & {
   /** What the copy holds. Missing if there is none, or ZooKeeper has changed so that it can't be judged. */
   readonly summary?: ZookeeperArchiveSummary
+  /** Set for files with a gap, if the member may have started from them, and so lacks that data in its memory too. */
+  readonly mayBeServed?: boolean
   /** Set if the tree is not the leader's. A restore refuses such files, even if the member serves that tree. */
   readonly digestMismatch?: string | undefined
 }
@@ -124,8 +126,14 @@ async function judgeFiles(subject: Subject, copy: DecodedHotCopy): Promise<Files
   const { exactAt, lastZxid, hasGap, notes, digestVerdict, lastEpochJump } = copy.summary
   if (exactAt === undefined) {
     const hasIntactSnapshot = copy.summary.znodesInSnapshot > 0
-    if (hasGap || !hasIntactSnapshot || lastZxid >= servedZxid)
-      return { answer: 'no', reason: formatDamageNotes(notes) }
+    if (hasGap) {
+      const served =
+        servedZxid > 0n &&
+        (await compareWithServer(subject, copy, servedZxid, servedZxid + 1n).catch(() => false as const))
+      const reason = `their logs have a gap after zxid ${formatHex(lastZxid)}`
+      return { answer: 'no', reason, mayBeServed: !served || served.answer !== 'no' }
+    }
+    if (!hasIntactSnapshot || lastZxid >= servedZxid) return { answer: 'no', reason: formatDamageNotes(notes) }
     // With syncEnabled=false an observer logs nothing, and gets all from the leader when it starts.
     const isObserver = (await fetchZookeeperState(ctx, member)).mode === 'observer'
     const reason = `they end at zxid ${formatHex(lastZxid)}, and it serves ${formatHex(servedZxid)}`

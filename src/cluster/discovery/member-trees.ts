@@ -71,21 +71,17 @@ async function queryServers(ctx: ClusterContext, memberNames: readonly NodeName[
   return { serving: liveServers, silent: silentMembers, zxid: liveServers.map(({ zxid }) => zxid).reduce(maxZxid, 0n) }
 }
 
-interface LoadFailure {
-  readonly why: string
-  readonly isRace: boolean
-  readonly isIncomplete?: boolean
-}
-
 async function compareOnce(ctx: ClusterContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
   const { serving, silent, zxid } = await queryServers(ctx, names)
-  const toFailure = (error: unknown): LoadFailure =>
-    error instanceof NoFirstFileError
-      ? { why: error.reason, isRace: false, isIncomplete: true }
-      : { why: errorMessage(error), isRace: false }
+  const toFailure = (error: unknown) => ({ why: errorMessage(error), isRace: false })
+  const incomplete: UncomparedMember[] = []
   const loadTree = async (served: (typeof serving)[number], copy: ZookeeperDataFiles) => {
     const verdict = await checkMemberFiles(ctx, served.name, { served, copy, signal })
-    if (verdict.answer === 'no') return { why: verdict.reason, isRace: false, isIncomplete: true }
+    if (verdict.answer === 'no') {
+      incomplete.push({ name: served.name, reason: verdict.reason })
+      // If it may serve their tree, that is compared, but has no vote.
+      if (!verdict.mayBeServed) return { why: verdict.reason, isRace: false }
+    }
     return loadTreeLikeServer(copy, zxid).catch(toFailure)
   }
   // All copies begin now. They are fetched in turn, so that one tree is built while the next copy arrives.
@@ -98,11 +94,15 @@ async function compareOnce(ctx: ClusterContext, names: readonly NodeName[], sign
       Promise.race([previousCopy, pause(maxTurnMs, undefined, { ref: false })]),
     ])
       .then(async () => spillZookeeperArchive(await opening, maxHeldBytes / serving.length))
-      .catch(toFailure)
+      .catch((error: unknown) => {
+        if (!(error instanceof NoFirstFileError)) return toFailure(error)
+        incomplete.push({ name, reason: error.reason })
+        return { why: error.reason, isRace: false }
+      })
     previousCopy = copying
     return { served, copying }
   })
-  const failedTreeLoads: (LoadFailure & { readonly name: NodeName })[] = []
+  const failedTreeLoads: { readonly name: NodeName; readonly why: string; readonly isRace: boolean }[] = []
   const groupByFingerprint = new Map<string, MembersWithSameTree & { readonly members: NodeName[] }>()
   // One after the other, so that only the trees that differ stay in memory.
   for (const { served, copying } of copies) {
@@ -126,15 +126,21 @@ async function compareOnce(ctx: ClusterContext, names: readonly NodeName[], sign
     if (group.members.push(name) > 1) dataTree.close()
   }
   const voters = listZookeeperVoters(ctx)
-  const sortedGroups = sortMemberGroups([...groupByFingerprint.values()], voters)
+  const withVotes = (group: MembersWithSameTree) => ({
+    ...group,
+    members: group.members.filter(member => !incomplete.some(({ name }) => name === member)),
+    group,
+  })
+  const votingGroups = sortMemberGroups([...groupByFingerprint.values()].map(withVotes), voters)
+  const sortedGroups = votingGroups.map(({ group }) => group)
   const [mainGroup, ...otherGroups] = sortedGroups
   const comparison: TreeComparison = {
     trees: sortedGroups,
     groups: sortedGroups.map(({ members }) => members),
-    hasMajority: isMajorityGroup(mainGroup, voters),
+    hasMajority: isMajorityGroup(votingGroups[0], voters),
     differenceTexts: mainGroup ? await Promise.all(otherGroups.map(group => formatDifferences(group, mainGroup))) : [],
     notCompared: [...silent, ...failedTreeLoads.map(({ name, why }) => ({ name, reason: why }))],
-    incomplete: failedTreeLoads.flatMap(({ name, why, isIncomplete }) => (isIncomplete ? { name, reason: why } : [])),
+    incomplete: names.flatMap(member => incomplete.filter(({ name }) => name === member)),
   }
   return { comparison, zxid, isRace: failedTreeLoads.some(({ isRace }) => isRace) }
 }

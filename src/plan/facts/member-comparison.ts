@@ -84,8 +84,7 @@ export const formatUncomparedMembers = ({ notCompared }: MemberComparison): stri
 export const formatIncompleteFiles = (members: readonly UncomparedMember[]): string =>
   [...Map.groupBy(members, ({ reason }) => reason)]
     .map(
-      ([reason, same]) =>
-        `ZooKeeper's files on ${formatFullList(same.map(({ name }) => name))} lack data that is served (${reason})`,
+      ([reason, same]) => `ZooKeeper's files on ${formatFullList(same.map(({ name }) => name))} lack data (${reason})`,
     )
     .join('; ')
 

@@ -43,7 +43,7 @@ export function filesWithOtherData(): string {
   return root
 }
 
-/** m1 leads. All report the same number of znodes. `copied` lists whose files were copied. */
+/** m1 leads. All report as many znodes as the files without a log make. `copied` lists whose files were copied. */
 export function clusterWithFiles(
   version: keyof typeof recordings,
   ...roots: readonly string[]
@@ -51,7 +51,11 @@ export function clusterWithFiles(
   const fake = fakeContext({ masters: roots.length, store: createDirectoryStore(scratch()) })
   const copied: string[] = []
   for (const [at, root] of roots.entries()) {
-    const node = Object.assign(fake.node(`m${at + 1}`), { zxid: recordings[version], zookeeperVersion: version })
+    const node = Object.assign(fake.node(`m${at + 1}`), {
+      zxid: recordings[version],
+      zookeeperVersion: version,
+      znodes: 369,
+    })
     node.streams.push({
       word: zookeeperCopyScript,
       next() {

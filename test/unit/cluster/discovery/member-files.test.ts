@@ -155,6 +155,31 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     })
   })
 
+  test('with a gap count as a different tree only once the member has started from them', async () => {
+    const { members, open, write, restart, findLeader } = await startMembers(withoutDigests)
+    const leader = await findLeader()
+    const follower = members.findLast(member => member !== leader) as EnsembleMember
+    const startsNewLog = async (path: string) => {
+      await restart([follower])
+      await write(({ create }) => create(path))
+      await readServedTree(follower.connect)
+      return listDataFiles(follower).findLast(name => name.startsWith('log')) ?? ''
+    }
+    await write(({ create }) => create('/app'))
+    const lostLog = await startsNewLog('/app/lost')
+    await startsNewLog('/app/kept')
+    for (const name of listDataFiles(follower))
+      if (name === lostLog || /^snapshot\..*[1-9a-f]$/.test(name)) rmSync(join(follower.dataDir, 'version-2', name))
+    const compare = () => compareMembersZnodeByZnode(open().ctx, all)
+
+    expect(await compare()).toMatchObject({ differenceTexts: [], incomplete: [{ name: follower.name }] })
+    await restart([follower])
+    expect((await compare()).fromFiles).toMatchObject({
+      differenceTexts: [expect.stringContaining('/app/lost')],
+      incomplete: [{ name: follower.name }],
+    })
+  })
+
   test('of a single server are written anew while it serves', async () => {
     const { members, open, write, restart } = await startMembers({ members: 1, settings: ['snapCount=20000'] })
     const { dataDir, connect } = members[0] as EnsembleMember
