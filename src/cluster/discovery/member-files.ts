@@ -127,11 +127,9 @@ async function judgeFiles(subject: Subject, copy: DecodedHotCopy): Promise<Files
   if (exactAt === undefined) {
     const hasIntactSnapshot = copy.summary.znodesInSnapshot > 0
     if (hasGap) {
-      const served =
-        servedZxid > 0n &&
-        (await compareWithServer(subject, copy, servedZxid, servedZxid + 1n).catch(() => false as const))
+      const served = await compareWithServer(subject, copy, servedZxid, servedZxid + 1n).catch(() => undefined)
       const reason = `their logs have a gap after zxid ${formatHex(lastZxid)}`
-      return { answer: 'no', reason, mayBeServed: !served || served.answer !== 'no' }
+      return { answer: 'no', reason, mayBeServed: served?.answer !== 'no' }
     }
     if (!hasIntactSnapshot || lastZxid >= servedZxid) return { answer: 'no', reason: formatDamageNotes(notes) }
     // With syncEnabled=false an observer logs nothing, and gets all from the leader when it starts.

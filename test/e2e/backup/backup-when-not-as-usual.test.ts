@@ -127,6 +127,7 @@ describe(title, unless(why), () => {
     expect(taken).toEqual({ exit: 3, stdout: '', stderr: expect.stringContaining(`lacks files of ${down}`) })
     expect(zookeeperOf(manifest)).toMatchObject({ committed: 'yes' })
     expect(manifest.absent).toContainEqual({
+      kind: 'master-files',
       what: `files of ${down}`,
       why: expect.stringContaining("can't be reached"),
     })

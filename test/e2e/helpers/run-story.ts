@@ -2,6 +2,7 @@
 // A run that is followed is started with `--progress jsonl`: each line is told once it is on disk.
 import { type RunEvent, runEventSchema } from '../../../src/engine/events.ts'
 import type { JournalRecord } from '../../../src/engine/journal.ts'
+import { migrateEvent } from '../../../src/engine/migrate-journal.ts'
 import { until } from '../../lab/deadline.ts'
 import type { Operator, Typed } from './operator.ts'
 
@@ -41,7 +42,8 @@ function toldBy<K extends Kind>(output: string, kind: K): readonly Recorded<K>[]
     .filter(line => line.startsWith(`{"event":"${kind}"`))
     .flatMap(line => {
       const { at, ...event }: { at: string } = JSON.parse(line)
-      return recorded(kind, at, runEventSchema.parse(event))
+      // A line has each suggestion as one string, as old journals do.
+      return recorded(kind, at, runEventSchema.parse(migrateEvent(event)))
     })
 }
 

@@ -1,21 +1,22 @@
 // Real servers on 127.0.0.1 as the members of a cluster, whose files can be damaged while they keep serving.
 // The real scripts read a copy of the files, so that one history serves many kinds of damage.
 import { execFileSync } from 'node:child_process'
-import { cpSync, readdirSync, rmSync, truncateSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, rmSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import { onTestFinished } from 'vitest'
+import { onTestFinished, vi } from 'vitest'
 import { withVariables } from '../../../../src/base/shell/script.ts'
 import { ScriptFailedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host, RunScriptOptions } from '../../../../src/clients/ssh/host.ts'
 import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
+import { parseSrvr } from '../../../../src/clients/zookeeper/session/four-letter.ts'
 import { walkZnodes } from '../../../../src/clients/zookeeper/walk/walk.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { printDataFileHeadsAndTailsScript } from '../../../../src/formats/zookeeper/file-edges.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { scratch } from '../../../utils/scratch.ts'
-import { type EnsembleMember, type EnsembleOptions, startEnsemble } from '../../clients/zookeeper/ensemble.ts'
+import { type EnsembleMember, type EnsembleOptions, srvr, startEnsemble } from '../../clients/zookeeper/ensemble.ts'
 import { connectAsApplication } from '../../clients/zookeeper/plain-client.ts'
 import { fakeEnsemble } from '../ensemble/fake-ensemble.ts'
 
@@ -112,13 +113,22 @@ export async function startMembers(options: Partial<EnsembleOptions> = {}) {
     return { ctx, store, seen }
   }
 
-  async function write(work: (application: Application) => Promise<unknown>): Promise<void> {
+  const fetchZxid = async () => parseSrvr(await srvr((await findLeader()).port)).zxid
+
+  /** Returns the epoch, which an election that is repeated moves on by more than one. */
+  async function write(work: (application: Application) => Promise<unknown>): Promise<number> {
     const application = await connectAsApplication(members)
     await work(application).finally(() => application.close())
+    return Number((await vi.waitFor(fetchZxid, hangLimitMs)) >> 32n)
   }
 
   /** Restarting all begins a new epoch, and a new log on each. */
   async function restart(stopped: readonly EnsembleMember[] = members): Promise<void> {
+    // A member that had not logged the last write would begin its next log with it.
+    const last = Buffer.from((await vi.waitFor(fetchZxid, hangLimitMs)).toString(16).padStart(16, '0'), 'hex')
+    const hasLogged = (member: EnsembleMember) =>
+      listDataFiles(member).some(name => readFileSync(join(member.dataDir, 'version-2', name)).includes(last))
+    if (stopped.length > 1) await vi.waitUntil(() => stopped.every(hasLogged), hangLimitMs)
     await Promise.all(stopped.map(member => member.kill()))
     for (const member of stopped) member.start()
     await ensemble.serving()
@@ -126,7 +136,7 @@ export async function startMembers(options: Partial<EnsembleOptions> = {}) {
 
   async function findLeader(): Promise<EnsembleMember> {
     const modes = await Promise.all(members.map(ensemble.mode))
-    return members[modes.findIndex(mode => mode !== 'follower')] as EnsembleMember
+    return members[modes.findIndex(mode => mode === 'leader' || mode === 'standalone')] ?? findLeader()
   }
   return { ensemble, members, open, write, restart, findLeader }
 }

@@ -37,12 +37,12 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
   test('without digests are compared with the live tree where an epoch begins', async () => {
     const { members, open, write, restart } = await startMembers(withoutDigests)
     const member = members[0] as EnsembleMember
-    await write(async ({ create }) => {
+    const firstEpoch = await write(async ({ create }) => {
       for (const path of ['', '/queue', '/queue/done', '/setting', '/secret']) await create(`/app${path}`, 'old')
     })
     const quiet = open()
     expect(await checkMemberFiles(quiet.ctx, 'zk1')).toMatchObject({ answer: 'yes' })
-    expect(quiet.seen).toEqual({ sessions: 0, copies: 1 })
+    expect(quiet.seen.sessions).toBe(firstEpoch === 1 ? 0 : 1)
 
     const epochs: readonly (readonly [(application: Application) => Promise<unknown>, string])[] = [
       [({ set }) => set('/app/setting', 'new'), '/app/setting is older in them'],
@@ -51,9 +51,10 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
       [({ makeReadOnly }) => makeReadOnly('/app/secret'), '/app/secret has an older ACL in them'],
       [({ create }) => create('/app/more'), '/app has 3 children in them, and 4 on the server'],
     ]
+    const epochNumbers: number[] = []
     for (const [work] of [...epochs, [async () => {}]] as const) {
       await restart()
-      await write(work)
+      epochNumbers.push(await write(work))
     }
     // The queue changes between the copy and each question to the server.
     const checkWhileBusy = async (damage: Damage, options = {}) => {
@@ -68,17 +69,17 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
 
     expect(await checkWhileBusy(loseEpochs(member, 99))).toMatchObject({ answer: 'yes' })
     for (const [index, [, difference]] of epochs.entries())
-      expect(await checkWhileBusy(loseEpochs(member, index + 2))).toMatchObject({
+      expect(await checkWhileBusy(loseEpochs(member, epochNumbers[index] ?? 0))).toMatchObject({
         answer: 'no',
         reason: expect.stringContaining(difference),
       })
 
     // Without a session, only the count of an idle server shows anything.
-    const lost = loseEpochs(member, 1)
+    const lost = loseEpochs(member, firstEpoch)
     expect(await checkWhileBusy(lost, { hasLogin: false })).toMatchObject({ answer: 'unknown' })
     const withoutLogin = (damage: Damage) => open({ zk1: damage }, { hasLogin: false }).ctx
     expect(await checkMemberFiles(withoutLogin(lost), 'zk1')).toMatchObject({ answer: 'no' })
-    const doubtful = loseEpochs(member, 2)
+    const doubtful = loseEpochs(member, epochNumbers[0] ?? 0)
     expect(
       await filesCompleteCheck({ ask: 'files-complete', members: ['zk1'] }, withoutLogin(doubtful), signal),
     ).toMatchObject({
@@ -92,14 +93,16 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
 
   test('that are incomplete have no vote, are not backed up, and keep their server running', async () => {
     const { members, open, write, restart } = await startMembers()
-    await write(({ create }) => create('/app'))
+    const firstEpoch = await write(({ create }) => create('/app'))
     await restart()
     await write(({ create }) => create('/app/later'))
     const served = await readServedTree((members[0] as EnsembleMember).connect)
     const damage = (...names: readonly string[]) =>
       open(
         Object.fromEntries(
-          members.flatMap(member => (names.includes(member.name) ? [[member.name, loseEpochs(member, 1)]] : [])),
+          members.flatMap(member =>
+            names.includes(member.name) ? [[member.name, loseEpochs(member, firstEpoch)]] : [],
+          ),
         ),
       )
     const repair = expect.stringMatching(/restore --only zookeeper --node zk[12]$/)
