@@ -334,6 +334,12 @@ const appVanishes = isFalse("an app vanishes with Marathon's old version", '/web
 const canaryPasses = rowsByCondition['the agents that are done']
 
 /** m1 leads, so m3 follows m2. a1 is the canary, and a3 follows a2. The other lanes have the same gates. */
+const filesComplete = (node: string): readonly Row[] => [
+  isFalse(`the logs of ${node} end early`, node, set(node, { zxid: 0x200001000n })),
+  noAnswer(`${node} can't be reached`, node, set(node, { reachable: false })),
+  onlyWarns(`the files of ${node} can't be copied`, node, set(node, { streams: [] })),
+]
+
 export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
   'preflight/all-serving': allServing('m2'),
   'preflight/zookeeper-quorum': zookeeperQuorum('m2'),
@@ -387,6 +393,7 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
   ]),
   'preflight/hooks.check': hookPasses,
 
+  'backup/files-complete': filesComplete('m2'),
   'backup/store-writable': [
     isFalse('the store is read-only', 'read-only', breakStore('read-only file system', 'check')),
     noAnswer('the store is silent', 'timed out', breakStore('timed out', 'check')),
@@ -412,6 +419,7 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
     ),
   ],
   'masters/m3/masters-can-lead': mastersCanLead,
+  'masters/m3/files-complete': filesComplete('m3'),
   'masters/m3/masters-can-start': masterCanStart('m3'),
   'masters/m3/still-healthy': [
     ...stillHealthy,

@@ -1,9 +1,11 @@
 // Plans the upgrade of a healthy fake cluster, and sets up the cluster and the run as each gate of that plan finds them.
 import { createHash } from 'node:crypto'
+import { Readable } from 'node:stream'
 import { errorMessage } from '../../../../src/base/errors.ts'
 import { hashPackageIds } from '../../../../src/cluster/dcos/upgrade-script.ts'
 import type { RunEvent } from '../../../../src/engine/events.ts'
 import { type RunState, replayRunEvents } from '../../../../src/engine/state.ts'
+import { zookeeperCopyScript } from '../../../../src/formats/zookeeper/hot-copy.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import type { MemoryChanges } from '../../../../src/plan/memory.ts'
@@ -17,6 +19,8 @@ import type { Store } from '../../../../src/store/store.ts'
 import { type FakeContext, type FakeTask, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey } from '../../../utils/signing.ts'
+import { copyOf } from '../../clients/zookeeper/member-files.ts'
+import { unpackedFixture } from '../../formats/zookeeper/run-hot-copy.ts'
 import { contentOf } from '../../store/content-of.ts'
 
 export const now = '2026-11-20T02:30:00Z'
@@ -36,6 +40,9 @@ export interface Scene extends FakeContext {
   backup: 'read back' | 'not read back' | 'none'
 }
 
+let zookeeperFiles: Buffer | undefined
+const getZookeeperFiles = (): Buffer => (zookeeperFiles ??= copyOf(unpackedFixture('3.4.14-small')))
+
 function createScene(): Scene {
   const store = { ...createDirectoryStore(scratch()) }
   const fake = fakeContext({ agents: agents.length, store, file: { hooks: { check: 'true' } } })
@@ -47,6 +54,7 @@ function createScene(): Scene {
       electionSays: ['etcd=yes', 'uptime=9000'],
       hostSays: ['iam=0'],
       overlayRecovered: 1,
+      streams: [{ word: zookeeperCopyScript, next: () => Readable.from([getZookeeperFiles()]) }],
     })
   const scriptDigest = createHash('sha256').update(script).digest('hex')
   for (const name of [...masters, ...agents]) Object.assign(fake.node(name), { script, scriptDigest })
