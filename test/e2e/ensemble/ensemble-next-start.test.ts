@@ -113,12 +113,17 @@ describe('a fault that the running server does not notice', unless(noLab), () =>
       await onZk2(`echo ${Buffer.from(keytab.replaceAll(' ', ''), 'hex').toString('base64')} | base64 -d >/etc/zk.keytab; echo '${jaas}' >/etc/jaas.conf
       echo 'JVMFLAGS="-Djava.security.auth.login.config=/etc/jaas.conf -Djava.security.krb5.realm=LAB -Djava.security.krb5.kdc=${kdc}"' >>${javaEnv}`)
 
-      const { stderr } = await operator.dcosctl(
+      const { exit, stdout } = await operator.dcosctl(
         ['upgrade', '--to', '3.9.5', '--install-command', 'true', '--rehearse'],
         { timeout: 240 },
       )
 
-      expect(unwrap(stderr)).toContain('not tried on zk2: its start needs the network')
+      // The live server has started without Kerberos, so that it can't be tried is no pass.
+      expect([exit, unwrap(stdout)]).toEqual([
+        3,
+        expect.stringContaining('not tried on zk2: its start needs the network'),
+      ])
+      expect(unwrap(stdout)).not.toContain('in a trial on zk2')
     },
   )
 
