@@ -82,9 +82,10 @@ for (const { release, hasDigests } of servers) {
           const backup = await backUp(damaged(), [member.name])
 
           expect(backup.tree, label).toEqual(record)
-          expect([backup.absent.length === 0, gate.warning], label).toEqual([gate.well, undefined])
+          // The two may disagree, since their own sessions can make the server write a snapshot in between.
+          expect(gate.warning, label).toBeUndefined()
           answers[gate.well ? 'passed' : 'paused']++
-          if (Object.keys(damage).length === 0) expect(gate.well, label).toBe(true)
+          if (Object.keys(damage).length === 0) expect([gate.well, backup.absent], label).toEqual([true, []])
           else if (gate.well) {
             const server = await serve(copyWithDamage(member, damage), { classPath, jvmFlags, isStandalone: true })
             // A server that does not start loses nothing. Its trial finds that.
