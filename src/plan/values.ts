@@ -11,6 +11,9 @@ export const nodeNameSchema = patternSchema(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/
  * a command.
  */
 export const sanitizeName = (rawName: string): string => rawName.replaceAll(/[^\p{L}\p{N}_.@+\\-]/gu, '_').slice(0, 256)
+/** The same for an app or a framework, such as `data/cassandra`. */
+export const sanitizeServiceName = (rawName: string): string =>
+  rawName.split('/').map(sanitizeName).join('/').slice(0, 256)
 /** A run's name, which is also used in the names of folders and units on nodes. */
 export const runNameSchema = patternSchema(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'the name of a run')
 /** A key of `copies` in the cluster file. */

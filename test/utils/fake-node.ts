@@ -709,25 +709,36 @@ function inVersion1(cluster: FakeCluster) {
   const unplaced = { id: cluster.marathon.frameworkId ?? '', name: 'marathon', tasks: listUnplacedTasks(cluster) }
   const frameworks = [...listed, unplaced]
   const tasks = frameworks.flatMap(framework =>
-    framework.tasks.map(({ id, name = id, slave_id: agentId, state, statuses, holds, hasHealthCheck }: FakeTask) => ({
-      name,
-      task_id: { value: id },
-      framework_id: { value: framework.id },
-      agent_id: { value: agentId },
-      state,
-      statuses,
-      ...(hasHealthCheck && { health_check: {} }),
-      resources: [
-        {
-          name: 'disk',
-          ...(holds && { reservations: [{ type: 'DYNAMIC', role: framework.name }] }),
-          ...(holds === 'volume' && { disk: { persistence: { id } } }),
-        },
-      ],
-    })),
+    framework.tasks.map(
+      ({ id, name = id, slave_id: agentId, state, statuses, holds, hasHealthCheck, pod }: FakeTask) => ({
+        name,
+        task_id: { value: id },
+        framework_id: { value: framework.id },
+        agent_id: { value: agentId },
+        ...(pod && { executor_id: { value: pod } }),
+        state,
+        statuses,
+        ...(hasHealthCheck && { health_check: {} }),
+        resources: [
+          {
+            name: 'disk',
+            ...(holds && { reservations: [{ type: 'DYNAMIC', role: framework.name }] }),
+            ...(holds === 'volume' && !pod && { disk: { persistence: { id } } }),
+          },
+        ],
+      }),
+    ),
   )
   const toInfo = ({ id, name }: { id: string; name: string }) => ({ framework_info: { id: { value: id }, name } })
-  return { tasks, frameworks: frameworks.map(toInfo), completed_frameworks: removed.map(toInfo) }
+  const executors = frameworks.flatMap(({ id, tasks }) =>
+    tasks.flatMap(({ slave_id: agentId, state, holds, pod }: FakeTask) => {
+      if (!pod || !/STAGING|STARTING|RUNNING|KILLING/.test(state)) return []
+      const resources = holds === 'volume' ? [{ name: 'disk', disk: { persistence: { id: pod } } }] : []
+      const info = { executor_id: { value: pod }, framework_id: { value: id }, resources }
+      return { agent_id: { value: agentId }, executor_info: info }
+    }),
+  )
+  return { tasks, executors, frameworks: frameworks.map(toInfo), completed_frameworks: removed.map(toInfo) }
 }
 
 /** As the lab's Mesos, which keeps to the rules of the real one. */
@@ -775,7 +786,7 @@ function operatorCall(cluster: FakeCluster, node: FakeNode, body: string): Servi
     const snapshot = JSON.parse(mesos(cluster, node, '/metrics/snapshot').body.toString())
     return json({ type, get_metrics: { metrics: Object.entries(snapshot).map(([name, value]) => ({ name, value })) } })
   }
-  if (type === 'GET_TASKS' || type === 'GET_FRAMEWORKS')
+  if (type === 'GET_TASKS' || type === 'GET_FRAMEWORKS' || type === 'GET_EXECUTORS')
     return json({ type, [type.toLowerCase()]: inVersion1(cluster) })
   if (isReserving(type)) return reserve(cluster, type, call)
   if (isDraining(type))

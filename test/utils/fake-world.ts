@@ -39,6 +39,8 @@ export interface FakeTask {
   readonly hasHealthCheck?: boolean
   readonly isDocker?: boolean
   readonly holds?: 'reservation' | 'volume'
+  /** The id of its executor, which then has the volume. */
+  readonly pod?: string
   /** Of a task that has ended: who still lists it, if not both. */
   knownTo?: 'master' | 'agent' | 'nobody'
 }

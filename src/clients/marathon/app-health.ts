@@ -28,6 +28,7 @@ export interface AppHealth {
   readonly id: string
   readonly instances: number
   readonly healthy: number
+  readonly definition: object
   /** A pod has none. */
   readonly app?: App
 }
@@ -46,8 +47,14 @@ export async function fetchAppHealth(marathon: HttpService): Promise<readonly Ap
       id: app.id,
       instances: app.instances,
       healthy: app.healthChecks.length > 0 ? app.tasksHealthy : app.tasksRunning - app.tasksUnhealthy,
+      definition: app,
       app,
     })),
-    ...pods.map(pod => ({ id: pod.id, instances: pod.desiredCount, healthy: pod.runningCount - pod.unhealthy })),
+    ...pods.map(({ id, desiredCount, runningCount, unhealthy, definition }) => ({
+      id,
+      instances: desiredCount,
+      healthy: runningCount - unhealthy,
+      definition,
+    })),
   ]
 }

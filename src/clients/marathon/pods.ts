@@ -9,9 +9,9 @@ const podSchema = z.object({
   /** The pod's status: STABLE, DEGRADED or TERMINAL. */
   status: z.string(),
   spec: z
-    .object({
+    .looseObject({
       scaling: z.object({ instances: z.number().default(1) }).optional(),
-      containers: z.array(z.object({ image: z.object({ id: z.string() }).optional() })).default([]),
+      containers: z.array(z.looseObject({ image: z.object({ id: z.string() }).optional() })).default([]),
     })
     .default({ containers: [] }),
   instances: z.array(z.object({ status: z.string() })).default([]),
@@ -26,6 +26,7 @@ export interface MarathonPodStatus {
   /** The number of running instances that are unhealthy. */
   readonly unhealthy: number
   readonly containerImages: readonly string[]
+  readonly definition: object
 }
 
 /**
@@ -46,6 +47,7 @@ export async function fetchPodStatuses(marathon: HttpService): Promise<readonly 
       runningCount: countOf('STABLE') + unhealthyCount,
       unhealthy: unhealthyCount,
       containerImages: spec.containers.flatMap(({ image }) => image?.id ?? []),
+      definition: spec,
     }
   })
 }

@@ -15,7 +15,7 @@ import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { listContainerizers } from '../next-start/agent-problems.ts'
 import type { NextStart } from '../next-start/next-start.ts'
-import { getLedgerSettings } from './framework-tasks.ts'
+import { getLedgerSettings } from './ledger-settings.ts'
 import { fetchNextStart } from './next-start.ts'
 import { identifyTask } from './task-snapshot.ts'
 

@@ -1,19 +1,11 @@
 // Lists the running tasks of all frameworks, and says which of them must return after their agent was down.
 
-import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { fetchTasksWithResources, type TaskWithResources } from '../../clients/mesos/task-resources.ts'
-import { isJob, type LedgerRules } from '../../plan/facts/task-ledger.ts'
-import type { ClusterFile } from '../config/schema.ts'
+import { isJob } from '../../plan/facts/task-ledger.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
+import { getLedgerSettings } from './ledger-settings.ts'
 import { getMesosLeaderClient } from './mesos-leader.ts'
 import { isOfMarathon } from './task-snapshot.ts'
-
-export const getLedgerSettings = ({
-  upgrade: { frameworks = {}, ignoredGroups = [] },
-}: ClusterFile): Pick<LedgerRules, 'getSetting' | 'isIgnored'> => ({
-  getSetting: name => (Object.hasOwn(frameworks, name) ? frameworks[name] : undefined),
-  isIgnored: appId => ignoredGroups.some(group => isWithinGroup(appId, group)),
-})
 
 export const fetchFrameworkTasks = async (ctx: ClusterContext): Promise<readonly TaskWithResources[]> =>
   (await fetchTasksWithResources(await getMesosLeaderClient(ctx))).filter(({ outcome }) => outcome === 'running')

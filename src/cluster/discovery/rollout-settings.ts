@@ -6,7 +6,7 @@ import { followTasks } from '../../plan/facts/task-ledger.ts'
 import { copyMemory, type RunMemory } from '../../plan/memory.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getLedgerSettings } from './framework-tasks.ts'
+import { getLedgerSettings } from './ledger-settings.ts'
 import { fetchTaskSnapshot } from './task-snapshot.ts'
 import { discoverZones } from './zones.ts'
 

@@ -1,4 +1,4 @@
-// Asks Mesos and Marathon which tasks serve, for the ledger of what must run.
+// Asks Mesos and Marathon which tasks serve, and of which services they are.
 
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { type AppHealth, fetchAppHealth } from '../../clients/marathon/app-health.ts'
@@ -6,10 +6,14 @@ import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import type { MesosAgent } from '../../clients/mesos/agents.ts'
 import { fetchTasksFromAgent } from '../../clients/mesos/task-records.ts'
 import { fetchTasksWithResources, type TaskWithResources } from '../../clients/mesos/task-resources.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import type { Service } from '../../plan/facts/services.ts'
 import { crashMemorySeconds, type SeenTask, steadySeconds, type TaskSnapshot } from '../../plan/facts/task-ledger.ts'
 import { getTaskOutcome, type TaskRecord } from '../../plan/facts/tasks.ts'
 import { nameFrameworkTask, type RunMemory } from '../../plan/memory.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
+import { buildServices } from './build-services.ts'
+import { getLedgerSettings } from './ledger-settings.ts'
 import { findMarathonLeader } from './marathon.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
 
@@ -28,6 +32,8 @@ export function identifyTask(task: IdentifiedTask): Pick<SeenTask, 'name' | 'ser
 export interface ClusterSnapshot extends TaskSnapshot {
   /** The names of the tasks that don't serve only because their agent has disconnected. */
   readonly cutOff: ReadonlySet<string>
+  /** By `getServiceKey`. */
+  readonly services: ReadonlyMap<string, Service>
 }
 
 /** @param watched the tasks of the ledger */
@@ -42,15 +48,20 @@ export async function fetchTaskSnapshot(ctx: ClusterContext, watched?: RunMemory
   ])
   const nodeById = new Map(agents.map(agent => [agent.id, getAgentName(ctx, agent)]))
   const toSeenTask = (task: TaskWithResources): SeenTask => {
-    const { agentId, outcome, isServing, holds, startedAt, changedAt } = task
+    const { id, agentId, outcome, isServing, holds, startedAt, changedAt } = task
     const node = nodeById.get(agentId) ?? agentId
-    return { ...identifyTask(task), node, outcome, isServing, startedAt, changedAt, ...(holds && { holds }) }
+    const pod = task.sharesVolume && !isOfMarathon(task) && { name: `pod ${task.executorId} of ${task.framework.name}` }
+    const identity = { ...identifyTask(task), ...pod, id }
+    return { ...identity, node, outcome, isServing, startedAt, changedAt, ...(holds && { holds }) }
   }
-  const seen = mesosTasks.map(toSeenTask)
+  const listed = mesosTasks.map(task => ({ task, seen: toSeenTask(task) }))
+  const seen = listed.map(({ seen }) => seen)
   const running = seen.filter(({ outcome }) => outcome === 'running')
   // For minutes, Mesos and Marathon still count the tasks of an agent that has disconnected.
-  const absentNodes = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? nodeById.get(id) : [])))
-  for (const { id, standing } of agents) if (standing !== 'not active') absentNodes.delete(nodeById.get(id))
+  const absentNodes = new Set(
+    agents.flatMap(agent => (agent.standing === 'not active' ? getAgentName(ctx, agent) : [])),
+  )
+  for (const agent of agents) if (agent.standing !== 'not active') absentNodes.delete(getAgentName(ctx, agent))
   const serving = listServing(running, apps)
   const cutOff = new Set(running.flatMap(({ name, node }) => (absentNodes.has(node) && serving.has(name) ? name : [])))
   const now = Date.now() / 1000
@@ -59,6 +70,8 @@ export async function fetchTaskSnapshot(ctx: ClusterContext, watched?: RunMemory
     ...listForgottenJobs(watched ?? new Map(), seen),
     ...listEarlierReplicas(running, apps, listedIds, now),
   ]
+  const drainedNodes = new Set(agents.filter(isAgentDeactivated).map(agent => getAgentName(ctx, agent)))
+  const settings = getLedgerSettings(ctx.file)
   return {
     now,
     marathonVersion,
@@ -69,6 +82,7 @@ export async function fetchTaskSnapshot(ctx: ClusterContext, watched?: RunMemory
       ...listForgottenFailures(apps, listedIds),
     ],
     cutOff,
+    services: buildServices({ listed, apps, serving, absentNodes, drainedNodes }, settings),
   }
 }
 
@@ -134,7 +148,9 @@ async function fetchForgottenTasks(
       const { startedAt = 0, changedAt = 0 } = task
       const { holds } = byNode.get(node)?.find(({ is }) => is(task)) ?? {}
       const outcome = getTaskOutcome(task)
-      return holds ? { ...identifyTask(task), node, holds, outcome, isServing: false, startedAt, changedAt } : []
+      return holds
+        ? { ...identifyTask(task), id: task.id, node, holds, outcome, isServing: false, startedAt, changedAt }
+        : []
     })
   })
   return found.flat()
@@ -149,5 +165,14 @@ const listForgottenFailures = (apps: readonly AppHealth[], listedIds: ReadonlySe
     if (!failure || listedIds.has(failure.taskId)) return []
     const time = Date.parse(failure.timestamp) / 1000 || 0
     const times = { startedAt: time, changedAt: time }
-    return { name: failure.taskId, service, isApp: true, node: '', outcome: 'failed', isServing: false, ...times }
+    return {
+      id: failure.taskId,
+      name: failure.taskId,
+      service,
+      isApp: true,
+      node: '',
+      outcome: 'failed',
+      isServing: false,
+      ...times,
+    }
   })

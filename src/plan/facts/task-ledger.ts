@@ -6,6 +6,7 @@ import type { TaskOutcome, TaskRecord } from './tasks.ts'
 
 /** A task of a framework, or an instance of an app or a pod. Its times are in seconds since 1970. */
 export interface SeenTask extends Pick<WatchedTask, 'service' | 'isApp' | 'node' | 'holds'> {
+  readonly id: string
   readonly name: string
   readonly outcome: TaskOutcome
   readonly isServing: boolean

@@ -3,7 +3,7 @@
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { getLedgerSettings } from '../../cluster/discovery/framework-tasks.ts'
+import { getLedgerSettings } from '../../cluster/discovery/ledger-settings.ts'
 import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
 import { type ClusterSnapshot, fetchTaskSnapshot } from '../../cluster/discovery/task-snapshot.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'

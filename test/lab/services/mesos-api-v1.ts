@@ -127,6 +127,8 @@ const calls: Readonly<Record<string, (of: Calls) => Json>> = {
     unreachable_tasks: [...cluster.tasks.values()].filter(({ state }) => state === 'TASK_UNREACHABLE').map(task),
     completed_tasks: cluster.ended.map(task),
   }),
+  // Its tasks have the command executor, of which a master knows nothing.
+  GET_EXECUTORS: () => ({}),
   GET_MAINTENANCE_STATUS: () => ({ status: {} }),
   GET_MAINTENANCE_SCHEDULE: () => ({ schedule: {} }),
 }
