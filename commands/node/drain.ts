@@ -1,7 +1,7 @@
 // `dcosctl node drain`: ends all tasks on agents, so that their machines can be worked on.
 import { Flags } from '@oclif/core'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp, serviceRisks } from '../../src/cli/run-flags.ts'
 
 export default class NodeDrain extends BaseCommand {
   static override needs = 'mesos' as const
@@ -33,6 +33,7 @@ ${runExitCodesHelp}`
         'give each task at most this long to end by itself (default: as long as it asks for); some executors ignore it',
       helpValue: 'TIME',
     }),
+    accept: buildAcceptRiskFlags([...serviceRisks, 'lose-volumes']).accept,
     reason: Flags.string({ description: 'why; recorded in the plan and the journal' }),
   }
 

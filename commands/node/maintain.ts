@@ -1,7 +1,13 @@
 // `dcosctl node maintain`: patches and reboots hosts without taking the cluster down.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { planAndRunFlags, rolloutFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
+import {
+  planAndRunFlags,
+  rolloutFlags,
+  runExitCodesHelp,
+  serviceRisks,
+  toRiskOptions,
+} from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 export default class NodeMaintain extends DiagnosingCommand {
@@ -35,7 +41,7 @@ ${runExitCodesHelp}`
     reason: Flags.string({ description: 'why; recorded in the plan and the journal (required, except with --plan)' }),
     accept: Flags.string({
       description: 'accept a risk; the plan or the error message tells you its name (can be repeated)',
-      options: ['app-outage', 'task-loss', 'single-master-outage', 'outage', 'anonymous-volumes'],
+      options: toRiskOptions([...serviceRisks, 'single-master-outage', 'outage', 'anonymous-volumes']),
       multiple: true,
       multipleNonGreedy: true,
     }),

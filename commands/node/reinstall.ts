@@ -7,6 +7,7 @@ import {
   buildAgeIdentityFlag,
   planAndRunFlags,
   runExitCodesHelp,
+  serviceRisks,
   withIdentity,
 } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
@@ -31,7 +32,7 @@ ${runExitCodesHelp}`
   }
   static override flags = {
     ...planAndRunFlags,
-    accept: buildAcceptRiskFlags(['empty-machine']).accept,
+    accept: buildAcceptRiskFlags(['empty-machine', ...serviceRisks, 'lose-volumes']).accept,
     reason: Flags.string({ description: 'why; recorded in the plan and the journal' }),
     agent: Flags.option({
       options: ['private', 'public'] as const,

@@ -1,7 +1,14 @@
 // `dcosctl node restart`: restarts DC/OS on nodes without taking the cluster down.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { planFlags, progressAndConfirmFlags, rolloutFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
+import {
+  planFlags,
+  progressAndConfirmFlags,
+  rolloutFlags,
+  runExitCodesHelp,
+  serviceRisks,
+  toRiskOptions,
+} from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
 export default class NodeRestart extends DiagnosingCommand {
@@ -44,14 +51,14 @@ ${runExitCodesHelp}`
     ...planFlags,
     accept: Flags.string({
       description: 'accept a risk; the plan or the error message tells you its name (can be repeated)',
-      options: [
+      options: toRiskOptions([
         'single-master-outage',
         'outage',
-        'task-loss',
+        ...serviceRisks,
         'later-task-loss',
         'connected-clients',
         'anonymous-volumes',
-      ],
+      ]),
       multiple: true,
       multipleNonGreedy: true,
     }),

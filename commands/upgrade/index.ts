@@ -9,6 +9,7 @@ import {
   progressAndConfirmFlags,
   rolloutFlags,
   runExitCodesHelp,
+  serviceRisks,
 } from '../../src/cli/run-flags.ts'
 import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
@@ -83,7 +84,7 @@ ${runExitCodesHelp}`
       'known-bug',
       'single-master-outage',
       'outage',
-      'task-loss',
+      ...serviceRisks,
       'later-task-loss',
       'anonymous-volumes',
     ]),

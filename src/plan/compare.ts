@@ -49,7 +49,8 @@ function listPartsToCompare(savedPlan: DcosPlan, freshPlan: DcosPlan): readonly 
   return parts.filter(part => part.kind === 'gate' || savedIds.has(part.id) || !flattenPart(part).every(isAdded))
 }
 
-const withoutLosses = ({ accepted }: DcosPlan) => accepted.map(({ losses: _, ...acceptance }) => acceptance)
+const withoutLosses = ({ accepted }: DcosPlan) =>
+  accepted.map(({ losses: _, ...acceptance }) => acceptance).toSorted((a, b) => (a.what < b.what ? -1 : 1))
 
 type DcosPart = PlanPart<Action, Check>
 type DcosRolling = RollingPart<Action, Check>

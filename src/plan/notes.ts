@@ -9,6 +9,7 @@ import {
   toSuggestionValue,
 } from '../base/text/suggestion.ts'
 import { type Extent, type Loss, toLoss } from './losses.ts'
+import type { NotedRisk } from './risks.ts'
 
 /** The rows of a summary that notes can fill, in their order. */
 export const noteTopics = ['loss', 'change', 'stop', 'way-back'] as const
@@ -21,6 +22,8 @@ export interface PlanNote extends SuggestionValue {
   readonly items?: readonly string[]
   /** What a saved plan is compared by. The text decides nothing. */
   readonly losses?: readonly Loss[]
+  /** The acceptance that it still needs. A plan that runs or is saved has none. */
+  readonly risk?: NotedRisk
   /** Set if the report of the run shows it, `also` or `only`. */
   readonly report?: 'also' | 'only'
 }

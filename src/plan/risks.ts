@@ -1,11 +1,12 @@
 // A risk that the operator accepts by name, and what the plan keeps of it.
 
+import { type Suggestion, type SuggestionValue, toSuggestionValue } from '../base/text/suggestion.ts'
 import { type Extent, toLoss } from './losses.ts'
 import type { KeyNote } from './notes.ts'
 import type { Acceptance, AcceptedRisk } from './types.ts'
 
 export interface Risk {
-  /** The `--accept` value. */
+  /** The `--accept` value. With an item, as in `app-outage:/db`, it is another name than without. */
   readonly name: string
   /** The sentence that explains the risk. */
   readonly description: string
@@ -13,7 +14,22 @@ export interface Risk {
   readonly extent: Extent
   /** Tells risks of the same name apart, such as `at /solr`. */
   readonly scope?: string
+  /** What the description introduces, one a line. The description then ends without a full stop. */
+  readonly items?: readonly string[]
+  /** Other `--accept` values that are enough for it. */
+  readonly alsoCoveredBy?: readonly string[]
+  /** What the operator can do instead of accepting it. */
+  readonly ways?: readonly Suggestion[]
 }
+
+/** What a note carries until its risk is accepted. */
+export interface NotedRisk extends Pick<Risk, 'name' | 'extent' | 'scope' | 'alsoCoveredBy'> {
+  readonly ways?: readonly SuggestionValue[]
+}
+
+export const appOutageRisk = 'app-outage'
+/** @param service the id of an app or pod, or the name of a framework */
+export const getAppOutageRisk = (service: string): string => `${appOutageRisk}:${service}`
 
 export const withExtent = (
   { what, by, reason }: Acceptance,
@@ -32,9 +48,17 @@ export const matchAcceptances = (risks: readonly Risk[], acceptances: readonly A
     return named.length > 0 ? withExtent(acceptance, ...named) : []
   })
 
-/** The note for a risk, which is compared where the plan accepts it. */
-export const riskNote = ({ description }: Pick<Risk, 'description'>): KeyNote => ({
+/** The note by which a plan asks for an acceptance. See `applyConsent`. */
+export const riskNote = ({ name, description, extent, scope, items, alsoCoveredBy, ways }: Risk): KeyNote => ({
   topic: 'loss',
   text: description,
+  ...(items && { items }),
   losses: [],
+  risk: {
+    name,
+    extent,
+    ...(scope && { scope }),
+    ...(alsoCoveredBy && { alsoCoveredBy }),
+    ...(ways && { ways: ways.map(toSuggestionValue) }),
+  },
 })

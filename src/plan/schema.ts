@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { lossSchema } from './losses.ts'
 import { migratePlan } from './migrate/plan.ts'
 import { noteTopics, type PlanNote } from './notes.ts'
+import type { NotedRisk } from './risks.ts'
 import { storedRunbookNameSchema } from './runbooks.ts'
 import {
   type ActionData,
@@ -33,11 +34,20 @@ type Fields<T> = { readonly [K in keyof T]-?: z.ZodType }
 
 const count = z.int().min(0)
 
+const riskSchema = z.strictObject({
+  name: singleLineSchema,
+  extent: z.union([z.array(z.string()), count, z.literal('unknown')]),
+  scope: z.string().exactOptional(),
+  alsoCoveredBy: z.array(singleLineSchema).exactOptional(),
+  ways: z.array(suggestionValueSchema).exactOptional(),
+} satisfies Fields<NotedRisk>)
+
 const noteSchema = z.strictObject({
   ...suggestionValueSchema.shape,
   topic: z.enum(noteTopics).exactOptional(),
   items: z.array(z.string()).exactOptional(),
   losses: z.array(lossSchema).exactOptional(),
+  risk: riskSchema.exactOptional(),
   report: z.enum(['also', 'only']).exactOptional(),
 } satisfies Fields<PlanNote>)
 

@@ -6,6 +6,7 @@ import type { CommandReport } from '../cli/base-command.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findPreparedScript } from '../operations/upgrade/bundle/plan-finish.ts'
 import { planUpgrade } from '../operations/upgrade/plan.ts'
+import { listMissingAcceptances } from '../plan/consent.ts'
 import { taskLossRisk } from '../plan/facts/tasks.ts'
 import { askFirstChecks, type Blocker, describeReadiness } from './readiness.ts'
 
@@ -33,8 +34,8 @@ export async function reportWhetherUpgradeCanStart(
     toAccept,
   } = await plan().then(
     async upgradePlan => ({
-      ...(await askFirstChecks(upgradePlan, ctx)),
-      toAccept: upgradePlan.accepted.map(({ what }) => what),
+      ...(await askFirstChecks({ ...upgradePlan, notes: [] }, ctx)),
+      toAccept: [...new Set([...upgradePlan.accepted.map(({ what }) => what), ...listMissingAcceptances(upgradePlan)])],
     }),
     (error: unknown) => {
       if (![DcosctlError, OperationError, AggregateError].some(errorClass => error instanceof errorClass)) throw error

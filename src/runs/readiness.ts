@@ -11,6 +11,7 @@ import type { RunState } from '../engine/state.ts'
 import { findWindowBlocker } from '../engine/window.ts'
 import { getOpenRisks } from '../operations/restore/risks.ts'
 import { type Check, getCheckTraits } from '../plan/checks.ts'
+import { listMissingAcceptances, listWaysOn } from '../plan/consent.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { offersOverride } from '../plan/override.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
@@ -96,16 +97,19 @@ export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRu
       // An override only makes sense during a run.
       remedy: offersOverride(remedy) ? null : (remedy ?? null),
     }))
-  const openRisks = [...getOpenRisks(ctx)].map(([name, choices]) => ({
-    id: 'risk',
-    says: `The risk ${name} is not accepted.`,
-    remedy: choices[0] ?? suggest`read the plan, then accept it:  --accept ${name} --reason '…'`,
-  }))
+  const ways = listWaysOn(plan)
+  const openRisks = [...getOpenRisks(ctx), ...listMissingAcceptances(plan).map(name => [name, ways] as const)].map(
+    ([name, choices]) => ({
+      id: 'risk',
+      says: `The risk ${name} is not accepted.`,
+      remedy: choices[0] ?? suggest`read the plan, then accept it:  --accept ${name} --reason '…'`,
+    }),
+  )
   const lateness = findWindowBlocker(plan, Date.now())
   const remedy = suggest`give it a later end:  --until TIME`
   const window = lateness === undefined ? [] : [{ id: 'window', says: `The window is too short: ${lateness}.`, remedy }]
   const warnings = answers.flatMap(({ well, warning }) => (well && warning) || [])
-  const choices = [...getOpenRisks(ctx).values()].flat()
+  const choices = [...getOpenRisks(ctx).values(), ways].flat()
   return {
     blockers: [...blockers, ...openRisks, ...window],
     warnings: [...new Set(warnings), ...warnOfCertificateEndInRun(ctx, plan)],

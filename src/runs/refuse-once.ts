@@ -1,22 +1,23 @@
 // Makes a plan, or refuses it once for all the flags that it lacks.
 
 import { DcosctlError, mergeRefusals } from '../base/errors.ts'
+import { whoami } from '../cli/whoami.ts'
+import { applyConsent, type ConsentFlags } from '../plan/consent.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { willPromptForConfirmation } from './confirm.ts'
 
-interface PlanningFlags {
+interface PlanningFlags extends ConsentFlags {
   readonly plan: boolean
   readonly confirm?: string | undefined
-  readonly accept?: readonly string[] | undefined
-  readonly reason?: string | undefined
 }
 
-/** @param makePlan must change nothing, since it is called again to see what else it would refuse */
+/** @param planner must change nothing, since it is called again to see what else it would refuse */
 export async function planOrRefuseOnce<F extends PlanningFlags>(
   clusterName: string,
   flags: F,
-  makePlan: (flags: F) => Promise<DcosPlan>,
+  planner: (flags: F) => Promise<DcosPlan>,
 ): Promise<DcosPlan> {
+  const makePlan = async (attempt: F) => applyConsent(await planner(attempt), attempt, whoami().user)
   try {
     return await makePlan(flags)
   } catch (error) {

@@ -13,8 +13,10 @@ import {
 } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import { dcosctlVersion } from '../base/version.ts'
+import { whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { limitZnodeDeletionsToSavedPlan, listPlanDifferences } from '../plan/compare.ts'
+import { applyConsent } from '../plan/consent.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { type ApprovedPlan, describeUncompared, listDeviations, listUnapproved } from '../plan/expected-plan.ts'
 import { migrateSavedPlan } from '../plan/migrate/saved-plan.ts'
@@ -205,12 +207,14 @@ export async function replanAndCompare(
     )
   requireTypedBrokers(ctx, getKafkaBrokers(madeFrom), typedKafkaBrokers)
   const saveAgainSuggestion = suggestSavingAgain(madeFrom, savedPlan)
-  const planned = await planFrom(ctx, madeFrom, savedPlan, typedInstallCommand).catch((error: unknown) => {
-    // No flag can be added to a saved plan.
-    throw error instanceof DcosctlError && (error.missingFlags.length > 0 || error.next.some(suggestsAccepting))
-      ? error.withSuggestions([saveAgainSuggestion, ...error.next], [])
-      : error
-  })
+  const planned = await planFrom(ctx, madeFrom, savedPlan, typedInstallCommand)
+    .then(plan => applyConsent(plan, { accepted: savedPlan.accepted }, whoami().user))
+    .catch((error: unknown) => {
+      // No flag can be added to a saved plan.
+      throw error instanceof DcosctlError && (error.missingFlags.length > 0 || error.next.some(suggestsAccepting))
+        ? error.withSuggestions([saveAgainSuggestion, ...error.next], [])
+        : error
+    })
   const { plannedStops } = savedPlan
   const freshPlan = { ...planned, release: dcosctlVersion, ...(plannedStops && { plannedStops }) }
   const differences = [...listPlanDifferences(savedPlan, freshPlan), ...listUnapproved(savedPlan, freshPlan)]
@@ -285,7 +289,6 @@ async function planFrom(
     const { planRestoreFromRequest } = await import('../operations/restore/plan-restore.ts')
     return planRestoreFromRequest(ctx, planOptions, accepted)
   }
-  const { whoami } = await import('../cli/whoami.ts')
   if (planOptions.command === 'upgrade-ensemble') {
     const { planEnsembleUpgrade } = await import('../operations/members/plan-upgrade.ts')
     const { source: archive, sha512 } = planOptions.archive ?? {}

@@ -16,8 +16,7 @@ import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { containsQuorum, hasQuorumWithout } from '../../plan/facts/quorum.ts'
-import { type Note, wayBackNote } from '../../plan/notes.ts'
-import { riskNote } from '../../plan/risks.ts'
+import { type Note, uncomparedLossNote, wayBackNote } from '../../plan/notes.ts'
 import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { planEnsembleBackupParts } from './backup-parts.ts'
@@ -107,7 +106,7 @@ export async function assessInstallCommand(
   const allServerTraits = await Promise.all(nodes.map(node => readServerTraits(ctx, node)))
   const dependentUnits = [...new Set(allServerTraits.flatMap(traits => Object.keys(traits?.dependents ?? {})))]
   const notes = omitFalse<Note>(
-    loose !== undefined && riskNote({ description: loose.message }),
+    loose !== undefined && uncomparedLossNote(loose.message),
     wayBackNote(
       hasContainers(ctx.file)
         ? "The trial has today's image. The one that your command brings was not tried, and dcosctl can't roll it back."

@@ -19,8 +19,8 @@ import {
 } from '../../cluster/discovery/unreachable-agents.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
-import { wayBackNote } from '../../plan/notes.ts'
-import { riskNote, withExtent } from '../../plan/risks.ts'
+import { uncomparedLossNote, wayBackNote } from '../../plan/notes.ts'
+import { withExtent } from '../../plan/risks.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { withVolumesOfAgent } from '../apps/lost-volumes.ts'
@@ -58,9 +58,9 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
     notes: [
       `${agentToForget.description}.`,
       verdict.kind === 'unclear'
-        ? riskNote({
-            description: `Nobody can tell whether it still runs tasks: ${verdict.why}. If it comes back, Mesos kills them.`,
-          })
+        ? uncomparedLossNote(
+            `Nobody can tell whether it still runs tasks: ${verdict.why}. If it comes back, Mesos kills them.`,
+          )
         : 'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
       wayBackNote("You can't undo this."),
     ],

@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path'
 import { DcosctlError, refusedError, usageError } from '../../base/errors.ts'
+import { isKnownRisk } from '../../base/risk-names.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
@@ -90,7 +91,7 @@ export async function planRestore(
     )
   }
   const { only, at = null, into = null, how: mode, node = null, identity } = flags
-  const unknownRisk = flags.accept?.find(name => !acceptableRisks.includes(name))
+  const unknownRisk = flags.accept?.find(name => !isKnownRisk(acceptableRisks, name))
   if (unknownRisk !== undefined)
     throw usageError(`There is no risk called ${unknownRisk}. Risks are ${acceptableRisks.join(', ')}.`)
   return planRestoreFromRequest(

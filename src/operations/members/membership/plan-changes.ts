@@ -18,8 +18,7 @@ import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { isOnlyShown, type PlanFlags } from '../../../plan/expected-plan.ts'
 import { causesOutage, type Membership } from '../../../plan/facts/membership-moves.ts'
 import { listNames } from '../../../plan/facts/server-list.ts'
-import { alsoInReport, changeNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
-import { riskNote } from '../../../plan/risks.ts'
+import { alsoInReport, changeNote, type Note, stopNote, uncomparedLossNote, wayBackNote } from '../../../plan/notes.ts'
 import { describeListEdits, formatHost, hasGroups, listVoters, type ServerList } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { getOpenRisks } from '../../restore/risks.ts'
@@ -124,7 +123,7 @@ export async function planChanges(
   const listEditTexts = describeListEdits(initial.list, finalServerList)
   const restartCount = moves.flatMap(({ kind, nodes }) => (kind === 'restart' ? nodes : [])).length
   const planNotes = omitFalse<Note>(
-    ...risks.map(({ name, text }) => riskNote({ description: `${text} This needs --accept ${name}.` })),
+    ...risks.map(({ name, text }) => uncomparedLossNote(`${text} This needs --accept ${name}.`)),
     ...deadLeavingNodes.map(deadLeaver =>
       changeNote(
         `An empty machine at the address of ${deadLeaver} would need no new list: \`dcosctl node replace ${deadLeaver}\`.`,

@@ -8,8 +8,15 @@ import type { ZnodeEdits } from '../../../plan/actions/restore.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { StoppedApplication } from '../../../plan/checks.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { addNotes, onlyInReport, type PlanNote, toPlanNotes, warningNote } from '../../../plan/notes.ts'
-import { matchAcceptances, riskNote } from '../../../plan/risks.ts'
+import {
+  addNotes,
+  onlyInReport,
+  type PlanNote,
+  toPlanNotes,
+  uncomparedLossNote,
+  warningNote,
+} from '../../../plan/notes.ts'
+import { matchAcceptances } from '../../../plan/risks.ts'
 import { type Acceptance, type AcceptedRisk, isAccepted } from '../../../plan/types.ts'
 import type {
   Application,
@@ -114,7 +121,7 @@ export function assessApplications(
   const appsToStop = affectedApps.filter(({ toStop }) => toStop.length > 0)
   return {
     notes: toPlanNotes([
-      ...stillRunningRisks.map(riskNote),
+      ...stillRunningRisks.map(({ description }) => uncomparedLossNote(description)),
       ...applicationFindings.flatMap(({ notes = [] }) => notes),
       ...installationsByApp.flatMap(({ application, unusedCopyRoots }) =>
         describeCopies(application, unusedCopyRoots).map(text => warningNote(text, 'an exact copy', unusedCopyRoots)),

@@ -39,7 +39,7 @@ export const clickhouseApplication: Application = {
     return [
       {
         notes: [
-          riskNote({ description: lostPartsRiskText }),
+          riskNote({ name: losePartsRisk, description: lostPartsRiskText, extent }),
           `ClickHouse 21.7 and later can instead rebuild lost metadata from the parts, and keep all rows: ${rebuildMetadata}.`,
         ],
         risks: [

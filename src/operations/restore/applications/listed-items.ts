@@ -120,9 +120,10 @@ function assessInstallation(row: ApplicationRow, installation: RestoredInstallat
     keepFiles,
     suggest`to accept the loss, add:  --accept ${row.riskName}`,
   )
+  const risk = { name: row.riskName, scope: `at ${root}`, ...loss, suggestions }
   return {
-    notes: [riskNote(loss), `Before ${row.name} starts again: ${keepFiles}.`],
-    risks: [{ name: row.riskName, scope: `at ${root}`, ...loss, suggestions }],
+    notes: [riskNote(risk), `Before ${row.name} starts again: ${keepFiles}.`],
+    risks: [risk],
     followUps: [row.afterwards],
   }
 }

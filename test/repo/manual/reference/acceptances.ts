@@ -23,8 +23,9 @@ const meaningsForApplications = knownApplications.flatMap(({ id, name, mustBeSto
 const meanings: Readonly<Record<string, string>> = {
   ...Object.fromEntries(meaningsForApplications),
   'agent-may-return': "dcosctl can't prove that the agent is gone. If it returns, Mesos kills its tasks.",
-  'app-outage':
-    'The apps that the plan names lose their last healthy instance, or fall below their `minimumHealthCapacity`, for a while.',
+  'app-outage': 'The apps with one instance that the plan names are down for a while.',
+  'app-outage:NAME':
+    'This app, pod or framework loses more instances at once than it can spare, as in `app-outage:/db` or `app-outage:data/cassandra`.',
   'bad-signature': 'The signature does not match the backup, so somebody may have changed it.',
   'connected-clients':
     'Clients are connected to a server that this run removes from the ensemble. They can reconnect only if their connection string also names a remaining server.',
