@@ -1,7 +1,7 @@
 // `dcosctl apps cancel`: ends a deployment that is stuck.
 import { Flags } from '@oclif/core'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { planAndRunFlags } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, planAndRunFlags } from '../../src/cli/run-flags.ts'
 
 export default class AppsCancel extends BaseCommand {
   static override needs = 'marathon' as const
@@ -17,6 +17,7 @@ export default class AppsCancel extends BaseCommand {
   }
   static override flags = {
     ...planAndRunFlags,
+    ...buildAcceptRiskFlags(['lose-volumes']),
     stop: Flags.boolean({ description: 'only stop it, and keep the new definitions' }),
   }
 

@@ -1,6 +1,6 @@
 // `dcosctl apps rollback`: returns an app to the version before an unfinished deployment.
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
-import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class AppsRollback extends BaseCommand {
   static override needs = 'marathon' as const
@@ -11,7 +11,7 @@ export default class AppsRollback extends BaseCommand {
 ${runExitCodesHelp}`
   static override examples = ['<%= config.bin %> apps rollback /shop/web']
   static override args = { id: stringArgumentWithoutStdin({ description: 'id of the app', required: true }) }
-  static override flags = planAndRunFlags
+  static override flags = { ...planAndRunFlags, ...buildAcceptRiskFlags(['lose-volumes']) }
 
   async run() {
     const { args, flags } = await this.parse(AppsRollback)

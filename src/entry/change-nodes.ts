@@ -11,7 +11,6 @@ import { type DrainFlags, planNodeActivate, planNodeDrain } from '../operations/
 import { type ForgetAgentFlags, planForgetAgent } from '../operations/nodes/plan-forget.ts'
 import type { NodeRestartFlags } from '../operations/nodes/plan-restart.ts'
 import { planNodeReinstall, type ReinstallFlags } from '../operations/nodes/reinstall/plan.ts'
-import type { RestoreFlags } from '../operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { type PlanCommandFlags, planAndRun, type RunCommand } from '../runs/plan-and-run.ts'
 import { getRolloutStrategy } from '../runs/rollout/strategy.ts'
@@ -48,11 +47,8 @@ export const runNodeReinstall = (command: RunCommand, node: string, flags: PlanC
 export const runNodeDrain = (command: RunCommand, flags: PlanCommandFlags & DrainFlags) =>
   planAndRun(command, flags, ctx => planNodeDrain(ctx, flags))
 
-export const runNodeActivate = (
-  command: RunCommand,
-  names: readonly string[],
-  flags: PlanCommandFlags & Pick<RestoreFlags, 'accept' | 'reason'>,
-) => planAndRun(command, flags, ctx => planNodeActivate(ctx, names, flags))
+export const runNodeActivate = (command: RunCommand, names: readonly string[], flags: PlanCommandFlags) =>
+  planAndRun(command, flags, ctx => planNodeActivate(ctx, names))
 
 export const runAgentForget = (command: RunCommand, id: string, flags: PlanCommandFlags & ForgetAgentFlags) =>
   planAndRun(command, flags, (ctx, flags) => planForgetAgent(ctx, id, flags))

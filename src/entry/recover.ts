@@ -18,7 +18,6 @@ import { addKnownNeeds } from '../operations/recover/missing-flags.ts'
 import { planRecovery } from '../operations/recover/plan-recovery.ts'
 import { type ApplicationFlags, toApplicationChoices } from '../operations/restore/applications/options.ts'
 import { isBackupTrustRisk, loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
-import { isOnlyShown } from '../plan/expected-plan.ts'
 import { addNotesFirst } from '../plan/notes.ts'
 import type { Acceptance } from '../plan/types.ts'
 import { willPromptForConfirmation } from '../runs/confirm.ts'
@@ -103,7 +102,6 @@ async function planAndRunRecovery(
       ...request,
       oldAddresses: addressEdit?.oldAddresses,
       applicationChoices: toApplicationChoices(flags),
-      isOnlyShown: isOnlyShown(flags),
     })
     if (!flags.plan) await retryAfterReleasingStaleLock(mainCtx, () => refuseWhileRunIsActiveOrPaused(mainCtx))
     const plan = {

@@ -16,8 +16,6 @@ import { parseOnlyFlag } from '../operations/restore/options.ts'
 import { planRestore, type RestoreFlags } from '../operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { addNotes } from '../plan/notes.ts'
-import { formatPlanWarnings } from '../plan/summary.ts'
-import { willPromptForConfirmation } from '../runs/confirm.ts'
 import { type PlanRunFlags, showOrRunPlan } from '../runs/plan-and-run.ts'
 import { planOrRefuseOnce } from '../runs/refuse-once.ts'
 import { readSavedPlanForCommand, replanAndCompare } from '../runs/saved-plan.ts'
@@ -51,20 +49,12 @@ export async function runRestore(
     if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
     const hasSteps = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
     if (!hasSteps) await printHint()
-    printLossesUnlessPlanIsShown(command, plan, flags)
     const madeFrom = plan.madeFrom
     // Another cluster's store gets no record.
     if (!hasSteps || madeFrom?.command !== 'restore' || madeFrom.backup === null || madeFrom.otherCluster !== undefined)
       return showOrRunPlan(command, ctx, plan, flags)
     return showOrRunRestorePlan(command, ctx, plan, flags, { ...madeFrom, backup: madeFrom.backup })
   })
-}
-
-/** Without a prompt the plan is not printed, so this says what is lost and which servers are about to change. */
-export function printLossesUnlessPlanIsShown(command: BaseCommand, plan: DcosPlan, flags: PlanRunFlags): void {
-  const planWarningLines = formatPlanWarnings(plan)
-  if (planWarningLines.length > 0 && !flags.plan && !willPromptForConfirmation(flags.confirm))
-    command.printNote([...planWarningLines, ''].join('\n'))
 }
 
 /** Like `showOrRunPlan`, and records in the stores that the run uses the backup. */

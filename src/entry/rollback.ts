@@ -11,7 +11,6 @@ import { planEnsembleRollback } from '../operations/members/plan-rollback.ts'
 import { type ApplicationFlags, toApplicationChoices } from '../operations/restore/applications/options.ts'
 import { type RestoreFlags, toAcceptances } from '../operations/restore/plan-restore.ts'
 import { planUndoOfRestore } from '../operations/restore/zookeeper/plan-undo.ts'
-import { isOnlyShown } from '../plan/expected-plan.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import { type LoadedRun, loadRun } from '../runs/find-run.ts'
 import { cleanUpOrStop } from '../runs/interruption.ts'
@@ -19,7 +18,6 @@ import { assertJournalIsPrivate } from '../runs/journal-owner.ts'
 import { type PlanCommandFlags, type RunCommand, showOrRunPlan } from '../runs/plan-and-run.ts'
 import { planOrRefuseOnce } from '../runs/refuse-once.ts'
 import { abandonRun } from '../runs/resume.ts'
-import { printLossesUnlessPlanIsShown } from './restore.ts'
 
 type RollbackFlags = PlanCommandFlags & ApplicationFlags & Pick<RestoreFlags, 'accept' | 'reason'>
 
@@ -51,11 +49,9 @@ export async function rollBack(
         planUndoOfRestore(ctx, run, {
           forApplications,
           acceptedRisks: toAcceptances(request),
-          isOnlyShown: isOnlyShown(flags),
         }),
       )
     : await planEnsembleRollback(ctx, run.state, whoami().user, flags)
-  if (isRestore) printLossesUnlessPlanIsShown(command, plan, flags)
   return showOrRunPlan(command, ctx, plan, { ...flags, endsRun: run.run }, () => endUpgradeForRollback(ctx, run))
 }
 

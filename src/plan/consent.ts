@@ -2,14 +2,13 @@
 //
 // A planner only puts `riskNote(risk)` into its plan. `applyConsent` settles those notes, for every command.
 
-import { isDeepStrictEqual } from 'node:util'
 import { type DcosctlError, refusedError } from '../base/errors.ts'
 import { getRiskKind } from '../base/risk-names.ts'
+import { sortNaturally } from '../base/text/format.ts'
 import { fromSuggestionValue, type Suggestion, shell, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { isOnlyShown, type PlanFlags } from './expected-plan.ts'
-import { compareNamesNaturally } from './facts/ranks.ts'
-import type { PlanNote } from './notes.ts'
-import { appOutageRisk, type NotedRisk, withExtent } from './risks.ts'
+import { formatListNote, type NotedRisk, type PlanNote } from './notes.ts'
+import { appOutageRisk, withExtent } from './risks.ts'
 import type { Acceptance, Plan } from './types.ts'
 import { loseVolumesRisk } from './volumes.ts'
 
@@ -41,7 +40,7 @@ export function applyConsent<P extends WithRisks>(plan: P, flags: ConsentFlags, 
     const { losses, ...consent } = withExtent(acceptance, ...covered)
     const others = own
       .flatMap(each => each.losses ?? [])
-      .filter(loss => !losses.some(noted => isDeepStrictEqual(noted, loss)))
+      .filter(loss => !losses.some(noted => JSON.stringify(noted) === JSON.stringify(loss)))
     return { ...consent, losses: [...others, ...losses] }
   })
   const notes = sortRiskNotes(plan.notes).map(({ risk, ...note }) =>
@@ -53,7 +52,7 @@ export function applyConsent<P extends WithRisks>(plan: P, flags: ConsentFlags, 
 }
 
 /** After `applyConsent`, these are the risks that nobody has accepted. */
-export const listOpenRisks = ({ notes }: Pick<Plan, 'notes'>): readonly RiskNote[] =>
+const listOpenRisks = ({ notes }: Pick<Plan, 'notes'>): readonly RiskNote[] =>
   notes.filter((note): note is RiskNote => note.risk !== undefined)
 
 export const listMissingAcceptances = (plan: Pick<Plan, 'notes'>): readonly string[] => [
@@ -91,17 +90,14 @@ function sortRiskNotes(notes: readonly PlanNote[]): readonly PlanNote[] {
   const getSubject = ({ risk: { extent } }: RiskNote) => (typeof extent === 'object' && extent[0]) || '~'
   const kinds = Map.groupBy(listOpenRisks({ notes }), ({ risk }) => getRiskKind(risk.name))
   const sorted = [...kinds].flatMap(([kind, group]) =>
-    kind === appOutageRisk ? group.toSorted((a, b) => compareNamesNaturally(getSubject(a), getSubject(b))) : group,
+    kind === appOutageRisk ? sortNaturally(group, getSubject) : group,
   )
   return notes.map(note => (note.risk && sorted.shift()) || note)
 }
 
 function notAcceptedError(plan: WithRisks, flags: ConsentFlags): DcosctlError {
   const names = listMissingAcceptances(plan)
-  const lines = listOpenRisks(plan).flatMap(({ text, items }) =>
-    items ? [`${text}:`, ...items.toSorted(compareNamesNaturally).map(item => `- ${item}`)] : text,
-  )
-  const refusal = refusedError(lines, ...listWaysOn(plan, hasReason(flags)))
+  const refusal = refusedError(listOpenRisks(plan).flatMap(formatListNote), ...listWaysOn(plan, hasReason(flags)))
   // No prompt, and no command that is ready to paste, leads to the loss of a volume.
   if (names.includes(loseVolumesRisk)) return refusal
   return refusal.withMissingFlags(...names.map(value => ({ name: 'accept', value })))

@@ -1,5 +1,6 @@
 // The notes of a plan: what each says, and where it is shown.
 
+import { sortNaturally } from '../base/text/format.ts'
 import {
   CommandSuggestion,
   fromSuggestionValue,
@@ -9,11 +10,19 @@ import {
   toSuggestionValue,
 } from '../base/text/suggestion.ts'
 import { type Extent, type Loss, toLoss } from './losses.ts'
-import type { NotedRisk } from './risks.ts'
 
 /** The rows of a summary that notes can fill, in their order. */
 export const noteTopics = ['loss', 'change', 'stop', 'way-back'] as const
 export type NoteTopic = (typeof noteTopics)[number]
+
+/** What a note carries of a `Risk` until that is accepted. */
+export interface NotedRisk {
+  readonly name: string
+  readonly extent: Extent
+  readonly scope?: string
+  readonly alsoCoveredBy?: readonly string[]
+  readonly ways?: readonly SuggestionValue[]
+}
 
 export interface PlanNote extends SuggestionValue {
   /** Its row in the summary. Without one, it stands below the stages. */
@@ -39,6 +48,10 @@ const toPlanNote = (note: Note): PlanNote =>
 export const toPlanNotes = (notes: readonly Note[]): readonly PlanNote[] => notes.map(toPlanNote)
 
 export const getNoteText = (note: Note): string => toStoredSuggestion(fromSuggestionValue(toPlanNote(note)))
+
+/** Returns the lines of a note, with its list sorted. */
+export const formatListNote = ({ text, items }: PlanNote): readonly string[] =>
+  items ? [`${text}:`, ...sortNaturally(items).map(item => `- ${item}`)] : [text]
 
 export const lossNote = (text: string, losses: readonly Loss[]): KeyNote => ({ topic: 'loss', text, losses })
 /** For a loss that follows from the plan's steps, and for what clients write to ZooKeeper, which grows all the time. */

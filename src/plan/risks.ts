@@ -1,6 +1,6 @@
 // A risk that the operator accepts by name, and what the plan keeps of it.
 
-import { type Suggestion, type SuggestionValue, toSuggestionValue } from '../base/text/suggestion.ts'
+import { type Suggestion, toSuggestionValue } from '../base/text/suggestion.ts'
 import { type Extent, toLoss } from './losses.ts'
 import type { KeyNote } from './notes.ts'
 import type { Acceptance, AcceptedRisk } from './types.ts'
@@ -20,11 +20,6 @@ export interface Risk {
   readonly alsoCoveredBy?: readonly string[]
   /** What the operator can do instead of accepting it. */
   readonly ways?: readonly Suggestion[]
-}
-
-/** What a note carries until its risk is accepted. */
-export interface NotedRisk extends Pick<Risk, 'name' | 'extent' | 'scope' | 'alsoCoveredBy'> {
-  readonly ways?: readonly SuggestionValue[]
 }
 
 export const appOutageRisk = 'app-outage'

@@ -3,8 +3,7 @@
 import { z } from 'zod'
 import { lossSchema } from './losses.ts'
 import { migratePlan } from './migrate/plan.ts'
-import { noteTopics, type PlanNote } from './notes.ts'
-import type { NotedRisk } from './risks.ts'
+import { type NotedRisk, noteTopics, type PlanNote } from './notes.ts'
 import { storedRunbookNameSchema } from './runbooks.ts'
 import {
   type ActionData,

@@ -124,7 +124,17 @@ const pureText = [
 /** Modules that work without the rest: what each may import beside itself. */
 const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
   ['src/formats/', ['src/base/shell/', 'node:', 'zod', 'tar-stream', 'croner', 'yaml']],
-  ['src/plan/', ['zod', 'src/base/line-breaks.ts', 'src/base/same-json.ts', ...pureText]],
+  [
+    'src/plan/',
+    [
+      'zod',
+      'src/base/errors.ts',
+      'src/base/line-breaks.ts',
+      'src/base/risk-names.ts',
+      'src/base/same-json.ts',
+      ...pureText,
+    ],
+  ],
   ['runbooks/', ['src/plan/', ...pureText]],
   [
     'src/engine/',

@@ -1,5 +1,5 @@
 // Reads the notes of a plan by where they are shown.
-import { getNoteText, type PlanNote } from '../../src/plan/notes.ts'
+import { formatListNote, getNoteText, type PlanNote } from '../../src/plan/notes.ts'
 
 type WithNotes = { readonly notes: readonly PlanNote[] }
 
@@ -11,6 +11,6 @@ export const summaryNotes = ({ notes }: WithNotes): readonly PlanNote[] =>
   notes.filter(({ topic, items }) => topic && !items).map(({ report: _, ...note }) => note)
 
 export const reportTexts = ({ notes }: WithNotes): readonly string[] =>
-  notes.filter(({ report }) => report).map(getNoteText)
+  notes.filter(({ report }) => report).flatMap(note => (note.items ? formatListNote(note) : getNoteText(note)))
 
 export const firstList = ({ notes }: WithNotes): PlanNote | undefined => notes.find(({ items }) => items)

@@ -11,6 +11,10 @@ export const formatCount = (count: number, noun: string): string => `${count} ${
 export const formatFullList = (items: readonly string[]): string =>
   items.length > 1 ? `${items.slice(0, -1).join(', ')} and ${items.at(-1)}` : items.join('')
 
+/** Sorts so that a2 stands before a10. */
+export const sortNaturally = <T>(items: readonly T[], getName: (item: T) => string = String): readonly T[] =>
+  items.toSorted((a, b) => getName(a).localeCompare(getName(b), 'en', { numeric: true }))
+
 export function formatBytes(byteCount: number): string {
   if (byteCount < 1024) return `${byteCount} B`
   const unitLabels = ['KiB', 'MiB', 'GiB', 'TiB']

@@ -2,6 +2,7 @@
 // volume that it does not know, when Mesos next offers it (mesosphere/marathon OfferMatcherReconciler;
 // mesosphere/dcos-commons DefaultScheduler.getUnexpectedResources).
 
+import { suggest } from '../../base/text/suggestion.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { RestoredZnodes, SchedulerZnode } from '../../plan/volumes.ts'
@@ -220,3 +221,5 @@ export function findVolumesAtRisk(
 
 export const formatVolume = ({ service, node, folder }: Pick<UnknownVolume, 'service' | 'node' | 'folder'>): string =>
   `${service} on ${node}: ${folder}`
+
+export const copyVolumesFirst = suggest`to save the data first, stop the service, and copy each folder on its agent:  dcosctl node exec AGENT --sudo -- cp -a FOLDER /SAFE/PLACE`

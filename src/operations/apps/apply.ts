@@ -8,8 +8,6 @@ import {
 } from '../../../runbooks/deploy-blue-green.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { requireAccepted } from '../../cli/require-accepted.ts'
-import { whoami } from '../../cli/whoami.ts'
 import { type AppOrPod, addOwnAndInheritedDependencies } from '../../clients/marathon/apps-in-groups.ts'
 import { isTemporaryApp } from '../../clients/marathon/blue-green-labels.ts'
 import { isWithinGroup, toAbsoluteAppId } from '../../clients/marathon/ids.ts'
@@ -18,7 +16,8 @@ import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { addReportNote } from '../../plan/notes.ts'
+import { addNotes, alsoInReport } from '../../plan/notes.ts'
+import { riskNote } from '../../plan/risks.ts'
 import { describeEmptyFiles, fetchLiveMarathonState, readAppFiles } from './app-sources.ts'
 import { compareApps, planGroupChanges, predictMarathonRejections } from './deploy/compare.ts'
 import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/side-by-side.ts'
@@ -76,8 +75,7 @@ export async function planAppsApply(
   const comparedApps = compareApps(desiredApps, affectedApps, settings)
   const mode = group === undefined ? 'overwrite' : 'mirror'
   const deletedIds = comparedApps.flatMap(({ id, status }) => (status === 'surplus' ? id : []))
-  const acceptances = accept.map(what => ({ what, by: whoami().user, reason }))
-  const risks = group === undefined ? [] : requireAccepted(findPruneRisks(desiredState, group, deletedIds), acceptances)
+  const risks = group === undefined ? [] : findPruneRisks(desiredState, group, deletedIds)
   const rejections = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparedApps, mode), liveApps, settings)
   const replacedApps = strategy === 'rolling' ? [] : comparedApps.filter(isReplaced)
   const { deployingIds, warning } = await inspectUnchangedApps(ctx, comparedApps)
@@ -97,7 +95,7 @@ export async function planAppsApply(
     groups: groupChanges,
     rollsBackOnTimeout: true,
     deployingIds,
-    risks,
+    risks: [],
     timeouts: getGateTimeouts(ctx.file),
     remarks: [
       ...rejections,
@@ -113,7 +111,11 @@ export async function planAppsApply(
     isUnknownGroup && `Warning: neither Marathon nor a file has the group ${group}, so --prune deletes nothing.`,
     warning ?? false,
   )
-  return withVolumesOfDeletedApps(ctx, warnings.reduce(addReportNote, plan), liveApps)
+  return withVolumesOfDeletedApps(
+    ctx,
+    addNotes(plan, [...risks.map(riskNote), ...warnings.map(alsoInReport)]),
+    liveApps,
+  )
 }
 
 const rollbackNote =

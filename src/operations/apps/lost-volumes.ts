@@ -8,15 +8,17 @@ import { hasPersistentVolumes } from '../../clients/marathon/rules/volumes.ts'
 import { fetchReservations, getPersistentVolumeId, getReservationLabel } from '../../clients/mesos/reservations.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getAppOfVolume } from '../../cluster/dcos/scheduler-znodes.ts'
-import { formatVolume, type UnknownVolume } from '../../cluster/dcos/volumes.ts'
+import { copyVolumesFirst, formatVolume, type UnknownVolume } from '../../cluster/dcos/volumes.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchVolumes, readLiveSchedulerZnodes, withWholeFolders } from '../../cluster/discovery/volumes.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { toLoss, volumesLoss } from '../../plan/losses.ts'
-import { addNotes, alsoInReport, lossNote, uncomparedLossNote, wayBackNote } from '../../plan/notes.ts'
+import { addNotes, alsoInReport, listNote, wayBackNote } from '../../plan/notes.ts'
+import { type Risk, riskNote } from '../../plan/risks.ts'
 import { listActions, type NodeName } from '../../plan/types.ts'
 import { toSingleLine } from '../../plan/values.ts'
+import { loseVolumesRisk } from '../../plan/volumes.ts'
 
 interface Listing {
   readonly volumes: readonly Pick<UnknownVolume, 'id' | 'service' | 'node' | 'folder'>[]
@@ -25,13 +27,12 @@ interface Listing {
 }
 
 /** @param heading states a rule, since the report repeats it also for a run that has not come that far */
-async function addListing(plan: DcosPlan, heading: string, owners: string, listing: Promise<Listing>) {
+async function describeLoss(heading: string, owners: string, listing: Promise<Listing>): Promise<Risk | undefined> {
   const { volumes, gap } = await listing.catch((error): Listing => ({ volumes: [], gap: errorMessage(error) }))
-  const lines = volumes.map(volume => `- ${formatVolume(volume)}`).toSorted()
-  if (gap !== undefined) lines.push(toSingleLine(`- Those of ${owners} could not all be listed: ${gap}`))
-  if (lines.length === 0) return plan
-  const loss = toLoss(volumesLoss, gap === undefined ? volumes.map(({ id }) => id) : 'unknown')
-  return addNotes(plan, [lossNote(heading, [loss]), ...lines.map(uncomparedLossNote)].map(alsoInReport))
+  const items = volumes.map(formatVolume).toSorted()
+  if (gap !== undefined) items.push(toSingleLine(`Those of ${owners} could not all be listed: ${gap}`))
+  const extent = gap === undefined ? volumes.map(({ id }) => id) : 'unknown'
+  return items.length > 0 ? { name: loseVolumesRisk, description: heading, items, extent } : undefined
 }
 
 /** @param deletedIds by default those that the plan's steps remove */
@@ -47,9 +48,13 @@ export async function withVolumesOfDeletedApps(
     )
     .map(({ id }) => id)
   if (ids.length === 0) return plan
-  const heading = 'Deleting an app destroys its persistent volumes, with their data:'
-  const noted = await addListing(plan, heading, formatShortList(ids), listVolumesOfApps(ctx, ids))
-  return noted === plan ? plan : addNotes(noted, [wayBackNote('None for the volumes: no backup has their data.')])
+  const heading = 'Deleting an app destroys its persistent volumes, with their data'
+  const risk = await describeLoss(heading, formatShortList(ids), listVolumesOfApps(ctx, ids))
+  if (!risk) return plan
+  return addNotes(plan, [
+    alsoInReport(riskNote({ ...risk, ways: [copyVolumesFirst] })),
+    wayBackNote('None for the volumes: no backup has their data.'),
+  ])
 }
 
 async function listVolumesOfApps(ctx: ClusterContext, ids: readonly string[]): Promise<Listing> {
@@ -65,10 +70,17 @@ async function listVolumesOfApps(ctx: ClusterContext, ids: readonly string[]): P
 }
 
 /** @param ids the ids of `node` that never come back */
-export function withVolumesOfAgent(ctx: ClusterContext, plan: DcosPlan, node: NodeName, ids: readonly string[]) {
+export async function withVolumesOfAgent(ctx: ClusterContext, plan: DcosPlan, node: NodeName, ids: readonly string[]) {
   const keepsDisk = listActions(plan).some(action => action.do === 'mark-agent-gone' && action.mayReturn)
-  const heading = `Forgetting an agent gives up its persistent volumes${keepsDisk ? ', whose files stay on its disk' : ''}. Their apps start again with EMPTY ones:`
-  return addListing(plan, heading, node, listVolumesOfAgent(ctx, node, ids))
+  const heading = `Forgetting an agent gives up its persistent volumes${keepsDisk ? ', whose files stay on its disk' : ''}. Their apps start again with EMPTY ones`
+  const risk = await describeLoss(heading, node, listVolumesOfAgent(ctx, node, ids))
+  if (!risk) return plan
+  // Giving them up is the very job of `agent forget`.
+  const note =
+    plan.runbook === 'forget-agent'
+      ? { ...listNote('loss', heading, risk.items ?? []), losses: [toLoss(volumesLoss, risk.extent)] }
+      : riskNote(risk)
+  return addNotes(plan, [alsoInReport(note)])
 }
 
 /** Lists those of all frameworks. They are named by their ids, since the agent can't say where its folders are. */

@@ -1,6 +1,6 @@
 // Finds the signs that `--prune` would delete an app whose file was only passed over.
 
-import { formatShortList } from '../../base/text/format.ts'
+import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import type { Risk } from '../../plan/risks.ts'
 import { type AppFiles, describeEmptyFiles } from './app-sources.ts'
@@ -15,7 +15,7 @@ export function findPruneRisks(files: AppFiles, group: string, deletedIds: reado
   const toRisk = (name: string, extent: readonly string[], ...signs: readonly string[]): Risk => ({
     name,
     extent,
-    description: `${signs.join(' ')} --prune would delete ${formatShortList(deletedIds)}.`,
+    description: `${signs.join(' ')} --prune would delete ${formatFullList(deletedIds)}.`,
   })
   const skipped = [...files.emptyFiles, ...files.otherFiles]
   const hasFile = files.apps.length > 0 && [...files.apps, ...files.groups].some(({ id }) => isWithinGroup(id, group))

@@ -23,9 +23,7 @@ import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import { discoverRolloutSettings } from '../../cluster/discovery/rollout-settings.ts'
 import { fetchVolumes } from '../../cluster/discovery/volumes.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { isOnlyShown, type PlanFlags } from '../../plan/expected-plan.ts'
 import { fetchLiveApps } from '../apps/app-sources.ts'
-import { type RestoreFlags, toAcceptances } from '../restore/plan-restore.ts'
 import { addVolumeNotes, decideKeptVolumes } from '../restore/volumes/decide.ts'
 import { findKeptVolumes } from '../restore/volumes/survey.ts'
 import { resolveNodeSelection } from './choose-nodes.ts'
@@ -105,11 +103,7 @@ export async function discoverDrainOptions(
  * Returns the plan for `node activate`.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planNodeActivate(
-  ctx: ClusterContext,
-  agentNames: readonly string[],
-  flags: Pick<RestoreFlags, 'accept' | 'reason'> & PlanFlags = {},
-): Promise<DcosPlan> {
+export async function planNodeActivate(ctx: ClusterContext, agentNames: readonly string[]): Promise<DcosPlan> {
   const { chosenAgents } = await selectDrainableAgents(ctx, agentNames)
   const drainingAgent = chosenAgents.find(({ standing }) => standing === 'draining')
   if (drainingAgent)
@@ -125,8 +119,7 @@ export async function planNodeActivate(
   const held = volumes.filter(
     ({ agentId, isDeactivated }) => isDeactivated && chosenAgents.some(({ id }) => id === agentId),
   )
-  const choice = { accepted: toAcceptances(flags), isOnlyShown: isOnlyShown(flags) }
-  const keptVolumes = decideKeptVolumes(ctx, await findKeptVolumes(ctx, held), choice)
+  const keptVolumes = decideKeptVolumes(await findKeptVolumes(ctx, held))
   const plan = buildActivateAgentsPlan({
     agentsWithoutSsh: noSshNamesPerAgent.flat(),
     cluster: ctx.file.cluster,

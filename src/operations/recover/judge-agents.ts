@@ -1,7 +1,7 @@
 // Compares the agents and their tasks with the data that a recovery puts back. Pure.
 
 import { refusedError } from '../../base/errors.ts'
-import { formatCount, formatShortList } from '../../base/text/format.ts'
+import { formatCount, formatFullList, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import { isOlderMesosVersion } from '../../clients/mesos/master.ts'
@@ -123,7 +123,7 @@ export function judgeTasks(
   const unqueriedAgentNames = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
   const nameService = (task: AgentTask) =>
     (isOfMarathon(task) && parseMarathonTaskId(task.id)?.app) || task.framework.name
-  const servicesText = formatShortList([...new Set(unrecordedTasks.map(nameService))].toSorted())
+  const servicesText = formatFullList([...new Set(unrecordedTasks.map(nameService))].toSorted())
   const newerTaskRisks = omitFalse<Risk>(
     unrecordedTasks.length > 0 && {
       name: endNewerTasksRisk,

@@ -17,7 +17,7 @@ import { askAgentsForVolumes, withWholeFolders } from '../../cluster/discovery/v
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
-import { type Risk, riskNote } from '../../plan/risks.ts'
+import { matchAcceptances, type Risk, riskNote } from '../../plan/risks.ts'
 import { type Acceptance, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { askAndAssessApplications } from '../restore/applications/ask-servers.ts'
@@ -25,7 +25,6 @@ import { addApplicationNotes } from '../restore/applications/assess.ts'
 import { type ApplicationChoices, loadApplicationOptions } from '../restore/applications/options.ts'
 import { calicoForgetsAddressesNote } from '../restore/etcd/plan-etcd.ts'
 import { iamAnswersCheck } from '../restore/iam/gates.ts'
-import { bothOrRefuseOnce } from '../restore/risks.ts'
 import { addVolumeNotes, decideVolumes } from '../restore/volumes/decide.ts'
 import type { AssessedVolumes } from '../restore/volumes/survey.ts'
 import { endNewerTasksRisk, getClusterIdRisk, loseNewerDataRisk } from './acceptances.ts'
@@ -54,9 +53,15 @@ export interface RecoveryRequest extends BackupAccess {
   /** The addresses that `--new-address` takes out of the cluster file. */
   readonly oldAddresses?: readonly string[] | undefined
   readonly applicationChoices?: ApplicationChoices
-  readonly isOnlyShown?: boolean
   /** `allowAcceptedMachines` must have been called with them. */
   readonly accepted: readonly Acceptance[]
+}
+
+const unknownAgentsRisk: Risk = {
+  name: endNewerTasksRisk,
+  description: '',
+  extent: 'unknown',
+  scope: 'on agents that are not known',
 }
 
 /**
@@ -66,7 +71,7 @@ export interface RecoveryRequest extends BackupAccess {
 export async function planRecovery(
   ctx: ClusterContext,
   manifest: Manifest,
-  { scriptUrl, oldAddresses: replaced = [], accepted, applicationChoices, isOnlyShown, ...access }: RecoveryRequest,
+  { scriptUrl, oldAddresses: replaced = [], accepted, applicationChoices, ...access }: RecoveryRequest,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
   await requireAllMasters(ctx, accepted)
@@ -134,49 +139,33 @@ export async function planRecovery(
   // This also counts for agents that the plan can't know of.
   const mayEndTasks = isAccepted(accepted, endNewerTasksRisk)
   const clusterIdFindings = listOtherClusterIds(masters, agents, cluster.id)
-  const risks: readonly Risk[] = [
-    ...listIdentityRisks(clusterIdFindings.masters, cluster.id),
-    ...clusterIdFindings.ofAgents,
-    ...ipChange.risks,
-    ...dataLossRisks,
-    ...taskVerdict.risks,
-    ...(mayEndTasks
-      ? [
-          {
-            name: endNewerTasksRisk,
-            description: '',
-            extent: 'unknown' as const,
-            scope: 'on agents that are not known',
-          },
-        ]
-      : []),
+  const acceptances = [
+    ...requireAccepted(listIdentityRisks(clusterIdFindings.masters, cluster.id), accepted),
+    ...matchAcceptances([unknownAgentsRisk], accepted),
   ]
   const atRisk = await assessVolumesOfAgents(ctx, agents, recoveredZk, recoveredLogs, version)
-  const [[acceptances, volumes], appAssessment] = await bothOrRefuseOnce(
-    () =>
-      bothOrRefuseOnce(
-        async () => requireAccepted(risks, accepted),
-        async () => decideVolumes(ctx, atRisk, { keeps: applicationChoices?.keepVolumes, accepted, isOnlyShown }),
-      ),
-    // The survivors' ZooKeeper takes no application back in time.
-    async () =>
-      dataSources.zookeeper.origin === 'backup'
-        ? askAndAssessApplications(
-            ctx,
-            { backup: backup.applications, liveTrees: [], root: '/', mode: 'whole' },
-            { ...(await loadApplicationOptions(ctx, manifest.started, applicationChoices)), knowsAgents: true },
-            accepted,
-          )
-        : undefined,
-  )
+  const volumes = decideVolumes(atRisk, applicationChoices?.keepVolumes)
+  // The survivors' ZooKeeper takes no application back in time.
+  const appAssessment =
+    dataSources.zookeeper.origin === 'backup'
+      ? await askAndAssessApplications(
+          ctx,
+          { backup: backup.applications, liveTrees: [], root: '/', mode: 'whole' },
+          { ...(await loadApplicationOptions(ctx, manifest.started, applicationChoices)), knowsAgents: true },
+          accepted,
+        )
+      : undefined
 
-  const acceptsOtherId = acceptances.some(({ what }) => what.startsWith(getClusterIdRisk('')))
+  const acceptsOtherId =
+    clusterIdFindings.ofAgents.length > 0 || acceptances.some(({ what }) => what.startsWith(getClusterIdRisk('')))
+  const asChange = (risk: Risk) => ({ ...riskNote(risk), topic: 'change' }) as const
   const plan = buildRecoveryPlan({
     cluster,
     title: `Recover ${cluster.name} from ${manifest.backup}`,
     summaryNotes: [
       ...describeDataSources(facts, dataSources, keepsIam),
-      ...ipChange.risks.map(risk => (risk.name === taskLossRisk ? riskNote(risk) : risk.description)),
+      ...ipChange.risks.map(risk => (risk.name === taskLossRisk ? riskNote(risk) : asChange(risk))),
+      ...clusterIdFindings.ofAgents.map(asChange),
       ...dataLossRisks.map(riskNote),
       ...taskVerdict.summaryNotes,
     ],

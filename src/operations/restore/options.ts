@@ -39,8 +39,6 @@ export interface RestoreOptions {
   /** All that the operator has accepted. */
   readonly acceptedRisks?: readonly Acceptance[]
   readonly forApplications?: ApplicationChoices
-  /** True if the plan is neither run nor saved. */
-  readonly isOnlyShown?: boolean | undefined
 }
 
 /** Parses `--only` into the part of a backup to restore. @throws DcosctlError USAGE for an unknown value */

@@ -12,7 +12,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import { getContextForOtherCluster, getContextForStore, listCopyStoreNames } from '../../cluster/context/stores.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { isOnlyShown, type PlanFlags } from '../../plan/expected-plan.ts'
+import type { PlanFlags } from '../../plan/expected-plan.ts'
 import { formatManualRebuild } from '../../plan/facts/member-comparison.ts'
 import { addNotes, addNotesFirst, onlyInReport, wayBackNote } from '../../plan/notes.ts'
 import { withExtent } from '../../plan/risks.ts'
@@ -111,7 +111,6 @@ export async function planRestore(
       ...toApplicationChoices(flags),
     },
     toAcceptances(flags),
-    flags,
   )
 }
 
@@ -131,7 +130,6 @@ export async function planRestoreFromRequest(
   baseCtx: ClusterContext,
   from: RestoreRequest,
   acceptedRisks: readonly Acceptance[],
-  planFlags: PlanFlags = {},
 ): Promise<DcosPlan> {
   const ctx = getContextForStore(baseCtx, from.store)
   const scope = parseOnlyFlag(from.only)
@@ -153,7 +151,6 @@ export async function planRestoreFromRequest(
     node: rebuildNode,
     identity: from.identity ?? undefined,
     otherCluster,
-    isOnlyShown: isOnlyShown(planFlags),
     // Unless a planner finds out more.
     accepted: acceptedRisks.map(acceptance => withExtent(acceptance, { extent: 'unknown' })),
   }

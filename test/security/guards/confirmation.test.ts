@@ -1,11 +1,14 @@
 // Between a plan and its run stand your confirmation and the lock. Each run leaves a journal, which shows what began.
+
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Config } from '@oclif/core'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { BaseCommand } from '../../../src/cli/base-command.ts'
 import { NodeUnreachableError } from '../../../src/clients/ssh/errors.ts'
 import { withDifferentEnsembleWarning } from '../../../src/operations/restore/other-members.ts'
+import { type PlanNote, stopNote } from '../../../src/plan/notes.ts'
+import { riskNote } from '../../../src/plan/risks.ts'
 import type { RequiredLockKind } from '../../../src/plan/types.ts'
 import { confirmPlan } from '../../../src/runs/confirm-plan.ts'
 import { type PlanRunFlags, showOrRunPlan } from '../../../src/runs/plan-and-run.ts'
@@ -30,11 +33,16 @@ const countJournals = (): number =>
   readdirSync(stateHome, { recursive: true, encoding: 'utf8' }).filter(path => path.endsWith('journal.jsonl')).length
 
 /** No master answers, so no lock can be taken. */
-function start(flags: Partial<PlanRunFlags>, lock: RequiredLockKind = 'none') {
+function start(flags: Partial<PlanRunFlags>, lock: RequiredLockKind = 'none', notes: readonly PlanNote[] = []) {
   const { ctx } = fakeContext({ agents: 0 })
   ctx.hosts.host = name => Promise.reject(new NodeUnreachableError(name, { what: `${name} can't be reached` }))
   const command = new SilentCommand([], new Config({ root: stateHome }))
-  return showOrRunPlan(command, ctx, planFor(ctx, { lock, onFailure: 'pause' }), { plan: false, quiet: true, ...flags })
+  return showOrRunPlan(
+    command,
+    ctx,
+    { ...planFor(ctx, { lock, onFailure: 'pause' }), notes },
+    { plan: false, quiet: true, ...flags },
+  )
 }
 
 test("a run starts once --confirm has the cluster's name", async () => {
@@ -50,6 +58,22 @@ test.each([
   await expect(start({ confirm })).rejects.toMatchObject({ code: 'REFUSED', message: expect.stringContaining(message) })
 
   expect(countJournals()).toBe(0)
+})
+
+test("no run starts before its plan's risks are accepted, and --confirm says what is lost and what stops", async () => {
+  const notes = [riskNote({ name: 'app-outage:/db', description: '/db goes down.', extent: 1 }), stopNote('a1 stops.')]
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  onTestFinished(() => stderr.mockRestore())
+
+  await expect(start({ confirm: 'orchard' }, 'none', notes)).rejects.toThrow('/db goes down.')
+  expect(await start({ plan: true }, 'none', notes)).toMatchObject({
+    notes: [{ risk: { name: 'app-outage:/db' } }, {}],
+  })
+  expect(countJournals()).toBe(0)
+
+  await start({ confirm: 'orchard', accept: ['app-outage:/db'], reason: 'kernel' }, 'none', notes)
+  expect(countJournals()).toBe(1)
+  expect(stderr.mock.calls.join()).toContain('Lost      /db goes down.\nStops     a1 stops.')
 })
 
 test('no run starts if the plan differs from the expected one, and the file supplies nothing', async () => {

@@ -38,7 +38,9 @@ describe('help', async () => {
   test('breaks no value of a flag', () => {
     const upgrade = texts.find(({ name }) => name === 'dcosctl upgrade')?.text
 
-    expect(upgrade?.replaceAll(/\s+/g, ' ')).toContain('known-bug, single-master-outage, outage, task-loss,')
+    expect(upgrade?.replaceAll(/\s+/g, ' ')).toContain(
+      'known-bug, single-master-outage, outage, app-outage, app-outage:NAME,',
+    )
     expect(wholeHelp(texts)).not.toContain('<options:')
   })
 

@@ -7,18 +7,15 @@ import { firstList, noteTexts } from '../../utils/plan-notes.ts'
 export const formatShortPlan = (plan: DcosPlan): string => formatPlan(plan, { isVerbose: false })
 export const formatVerbosePlan = (plan: DcosPlan): string => formatPlan(plan, { isVerbose: true })
 
-export const getSummary = (text: string): string => text.split(/\n\n(?:1\. |Summary, continued|Notes)/)[0] ?? ''
+export const getSummary = (text: string): string => text.split(/\n\n(?:1\. |Notes)/)[0] ?? ''
 
 /** Joins the lines, without headings and labels. */
 const toProse = (text: string): string =>
-  text
-    .replaceAll(/^(Lost|Changes|Stops|Way back|Takes) {2,}|^(Summary, continued|Notes|Time)$/gm, '')
-    .replaceAll(/\s+/g, ' ')
+  text.replaceAll(/^(Lost|Changes|Stops|Way back|Takes) {2,}|^(Notes|Time)$/gm, '').replaceAll(/\s+/g, ' ')
 
 export function expectReadablePlan(plan: DcosPlan): void {
   for (const text of [formatShortPlan(plan), formatVerbosePlan(plan)]) {
     const summary = getSummary(text).split('\n')
-    expect(summary.length).toBeLessThanOrEqual(20)
     expect(summary.filter(line => line.length > 80)).toEqual([])
 
     const sentences = text

@@ -132,7 +132,7 @@ test('what an action will do is said: the script and its digest; the store, its 
 describe('the summary', () => {
   const restoreWith = (notes: readonly Note[]) => planOf([], { runbook: 'restore', notes: toPlanNotes(notes) })
 
-  test('of a very long plan has every row in 20 lines, losses first, and continues below', () => {
+  test('of a very long plan is one block with every row once, losses first', () => {
     const notes = [wayBackNote, stopNote, changeNote, uncomparedLossNote].flatMap((mark, row) =>
       Array.from({ length: 50 }, (_, index) => mark(`Item ${row}-${index} is ${'very '.repeat(20)}long.`)),
     )
@@ -140,27 +140,34 @@ describe('the summary', () => {
 
     expectReadablePlan(plan)
     expect(getSummary(formatShortPlan(plan))).toMatch(/\n\nLost .*\nChanges .*\nStops .*\nWay back /s)
+    expect(formatShortPlan(plan).match(/^(Lost|Changes|Stops|Way back) /gm)).toHaveLength(4)
   })
 
   test('loses no word of a note that is longer than a screen', () => {
     const text = formatShortPlan(restoreWith([uncomparedLossNote('word '.repeat(500)), stopNote('All stops.')]))
 
-    expect(getSummary(text).split('\n')).toHaveLength(20)
     expect(getSummary(text)).toContain('All stops.')
     expect(text.match(/word/g)).toHaveLength(500)
+  })
+
+  test('sorts what is lost', () => {
+    expect(formatShortPlan(restoreWith([listNote('loss', 'Apps', ['/web', '/db10', '/db9'])]))).toMatch(
+      /- \/db9\n +- \/db10\n +- \/web\n/,
+    )
   })
 
   test('has no row about which nothing is known', () => {
     expect(getSummary(formatShortPlan(restoreWith(['A remark.'])))).toBe('Upgrade orchard\nCluster orchard, id aa11')
   })
 
-  test('shrinks to the losses and the servers where the plan is not printed', () => {
+  test('shrinks to the losses, the stops and the servers where the plan is not printed', () => {
     const plan = restoreWith([stopNote('All stops.'), uncomparedLossNote('Two tasks end.'), 'A remark.'])
 
     expect(formatPlanWarnings({ ...plan, notes: [...plan.notes, listNote('change', 'Servers', ['zk1'])] })).toEqual([
       'Lost      Two tasks end.',
       'Changes   Servers:',
       '          - zk1',
+      'Stops     All stops.',
     ])
   })
 })

@@ -1,8 +1,9 @@
 // One refusal for all the flags that a plan lacks.
+
 import { expect, test } from 'vitest'
 import { type DcosctlError, refusedError, toAcceptFlag, usageError } from '../../../src/base/errors.ts'
-import { bothOrRefuseOnce } from '../../../src/operations/restore/risks.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
+import { riskNote } from '../../../src/plan/risks.ts'
 import { planOrRefuseOnce } from '../../../src/runs/refuse-once.ts'
 
 const consequence = (risk: string) => refusedError(`Mind the ${risk}.`).withMissingFlags(toAcceptFlag(risk))
@@ -13,7 +14,7 @@ const plan = (refusals: readonly DcosctlError[], isOnlyShown = true) =>
   planOrRefuseOnce('lab', { plan: isOnlyShown, accept: [] as readonly string[] }, async ({ accept }) => {
     const refusal = refusals.find(({ missingFlags }) => !accept.includes(missingFlags[0]?.value ?? ''))
     if (refusal) throw refusal
-    return {} as DcosPlan
+    return { notes: [], accepted: [] } as unknown as DcosPlan
   })
 
 test('names each risk and the confirmation, and never returns the plan that assumed them', async () => {
@@ -43,11 +44,14 @@ test('ends with a planner that takes no notice of the acceptance', async () => {
   await expect(refusal).rejects.toMatchObject({ message: 'Mind the outage.', missingFlags: [{ value: 'outage' }] })
 })
 
-test('joins the refusals of two checks', async () => {
-  const refusal = bothOrRefuseOnce(
-    () => Promise.reject(unsigned),
-    () => Promise.reject(consequence('outage')),
-  )
+test("joins a planner's refusal with the risks that its plan has", async () => {
+  const notes = [riskNote({ name: 'task-loss', description: 'A task ends.', extent: 1 })]
+  const refusal = planOrRefuseOnce('lab', { plan: false, accept: [] as readonly string[] }, async ({ accept }) => {
+    if (!accept.includes('outage')) throw consequence('outage')
+    return { notes, accepted: [] } as unknown as DcosPlan
+  })
 
-  await expect(refusal).rejects.toMatchObject({ missingFlags: [{ value: 'unsigned' }, { value: 'outage' }] })
+  await expect(refusal).rejects.toMatchObject({
+    missingFlags: [{ value: 'outage' }, { value: 'task-loss' }, { name: 'confirm' }],
+  })
 })

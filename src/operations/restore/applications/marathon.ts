@@ -2,17 +2,16 @@
 // them only when it becomes the leader.
 
 import { formatCount } from '../../../base/text/format.ts'
-import { suggest } from '../../../base/text/suggestion.ts'
 import { parseMarathonTaskId } from '../../../clients/marathon/task-id.ts'
 import { listJsonTexts } from '../../../cluster/dcos/scheduler-znodes.ts'
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { restartedTasksLoss, toLoss } from '../../../plan/losses.ts'
 import { lossNote, type Note, stopNote } from '../../../plan/notes.ts'
-import { riskNote } from '../../../plan/risks.ts'
+import { type Risk, riskNote } from '../../../plan/risks.ts'
 import { appIdSchema } from '../../../plan/values.ts'
 import { loseVolumesRisk } from '../../../plan/volumes.ts'
-import type { Application, ApplicationRisk, ApplicationZnodes, RestoredInstallation } from './application.ts'
+import type { Application, ApplicationZnodes, RestoredInstallation } from './application.ts'
 import {
   formatNamesForNote,
   formatStopFirstNote,
@@ -38,7 +37,7 @@ export const marathonApplication: Application = {
     installations.map(installation => {
       const risks = knowsAgents ? [] : findVolumeRisk(installation)
       const notes = installation.mode === 'whole' ? describeInstances(installation) : [askToStop(installation)]
-      return { risks, notes: [...risks.map(riskNote), ...notes] }
+      return { notes: [...risks.map(riskNote), ...notes] }
     }),
 }
 
@@ -107,17 +106,14 @@ function describeInstances({ backup: backupZnodes, live: liveZnodes }: RestoredI
 }
 
 /** Without Mesos to ask, the live instances are all that shows the volumes. A restored root group lacks newer apps. */
-function findVolumeRisk(installation: RestoredInstallation): readonly ApplicationRisk[] {
+function findVolumeRisk(installation: RestoredInstallation): readonly Risk[] {
   const backupApps = new Set(readInstances(installation.backup).map(({ app }) => app))
   const losesApps = installation.mode !== 'merge' && installation.covers('state/group/2/root')
   const lost = readInstances(installation.live)
     .filter(({ path, app }) => !getRestoredZnode(installation, path)?.text || (losesApps && !backupApps.has(app)))
     .flatMap(({ volumes }) => volumes)
   if (lost.length === 0) return []
-  const description = `The Marathon at ${installation.root} will destroy the persistent volumes that its restored data does not know: ${formatNamesForNote(lost)}.`
-  const suggestions = [
-    "first copy their folders, in volumes/roles below each agent's work_dir",
-    suggest`then add:  --accept ${loseVolumesRisk}`,
-  ]
-  return [{ name: loseVolumesRisk, description, extent: lost, suggestions }]
+  const description = `The Marathon at ${installation.root} will destroy the persistent volumes that its restored data does not know`
+  const ways = ["first copy their folders, in volumes/roles below each agent's work_dir"]
+  return [{ name: loseVolumesRisk, description, items: lost, extent: lost, ways }]
 }

@@ -9,7 +9,6 @@ import { pinBackupObjectsOfKind } from '../../../backup/read/pinned-object.ts'
 import { DcosctlError, errorMessage, refusedError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/durations.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
-import { requireAccepted } from '../../../cli/require-accepted.ts'
 import { fetchRegistry } from '../../../clients/mesos/registry.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
@@ -29,9 +28,8 @@ import { stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { riskNote } from '../../../plan/risks.ts'
 import type { Manifest } from '../../../store/manifest.ts'
 import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
-import { bothOrRefuseOnce } from '../risks.ts'
 import { formatRestoreVersionNote, getMastersDcosVersion, requireMatchingDcosVersion } from '../versions.ts'
-import { addVolumeNotes, decideKeptVolumes, toVolumeChoice } from '../volumes/decide.ts'
+import { addVolumeNotes, decideKeptVolumes } from '../volumes/decide.ts'
 import { findKeptVolumes, surveyVolumes } from '../volumes/survey.ts'
 import { describeTaskLoss, previewLogRebuild, previewLogRestore, summarizeRegistryInLogs } from './preview.ts'
 
@@ -55,16 +53,12 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, re
   const nameHost = (hostname: string): string => getAgentName(ctx, { address: hostname, id: hostname })
   const taskLossRisks = backupRegistry ? describeTaskLoss(backupRegistry, liveRegistry, nameHost) : []
   const kept = await findKeptVolumes(ctx, await listVolumesOfferedAgain(ctx, backupRegistry))
-  const [volumes, taskLossAcceptances] = await bothOrRefuseOnce(
-    async () => decideKeptVolumes(ctx, kept, toVolumeChoice(restoreOptions)),
-    async () => requireAccepted(taskLossRisks, restoreOptions.acceptedRisks ?? []),
-  )
   const plan = buildRestoreReplicatedLogsPlan({
     cluster: ctx.file.cluster,
     masters: masterNames,
     version: dcosVersions.now,
     minKib: requiredFreeKib,
-    accepted: [...restoreOptions.accepted, ...taskLossAcceptances],
+    accepted: restoreOptions.accepted,
     timeouts: gateTimeouts,
     stageAction: { do: 'lay-log-image', masters: masterNames, source: pinnedCopy, room: requiredFreeKib },
     notes: [
@@ -79,7 +73,7 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, re
       ),
     ],
   })
-  return addVolumeNotes(plan, volumes)
+  return addVolumeNotes(plan, decideKeptVolumes(kept))
 }
 
 /** The registry says which agents are deactivated. Without a leader, any of them may be now. */

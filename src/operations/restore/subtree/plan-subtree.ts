@@ -33,8 +33,7 @@ import { dcosInstallations, warnOfDcosServices } from '../applications/index.ts'
 import { refuseMesosLogMembers } from '../applications/mesos.ts'
 import { loadApplicationOptions } from '../applications/options.ts'
 import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
-import { bothOrRefuseOnce } from '../risks.ts'
-import { addVolumeNotes, decideVolumes, toVolumeChoice } from '../volumes/decide.ts'
+import { addVolumeNotes, decideVolumes } from '../volumes/decide.ts'
 import { assessVolumes } from '../volumes/survey.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
 import { SubtreePlanComparer } from './compare-for-plan.ts'
@@ -113,14 +112,11 @@ export async function planSubtreeRestore(
   const touchesScheduler =
     to === '/' || isUsualRoot(to) || restored.znodes.some(({ root }) => isTouchedBy(restored, root))
   const atRisk = dcosFacts && touchesScheduler ? await assessVolumes(ctx, restored) : undefined
-  const [volumes, [{ difference, upTo: liveZxid, applications }, liveQuotas]] = await bothOrRefuseOnce(
-    async () => atRisk && decideVolumes(ctx, atRisk, toVolumeChoice(options)),
-    () =>
-      Promise.all([
-        withBatchClient(ctx, client => comparer.compare(client, wanted, modeWithoutCutoff, assess, dcosFacts)),
-        withBatchClient(ctx, readQuotas, { chroot: '' }),
-      ]),
-  )
+  const volumes = atRisk && decideVolumes(atRisk, options.forApplications?.keepVolumes)
+  const [{ difference, upTo: liveZxid, applications }, liveQuotas] = await Promise.all([
+    withBatchClient(ctx, client => comparer.compare(client, wanted, modeWithoutCutoff, assess, dcosFacts)),
+    withBatchClient(ctx, readQuotas, { chroot: '' }),
+  ])
   const { edits } = applications
   const restore: SubtreeRestore = { ...baseAction, at: zxid, removesUpTo: formatHex(liveZxid), ...(edits && { edits }) }
   const juteMaxBufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])

@@ -4,6 +4,7 @@ import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
+import { nameZnodesByOwner } from '../../../cluster/dcos/znode-owners.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
@@ -41,13 +42,17 @@ export function previewSubtreeRestore(input: SubtreePreviewInput): readonly Note
   return [...describeChanges(input), ...describeKept(input), ...clientWarnings(input), ...describeLosses(input)]
 }
 
-const formatPaths = (znodeKeys: readonly ByteString[]): string =>
-  formatShortList(znodeKeys.map(znodeKey => znodeKeyToPath(znodeKey === '/' ? '' : znodeKey)))
+const toPaths = (znodeKeys: readonly ByteString[]): readonly string[] =>
+  znodeKeys.map(znodeKey => znodeKeyToPath(znodeKey === '/' ? '' : znodeKey))
+const formatPaths = (znodeKeys: readonly ByteString[]): string => formatShortList(toPaths(znodeKeys))
 
 function describeChanges({ restore, desired, stateLabel, subtreeDiff }: SubtreePreviewInput): readonly Note[] {
   const { creates, sets, acls, removes, liveTree } = subtreeDiff
   const buildChangeListNote = (actionLabel: string, changes: readonly SubtreeDiffEntry[], toNote = changeNote) =>
-    changes.length > 0 && toNote(`${actionLabel} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`)
+    changes.length > 0 &&
+    toNote(
+      `${actionLabel} ${changes.length}: ${formatShortList(nameZnodesByOwner(toPaths(changes.map(getDiffEntryPath))))}`,
+    )
   const createdPaths = new Set(creates.map(getDiffEntryPath))
   const existingZnodeAclEdits = acls.filter(({ path }) => !createdPaths.has(path))
   return omitFalse<Note>(

@@ -1,50 +1,30 @@
-// Refuses a plan that would destroy persistent volumes until the operator has chosen, and says what that choice costs.
+// Says which persistent volumes a plan destroys or keeps, and what keeping them costs.
 
-import { refusedError } from '../../../base/errors.ts'
 import { formatCount, formatFullList, formatShortList } from '../../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
-import type { ContextWithCache } from '../../../cluster/context/cache.ts'
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
-import { formatVolume, type SilentAgent, type UnknownVolume } from '../../../cluster/dcos/volumes.ts'
+import { copyVolumesFirst, formatVolume, type SilentAgent, type UnknownVolume } from '../../../cluster/dcos/volumes.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import {
   addNotesFirst,
   changeNote,
   type KeyNote,
+  listNote,
   onlyInReport,
   stopNote,
   uncomparedLossNote,
   wayBackNote,
 } from '../../../plan/notes.ts'
-import { matchAcceptances } from '../../../plan/risks.ts'
-import { type Acceptance, type AcceptedRisk, isAccepted } from '../../../plan/types.ts'
+import { riskNote } from '../../../plan/risks.ts'
 import { loseVolumesRisk, type VolumeGuard } from '../../../plan/volumes.ts'
-import type { RestoreOptions } from '../options.ts'
-import { getOpenRisks } from '../risks.ts'
 import type { AssessedVolumes } from './survey.ts'
-
-export interface VolumeChoice {
-  readonly keeps?: boolean | undefined
-  readonly accepted: readonly Acceptance[]
-  /** Such a plan is shown without a choice, and can't start. */
-  readonly isOnlyShown?: boolean | undefined
-}
-
-export const toVolumeChoice = (
-  options: Pick<RestoreOptions, 'acceptedRisks' | 'forApplications' | 'isOnlyShown'>,
-): VolumeChoice => ({
-  keeps: options.forApplications?.keepVolumes,
-  accepted: options.acceptedRisks ?? [],
-  isOnlyShown: options.isOnlyShown,
-})
 
 export interface VolumeDecision extends VolumeGuard {
   /** The ids of the agents that must stay deactivated. */
   readonly keptOn: readonly string[]
   readonly notes: readonly KeyNote[]
   readonly reportNotes: readonly Suggestion[]
-  readonly accepted: readonly AcceptedRisk[]
 }
 
 const listNodes = (volumes: readonly { readonly node: string }[]): string =>
@@ -54,10 +34,8 @@ const listServices = (items: readonly { readonly service: string }[]): string =>
 const listVolumes = (volumes: readonly UnknownVolume[]): readonly string[] =>
   volumes.map(each => `- ${formatVolume(each)}`)
 
-const copyFirstSuggestion = suggest`to save the data first, stop the service, and copy each folder on its agent:  dcosctl node exec AGENT --sudo -- cp -a FOLDER /SAFE/PLACE`
-
 interface VolumeLoss {
-  /** Says why they are destroyed, and ends with a colon. */
+  /** Says why they are destroyed. */
   readonly cause: string
   readonly volumes: readonly UnknownVolume[]
   /** Says whose volumes are not known. */
@@ -65,29 +43,17 @@ interface VolumeLoss {
   readonly ways: readonly Suggestion[]
 }
 
-/** @throws DcosctlError REFUSED unless the loss is accepted */
-function requireLossAccepted(
-  ctx: ContextWithCache,
-  { cause, volumes, unknown, ways }: VolumeLoss,
-  { accepted, isOnlyShown }: VolumeChoice,
-): Pick<VolumeDecision, 'notes' | 'reportNotes' | 'accepted'> {
-  const lines = [...(volumes.length > 0 ? [cause, ...listVolumes(volumes)] : []), ...(unknown ? [unknown] : [])]
-  if (lines.length === 0) return { notes: [], reportNotes: [], accepted: [] }
-  if (!isAccepted(accepted, loseVolumesRisk)) {
-    const choices = [...ways, suggest`to go on, and lose the data, add:  --accept ${loseVolumesRisk} --reason '…'`]
-    if (!isOnlyShown) throw refusedError(lines, ...choices)
-    getOpenRisks(ctx).set(loseVolumesRisk, choices)
-  }
-  const risk = {
-    name: loseVolumesRisk,
-    description: '',
-    extent: unknown ? ('unknown' as const) : volumes.map(({ id }) => id),
-  }
+function noteLoss({ cause, volumes, unknown, ways }: VolumeLoss): Pick<VolumeDecision, 'notes' | 'reportNotes'> {
+  const risk = { name: loseVolumesRisk, ways }
+  const notes = omitFalse(
+    volumes.length > 0 &&
+      riskNote({ ...risk, description: cause, items: volumes.map(formatVolume), extent: volumes.map(({ id }) => id) }),
+    !!unknown && riskNote({ ...risk, description: unknown, extent: 'unknown' }),
+  )
   const noReturn = 'Destroyed volumes will not return: no backup and no rollback has their data.'
   return {
-    notes: [...lines.map(uncomparedLossNote), wayBackNote(noReturn)],
+    notes: notes.length > 0 ? [...notes, wayBackNote(noReturn)] : [],
     reportNotes: volumes.length > 0 ? ['These persistent volumes are given up:', ...listVolumes(volumes)] : [],
-    accepted: matchAcceptances([risk], accepted),
   }
 }
 
@@ -95,9 +61,9 @@ const waysToKeep = {
   'no-leader': [
     'Mesos has no leader to deactivate their agents, so --keep-volumes needs a recovery',
     suggest`to keep them, put back all data of the masters:  dcosctl recover BACKUP --keep-volumes --accept lose-newer-data --reason '…' --plan`,
-    copyFirstSuggestion,
+    copyVolumesFirst,
   ],
-  'old-mesos': ['before DC/OS 2.0 no agent can be deactivated, so --keep-volumes is not possible', copyFirstSuggestion],
+  'old-mesos': ['before DC/OS 2.0 no agent can be deactivated, so --keep-volumes is not possible', copyVolumesFirst],
 } as const
 
 const describeUnknown = ({ length }: readonly UnknownVolume[]): string =>
@@ -114,7 +80,7 @@ function describeLoss(
     ? waysToKeep[keepObstacle]
     : [suggest`to keep the data by deactivating ${listNodes(known)}, add:  --keep-volumes`]
   return {
-    cause: `${describeUnknown(lost)}. Schedulers destroy such volumes, at once or days later:`,
+    cause: `${describeUnknown(lost)}. Schedulers destroy such volumes, at once or days later`,
     volumes: lost,
     unknown:
       silentText &&
@@ -126,17 +92,17 @@ function describeLoss(
   }
 }
 
-/** @throws DcosctlError REFUSED */
-export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, choice: VolumeChoice): VolumeDecision {
+/** @param keepVolumes `--keep-volumes` */
+export function decideVolumes(atRisk: AssessedVolumes, keepVolumes = false): VolumeDecision {
   const { destroyed, released, regained, waiting, orphaned, bound, keepObstacle, restored, activeCount } = atRisk
-  const keeps = choice.keeps === true && !keepObstacle
+  const keeps = keepVolumes && !keepObstacle
   const [kept, lost] = keeps ? [destroyed, []] : [[], destroyed]
   // Mesos also deactivates an agent that is away, if it knows its id.
   const away = atRisk.unasked.flatMap(({ id, ...agent }) =>
     keeps && id !== undefined ? { ...agent, agentId: id } : [],
   )
   const unasked = atRisk.unasked.filter(({ id }) => !keeps || id === undefined)
-  const loss = requireLossAccepted(ctx, describeLoss(lost, unasked, keepObstacle), choice)
+  const loss = noteLoss(describeLoss(lost, unasked, keepObstacle))
   const keptOn = [...kept, ...away]
   const toDeactivate = (list: Readonly<typeof keptOn>) =>
     new Map(list.flatMap(({ node, agentId: id, isDeactivated }) => (isDeactivated ? [] : [[id, { node, id }]])))
@@ -157,13 +123,16 @@ export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, ch
     // A loss of unknown size covers any.
     check: unasked.length > 0 ? undefined : { ask: 'volumes-kept', restored: { ...restored, znodes }, accepted },
     stayDown: takesAll ? 'all' : [...waiting, ...held].map(({ service }) => service),
-    accepted: loss.accepted,
     notes: omitFalse(
       ...loss.notes,
       waiting.length > 0 && uncomparedLossNote(waitingText),
       keptOn.length > 0 && stopNote(`While deactivated, ${listNodes(keptOn)} can start no task.${cost || ''}`),
-      kept.length > 0 && changeNote(`${describeUnknown(kept)}. Deactivating ${listNodes(kept)} keeps them:`),
-      ...listVolumes(kept).map(changeNote),
+      kept.length > 0 &&
+        listNote(
+          'change',
+          `${describeUnknown(kept)}. Deactivating ${listNodes(kept)} keeps them`,
+          kept.map(formatVolume),
+        ),
       away.length > 0 && changeNote(awayText),
       regained.length > 0 && changeNote(regainedText),
       orphaned.length > 0 &&
@@ -183,27 +152,17 @@ export function decideVolumes(ctx: ContextWithCache, atRisk: AssessedVolumes, ch
   }
 }
 
-/** For a plan that lets Mesos offer these volumes again. @throws DcosctlError REFUSED */
-export const decideKeptVolumes = (ctx: ContextWithCache, volumes: readonly UnknownVolume[], choice: VolumeChoice) =>
-  requireLossAccepted(
-    ctx,
-    {
-      cause: `This activates ${listNodes(volumes)}. Schedulers then destroy ${formatCount(volumes.length, 'persistent volume')} that they do not know:`,
-      volumes,
-      ways: [suggest`see how to keep the data:  dcosctl status`],
-    },
-    choice,
-  )
+/** For a plan that lets Mesos offer these volumes again. */
+export const decideKeptVolumes = (volumes: readonly UnknownVolume[]) =>
+  noteLoss({
+    cause: `This activates ${listNodes(volumes)}. Schedulers then destroy ${formatCount(volumes.length, 'persistent volume')} that they do not know`,
+    volumes,
+    ways: [suggest`see how to keep the data:  dcosctl status`],
+  })
 
 /** The volumes come first in the summary, since nothing else is lost for good. */
-export function addVolumeNotes(
+export const addVolumeNotes = (
   plan: DcosPlan,
-  decision: Pick<VolumeDecision, 'notes' | 'reportNotes' | 'accepted'> | undefined,
-): DcosPlan {
-  if (!decision?.notes.length) return plan
-  const { notes, accepted } = decision
-  return {
-    ...addNotesFirst(plan, [...notes, ...decision.reportNotes.map(onlyInReport)]),
-    accepted: [...plan.accepted.filter(({ what }) => what !== loseVolumesRisk), ...accepted],
-  }
-}
+  decision: Pick<VolumeDecision, 'notes' | 'reportNotes'> | undefined,
+): DcosPlan =>
+  decision?.notes.length ? addNotesFirst(plan, [...decision.notes, ...decision.reportNotes.map(onlyInReport)]) : plan

@@ -32,7 +32,7 @@ const restoreFromBackup = suggest`restore a backup from before that run; see the
 export async function planUndoOfRestore(
   ctx: ClusterContext,
   { state: runState, startedAt }: { readonly state: RunState; readonly startedAt: string },
-  options: Pick<RestoreOptions, 'acceptedRisks' | 'forApplications' | 'isOnlyShown'>,
+  options: Pick<RestoreOptions, 'acceptedRisks' | 'forApplications'>,
 ): Promise<DcosPlan> {
   const { run } = runState
   const plan = parsePlan(runState.plan)

@@ -32,10 +32,9 @@ import { loadApplicationOptions } from '../applications/options.ts'
 import { collectApplicationZnodes, readLiveInstallations } from '../applications/read-znodes.ts'
 import { formatSessions } from '../applications/znodes.ts'
 import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
-import { bothOrRefuseOnce } from '../risks.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
 import { planRestoreIntoEmptyEnsemble } from '../through-client-port.ts'
-import { addVolumeNotes, decideVolumes, toVolumeChoice } from '../volumes/decide.ts'
+import { addVolumeNotes, decideVolumes } from '../volumes/decide.ts'
 import { type AssessedVolumes, assessVolumes } from '../volumes/survey.ts'
 import { type CurrentMemberZnodeTrees, readCurrentMemberZnodeTrees } from './current-tree.ts'
 import { countTreeRestoreChanges, previewZookeeperRestore } from './preview.ts'
@@ -97,7 +96,7 @@ export async function planRestoreOfTree(
   ctx: ClusterContext,
   target: RestoreNotesAndPlanBuilder,
   source: TreeSource,
-  options: Pick<RestoreOptions, 'accepted' | 'acceptedRisks' | 'forApplications' | 'isOnlyShown'>,
+  options: Pick<RestoreOptions, 'accepted' | 'acceptedRisks' | 'forApplications'>,
 ): Promise<DcosPlan> {
   const masterNames = listMasterNames(ctx)
   // Comparing the members holds two trees at once, so the backup's comes afterwards.
@@ -125,15 +124,12 @@ export async function planRestoreOfTree(
     ephemeralPaths: [...sessionIdByEphemeral.keys()].map(znodeKeyToPath),
   }
   const appOptions = await loadApplicationOptions(ctx, source.takenAt, options.forApplications)
-  const [volumes, appAssessment] = await bothOrRefuseOnce(
-    async () => atRisk && decideVolumes(ctx, atRisk, toVolumeChoice(options)),
-    () =>
-      askAndAssessApplications(
-        ctx,
-        { backup: backupAppZnodes, liveTrees: liveAppZnodesPerGroup, root: '/', mode: 'whole', deletions },
-        { ...appOptions, knowsAgents: atRisk !== undefined },
-        options.acceptedRisks ?? [],
-      ),
+  const volumes = atRisk && decideVolumes(atRisk, options.forApplications?.keepVolumes)
+  const appAssessment = await askAndAssessApplications(
+    ctx,
+    { backup: backupAppZnodes, liveTrees: liveAppZnodesPerGroup, root: '/', mode: 'whole', deletions },
+    { ...appOptions, knowsAgents: atRisk !== undefined },
+    options.acceptedRisks ?? [],
   )
   const activate = source.deactivated?.filter(({ id }) => !volumes?.keptOn.includes(id)) ?? []
   const znodeEdits = (await target.editTree?.(verifiedBackupState.state, appAssessment.edits)) ?? appAssessment.edits
@@ -164,7 +160,8 @@ export async function planRestoreOfTree(
       leftOut: znodeCounts,
       supportedZnodeKinds,
       noun: getMasterOrMemberNoun(ctx),
-      sessionsText: formatSessions(sessionIdByEphemeral),
+      // On DC/OS, the impact notes name these clients.
+      sessionsText: target.hasAgents ? '' : formatSessions(sessionIdByEphemeral),
       impactNotes: target.impactNotes,
       changes: changesPerMemberGroup,
       ...memberFacts,

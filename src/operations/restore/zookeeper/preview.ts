@@ -2,6 +2,7 @@
 
 import { formatDuration, formatRoughDuration } from '../../../base/text/durations.ts'
 import { formatFullList, formatShortList } from '../../../base/text/format.ts'
+import { nameZnodesByOwner } from '../../../cluster/dcos/znode-owners.ts'
 import {
   countChangedZnodes,
   type PathTally,
@@ -95,7 +96,7 @@ function describeChanges({ created, modified, deleted }: TreeRestoreChanges, onM
 
 const formatCountedPaths = ({ count, examples }: PathTally, changeVerb: string): string => {
   if (count === 0) return `none ${changeVerb}`
-  return `${count} ${changeVerb} (${formatShortList(examples)}${count > examples.length ? ', …' : ''})`
+  return `${count} ${changeVerb} (${formatShortList(nameZnodesByOwner(examples))}${count > examples.length ? ', …' : ''})`
 }
 
 function describeLostZnodeTypes({

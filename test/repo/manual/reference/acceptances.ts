@@ -50,7 +50,7 @@ const meanings: Readonly<Record<string, string>> = {
   'lose-pulsar-messages': "Pulsar's topics lose the messages in ledgers that are newer than the backup.",
   'lose-solr-cores': 'Solr may delete the cores that are newer than the backup.',
   'lose-volumes':
-    'Schedulers destroy the persistent volumes that the plan names, and those on agents that could not be asked. No rollback brings their data back.',
+    'The persistent volumes that the plan names are destroyed or given up, and so are those on agents that could not be asked. No backup or rollback brings their data back.',
   'lose-newer-data': 'Everything comes from the backup, although masters have newer data.',
   'lose-newer-users':
     'The users come from the backup, because CockroachDB does not answer. If most masters still have the database, start CockroachDB on them, and you need not accept this.',
@@ -95,7 +95,7 @@ export function formatAcceptancesPage({ commands }: Config): string {
       .join(', ')
   return formatPage(
     'Risks that you can accept',
-    'dcosctl has no flag that forces everything. When it refuses a plan because of a risk, it names the risk. Pass `--accept NAME` for each one, and one `--reason`, which is recorded in the journal.',
+    'dcosctl has no flag that forces everything. When it refuses a plan because of a risk, it names the risk. Pass `--accept NAME` for each one, and one `--reason`, which is recorded in the journal. With `--confirm`, a command prints what is lost and what stops before its run begins.',
     formatTable(
       ['name', 'what you accept', 'commands'],
       Object.entries(meanings)

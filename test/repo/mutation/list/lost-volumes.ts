@@ -38,7 +38,7 @@ export const lostVolumeMutations: readonly Mutation[] = [
   ),
   lost('silent', 'An unreachable agent may have more volumes.', naming, 'gap: silentNodes ?', 'gap: false ?'),
   lost('remembered', "An unreachable agent's volumes are named.", naming, 'unlisted.length === 0 ?', 'true ?'),
-  lost('compared', 'An approved plan covers only its own volumes.', naming, '(heading, [loss])', '(heading, [])'),
+  lost('compared', 'An approved plan covers only its own volumes.', naming, 'items, extent }', 'items, extent: 0 }'),
   lost(
     'blue-green',
     'No blue-green deployment of an app that has a volume now.',

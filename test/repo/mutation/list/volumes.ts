@@ -78,9 +78,9 @@ export const volumeMutations: readonly Mutation[] = [
   of(
     'refusal',
     'The loss of a volume needs an acceptance.',
-    decision,
-    'if (!isOnlyShown) throw',
-    'if (false) throw',
+    'src/plan/consent.ts',
+    '&& !isOnlyShown(flags)) throw',
+    '&& false) throw',
     guards,
   ),
   of(

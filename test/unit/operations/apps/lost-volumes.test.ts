@@ -1,4 +1,5 @@
 // What a plan and its report say about the persistent volumes of deleted apps and forgotten agents.
+
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
@@ -10,10 +11,12 @@ import { findBlueGreenObstacle } from '../../../../src/operations/apps/deploy/si
 import { planAppRollback } from '../../../../src/operations/apps/rollback.ts'
 import { planForgetAgent } from '../../../../src/operations/nodes/plan-forget.ts'
 import { planMarathonRestore } from '../../../../src/operations/restore/plan-marathon.ts'
+import { applyConsent } from '../../../../src/plan/consent.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { listDeviations } from '../../../../src/plan/expected-plan.ts'
 import { volumesLoss } from '../../../../src/plan/losses.ts'
 import { formatPlanSummary } from '../../../../src/plan/summary.ts'
+import { accepting } from '../../../utils/consent.ts'
 import { fakeMarathon, withServices } from '../../../utils/fake-apps.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { noteTexts, reportTexts } from '../../../utils/plan-notes.ts'
@@ -73,8 +76,11 @@ function cluster(more: Parameters<typeof fakeContext>[0] = {}) {
   return { fake, marathon, deployments, ctx, prune }
 }
 
-const lossOf = ({ notes }: DcosPlan) =>
-  notes.flatMap(({ losses = [] }) => losses).find(({ what }) => what === volumesLoss)
+/** The loss that needs `lose-volumes`, or that `agent forget` only names. */
+const lossOf = (plan: DcosPlan) =>
+  plan.runbook === 'forget-agent'
+    ? plan.notes.flatMap(({ losses = [] }) => losses).find(({ what }) => what === volumesLoss)
+    : applyConsent(plan, { accept: ['lose-volumes'], reason: 'gone' }, 'ann').accepted[0]?.losses?.[0]
 const lostIds = (plan: DcosPlan) => lossOf(plan)?.items
 const deleting = 'Deleting an app destroys its persistent volumes, with their data:'
 
@@ -83,14 +89,18 @@ describe('a deleted app', () => {
     const plan = await cluster().prune()
 
     expect(formatPlanSummary(plan).slice(-6).join('\n')).toMatchInlineSnapshot(`
-      "Lost      Will delete, with all tasks: /shop/db (0 instances).
-                Deleting an app destroys its persistent volumes, with their data:
+      "Lost      Deleting an app destroys its persistent volumes, with their data:
                 - /shop/db on a1: WORK_DIR/volumes/roles/shop/shop_db#data#1
+                Will delete, with all tasks: /shop/db (0 instances).
       Changes   Instances: 2 now, 2 afterwards.
       Way back  None for the volumes: no backup has their data.
       "
     `)
     expect(reportTexts(plan)).toEqual([deleting, '- /shop/db on a1: WORK_DIR/volumes/roles/shop/shop_db#data#1'])
+  })
+
+  test('is refused until the loss of its volumes is accepted', async () => {
+    await expect(accepting(cluster().prune())).rejects.toThrow('/shop/db on a1')
   })
 
   test('by a mirror, as is a pod, has no way back for its data', async () => {
@@ -177,10 +187,12 @@ describe('a deleted app', () => {
 
   test('with a newer volume than in the approved plan deviates from it', async () => {
     const { fake, prune } = cluster()
-    const approved = { ...(await prune()), release: '0.9.0' }
+    const approved = await accepting(prune(), 'lose-volumes')
     fake.agent('a1').reserved = [disk('shop_db#data#7')]
 
-    expect(listDeviations(approved, await prune())).toEqual([`${volumesLoss}: the plan lacks shop_db#data#7`])
+    expect(listDeviations(approved, await accepting(prune(), 'lose-volumes'))).toEqual([
+      '--accept lose-volumes: the plan lacks shop_db#data#7',
+    ])
   })
 })
 
@@ -211,7 +223,7 @@ describe('a forgotten agent', () => {
     const plan = await planForgetAgent(ctx, fake.agent('a1').id, accepted)
 
     expect(reportTexts(plan)).toEqual([forgetting, '- /shop/db on a1: shop_db#data#1', '- the role shop on a1: theirs'])
-    expect(lostIds(plan)).toEqual(['shop_db#data#1', 'theirs'])
+    expect(lostIds(await accepting(plan, 'agent-may-return'))).toEqual(['shop_db#data#1', 'theirs'])
   })
 
   test('that is unreachable has those named that the schedulers remember there', async () => {

@@ -1,10 +1,14 @@
 // `apps apply --prune` deletes no app whose file may only have been passed over.
+
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { whoami } from '../../../../src/cli/whoami.ts'
 import { planAppsApply } from '../../../../src/operations/apps/apply.ts'
+import { applyConsent } from '../../../../src/plan/consent.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { listActions } from '../../../../src/plan/types.ts'
+import { accepting } from '../../../utils/consent.ts'
 import { fakeMarathon, withServices } from '../../../utils/fake-apps.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { reportTexts } from '../../../utils/plan-notes.ts'
@@ -21,7 +25,8 @@ function prune(files: Readonly<Record<string, string>>, accept: readonly string[
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
   const ctx = withServices(fakeContext().ctx, { 8080: fakeMarathon([{ id: '/shop/queue', cmd: 'serve' }]) })
   const paths = Object.keys(files).map(name => join(folder, name))
-  return planAppsApply(ctx, paths, { prune: group, accept, reason: 'retired' })
+  const flags = { prune: group, accept, reason: 'retired' }
+  return planAppsApply(ctx, paths, flags).then(plan => applyConsent(plan, flags, whoami().user))
 }
 const deletedBy = (plan: DcosPlan): readonly string[] =>
   listActions(plan).flatMap(action => (action.do === 'remove-app' ? action.id : []))
@@ -65,8 +70,10 @@ test("hidden files are other tools', also if the folder itself is hidden", async
 
   expect(deletedBy(await planAppsApply(ctx, [folder], { prune: '/shop' }))).toEqual(['/shop/queue'])
   writeFileSync(join(folder, 'queue.yaml'), vault)
-  await expect(planAppsApply(ctx, [join(folder, '..')], { prune: '/shop' })).rejects.toThrow(/in \S+queue\.yaml\. /)
-  await expect(planAppsApply(ctx, [folder], { prune: '/shop' })).rejects.toThrow(/in \S+queue\.yaml\. /)
+  await expect(accepting(planAppsApply(ctx, [join(folder, '..')], { prune: '/shop' }))).rejects.toThrow(
+    /in \S+queue\.yaml\. /,
+  )
+  await expect(accepting(planAppsApply(ctx, [folder], { prune: '/shop' }))).rejects.toThrow(/in \S+queue\.yaml\. /)
 })
 
 test('the exceptions of `apps lint` are no skipped file', async () => {

@@ -14,6 +14,7 @@ import { iamAnswersCheck } from '../../../../src/operations/restore/iam/gates.ts
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { getRunError, suggestForPausedRun } from '../../../../src/runs/reports/explain-outcome.ts'
 import type { JsonObject } from '../../../lab/services/json.ts'
+import { accepting } from '../../../utils/consent.ts'
 import type { HttpFault } from '../../../utils/fake-node.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
@@ -159,13 +160,16 @@ async function plan(
   const accepted = accept.map(what => ({ what, by: 'ann', reason: 'fire' }))
   const manifest = { ...manifestOf(), backup: '2026-11-20T020000Z-7f3a', started: '2026-11-20T02:00:00Z' }
   const made = parsePlan(
-    await planRecovery(cluster.ctx, manifest, {
-      identity: undefined,
-      scriptUrl: undefined,
-      damaged: new Set(),
-      accepted,
-      applicationChoices,
-    }),
+    await accepting(
+      planRecovery(cluster.ctx, manifest, {
+        identity: undefined,
+        scriptUrl: undefined,
+        damaged: new Set(),
+        accepted,
+        applicationChoices,
+      }),
+      ...accept,
+    ),
   )
   const parts = made.stages
     .flatMap(({ parts }) => parts)
@@ -237,7 +241,7 @@ test('tasks that would end are named by their apps', async () => {
   const tasks = [1, 2].map(n => ({ id: `shop_web.instance-${newer}._app.${n}`, framework: marathon }))
   const agents = [agent({}, [...tasks, { id: 'kafka-1', framework: { id: 'k', name: 'kafka' } }])]
 
-  expect(await refusal(plan(allEmpty, ['empty-machine'], { agents }))).toContain('3 tasks of /shop/web, kafka.')
+  expect(await refusal(plan(allEmpty, ['empty-machine'], { agents }))).toContain('3 tasks of /shop/web and kafka.')
 })
 
 test("a survivor's newer data is used, and it keeps its programs and files", async () => {

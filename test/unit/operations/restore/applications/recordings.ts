@@ -1,4 +1,5 @@
 // The recordings of real Kafka and ClickHouse (origin: test/fixtures/applications/README.md), and restores of them.
+
 import { join } from 'node:path'
 import { DcosctlError } from '../../../../../src/base/errors.ts'
 import type { DataTree } from '../../../../../src/formats/zookeeper/data-tree.ts'
@@ -16,6 +17,7 @@ import {
 import { knownApplications } from '../../../../../src/operations/restore/applications/index.ts'
 import { parseKafkaReplicaReport } from '../../../../../src/operations/restore/applications/kafka/replica-report.ts'
 import { ApplicationZnodeCollector, toZnodeData } from '../../../../../src/operations/restore/applications/znodes.ts'
+import { applyConsent } from '../../../../../src/plan/consent.ts'
 import { noteTexts } from '../../../../utils/plan-notes.ts'
 
 export const recordingOf = (name: string): string =>
@@ -122,7 +124,9 @@ export function assess(restore: Restore): ApplicationsAssessment & { readonly te
     },
     accept.map(what => ({ what, by: 'ann', reason: 'test' })),
   )
-  return { ...found, text: [...noteTexts(found), ...found.followUps].join('\n') }
+  const { notes } = applyConsent(found, { accept, reason: 'test' }, 'ann')
+  const items = notes.flatMap(note => note.items ?? [])
+  return { ...found, notes, text: [...noteTexts(found), ...items, ...found.followUps].join('\n') }
 }
 
 /** Returns the refusal with its advice. */

@@ -1,4 +1,5 @@
 // What stands between a volume and a scheduler that does not know it: refusals, gates, `node activate` and `check`.
+
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { fetchInstanceIds } from '../../../../../src/clients/marathon/instances.ts'
 import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../../../src/cluster/discovery/volumes.ts'
@@ -7,11 +8,12 @@ import { volumesKnownHealthCheck } from '../../../../../src/health/checks/volume
 import { findVolumeProblems } from '../../../../../src/health/volumes.ts'
 import { deactivateAgentHandler } from '../../../../../src/operations/nodes/drain-agent.ts'
 import { planNodeActivate } from '../../../../../src/operations/nodes/plan-drain.ts'
-import { getOpenRisks } from '../../../../../src/operations/restore/risks.ts'
-import { decideVolumes, type VolumeChoice } from '../../../../../src/operations/restore/volumes/decide.ts'
+import { decideVolumes } from '../../../../../src/operations/restore/volumes/decide.ts'
 import { assessVolumes } from '../../../../../src/operations/restore/volumes/survey.ts'
+import { applyConsent, listMissingAcceptances } from '../../../../../src/plan/consent.ts'
+import { accepting } from '../../../../utils/consent.ts'
 import { type FakeContext, fakeContext } from '../../../../utils/fake-world.ts'
-import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
+import { firstList, noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { verdictOf } from '../../../cluster/gates/verdict.ts'
 import { contextOf } from '../restore-backup.ts'
@@ -39,12 +41,16 @@ function cluster(live: Tree = recordedTree) {
 }
 
 const older = without('data_paused.instance')
-const accepted = [{ what: 'lose-volumes', by: 'ann', reason: 'a test' }]
-const decide = async ({ ctx }: FakeContext, choice: Partial<VolumeChoice> = {}, backup = older) =>
-  decideVolumes(ctx, await assessVolumes(ctx, { znodes: readZnodes(backup), path: '/', how: 'mirror' }, []), {
-    accepted: [],
-    ...choice,
-  })
+const accepted = ['lose-volumes']
+async function decide(
+  { ctx }: FakeContext,
+  choice: { keeps?: boolean; accepted?: string[]; isOnlyShown?: boolean } = {},
+  backup = older,
+) {
+  const atRisk = await assessVolumes(ctx, { znodes: readZnodes(backup), path: '/', how: 'mirror' }, [])
+  const flags = { accept: choice.accepted, reason: 'a test', plan: choice.isOnlyShown }
+  return applyConsent({ ...decideVolumes(atRisk, choice.keeps), accepted: [] }, flags, 'ann')
+}
 const refusalOf = (pending: Promise<unknown>) =>
   pending.then(
     () => 'no refusal',
@@ -71,8 +77,10 @@ describe('a restore that lacks a volume', () => {
   test('is shown without a choice, as a plan that can not start', async () => {
     const { fake } = cluster()
 
-    expect(textOf(await decide(fake, { isOnlyShown: true }))).toContain('loss: - /data/paused')
-    expect([...getOpenRisks(fake.ctx).keys()]).toEqual(['lose-volumes'])
+    const shown = await decide(fake, { isOnlyShown: true })
+
+    expect(firstList(shown)).toMatchObject({ topic: 'loss', items: [expect.stringContaining('/data/paused')] })
+    expect(listMissingAcceptances(shown)).toEqual(['lose-volumes'])
   })
 
   test('goes on with an acceptance, which covers only that volume', async () => {
@@ -176,22 +184,22 @@ describe('a kept volume', () => {
   test('keeps its agent from being activated without an acceptance, and no other agent', async () => {
     const { fake, holder, other } = keeping()
 
-    expect(await refusalOf(planNodeActivate(fake.ctx, [holder.name]))).toMatch(
+    expect(await refusalOf(accepting(planNodeActivate(fake.ctx, [holder.name])))).toMatch(
       /\/data\/paused on.*--accept lose-volumes/s,
     )
-    expect(await refusalOf(planNodeActivate(fake.ctx, [other.name]))).toBe('no refusal')
-    const plan = await planNodeActivate(fake.ctx, [holder.name], { accept: ['lose-volumes'], reason: 'gone' })
+    expect(await refusalOf(accepting(planNodeActivate(fake.ctx, [other.name])))).toBe('no refusal')
+    const plan = await accepting(planNodeActivate(fake.ctx, [holder.name]), 'lose-volumes')
     expect(reportTexts(plan).join()).toContain('/data/paused')
   })
 
   test('does so too while only ZooKeeper has its instance, and the running Marathon has not read it', async () => {
     const { fake, holder } = keeping(recordedTree)
-    expect(await refusalOf(planNodeActivate(fake.ctx, [holder.name]))).toBe('no refusal')
+    expect(await refusalOf(accepting(planNodeActivate(fake.ctx, [holder.name])))).toBe('no refusal')
     expect(await say(fake)).toBe('')
 
     vi.mocked(fetchInstanceIds).mockResolvedValue([])
 
-    expect(await refusalOf(planNodeActivate(fake.ctx, [holder.name]))).toContain('/data/paused')
+    expect(await refusalOf(accepting(planNodeActivate(fake.ctx, [holder.name])))).toContain('/data/paused')
     expect(await say(fake)).toMatch(/Marathon has not read.*DELETE 127.0.0.11:8080\/v2\/leader/s)
   })
 

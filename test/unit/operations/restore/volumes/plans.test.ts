@@ -1,5 +1,6 @@
 // Each kind of restore asks about volumes, and has its steps and gates where no scheduler can be earlier.
 // @module-tag heavy
+
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { parseRegistry } from '../../../../../src/clients/mesos/registry.ts'
 import { planRestore } from '../../../../../src/operations/restore/plan-restore.ts'
@@ -11,6 +12,7 @@ import { listTopLevelParts } from '../../../../../src/plan/types.ts'
 import { listUnfinishedWork } from '../../../../../src/runs/reports/unfinished-work.ts'
 import { replanAndCompare } from '../../../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
+import { accepting } from '../../../../utils/consent.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { scratch } from '../../../../utils/scratch.ts'
@@ -60,7 +62,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
     giveRecordedVolumes(world.fake)
     const holder = holderOf(world.fake)
 
-    await expect(planRestore(open(), backup, flags)).rejects.toThrow(`/data/paused on ${holder.name}`)
+    await expect(accepting(planRestore(open(), backup, flags))).rejects.toThrow(`/data/paused on ${holder.name}`)
     await expect(
       replanAndCompare(open(), { path: 'p', plan: saved, madeFrom: defined(saved.madeFrom) }),
     ).rejects.toThrow('/data/paused')
@@ -83,7 +85,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
         JSON.stringify(each).includes('later#'),
       ),
     ]
-    await expect(planUndo()).rejects.toThrow('/data/later')
+    await expect(accepting(planUndo())).rejects.toThrow('/data/later')
     expect(idsOf(await planUndo({ forApplications: { keepVolumes: true } }))).not.toContain('activate')
   })
 
@@ -92,7 +94,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
     await backUp(ctx, older)
     const plan = (flags: object) => planRestore(ctx, backup, { only: 'path:/marathon/state', how: 'mirror', ...flags })
 
-    await expect(plan({})).rejects.toThrow('/data/paused')
+    await expect(accepting(plan({}))).rejects.toThrow('/data/paused')
     expect(idsOf(await plan({ how: 'merge' }))).toContain('subtree/volumes subtree/restore')
     expect(idsOf(await plan({ 'keep-volumes': true }))).toContain(
       `subtree/deactivate-${holderOf({ ctx, ...fake }).name} subtree/volumes`,
