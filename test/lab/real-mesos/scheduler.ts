@@ -11,7 +11,7 @@ import {
   parseJson,
   textAt,
 } from '../services/json.ts'
-import { type FromFramework, hasRoomFor, type Offer, type ToFramework } from '../services/lab-messages.ts'
+import type { FromFramework, Offer, StartingTask, ToFramework } from '../services/lab-messages.ts'
 import { hasEnded } from '../services/mesos-model.ts'
 import { goneIn } from '../services/registry.ts'
 import { tasksIn } from './cluster-state.ts'
@@ -24,8 +24,8 @@ type Listener = { readonly message: (message: ToFramework) => void; readonly clo
 const oneWeek = 604_800
 const capabilities = ['MULTI_ROLE', 'PARTITION_AWARE', 'RESERVATION_REFINEMENT'].map(type => ({ type }))
 const hasDocker = existsSync('/usr/sbin/dockerd')
-/** Longer than Mesos' allocation interval, so that another role gets its turn. */
-const secondsOfOtherRoles = 2
+/** Longer than Mesos' allocation interval, so that others get their turn. A real Marathon refuses for minutes, and revives. */
+const refusalSeconds = 2
 const alive = ['TASK_STAGING', 'TASK_STARTING', 'TASK_RUNNING']
 
 /** One subscription. Any failure closes it, and Marathon then looks for the leader again. */
@@ -33,16 +33,19 @@ export class Scheduler {
   readonly #master: string
   readonly #listener: Listener
   readonly #closed = new AbortController()
-  /** Held until they are used or Mesos takes them back. */
+  /** Held until Marathon has looked at them. */
   readonly #offers = new Map<string, Json>()
-  /** The names of launched tasks that don't run yet, by id. Marathon asks again until they do. */
-  readonly #starting = new Map<string, string>()
-  /** Its first role, which always gets offers. Tasks without volumes run in it, whatever their app's role. */
+  /** What this round does with the offers of each agent and role. */
+  #operations: { agentId: string; role: string; operation: Json; taskId?: string }[] = []
+  /** Launched tasks that don't run yet, by id. */
+  readonly #starting = new Map<string, StartingTask>()
+  /** Its first role. Tasks without volumes run in it, whatever their app's role. */
   #role = ''
   #info: JsonObject = {}
-  /** Its other roles, and whether each gets offers. */
+  /** Its roles, and whether each gets offers. */
   #roles = new Map<string, boolean>()
   #rolesWithReservations: readonly string[] = []
+  #hasVolumes = false
   #frameworkId = ''
   #stream = ''
 
@@ -55,7 +58,7 @@ export class Scheduler {
     if (message.kind === 'subscribe') this.#subscribe(message).catch(this.#close)
     else if (message.kind === 'launch') this.#launch(message)
     else if (message.kind === 'operate') this.#operate(message)
-    else if (message.kind === 'make-room') this.#makeRoom(message)
+    else if (message.kind === 'answer-offers') this.#answerOffers(message)
     else if (message.kind === 'roles') this.#updateRoles(message)
     else this.#call({ type: 'KILL', kill: { task_id: { value: message.taskId } } })
   }
@@ -121,24 +124,25 @@ export class Scheduler {
   async #watch(): Promise<never> {
     for (;;) {
       const state = await this.#get('/state')
-      const gone = this.#roles.size > 0 ? goneIn(await this.#get('/registrar(1)/registry')) : []
+      const gone = this.#hasVolumes ? goneIn(await this.#get('/registrar(1)/registry')) : []
       const tasks = tasksIn(state, this.#frameworkId)
       for (const { id } of tasks.filter(task => !hasEnded(task))) this.#starting.delete(id)
       const idsIn = (list: string) => listAt(state, list).map(agent => textAt(agent, 'id'))
       this.#rolesWithReservations = listAt(state, 'slaves').flatMap(agent =>
         Object.keys(objectAt(agent, 'reserved_resources')),
       )
-      this.#decline(offer => roleOf(offer) !== this.#role && !this.#roles.get(roleOf(offer)), 0)
-      const offers = summarize([...this.#offers.values()])
       this.#listener.message({
         kind: 'cluster',
         frameworkId: this.#frameworkId,
-        agents: offers.map(({ agentId }) => agentId),
+        attributes: Object.fromEntries(
+          listAt(state, 'slaves').map(agent => [textAt(agent, 'id'), attributesOf(agent)]),
+        ),
         registered: idsIn('slaves'),
         awaited: idsIn('recovered_slaves'),
         gone,
-        offers,
+        offers: summarize([...this.#offers.values()]),
         tasks,
+        starting: [...this.#starting.values()],
       })
       await sleep(500)
     }
@@ -150,17 +154,19 @@ export class Scheduler {
     return isObject(answer) ? answer : {}
   }
 
-  /** It takes on a role only for the sake of volumes. */
-  #updateRoles({ wanted, known }: Message<'roles'>): void {
+  /** It takes on another role only for the sake of volumes. A role in which nothing has to start gets no offers. */
+  #updateRoles({ wanted, known, needsFirstRole }: Message<'roles'>): void {
+    this.#hasVolumes = known.length > 0
     const names = [
+      this.#role,
       ...this.#roles.keys(),
       ...known,
       ...wanted.filter(role => this.#rolesWithReservations.includes(role)),
     ]
-    const roles = new Map(names.map(role => [role, role === this.#role || wanted.includes(role)]))
+    const roles = new Map(names.map(role => [role, wanted.includes(role) || (role === this.#role && needsFirstRole)]))
     if ([...roles].every(([role, getsOffers]) => this.#roles.get(role) === getsOffers)) return
     this.#roles = roles
-    const info = { ...this.#info, id: { value: this.#frameworkId }, roles: [...new Set([this.#role, ...names])] }
+    const info = { ...this.#info, id: { value: this.#frameworkId }, roles: [...roles.keys()] }
     const suppressed = [...roles.keys()].filter(role => !roles.get(role))
     this.#call({ type: 'UPDATE_FRAMEWORK', update_framework: { framework_info: info, suppressed_roles: suppressed } })
   }
@@ -169,45 +175,36 @@ export class Scheduler {
   #take(matches: (offer: Json) => boolean): readonly Json[] {
     const offers = [...this.#offers.values()].filter(matches)
     for (const offer of offers) this.#offers.delete(idAt(offer, 'id'))
-    return offers.map(offer => objectAt(offer, 'id'))
+    return offers
   }
 
-  #decline(matches: (offer: Json) => boolean, seconds: number): void {
-    const ids = this.#take(matches)
-    if (ids.length > 0)
-      this.#call({ type: 'DECLINE', decline: { offer_ids: ids, filters: { refuse_seconds: seconds } } })
-  }
-
-  #accept(agentId: string, role: string, operations: readonly Json[]): boolean {
-    const ids = this.#take(offer => idAt(offer, 'agent_id') === agentId && roleOf(offer) === role)
-    if (ids.length > 0)
-      this.#call({ type: 'ACCEPT', accept: { offer_ids: ids, operations, filters: { refuse_seconds: 0 } } })
-    return ids.length > 0
-  }
-
-  #makeRoom({ agentId, role }: { agentId: string; role: string }): void {
-    this.#decline(offer => idAt(offer, 'agent_id') === agentId && roleOf(offer) !== role, secondsOfOtherRoles)
+  #answerOffers({ ids }: Message<'answer-offers'>): void {
+    const offers = this.#take(offer => ids.includes(idAt(offer, 'id')))
+    for (const group of groupByAgentAndRole(offers)) {
+      const [agentId, host] = [idAt(group[0], 'agent_id'), textAt(group[0], 'hostname')]
+      const own = this.#operations.filter(each => each.agentId === agentId && each.role === roleOf(group[0]))
+      for (const { taskId: id } of own) if (id) this.#starting.set(id, { id, agentId, host })
+      const offer_ids = group.map(offer => objectAt(offer, 'id'))
+      const operations = own.map(({ operation }) => operation)
+      if (own.length > 0)
+        this.#call({ type: 'ACCEPT', accept: { offer_ids, operations, filters: { refuse_seconds: 0 } } })
+      else this.#call({ type: 'DECLINE', decline: { offer_ids, filters: { refuse_seconds: refusalSeconds } } })
+    }
+    this.#operations = []
   }
 
   #operate({ agentId, role, operations }: Message<'operate'>): void {
-    const forMesos = operations.map(({ type, resources }) => ({
-      type,
-      [type.toLowerCase()]: type.endsWith('RESERVE') ? { resources } : { volumes: resources },
-    }))
-    this.#accept(agentId, role, forMesos)
+    for (const { type, resources } of operations) {
+      const operation = {
+        type,
+        [type.toLowerCase()]: type.endsWith('RESERVE') ? { resources } : { volumes: resources },
+      }
+      this.#operations.push({ agentId, role, operation })
+    }
   }
 
   #launch({ agentId, taskId, name, cpus, mem, image, failsAfter, checkedAfter, reservation }: Message<'launch'>): void {
     const role = reservation?.role ?? this.#role
-    if (!reservation) {
-      if ([...this.#starting.values()].includes(name)) return
-      const offers = summarize([...this.#offers.values()]).filter(offer => offer.agentId === agentId)
-      const own = offers.filter(offer => offer.role === role)
-      if (!hasRoomFor(own, { cpus, mem, disk: 0 })) {
-        if (hasRoomFor(offers, { cpus, mem, disk: 0 })) this.#makeRoom({ agentId, role })
-        return
-      }
-    }
     const unreserved = Object.entries({ cpus, mem }).map(([name, value]) => ({
       name,
       type: 'SCALAR',
@@ -231,22 +228,29 @@ export class Scheduler {
           },
         }),
     }
-    if (this.#accept(agentId, role, [{ type: 'LAUNCH', launch: { task_infos: [task] } }]))
-      this.#starting.set(taskId, name)
+    this.#operations.push({ agentId, role, taskId, operation: { type: 'LAUNCH', launch: { task_infos: [task] } } })
   }
 }
 
 const roleOf = (offer: Json | undefined): string => textAt(objectAt(offer, 'allocation_info'), 'role')
 const isReserved = (resource: Json): boolean => listAt(resource, 'reservations').length > 0
 
+const attributesOf = (agent: Json): Readonly<Record<string, string>> =>
+  Object.fromEntries(Object.entries(objectAt(agent, 'attributes')).map(([name, value]) => [name, String(value)]))
+
+const groupByAgentAndRole = (offers: readonly Json[]): readonly (readonly Json[])[] => [
+  ...Map.groupBy(offers, offer => `${idAt(offer, 'agent_id')} ${roleOf(offer)}`).values(),
+]
+
 const summarize = (offers: readonly Json[]): readonly Offer[] =>
-  [...Map.groupBy(offers, offer => `${idAt(offer, 'agent_id')} ${roleOf(offer)}`).values()].map(group => {
+  groupByAgentAndRole(offers).map(group => {
     const resources = group.flatMap(offer => listAt(offer, 'resources')).filter(isObject)
     const amount = (name: string) =>
       resources
         .filter(resource => resource.name === name && !isReserved(resource))
         .reduce((sum, resource) => sum + numberAt(resource.scalar, 'value'), 0)
     return {
+      ids: group.map(offer => idAt(offer, 'id')),
       agentId: idAt(group[0], 'agent_id'),
       host: textAt(group[0], 'hostname'),
       role: roleOf(group[0]),

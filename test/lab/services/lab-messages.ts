@@ -23,21 +23,18 @@ export type ToAgent =
 
 export type Amounts = { readonly cpus: number; readonly mem: number; readonly disk: number }
 
+export type Place = { readonly agentId: string; readonly host: string }
+
 /** All that one agent offers to one role. */
-export type Offer = {
-  readonly agentId: string
-  readonly host: string
+export type Offer = Place & {
+  /** Only a real master's offers have them. */
+  readonly ids?: readonly string[]
   readonly role: string
   /** The simulated master does not give what is unreserved to one role at a time. */
   readonly isForAnyRole?: true
   readonly unreserved: Amounts
   readonly reserved: readonly JsonObject[]
 }
-
-export const hasRoomFor = (offers: readonly Offer[], wanted: Amounts): boolean =>
-  (['cpus', 'mem', 'disk'] as const).every(
-    name => offers.reduce((sum, { unreserved }) => sum + unreserved[name], 0) >= wanted[name],
-  )
 
 export type Operation = {
   readonly type: 'RESERVE' | 'CREATE' | 'DESTROY' | 'UNRESERVE'
@@ -75,17 +72,22 @@ export type FromFramework =
       readonly role: string
       readonly operations: readonly Operation[]
     }
-  /** Gives back what this agent offers to other roles. */
-  | { readonly kind: 'make-room'; readonly agentId: string; readonly role: string }
-  /** Those that need offers, and those of the instances with volumes. */
-  | { readonly kind: 'roles'; readonly wanted: readonly string[]; readonly known: readonly string[] }
+  /** Ends a round: its launches and operations are sent, and the rest of these offers goes back. */
+  | { readonly kind: 'answer-offers'; readonly ids: readonly string[] }
+  /** Those that need offers, those of the instances with volumes, and whether a task without volumes waits. */
+  | {
+      readonly kind: 'roles'
+      readonly wanted: readonly string[]
+      readonly known: readonly string[]
+      readonly needsFirstRole: boolean
+    }
   | { readonly kind: 'kill'; readonly taskId: string }
 
 export type ClusterReport = {
   readonly kind: 'cluster'
   readonly frameworkId: string
-  /** Those on which a task can start. */
-  readonly agents: readonly string[]
+  /** By the agent's id. */
+  readonly attributes: Readonly<Record<string, AgentInfo['attributes']>>
   readonly registered: readonly string[]
   /** Agents of the registry that have not registered with this leader yet: nothing is known of their tasks. */
   readonly awaited: readonly string[]
@@ -93,7 +95,11 @@ export type ClusterReport = {
   readonly offers: readonly Offer[]
   /** With those that have lately ended. */
   readonly tasks: readonly Task[]
+  /** Launched, but not among `tasks` yet. */
+  readonly starting: readonly StartingTask[]
 }
+
+export type StartingTask = Place & { readonly id: string }
 
 export type ToFramework = { readonly kind: 'subscribed'; readonly id: string } | ClusterReport
 

@@ -384,11 +384,12 @@ export class Leading {
         this.#end(task, 'TASK_FAILED')
     const active = [...this.#agents.values()].filter(isActive)
     const cluster = {
-      agents: active.map(({ info }) => info.id),
+      attributes: Object.fromEntries([...this.#agents].map(([id, { info }]) => [id, info.attributes])),
+      starting: [],
       registered: [...this.#agents.keys()],
       awaited: [...this.#recovered.keys()],
       gone: goneIn(this.#setup.registrar.value ?? {}),
-      offers: active.flatMap(agent => offersOf(agent, [...this.#tasks.keys()])),
+      offers: active.flatMap(agent => offersOf(agent, [...this.#tasks.values()])),
     }
     for (const [id, link] of this.#frameworkLinks) {
       const tasks = [...this.#ended, ...this.#tasks.values()].filter(({ frameworkId }) => frameworkId === id)

@@ -149,18 +149,14 @@ export const passesHealthChecks = (app: App, task: Task): boolean =>
     isRunByMesos(check) ? isHealthy(task) : task.runningAt + numberAt(check, 'intervalSeconds') <= Date.now() / 1000,
   )
 
-/** The simulation places tasks without offers. Only what asks for more than this waits. */
-const largest = [
-  ['cpus', 64, 'Cpus'],
-  ['mem', 262_144, 'Memory'],
-  ['disk', 524_288, 'Disk'],
-  ['gpus', 0, 'Gpus'],
-] as const
-
-/** As `/v2/queue` names it. */
-export function whyItWaits(app: App): string | undefined {
-  const lacking = largest.find(([name, most]) => amountOf(app, name) > most)
-  return lacking && instancesOf(app) > 0 ? `Insufficient${lacking[2]}` : undefined
+/** How many healthy instances a deployment leaves, and how many run at most (TaskReplaceActor.computeRestartStrategy). */
+export function restartLimitsOf(app: App): { minHealthy: number; maxCapacity: number } {
+  const { kind, definition } = app
+  const { minimumHealthCapacity = 1, maximumOverCapacity = 1 } =
+    kind === 'app' ? objectAt(definition, 'upgradeStrategy') : objectAt(objectAt(definition, 'scheduling'), 'upgrade')
+  const minHealthy = Math.ceil(instancesOf(app) * Number(minimumHealthCapacity))
+  const maxCapacity = Math.floor(instancesOf(app) * (1 + Number(maximumOverCapacity)))
+  return { minHealthy, maxCapacity: Math.max(maxCapacity, minHealthy + 1) }
 }
 
 /** Then its tasks stay: anything else replaces all of them (AppDefinition.isUpgrade). */

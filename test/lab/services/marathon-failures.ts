@@ -25,6 +25,7 @@ export class MarathonFailures {
   readonly #session: Storage
   /** By app, in seconds. Only in memory: the next leader starts tasks at once. */
   readonly #delays = new Map<string, { configVersion: string; since: number; seconds: number }>()
+  readonly #killedOnRequest = new Set<string>()
   readonly #last = new Map<string, JsonObject>()
 
   constructor(session: Storage) {
@@ -53,8 +54,8 @@ export class MarathonFailures {
     const seconds = Math.min(most, before ? before.seconds * factor : first)
     if (delayingStates.test(task.state))
       this.#delays.set(app.id, { configVersion: app.configVersion, since: now(), seconds })
-    // Only a drain kills a task that is still wanted.
-    if (task.state === 'TASK_KILLED') this.#delays.delete(app.id)
+    // A drain ends the delay, and a request does not. Nothing else kills a task that is still wanted.
+    if (task.state === 'TASK_KILLED' && !this.#killedOnRequest.delete(task.id)) this.resetDelay(app)
     if (app.kind === 'pod' || !failureStates.test(task.state)) return
     const failure = {
       appId: app.id,
@@ -68,6 +69,14 @@ export class MarathonFailures {
     }
     await keepFailure(this.#session, app.id, failure)
     this.#last.set(app.id, failure)
+  }
+
+  noteKillRequest(taskId: string): void {
+    this.#killedOnRequest.add(taskId)
+  }
+
+  resetDelay({ id }: App): void {
+    this.#delays.delete(id)
   }
 
   /** A task that starts does not end the delay: it begins again. */

@@ -2,6 +2,7 @@
 // Rules: mesosphere/marathon core/task/update/impl/TaskStatusUpdateProcessorImpl.scala, core/instance/Instance.scala (isScheduled).
 import { objectAt } from './json.ts'
 import type { ClusterReport, FromFramework } from './lab-messages.ts'
+import { OfferRound } from './marathon-offers.ts'
 import { instanceIdOf, isResident, nextIncarnation } from './marathon-resident.ts'
 import type { MarathonState } from './marathon-state.ts'
 import { forgetInstance, keepInstance, loadInstances, type Storage } from './marathon-store.ts'
@@ -32,22 +33,32 @@ export class MarathonInstances {
   }
 
   async reconcile(cluster: ClusterReport, send: (message: FromFramework) => void): Promise<void> {
-    const { agents, awaited, tasks } = cluster
+    const { awaited, tasks, starting } = cluster
     const state = this.#state
     const knows = ({ id }: Task) => this.#instances.get(instanceIdOf(id))?.taskId === id || state.residents.knows(id)
     const alive = tasks.filter(task => !hasEnded(task))
     for (const task of alive) if (!knows(task)) send({ kind: 'kill', taskId: task.id })
     state.tasks = [...alive.filter(knows), ...state.tasks.filter(({ agentId }) => awaited.includes(agentId))]
+    state.starting = starting
     // A real Marathon starts nothing anew before the master has told of a task's end, and it tells nothing of agents it waits for.
     if (awaited.length > 0) return
     for (const instance of this.#instances.values()) await this.#follow(instance, tasks)
     await this.#expungeUnwanted()
-    for (const message of await state.residents.reconcile(cluster)) send(message)
+    const offers = new OfferRound(cluster)
+    for (const message of await state.residents.reconcile(cluster, offers)) send(message)
     const messages: FromFramework[] = []
     const withoutVolumes = state.apps.filter(app => !isResident(app))
-    await state.reconcile(agents, message => messages.push(message), withoutVolumes)
-    for (const message of messages)
-      send(message.kind === 'launch' ? { ...message, taskId: await this.#schedule(message.taskId) } : message)
+    await state.reconcile(offers, message => messages.push(message), withoutVolumes)
+    const launched = new Set(starting.map(({ id }) => id))
+    for (const message of messages) {
+      if (message.kind !== 'launch') {
+        send(message)
+        continue
+      }
+      const taskId = await this.#schedule(message.taskId, launched)
+      launched.add(taskId)
+      send({ ...message, taskId })
+    }
   }
 
   #set(instance: Instance): void {
@@ -90,8 +101,8 @@ export class MarathonInstances {
   }
 
   /** Returns the id to launch, once that is stored. `newTaskId` is used if no instance of the app is idle. */
-  async #schedule(newTaskId: string): Promise<string> {
-    const [idle] = this.#listIdle(newTaskId)
+  async #schedule(newTaskId: string, launched: ReadonlySet<string>): Promise<string> {
+    const idle = this.#listIdle(newTaskId).find(({ taskId }) => !launched.has(taskId))
     if (idle?.is === 'scheduled') return idle.taskId
     const taskId = idle ? nextIncarnation(idle.taskId) : newTaskId
     const id = instanceIdOf(taskId)

@@ -132,16 +132,3 @@ export function fromZnode(znode: JsonObject): Resident {
       : undefined,
   }
 }
-
-/** Of the constraints, only those on `hostname` count. `taken`: the hosts of the app's other instances. */
-export function mayRunOn({ definition }: App, host: string, taken: readonly string[]): boolean {
-  return listAt(definition, 'constraints').every(constraint => {
-    const [field, operator, value] = Array.isArray(constraint) ? constraint.map(String) : []
-    if (field !== 'hostname' && field !== '@hostname') return true
-    if (operator === 'UNIQUE') return !taken.includes(host)
-    if (operator === 'IS' || operator === 'CLUSTER') return host === (value ?? taken[0] ?? host)
-    if (operator === 'LIKE' || operator === 'UNLIKE')
-      return new RegExp(`^(?:${value})$`).test(host) === (operator === 'LIKE')
-    return true
-  })
-}

@@ -2,15 +2,15 @@
 // Rules: mesosphere/marathon OfferMatcherReconciler.scala, ReviveOffersState.scala, InstanceUpdater.scala, InstancesLoaderImpl.scala.
 import { randomUUID } from 'node:crypto'
 import { type JsonObject, numberAt, objectAt, textAt } from './json.ts'
-import { type ClusterReport, type FromFramework, hasRoomFor, type Offer } from './lab-messages.ts'
+import type { ClusterReport, FromFramework, Offer } from './lab-messages.ts'
 import { type App, instancesOf, launchOf, passesHealthChecks, roleOf } from './marathon-app.ts'
+import type { OfferRound } from './marathon-offers.ts'
 import {
   amountsOf,
   appIdOf,
   fromZnode,
   instanceIdOf,
   isResident,
-  mayRunOn,
   newVolumeIds,
   nextIncarnation,
   ownerOf,
@@ -27,7 +27,7 @@ import { hasEnded, type Task } from './mesos-model.ts'
 
 /** Until a new reservation must have been offered. */
 const reservationTimeoutMs = 20_000
-/** Other tasks start at once here, from offers of any role. A real Marathon would have seen those of their own role. */
+/** Other tasks start from the offers of Marathon's first role here. A real Marathon would have seen those of their own role. */
 const offersLastMs = 4_000
 
 const now = (): string => new Date().toISOString()
@@ -75,8 +75,8 @@ export class MarathonResidents {
     return this.#residents.get(instanceIdOf(taskId))?.task?.id === taskId
   }
 
-  waitsForVolume(app: App): boolean {
-    return this.of(app.id).some(resident => isScheduled(resident) && resident.reservation)
+  listScheduled(app: App): readonly Resident[] {
+    return this.of(app.id).filter(isScheduled)
   }
 
   /** For an app that is deleted. */
@@ -94,7 +94,7 @@ export class MarathonResidents {
   }
 
   /** Returns what to tell Mesos, once all that is stored. */
-  async reconcile(cluster: ClusterReport): Promise<readonly FromFramework[]> {
+  async reconcile(cluster: ClusterReport, offers: OfferRound): Promise<readonly FromFramework[]> {
     for (const resident of this.#residents.values()) await this.#follow(resident, cluster)
     const apps = this.#state.apps.filter(isResident)
     for (const app of apps) this.#scale(app)
@@ -102,22 +102,24 @@ export class MarathonResidents {
     const unwanted = [...this.#residents.values()].filter(each => each.goal !== 'Running' && isActive(each))
     const kills = [...unwanted.flatMap(({ task }) => task?.id ?? []), ...apps.flatMap(app => this.#toReplace(app))]
     const wanted = this.#rolesWantingOffers()
+    const known = [...new Set([...this.#residents.values()].map(({ role }) => role))]
+    const needsFirstRole = this.#state.apps.some(
+      app => !isResident(app) && !this.#isDelayed(app) && this.#state.countMissing(app) > 0,
+    )
     const messages: FromFramework[] = [
-      { kind: 'roles', wanted, known: [...new Set([...this.#residents.values()].map(({ role }) => role))] },
+      { kind: 'roles', wanted, known, needsFirstRole },
       ...kills.map(taskId => ({ kind: 'kill', taskId }) as const),
     ]
-    // An agent's offers are used up by one answer.
-    let { offers } = cluster
-    const answer = (message: Extract<FromFramework, { agentId: string }> | undefined) => {
+    for (const offer of cluster.offers.filter(({ role }) => wanted.includes(role))) {
+      const message = this.#freeUnknown(offer, cluster.frameworkId)
       if (message) messages.push(message)
-      offers = offers.filter(({ agentId }) => agentId !== message?.agentId)
     }
-    for (const offer of cluster.offers)
-      if (offers.includes(offer) && wanted.includes(offer.role)) answer(this.#freeUnknown(offer, cluster.frameworkId))
     for (const app of apps.filter(each => !this.#isDelayed(each)))
-      for (const resident of this.of(app.id).filter(isScheduled)) {
-        const left = { ...cluster, offers }
-        answer(resident.reservation ? this.#launch(app, resident, left) : this.#reserve(app, resident, left))
+      for (const resident of this.listScheduled(app)) {
+        const message = resident.reservation
+          ? this.#launch(app, resident, cluster)
+          : this.#reserve(app, resident, offers, cluster.frameworkId)
+        if (message) messages.push(message)
       }
     await this.#store()
     return messages
@@ -192,9 +194,7 @@ export class MarathonResidents {
     const until = this.#offersUntilMs
     for (const app of this.#state.apps.filter(each => !this.#isDelayed(each))) {
       const waiting = isResident(app)
-        ? this.of(app.id)
-            .filter(isScheduled)
-            .map(({ role }) => role)
+        ? this.listScheduled(app).map(({ role }) => role)
         : this.#state.countMissing(app) > 0 && [roleOf(app)]
       for (const role of waiting || []) until.set(role, Math.max(until.get(role) ?? 0, Date.now() + offersLastMs))
     }
@@ -229,7 +229,10 @@ export class MarathonResidents {
       ([name, amount]) => amount === 0 || resources.some(resource => resource.name === name),
     )
     const isInUse = tasks.some(each => instanceIdOf(each.id) === id && !hasEnded(each))
-    if (!offer || !hasVolumes || !hasAmounts || isInUse) return undefined
+    if (!offer || !hasVolumes || !hasAmounts || isInUse) {
+      for (const { agentId } of offers) this.#state.declinesOf(app).set(agentId, 'NoCorrespondingReservationFound')
+      return undefined
+    }
     const { agentId, host } = offer
     const taskId = task ? nextIncarnation(task.id) : `${id}._app.1`
     resident.agent = { agentId, host }
@@ -239,19 +242,12 @@ export class MarathonResidents {
     return { ...launchOf(app, agentId, taskId), reservation: { role, resources } }
   }
 
-  /** On the agent that has the fewest of the app's instances. */
-  #reserve(app: App, resident: Resident, { offers, frameworkId }: ClusterReport) {
+  #reserve(app: App, resident: Resident, offers: OfferRound, frameworkId: string) {
     const { role } = resident
-    const taken = this.of(app.id).flatMap(({ agent }) => agent?.host ?? [])
-    const count = ({ host }: Offer) => taken.filter(each => each === host).length
-    const fits = (offer: Offer) => (offer.role === role || offer.isForAnyRole) && hasRoomFor([offer], amountsOf(app))
-    const ofAgent = ({ agentId }: Offer) => offers.filter(offer => offer.agentId === agentId)
-    const [offer] = offers
-      .filter(each => mayRunOn(app, each.host, taken) && hasRoomFor(ofAgent(each), amountsOf(app)))
-      .toSorted((a, b) => count(a) - count(b) || Number(!fits(a)) - Number(!fits(b)))
-    if (!offer) return undefined
-    const { agentId, host } = offer
-    if (!fits(offer)) return { kind: 'make-room', agentId, role } as const
+    const taken = this.of(app.id).flatMap(({ agent }) => agent ?? [])
+    const place = offers.take({ app, role, amounts: amountsOf(app), taken, declines: this.#state.declinesOf(app) })
+    if (!place) return undefined
+    const { agentId, host } = place
     const deadline = new Date(Date.now() + reservationTimeoutMs).toISOString()
     resident.agent = { agentId, host }
     resident.reservation = {

@@ -1,5 +1,5 @@
 // What a leading simulated Marathon knows and does: apps, the deployments that change them, and which tasks start and end for it.
-// Rules: mesosphere/marathon core/deployment (an app is locked by its deployment; new tasks first, then the old ones go).
+// Rules: mesosphere/marathon core/deployment (an app is locked by its deployment, which replaces tasks within its upgradeStrategy).
 
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { addOwnAndInheritedDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
 import { findDefinitionConflicts } from '../../../src/clients/marathon/rules/conflicts.ts'
 import { type MarathonSettings, withEnforceRoleOfGroups } from '../../../src/clients/marathon/rules/settings.ts'
-import type { FromFramework } from './lab-messages.ts'
+import type { FromFramework, StartingTask } from './lab-messages.ts'
 import {
   type App,
   instancesOf,
@@ -17,11 +17,13 @@ import {
   portNumbers,
   Refused,
   refuseFor,
-  whyItWaits,
+  restartLimitsOf,
   withServicePorts,
 } from './marathon-app.ts'
 import { MarathonFailures } from './marathon-failures.ts'
 import { withMissingGroups } from './marathon-groups.ts'
+import type { Declines, OfferRound } from './marathon-offers.ts'
+import { amountsOf, isResident } from './marathon-resident.ts'
 import { MarathonResidents } from './marathon-residents.ts'
 import { stepsBetween } from './marathon-steps.ts'
 import {
@@ -56,11 +58,14 @@ export class MarathonState {
   readonly failures: MarathonFailures
   readonly residents: MarathonResidents
   /** Tasks that a request wants to end. */
-  readonly toKill = new Set<string>()
+  readonly #toKill = new Set<string>()
+  /** By app, while it is in the queue. */
+  readonly #declines = new Map<string, Declines>()
   apps: readonly App[] = []
   groups: readonly Group[] = []
   deployments: readonly Deployment[] = []
   tasks: readonly Task[] = []
+  starting: readonly StartingTask[] = []
 
   constructor(session: Storage, flags: MarathonSettings, seconds: () => number) {
     this.#session = session
@@ -185,29 +190,62 @@ export class MarathonState {
     this.deployments = this.deployments.filter(deployment => deployment.id !== id)
   }
 
-  /** One task at a time for each app, on the agent that has the fewest of its tasks; what nobody wants any more ends. */
-  async reconcile(agents: readonly string[], send: (message: FromFramework) => void, apps = this.apps): Promise<void> {
-    for (const taskId of this.toKill) send({ kind: 'kill', taskId })
-    this.toKill.clear()
+  /** Its instance starts again once the task has ended, and not before. */
+  requestKill(taskId: string): void {
+    this.#toKill.add(taskId)
+    this.failures.noteKillRequest(taskId)
+  }
+
+  declinesOf({ id }: App): Declines {
+    const declines: Declines = this.#declines.get(id) ?? new Map()
+    this.#declines.set(id, declines)
+    return declines
+  }
+
+  /** Starts what is missing on these offers, and ends what nobody wants any more. */
+  async reconcile(offers: OfferRound, send: (message: FromFramework) => void, apps = this.apps): Promise<void> {
+    for (const taskId of this.#toKill) send({ kind: 'kill', taskId })
+    this.#toKill.clear()
+    for (const id of this.#declines.keys()) {
+      const app = this.app(id)
+      if (!app || this.countScheduled(app) === 0) this.#declines.delete(id)
+    }
     const wanted = this.apps.map(({ id }) => `${taskPrefix(id)}.`)
     for (const { id } of this.tasks)
       if (!wanted.some(prefix => id.startsWith(prefix))) send({ kind: 'kill', taskId: id })
-    for (const app of apps) this.#reconcile(app, agents, send)
+    for (const app of apps) this.#reconcile(app, offers, send)
     for (const deployment of this.deployments) if (this.#hasEnded(deployment)) await this.cancel(deployment.id)
   }
 
-  #reconcile(app: App, agents: readonly string[], send: (message: FromFramework) => void): void {
+  #reconcile(app: App, offers: OfferRound, send: (message: FromFramework) => void): void {
     const own = this.#running(app)
     const old = own.filter(({ id }) => this.isReplaced(id))
     const fresh = own.filter(({ id }) => !this.isReplaced(id))
-    const count = (agent: string) => own.filter(({ agentId }) => agentId === agent).length
-    const [agentId] = agents.toSorted((a, b) => count(a) - count(b))
-    const spare = old.length + fresh.filter(task => passesHealthChecks(app, task)).length - instancesOf(app)
+    const spare =
+      old.length + fresh.filter(task => passesHealthChecks(app, task)).length - restartLimitsOf(app).minHealthy
     const surplus = [...old.slice(0, Math.max(0, spare)), ...fresh.slice(instancesOf(app))]
     for (const { id } of surplus) send({ kind: 'kill', taskId: id })
-    if (fresh.length >= instancesOf(app) || agentId === undefined || whyItWaits(app)) return
     if ((this.failures.secondsLeft(app) ?? 0) > 0) return
-    send(launchOf(app, agentId, `${taskPrefix(app.id)}.instance-${randomUUID()}._app.1`))
+    // Constraints ignore the instances of older versions.
+    const taken = [...fresh.map(({ agentId, address }) => ({ agentId, host: address })), ...this.#startingOf(app)]
+    const request = { app, role: this.#flags.role, amounts: amountsOf(app), taken, declines: this.declinesOf(app) }
+    for (let left = this.countScheduled(app); left > 0; left--) {
+      const place = offers.take(request)
+      if (!place) return
+      taken.push(place)
+      send(launchOf(app, place.agentId, `${taskPrefix(app.id)}.instance-${randomUUID()}._app.1`))
+    }
+  }
+
+  /** How many instances wait in the queue. */
+  countScheduled(app: App): number {
+    if (isResident(app)) return this.residents.listScheduled(app).length
+    const room = restartLimitsOf(app).maxCapacity - this.#running(app).length
+    return Math.max(0, Math.min(this.countMissing(app), room) - this.#startingOf(app).length)
+  }
+
+  #startingOf(app: App): readonly StartingTask[] {
+    return this.starting.filter(({ id }) => this.appOfTask(id) === app)
   }
 
   /** How many tasks it has yet to start. */

@@ -13,8 +13,9 @@ import {
   Refused,
   refuseFor,
   roleOf,
-  whyItWaits,
 } from './marathon-app.ts'
+import { summarizeDeclines } from './marathon-offers.ts'
+import { instanceIdOf } from './marathon-resident.ts'
 import type { MarathonResidents } from './marathon-residents.ts'
 import type { MarathonState } from './marathon-state.ts'
 import type { Deployment, Group } from './marathon-store.ts'
@@ -110,6 +111,10 @@ export function taskViews(
     // Only schedulers listen.
     ports: textAt(app.definition.labels, 'DCOS_SERVICE_PORT_INDEX') ? [31000 + (crc32(task.id) % 1000)] : [],
     version: app.version,
+    // There is none before the first check.
+    healthCheckResults: passesHealthChecks(app, task)
+      ? healthChecksOf(app).map(() => ({ alive: true, consecutiveFailures: 0, instanceId: instanceIdOf(task.id) }))
+      : [],
     ...volumesOf(task.id),
   }))
   return [...alive, ...ended]
@@ -123,7 +128,12 @@ export function podStatus({ tasks }: MarathonFacts, pod: App): JsonObject {
     spec: definitionView(pod),
     status: running.length >= instancesOf(pod) ? 'STABLE' : 'DEGRADED',
     statusSince: pod.version,
-    instances: running.map(({ id, address }) => ({ id, status: 'STABLE', agentHostname: address })),
+    instances: running.map(({ id, agentId, address }) => ({
+      id: instanceIdOf(id),
+      status: 'STABLE',
+      agentId,
+      agentHostname: address,
+    })),
     terminationHistory: [],
   }
 }
@@ -180,16 +190,16 @@ export function deployments({ apps: [first], deployments: all, deploymentRuns }:
 
 export const queue = (state: MarathonState): JsonObject => ({
   queue: state.apps.flatMap(app => {
-    const [tooLarge, secondsLeft, count] = [whyItWaits(app), state.failures.secondsLeft(app), state.countMissing(app)]
-    const lacksVolume = (secondsLeft ?? 0) <= 0 && state.residents.waitsForVolume(app)
-    const reason = tooLarge ?? (lacksVolume && 'NoCorrespondingReservationFound')
-    if (!reason && (secondsLeft === undefined || count === 0)) return []
+    const [count, secondsLeft] = [state.countScheduled(app), state.failures.secondsLeft(app)]
+    if (count === 0) return []
     const wholeSeconds = Math.trunc(secondsLeft ?? -1)
+    const failedAt = secondsLeft === undefined ? undefined : state.failures.lastOf(app)?.timestamp
     return {
-      count: tooLarge ? instancesOf(app) : count,
+      count,
+      role: roleOf(app),
       delay: { timeLeftSeconds: Math.max(0, wholeSeconds), overdue: wholeSeconds < 0 },
-      since: reason ? app.version : (state.failures.lastOf(app)?.timestamp ?? app.version),
-      processedOffersSummary: { rejectSummaryLastOffers: reason ? [{ reason, declined: 1, processed: 1 }] : [] },
+      since: failedAt ?? app.version,
+      processedOffersSummary: { rejectSummaryLastOffers: summarizeDeclines(state.declinesOf(app)) },
       [app.kind]: definitionView(app),
     }
   }),

@@ -1,5 +1,5 @@
 // The calls of the simulated Marathon that change something: what they refuse, and the deployment that they begin.
-// Source: mesosphere/marathon api/v2/{Apps,Pods,Groups,Deployments}Resource.scala.
+// Source: mesosphere/marathon api/v2/{Apps,AppTasks,Tasks,Pods,Groups,Deployments,Queue}Resource.scala, api/TaskKiller.scala.
 import { isWithinGroup, toAbsoluteAppId } from '../../../src/clients/marathon/ids.ts'
 import type { AppOrPodKind } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { type Answer, json } from './http.ts'
@@ -10,7 +10,7 @@ import { instanceIdOf } from './marathon-resident.ts'
 import type { MarathonState } from './marathon-state.ts'
 import { stepsBetween } from './marathon-steps.ts'
 import type { Tree } from './marathon-store.ts'
-import { definitionView, notFound, taskViews } from './marathon-views.ts'
+import { definitionView, notFound, tasksOfApp, taskViews } from './marathon-views.ts'
 
 export type Call = {
   readonly state: MarathonState
@@ -34,6 +34,7 @@ export const writes: Readonly<Record<string, (call: Call) => Promise<Answer>>> =
   'DELETE groups': removeGroup,
   'DELETE deployments': stop,
   'POST tasks': killTasks,
+  'DELETE queue': resetDelay,
 }
 
 const notAllowed = () => new Refused(405, 'Method Not Allowed')
@@ -115,6 +116,8 @@ function updated({ state, id, query, body }: Call): App {
 async function removeApp(call: Call): Promise<Answer> {
   const { state, id, query } = call
   if (id === '/') throw notAllowed()
+  const [, appId, taskId] = /^(.+)\/tasks\/([^/]+)$/.exec(id) ?? []
+  if (appId && taskId) return killTask({ ...call, id: appId }, taskId)
   if (!state.find('app', id)) throw new Refused(404, `App '${id}' does not exist`)
   // The only request that forces unless it is told not to.
   return deploy(call, without(state, id), 200, query.get('force') !== 'false')
@@ -130,6 +133,8 @@ async function putPod(call: Call): Promise<Answer> {
 }
 
 async function removePod(call: Call): Promise<Answer> {
+  const [podId = '', instanceId] = call.id.split('::instances/')
+  if (instanceId) return killPodInstance({ ...call, id: podId }, instanceId)
   if (!call.state.find('pod', call.id)) throw notFound(`Pod '${call.id}'`)
   return { ...(await deploy(call, without(call.state, call.id), 202)), body: '' }
 }
@@ -165,17 +170,58 @@ async function removeGroup(call: Call): Promise<Answer> {
   return deploy(call, without(call.state, call.id))
 }
 
-/** An id stands for its instance, whatever its incarnation. */
-async function killTasks({ state, id, query, body }: Call): Promise<Answer> {
-  if (id !== '/delete') throw notAllowed()
+/** Returns the tasks as they were. An id stands for its instance, whatever its incarnation. */
+async function kill(
+  { state, query }: Call,
+  apps: readonly App[],
+  ids: readonly string[],
+): Promise<readonly JsonObject[]> {
   if (query.get('scale') === 'true') throw new Refused(501, 'The lab does not simulate scale=true')
-  const instanceIds = listAt(body, 'ids').map(taskId => instanceIdOf(String(taskId)))
-  const tasks = state.apps
-    .flatMap(app => (app.kind === 'app' ? taskViews(state, app) : []))
-    .filter(task => instanceIds.includes(instanceIdOf(textAt(task, 'id'))))
-  for (const task of state.tasks) if (instanceIds.includes(instanceIdOf(task.id))) state.toKill.add(task.id)
-  if (query.get('wipe') === 'true') for (const instanceId of instanceIds) await state.residents.wipe(instanceId)
-  return json({ tasks })
+  const isNamed = (taskId: string) => ids.map(instanceIdOf).includes(instanceIdOf(taskId))
+  const tasks = apps.flatMap(app => taskViews(state, app)).filter(task => isNamed(textAt(task, 'id')))
+  for (const { id } of apps.flatMap(app => tasksOfApp(state.tasks, app))) if (isNamed(id)) state.requestKill(id)
+  if (query.get('wipe') === 'true') for (const id of ids) await state.residents.wipe(instanceIdOf(id))
+  return tasks
+}
+
+const noSuchTask = (id: string) => new Refused(404, `Task '${id}' does not exist`)
+
+/** The instances of pods are left alone, without a word. */
+async function killTasks(call: Call): Promise<Answer> {
+  if (call.id !== '/delete') throw notAllowed()
+  const apps = call.state.apps.filter(({ kind }) => kind === 'app')
+  return json({ tasks: await kill(call, apps, listAt(call.body, 'ids').map(String)) })
+}
+
+async function killTask(call: Call, taskId: string): Promise<Answer> {
+  const app = call.state.app(call.id)
+  if (!app) throw new Refused(404, `App '${call.id}' does not exist`)
+  const [task] = await kill(call, [app], [taskId])
+  if (!task) throw noSuchTask(taskId)
+  return json({ task })
+}
+
+async function killPodInstance(call: Call, instanceId: string): Promise<Answer> {
+  if (!/^.+\.(instance|marathon)-[^.]+$/.test(instanceId)) throw notValid('/', 'must fully match regular expression')
+  const pod = call.state.app(call.id)
+  if (!pod) throw new Refused(404, `App '${call.id}' does not exist`)
+  const [task] = await kill(call, [pod], [instanceId])
+  if (!task) throw noSuchTask(instanceId)
+  return json({
+    instanceId,
+    agentInfo: { host: textAt(task, 'host'), agentId: textAt(task, 'slaveId'), attributes: [] },
+    state: { condition: 'Running', since: textAt(task, 'startedAt'), goal: 'Running' },
+    runSpecVersion: pod.version,
+  })
+}
+
+async function resetDelay({ state, id: path }: Call): Promise<Answer> {
+  if (!path.endsWith('/delay')) throw notAllowed()
+  const id = path.slice(0, -'/delay'.length)
+  const app = state.app(id)
+  if (!app || state.countScheduled(app) === 0) throw new Refused(404, `Application ${id} not found in tasks queue.`)
+  state.failures.resetDelay(app)
+  return { status: 204, headers: {}, body: '' }
 }
 
 async function stop({ state, id, query }: Call): Promise<Answer> {

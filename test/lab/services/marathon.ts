@@ -109,6 +109,7 @@ async function receive(session: ZookeeperSession, message: ToFramework): Promise
   await instances
     .reconcile(message, reply => link?.send(reply))
     .finally(() => {
+      link?.send({ kind: 'answer-offers', ids: message.offers.flatMap(({ ids = [] }) => ids) })
       reconciling = false
     })
 }

@@ -2,7 +2,7 @@
 // Rules: apache/mesos src/common/resources_utils.cpp (getResourceConversions, convertResourceFormat), src/master/http.cpp.
 import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, sorted, textAt } from './json.ts'
 import type { Offer, Operation } from './lab-messages.ts'
-import type { Agent } from './mesos-model.ts'
+import type { Agent, Task } from './mesos-model.ts'
 
 const reservingCalls = ['RESERVE_RESOURCES', 'CREATE_VOLUMES', 'DESTROY_VOLUMES', 'UNRESERVE_RESOURCES'] as const
 export type ReservingCall = (typeof reservingCalls)[number]
@@ -32,13 +32,17 @@ export function asOperatorCall(agentId: string, { type, resources }: Operation):
 }
 
 /** A reservation is in use while a task runs whose id begins with one of its labels, as Marathon's do. */
-export function offersOf({ info, reserved }: Agent, taskIds: readonly string[]): readonly Offer[] {
-  const isInUse = ({ reservation }: JsonObject) =>
-    listAt(objectAt(reservation, 'labels'), 'labels').some(label =>
-      taskIds.some(id => id.startsWith(`${textAt(label, 'value')}.`)),
-    )
-  const { cpus, mem, disk } = reservedAmounts(reserved)
-  const unreserved = { cpus: info.cpus - cpus, mem: info.mem - mem, disk: info.disk - disk }
+export function offersOf({ info, reserved }: Agent, allTasks: readonly Task[]): readonly Offer[] {
+  const tasks = allTasks.filter(({ agentId }) => agentId === info.id)
+  const uses = ({ id }: Task, { reservation }: JsonObject) =>
+    listAt(objectAt(reservation, 'labels'), 'labels').some(label => id.startsWith(`${textAt(label, 'value')}.`))
+  const isInUse = (resource: JsonObject) => tasks.some(task => uses(task, resource))
+  const withoutReservation = tasks.filter(task => !reserved.some(resource => uses(task, resource)))
+  const held = reservedAmounts(reserved)
+  // Mesos counts in thousandths.
+  const left = (name: 'cpus' | 'mem') =>
+    Math.round(withoutReservation.reduce((rest, task) => rest - task[name], info[name] - held[name]) * 1000) / 1000
+  const unreserved = { cpus: left('cpus'), mem: left('mem'), disk: info.disk - held.disk }
   const free = Map.groupBy(
     reserved.filter(resource => !isInUse(resource)),
     resource => textAt(resource, 'role'),

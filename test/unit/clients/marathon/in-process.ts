@@ -3,7 +3,9 @@ import type { MarathonSettings } from '../../../../src/clients/marathon/rules/se
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import type { Answer } from '../../../lab/services/http.ts'
 import { type Json, parseJson } from '../../../lab/services/json.ts'
+import type { Offer } from '../../../lab/services/lab-messages.ts'
 import { answerAsLeader } from '../../../lab/services/marathon-api.ts'
+import { OfferRound } from '../../../lab/services/marathon-offers.ts'
 import { MarathonState } from '../../../lab/services/marathon-state.ts'
 import { withServices } from '../../../utils/fake-apps.ts'
 import { recordedSettings } from './recordings.ts'
@@ -16,6 +18,12 @@ export const nowhere = {
   ensure: nothing,
   remove: nothing,
   write: nothing,
+}
+
+/** Of an agent whose room is never used up. */
+export const largeOffer: Offer = {
+  ...{ agentId: 'a1', host: '127.0.0.21', role: '', isForAnyRole: true },
+  ...{ unreserved: { cpus: 64, mem: 262_144, disk: 524_288 }, reserved: [] },
 }
 
 export class SimulatedMarathon {
@@ -59,7 +67,7 @@ export class SimulatedMarathon {
     const { state } = this
     for (let before: unknown; before !== state.tasks; ) {
       before = state.tasks
-      await state.reconcile(['a1'], message => {
+      await state.reconcile(new OfferRound({ offers: [largeOffer], attributes: {} }), message => {
         if (message.kind === 'kill') state.tasks = state.tasks.filter(({ id }) => id !== message.taskId)
         if (message.kind === 'launch')
           state.tasks = [
