@@ -1,11 +1,13 @@
 // @module-tag extended
-// Packages upgraded on real hosts, with a simulated Cosmos and scheduler. Each test continues the one before.
+// Packages upgraded on real Mesos, with a simulated Cosmos and scheduler. Each test continues the one before.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
+import { realMesosMissing } from '../../lab/real-mesos/install.ts'
+import { setPodReady, untilServiceIsComplete } from '../../lab/sdk.ts'
 import { SimulatedCosmos } from '../../lab/services/cosmos-api.ts'
 import { unless } from '../../utils/needs.ts'
 import { expectEnding } from '../helpers/ending.ts'
@@ -17,7 +19,7 @@ const password = 'correct-horse-battery'
 const options = { service: { password } }
 const [oldest, between, newest] = ['2.3.0-1.1.0', '2.4.0-1.1.1', '2.10.0-2.4.0'] as const
 
-describe('frameworks upgrade', unless(labUnavailable({ s3: false })), () => {
+describe('frameworks upgrade', unless(labUnavailable({ s3: false }) ?? realMesosMissing()), () => {
   let folder = ''
   let lab: Lab
   let operator: Operator
@@ -35,13 +37,13 @@ describe('frameworks upgrade', unless(labUnavailable({ s3: false })), () => {
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'dcosctl-packages-'))
-    lab = await labUp({ dir: join(folder, 'lab'), masters: 1, agents: 1, s3: false })
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 1, agents: 1, s3: false, mesos: 'real' })
     operator = operatorOf(lab)
     await untilWell(operator)
-    await start('a1', 'sdk-scheduler.ts /kafka')
     const cosmos = new SimulatedCosmos(async () => null)
     for (const [packageName, packageVersion] of Object.entries({ kafka: oldest, jenkins: '3.5.4' }))
       await putApp(lab, `/${packageName}`, cosmos.render({ packageName, packageVersion, options }))
+    await untilServiceIsComplete(lab, 'kafka')
   })
 
   afterAll(async () => {
@@ -84,13 +86,13 @@ describe('frameworks upgrade', unless(labUnavailable({ s3: false })), () => {
   })
 
   test('a plan that hangs pauses the run and names its task; resumed, it ends with the same scheduler', async () => {
-    await lab.fault('plan-hangs', 'a1')
-    const ended = await dcosctl(`frameworks upgrade kafka --to ${between} --timeout 8s --confirm lab`, 20)
-    expectEnding(ended, { exit: 20, says: ['waits for kafka-1:[broker] (STARTING), 1 of 3 done'] })
+    await setPodReady(lab, 'kafka', 'kafka-1', false)
+    const ended = await dcosctl(`frameworks upgrade kafka --to ${between} --timeout 40s --confirm lab`, 20)
+    expectEnding(ended, { exit: 20, says: ['waits for kafka-1:[broker] (STARTED), 1 of 3 done'] })
     const paused = await app('/kafka')
     await dcosctl('frameworks upgrade kafka --confirm lab', 11)
 
-    await lab.fault('plan-hangs', 'a1', 'off')
+    await setPodReady(lab, 'kafka', 'kafka-1', true)
     await dcosctl('run resume')
 
     expect(paused).toMatchObject({ env: { PACKAGE_VERSION: between, PASSWORD: password } })

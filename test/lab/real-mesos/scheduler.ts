@@ -11,7 +11,14 @@ import {
   parseJson,
   textAt,
 } from '../services/json.ts'
-import type { FromFramework, Offer, StartingTask, ToFramework } from '../services/lab-messages.ts'
+import {
+  type FromFramework,
+  type Offer,
+  type Program,
+  portOf,
+  type StartingTask,
+  type ToFramework,
+} from '../services/lab-messages.ts'
 import { hasEnded } from '../services/mesos-model.ts'
 import { goneIn } from '../services/registry.ts'
 import { tasksIn } from './cluster-state.ts'
@@ -203,7 +210,8 @@ export class Scheduler {
     }
   }
 
-  #launch({ agentId, taskId, name, cpus, mem, image, failsAfter, checkedAfter, reservation }: Message<'launch'>): void {
+  #launch(message: Message<'launch'>): void {
+    const { agentId, taskId, name, cpus, mem, image, failsAfter, checkedAfter, program, reservation } = message
     const role = reservation?.role ?? this.#role
     const unreserved = Object.entries({ cpus, mem }).map(([name, value]) => ({
       name,
@@ -220,6 +228,7 @@ export class Scheduler {
       ...(checkedAfter !== undefined && {
         health_check: { type: 'COMMAND', command: { value: 'true' }, delay_seconds: checkedAfter },
       }),
+      ...(program && toRun(program, portOf(taskId))),
       ...(image &&
         hasDocker && {
           container: {
@@ -234,6 +243,14 @@ export class Scheduler {
 
 const roleOf = (offer: Json | undefined): string => textAt(objectAt(offer, 'allocation_info'), 'role')
 const isReserved = (resource: Json): boolean => listAt(resource, 'reservations').length > 0
+
+function toRun({ command, env, healthPath: path }: Program, port: number): JsonObject {
+  const variables = Object.entries({ ...env, PORT0: port }).map(([name, value]) => ({ name, value: String(value) }))
+  return {
+    command: { value: command, environment: { variables } },
+    ...(path && { health_check: { type: 'HTTP', http: { port, path }, delay_seconds: 0, interval_seconds: 1 } }),
+  }
+}
 
 const attributesOf = (agent: Json): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(objectAt(agent, 'attributes')).map(([name, value]) => [name, String(value)]))

@@ -35,21 +35,34 @@ const release = (name: string, version: string, releaseVersion: number, app: Jso
   },
 })
 
-/** With the labels and the port of a scheduler (mesosphere/dcos-commons, marathon.json.mustache). */
+/** The app of a simulated SDK scheduler, after marathon.json.mustache in mesosphere/dcos-commons. */
+export const schedulerApp = (name: string, env: JsonObject): JsonObject => ({
+  cmd: 'exec /opt/lab/bin/node /opt/lab/repo/test/lab/services/sdk-scheduler.ts',
+  cpus: 0.1,
+  mem: 32,
+  env: { FRAMEWORK_NAME: name, ...env },
+  labels: {
+    DCOS_COMMONS_API_VERSION: 'v1',
+    DCOS_PACKAGE_FRAMEWORK_NAME: name,
+    DCOS_SERVICE_NAME: name,
+    DCOS_SERVICE_PORT_INDEX: '0',
+    DCOS_SERVICE_SCHEME: 'http',
+    MARATHON_SINGLE_INSTANCE_APP: 'true',
+  },
+  upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
+  healthChecks: [
+    { protocol: 'MESOS_HTTP', path: '/v1/health', portIndex: 0, gracePeriodSeconds: 900, maxConsecutiveFailures: 0 },
+  ],
+  portDefinitions: [{ port: 0, protocol: 'tcp', name: 'api' }],
+})
+
 const kafka = (version: string, releaseVersion: number, upgradesFrom: readonly string[]): Package => ({
   ...release('kafka', version, releaseVersion, {
+    ...schedulerApp('{{service.name}}', {
+      ...{ PACKAGE_VERSION: version, POD_COUNT: '{{service.count}}', PASSWORD: '{{service.password}}' },
+      ...{ POD_TYPE: 'kafka', TASK_TYPE: 'broker', VOLUME_ON: 'task', SHARE_AGENTS: 'true' },
+    }),
     mem: 32 + 16 * releaseVersion,
-    env: { PACKAGE_VERSION: version, BROKER_COUNT: '{{service.count}}', PASSWORD: '{{service.password}}' },
-    labels: {
-      DCOS_COMMONS_API_VERSION: 'v1',
-      DCOS_PACKAGE_FRAMEWORK_NAME: '{{service.name}}',
-      DCOS_SERVICE_NAME: '{{service.name}}',
-      DCOS_SERVICE_PORT_INDEX: '0',
-      DCOS_SERVICE_SCHEME: 'http',
-      MARATHON_SINGLE_INSTANCE_APP: 'true',
-    },
-    upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
-    portDefinitions: [{ port: 0, protocol: 'tcp', name: 'api' }],
   }),
   minDcosReleaseVersion: '1.10',
   upgradesFrom,

@@ -10,7 +10,6 @@ const faults = {
   'tasks-do-not-end': 'of a master: the tasks on an agent that it drains run on until the fault is cleared',
   'script-does-nothing': 'the upgrade script exits 0 at once, without effect',
   'deployment-running': 'Marathon reports a deployment that does not end until the fault is cleared',
-  'plan-hangs': 'of an agent: the plan of an SDK scheduler there waits for its second task until the fault is cleared',
   'metronome-without-leader': 'Metronome answers that nobody leads',
   'iam-dump-fails': 'the dump of the IAM database ends with an error',
   'iam-dump-empty': 'the dump of the IAM database is empty, with exit 0',

@@ -1,4 +1,5 @@
 // What agents, frameworks and the leading master of the lab tell each other over a link. Both ends are this code.
+import { crc32 } from 'node:zlib'
 import type { Json, JsonObject } from './json.ts'
 import type { AgentInfo, Task } from './mesos-model.ts'
 
@@ -41,6 +42,15 @@ export type Operation = {
   readonly resources: readonly JsonObject[]
 }
 
+export const portOf = (taskId: string): number => 31000 + (crc32(taskId) % 1000)
+
+export type Program = {
+  readonly command: string
+  readonly env: JsonObject
+  /** What its health check asks for on its port, or ''. */
+  readonly healthPath: string
+}
+
 export type FromFramework =
   | {
       readonly kind: 'subscribe'
@@ -63,6 +73,8 @@ export type FromFramework =
       readonly failsAfter?: number
       /** Seconds until the first result, for a task with a health check. */
       readonly checkedAfter?: number
+      /** For one of the lab's own programs, which real Mesos runs. */
+      readonly program?: Program
       /** What was offered, for a task with persistent volumes. */
       readonly reservation?: { readonly role: string; readonly resources: readonly JsonObject[] }
     }

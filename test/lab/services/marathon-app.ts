@@ -11,7 +11,7 @@ import {
 } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { type Answer, json } from './http.ts'
 import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'
-import type { FromFramework } from './lab-messages.ts'
+import type { FromFramework, Program } from './lab-messages.ts'
 import { isHealthy, type Task } from './mesos-model.ts'
 
 export type App = {
@@ -128,8 +128,15 @@ function secondsUntilMesosChecks(app: App): number | undefined {
   return check && numberAt(check, 'delaySeconds')
 }
 
+function programOf(app: App): Program | undefined {
+  const command = textAt(app.definition, 'cmd')
+  if (!command.startsWith('exec /opt/lab/')) return undefined
+  return { command, env: objectAt(app.definition, 'env'), healthPath: textAt(healthChecksOf(app)[0], 'path') }
+}
+
 export function launchOf(app: App, agentId: string, taskId: string): Extract<FromFramework, { kind: 'launch' }> {
   const [failsAfter, checkedAfter] = [secondsUntilFailure(app), secondsUntilMesosChecks(app)]
+  const program = programOf(app)
   return {
     kind: 'launch',
     agentId,
@@ -140,6 +147,7 @@ export function launchOf(app: App, agentId: string, taskId: string): Extract<Fro
     image: dockerImageOf(app),
     ...(failsAfter !== undefined && { failsAfter }),
     ...(checkedAfter !== undefined && { checkedAfter }),
+    ...(program && { program }),
   }
 }
 

@@ -55,7 +55,8 @@ function meets({ operator, value }: Constraint, offered: Value, taken: readonly 
   const here = taken.filter(each => each === offered).length
   if (operator === 'UNIQUE') return here === 0
   if (operator === 'MAX_PER') return here === 0 || here < Number(value)
-  if (operator === 'IS' || operator === 'CLUSTER') return offered === (value || (taken[0] ?? offered))
+  if (operator === 'IS') return offered === value
+  if (operator === 'CLUSTER') return offered === (value || (taken[0] ?? offered))
   if (operator !== 'GROUP_BY') return new RegExp(`^(?:${value})$`).test(offered) === (operator === 'LIKE')
   const wantedGroups = Number(value) || 1
   const groups = [...Map.groupBy(taken, each => each).values()]

@@ -61,6 +61,8 @@ export class MarathonState {
   readonly #toKill = new Set<string>()
   /** By app, while it is in the queue. */
   readonly #declines = new Map<string, Declines>()
+  /** Instances that a stopped deployment has left waiting, until the app changes. */
+  readonly #leftInQueue = new WeakMap<App, number>()
   apps: readonly App[] = []
   groups: readonly Group[] = []
   deployments: readonly Deployment[] = []
@@ -186,6 +188,9 @@ export class MarathonState {
 
   /** As with `force`: it just stops. */
   async cancel(id: string): Promise<void> {
+    const { apps = [], pods = [] } = this.deployments.find(deployment => deployment.id === id) ?? {}
+    for (const app of this.apps.filter(each => [...apps, ...pods].includes(each.id)))
+      if (this.declinesOf(app).size > 0) this.#leftInQueue.set(app, this.#countToLaunch(app))
     await forgetDeployment(this.#session, id)
     this.deployments = this.deployments.filter(deployment => deployment.id !== id)
   }
@@ -229,7 +234,7 @@ export class MarathonState {
     // Constraints ignore the instances of older versions.
     const taken = [...fresh.map(({ agentId, address }) => ({ agentId, host: address })), ...this.#startingOf(app)]
     const request = { app, role: this.#flags.role, amounts: amountsOf(app), taken, declines: this.declinesOf(app) }
-    for (let left = this.countScheduled(app); left > 0; left--) {
+    for (let left = this.#countToLaunch(app); left > 0; left--) {
       const place = offers.take(request)
       if (!place) return
       taken.push(place)
@@ -240,6 +245,11 @@ export class MarathonState {
   /** How many instances wait in the queue. */
   countScheduled(app: App): number {
     if (isResident(app)) return this.residents.listScheduled(app).length
+    const hasOldTasks = this.#running(app).some(({ startingAt }) => startingAt * 1000 < Date.parse(app.configVersion))
+    return Math.max(this.#countToLaunch(app), (hasOldTasks && this.#leftInQueue.get(app)) || 0)
+  }
+
+  #countToLaunch(app: App): number {
     const room = restartLimitsOf(app).maxCapacity - this.#running(app).length
     return Math.max(0, Math.min(this.countMissing(app), room) - this.#startingOf(app).length)
   }

@@ -1,10 +1,10 @@
 // The answers of the simulated Marathon as JSON. Shapes: mesosphere/marathon docs/docs/rest-api (RAML).
 
-import { crc32 } from 'node:zlib'
 import { getParentGroupId, isTopLevelId } from '../../../src/clients/marathon/ids.ts'
 import { defaultMarathonSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { validateAndNormalizeDefinition } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { isObject, type Json, type JsonObject, listAt, textAt } from './json.ts'
+import { portOf } from './lab-messages.ts'
 import {
   type App,
   healthChecksOf,
@@ -109,7 +109,7 @@ export function taskViews(
     stagedAt: new Date(task.startingAt * 1000).toISOString(),
     startedAt: new Date(task.runningAt * 1000).toISOString(),
     // Only schedulers listen.
-    ports: textAt(app.definition.labels, 'DCOS_SERVICE_PORT_INDEX') ? [31000 + (crc32(task.id) % 1000)] : [],
+    ports: textAt(app.definition.labels, 'DCOS_SERVICE_PORT_INDEX') ? [portOf(task.id)] : [],
     version: app.version,
     // There is none before the first check.
     healthCheckResults: passesHealthChecks(app, task)

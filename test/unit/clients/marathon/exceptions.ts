@@ -26,6 +26,7 @@ const exceptions = {
   },
   apply: {
     'no simulated agent has a GPU': ['gpus'],
+    'no agent can have an empty attribute': ['constraint IS without a value'],
     'an id alone is not read as a group': ['group with nulls', 'group, empty'],
   },
   answers: { 'the simulation lists no group twice': ['group with a path of groups'] },

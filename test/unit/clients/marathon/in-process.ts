@@ -26,6 +26,12 @@ export const largeOffer: Offer = {
   ...{ unreserved: { cpus: 64, mem: 262_144, disk: 524_288 }, reserved: [] },
 }
 
+/** The second is for recorded definitions with constraints. */
+const agents = {
+  offers: [largeOffer, { ...largeOffer, agentId: 'a2', host: 'db-1' }],
+  attributes: { a2: { rack: 'r1', '@zone': 'north-1', '@region': 'north' } },
+}
+
 export class SimulatedMarathon {
   readonly state: MarathonState
   /** What dcosctl has sent, other than questions. */
@@ -67,7 +73,7 @@ export class SimulatedMarathon {
     const { state } = this
     for (let before: unknown; before !== state.tasks; ) {
       before = state.tasks
-      await state.reconcile(new OfferRound({ offers: [largeOffer], attributes: {} }), message => {
+      await state.reconcile(new OfferRound(agents), message => {
         if (message.kind === 'kill') state.tasks = state.tasks.filter(({ id }) => id !== message.taskId)
         if (message.kind === 'launch')
           state.tasks = [
@@ -77,7 +83,7 @@ export class SimulatedMarathon {
               id: message.taskId,
               frameworkId: '',
               role: '*',
-              address: '127.0.0.21',
+              address: agents.offers.find(({ agentId }) => agentId === message.agentId)?.host ?? '',
               state: 'TASK_RUNNING',
               containerId: '',
               executorPid: 0,

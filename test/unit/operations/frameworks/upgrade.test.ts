@@ -164,11 +164,11 @@ describe('the plan', () => {
   })
 
   test('names what was changed in Marathon and gets lost, until options set it', async () => {
-    await cluster.put('/kafka', { env: { ...objectAt(kafka(), 'env'), BROKER_COUNT: '5' } })
+    await cluster.put('/kafka', { env: { ...objectAt(kafka(), 'env'), POD_COUNT: '5' } })
     const options = optionsFile(JSON.stringify({ service: { password, count: 5 } }))
 
-    expect(noteTexts(await plan()).join()).toContain('lost unless you set it with --options: env.BROKER_COUNT.')
-    expect(noteTexts(await plan({ options })).join()).not.toContain('BROKER_COUNT')
+    expect(noteTexts(await plan()).join()).toContain('lost unless you set it with --options: env.POD_COUNT.')
+    expect(noteTexts(await plan({ options })).join()).not.toContain('POD_COUNT')
   })
 
   test("says that it can't tell, once the installed version has left the repository", async () => {
