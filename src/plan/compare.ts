@@ -30,6 +30,7 @@ export const listPlanDifferences = (savedPlan: DcosPlan, freshPlan: DcosPlan): r
 const backupsAndTrials: ReadonlySet<Action['do']> = new Set([
   'take-backup',
   'take-second-backup',
+  'back-up-before-restore',
   'copy-backup',
   'rehearse-member',
   'rehearse-node',

@@ -35,7 +35,11 @@ export interface BackupWriterOptions {
 }
 
 /** The manifest's fields that describe the backup itself rather than its objects. */
-export type BackupMetadata = Pick<Manifest, 'dcosctl' | 'started' | 'finished' | 'host' | 'way' | 'absent'> & LossFields
+export type BackupMetadata = Pick<
+  Manifest,
+  'dcosctl' | 'started' | 'finished' | 'host' | 'way' | 'absent' | 'beforeRestore'
+> &
+  LossFields
 
 export type LossFields = Pick<Manifest, 'losses' | 'lossAccepted' | 'notCompared'>
 
@@ -110,6 +114,7 @@ export function createBackupWriter({
         losses,
         lossAccepted,
         notCompared,
+        beforeRestore,
       } = backupMetadata
       const manifest: Manifest = {
         format: 'dcosctl-backup',
@@ -128,6 +133,7 @@ export function createBackupWriter({
         ...(losses && { losses }),
         ...(lossAccepted && { lossAccepted }),
         ...(notCompared !== undefined && { notCompared }),
+        ...(beforeRestore && { beforeRestore }),
         sums: sha256Hex(checksumsFileBytes),
       }
       // Throws for an invalid manifest, before anything is written.

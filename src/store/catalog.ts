@@ -5,7 +5,13 @@ import { mapParallel } from '../base/parallel.ts'
 import { assessBackup, type BackupAssessment, type ManifestWithIntegrityInfo } from './assessment.ts'
 import { type BackupFolder, type FinishedBackupFolder, isFinishedBackupFolder, listBackupFolders } from './folders.ts'
 import { type ByPart, findLoss, isOfOlderRelease, measureBackup, type NormalSize, type SharpLoss } from './loss.ts'
-import { type Manifest, manifestFileName, maxManifestBytes, signatureFileName } from './manifest.ts'
+import {
+  isBackupBeforeRestore,
+  type Manifest,
+  manifestFileName,
+  maxManifestBytes,
+  signatureFileName,
+} from './manifest.ts'
 import { readNormalSizeRecord } from './normal-size-record.ts'
 import {
   compareBackupsOldestFirst,
@@ -62,6 +68,8 @@ export type CatalogEntryOfThisCluster = Exclude<CatalogEntry, { readonly kind: '
 export interface BackupListing {
   /** The backups with a readable manifest, whether good or not. */
   readonly assessed: readonly AssessedBackup[]
+  /** Those with which a restore has begun. They are not in `assessed`, and stand for no state of the cluster. */
+  readonly beforeRestores?: readonly AssessedBackup[]
   readonly archived: readonly { readonly backup: string }[]
   readonly damaged: readonly { readonly backup: string; readonly why: string }[]
   readonly foreign: readonly { readonly backup: string; readonly clusterId: string }[]
@@ -76,8 +84,10 @@ export interface BackupCatalog {
   readonly leftovers: readonly Leftover[]
   /** Returns a backup by name, or undefined if the store has no manifest for it. */
   get(backupName: string): Promise<CatalogEntry | undefined>
-  /** Yields this cluster's backups, newest first. Each backup is read only when it is reached. */
+  /** Yields this cluster's backups, newest first, without `beforeRestores`. Each is read only when it is reached. */
   newestFirst(): AsyncGenerator<CatalogEntryOfThisCluster>
+  /** Returns the backups with which a restore has begun, newest first, without reading the others. */
+  beforeRestores(): Promise<readonly AssessedBackup[]>
   all(): Promise<BackupListing>
   /** Returns the backups that have a record of a verification, without reading the others. */
   verified(): Promise<readonly AssessedBackup[]>
@@ -175,6 +185,7 @@ export async function openCatalog(
 
     async *newestFirst() {
       const unread = finishedFolders
+        .filter(folder => !isBackupBeforeRestore(folder))
         .map(folder => ({ folder, ...getLatestPossibleBackupDate(folder, dateReferenceByBackup.get(folder.backup)) }))
         .sort(compareBackupsOldestFirst)
       const readButUnyielded: CatalogEntry[] = []
@@ -189,8 +200,17 @@ export async function openCatalog(
       }
     },
 
+    async beforeRestores() {
+      const entries = await mapParallel(
+        finishedFolders.filter(isBackupBeforeRestore),
+        maxConcurrentStoreRequests,
+        entryOf,
+      )
+      return entries.filter(entry => entry.kind === 'whole').toSorted((a, b) => compareBackupsOldestFirst(b, a))
+    },
+
     async verified() {
-      const folders = finishedFolders.filter(({ hasVerificationRecord }) => hasVerificationRecord)
+      const folders = finishedFolders.filter(folder => folder.hasVerificationRecord && !isBackupBeforeRestore(folder))
       return (await mapParallel(folders, maxConcurrentStoreRequests, entryOf)).filter(entry => entry.kind === 'whole')
     },
 
@@ -198,8 +218,10 @@ export async function openCatalog(
       const catalogEntries = (await mapParallel(finishedFolders, maxConcurrentStoreRequests, entryOf)).toSorted(
         compareBackupsOldestFirst,
       )
+      const whole = catalogEntries.filter(catalogEntry => catalogEntry.kind === 'whole')
       return {
-        assessed: catalogEntries.filter(catalogEntry => catalogEntry.kind === 'whole'),
+        assessed: whole.filter(entry => !isBackupBeforeRestore(entry)),
+        ...(whole.some(isBackupBeforeRestore) && { beforeRestores: whole.filter(isBackupBeforeRestore) }),
         archived: catalogEntries.flatMap(entry => (entry.kind === 'archived' ? { backup: entry.backup } : [])),
         damaged: catalogEntries.flatMap(catalogEntry =>
           catalogEntry.kind === 'damaged' ? { backup: catalogEntry.backup, why: catalogEntry.reason } : [],

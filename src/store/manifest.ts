@@ -23,7 +23,12 @@ const sizeSchema = z.int().min(0)
 const timestampSchema = z.iso.datetime()
 
 /** The schema of a backup id, which is the time and a random suffix: `2026-11-20T020000Z-7f3a`. */
-const backupIdSchema = z.string().regex(/^\d{4}-\d{2}-\d{2}T\d{6}Z-[0-9a-f]{4}$/, 'is not a backup id')
+const backupIdSchema = z.string().regex(/^\d{4}-\d{2}-\d{2}T\d{6}Z-[0-9a-f]{4}(-before)?$/, 'is not a backup id')
+
+/** Up to 0.9, a folder with such a name is no backup: those releases neither take it for `latest` nor prune it. */
+export const getNameOfBackupBeforeRestore = (run: string): string => `${run}-before`
+/** It goes by the name, so that it holds also for a backup whose manifest can't be read. */
+export const isBackupBeforeRestore = ({ backup }: { readonly backup: string }): boolean => backup.endsWith('-before')
 
 /** A path that `sha256sum -c`, S3 and every file system accept. */
 export const storedObjectNameSchema = z
@@ -104,6 +109,16 @@ const manifestSchema = z.object({
   lossAccepted: z.object({ by: singleLineSchema, reason: singleLineSchema }).exactOptional(),
   /** Why it could not be compared with earlier backups. Then later ones are not compared with it. */
   notCompared: singleLineSchema.exactOptional(),
+  /** Set if a restore has begun with it. It then holds only what that restore could change. */
+  beforeRestore: z
+    .object({
+      run: singleLineSchema,
+      /** The `--only` that goes back, unless the restore has set the old data aside. */
+      only: singleLineSchema.exactOptional(),
+      /** Set if the restore had `--keep-volumes`. */
+      keepsVolumes: z.literal(true).exactOptional(),
+    })
+    .exactOptional(),
   /** SHA-256 of SHA256SUMS. */
   sums: digestSchema,
 })

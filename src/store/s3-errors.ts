@@ -103,7 +103,8 @@ const unknownCaErrorCodes = new Set([
 
 /** Retrieves all that is archived of the object's backup, with the signatures and records beside its folder. */
 function suggestRetrieval({ bucket, key = '', endpoint, region, awsProfile }: S3ErrorContext): Suggestion {
-  const [, prefix = key, backup = ''] = /^(.*?\/)(?:verified\/)?(\d{4}-\d\d-\d\dT\d{6}Z-\w{4})/.exec(key) ?? []
+  const [, prefix = key, backup = ''] =
+    /^(.*?\/)(?:verified\/)?(\d{4}-\d\d-\d\dT\d{6}Z-\w{4}(?:-before)?)/.exec(key) ?? []
   const where = toFlags({ bucket, region, 'endpoint-url': endpoint, profile: awsProfile })
   const list = shell`aws s3api list-objects-v2 ${where} --prefix ${prefix} --query 'Contents[].[StorageClass,Key]' --output text`
   const retrieve = shell`aws s3api restore-object ${where} --key "$key" --restore-request Days=7`

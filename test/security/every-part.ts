@@ -92,6 +92,13 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   },
   'add-settings': { do: 'add-settings', node: 'm1', lines: ['fips-mode=false'], logback: true },
   'remove-settings': { do: 'remove-settings', node: 'm1', lines: ['fips-mode=false'] },
+  'back-up-before-restore': {
+    do: 'back-up-before-restore',
+    store: 's3://backups',
+    encryption: ['age1qqqq'],
+    back: { only: 'path:/app', how: 'mirror' },
+    keepsVolumes: true,
+  },
   'take-second-backup': { do: 'take-second-backup', store: 's3://backups', encryption: ['age1qqqq'] },
   'copy-backup': { do: 'copy-backup', to: ['offsite'], takenBy: 'backup-2/take' },
   'copy-stopped': { do: 'copy-stopped', node: 'm1', service: 'zookeeper' },

@@ -75,6 +75,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
   const reportJson = {
     store: store.where,
     whole: assessed.map(({ manifest }) => manifest),
+    beforeRestores: (backups.beforeRestores ?? []).map(({ manifest }) => manifest),
     archived,
     damaged: [
       ...backups.damaged,

@@ -21,6 +21,7 @@ import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
+import type { ActionOf } from '../../plan/actions.ts'
 import { backupObjectKinds } from '../../plan/backup-objects.ts'
 import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
 import { formatIncompleteFiles } from '../../plan/facts/member-comparison.ts'
@@ -28,7 +29,7 @@ import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-fold
 import { type BackupWriter, createBackupWriter, type LossFields } from '../../store/backup-writer.ts'
 import { apiBackupLacksContainerAndTtlNote } from '../../store/gaps.ts'
 import { describeLosses, findLosses, measureBackup, shrinkLimit } from '../../store/loss.ts'
-import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
+import { type BackupObject, hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import { type Store, StoreError } from '../../store/store.ts'
@@ -50,91 +51,98 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
     return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signedStatus)}` }
   },
 
-  async perform(action, ctx, { run, signal, log }) {
-    const { way, objects, absent, encryption, mayLack = false, store: storeAddress, lossAccepted } = action
-    // Look for gzip while the members are compared. The copy reports a failed login itself.
-    for (const { from } of objects.filter(({ what }) => what === 'zookeeper-files'))
-      ctx.hosts
-        .host(from)
-        .then(host => host.shouldCompress?.('root'))
-        .catch(() => {})
-    const store = await openStoreNamedInPlan(ctx, storeAddress)
-    const { cluster } = ctx.file
-    await deleteIncompleteBackup(store, getBackupFolder(cluster, run))
-    const startedAt = await getSkewCorrectedBackupTime(ctx)
-    const signingKeyStatus = await ctx.signing.ownOrNewKey()
-    const compare = beginComparison(ctx, store, startedAt)
-    const backupWriter = createBackupWriter({
-      store,
-      cluster,
-      backup: run,
-      encryption: encryption === 'none' ? 'none' : (await import('../../store/age.ts')).createAgeEncrypter(encryption),
-      readBack: true,
-      signedBy: signingKeyStatus.kind === 'usable' ? signingKeyStatus.key : 'nobody',
-    })
-    try {
-      let totalBytes = 0
-      const copiedObjects: BackupObject[] = []
-      const omittedComponents = [...absent]
-      const copy = (object: PlannedBackupObject) =>
-        copyBackupObject(ctx, backupWriter, object, { run, signal, log, mayLack })
-      const copyOrReadThroughApi = (object: PlannedBackupObject) =>
-        copy(object).catch((error: unknown) => {
-          const incomplete = object.what === 'zookeeper-files' ? listIncompleteSources(ctx) : []
-          if (incomplete.length === 0 || signal.aborted || error instanceof StoreError) throw error
-          const gap = { what: "ZooKeeper's files", why: formatIncompleteFiles(incomplete) }
-          omittedComponents.push(gap, apiBackupLacksContainerAndTtlNote)
-          log(`not included: ${gap.what}: ${gap.why}`, 'gap')
-          return copy(planZookeeperBackupObject('api', { from: object.from, orElse: object.orElse ?? [] })).catch(
-            (cause: unknown) => {
-              if (signal.aborted || cause instanceof StoreError) throw cause
-              throw new OperationError(
-                `${gap.why}, and its znodes can't be read: ${errorMessage(cause).replace(/\.$/, '')}. Restart no member before \`dcosctl check\` is healthy`,
-                { cause },
-              )
-            },
-          )
-        })
-      for await (const copiedOrAbsent of copyInOrder(objects, copyOrReadThroughApi)) {
-        if ('why' in copiedOrAbsent) {
-          omittedComponents.push(copiedOrAbsent)
-          log(`not included: ${copiedOrAbsent.what}: ${copiedOrAbsent.why}`, 'gap')
-          continue
-        }
-        copiedObjects.push(copiedOrAbsent)
-        totalBytes += copiedOrAbsent.bytes
-        log(`${copiedOrAbsent.name}: ${formatBytes(copiedOrAbsent.bytes)}`)
-        const copied = { objects: [copiedOrAbsent] }
-        const logProblems = hasObjectKind(copiedOrAbsent, 'replicated-logs')
-          ? describeReplicatedLogProblems(copied)
-          : []
-        for (const warning of [...listObjectWarnings(copied), ...logProblems]) log(warning, 'warning')
-      }
-      const verdict = await compare(copiedObjects, lossAccepted)
-      // `dcosctl backup` fails for it afterwards. Another run goes on.
-      if (verdict.losses && !mayLack) log(`Backup ${run} is suspect: it ${describeLosses(verdict.losses)}.`, 'warning')
-      signal.throwIfAborted()
-      const finishedAt = (await getSkewCorrectedBackupTime(ctx)).toISOString()
-      await backupWriter.commit({
-        dcosctl: dcosctlVersion,
-        started: startedAt.toISOString(),
-        finished: finishedAt,
-        host: hostname(),
-        ...verdict,
-        way,
-        absent: way === 'api' ? [...omittedComponents, apiBackupLacksContainerAndTtlNote] : omittedComponents,
+  perform: (action, ctx, stepContext) => takeBackup(action, ctx, stepContext),
+}
+
+/** Takes the backup `run`. One from before a restore is not compared with others: the data may be lost just then. */
+export async function takeBackup(
+  action: ActionOf<'take-backup'>,
+  ctx: ClusterContext,
+  { run, signal, log }: StepContext,
+  beforeRestore?: Manifest['beforeRestore'],
+): Promise<string> {
+  const { way, objects, absent, encryption, mayLack = false, store: storeAddress, lossAccepted } = action
+  // Look for gzip while the members are compared. The copy reports a failed login itself.
+  for (const { from } of objects.filter(({ what }) => what === 'zookeeper-files'))
+    ctx.hosts
+      .host(from)
+      .then(host => host.shouldCompress?.('root'))
+      .catch(() => {})
+  const store = await openStoreNamedInPlan(ctx, storeAddress)
+  const { cluster } = ctx.file
+  await deleteIncompleteBackup(store, getBackupFolder(cluster, run))
+  const startedAt = await getSkewCorrectedBackupTime(ctx)
+  const signingKeyStatus = await ctx.signing.ownOrNewKey()
+  const compare = beforeRestore ? undefined : beginComparison(ctx, store, startedAt)
+  const backupWriter = createBackupWriter({
+    store,
+    cluster,
+    backup: run,
+    encryption: encryption === 'none' ? 'none' : (await import('../../store/age.ts')).createAgeEncrypter(encryption),
+    readBack: true,
+    signedBy: signingKeyStatus.kind === 'usable' ? signingKeyStatus.key : 'nobody',
+  })
+  try {
+    let totalBytes = 0
+    const copiedObjects: BackupObject[] = []
+    const omittedComponents = [...absent]
+    const copy = (object: PlannedBackupObject) =>
+      copyBackupObject(ctx, backupWriter, object, { run, signal, log, mayLack })
+    const copyOrReadThroughApi = (object: PlannedBackupObject) =>
+      copy(object).catch((error: unknown) => {
+        const incomplete = object.what === 'zookeeper-files' ? listIncompleteSources(ctx) : []
+        if (incomplete.length === 0 || signal.aborted || error instanceof StoreError) throw error
+        const gap = { what: "ZooKeeper's files", why: formatIncompleteFiles(incomplete) }
+        omittedComponents.push(gap, apiBackupLacksContainerAndTtlNote)
+        log(`not included: ${gap.what}: ${gap.why}`, 'gap')
+        return copy(planZookeeperBackupObject('api', { from: object.from, orElse: object.orElse ?? [] })).catch(
+          (cause: unknown) => {
+            if (signal.aborted || cause instanceof StoreError) throw cause
+            throw new OperationError(
+              `${gap.why}, and its znodes can't be read: ${errorMessage(cause).replace(/\.$/, '')}. Restart no member before \`dcosctl check\` is healthy`,
+              { cause },
+            )
+          },
+        )
       })
-      const signatureStatusText =
-        signingKeyStatus.kind === 'usable'
-          ? `signed by ${sshKeyFingerprint(signingKeyStatus.key.publicKey)}`
-          : `NOT SIGNED: ${signingKeyStatus.path}: ${signingKeyStatus.reason}`
-      return `backup ${run}: ${copiedObjects.length} objects, ${formatBytes(totalBytes)}, ${signatureStatusText}`
-    } catch (error) {
-      throw await discardAfterError(backupWriter, error)
-    } finally {
-      if (!signal.aborted) await rememberIncomplete(ctx, listIncompleteSources(ctx)).catch(() => {})
+    for await (const copiedOrAbsent of copyInOrder(objects, copyOrReadThroughApi)) {
+      if ('why' in copiedOrAbsent) {
+        omittedComponents.push(copiedOrAbsent)
+        log(`not included: ${copiedOrAbsent.what}: ${copiedOrAbsent.why}`, 'gap')
+        continue
+      }
+      copiedObjects.push(copiedOrAbsent)
+      totalBytes += copiedOrAbsent.bytes
+      log(`${copiedOrAbsent.name}: ${formatBytes(copiedOrAbsent.bytes)}`)
+      const copied = { objects: [copiedOrAbsent] }
+      const logProblems = hasObjectKind(copiedOrAbsent, 'replicated-logs') ? describeReplicatedLogProblems(copied) : []
+      for (const warning of [...listObjectWarnings(copied), ...logProblems]) log(warning, 'warning')
     }
-  },
+    const verdict = (await compare?.(copiedObjects, lossAccepted)) ?? {}
+    // `dcosctl backup` fails for it afterwards. Another run goes on.
+    if (verdict.losses && !mayLack) log(`Backup ${run} is suspect: it ${describeLosses(verdict.losses)}.`, 'warning')
+    signal.throwIfAborted()
+    const finishedAt = (await getSkewCorrectedBackupTime(ctx)).toISOString()
+    await backupWriter.commit({
+      dcosctl: dcosctlVersion,
+      started: startedAt.toISOString(),
+      finished: finishedAt,
+      host: hostname(),
+      ...verdict,
+      ...(beforeRestore && { beforeRestore }),
+      way,
+      absent: way === 'api' ? [...omittedComponents, apiBackupLacksContainerAndTtlNote] : omittedComponents,
+    })
+    const signatureStatusText =
+      signingKeyStatus.kind === 'usable'
+        ? `signed by ${sshKeyFingerprint(signingKeyStatus.key.publicKey)}`
+        : `NOT SIGNED: ${signingKeyStatus.path}: ${signingKeyStatus.reason}`
+    return `backup ${run}: ${copiedObjects.length} objects, ${formatBytes(totalBytes)}, ${signatureStatusText}`
+  } catch (error) {
+    throw await discardAfterError(backupWriter, error)
+  } finally {
+    if (!signal.aborted) await rememberIncomplete(ctx, listIncompleteSources(ctx)).catch(() => {})
+  }
 }
 
 /** Reads the normal sizes while the objects are copied. The result compares the new objects with them. */

@@ -24,7 +24,7 @@ import { suggestTrustingSigners } from '../read/unknown-signer.ts'
 import { findUploadsOutsideIncompleteBackups } from './discard-uploads.ts'
 import { describeBackupsKeptInDoubt } from './kept-in-doubt.ts'
 import { getPruneMetadataCache, getPruneRules } from './read-back.ts'
-import { decideRetention, followsRules, type PruneRules, type RetentionDecision } from './retention.ts'
+import { decideRetention, followsRules, listPrunable, type PruneRules, type RetentionDecision } from './retention.ts'
 
 export interface PrunePlan {
   readonly plan: DcosPlan
@@ -62,7 +62,7 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
   const store = await ctx.store()
   const backupListing = await (await getBackupCatalog(ctx, { now, cache: getPruneMetadataCache(ctx) })).all()
   const pruneRules = getPruneRules(ctx, retention, now)
-  const retentionResult = decideRetention(backupListing.assessed, pruneRules, now)
+  const retentionResult = decideRetention(listPrunable(backupListing), pruneRules, now)
   const isPastGracePeriod = (writtenAt: Date) => now.getTime() - writtenAt.getTime() >= leftoverGraceSeconds * 1000
   const formatAgeOfWrite = (writtenAt: Date) => formatAge(writtenAt, now, 1)
   const { decisions, areLocksHidden } = await respectObjectLocks(ctx, store, retentionResult.decisions)
@@ -103,7 +103,9 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
       ...omitFalse(versioningCaveat?.message ?? false, areLocksHidden && hiddenLocks),
     ],
   })
-  const takenAt = new Map(backupListing.assessed.map(assessedBackup => [assessedBackup.backup, assessedBackup.takenAt]))
+  const takenAt = new Map(
+    listPrunable(backupListing).map(assessedBackup => [assessedBackup.backup, assessedBackup.takenAt]),
+  )
   return { plan, decisions, listing: backupListing, takenAt, clockDependentBackups: new Set(clockDependentNames) }
 }
 
@@ -111,7 +113,8 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
  * Returns the backups that would be kept at the time of the store's last write. Reading the store's clock needs a
  * write, and a listing shows only that its clock has passed that time.
  */
-function keptAtLastWrite({ assessed }: BackupListing, rules: PruneRules, now: Date): ReadonlySet<string> {
+function keptAtLastWrite(listing: BackupListing, rules: PruneRules, now: Date): ReadonlySet<string> {
+  const assessed = listPrunable(listing)
   const lastStoreWriteEpochMs = assessed.reduce((latestMs, { written }) => Math.max(latestMs, written.getTime()), 0)
   if (lastStoreWriteEpochMs >= now.getTime()) return new Set()
   const { decisions } = decideRetention(assessed, rules, new Date(lastStoreWriteEpochMs))
@@ -141,7 +144,7 @@ async function respectObjectLocks(
 
 function notesOnKept(listing: BackupListing, now: Date): readonly Suggestion[] {
   const { assessed, foreign } = listing
-  const backupProblems = assessed
+  const backupProblems = listPrunable(listing)
     .filter(backup => !followsRules(backup))
     .flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
   const newestGoodBackup = assessed.findLast(({ problem }) => !problem)

@@ -16,7 +16,7 @@ import { isFaultOfOneObject, type Store } from '../../store/store.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
 import { verifyBackupToRecordDamage } from '../verify/record-damage.ts'
-import { decideRetention, type PruneRules } from './retention.ts'
+import { decideRetention, listPrunable, type PruneRules } from './retention.ts'
 
 type ReadBack =
   | { readonly kind: 'intact' }
@@ -71,7 +71,7 @@ async function listBeforeDeleting(
   const pruneCache = getCache(ctx)
   const { cache, listing } = pruneCache
   if (listing && --listing.usesLeft > 0 && !(await hasListingBecomeUnsafe(ctx, store, backup))) return listing.backups
-  const { assessed } = await (await getBackupCatalog({ ...ctx, store: async () => store }, { cache })).all()
+  const assessed = listPrunable(await (await getBackupCatalog({ ...ctx, store: async () => store }, { cache })).all())
   pruneCache.listing = { backups: assessed, usesLeft: Math.floor(assessed.length / backupsPerUse) }
   return assessed
 }

@@ -3,7 +3,8 @@
 import { parsePeriod, spellOutPeriod } from '../../cluster/config/retention-period.ts'
 import type { RetentionRules } from '../../plan/actions/backup.ts'
 import { isSuspect } from '../../store/assessment.ts'
-import type { AssessedBackup } from '../../store/catalog.ts'
+import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
+import { isBackupBeforeRestore } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst, type DatedBackup, maxClockSkewMs } from '../../store/order.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
 import { daysKeptAfterRestore } from '../../store/restored.ts'
@@ -46,7 +47,7 @@ export function decideRetention(
   now: Date,
   unreadableBackups: ReadonlySet<string> = new Set(),
 ): RetentionResult {
-  const oldestFirst = backups.toSorted(compareBackupsOldestFirst)
+  const oldestFirst = backups.filter(one => !isBackupBeforeRestore(one)).toSorted(compareBackupsOldestFirst)
   const ruledBackups = oldestFirst.filter(followsRules)
   const goodBackups = ruledBackups.filter(backup => findDoubt(backup, rules.today) === undefined)
   const decisionByBackup = new Map<string, RetentionDecision>(
@@ -83,8 +84,25 @@ export function decideRetention(
     if (expiry && expiry > now) keep(backup, `a restore has read it: kept until ${expiry.toISOString().slice(0, 10)}`)
   }
   for (const restorePoint of findProtectedRestorePoints(goodBackups, rules.shrinkLimit)) keepRestorePoint(restorePoint)
-  return { decisions: [...decisionByBackup.values()], reliedOn: [...reliedOn] }
+  const ofRestores = backups
+    .filter(one => isBackupBeforeRestore(one) && followsRules(one))
+    .map(one => {
+      const expiry = getExpiryOfBackupBeforeRestore(one)
+      const doubt = findDoubt(one, rules.today)
+      const because = `taken before a restore: kept until ${expiry.toISOString().slice(0, 10)}`
+      return { backup: one.backup, isKept: doubt !== undefined || expiry > now, because: doubt ?? because }
+    })
+  return { decisions: [...decisionByBackup.values(), ...ofRestores], reliedOn: [...reliedOn] }
 }
+
+const getExpiryOfBackupBeforeRestore = ({ takenAt, written, restoredAt = written }: AssessedBackup): Date =>
+  new Date(Math.max(...[takenAt, written, restoredAt].map(Number)) + daysKeptAfterRestore * 86_400_000)
+
+/** Returns all backups that prune decides about. */
+export const listPrunable = ({ assessed, beforeRestores = [] }: BackupListing): readonly AssessedBackup[] => [
+  ...assessed,
+  ...beforeRestores,
+]
 
 export interface RetentionDecision {
   readonly backup: string

@@ -104,7 +104,7 @@ function limitLines(backups: readonly AssessedBackup[]): readonly string[] {
 }
 
 export function formatBackupTable(
-  { assessed, archived, damaged, foreign, leftovers }: BackupListing,
+  { assessed, beforeRestores = [], archived, damaged, foreign, leftovers }: BackupListing,
   now: Date,
 ): string {
   const tableRows = assessed.map(backup => [
@@ -133,12 +133,17 @@ export function formatBackupTable(
   for (const { backup, manifest } of assessed.slice(-1))
     footnotes.push(...listObjectWarnings(manifest).map(warning => prefixSuggestion(`${backup}: `, warning)))
   footnotes.push(...limitLines(assessed), ...signerLines(assessed))
+  for (const { backup, manifest } of beforeRestores)
+    footnotes.push(`Taken before a restore: ${backup} (${manifest.beforeRestore?.only ?? 'zookeeper'})`)
   for (const { backup } of archived) footnotes.push(`Archived: ${backup}, can't be read until you retrieve it`)
   if (archived.length > 0 || assessed.some(({ hasArchivedObjects }) => hasArchivedObjects))
     footnotes.push(suggest`To see how an archived backup is retrieved:  dcosctl backup verify NAME`)
   for (const { backup, why } of damaged)
     footnotes.push(`${why === closedFolderReason ? 'Unreadable' : 'Damaged'}: ${backup}: ${why}`)
-  footnotes.push(...assessed.flatMap(formatProblems), ...formatStoreClockWarning(assessed.at(-1)))
+  footnotes.push(
+    ...[...assessed, ...beforeRestores].flatMap(formatProblems),
+    ...formatStoreClockWarning(assessed.at(-1)),
+  )
   for (const { backup, clusterId } of foreign) footnotes.push(`From another cluster: ${backup} (${clusterId})`)
   for (const { backup: backupName, lastWrite, bytes: leftoverBytes } of leftovers) {
     footnotes.push(

@@ -5,6 +5,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { type Acceptance, isAccepted } from '../../plan/types.ts'
 import { applicationRiskNames } from '../restore/applications/index.ts'
+import { noWayBackRisk } from '../restore/way-back.ts'
 
 /** Use the backup, although masters have newer data. */
 export const loseNewerDataRisk = 'lose-newer-data'
@@ -35,6 +36,7 @@ export const recoveryRisks: readonly string[] = [
   oldMastersGoneRisk,
   newMasterListRisk,
   taskLossRisk,
+  noWayBackRisk,
   ...applicationRiskNames,
 ]
 

@@ -27,6 +27,7 @@ import { calicoForgetsAddressesNote } from '../restore/etcd/plan-etcd.ts'
 import { iamAnswersCheck } from '../restore/iam/gates.ts'
 import { addVolumeNotes, decideVolumes } from '../restore/volumes/decide.ts'
 import type { AssessedVolumes } from '../restore/volumes/survey.ts'
+import { withBackupFirst } from '../restore/way-back.ts'
 import { endNewerTasksRisk, getClusterIdRisk, loseNewerDataRisk } from './acceptances.ts'
 import { type BackupAccess, readBackedUpMasters, readBackupData } from './backup-data.ts'
 import { requireNewCertificates } from './certificates.ts'
@@ -204,7 +205,12 @@ export async function planRecovery(
     },
     timeouts: getGateTimeouts(ctx.file),
   })
-  return addVolumeNotes(appAssessment ? addApplicationNotes(plan, appAssessment) : plan, volumes)
+  const noted = addVolumeNotes(appAssessment ? addApplicationNotes(plan, appAssessment) : plan, volumes)
+  // The ZooKeeper of a new installation knows none of the volumes.
+  return withBackupFirst(ctx, noted, {
+    keepVolumes: applicationChoices?.keepVolumes && ownMasters.length > 0,
+    accepted,
+  })
 }
 
 async function assessVolumesOfAgents(

@@ -19,6 +19,12 @@ export type RestoreScope =
   | { readonly kind: 'etcd' }
   | { readonly kind: 'iam' }
 
+export interface RestoreEffect {
+  /** It overwrites or deletes something. */
+  readonly replaces: boolean
+  readonly creates: boolean
+}
+
 export interface RestoreOptions {
   readonly scope: RestoreScope
   /** The point to restore to, within the backup's logs: a zxid, or a time on the leader's clock. */
@@ -39,6 +45,8 @@ export interface RestoreOptions {
   /** All that the operator has accepted. */
   readonly acceptedRisks?: readonly Acceptance[]
   readonly forApplications?: ApplicationChoices
+  /** Is told what a restore by path would change, which its plan does not show. */
+  readonly onCompared?: (effect: RestoreEffect) => void
 }
 
 /** Parses `--only` into the part of a backup to restore. @throws DcosctlError USAGE for an unknown value */

@@ -11,13 +11,13 @@ import { whoami } from '../../cli/whoami.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import { getContextForOtherCluster, getContextForStore, listCopyStoreNames } from '../../cluster/context/stores.ts'
+import type { Action } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { PlanFlags } from '../../plan/expected-plan.ts'
 import { formatManualRebuild } from '../../plan/facts/member-comparison.ts'
-import { addNotes, addNotesFirst, onlyInReport, wayBackNote } from '../../plan/notes.ts'
+import { addNotes, addNotesFirst, onlyInReport } from '../../plan/notes.ts'
 import { withExtent } from '../../plan/risks.ts'
-import { getRunbookTraits } from '../../plan/runbooks.ts'
-import { type Acceptance, listSteps, type RestoreMode } from '../../plan/types.ts'
+import { type Acceptance, listActions, type RestoreMode } from '../../plan/types.ts'
 import { clusterFeatureByRestoreKind } from '../../store/restorable.ts'
 import { type RestoreRequest, toRestoreAttempt } from './alternatives.ts'
 import { type ApplicationFlags, rejectApplicationChoices, toApplicationChoices } from './applications/options.ts'
@@ -33,6 +33,7 @@ import { planMetronomeRestore } from './jobs/plan-metronome.ts'
 import {
   parseAtFlag,
   parseOnlyFlag,
+  type RestoreEffect,
   type RestoreOptions,
   type RestorePlanner,
   type RestoreScope,
@@ -46,6 +47,7 @@ import { planReplicatedLogRebuild, planReplicatedLogRestore } from './replicated
 import { listRestoredParts } from './restored-parts.ts'
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
 import { acceptableRisks, loadTrustedBackup, unsavedIamAcceptFlagValue } from './trusted-backup.ts'
+import { withBackupFirst } from './way-back.ts'
 import { planZookeeperRebuild } from './zookeeper/plan-rebuild.ts'
 import { planZookeeperRestore } from './zookeeper/plan-zookeeper.ts'
 import { getRestoreStrategyForClusterKind } from './zookeeper/strategy.ts'
@@ -165,9 +167,40 @@ export async function planRestoreFromRequest(
     )
   }
   const request = { ...from, backup: from.backup }
-  if (otherCluster === undefined) return planFromBackup(ctx, ctx, request, options)
-  const backupCtx = await openBackupsOfOtherCluster(ctx, otherCluster, from.backup, options)
-  const acceptances = requireAccepted([describeOtherClusterRisk(otherCluster, ctx.file.cluster.name)], acceptedRisks)
+  let pathEffect: RestoreEffect | undefined
+  const onCompared = (effect: RestoreEffect) => {
+    pathEffect = effect
+  }
+  const plan =
+    otherCluster === undefined
+      ? await planFromBackup(ctx, ctx, request, { ...options, onCompared })
+      : await planFromOtherCluster(ctx, otherCluster, request, { ...options, onCompared })
+  const { replaces, creates } = pathEffect ?? findEffectOnAppsAndJobs(plan)
+  const only = scope.kind === 'path' && from.into !== null ? `path:${from.into}` : from.only
+  const needsWayBack = replaces && from.how !== 'merge' && scope.kind !== 'zookeeper'
+  // Another cluster's store gets nothing.
+  return withBackupFirst(otherCluster === undefined ? ctx : baseCtx, plan, {
+    back: needsWayBack ? { only, how: creates ? 'mirror' : 'overwrite' } : undefined,
+    keepVolumes: from.keepVolumes,
+    accepted: acceptedRisks,
+  })
+}
+
+function findEffectOnAppsAndJobs(plan: DcosPlan): RestoreEffect {
+  const actions = listActions(plan).filter(action => /^(put|remove)-(app|job|group)$/.test(action.do))
+  const isNew = (action: Action) =>
+    (action.do === 'put-app' && action.was === null) || (action.do === 'put-job' && action.was.length === 0)
+  return { replaces: !actions.every(isNew), creates: actions.some(isNew) }
+}
+
+async function planFromOtherCluster(
+  ctx: ClusterContext,
+  otherCluster: string,
+  request: RestoreRequest & { readonly backup: string },
+  options: RestoreOptions,
+): Promise<DcosPlan> {
+  const backupCtx = await openBackupsOfOtherCluster(ctx, otherCluster, request.backup, options)
+  const acceptances = requireAccepted([describeOtherClusterRisk(otherCluster, ctx.file.cluster.name)], options.accepted)
   const plan = await planFromBackup(getContextForOtherCluster(ctx, otherCluster), backupCtx, request, options).catch(
     (error: unknown) => {
       throw adaptSuggestionsToOtherCluster(error, otherCluster)
@@ -204,14 +237,7 @@ async function planFromBackup(
     throw await explainRestoreFailure(backupOwnerContext, attempt, backup, error)
   })
   const notRestoredNotes = backupOwnerContext === ctx ? describeWhatIsNotRestored(backup, scope.kind, request) : []
-  const noUndoNote = wayBackNote(
-    `dcosctl can't undo this restore. To keep a way back, first run \`dcosctl backup\`, and then name ${backup.backup}, not latest.`,
-  )
-  const hasNoUndo = !getRunbookTraits(basePlan).keepsZookeeperData && listSteps(basePlan).length > 0
-  const plan = addNotes(addNotesFirst(basePlan, warnings), [
-    ...notRestoredNotes.map(onlyInReport),
-    ...(hasNoUndo ? [noUndoNote] : []),
-  ])
+  const plan = addNotes(addNotesFirst(basePlan, warnings), notRestoredNotes.map(onlyInReport))
   return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...request, backup: backup.backup } }
 }
 

@@ -17,6 +17,7 @@ import {
 } from '../../store/signed.ts'
 import { applicationRiskNames } from './applications/index.ts'
 import { otherClusterRisk } from './other-cluster.ts'
+import { noWayBackRisk } from './way-back.ts'
 import { unhealthyMasterAcceptFlagValue } from './zookeeper/plan-rebuild.ts'
 
 /** The `--accept` value for replacing an IAM database that can't be dumped first. */
@@ -32,6 +33,7 @@ export const acceptableRisks = [
   unsavedIamAcceptFlagValue,
   taskLossRisk,
   otherClusterRisk,
+  noWayBackRisk,
   ...applicationRiskNames,
 ]
 

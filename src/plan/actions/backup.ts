@@ -128,6 +128,19 @@ export const backupActionSchemas = [
       detail('what `dcosctl backup` takes; its sources are chosen then'),
     ],
   }),
+  /** Backs up what a restore is about to change. The sources are chosen when the step runs. */
+  declareAction('back-up-before-restore', {
+    store: singleLineSchema,
+    encryption,
+    /** The flags of the restore that goes back. Without them, all of ZooKeeper is saved. */
+    back: z
+      .strictObject({
+        only: singleLineSchema.regex(/^(path:\/|marathon:\/|marathon$|metronome$)/),
+        how: z.enum(['overwrite', 'mirror']),
+      })
+      .exactOptional(),
+    keepsVolumes: z.literal(true).exactOptional(),
+  }).withTraits({ describe: action => [describeEncryption(action.encryption)] }),
   /**
    * Copies a backup to these stores. `takenBy` is the step that named the backup, if it does not have the run's name.
    */

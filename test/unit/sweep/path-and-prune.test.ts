@@ -57,10 +57,12 @@ describe('a restore by path', { ...unless(ensembleUnavailable), timeout: 600_000
       add,
       root,
       open: () => faults.open({ ...ctx, hosts: { ...ctx.hosts, host } }, 'm1'),
-      plan: async (opened: ClusterContext, accept: string[] = []) =>
-        withoutSample(
-          await planRestore(opened, backup, { only: `path:${root}`, how: 'mirror', accept, reason: 'a test' }),
-        ),
+      async plan(opened: ClusterContext, accept: string[] = []) {
+        const flags = { only: `path:${root}`, how: 'mirror', accept, reason: 'a test' } as const
+        const plan = withoutSample(await planRestore(opened, backup, flags))
+        // The backup at its beginning would read the znodes of all earlier scenes.
+        return { ...plan, stages: plan.stages.filter(({ id }) => id !== 'way-back') }
+      },
       paths: async () => [...(await held(pipe, root)).keys()].map(path => path.slice(root.length)).sort(),
     }
   }

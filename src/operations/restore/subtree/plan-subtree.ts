@@ -117,6 +117,10 @@ export async function planSubtreeRestore(
     withBatchClient(ctx, client => comparer.compare(client, wanted, modeWithoutCutoff, assess, dcosFacts)),
     withBatchClient(ctx, readQuotas, { chroot: '' }),
   ])
+  const { creates, sets, acls, removes } = difference
+  const created = new Set(creates.map(({ znode }) => znode.path))
+  const replaces = sets.length + removes.length > 0 || acls.some(({ path }) => !created.has(path))
+  options.onCompared?.({ replaces, creates: created.size > 0 })
   const { edits } = applications
   const restore: SubtreeRestore = { ...baseAction, at: zxid, removesUpTo: formatHex(liveZxid), ...(edits && { edits }) }
   const juteMaxBufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])

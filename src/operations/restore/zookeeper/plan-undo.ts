@@ -21,6 +21,7 @@ import type { RestoreOptions } from '../options.ts'
 import { listDeactivatedForVolumes } from '../outcome.ts'
 import { readSwapStates } from '../swap/masters.ts'
 import { getMastersDcosVersion } from '../versions.ts'
+import { withBackupFirst } from '../way-back.ts'
 import { buildKeptTree, DamagedCopyError, type KeptCopy, readKeptCopy, sortKeptCopies } from './kept-data.ts'
 import { planRestoreOfTree } from './plan-zookeeper.ts'
 import { isZookeeperImageAction } from './stage-zookeeper-data.ts'
@@ -61,10 +62,9 @@ export async function planUndoOfRestore(
       ...(isOpen ? [changeNote(`Run ${run} is abandoned first.`)] : []),
       ...target.impactNotes,
     ]
-    return await planRestoreOfTree(ctx, { ...target, impactNotes }, source, {
-      ...options,
-      accepted: [],
-    })
+    const undo = await planRestoreOfTree(ctx, { ...target, impactNotes }, source, { ...options, accepted: [] })
+    const { forApplications, acceptedRisks: accepted = [] } = options
+    return await withBackupFirst(ctx, undo, { keepVolumes: forApplications?.keepVolumes, accepted })
   } catch (error) {
     files.close?.()
     throw error

@@ -63,6 +63,8 @@ const meanings: Readonly<Record<string, string>> = {
   'other-cluster': 'The data comes from another cluster, and may hold its passwords and addresses.',
   outage: 'The ensemble has no quorum while a member restarts.',
   'plain-backup': 'The backup is not encrypted, although the cluster file asks for encryption.',
+  'no-way-back':
+    "If the present data can't be backed up first, the restore goes on. What it overwrites or deletes is then gone.",
   'shorter-kafka-retention':
     'Topics get their old retention settings back, so the brokers may delete messages that they keep today.',
   'anonymous-volumes': 'Your command may give a container new, empty volumes. The run takes a backup first.',
@@ -109,7 +111,7 @@ function listRisks({ id, flags: { accept } }: Command.Loadable): readonly string
   if (accept?.type !== 'option') return []
   if (accept.options) return accept.options
   if (id === 'restore') return acceptableRisks
-  if (id === 'run:rollback') return ['outage', ...applicationRiskNames]
+  if (id === 'run:rollback') return ['outage', 'no-way-back', ...applicationRiskNames]
   if (id === 'recover') return [...recoveryRisks, getClusterIdRisk('ID'), ...acceptableRisks.filter(isBackupTrustRisk)]
   if (id === 'upgrade:prepare') return listRisksOfBundles()
   throw new Error(`The risks of ${id} are not known here.`)

@@ -1,0 +1,191 @@
+// The backup with which a restore begins, and the command that goes back to it.
+
+import { planZookeeperBackupObject } from '../../../runbooks/backup.ts'
+import { getBackupStrategyForClusterKind } from '../../backup/create/backup-strategy.ts'
+import { takeBackup, takeBackupHandler } from '../../backup/create/take-backup.ts'
+import { DcosctlError, errorMessage, ignoreMissing } from '../../base/errors.ts'
+import { type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
+import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
+import { toStoreFlag, withStoreTimeLimit } from '../../cluster/context/stores.ts'
+import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { findMetronomeLeader } from '../../cluster/discovery/metronome.ts'
+import type { RunState } from '../../engine/state.ts'
+import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
+import type { ActionOf } from '../../plan/actions.ts'
+import { backupObjectKinds } from '../../plan/backup-objects.ts'
+import { optionalStep, stage, step } from '../../plan/builders.ts'
+import { applyConsent } from '../../plan/consent.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addNotes, wayBackNote } from '../../plan/notes.ts'
+import { riskNote } from '../../plan/risks.ts'
+import { type Acceptance, type ActionData, isAccepted, listTopLevelSteps, type Plan } from '../../plan/types.ts'
+import { getNameOfBackupBeforeRestore } from '../../store/manifest.ts'
+import { daysKeptAfterRestore } from '../../store/restored.ts'
+import { StoreError } from '../../store/store.ts'
+
+export const noWayBackRisk = 'no-way-back'
+
+type BackUpFirst = ActionOf<'back-up-before-restore'>
+
+export interface BackupFirstRequest {
+  /** Set if the restore overwrites or deletes something that it does not set aside. It says what undoes that. */
+  readonly back?: BackUpFirst['back'] | undefined
+  readonly keepVolumes?: boolean | undefined
+  readonly accepted: readonly Acceptance[]
+}
+
+const noteNoWayBack = (description: string) => riskNote({ name: noWayBackRisk, description, extent: 1 })
+
+/** Returns the plan with a backup before its first step, if it needs one. It goes to the store of `ctx`. */
+export async function withBackupFirst(
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  { back, keepVolumes, accepted }: BackupFirstRequest,
+): Promise<DcosPlan> {
+  if (!back && !(keepVolumes && (await doesZookeeperAnswer(ctx)))) return plan
+  const namesNoStore = (error: unknown) => error instanceof DcosctlError && !ctx.file.store
+  const store = (await ignoreMissing(ctx.store(), namesNoStore))?.where
+  if (store === undefined)
+    return addNotes(plan, [noteNoWayBack('The cluster file names no store, so the present data is not backed up.')])
+  const backUp = step('take', `Back up the present data to ${store}`, {
+    do: 'back-up-before-restore',
+    store,
+    encryption: ctx.file.encryption ?? 'none',
+    ...(back && { back }),
+    ...(keepVolumes && { keepsVolumes: true }),
+  })
+  const mayFail = isAccepted(accepted, noWayBackRisk)
+  const firstWork = plan.stages.findIndex(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
+  if (firstWork === -1) return plan
+  const backupStage = stage('way-back', 'Keep a way back', [mayFail ? optionalStep(backUp) : backUp])
+  const purpose = back ? 'The result prints the command that goes back to it.' : 'It knows the newer volumes.'
+  return addNotes({ ...plan, stages: plan.stages.toSpliced(firstWork, 0, backupStage) }, [
+    wayBackNote(`The run begins with a backup, which is kept for ${daysKeptAfterRestore} days. ${purpose}`),
+    ...(mayFail ? [noteNoWayBack("If the present data can't be backed up, the run goes on without that.")] : []),
+  ])
+}
+
+const doesZookeeperAnswer = (ctx: ClusterContext): Promise<boolean> =>
+  discoverEnsembleFacts(ctx, 'api').then(
+    () => true,
+    () => false,
+  )
+
+const isBackUpFirst = (action: ActionData): action is BackUpFirst => action.do === 'back-up-before-restore'
+
+export function findBackupFirst(plan: Plan) {
+  const [found] = listTopLevelSteps(plan).flatMap(({ action, ...part }) =>
+    isBackUpFirst(action) ? { ...part, action } : [],
+  )
+  return found
+}
+
+/**
+ * Spares a run that would only pause at its backup. It takes a write to know that, so no planner can ask.
+ * @throws DcosctlError REFUSED
+ */
+export async function refuseIfBackupCannotBeStored(ctx: ClusterContext, plan: DcosPlan): Promise<void> {
+  const backUp = findBackupFirst(plan)
+  if (!backUp || backUp.optional) return
+  try {
+    await withStoreTimeLimit((await openStoreNamedInPlan(ctx, backUp.action.store)).check())
+  } catch (error) {
+    const description = `The present data can't be backed up first, so there would be no way back: ${errorMessage(error).replace(/\.$/, '')}.`
+    applyConsent(addNotes(plan, [noteNoWayBack(description)]), {}, '')
+  }
+}
+
+export const backUpBeforeRestoreHandler: ActionHandler<'back-up-before-restore'> = {
+  async probe(action, ctx, stepContext) {
+    const store = await openStoreNamedInPlan(ctx, action.store)
+    const run = getNameOfBackupBeforeRestore(stepContext.run)
+    return takeBackupHandler.probe(
+      toTakeBackup(action, 'files', []),
+      { ...ctx, store: async () => store },
+      { ...stepContext, run },
+    )
+  },
+
+  async perform(action, ctx, stepContext) {
+    const { back, keepsVolumes } = action
+    const { signal, log } = stepContext
+    const take = async (way: 'files' | 'api') =>
+      takeBackup(
+        toTakeBackup(action, way, await listObjects(ctx, action, way)),
+        ctx,
+        { ...stepContext, run: getNameOfBackupBeforeRestore(stepContext.run) },
+        { run: stepContext.run, ...(back && { only: back.only }), ...(keepsVolumes && { keepsVolumes }) },
+      )
+    const way = getBackupStrategyForClusterKind(ctx).defaultMethod
+    try {
+      // A restore by path needs no access to the files, so the account may have none.
+      return await take(way).catch((error: unknown) => {
+        if (way === 'api' || !readsZookeeper(action) || signal.aborted || error instanceof StoreError) throw error
+        log(`reading ZooKeeper through its API: ${errorMessage(error)}`)
+        return take('api')
+      })
+    } catch (error) {
+      if (signal.aborted) throw error
+      throw new DcosctlError('FAILED', {
+        what: errorMessage(error),
+        next: [
+          suggest`to do without this backup, abandon the run, and repeat its command with:  --accept ${noWayBackRisk} --reason '…'`,
+        ],
+      })
+    }
+  },
+}
+
+const toTakeBackup = (
+  action: BackUpFirst,
+  way: 'files' | 'api',
+  objects: readonly PlannedBackupObject[],
+): ActionOf<'take-backup'> => ({
+  do: 'take-backup',
+  store: action.store,
+  encryption: action.encryption,
+  way,
+  absent: [],
+  // ZooKeeper itself is never left out.
+  ...(readsZookeeper(action) && { mayLack: true }),
+  objects: [...objects, { name: 'control/dcosctl.yaml', what: 'cluster-file', from: 'control-host' }],
+})
+
+const readsZookeeper = ({ back }: BackUpFirst): boolean => !back || back.only.startsWith('path:')
+
+const listObjectsOf = (service: 'marathon' | 'metronome', { node }: { readonly node: string }) =>
+  backupObjectKinds.flatMap(({ kind, place }) =>
+    place?.of === service ? { name: place.name, what: kind, from: node } : [],
+  )
+
+/** The sources are chosen when the step runs. It waits for no leader that the restore does not need. */
+async function listObjects(
+  ctx: ClusterContext,
+  action: BackUpFirst,
+  way: 'files' | 'api',
+): Promise<readonly PlannedBackupObject[]> {
+  const listApps = async () => listObjectsOf('marathon', await findMarathonLeader(ctx))
+  if (action.back?.only === 'metronome') return listObjectsOf('metronome', await findMetronomeLeader(ctx))
+  if (!readsZookeeper(action)) return listApps()
+  const { from, orElse } = await discoverEnsembleFacts(ctx, way)
+  const apps = action.keepsVolumes ? await listApps().catch(() => []) : []
+  return [planZookeeperBackupObject(way, { from, orElse }), ...apps]
+}
+
+/** Returns what the report of a run says about the backup that it has begun with. */
+export function describeWayBack({ run, plan, steps }: RunState): readonly Suggestion[] {
+  const backUp = findBackupFirst(plan)
+  if (!backUp || steps.get(backUp.id)?.is !== 'finished') return []
+  const { back, encryption } = backUp.action
+  const backup = getNameOfBackupBeforeRestore(run)
+  if (!back) return [`Backup ${backup} has the data from before this run.`]
+  const request = plan.madeFrom?.command === 'restore' ? plan.madeFrom : undefined
+  const flags = toFlags({
+    ...back,
+    store: request?.otherCluster === undefined && toStoreFlag(request?.store),
+    'age-identity': encryption !== 'none' && (request?.identity ?? 'FILE'),
+  })
+  return [suggest`To go back to the data from before this run:  dcosctl restore ${backup} ${flags}`]
+}

@@ -1,0 +1,176 @@
+// The backup with which a restore begins: when it is taken, what goes back to it, and that it counts for nothing else.
+// @module-tag heavy
+import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
+import { planPrune } from '../../../../src/backup/prune/plan.ts'
+import { resolveBackupName } from '../../../../src/backup/read/find-backup.ts'
+import { getSuggestedArgs } from '../../../../src/base/text/suggestion.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
+import { findNormalSizesInStores, getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
+import { planRestore, type RestoreFlags } from '../../../../src/operations/restore/plan-restore.ts'
+import {
+  describeWayBack,
+  findBackupFirst,
+  refuseIfBackupCannotBeStored,
+  withBackupFirst,
+} from '../../../../src/operations/restore/way-back.ts'
+import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { type Store, StoreError } from '../../../../src/store/store.ts'
+import { accepting } from '../../../utils/consent.ts'
+import { fakeMarathon, withServices } from '../../../utils/fake-apps.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
+import { unless } from '../../../utils/needs.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
+import { takeBackupAt } from '../../store/history.ts'
+import { runOf } from '../../sweep/faults.ts'
+import { backUp, backup, byFirstBytes } from '../../sweep/zookeeper-masters.ts'
+import { create, held, realServer } from './subtree/real-tree.ts'
+
+beforeEach(() => void vi.stubEnv('XDG_STATE_HOME', scratch()))
+afterEach(() => void vi.unstubAllEnvs())
+
+const run = '2026-11-21T030000Z-0001'
+const before = `${run}-before`
+const dayMs = 86_400_000
+
+function readOnly(store: Store): Store {
+  const deny = () => Promise.reject(new StoreError('denied', store.where, 'it is read-only'))
+  return { ...store, check: deny, put: deny, createExclusive: deny }
+}
+
+describe('a restore by path', { ...unless(ensembleUnavailable), timeout: 120_000 }, () => {
+  const server = realServer()
+  beforeAll(async () => {
+    const pipe = await server.pipe()
+    await create(pipe, '/dcosctl')
+    await create(pipe, '/dcosctl/token', Buffer.from('1\n'))
+  })
+  let worlds = 0
+
+  /** The backup has `config`, with an older value than now. */
+  async function world() {
+    const root = `/w${++worlds}`
+    const pipe = await server.pipe()
+    await create(pipe, root, Buffer.from(''))
+    await create(pipe, `${root}/config`, Buffer.from('newer'))
+    const store = createDirectoryStore(scratch())
+    const { ctx } = fakeContext({ masters: 1, store, file: { retention: { keep: { last: 1 } } } })
+    await backUp(ctx, { [root]: '', [`${root}/config`]: 'older' })
+    const host = async (name: string) => {
+      const fake = await ctx.hosts.host(name)
+      const connect = () => server.member.connect(10_000)
+      return {
+        ...fake,
+        connect: (port: number, options: { timeoutMs: number }) =>
+          byFirstBytes(() => fake.connect(port, options), connect),
+      }
+    }
+    const open = (used = store): ClusterContext => ({
+      ...ctx,
+      cache: new Map(),
+      hosts: { ...ctx.hosts, host },
+      store: async () => used,
+    })
+    return {
+      root,
+      store,
+      open,
+      plan: (flags: Partial<RestoreFlags> = {}, from = backup) =>
+        accepting(
+          planRestore(open(), from, { only: `path:${root}`, how: 'overwrite', reason: 'a test', ...flags }),
+          ...(flags.accept ?? []),
+        ),
+      config: async () => atob((await held(pipe, root)).get(`${root}/config`)?.data ?? ''),
+    }
+  }
+
+  test('begins with a backup, and the command that it prints goes back', async () => {
+    const { root, open, plan, config } = await world()
+    const restore = runOf(await plan(), run)
+
+    expect(await restore.start(open())).toMatchObject({ run: 'finished' })
+    expect(await config()).toBe('older')
+    expect(describeWayBack(restore.state()).map(line => getSuggestedArgs(line).join(' '))).toEqual([
+      `dcosctl restore ${before} --only path:${root} --how overwrite`,
+    ])
+
+    expect(await runOf(await plan({}, before), '2026-11-21T040000Z-0002').start(open())).toMatchObject({
+      run: 'finished',
+    })
+    expect(await config()).toBe('newer')
+  })
+
+  test('leaves a backup that is neither the latest nor a baseline, and that prune keeps for 30 days', async () => {
+    const { open, plan, store } = await world()
+    await runOf(await plan(), run).start(open())
+    const { cluster } = open().file
+    const nightly = await takeBackupAt(store, cluster, '2026-11-20T05')
+    const decisionsAfter = async (days: number) => {
+      const { decisions } = await planPrune(open(), new Date(Date.now() + days * dayMs))
+      return Object.fromEntries(decisions.map(({ backup, isKept }) => [backup, isKept]))
+    }
+
+    expect(await resolveBackupName(open(), 'latest')).toBe(nightly)
+    expect(JSON.stringify(await findNormalSizesInStores(open()))).not.toContain(before)
+    expect(await (await getBackupCatalog(open())).beforeRestores()).toMatchObject([
+      { manifest: { beforeRestore: { run } } },
+    ])
+    expect(await decisionsAfter(29)).toEqual({ [nightly]: true, [before]: true })
+    expect(await decisionsAfter(31)).toEqual({ [nightly]: true, [before]: false })
+  })
+
+  test('needs none for a merge, or where it only creates', async () => {
+    const { root, plan } = await world()
+
+    expect(findBackupFirst(await plan({ how: 'merge' }))).toBeUndefined()
+    expect(findBackupFirst(await plan({ how: 'mirror', into: `${root}-copy` }))).toBeUndefined()
+    expect(findBackupFirst(await plan({ how: 'merge', 'keep-volumes': true }))).toMatchObject({
+      action: { keepsVolumes: true },
+    })
+  })
+
+  test('changes nothing without that backup, unless that is accepted', async () => {
+    const { open, plan, store, config } = await world()
+    const ctx = () => open(readOnly(store))
+
+    await expect(refuseIfBackupCannotBeStored(ctx(), await plan())).rejects.toMatchObject({
+      missingFlags: [{ name: 'accept', value: 'no-way-back' }],
+    })
+    const paused = await runOf(await plan()).start(ctx())
+    expect(JSON.stringify(paused)).toMatch(/paused.*read-only.*no-way-back/)
+    expect(await config()).toBe('newer')
+
+    const accepted = await plan({ accept: ['no-way-back'] })
+    await refuseIfBackupCannotBeStored(ctx(), accepted)
+    const restore = runOf(accepted)
+    expect(await restore.start(ctx())).toMatchObject({ run: 'finished' })
+    expect([await config(), describeWayBack(restore.state())]).toEqual(['older', []])
+  })
+})
+
+describe('a restore of apps', () => {
+  const app = (id: string, cmd = 'serve') => ({ id, cmd, instances: 1 })
+  async function planOver(live: readonly ReturnType<typeof app>[]) {
+    const store = createDirectoryStore(scratch())
+    const ctx = withServices(fakeContext({ store }).ctx, { 8080: fakeMarathon(live) })
+    const name = await takeBackupAt(store, ctx.file.cluster, '2026-11-20T02', { apps: [app('/web'), app('/api')] })
+    return planRestore(ctx, name, { only: 'marathon', how: 'overwrite' })
+  }
+
+  test.each([
+    ['overwrites', [app('/web', 'newer'), app('/api')], 'overwrite'],
+    ['overwrites and creates', [app('/web', 'newer')], 'mirror'],
+    ['only creates', [app('/web')], undefined],
+  ])('that %s has the mode that undoes that, if it needs one', async (_, live, how) => {
+    expect(findBackupFirst(await planOver(live))?.action.back).toEqual(how && { only: 'marathon', how })
+  })
+})
+
+test('--keep-volumes takes no backup, and needs no acceptance, while ZooKeeper is down', async () => {
+  const fake = fakeContext()
+  for (const name of fake.masters) fake.node(name).reachable = false
+  const plan = { stages: [{ id: 'swap', parts: [{ kind: 'step' }] }], notes: [] } as unknown as DcosPlan
+
+  expect(await withBackupFirst(fake.ctx, plan, { keepVolumes: true, accepted: [] })).toBe(plan)
+})
