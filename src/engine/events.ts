@@ -91,7 +91,7 @@ export const runEventSchema = z.discriminatedUnion('event', [
    * The cleanup step of a `during` block ran early (on resume, pause, abandon or error). The block starts again unless
    * nothing inside is left to do; its finished steps stay finished.
    */
-  z.object({ event: z.literal('brought-back'), part, evidence: text }),
+  z.object({ event: z.literal('brought-back'), part, evidence: text, outcome: text.exactOptional() }),
   z.object({ event: z.literal('gate-unwell'), part, verdict: checkVerdictSchema }),
   /** The gate was healthy for as long as required, or was overridden (then `verdict.well` is false). */
   z.object({ event: z.literal('gate-passed'), part, verdict: checkVerdictSchema }),

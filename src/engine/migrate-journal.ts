@@ -9,7 +9,7 @@ import { mapSuggestions, type RunEvent } from './events.ts'
 
 /** Gives one event today's fields, before it is validated. */
 export function migrateEvent(event: unknown): unknown {
-  if (!isObject(event) || event.event !== 'step-finished')
+  if (!isObject(event) || (event.event !== 'step-finished' && event.event !== 'brought-back'))
     return mapSuggestions(event, each => (typeof each === 'string' ? parseSuggestionText(each) : each))
   // Up to 0.9.0, only the evidence said which data a swap had started.
   const [, outcome] = / runs on .*, with the (new|old) data$/.exec(String(event.evidence)) ?? []

@@ -104,7 +104,7 @@ async function runAndRecordClose(
   const didRecordSucceed = await driver.tryToRecord(
     cleanupTiming === 'as planned'
       ? { event: 'step-finished', part: closeStepId, found: 'absent', ...closeResult }
-      : { event: 'brought-back', part: duringBlock.id, evidence: closeResult.evidence },
+      : { event: 'brought-back', part: duringBlock.id, ...closeResult },
   )
   if (!didRecordSucceed)
     driver.emit({

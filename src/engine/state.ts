@@ -13,7 +13,6 @@ type StepState = (
       readonly is: 'finished'
       readonly found: StepAbsentOrInPlace
       readonly evidence: string
-      readonly outcome?: string
     }
   | { readonly is: 'failed'; readonly error: string }
   /** An operator has to say whether it is done (`run resolve`). */
@@ -23,6 +22,8 @@ type StepState = (
 ) & {
   /** The number of the current or next attempt, from 1. */
   readonly attempt: number
+  /** What the step has decided. The cleanup of a `during` keeps it also if it ran early, and so is to run again. */
+  readonly outcome?: string
   /** Set if an operator wants this attempt to repair what the last one left. */
   readonly repairs?: true
 }
@@ -218,9 +219,14 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
     if (duringBlock) duringStateById.set(duringBlock.id, duringBlock.close.id === stepId ? 'finished' : 'open')
   }
 
-  function broughtBack(duringBlockId: PartId): void {
+  function broughtBack(duringBlockId: PartId, outcome: string | undefined): void {
     const block = getPartOrThrow(duringBlockById, duringBlockId)
-    for (const { id } of [block.open, block.close]) steps.set(id, { is: 'not-started', attempt: getAttempt(id) + 1 })
+    for (const { id } of [block.open, block.close])
+      steps.set(id, {
+        is: 'not-started',
+        attempt: getAttempt(id) + 1,
+        ...(outcome && id === block.close.id && { outcome }),
+      })
     duringStateById.set(block.id, nothingLeft(block.parts) ? 'finished' : 'shut')
   }
 
@@ -286,7 +292,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         steps.set(event.part, { is: 'failed', error: event.error, attempt: getAttempt(event.part) + 1 })
         break
       case 'brought-back':
-        broughtBack(event.part)
+        broughtBack(event.part, event.outcome)
         break
       case 'gate-unwell':
         gates.set(event.part, { ...getPartOrThrow(gates, event.part), is: 'unwell', verdict: event.verdict })

@@ -283,7 +283,11 @@ export const performers: ActionHandlerMap<Toy, FakeCluster> = {
   },
   start: {
     probe: async ({ node }, cluster, stepContext) => look(cluster, node, stepContext, ({ running }) => running),
-    perform: ({ node }, cluster, stepContext) => cluster.start(node, stepContext),
+    // As after a swap, the start finds out from the disk which data the service has.
+    perform: async ({ node }, cluster, stepContext) => ({
+      evidence: await cluster.start(node, stepContext),
+      outcome: cluster.node(node).copies > 0 ? 'new' : 'old',
+    }),
   },
   copy: {
     probe: async ({ node }, cluster, stepContext) => look(cluster, node, stepContext, ({ copies }) => copies > 0),

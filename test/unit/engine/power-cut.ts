@@ -2,7 +2,8 @@
 import { inspect } from 'node:util'
 import type { RunEvent, RunStopReason } from '../../../src/engine/events.ts'
 import { createInitialRunState, createRunStateTracker, replayRunEvents } from '../../../src/engine/state.ts'
-import type { LanePart, PlanPart } from '../../../src/plan/types.ts'
+import { isRestored } from '../../../src/operations/restore/swap/outcome.ts'
+import { type LanePart, listTopLevelParts, type PlanPart } from '../../../src/plan/types.ts'
 import { FakeCluster, type Fault, type Toy, type ToyCheck } from './fake-cluster.ts'
 import { type ToyPlan, Workstation } from './workstation.ts'
 
@@ -202,6 +203,19 @@ function bracketed(plan: ToyPlan, id: string): boolean {
   )
 }
 
+/** What the report of an abandoned run says about the work of a `during` is what the node has. */
+function misreportedData(plan: ToyPlan, cluster: FakeCluster, disk: readonly RunEvent[]): string[] {
+  const state = replayRunEvents(disk)
+  return listTopLevelParts(plan).flatMap(part => {
+    const copy = part.kind === 'during' && part.parts.find(inner => inner.kind === 'step')
+    if (!state || !copy || copy.action.do !== 'copy') return []
+    const isDone = cluster.node(copy.action.node).copies > 0
+    return isRestored(state, part, copy.id) === isDone
+      ? []
+      : `${copy.id} is ${isDone ? '' : 'not '}done, against the report`
+  })
+}
+
 /** Abandons the run after each possible cut, at once. What is under way on nodes ends by itself; after an hour all must serve. */
 export async function abandonAtEveryCut({
   nodes,
@@ -219,7 +233,12 @@ export async function abandonAtEveryCut({
     const { run } = await new Workstation(cluster, disk).abandon()
     await cluster.clock.sleep(3_600_000, new AbortController().signal)
     cluster.clock.stop()
-    const wrong = [...cluster.violations, ...leftDown(cluster), ...(run === 'abandoned' ? [] : [`it is ${run}`])]
+    const wrong = [
+      ...cluster.violations,
+      ...leftDown(cluster),
+      ...misreportedData(plan, cluster, disk),
+      ...(run === 'abandoned' ? [] : [`it is ${run}`]),
+    ]
     faults.push(...wrong.map(fault => `cut at ${cutAt}, then abandoned: ${fault}`))
   }
 }

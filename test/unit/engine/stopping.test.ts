@@ -109,7 +109,7 @@ describe('a during', () => {
 
     expect(outcome).toMatchObject({ run: 'paused', stop: { part: 'm1/other', why: 'step' } })
     expect(cluster.node('m1').running).toBe(true)
-    expect(disk).toContainEqual({ event: 'brought-back', part: 'm1/while-stopped', evidence: 'runs' })
+    expect(disk).toContainEqual({ event: 'brought-back', part: 'm1/while-stopped', evidence: 'runs', outcome: 'old' })
   })
 
   test('that was brought back when nothing was left to do in it is not opened again', async () => {

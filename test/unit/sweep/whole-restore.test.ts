@@ -1,8 +1,10 @@
 // Each script and request of a restore of all of ZooKeeper breaks in turn. The scripts run for real.
 // @module-tag heavy
+
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { planRestore } from '../../../src/operations/restore/plan-restore.ts'
+import { describeSwapOutcome } from '../../../src/operations/restore/swap/outcome.ts'
 import * as lockZnodes from '../../../src/operations/restore/zookeeper/lock-znodes.ts'
 import { unless } from '../../utils/needs.ts'
 import { extendedUnless } from '../../utils/sampling.ts'
@@ -86,6 +88,9 @@ describe('a whole restore', { ...unless(ensembleUnavailable), timeout: 900_000 }
             const first = await run.start(ctx)
             const serving = world.serves('today', 'yesterday').filter(data => data !== 'down')
             expect(new Set(serving).size).toBeLessThan(2)
+            const said = describeSwapOutcome(run.state()).join()
+            if (said.includes('is in use') && serving.length > 0)
+              expect(said).toContain(serving[0] === 'today' ? 'The old data' : 'The restored data')
             const last = first.run === 'paused' ? await run.resume(faults.open(world.ctx, 'm2')) : first
 
             expect(last).toMatchObject({ run: 'finished' })

@@ -63,13 +63,12 @@ export function describeSwapOutcome(runState: RunState): readonly Suggestion[] {
  * True if the service ended up with the restored data. The result of the step that starts it counts first: an
  * interrupted run may have switched to the new data although its swap step never finished.
  */
-function isRestored(
+export function isRestored(
   { steps }: RunState,
   { close }: DuringBlock<{ do: string }, { ask: string }>,
   swapStepId: string,
 ): boolean {
-  const startStepState = steps.get(close.id)
-  const started = startStepState?.is === 'finished' ? startStepState.outcome : undefined
+  const started = steps.get(close.id)?.outcome
   return started ? started === 'new' : steps.get(swapStepId)?.is === 'finished'
 }
 
