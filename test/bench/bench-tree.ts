@@ -28,5 +28,5 @@ export const restoreAll = (pipe: BatchClient, wanted: DesiredSubtree) =>
     pipe,
     wanted,
     { mode: 'merge', removesUpTo: 0n },
-    { lockFence: undefined, hasCredentials: false, supportsContainers: true, log: () => {} },
+    { lockFence: undefined, supportsContainers: true, log: () => {} },
   )

@@ -9,25 +9,24 @@ import type { Acl } from '../../formats/zookeeper/acl.ts'
 const mark: Acl = { perms: 1, scheme: 'digest', id: 'dcosctl:restoring' }
 
 /**
- * Returns the temporary ACL. A session with credentials keeps others out in the meantime ('auth' stands for its own
- * users).
+ * Returns the temporary ACL, which adds only the session's own users to `ownAcl` ('auth' stands for them). So the
+ * session must have logged in.
  */
-export const buildAclForUnfinishedRestore = (sessionHasCredentials: boolean): readonly Acl[] => [
-  sessionHasCredentials ? { perms: 31, scheme: 'auth', id: '' } : { perms: 31, scheme: 'world', id: 'anyone' },
+export const buildAclForUnfinishedRestore = (ownAcl: readonly Acl[] = []): readonly Acl[] => [
+  { perms: 31, scheme: 'auth', id: '' },
+  ...ownAcl,
   mark,
 ]
 
 export const isAclOfUnfinishedRestore = (acl: readonly Acl[]): boolean =>
   acl.some(({ scheme, id }) => scheme === mark.scheme && id === mark.id)
 
-/** The permission bits for CREATE and DELETE. */
-const createAndDeletePerms = 12
+const grantsAnyone = (acl: readonly Acl[], wanted: number): boolean =>
+  acl.some(({ perms, scheme, id }) => scheme === 'world' && id === 'anyone' && (perms & wanted) === wanted)
 
-export const canAnyoneChangeChildren = (acl: readonly Acl[]): boolean =>
-  acl.some(
-    ({ perms, scheme, id }) =>
-      scheme === 'world' && id === 'anyone' && (perms & createAndDeletePerms) === createAndDeletePerms,
-  )
+/** The permission bits are 1 for READ, 4 for CREATE and 8 for DELETE. */
+export const canAnyoneRead = (acl: readonly Acl[]): boolean => grantsAnyone(acl, 1)
+export const canAnyoneChangeChildren = (acl: readonly Acl[]): boolean => grantsAnyone(acl, 12)
 
 /**
  * True if the ACL shows `user:x` instead of a digest. Since 3.6, servers do that for users who may not administer the

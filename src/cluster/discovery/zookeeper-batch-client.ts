@@ -1,5 +1,6 @@
 // Opens a fast connection to ZooKeeper, for reading or writing many znodes.
 
+import type { Secret } from '../../base/secret.ts'
 import { type BatchClient, openBatchClient } from '../../clients/zookeeper/batch/client.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
@@ -12,6 +13,8 @@ interface BatchOptions {
   readonly signal?: AbortSignal
   /** Default: that of the connection string. */
   readonly chroot?: string
+  /** Default: the login of the cluster file. */
+  readonly auth?: Secret
 }
 
 /**

@@ -2,7 +2,6 @@
 
 import { OperationError } from '../../base/errors.ts'
 import type { BatchClient } from '../../clients/zookeeper/batch/client.ts'
-import { hasZookeeperUser } from '../../cluster/config/zookeeper-secrets.ts'
 import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import { pathToByteString } from '../../formats/zookeeper/znode-path.ts'
@@ -36,13 +35,11 @@ export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> 
 
   async perform(action, ctx, { token, signal, log }) {
     await assertFrameworkNotInUse(ctx, { framework: action.framework, roles: [] })
-    const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
     const deleteZnodes = async (batchClient: BatchClient) => {
       const { obstacle } = await countRemaining(batchClient, action)
       if (obstacle !== undefined) throw new OperationError(`${obstacle}. None was deleted`)
       const reconcileOpts = {
         lockFence: await readLockFenceZnode(batchClient, token),
-        hasCredentials,
         supportsContainers: false,
         signal,
         log,

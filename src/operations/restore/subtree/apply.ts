@@ -15,7 +15,7 @@ import {
   ZookeeperConnectionLostError,
   zookeeperErrorCodes,
 } from '../../../clients/zookeeper/session/errors.ts'
-import { buildAclForUnfinishedRestore } from '../../../clients/zookeeper/temporary-acl.ts'
+import { buildAclForUnfinishedRestore, canAnyoneRead } from '../../../clients/zookeeper/temporary-acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import {
   batchZnodeChanges,
@@ -41,7 +41,6 @@ export interface ApplySubtreeOptions {
   /** Called for each change that the server has committed. */
   readonly onApplied?: (change: AppliedChange) => void
   readonly lockFence: LockFenceZnode | undefined
-  readonly hasCredentials: boolean
   /** False if a server doesn't support container znodes. They are then created as persistent ones. */
   readonly supportsContainers: boolean
   readonly size?: MultiBatchLimits
@@ -93,16 +92,45 @@ export async function applySubtreeDiff(
     appliedChangeCount += justApplied.length
     onProgress?.(appliedChangeCount, totalChangeCount)
   }
+  const closing = listAclsToClose(subtreeDiff)
+  await setAcls(client, closing, options, () => {})
   const multiLimiter = new InFlightRequestLimiter(maxMultisInFlight)
   for (const batch of batchZnodeChanges(listChanges(subtreeDiff, options), batchLimits)) {
     signal?.throwIfAborted()
-    await multiLimiter.waitForCapacity(batch.estimatedBytes)
+    // A server closes the connection for a request that is too large, which would fail those around it too.
+    const goesAlone = batch.estimatedBytes > batchLimits.bytes
+    await (goesAlone ? multiLimiter.drain() : multiLimiter.waitForCapacity(batch.estimatedBytes))
     multiLimiter.add(
       batch.estimatedBytes,
       commit(client, batch.changes, lockFence).then(() => reportProgress(batch.changes)),
     )
+    if (goesAlone) await multiLimiter.drain()
   }
   await multiLimiter.drain()
+  const closedPaths = new Set(closing.map(({ path }) => path))
+  const finalAcls = acls.map(each => (closedPaths.has(each.path) ? { ...each, version: each.version + 1 } : each))
+  await setAcls(client, finalAcls, options, () => reportProgress([{ kind: 'acl' }]))
+}
+
+/**
+ * Returns temporary ACLs for the znodes that exist, and get an ACL that not everybody may read. Those who may read the
+ * present data are not to see the backup's, nor the other way round.
+ */
+function listAclsToClose({ creates, sets, acls }: SubtreeDiff): SubtreeDiff['acls'] {
+  const [created, overwritten] = [creates, sets].map(changes => new Set(changes.map(({ znode }) => znode.path)))
+  return acls.flatMap(({ path, acl, version }) =>
+    created?.has(path) || canAnyoneRead(acl)
+      ? []
+      : { path, version, acl: buildAclForUnfinishedRestore(overwritten?.has(path) ? [] : acl) },
+  )
+}
+
+async function setAcls(
+  client: BatchClient,
+  acls: SubtreeDiff['acls'],
+  { lockFence, signal }: ApplySubtreeOptions,
+  onSet: () => void,
+): Promise<void> {
   if (acls.length > 0 && lockFence) await commit(client, [], lockFence)
   const aclLimiter = new InFlightRequestLimiter(maxAclsInFlight)
   for (const { path, acl, version: aclVersion } of acls) {
@@ -115,10 +143,7 @@ export async function applySubtreeDiff(
     })
     aclLimiter.add(
       0,
-      setAclPromise.then(
-        () => reportProgress([{ kind: 'acl' }]),
-        (error: Error) => Promise.reject(wrapIfConflict(path, error)),
-      ),
+      setAclPromise.then(onSet, (error: Error) => Promise.reject(wrapIfConflict(path, error))),
     )
   }
   await aclLimiter.drain()
@@ -129,12 +154,15 @@ const countChanges = ({ creates, sets, removes, acls, counters }: SubtreeDiff): 
 
 function* listChanges(
   { creates, sets, counters, removes }: SubtreeDiff,
-  { hasCredentials, supportsContainers }: ApplySubtreeOptions,
+  { supportsContainers }: ApplySubtreeOptions,
 ): Generator<ZnodeChange> {
-  const temporaryAcl = buildAclForUnfinishedRestore(hasCredentials)
   for (const { znode, needsTemporaryAcl } of creates) {
     const znodeKind = supportsContainers ? znode.kind : 'persistent'
-    yield { kind: 'create', znode: { ...znode, kind: znodeKind }, acl: needsTemporaryAcl ? temporaryAcl : znode.acl }
+    yield {
+      kind: 'create',
+      znode: { ...znode, kind: znodeKind },
+      acl: needsTemporaryAcl ? buildAclForUnfinishedRestore(znode.acl) : znode.acl,
+    }
   }
   for (const { znode, version } of sets) yield { kind: 'set', path: znode.path, data: znode.data, version }
   for (const { path, size } of counters) for (let left = size; left > 0; left--) yield { kind: 'count', parent: path }

@@ -8,7 +8,6 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import { isRestorablePath } from '../../../clients/zookeeper/protected-paths.ts'
 import { getChroot } from '../../../cluster/config/connect.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
-import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
 import { isTouchedBy, isUsualRoot } from '../../../cluster/dcos/volumes.ts'
@@ -37,7 +36,7 @@ import { addVolumeNotes, decideVolumes } from '../volumes/decide.ts'
 import { assessVolumes } from '../volumes/survey.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
 import { SubtreePlanComparer } from './compare-for-plan.ts'
-import { describeExceededQuotas, previewSubtreeRestore, readQuotas } from './preview.ts'
+import { describeExceededQuotas, previewSubtreeRestore, readQuotas, refuseLargeZnodes } from './preview.ts'
 import { readBackedUpSubtree, StateNotInBackupError } from './read-subtree.ts'
 import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
@@ -64,15 +63,17 @@ export async function planSubtreeRestore(
   const zxid = await resolveTargetZxid(ctx, source, object, options)
   const appOptions = await loadApplicationOptions(ctx, manifest.started, options.forApplications)
   const comparer = new SubtreePlanComparer(baseAction)
-  const { wanted, of } = await readBackedUpSubtree(ctx, { ...baseAction, at: zxid }, comparer.seeBackedUpZnode).catch(
-    (error: unknown) => {
-      if (!(error instanceof StateNotInBackupError)) throw error
-      throw refusedError(
-        `${manifest.backup} doesn't have this state: ${errorMessage(error)}.`,
-        suggest`look at another one:  dcosctl backup list`,
-      )
-    },
-  )
+  const { wanted, of, login } = await readBackedUpSubtree(
+    ctx,
+    { ...baseAction, at: zxid },
+    comparer.seeBackedUpZnode,
+  ).catch((error: unknown) => {
+    if (!(error instanceof StateNotInBackupError)) throw error
+    throw refusedError(
+      `${manifest.backup} doesn't have this state: ${errorMessage(error)}.`,
+      suggest`look at another one:  dcosctl backup list`,
+    )
+  })
   if (wanted.znodes.size === 0) {
     const relPath = findPathWithoutChroot(fromPath, backupChroot)
     throw refusedError(
@@ -102,7 +103,6 @@ export async function planSubtreeRestore(
       { ...appOptions, knowsAgents: dcosFacts !== undefined },
       options.acceptedRisks ?? [],
     )
-  const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
   const restored = {
     znodes: comparer.schedulerZnodes,
     path: to,
@@ -114,7 +114,7 @@ export async function planSubtreeRestore(
   const atRisk = dcosFacts && touchesScheduler ? await assessVolumes(ctx, restored) : undefined
   const volumes = atRisk && decideVolumes(atRisk, options.forApplications?.keepVolumes)
   const [{ difference, upTo: liveZxid, applications }, liveQuotas] = await Promise.all([
-    withBatchClient(ctx, client => comparer.compare(client, wanted, modeWithoutCutoff, assess, dcosFacts)),
+    withBatchClient(ctx, client => comparer.compare(client, wanted, modeWithoutCutoff, assess, dcosFacts), login),
     withBatchClient(ctx, readQuotas, { chroot: '' }),
   ])
   const { creates, sets, acls, removes } = difference
@@ -124,12 +124,12 @@ export async function planSubtreeRestore(
   const { edits } = applications
   const restore: SubtreeRestore = { ...baseAction, at: zxid, removesUpTo: formatHex(liveZxid), ...(edits && { edits }) }
   const juteMaxBufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
+  if (juteMaxBufferLimits.length > 0) refuseLargeZnodes(difference, Math.min(...juteMaxBufferLimits))
   const previewNotes = previewSubtreeRestore({
     restore,
     desired: wanted,
     stateLabel: of,
     subtreeDiff: difference,
-    hasCredentials,
     oldestZookeeperVersion,
     maxBufferBytes: juteMaxBufferLimits.length > 0 ? Math.min(...juteMaxBufferLimits) : defaultMaxBufferBytes,
     warnings: [

@@ -1,7 +1,9 @@
 // Describes what the restore of a subtree would change.
 
+import { refusedError } from '../../../base/errors.ts'
 import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
 import { nameZnodesByOwner } from '../../../cluster/dcos/znode-owners.ts'
@@ -28,7 +30,6 @@ export interface SubtreePreviewInput {
   readonly subtreeDiff: SubtreeDiff
   /** What to stop first. */
   readonly warnings: readonly string[]
-  readonly hasCredentials: boolean
   /** The ZooKeeper version of the oldest server. */
   readonly oldestZookeeperVersion: string | undefined
   /** The smallest jute.maxbuffer of the servers. */
@@ -106,16 +107,12 @@ function clientWarnings({ subtreeDiff, warnings }: SubtreePreviewInput): readonl
 }
 
 function describeLosses(previewInput: SubtreePreviewInput): readonly Note[] {
-  const { desired, subtreeDiff, hasCredentials, oldestZookeeperVersion, maxBufferBytes } = previewInput
-  const temporaryAclZnodeCount = subtreeDiff.creates.filter(({ needsTemporaryAcl }) => needsTemporaryAcl).length
+  const { desired, subtreeDiff, oldestZookeeperVersion, maxBufferBytes } = previewInput
   const containerCreateCount = subtreeDiff.creates.filter(({ znode }) => znode.kind === 'container').length
   const large = subtreeDiff.creates
     .filter(({ znode }) => (znode.data?.length ?? 0) > maxBufferBytes - requestOverheadBytes)
     .map(({ znode }) => znode.path)
   return omitFalse<Note>(
-    temporaryAclZnodeCount > 0 &&
-      !hasCredentials &&
-      `${formatCount(temporaryAclZnodeCount, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth or sasl.`,
     containerCreateCount > 0 &&
       !supportsContainerZnodes(oldestZookeeperVersion) &&
       `${formatCount(containerCreateCount, 'container')} will become persistent znodes: ZooKeeper ${oldestZookeeperVersion ?? 'of an unknown version'} has no containers.`,
@@ -127,6 +124,25 @@ function describeLosses(previewInput: SubtreePreviewInput): readonly Note[] {
         large,
       ),
     'Restored znodes get new versions, zxids and times.',
+  )
+}
+
+/** The least that a request has besides a znode's path and data: its headers, and the check of the lock. */
+const minRequestOverheadBytes = 64
+
+/** For servers whose limit is known. @throws DcosctlError REFUSED */
+export function refuseLargeZnodes(
+  { creates, sets }: Pick<SubtreeDiff, 'creates' | 'sets'>,
+  maxBufferBytes: number,
+): void {
+  const tooLarge = [...creates, ...sets].flatMap(({ znode: { path, data } }) =>
+    path.length + (data?.length ?? 0) + minRequestOverheadBytes > maxBufferBytes ? path : [],
+  )
+  if (tooLarge.length === 0) return
+  throw refusedError(
+    `These znodes don't fit into a request, which the servers limit to ${maxBufferBytes} bytes: ${formatPaths(tooLarge)}.`,
+    'raise jute.maxbuffer on all servers, or restore the other paths one by one',
+    suggest`a whole restore has no such limit:  --only zookeeper`,
   )
 }
 

@@ -2,8 +2,11 @@
 
 import { type OpenedBackupObject, openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { OperationError } from '../../../base/errors.ts'
+import { Secret } from '../../../base/secret.ts'
+import { canAnyoneChangeChildren, canAnyoneRead } from '../../../clients/zookeeper/temporary-acl.ts'
 import { type BackedUpZnode, parseZnodeApiDump } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { getChroot } from '../../../cluster/config/connect.ts'
+import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import { oncePerContext } from '../../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
@@ -14,13 +17,16 @@ import type { ReplayRulesVersion } from '../../../formats/zookeeper/replay.ts'
 import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
 import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
+import { sha256Hex } from '../../../store/bytes.ts'
 import { getBackupChroot } from '../../../store/restorable.ts'
-import { type DesiredSubtree, DesiredSubtreeBuilder, editDesiredSubtree } from './desired-subtree.ts'
+import { type DesiredSubtree, DesiredSubtreeBuilder, type DesiredZnode, editDesiredSubtree } from './desired-subtree.ts'
 
 interface SubtreeRead {
   readonly wanted: DesiredSubtree
   /** A description of the state that was read. */
   readonly of: string
+  /** The options for the session that writes or compares them. */
+  readonly login: { readonly auth?: Secret }
 }
 
 export class StateNotInBackupError extends OperationError {
@@ -45,7 +51,7 @@ export async function readBackedUpSubtree(
   const key = JSON.stringify([source.sha256, at, path, into])
   const cache = getLastRead(ctx)
   if (cache.last?.key === key && !observeZnode)
-    return { wanted: editDesiredSubtree(cache.last.wanted, edits), of: cache.last.of }
+    return { wanted: editDesiredSubtree(cache.last.wanted, edits), of: cache.last.of, login: cache.last.login }
   cache.last?.close()
   delete cache.last
   const subtreeBuilder = new DesiredSubtreeBuilder(
@@ -66,9 +72,23 @@ export async function readBackedUpSubtree(
     subtreeBuilder.close()
     throw error
   })
-  cache.last = { key, of, wanted: subtreeBuilder.result(), close: () => subtreeBuilder.close() }
-  return { wanted: editDesiredSubtree(cache.last.wanted, edits), of }
+  const wanted = subtreeBuilder.result()
+  const login = needsOwnLogin(ctx, wanted) ? { auth: deriveLogin(opened) } : {}
+  cache.last = { key, of, login, wanted, close: () => subtreeBuilder.close() }
+  return { wanted: editDesiredSubtree(wanted, edits), of, login }
 }
+
+function needsOwnLogin({ file }: ClusterContext, { ancestors, znodes }: DesiredSubtree): boolean {
+  const isProtected = ({ acl }: DesiredZnode) => !canAnyoneRead(acl) || !canAnyoneChangeChildren(acl)
+  return !hasZookeeperUser(file.zookeeper) && (ancestors.some(isProtected) || znodes.values().some(isProtected))
+}
+
+/**
+ * A temporary ACL needs a user. Only the manifest has this digest, no plan or journal. So whoever restores the same
+ * backup can finish what a dead run has left, on any host.
+ */
+const deriveLogin = ({ object }: OpenedBackupObject): Secret =>
+  new Secret(`dcosctl-restore:${sha256Hex(`login ${object.plainSha256}`)}`)
 
 async function fromZnodes({ plain: openPlain }: OpenedBackupObject, visitZnode: ZnodeObserver): Promise<string> {
   const { zxid, claim } = await parseZnodeApiDump(openPlain(), znode => visitZnode(znode.path, () => znode))

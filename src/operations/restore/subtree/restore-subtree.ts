@@ -3,7 +3,6 @@
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../clients/zookeeper/batch/protocol.ts'
 import { readDataVersion, statBytes } from '../../../clients/zookeeper/batch/stat.ts'
-import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import type { ActionHandler } from '../../../cluster/context/cluster-context.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
@@ -28,17 +27,18 @@ export const toRestoreModeAndCutoff = ({
 
 export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
   async probe(action, ctx) {
-    const { wanted } = await readBackedUpSubtree(ctx, action)
-    const { difference } = await withBatchClient(ctx, client =>
-      compareSubtree(client, wanted, toRestoreModeAndCutoff(action)),
+    const { wanted, login } = await readBackedUpSubtree(ctx, action)
+    const { difference } = await withBatchClient(
+      ctx,
+      client => compareSubtree(client, wanted, toRestoreModeAndCutoff(action)),
+      login,
     )
     return isSubtreeDiffEmpty(difference) ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx, { token, signal, log }) {
-    const { wanted } = await readBackedUpSubtree(ctx, action)
+    const { wanted, login } = await readBackedUpSubtree(ctx, action)
     const applyOptions = {
-      hasCredentials: hasZookeeperUser(ctx.file.zookeeper),
       supportsContainers: supportsContainerZnodes(await findOldestZookeeperVersion(ctx)),
       signal,
       log,
@@ -51,7 +51,7 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
           ...applyOptions,
           lockFence: await readLockFenceZnode(client, token),
         }),
-      { signal },
+      { signal, ...login },
     )
     return `znodes: ${created} created, ${set} updated, ${removed} deleted; ${acls} ACLs and ${counted} sequence counters set`
   },

@@ -11,8 +11,12 @@ import { compareSubtree } from './reconcile-subtree.ts'
 import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
 export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check, ctx) => {
-  const { wanted } = await readBackedUpSubtree(ctx, check)
-  const { difference } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, toRestoreModeAndCutoff(check)))
+  const { wanted, login } = await readBackedUpSubtree(ctx, check)
+  const { difference } = await withBatchClient(
+    ctx,
+    pipe => compareSubtree(pipe, wanted, toRestoreModeAndCutoff(check)),
+    login,
+  )
   const expectedText = `${check.into} as in the backup`
   const remainingDiffText = describeDiff(difference)
   if (remainingDiffText === undefined) {

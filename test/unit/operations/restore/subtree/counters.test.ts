@@ -56,7 +56,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
     const wanted = wantedOf([znode('/b', { createdCount: 5000, acl })], '/b')
     const [first, second] = [await server.pipe(user), await server.pipe(user)]
     const stop = new AbortController()
-    const options = { lockFence: undefined, hasCredentials: true, supportsContainers: true, log: () => {} }
+    const options = { lockFence: undefined, supportsContainers: true, log: () => {} }
     const interrupted = { ...options, signal: stop.signal, onProgress: () => stop.abort() }
     await expect(reconcileSubtree(first, wanted, overwrite, interrupted)).rejects.toThrow('abort')
     await first.close()

@@ -85,15 +85,9 @@ export function wantedOf(znodes: readonly BackedUpZnode[], from: string, to = fr
   return wanted.result()
 }
 
-export const restored = (
-  pipe: BatchClient,
-  wanted: DesiredSubtree,
-  rule = overwrite,
-  hasCredentials = false,
-): Promise<SubtreeRestoreCounts> =>
+export const restored = (pipe: BatchClient, wanted: DesiredSubtree, rule = overwrite): Promise<SubtreeRestoreCounts> =>
   reconcileSubtree(pipe, wanted, rule, {
     lockFence: undefined,
-    hasCredentials,
     supportsContainers: true,
     log: () => {},
   })

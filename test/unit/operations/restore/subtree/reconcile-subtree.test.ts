@@ -85,7 +85,7 @@ describe(name, unless(why), () => {
           const top = znodes[0]?.path ?? ''
           const wanted = wantedOf(znodes, top)
 
-          await restored(pipe, wanted, overwrite, true)
+          await restored(pipe, wanted, overwrite)
 
           const expected = new Map(
             znodes.map(({ path, data, acl, createdCount }) => [
@@ -231,8 +231,8 @@ describe(name, unless(why), () => {
     expect((await znodesIn(inspection)).get(top)?.ephemeralOwner).toBe(CONTAINER_OWNER)
   })
 
-  test('znodes that only others may enter are made whole, below them as well, by a session without credentials', async () => {
-    const pipe = await server.pipe()
+  test('znodes that only others may enter are made whole, below them as well, by another user', async () => {
+    const pipe = await server.pipe(user)
     const top = freshTop()
     const paths = [top, `${top}/a`, `${top}/a/b`, `${top}/a/b/c`]
     const wanted = wantedOf(
@@ -251,17 +251,56 @@ describe(name, unless(why), () => {
     )
   })
 
+  test('cut off behind any request, it shows a stranger nothing that the backup protects', async () => {
+    const [pipe, stranger] = [await server.pipe(user), await server.pipe()]
+    const options = {
+      lockFence: undefined,
+      supportsContainers: true,
+      log: () => {},
+      size: { maxOpCount: 1, bytes: 1000 },
+    }
+    let isCut = true
+
+    for (let requests = 2; isCut; requests++) {
+      const top = freshTop()
+      await create(pipe, top, Buffer.from('open now'))
+      const paths = [top, `${top}/a`, `${top}/a/b`]
+      const wanted = wantedOf(
+        paths.map(path => znode(path, { acl: theirs, data: Buffer.from('secret') })),
+        top,
+      )
+      const way = cutAfter(server.member, requests)
+      const line = await openBatchClient({ endpoints: [way], timeoutMs: 10_000, auth: user }).catch(() => undefined)
+      if (line) await reconcileSubtree(line, wanted, overwrite, options).catch(() => {})
+      isCut = way.isCut
+      line?.drop('over')
+
+      for (const path of paths) {
+        const read = stranger.call(opCodes.getData, 'get', to => to.string(path).boolean(false))
+        expect(await read.then(body => String(body.buffer()), String), `request ${requests}`).not.toBe('secret')
+      }
+    }
+  })
+
+  test('a request that is too large is named, and not one before it', async () => {
+    const [pipe, top] = [await server.pipe(), freshTop()]
+    const sizes = { a: 1_000_000, b: 0xfffff - 30, c: 10 }
+    const children = Object.entries(sizes).map(([name, size]) => znode(`${top}/${name}`, { data: Buffer.alloc(size) }))
+
+    await expect(restored(pipe, wantedOf([znode(top), ...children], top))).rejects.toThrow(`${top}/b`)
+  })
+
   test('a temporary ACL that an earlier try left is made the right one, by merge as well', async () => {
     const pipe = await server.pipe(user)
     const top = freshTop()
     await create(pipe, top, Buffer.from(top))
     await pipe.call(opCodes.setAcl, 'setAcl', to => {
       to.string(top).int(2)
-      for (const { perms, scheme, id } of buildAclForUnfinishedRestore(true)) to.int(perms).string(scheme).string(id)
+      for (const { perms, scheme, id } of buildAclForUnfinishedRestore()) to.int(perms).string(scheme).string(id)
       to.int(-1)
     })
 
-    await restored(pipe, wantedOf([znode(top, { acl: [mine] })], top), { mode: 'merge', removesUpTo: 0n }, true)
+    await restored(pipe, wantedOf([znode(top, { acl: [mine] })], top), { mode: 'merge', removesUpTo: 0n })
 
     expect((await held(pipe, top)).get(top)?.acl).toEqual([mine])
   })
@@ -276,7 +315,7 @@ describe(name, unless(why), () => {
         ],
         top,
       )
-    const options = { hasCredentials: true, supportsContainers: true, log: () => {} }
+    const options = { supportsContainers: true, log: () => {} }
     const token = freshTop()
     await create(pipe, token)
     const size = { maxOpCount: 4, bytes: 1000 }
@@ -315,7 +354,7 @@ describe(name, unless(why), () => {
 
   test('cut off behind any request while what is above it was missing, too, every ACL is the right one in the end', async () => {
     const pipe = await server.pipe(user)
-    const options = { hasCredentials: true, supportsContainers: true, log: () => {} }
+    const options = { supportsContainers: true, log: () => {} }
     const token = freshTop()
     await create(pipe, token)
     let isCut = true
@@ -367,7 +406,6 @@ describe(name, unless(why), () => {
 
     const options = {
       lockFence: undefined,
-      hasCredentials: false,
       supportsContainers: true,
       log: (text: string) => said.push(text),
     }
@@ -389,7 +427,6 @@ describe(name, unless(why), () => {
 
     const applying = applySubtreeDiff(pipe, difference, {
       lockFence: undefined,
-      hasCredentials: false,
       supportsContainers: true,
     })
 
@@ -414,7 +451,7 @@ describe(name, unless(why), () => {
       },
     })
     const size = { maxOpCount: 1, bytes: 100_000 }
-    const options = { lockFence: undefined, hasCredentials: false, supportsContainers: true, size, log: () => {} }
+    const options = { lockFence: undefined, supportsContainers: true, size, log: () => {} }
 
     const counts = await reconcileSubtree(overtaken, wanted, { mode: 'merge', removesUpTo: 0n }, options)
 
@@ -441,7 +478,7 @@ describe(name, unless(why), () => {
       },
     })
 
-    const options = { lockFence: undefined, hasCredentials: false, supportsContainers: true, log: () => {} }
+    const options = { lockFence: undefined, supportsContainers: true, log: () => {} }
     const end = reconcileSubtree(overtaken, wanted, { mode: 'merge', removesUpTo: 0n }, options)
 
     await expect(end).rejects.toThrow(TooManyConflictsError)
@@ -455,7 +492,7 @@ describe(name, unless(why), () => {
     const before = await held(pipe, top)
 
     const lockFence = { path: `${top}-token`, version: 1 }
-    const options = { lockFence, hasCredentials: false, supportsContainers: true, log: () => {} }
+    const options = { lockFence, supportsContainers: true, log: () => {} }
     await expect(reconcileSubtree(pipe, wanted, overwrite, options)).rejects.toThrow(WriteAfterLostLockError)
 
     expect(await held(pipe, top)).toEqual(before)

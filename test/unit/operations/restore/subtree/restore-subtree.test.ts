@@ -13,7 +13,9 @@ import * as inspect from '../../../../../src/formats/zookeeper/inspect.ts'
 import { openZookeeperArchive } from '../../../../../src/formats/zookeeper/open-archive.ts'
 import { readTransactionTimeline } from '../../../../../src/formats/zookeeper/time-to-zxid.ts'
 import type { RestoreOptions } from '../../../../../src/operations/restore/options.ts'
+import type { DesiredZnode } from '../../../../../src/operations/restore/subtree/desired-subtree.ts'
 import { planSubtreeRestore } from '../../../../../src/operations/restore/subtree/plan-subtree.ts'
+import { refuseLargeZnodes } from '../../../../../src/operations/restore/subtree/preview.ts'
 import type { SubtreeRestore } from '../../../../../src/plan/actions/restore.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../../src/runs/actions.ts'
@@ -110,6 +112,16 @@ describe(name, unless(why), () => {
     actionHandlers['restore-subtree'].perform({ do: 'restore-subtree', ...subtree }, ctx, context(token))
   const ask = (subtree: SubtreeRestore) =>
     gateChecks['subtree-as-backup']({ ask: 'subtree-as-backup', ...subtree }, ctx, context().signal)
+
+  test('a znode that the servers are known to refuse ends the plan', () => {
+    const creating = (bytes: number) => ({
+      creates: [{ znode: { path: '/big', data: Buffer.alloc(bytes) } as DesiredZnode, needsTemporaryAcl: false }],
+      sets: [],
+    })
+
+    expect(() => refuseLargeZnodes(creating(4040), 4096)).toThrow('/big')
+    expect(() => refuseLargeZnodes(creating(3900), 4096)).not.toThrow()
+  })
 
   test("the plan, the step and the gate build the backup's tree once", async () => {
     const rebuild = vi.spyOn(inspect, 'rebuildAndVerifyZookeeperTree')
