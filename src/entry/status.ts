@@ -1,6 +1,7 @@
 // `dcosctl status`. Each form loads only its own code, and the logins begin while the collectors load.
 
 import type { BaseCommand } from '../cli/base-command.ts'
+import { listReadableSecrets } from '../cluster/config/known-secrets.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { withCluster } from '../cluster/open.ts'
 import { getHealthStrategyForClusterKind } from '../health/strategy.ts'
@@ -26,7 +27,9 @@ export async function runStatus(command: BaseCommand, flags: StatusFlags) {
     else {
       const { renderStatusHtml } = await import('../health/status/html.ts')
       const { writeHtmlFile } = await import('../base/files/html-file.ts')
-      await writeHtmlFile(flags.html, renderStatusHtml(layOut(now), now))
+      const { withoutSecrets } = await import('../cli/progress/html.ts')
+      const secrets = await listReadableSecrets(ctx.file, process.env)
+      await writeHtmlFile(flags.html, withoutSecrets(renderStatusHtml(layOut(now), now), secrets))
       command.printResult(`Wrote the status of ${json.cluster.name} to ${flags.html}.`)
     }
     return json

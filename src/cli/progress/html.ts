@@ -1,4 +1,5 @@
-// Builds HTML, and escapes all untrusted text in it.
+// Builds HTML, and escapes all untrusted text in it. Pages are for others to read, so it loses its secrets too.
+import { redactSecrets } from '../../base/text/redact-secrets.ts'
 import { escapeControlCharacters } from '../../base/text/terminal.ts'
 
 /** Markup that is already escaped. Only the `html` template tag creates it. */
@@ -24,7 +25,10 @@ const entities: Readonly<Record<string, string>> = {
 const toEscapedHtml = (value: Value): string => {
   if (value instanceof Html) return value.text
   if (typeof value === 'string' || typeof value === 'number')
-    return escapeControlCharacters(String(value)).replaceAll(/[&<>"']/g, character => entities[character] ?? character)
+    return escapeControlCharacters(redactSecrets(String(value), []).text).replaceAll(
+      /[&<>"']/g,
+      character => entities[character] ?? character,
+    )
   return value.map(({ text }) => text).join('\n')
 }
 
@@ -33,6 +37,10 @@ const toEscapedHtml = (value: Value): string => {
  */
 export const html = (literals: TemplateStringsArray, ...values: readonly Value[]): Html =>
   new Html(literals.map((templateLiteral, index) => templateLiteral + toEscapedHtml(values[index] ?? '')).join(''))
+
+/** Removes secrets that no pattern finds, such as those of the cluster file. */
+export const withoutSecrets = (page: string, secrets: readonly string[]): string =>
+  secrets.reduce((text, secret) => text.replaceAll(toEscapedHtml(secret), '***'), page)
 
 const style = `
 :root { color-scheme: light dark; --back: #fff; --card: #f5f6f8; --text: #1c2128; --dim: #5b6470; --line: #d5d9df;

@@ -20,14 +20,20 @@ const listEncodings = (secretText: string): readonly string[] => [
 export async function listKnownSecrets(
   { ssh, zookeeper }: ClusterFile,
   environment: NodeJS.ProcessEnv,
+  skipsUnreadable = false,
 ): Promise<readonly string[]> {
-  const secrets = await Promise.all([
+  const pending = [
     ...(ssh.sudoPassword ? [readSecret('The sudo password', ssh.sudoPassword, environment)] : []),
     ...listZookeeperSecretSources(zookeeper).map(([key, secretSource]) => readSecret(key, secretSource, environment)),
-  ])
+  ]
+  const secrets = (await Promise.all(pending.map(each => (skipsUnreadable ? each.catch(() => []) : each)))).flat()
   const { AWS_SECRET_ACCESS_KEY: awsSecretKey = '', AWS_SESSION_TOKEN: awsSessionToken = '' } = environment
   const secretTexts = [...secrets.map(secret => secret.reveal()), awsSecretKey, awsSessionToken]
   // ZooKeeper credentials are `user:password`, so also redact the password alone.
   const secretVariants = secretTexts.flatMap(secretText => [secretText, secretText.slice(secretText.indexOf(':') + 1)])
   return [...new Set(secretVariants.flatMap(listEncodings))].filter(({ length }) => length >= minSecretLength)
 }
+
+/** For a page, which must work also where a secret is not at hand. */
+export const listReadableSecrets = (file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<readonly string[]> =>
+  listKnownSecrets(file, environment, true)
