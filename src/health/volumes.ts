@@ -16,6 +16,7 @@ import {
 } from '../cluster/discovery/volumes.ts'
 import { omitFalse } from '../plan/builders.ts'
 import { loseVolumesRisk } from '../plan/volumes.ts'
+import { findRestoreToUndo } from './restore-to-undo.ts'
 import type { DiagnosedCause } from './status/cluster-status.ts'
 
 export const volumesCauseId = 'volumes-unknown'
@@ -62,8 +63,17 @@ export async function findVolumeProblems(ctx: ClusterContext): Promise<VolumePro
     ({ id, root, frameworkId = '' }) =>
       first.unknown.some(other => other.id === id) && (root || !connectedIds.includes(frameworkId)),
   )
+  const restore =
+    unknown.length > 0
+      ? await findRestoreToUndo(
+          ctx,
+          unknown.map(({ node }) => node),
+        )
+      : undefined
   const causes = omitFalse<VolumeCause>(
-    ...[...Map.groupBy(unknown, getSituation)].map(([situation, volumes]) => describeUnknown(volumes, ctx)[situation]),
+    ...[...Map.groupBy(unknown, getSituation)].map(
+      ([situation, volumes]) => describeUnknown(volumes, ctx, restore)[situation],
+    ),
     waiting.length > 0 && {
       says: `Instances of ${listServices(waiting)} wait for a persistent volume that no agent has.`,
       next: waiting.slice(0, 3).map(instance => suggestEmptyStart(instance, ctx)),
@@ -92,12 +102,13 @@ function deleteInMarathon({ file }: ClusterContext, path: string): ShellCommand 
 function describeUnknown(
   volumes: readonly UnknownVolume[],
   ctx: ClusterContext,
+  restore: string | undefined,
 ): Record<ReturnType<typeof getSituation>, VolumeCause> {
   const nodes = [...new Set(volumes.map(({ node }) => node))]
   const subject = `persistent volumes of ${formatShortList([...new Set(volumes.map(({ service, node }) => `${service} on ${node}`))])}`
   const onActivation = `It destroys them as soon as you activate ${formatShortList(nodes)}.`
   const waysToKeep = [
-    suggest`after a restore of all of ZooKeeper, undo that:  dcosctl run rollback RUN`,
+    ...(restore ? [suggest`undo the restore:  dcosctl run rollback ${restore}`] : []),
     'to keep both the restore and a volume, see "Persistent volumes" in the manual',
   ]
   return {

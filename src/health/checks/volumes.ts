@@ -1,6 +1,7 @@
 // The health check of persistent volumes.
 
 import { formatCount, formatShortList } from '../../base/text/format.ts'
+import { uniqueSuggestions } from '../../base/text/suggestion.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { findVolumeProblems } from '../volumes.ts'
 
@@ -18,6 +19,6 @@ export const volumesKnownHealthCheck: HealthCheck = {
     const unseen = silentNodes.length > 0 ? `; no answer from ${formatShortList(silentNodes)}` : ''
     if (causes.length === 0) return { well: true, saw: formatCount(volumeCount, 'persistent volume') + unseen, wanted }
     const saw = causes.map(({ says }) => says).join(' ')
-    return { well: false, saw, wanted, next: causes.flatMap(({ next }) => next) }
+    return { well: false, saw, wanted, next: uniqueSuggestions(causes.flatMap(({ next }) => next)) }
   },
 }

@@ -9,7 +9,9 @@ import { describeHeldServices } from '../../operations/recover/outcome.ts'
 import { listDeactivatedForVolumes } from '../../operations/restore/outcome.ts'
 import { type Action, actionSchema } from '../../plan/actions.ts'
 import { omitFalse } from '../../plan/builders.ts'
+import { isVoter } from '../../plan/facts/server-list.ts'
 import { formatAcceptFlags } from '../../plan/format-accepted.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import { isAccepted, listTopLevelSteps, type NodeName } from '../../plan/types.ts'
 import { listNodesOutOfService } from '../rollout/outcome.ts'
 
@@ -25,6 +27,7 @@ export const listUnfinishedWork = (
 ): readonly UnfinishedWork[] => [
   ...describeUnfinishedReinstall(runState, deactivatedNodes),
   ...describeUnservedBundle(runState),
+  ...describeUnlistedServers(runState),
   ...describeUnfinishedRecovery(runState),
   ...listDeactivatedForVolumes(runState).map(({ node }) => ({
     state: `${node} stays deactivated, and gets no new tasks.`,
@@ -41,6 +44,26 @@ function describeUnfinishedRecovery(runState: RunState): readonly UnfinishedWork
   return heldServicesText === undefined
     ? []
     : [{ state: heldServicesText, suggestion: suggest`start a new recovery:  dcosctl recover BACKUP ${acceptFlags}` }]
+}
+
+/** A new server starts without a vote, and enters the cluster file once it has the data. */
+function describeUnlistedServers({ plan, steps }: RunState): readonly UnfinishedWork[] {
+  if (!getRunbookTraits(plan).changesMembers) return []
+  const actions = listTopLevelSteps(plan).map(({ id, action }) => ({
+    ...actionSchema.parse(action),
+    is: steps.get(id)?.is,
+  }))
+  const listedNodes = actions.flatMap(each =>
+    each.do === 'edit-cluster-file' && each.is === 'finished' ? each.node : [],
+  )
+  return actions.flatMap(each => {
+    if (each.do !== 'set-server-list' || !each.donor || each.is === 'not-started') return []
+    if (isVoter(each.list, each.node) || listedNodes.includes(each.node)) return []
+    return {
+      state: `ZooKeeper may run on ${each.node} without a vote, under an id that the cluster file does not have. Until you stop it, checks and backups can't use ${each.node}.`,
+      suggestion: `to begin again, stop ZooKeeper on ${each.node}, rename its version-2 folders, and repeat the command`,
+    }
+  })
 }
 
 function findStepByAction({ plan, steps: stepStates }: RunState, actionName: Action['do']) {

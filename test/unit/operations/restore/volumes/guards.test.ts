@@ -208,7 +208,7 @@ describe('a kept volume', () => {
 
     expect(await say(fake)).toMatch(
       new RegExp(
-        `/data/paused on ${holder.name}, after a restore or a deletion\\. It destroys them as soon as you activate.*run rollback`,
+        `/data/paused on ${holder.name}, after a restore or a deletion\\. It destroys them as soon as you activate(?!.*run rollback)`,
         's',
       ),
     )
