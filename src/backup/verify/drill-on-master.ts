@@ -23,8 +23,9 @@ import type { UnpackedFiles } from '../../formats/zookeeper/unpack-files.ts'
 import type { TrialRestoreHost } from './drill.ts'
 import type { ReplayedZookeeperFiles } from './open-zookeeper.ts'
 import {
-  buildScratchConfig,
+  buildScratchFiles,
   buildScratchJavaOptions,
+  canIsolateScript,
   chooseScratchHeapMb,
   estimateScratchDiskBytes,
   findZookeeperInstallScript,
@@ -49,6 +50,8 @@ const folderScript = readScript(import.meta, 'scripts/make-drill-folder.sh')
 const serverUnitScript = readScript(import.meta, 'scripts/drill-server-unit.sh')
 const containerUnitScript = readScript(import.meta, 'scripts/drill-container-unit.sh')
 const startScript = readScript(import.meta, 'scripts/start-drill-server.sh')
+
+const relayScript = readScript(import.meta, 'scripts/relay-to-drill.sh')
 
 const endedScript = readScript(import.meta, 'scripts/drill-server-ended.sh')
 
@@ -101,7 +104,10 @@ export async function prepareTrialRestoreOnMaster(
   }
   return {
     label: `on ${host.name}`,
-    start: port => startOn(host, { ...zookeeperInstall, port, heapMb, folder, unit, user, maxSeconds }),
+    async start(port) {
+      const isShared = (await runStep(host, canIsolateScript, { variables: { as: '' } })).trim() !== 'yes'
+      return startOn(host, { ...zookeeperInstall, port, heapMb, isShared, folder, unit, user, maxSeconds })
+    },
     close: tearDownDrill,
   }
 }
@@ -191,9 +197,10 @@ interface ServerUnitOptions extends ZookeeperInstall, ScratchServerOptions, Pick
 }
 
 async function startOn(host: Host, settings: ServerUnitOptions): Promise<ScratchServer> {
-  const { javaPath, classPath, folder, unit, user, maxSeconds, port, image } = settings
+  const { javaPath, classPath, folder, unit, user, maxSeconds, port, image, isShared } = settings
   const configPath = `${folder}/${scratchConfigFileName}`
-  await host.put(configPath, Buffer.from(buildScratchConfig(settings)), { runAs: { user }, mode: 0o600 })
+  for (const [name, text] of buildScratchFiles(settings))
+    await host.put(`${folder}/${name}`, Buffer.from(text), { runAs: { user }, mode: 0o600 })
   const javaCommand = [javaPath, ...buildScratchJavaOptions(settings), '-cp', classPath, zookeeperMainClass, configPath]
   const log = `${folder}/${scratchLogFileName}`
   const startScriptArgs = [folder, String(maxSeconds), log, ...javaCommand]
@@ -202,13 +209,35 @@ async function startOn(host: Host, settings: ServerUnitOptions): Promise<Scratch
     startScript,
     image
       ? {
-          variables: { unit, user: 'root', unitScript: containerUnitScript },
-          args: [image.runtime, image.id, unit, folder, '-c', serverUnitScript, 'dcosctl-drill', ...startScriptArgs],
+          variables: { unit, user: 'root', unitScript: containerUnitScript, isolates: '' },
+          args: [
+            image.runtime,
+            image.id,
+            unit,
+            folder,
+            isShared ? 'host' : 'none',
+            '-c',
+            serverUnitScript,
+            'dcosctl-drill',
+            ...startScriptArgs,
+          ],
         }
-      : { variables: { unit, user, unitScript: serverUnitScript }, args: startScriptArgs },
+      : {
+          variables: { unit, user, unitScript: serverUnitScript, isolates: isShared ? '' : 'yes' },
+          args: startScriptArgs,
+        },
   )
   return {
-    dial: () => host.connect(port, { timeoutMs, loopback: true }),
+    isShared,
+    dial: () =>
+      isShared
+        ? host.connect(port, { timeoutMs, loopback: true })
+        : host.converse(relayScript, {
+            purpose: 'connecting to a drill',
+            runAs: 'root',
+            variables: { unit, port, runtime: image?.runtime ?? '' },
+            idleTimeoutMs: 2 * timeoutMs,
+          }),
     async hasEnded() {
       const [unitState, ...logTail] = (await runStep(host, endedScript, { variables: { unit, log, user } })).split('\n')
       return unitState === 'ended' ? logTail.join('\n') : undefined

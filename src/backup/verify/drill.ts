@@ -1,6 +1,7 @@
 // Starts a scratch ZooKeeper from a backup and compares every znode.
 
 import { DcosctlError, OperationError } from '../../base/errors.ts'
+import { withSaslLogin } from '../../clients/zookeeper/session/sasl.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
 import type { ReplayedZookeeperFiles } from './open-zookeeper.ts'
@@ -10,6 +11,7 @@ import {
   type RunningScratchServer,
   type ScratchServer,
   ScratchServerExitedError,
+  scratchLogin,
   waitUntilScratchServerServes,
 } from './trial-restore/scratch-server.ts'
 
@@ -75,11 +77,16 @@ export async function runTrialRestore(
     const rebuildResult = await rebuildAndVerifyZookeeperTree(files, { rules, fuzzEnd, upTo: replayedBackup.zxid })
     if (rebuildResult.claim !== 'exact')
       throw new OperationError(`the files of the backup changed while they were looked at`)
-    const znodeComparison = await compareScratchZookeeperWithBackup(await server.dial(), {
-      expectedTree: rebuildResult.state,
-      zxid: servedZxid,
-      progress: onProgress,
-    }).finally(() => rebuildResult.state.close())
+    const socket = await server.dial()
+    const needsLogin = server.isShared && !/^3\.[45]\./.test(serverVersion)
+    const znodeComparison = await compareScratchZookeeperWithBackup(
+      needsLogin ? withSaslLogin(socket, scratchLogin) : socket,
+      {
+        expectedTree: rebuildResult.state,
+        zxid: servedZxid,
+        progress: onProgress,
+      },
+    ).finally(() => rebuildResult.state.close())
     return { ...znodeComparison, place: trialHost.label, version: serverVersion, zxid: servedZxid }
   } finally {
     await server.stop()

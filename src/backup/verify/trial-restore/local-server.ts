@@ -5,6 +5,7 @@ import { once } from 'node:events'
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { join } from 'node:path'
+import { Duplex, Readable, Writable } from 'node:stream'
 import { promisify } from 'node:util'
 import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
@@ -13,8 +14,9 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import type { UnpackedFiles } from '../../../formats/zookeeper/unpack-files.ts'
 import type { TrialRestoreHost } from '../drill.ts'
 import {
-  buildScratchConfig,
+  buildScratchFiles,
   buildScratchJavaOptions,
+  canIsolateScript,
   chooseScratchHeapMb,
   findZookeeperInstallScript,
   parseZookeeperInstall,
@@ -37,24 +39,47 @@ export async function findLocalZookeeperInstall(home: string | undefined): Promi
 
 const supervisorScript = readScript(import.meta, 'supervise.sh')
 
+const relayScript = readScript(import.meta, 'relay-here.sh')
+const enterNetwork = 'PATH=$PATH:/usr/sbin:/sbin ip link set lo up && exec "$@"'
+
+/** Other accounts than root get a network only in a namespace of users. */
+const getUserFlag = (): string => (process.getuid?.() === 0 ? '' : '-r')
+
+async function canIsolate(): Promise<boolean> {
+  const script = withVariables(canIsolateScript, { as: getUserFlag() })
+  return (await promisify(execFile)('/bin/sh', ['-c', script])).stdout.trim() === 'yes'
+}
+
+function relayTo(folder: string, port: number): Duplex {
+  const script = withVariables(relayScript, { folder, port, as: getUserFlag() })
+  const { stdin, stdout } = spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'pipe', 'ignore'] })
+  // Its users see a relay that has ended as a closed connection.
+  return Duplex.from({ readable: Readable.toWeb(stdout), writable: Writable.toWeb(stdin) }).on('error', () => {})
+}
+
 async function startLocalScratchServer(
   { javaPath, classPath }: ZookeeperInstall,
   options: ScratchServerOptions,
 ): Promise<ScratchServer> {
-  const { folder, port } = options
+  const { folder, port, isShared } = options
   const configPath = join(folder, scratchConfigFileName)
-  await writeFile(configPath, buildScratchConfig(options), { mode: 0o600 })
-  await rm(join(folder, 'ended'), { force: true })
+  for (const [name, text] of buildScratchFiles(options)) await writeFile(join(folder, name), text, { mode: 0o600 })
+  for (const name of ['ended', 'pid']) await rm(join(folder, name), { force: true })
+  const isolation = isShared
+    ? []
+    : ['unshare', ...(getUserFlag() ? [getUserFlag()] : []), '-n', '/bin/sh', '-c', enterNetwork, 'sh']
   const javaArgv = [javaPath, ...buildScratchJavaOptions(options), '-cp', classPath, zookeeperMainClass, configPath]
   const supervisorCommand = withVariables(supervisorScript, { folder, log: join(folder, scratchLogFileName) })
-  const supervisor = spawn('/bin/sh', ['-c', supervisorCommand, 'dcosctl-drill', ...javaArgv], {
+  const supervisor = spawn('/bin/sh', ['-c', supervisorCommand, 'dcosctl-drill', ...isolation, ...javaArgv], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true, // Ctrl-C goes to dcosctl, which stops the server.
   })
   const exitPromise = once(supervisor, 'exit')
   exitPromise.catch(() => {}) // If the process fails to start, `hasEnded` reports it.
   return {
+    isShared,
     async dial() {
+      if (!isShared) return relayTo(folder, port)
       const socket = connect(port, '127.0.0.1')
       await once(socket, 'connect')
       return socket
@@ -96,8 +121,9 @@ export async function prepareLocalTrialRestore(
   const heapBytes = heapMb * mebibyte
   if (process.availableMemory() < heapBytes)
     throw toRefusal(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(heapBytes)}`)
+  const isShared = !(await canIsolate())
   return {
     label: 'on this host',
-    start: port => startLocalScratchServer(zookeeperInstall, { port, heapMb, folder: unpackedFiles.folder }),
+    start: port => startLocalScratchServer(zookeeperInstall, { port, heapMb, isShared, folder: unpackedFiles.folder }),
   }
 }

@@ -13,6 +13,8 @@ import type { UnpackedFiles } from '../../../formats/zookeeper/unpack-files.ts'
 export interface ScratchServer {
   /** Opens a connection to the server. @throws Error while the server is not listening yet */
   dial(): Promise<Duplex>
+  /** Set if it has no network of its own. From ZooKeeper 3.6 on, it then takes only sessions with `scratchLogin`. */
+  readonly isShared: boolean
   /** Returns the tail of the server's log if it has exited by itself, otherwise undefined. */
   hasEnded(): Promise<string | undefined>
   /** Stops the server and waits for it to exit. Leaves its files in place. */
@@ -33,6 +35,8 @@ export interface ScratchServerOptions {
   readonly folder: string
   readonly port: number
   readonly heapMb: number
+  /** True if other accounts can connect to it. */
+  readonly isShared: boolean
 }
 
 /** Picks a random port above Linux's ports for outgoing connections (up to 60999) and DC/OS's own (up to 63053). */
@@ -47,7 +51,7 @@ export const scratchLogFileName = 'server.log'
  */
 const tickMs = 2_000_000_000
 
-export function buildScratchConfig({ folder, port }: ScratchServerOptions): string {
+function buildScratchConfig({ folder, port }: ScratchServerOptions): string {
   return [
     `dataDir=${folder}/snapshot`,
     `dataLogDir=${folder}/transactions`,
@@ -63,16 +67,37 @@ export function buildScratchConfig({ folder, port }: ScratchServerOptions): stri
 }
 
 /**
- * A random superuser password that lets dcosctl read everything in the scratch ZooKeeper, to which any user of the
- * machine can connect. `ps` shows the digest, which doesn't reveal the password (apache/zookeeper
+ * A random superuser password that lets dcosctl read everything in the scratch ZooKeeper.
+ * `ps` shows the digest, which doesn't reveal the password (apache/zookeeper
  * DigestAuthenticationProvider).
  */
 export const scratchSuperUserAuth = new Secret(`super:${randomBytes(24).toString('base64url')}`)
 const superDigest = `super:${createHash('sha1').update(scratchSuperUserAuth.reveal()).digest('base64')}`
 
+export const scratchLogin = { user: 'dcosctl', password: new Secret(randomBytes(24).toString('hex')) }
+
+/** Returns the files that the server needs in its folder, by name. Only its user may read them. */
+export const buildScratchFiles = (options: ScratchServerOptions): readonly (readonly [string, string])[] => [
+  [scratchConfigFileName, buildScratchConfig(options)],
+  [
+    'jaas.conf',
+    `Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_${scratchLogin.user}="${scratchLogin.password.reveal()}"; };\n`,
+  ],
+]
+
+const buildLoginOptions = (folder: string): readonly string[] => [
+  `-Djava.security.auth.login.config=${folder}/jaas.conf`,
+  '-Dzookeeper.authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
+  '-Dzookeeper.sessionRequireClientSASLAuth=true',
+  '-Dzookeeper.fips-mode=false',
+]
+
+export const canIsolateScript = readScript(import.meta, 'can-isolate.sh')
+
 /** Returns all JVM arguments except the class path and the configuration file. */
-export function buildScratchJavaOptions({ heapMb }: ScratchServerOptions): readonly string[] {
+export function buildScratchJavaOptions({ heapMb, folder, isShared }: ScratchServerOptions): readonly string[] {
   return [
+    ...(isShared ? buildLoginOptions(folder) : []),
     ...[`-Xmx${heapMb}m`, '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData'],
     // Out of heap, a server would neither serve nor end. Java before 8u92 lacks the second option.
     ...['-XX:+IgnoreUnrecognizedVMOptions', '-XX:+ExitOnOutOfMemoryError'],

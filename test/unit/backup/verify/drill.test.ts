@@ -1,6 +1,9 @@
 // A scratch server on files of real servers: it serves what was decoded; and one on other files is told by the znodes that differ.
 // @module-tag heavy
+
+import { spawnSync } from 'node:child_process'
 import { createReadStream, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
 import { join } from 'node:path'
 import { createGunzip } from 'node:zlib'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -13,11 +16,12 @@ import {
 } from '../../../../src/backup/verify/trial-restore/local-server.ts'
 import {
   pickScratchPort,
+  scratchLogin,
   waitUntilScratchServerServes,
 } from '../../../../src/backup/verify/trial-restore/scratch-server.ts'
 import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../../src/clients/zookeeper/batch/protocol.ts'
-import { zookeeperErrorCodes } from '../../../../src/clients/zookeeper/session/errors.ts'
+import { withSaslLogin } from '../../../../src/clients/zookeeper/session/sasl.ts'
 import { OPEN_ACL } from '../../../../src/formats/zookeeper/acl.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
@@ -117,7 +121,8 @@ test('a server that serves something else is told apart, znode by znode', unless
   changed(third, { mzxid: 7n })
   put(state.tree.znodes, '/surplus', surplus)
 
-  const compared = await compareScratchZookeeperWithBackup(await server.dial(), { expectedTree: state, zxid })
+  const socket = server.isShared ? withSaslLogin(await server.dial(), scratchLogin) : await server.dial()
+  const compared = await compareScratchZookeeperWithBackup(socket, { expectedTree: state, zxid })
 
   const told = compared.differences.map(({ path, saw }) => `${path}: ${saw.split(' ')[0]}`)
   expect(told.toSorted()).toEqual([`${one}: data`, `${other}: ACL`, `${third}: mzxid`, '/surplus: znode'].toSorted())
@@ -125,24 +130,47 @@ test('a server that serves something else is told apart, znode by znode', unless
   expect(compared.znodes).toBe(state.totals.znodes)
 })
 
-test('others on the machine read no more from it than from the ensemble', unless(ensembleUnavailable), async () => {
+async function startDrillServer() {
   const backup = await opened('3.4.14-quirks')
   const place = await prepareLocalTrialRestore(backup.files, undefined)
-  const server = await place.start(pickScratchPort())
+  const port = pickScratchPort()
+  const server = await place.start(port)
   onTestFinished(() => server.stop())
   await waitUntilScratchServerServes(server, backup.files.bytes)
-  const pipe = await openBatchClient({
-    endpoints: [{ name: 'scratch', connect: () => server.dial() }],
-    timeoutMs: 30_000,
-  })
-  onTestFinished(() => pipe.close())
+  const readAsStranger = async () => {
+    const endpoint = { name: 'scratch', connect: async () => connect(port, '127.0.0.1') }
+    const pipe = await openBatchClient({ endpoints: [endpoint], timeoutMs: 30_000 })
+    return pipe.call(opCodes.getData, 'get', to => to.string('/plain').boolean(false)).finally(() => pipe.close())
+  }
+  return { server, readAsStranger }
+}
 
-  const { promise, resolve } = Promise.withResolvers<number>()
-  pipe.askPath(opCodes.getData, '/plain/dup-acl', error => resolve(error))
-  pipe.send()
+const noNamespaces =
+  spawnSync('unshare', ['-rn', 'ip', 'link', 'set', 'lo', 'up']).status === 0 ? undefined : 'no network namespaces'
 
-  expect(await promise).toBe(zookeeperErrorCodes.noAuth)
+test('others on the machine cannot connect to it', unless(ensembleUnavailable ?? noNamespaces), async () => {
+  const { readAsStranger } = await startDrillServer()
+
+  await expect(readAsStranger()).rejects.toThrow('ECONNREFUSED')
 })
+
+test(
+  'without a network of its own, it asks for a login that only the drill has',
+  unless(ensembleUnavailable),
+  async () => {
+    const programs = scratch()
+    writeFileSync(join(programs, 'unshare'), '#!/bin/sh\nexit 1\n', { mode: 0o755 })
+    vi.stubEnv('PATH', `${programs}:${process.env.PATH}`)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const { server, readAsStranger } = await startDrillServer()
+    const backup = await opened('3.4.14-quirks')
+
+    expect(server.isShared).toBe(true)
+    await expect(readAsStranger()).rejects.toThrow()
+    const drilled = await runTrialRestore(backup, await prepareLocalTrialRestore(backup.files, undefined), () => {})
+    expect(drilled).toMatchObject({ differing: 0, znodes: expect.toSatisfy(count => count > 0) })
+  },
+)
 
 const surplus = {
   data: null,
